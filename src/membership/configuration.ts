@@ -1,6 +1,7 @@
 import { type Member, quorumAddress } from '../ensemble/member.ts';
 import type { CommittedFact } from '../health/facts.ts';
 import type { Role } from '../settings/kinds/ensemble-list.ts';
+import type { Exchange } from '../zookeeper/four-letter/exchange.ts';
 
 /** What an ensemble has agreed on by consensus: who is in it, and who votes. */
 export interface CommittedConfiguration {
@@ -16,7 +17,7 @@ type Listed = Pick<CommittedConfiguration, 'members'>;
 
 export type ConfigurationReading =
   | { readonly kind: 'read'; readonly configuration: CommittedConfiguration }
-  | { readonly kind: 'strange'; readonly line: string };
+  | { readonly kind: 'strange'; readonly line: string; readonly configuration?: undefined };
 
 const SERVER = /^server\.(\d+)\s*=\s*(.+)$/;
 const VERSION = /^version\s*=\s*([0-9a-f]+)$/i;
@@ -52,14 +53,14 @@ export function reportedConfiguration({
   version,
   servers,
 }: CommittedFact): CommittedConfiguration | undefined {
-  const reading = readConfiguration(servers.join('\n'), BigInt(`0x${version}`));
-  return reading.kind === 'read' ? reading.configuration : undefined;
+  return readConfiguration(servers.join('\n'), BigInt(`0x${version}`)).configuration;
 }
 
 /** The part of the answer to `conf` that is the configuration by which a server takes part (ConfCommand, QuorumZooKeeperServer). */
-export function configurationInConf(answer: string): ConfigurationReading {
-  const lines = answer.split('\n').filter((line) => /^(server\.\d+|version)\s*=/.test(line));
-  return readConfiguration(lines.join('\n'));
+export function configurationInConf(answer: Exchange): CommittedConfiguration | undefined {
+  if (answer.kind !== 'answer') return undefined;
+  const lines = answer.text.split('\n').filter((line) => /^(server\.\d+|version)\s*=/.test(line));
+  return readConfiguration(lines.join('\n')).configuration;
 }
 
 function readServer(line: string): Member | undefined {

@@ -1,11 +1,8 @@
-import { watch } from 'node:fs';
 import { sameVoters } from '../admission/voter-lists.ts';
-import { messageOf } from '../host/errno.ts';
 import { askPeers } from '../host/network/ask-peers.ts';
 import { answersSoon } from '../host/volume/answers-soon.ts';
 import { readVolume } from '../host/volume/read-volume.ts';
 import type { Prepared } from '../preparation/prepare.ts';
-import { membershipFolder } from '../render/zoo-cfg.ts';
 import { type MemberNow, readVolumeOf } from '../start/own-member.ts';
 import { keepRecord } from '../start/record.ts';
 import { isEmpty } from '../volume/volume-facts.ts';
@@ -46,7 +43,6 @@ export async function whileServing(
         return liveByList(now, leavesList);
       }
       if (ready.settings.membership === 'static') return;
-      watchCommitted(now);
       const { liveAsMember } = await import('./membership/dynamic-member.ts');
       await liveAsMember(now);
     }),
@@ -80,24 +76,6 @@ export async function untilWritten(now: MemberNow): Promise<void> {
     if (now.look.record?.isUnwritten !== isUnwritten) await keepRecord(now, { isUnwritten });
     return isUnwritten === undefined;
   });
-}
-
-/** ZooKeeper writes several files for one change; the last of them ends it. */
-const SETTLES_MS = 50;
-
-/** Takes up what the ensemble commits when it is written, so that no request has to read the volume. */
-function watchCommitted(now: MemberNow): void {
-  let due: NodeJS.Timeout | undefined;
-  const refresh = () => {
-    clearTimeout(due);
-    due = setTimeout(() => void now.refresh?.(), SETTLES_MS).unref();
-  };
-  const { dataDir } = now.member.ready.settings;
-  const watching = { persistent: false, signal: now.signal };
-  watch(membershipFolder(dataDir), watching, refresh).on('error', (error) =>
-    now.log.write('warn', `changes of the members are reported late: ${messageOf(error)}`),
-  );
-  refresh();
 }
 
 const PEER_TIMEOUT_MS = 2_000;

@@ -2,10 +2,10 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommittedConfiguration, readConfiguration } from '../../membership/configuration.ts';
 import { membershipFolder } from '../../render/zoo-cfg.ts';
-import { describeErrno, errorCode, ifPossible } from '../errno.ts';
+import { describeErrno, errorCode } from '../errno.ts';
 import { attempt } from '../files/carry-out.ts';
 import type { DataDirs } from '../files/path-facts.ts';
-import { listFolder, readText } from '../files/read-file.ts';
+import { listFolder, readText, readTextIfPossible } from '../files/read-file.ts';
 import { barredFinding } from './look-at-volume.ts';
 
 export type MembershipOnVolume =
@@ -64,7 +64,8 @@ const KEPT = 5;
  */
 export function tidyMembership({ dataDir }: DataDirs, committed: CommittedConfiguration | undefined): void {
   const folder = membershipFolder(dataDir);
-  const isPast = committed !== undefined && isBefore(join(folder, NEXT), committed);
+  const proposed = proposedVersion({ dataDir });
+  const isPast = committed !== undefined && proposed !== undefined && proposed <= committed.version;
   const joining = listFolder(folder, (name) => name.startsWith('joining.'));
   remove(folder, [...versionedFiles(folder).slice(KEPT), ...joining, ...(isPast ? [{ name: NEXT }] : [])]);
 }
@@ -83,8 +84,8 @@ function remove(folder: string, files: readonly { readonly name: string }[]): vo
     attempt(path, () => rmSync(path, { force: true }));
 }
 
-/** A proposal has its version in the file (QuorumPeerConfig.writeDynamicConfig). */
-function isBefore(path: string, { version }: CommittedConfiguration): boolean {
-  const reading = ifPossible(() => readConfiguration(readText(path)));
-  return reading?.kind === 'read' && reading.configuration.version <= version;
+/** Of the last change that the server has seen and not taken up. It stands in the file (QuorumPeerConfig.writeDynamicConfig). */
+export function proposedVersion({ dataDir }: Pick<DataDirs, 'dataDir'>): bigint | undefined {
+  const text = readTextIfPossible(join(membershipFolder(dataDir), NEXT));
+  return readConfiguration(text ?? '').configuration?.version;
 }

@@ -54,13 +54,10 @@ export async function keepCommittedOnVolume(
 
 /** The configuration that the server uses and the volume lacks; undefined if none is missing, or if the server does not answer. */
 function missingOn(settings: OnVolume, answer: Exchange): CommittedConfiguration | undefined {
-  const inServer = answer.kind === 'answer' ? configurationInConf(answer.text) : undefined;
-  if (inServer?.kind !== 'read') return undefined;
-  const onVolume = readMembership(settings);
-  const known = onVolume.configuration?.version ?? 0n;
-  return onVolume.kind !== 'strange' && known < inServer.configuration.version
-    ? inServer.configuration
-    : undefined;
+  const inServer = configurationInConf(answer);
+  const { kind, configuration } = readMembership(settings);
+  const isOlder = inServer !== undefined && (configuration?.version ?? 0n) < inServer.version;
+  return kind !== 'strange' && isOlder ? inServer : undefined;
 }
 
 /** For earlier releases (linesWithClientPorts). ZooKeeper writes that file at each change and start, and reads it at a start. */

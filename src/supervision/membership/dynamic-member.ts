@@ -7,10 +7,11 @@ import { withStaticList } from '../../membership/first-list.ts';
 import { mayJoin } from '../../membership/stays.ts';
 import type { MemberNow } from '../../start/own-member.ts';
 import { keepRecord } from '../../start/record.ts';
-import { pauseOrEnd } from '../beside.ts';
+import { besideServer, pauseOrEnd } from '../beside.ts';
 import { askAround, changeThrough, readThrough } from './change-members.ts';
 import { keepCommittedOnVolume } from './committed-on-volume.ts';
 import { serveControl } from './control.ts';
+import { watchCommitted } from './watch-committed.ts';
 
 /** The first pause after a change that came second. Its length is random, so that two members do not collide again and again. */
 const AGAIN_MS = 100;
@@ -18,9 +19,17 @@ const AGAIN_MS = 100;
 const PATIENCE_MS = 5_000;
 
 export async function liveAsMember(now: MemberNow): Promise<void> {
-  serveControl(now);
+  const { settings } = now.member.ready;
+  await Promise.all([
+    besideServer('the socket for commands', now, () => serveControl(now)),
+    besideServer('the watch over the members', now, () => watchCommitted(now)),
+    besideServer('the copy of the members on the volume', now, () => keepCommittedOnVolume(settings, now)),
+    besideServer('joining the ensemble', now, () => join(now)),
+  ]);
+}
+
+async function join(now: MemberNow): Promise<void> {
   const { settings, ensemble } = now.member.ready;
-  void keepCommittedOnVolume(settings, now);
   const self = { ...ensemble.self, role: ensemble.becomes ?? ensemble.self.role };
   const joined = await becomeMember(now, self);
   if (joined === undefined) return;

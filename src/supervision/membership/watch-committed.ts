@@ -1,0 +1,46 @@
+import { watch } from 'node:fs';
+import { answersSoon } from '../../host/volume/answers-soon.ts';
+import { proposedVersion } from '../../host/volume/read-membership.ts';
+import { changeOfNothing } from '../../membership/change.ts';
+import { configurationInConf } from '../../membership/configuration.ts';
+import { membershipFolder } from '../../render/zoo-cfg.ts';
+import type { MemberNow } from '../../start/own-member.ts';
+import { besideServer, lookUntil } from '../beside.ts';
+import { askOwnServer } from '../own-server.ts';
+import { changeThrough, readThrough } from './change-members.ts';
+
+/** ZooKeeper writes several files for one change; the last of them ends it. */
+const SETTLES_MS = 50;
+
+/** Takes up what the ensemble commits when it is written, so that no request has to read the volume. Rejects if the watch fails. */
+export function watchCommitted(now: MemberNow): Promise<never> {
+  const { signal } = now;
+  const catchUp = () => lookUntil(signal, { firstMs: 500, longestMs: 10_000 }, () => hasCaughtUp(now));
+  let last = Promise.resolve();
+  const due = setTimeout(() => {
+    void now.refresh?.();
+    last = last.then(() => besideServer('the look for a missed change of the members', now, catchUp));
+  }, SETTLES_MS).unref();
+  const folder = membershipFolder(now.member.ready.settings.dataDir);
+  const watcher = watch(folder, { persistent: false, signal }, () => due.refresh());
+  return new Promise((_, reject) => watcher.on('error', reject));
+}
+
+/**
+ * A follower that syncs with its leader misses a change that comes behind another write (Learner.syncWithLeader looks at the oldest
+ * proposal alone). Its tree has the new members, and it goes by the old ones until the next election or change. So this makes a change.
+ */
+async function hasCaughtUp(now: MemberNow): Promise<boolean> {
+  const { settings } = now.member.ready;
+  if (!(await answersSoon(membershipFolder(settings.dataDir)))) return false;
+  if ((proposedVersion(settings) ?? 0n) <= (now.member.committed?.version ?? 0n)) return true;
+  // In this order: a server uses a configuration before its tree has it.
+  const read = await readThrough(now);
+  const inUse = configurationInConf(await askOwnServer(settings, 'conf'));
+  if (read.kind === 'failed' || inUse === undefined) return false;
+  const { version } = read.configuration;
+  if (version <= inUse.version) return true;
+  if ((await changeThrough(now, changeOfNothing(read.configuration))).kind === 'failed') return false;
+  now.log.write('info', `the server had missed configuration ${version.toString(16)}: it is committed again`);
+  return true;
+}
