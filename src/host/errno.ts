@@ -14,6 +14,11 @@ export function errorCode(error: unknown): string | undefined {
   return UNNAMED[number] ?? code;
 }
 
+/** If its parent is not a directory, nothing exists below it. The check of the parent reports that. */
+export function isAbsent(error: unknown): boolean {
+  return ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '');
+}
+
 export function ifPossible<T>(act: () => T): T | undefined {
   try {
     return act();

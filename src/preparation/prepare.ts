@@ -46,6 +46,8 @@ export async function prepare(given: Machine, options: PrepareOptions): Promise<
   const { sources, ...translated } = await sourcesOf(machine, options);
   const asGiven = readSettings(sources);
   const isReadable = !hasErrors([...translated.findings, ...asGiven.findings]);
+  const { dataDir, dataLogDir, logDir } = asGiven.settings;
+  await options.awaitVolumes?.([dataDir, dataLogDir, logDir]);
   // From here on, nothing is done as root.
   const ofRoot = options.leaveRoot?.(asGiven.settings, isReadable) ?? [];
   const java = machine.findJava(asGiven.settings.javaHome);

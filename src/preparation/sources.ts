@@ -1,5 +1,5 @@
 import { asSettings } from '../dialects/as-settings.ts';
-import { FOREIGN_DATA, foreignNames, hasConfig, isInUse } from '../dialects/detect.ts';
+import { DATA_OF, FOREIGN_DATA, foreignNames, hasConfig, isInUse } from '../dialects/detect.ts';
 import type { Dialect } from '../dialects/dialect.ts';
 import { translate } from '../dialects/translate.ts';
 import { type Finding, finding } from '../findings/finding.ts';
@@ -27,6 +27,8 @@ export interface PrepareOptions {
   readonly unknown?: readonly string[];
   /** The image that the names belong to. Without it, the names decide. */
   readonly from?: Dialect['id'] | undefined;
+  /** Awaited before these directories are looked at. */
+  awaitVolumes?(directories: readonly string[]): Promise<void>;
   /** Called once the settings are read, before anything else is: ends what is done as root. Returns why that is refused. */
   leaveRoot?(settings: Settings, isValid: boolean): readonly Finding[];
 }
@@ -35,7 +37,7 @@ export interface PrepareOptions {
  * Where the settings are read from: the variables, the env file and the files that they name. Names of other images are
  * translated.
  */
-export async function sourcesOf(machine: Machine, { envFile, from }: PrepareOptions) {
+export async function sourcesOf(machine: Machine, { envFile, from, awaitVolumes }: PrepareOptions) {
   const { readText, places: looks = {} } = machine;
   const given = { variables: machine.variables, ...(envFile === undefined ? {} : { envFile }) };
   const files = new Map(filesToRead(given).map((path) => [path, readText(path)]));
@@ -46,12 +48,15 @@ export async function sourcesOf(machine: Machine, { envFile, from }: PrepareOpti
   const variables =
     envFile === undefined ? machine.variables : { ...envFile.variables, ...Object.fromEntries(set) };
   const names = foreignNames(variables);
+  const named = names.filter(([name]) => /_DATA_(LOG_)?DIR$/.test(name)).map(([, path]) => path);
+  await awaitVolumes?.([...FOREIGN_DATA, ...named]);
   const isForeign =
     names.length > 0 ||
     from !== undefined ||
     hasConfig(variables, readText) ||
     FOREIGN_DATA.some((path) => isInUse(path, looks));
   if (!isForeign) return { sources, findings: [] };
+  await awaitVolumes?.(Object.values(DATA_OF).flatMap(({ data, log }) => [data, log]));
   const { texts, findings } = translate({ names, variables, readText, looks, from });
   return {
     sources: { ...sources, foreign: asSettings(texts) },

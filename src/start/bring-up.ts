@@ -5,12 +5,13 @@ import { memoryFindings } from '../checks/jvm/heap.ts';
 import { type Finding, hasErrors } from '../findings/finding.ts';
 import { randomDigits } from '../host/digits.ts';
 import { readMemory } from '../host/machine/cgroup.ts';
+import { within } from '../host/monotonic.ts';
 import type { Log } from '../host/output/log.ts';
-import { answersSoon } from '../host/volume/answers-soon.ts';
+import { untilAnswering } from '../host/volume/in-turn.ts';
 import { RESTORE_FOLDER, readHold, setAsideTimes } from '../host/volume/own-files.ts';
 import type { Prepared } from '../preparation/prepare.ts';
 import { vote } from './admit.ts';
-import { decide, PAUSE_MS, type Rule } from './decide.ts';
+import { decide, type Rule } from './decide.ts';
 import { findPlace } from './find-place.ts';
 import { firstLook } from './first-look.ts';
 import { held } from './held.ts';
@@ -71,7 +72,7 @@ export async function bringUp(
     log,
     signal,
     superPassword: superUser?.password ?? '',
-    ...(superUser && { refresh: () => refreshPlace(now, memberAt) }),
+    ...(superUser && { refresh: () => within(1_000, refreshPlace(now, memberAt), undefined) }),
   };
   const services = startServices(now.member, waiting, ledger);
   const { damage, judgeVolume } = await firstLook(now, list, prepared, services);
@@ -83,19 +84,14 @@ export async function bringUp(
   ledger.found('ports', await endpoint.open(), () => endpoint.open());
   if (ledger.refuses) return undefined;
   let isStarting = true;
-  const answers = async () =>
-    (await answersSoon(settings.dataDir)) && (await answersSoon(settings.dataLogDir));
+  const answers = () => untilAnswering(settings.dataDir, settings.dataLogDir);
   void keepLooking(ledger, waiting, { isStarting: () => isStarting, answers });
 
   const rules: Rule[] = [ownName(now, list.self.host, services), apartFromRestore(now)];
   if (isTakenOver(now)) rules.push((await import('./plain-peers.ts')).plainPeers(now, services));
   if (damage.length > 0) rules.push(repair(now, damage, services, judgeVolume));
   rules.push(findPlace(now, memberAt, services), vote(now, services));
-  const look = async (wishesChange?: boolean) => {
-    // A look at a volume that hangs would hold up the probes and a stop.
-    while (!signal.aborted && !(await answers())) await waiting.pause(PAUSE_MS);
-    if (!signal.aborted) await lookAgain(now, services, wishesChange);
-  };
+  const look = (wishesChange?: boolean) => lookAgain(now, services, wishesChange);
   if (!(await decide(rules, services, look))) return undefined;
 
   // Signals that arrived meanwhile must be seen before anything is written or started.
@@ -126,7 +122,9 @@ async function takeVolume(
   if (hasErrors(found) || signal.aborted) return false;
   if (!isHeld) return true;
   await endpoint.open();
-  const isReleased = await decide([() => held(dataDir)], { ledger, waiting }, async () => undefined);
+  const isReleased = await decide([() => held(dataDir)], { ledger, waiting }, () =>
+    waiting.forVolumes([dataDir]),
+  );
   if (isReleased) waiting.say('this member is released');
   return isReleased;
 }

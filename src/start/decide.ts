@@ -1,6 +1,6 @@
 import type { StartServices, Wait } from './waiting.ts';
 
-export const PAUSE_MS = 1_000;
+const PAUSE_MS = 1_000;
 
 /** `looks` counts the looks since the first one. */
 export type Rule = (looks: number) => Said | Promise<Said>;

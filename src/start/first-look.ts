@@ -35,7 +35,7 @@ export async function firstLook(
   const { ensemble, distribution } = now.member.ready;
   const isOurs = now.look.record?.id === ensemble.myid;
   if (isOurs && !hasErrors(findings) && fullDirectories(settings).length > 0) {
-    for (const line of makeRoom(settings, distribution.release)) now.log.write('warn', line);
+    for (const line of await makeRoom(settings, distribution.release)) now.log.write('warn', line);
     now.look = readVolumeOf(now.member);
     findings = inspect();
   }

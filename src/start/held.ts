@@ -21,6 +21,5 @@ export function held(dataDir: string): Wait | undefined {
     remedy,
     isReady: false,
     found: [finding('ZK-VOLUME-050', { subject: `${dataDir}/${HOLD_FILE}`, problem: sentence, remedy })],
-    isAlone: true,
   };
 }

@@ -7,7 +7,7 @@ import { type Ensemble, quorumAddress } from '../ensemble/member.ts';
 import { type MyidOnDisk, myidFindings } from '../ensemble/myid.ts';
 import { type Finding, finding } from '../findings/finding.ts';
 import { loopbackOf } from '../health/address.ts';
-import { describeErrno, errorCode } from '../host/errno.ts';
+import { describeErrno, isAbsent } from '../host/errno.ts';
 import { nearestExisting, whyNotAccessible } from '../host/files/path-facts.ts';
 import { readText } from '../host/files/read-file.ts';
 import { isListening } from '../host/network/client-port.ts';
@@ -64,8 +64,7 @@ function readMyid(path: string): MyidOnDisk {
   try {
     return { kind: 'text', text: readText(path, 'latin1') };
   } catch (error) {
-    const isAbsent = ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '');
-    return isAbsent ? { kind: 'absent' } : { kind: 'unreadable', problem: describeErrno(error) };
+    return isAbsent(error) ? { kind: 'absent' } : { kind: 'unreadable', problem: describeErrno(error) };
   }
 }
 

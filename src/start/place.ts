@@ -1,12 +1,10 @@
 import { goneVoters } from '../admission/record.ts';
 import type { Member } from '../ensemble/member.ts';
-import { answersSoon } from '../host/volume/answers-soon.ts';
-import { readMembership } from '../host/volume/read-membership.ts';
+import { readMembershipLater } from '../host/volume/read-membership.ts';
 import { holds } from '../membership/configuration.ts';
 import { listedEnsemble } from '../membership/first-list.ts';
 import type { Place } from '../membership/place.ts';
 import type { Ready } from '../preparation/prepare.ts';
-import { membershipFolder } from '../render/zoo-cfg.ts';
 import type { ExtraConfig } from '../settings/kinds/extra-config.ts';
 import {
   isFresh,
@@ -50,13 +48,12 @@ export function placeOnVolume({ membership: { configuration } }: StartLook, myid
 
 export async function refreshPlace(now: MemberNow, memberAt: (place: Place) => StartMember): Promise<void> {
   const { settings, ensemble } = now.member.ready;
-  if (!(await answersSoon(membershipFolder(settings.dataDir)))) return;
-  const membership = readMembership(settings);
-  if (membership.kind !== 'committed') return;
-  now.look = { ...now.look, membership };
-  if (membership.configuration.version === now.member.committed?.version) return;
+  const { committed } = await readMembershipLater(settings);
+  if (committed === undefined) return;
+  now.look = { ...now.look, membership: { kind: 'committed', configuration: committed } };
+  if (committed.version === now.member.committed?.version) return;
   // The answer to the change that lets a member in may be lost, and the member be removed before it asks again.
-  if (holds(membership.configuration, ensemble.myid)) now.wasMember = true;
+  if (holds(committed, ensemble.myid)) now.wasMember = true;
   now.member = memberAt(placeOnVolume(now.look, ensemble.myid));
 }
 
@@ -71,10 +68,12 @@ export function whomToAsk({ member, look, wished }: StartFacts): readonly Member
 
 export async function lookAgain(
   now: StartFacts,
-  services: Pick<StartServices, 'ask' | 'look'>,
+  services: Pick<StartServices, 'ask' | 'look' | 'waiting'>,
   wishesChange?: boolean,
 ): Promise<void> {
   now.answers = await services.ask(whomToAsk(now), LATER_LOOK_MS, wishesChange);
+  const { dataDir, dataLogDir } = now.member.ready.settings;
+  await services.waiting.forVolumes([dataDir, dataLogDir]);
   now.look = services.look();
 }
 

@@ -97,7 +97,7 @@ function firstRecord({ member: { ready, self, name } }: StartFacts): MemberRecor
 
 /** Writes changes to the record beside a running server. If that fails, the log says so, and the server continues. Never rejects. */
 export function keepRecord(now: MemberNow, changes: Partial<MemberRecord>): Promise<void> {
-  return inTurn('record', async () => {
+  return inTurn('write', async () => {
     const { record } = now.look;
     if (record === undefined) return;
     try {

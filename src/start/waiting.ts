@@ -10,10 +10,11 @@ import { shortDigest } from '../host/digits.ts';
 import { describeErrno } from '../host/errno.ts';
 import { nearestExisting } from '../host/files/path-facts.ts';
 import { lookUpOwnName } from '../host/machine/own-name.ts';
-import { monotonicMs } from '../host/monotonic.ts';
+import { monotonicMs, within } from '../host/monotonic.ts';
 import { askNeighbours, askPeers } from '../host/network/ask-peers.ts';
 import type { Log } from '../host/output/log.ts';
 import { seldom } from '../host/output/seldom.ts';
+import { untilAnswering } from '../host/volume/in-turn.ts';
 import { takeConsent, volumeMark } from '../host/volume/own-files.ts';
 import { visible } from '../text/visible.ts';
 import { readVolumeOf, type StartLook, type StartMember } from './own-member.ts';
@@ -58,6 +59,18 @@ export class Waiting {
     this.#reason = reason;
     this.fact = { sentence, remedy, isReady, ...(kind && { kind }), sinceMs: since ?? sinceMs };
     this.#log(`${sentence}; ${remedy}`);
+  }
+
+  /** Before a look at them: one that hangs would hold up the probes and a stop. Rejects if the start is given up meanwhile. */
+  async forVolumes(directories: readonly string[]): Promise<void> {
+    for (const directory of directories) {
+      const answering = untilAnswering(directory);
+      while (!(await within(2_000, answering, false)) && !this.signal.aborted)
+        this.#log(
+          `${directory} does not answer, and this start waits for it; look at the volume and its node`,
+        );
+    }
+    this.signal.throwIfAborted();
   }
 
   end(): void {
@@ -116,14 +129,14 @@ const LOOK_AGAIN_MS = 15_000;
 export async function keepLooking(
   ledger: Ledger,
   waiting: Pick<Waiting, 'log' | 'signal' | 'pause'>,
-  { isStarting, answers }: { isStarting(): boolean; answers(): Promise<boolean> },
+  { isStarting, answers }: { isStarting(): boolean; answers(): Promise<unknown> },
 ): Promise<void> {
   const { log, signal } = waiting;
   for (let isLeft = true; isLeft || isStarting(); ) {
     await waiting.pause(LOOK_AGAIN_MS);
     if (signal.aborted) return;
     try {
-      if (await answers()) isLeft = await ledger.lookAgain();
+      isLeft = await answers().then(() => ledger.lookAgain());
     } catch (error) {
       log.write('warn', `the findings of the start are not looked at again: ${describeErrno(error)}`);
       return;

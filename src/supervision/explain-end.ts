@@ -14,7 +14,7 @@ import { ifPossible } from '../host/errno.ts';
 import { askJava } from '../host/machine/ask-java.ts';
 import { countOomKills, readMemory } from '../host/machine/cgroup.ts';
 import { isListening } from '../host/network/client-port.ts';
-import { answersSoon } from '../host/volume/answers-soon.ts';
+import { answersSoon } from '../host/volume/in-turn.ts';
 import { readFolder } from '../host/volume/read-volume.ts';
 import type { JvmExit, Reason } from '../lifecycle/reason.ts';
 import type { Prepared, Ready } from '../preparation/prepare.ts';
@@ -42,7 +42,7 @@ export async function explainEnd(
   const logged = readSevereErrors(settings);
   const isRefused = exit.status === REFUSED || life.hasGoneBack === true;
   // The volume may be why, so it is only read while it answers.
-  const isRead = (await answersSoon(settings.dataDir)) && (await answersSoon(settings.dataLogDir));
+  const isRead = await answersSoon(settings.dataDir, settings.dataLogDir);
   const overData = isRefused && isRead && now !== undefined ? await refusedOver(now, logged) : [];
   prepared?.ledger.report(overData);
   if (overData[0] !== undefined) return { ...reason, ...refusal(overData[0]) };

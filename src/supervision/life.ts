@@ -25,8 +25,10 @@ import { awaitAnswer } from './own-server.ts';
 import { runJvm, writeStart } from './run-jvm.ts';
 import { whileServing } from './serving.ts';
 
+type Prepare = (waiting: Waiting) => Promise<Prepared>;
+
 /** `Lifecycle` says what comes when, and it is done here. Returns the exit status; `pid1` is what is wrong with PID 1. */
-export async function live(prepare: () => Promise<Prepared>, pid1: string | undefined): Promise<number> {
+export async function live(prepare: Prepare, pid1: string | undefined): Promise<number> {
   const over = new AbortController();
   const { signal } = over;
   const context: LogContext = { myid: () => readyOf(life)?.ensemble.myid, role: undefined };
@@ -66,10 +68,10 @@ const LEVELS = { error: 'error', warning: 'warn', note: 'info' } as const;
 async function prepareMember(
   life: LifeNow,
   context: LogContext,
-  prepare: () => Promise<Prepared>,
+  prepare: Prepare,
 ): Promise<Budgets | Reason> {
   const { log, lifecycle, signal } = life;
-  const prepared = await prepare();
+  const prepared = await prepare(life.waiting);
   life.prepared = prepared;
   const { ledger, settings } = prepared;
   const { dataDir } = settings;

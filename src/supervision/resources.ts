@@ -1,24 +1,17 @@
+import { promises } from 'node:fs';
 import { finding } from '../findings/finding.ts';
 import type { Ledger } from '../findings/ledger.ts';
 import type { ResourceFacts, VolumeFact } from '../health/facts.ts';
 import { describeErrno } from '../host/errno.ts';
-import { deviceOf, isVolume, readFileSystem } from '../host/files/path-facts.ts';
+import { freeSpace, isVolume } from '../host/files/path-facts.ts';
 import { countThrottles, readMemory, usedMemory } from '../host/machine/cgroup.ts';
 import { monotonicMs } from '../host/monotonic.ts';
 import type { Log } from '../host/output/log.ts';
-import { answersSoon } from '../host/volume/answers-soon.ts';
-import { setAsideTimes } from '../host/volume/own-files.ts';
+import { countSetAside } from '../host/volume/own-files.ts';
 import { heldFiles, keepReserve, purgeNow, releaseReserve, reserveIn } from '../host/volume/room.ts';
 import type { Ready } from '../preparation/prepare.ts';
 import { MIB } from '../text/amounts.ts';
-import {
-  type FreeSpace,
-  fullInMs,
-  type Pressure,
-  pressureOf,
-  reserveBytes,
-  type VolumeSample,
-} from '../volume/space.ts';
+import { type FreeSpace, fullInMs, pressureOf, reserveBytes, type VolumeSample } from '../volume/space.ts';
 import { pauseOrEnd } from './beside.ts';
 
 const EVERY_MS = 10_000;
@@ -39,26 +32,28 @@ interface Around {
   readonly ledger: Ledger;
   readonly log: Pick<Log, 'write'>;
   /** What is free where a directory lies; a test gives its own. */
-  roomOf?(directory: string): FreeSpace;
+  roomOf?(directory: string): Promise<FreeSpace>;
 }
 
 const NOTHING = { count: 0, bytes: 0, newestBytes: 0 };
+const roomHere = (directory: string) => promises.statfs(directory).then(freeSpace);
 
 /** Purges early when room is short, and gives up the reserve when there is nearly none. */
-export function volumeWatch(ready: Ready, { ledger, log, roomOf = readFileSystem }: Around) {
+export async function volumeWatch(ready: Ready, { ledger, log, roomOf = roomHere }: Around) {
   const { settings, distribution, ensemble } = ready;
   const { dataDir, dataLogDir } = settings;
   const ofData: Volume = { name: 'data', directory: dataDir, samples: [] };
   const ofLog: Volume = { name: 'log', directory: dataLogDir, samples: [] };
-  const volumes = deviceOf(dataDir) === deviceOf(dataLogDir) ? [ofData] : [ofData, ofLog];
+  const isOne = (await promises.stat(dataDir)).dev === (await promises.stat(dataLogDir)).dev;
+  const volumes = isOne ? [ofData] : [ofData, ofLog];
   let files = { snapshots: NOTHING, logs: NOTHING, setAside: 0 };
   let lastPurgeMs: number | undefined;
 
-  const list = () => {
-    files = { ...heldFiles(settings, distribution.release), setAside: setAsideTimes(dataDir).length };
+  const list = async () => {
+    files = { ...(await heldFiles(settings, distribution.release)), setAside: await countSetAside(dataDir) };
   };
-  const sample = (volume: Volume, atMs: number): Pressure => {
-    const taken = { atMs, ...roomOf(volume.directory) };
+  const sample = async (volume: Volume, atMs: number) => {
+    const taken = { atMs, ...(await roomOf(volume.directory)) };
     volume.samples = [...volume.samples, taken].slice(-SAMPLES);
     return pressureOf({ ...taken, snapshotBytes: files.snapshots.newestBytes });
   };
@@ -70,13 +65,12 @@ export function volumeWatch(ready: Ready, { ledger, log, roomOf = readFileSystem
     const index = ensemble.members.filter(({ id }) => id < ensemble.myid).length;
     const wanted = reserveBytes(last.sizeBytes, index, settings.diskReserve);
     // One that was cut off in the middle of its making is made anew.
-    if (reserveIn(directory) >= wanted / 2) return;
+    if ((await reserveIn(directory)) >= wanted / 2) return;
     const { newestBytes: snapshotBytes } = files.snapshots;
     const left = { ...last, freeBytes: last.freeBytes - 2 * wanted, snapshotBytes };
     // On the disk of a container or a laptop, which is shared with everything else, it would help nobody.
-    if (pressureOf(left) !== 'ample' || !isVolume(directory)) return;
+    if (pressureOf(left) !== 'ample' || !isVolume(directory, await promises.realpath(directory))) return;
     try {
-      releaseReserve(directory);
       await keepReserve(directory, wanted);
     } catch (error) {
       volume.lacksReserve = true;
@@ -87,16 +81,16 @@ export function volumeWatch(ready: Ready, { ledger, log, roomOf = readFileSystem
   /** False if it is short all the same. */
   const keepRoom = async (volume: Volume, nowMs: number) => {
     const { directory } = volume;
-    let pressure = sample(volume, nowMs);
-    for (const purged of pressure === 'ample' ? [] : purgeNow(settings, distribution.release)) {
+    let pressure = await sample(volume, nowMs);
+    for (const purged of pressure === 'ample' ? [] : await purgeNow(settings, distribution.release)) {
       log.write('info', purged);
       lastPurgeMs = Date.now();
-      list();
-      pressure = sample(volume, nowMs);
+      await list();
+      pressure = await sample(volume, nowMs);
     }
-    if (pressure === 'full' && releaseReserve(directory)) {
+    if (pressure === 'full' && (await releaseReserve(directory))) {
       log.write('warn', `${directory} is nearly full: its reserve is released`);
-      pressure = sample(volume, nowMs);
+      pressure = await sample(volume, nowMs);
     }
     if (pressure === 'ample') await makeReserve(volume);
     else volume.lacksReserve = false;
@@ -105,8 +99,7 @@ export function volumeWatch(ready: Ready, { ledger, log, roomOf = readFileSystem
 
   /** @throws the system call's error */
   const look = async (nowMs = monotonicMs()) => {
-    for (const { directory } of volumes) if (!(await answersSoon(directory))) return;
-    list();
+    await list();
     const short: Volume[] = [];
     for (const volume of volumes) if (!(await keepRoom(volume, nowMs))) short.push(volume);
     const found = short.map(({ directory: subject }) =>

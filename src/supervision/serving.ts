@@ -1,10 +1,14 @@
+import { join } from 'node:path';
 import { sameVoters } from '../admission/voter-lists.ts';
+import { textLater } from '../host/files/read-later.ts';
 import { askPeers } from '../host/network/ask-peers.ts';
-import { answersSoon } from '../host/volume/answers-soon.ts';
-import { readVolume } from '../host/volume/read-volume.ts';
+import { inTurn } from '../host/volume/in-turn.ts';
+import { readMembershipLater } from '../host/volume/read-membership.ts';
+import { readVolumeLater } from '../host/volume/read-volume.ts';
 import type { Prepared } from '../preparation/prepare.ts';
-import { type MemberNow, readVolumeOf } from '../start/own-member.ts';
+import type { MemberNow } from '../start/own-member.ts';
 import { keepRecord } from '../start/record.ts';
+import { epochOf } from '../volume/epochs.ts';
 import { isEmpty } from '../volume/volume-facts.ts';
 import { has } from '../zookeeper/features.ts';
 import { readSrvr } from '../zookeeper/four-letter/answers.ts';
@@ -23,7 +27,7 @@ export async function whileServing(
   const beside = (what: string, task: () => unknown) => besideServer(what, now, task);
   // A full volume may be why a server never serves.
   const watching = beside('the watch over the volumes', async () => {
-    const watch = volumeWatch(ready, { ledger, log });
+    const watch = await volumeWatch(ready, { ledger, log });
     now.resources = watch.facts;
     await watch.run(signal);
   });
@@ -49,15 +53,23 @@ export async function whileServing(
   ]);
 }
 
-/** Meanwhile the JVM writes to the volume, so it is read once a second, and once the server serves: /status reports that. */
+/** Meanwhile the JVM writes to the volume, which /status reports: it is read once a second, and once the server serves. */
 async function untilServing(now: MemberNow): Promise<void> {
   const { settings } = now.member.ready;
+  const epochFile = join(now.look.contents.facts.data.path, 'currentEpoch');
   // Until it is written down, a stop leaves a volume that can only guess; so the first questions follow soon.
   await lookUntil(now.signal, { firstMs: 50, longestMs: 1_000 }, async (pauseMs) => {
     const srvr = readSrvr(await askOwnServer(settings, 'srvr'));
     const serves = srvr.serving && srvr.mode !== 'read-only';
-    const isDue = serves || pauseMs === 1_000;
-    if (isDue && (await answersSoon(settings.dataDir))) now.look = readVolumeOf(now.member);
+    if (!serves && pauseMs < 1_000) return false;
+    const epoch = epochOf({ currentEpoch: (await inTurn('read', () => textLater(epochFile))).trim() });
+    const { committed: configuration } = await readMembershipLater(settings);
+    // A server writes the epoch of its leader once it has all data (Learner.syncWithLeader).
+    if (serves || epoch > Math.max(0, now.look.epoch)) now.look = { ...now.look, data: 'served', epoch };
+    const membership = configuration
+      ? { kind: 'committed' as const, configuration }
+      : { kind: 'none' as const };
+    now.look = { ...now.look, membership };
     return serves;
   });
 }
@@ -70,9 +82,9 @@ export async function untilWritten(now: MemberNow): Promise<void> {
   const { settings, distribution } = now.member.ready;
   if (has(distribution.release, 'snapshotAtStart')) return;
   await lookUntil(now.signal, { firstMs: 50, longestMs: 1_000 }, async () => {
-    const isRead = (await answersSoon(settings.dataDir)) && (await answersSoon(settings.dataLogDir));
+    const reading = inTurn('read', () => readVolumeLater(settings, distribution.release));
     // What is not seen must not be claimed.
-    const isUnwritten = isRead && isEmpty(readVolume(settings, distribution.release)) ? true : undefined;
+    const isUnwritten = (await reading.then(isEmpty, () => false)) ? true : undefined;
     if (now.look.record?.isUnwritten !== isUnwritten) await keepRecord(now, { isUnwritten });
     return isUnwritten === undefined;
   });

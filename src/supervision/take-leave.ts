@@ -16,7 +16,6 @@ const API_SHARE = 0.6;
 export async function takeLeave(now: MemberNow, ms: number): Promise<void> {
   const { log } = now;
   const signal = AbortSignal.any([now.signal, AbortSignal.timeout(ms)]);
-  await now.refresh?.();
   const { ready } = now.member;
   if (ready.settings.membership === 'static' || !(await goesForGood(now, ms * API_SHARE)))
     return untilOthersSuffice(now, signal);

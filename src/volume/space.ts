@@ -1,5 +1,4 @@
 import { MIB } from '../text/amounts.ts';
-import { type FileHead, isPassedOver } from './file-head.ts';
 import type { DataFile, VolumeFacts } from './volume-facts.ts';
 
 export interface FreeSpace {
@@ -59,21 +58,10 @@ const LEAST_KEPT = 3;
 
 /**
  * Exactly what ZooKeeper's own purge would remove (PurgeTxnLog.purgeOlderSnapshots, FileTxnLog.getLogFiles): snapshots older than
- * the oldest of the newest `keep` that are whole, and logs that end before that one begins, by path; nothing where fewer are whole. `head`
- * gives the ends of a file, undefined for one that cannot be read.
+ * the oldest of the newest `keep` that are whole, and logs that end before that one begins, by path; nothing where fewer are whole.
  */
-export function purgeable(
-  { data, log }: VolumeFacts,
-  { keep, head }: { readonly keep: number; head(file: DataFile): FileHead | undefined },
-) {
-  const wanted = Math.max(LEAST_KEPT, keep);
-  const whole: DataFile[] = [];
-  for (const file of data.snapshots) {
-    if (whole.length === wanted) break;
-    const ends = head(file);
-    if (ends !== undefined && !isPassedOver(ends)) whole.push(file);
-  }
-  const oldest = whole.at(-1)?.zxid;
+export function purgeable({ data, log }: VolumeFacts, whole: readonly DataFile[], keep: number) {
+  const oldest = whole.slice(0, Math.max(LEAST_KEPT, keep)).at(-1)?.zxid;
   // ZooKeeper's own purge would continue with fewer whole snapshots. An early purge does not take this risk.
   if (oldest === undefined || whole.length < LEAST_KEPT) return { snapshots: [], logs: [] };
   // The newest first: the log in which the oldest snapshot that stays begins.

@@ -11,6 +11,8 @@ const OPENS =
 /** What may, and what for. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'host/files/read-file.ts': ['readFileSync', 'openSync', 'createReadStream', 'readdirSync'],
+  'host/files/read-later.ts': ['readdir'],
+  'host/volume/room.ts': ['writeFile'],
   'host/files/hand-over.ts': ['openSync', 'chownSync'],
   // Locked and signed, never waited for.
   'host/volume/lock-file.ts': ['openSync'],

@@ -1,8 +1,7 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { execaSync } from 'execa';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { hangingVariables, makeHangingLibrary } from '../../scripts/local-ensemble/hanging-volume.ts';
 import { startContainer } from './container.ts';
 import { memberOf, threeMembers, volumeWithData } from './members.ts';
@@ -15,11 +14,9 @@ const broken = (name: string) => ({
 });
 
 it('a server goes on where what watches it fails, and the log says what', async () => {
-  const container = startContainer({ mode: 'standalone' }, broken('fs.statfsSync'));
+  const container = startContainer({ mode: 'standalone' }, broken('fs/promises.statfs'));
   await container.serves();
-  await container.says(
-    /WARN .*the watch over the volumes has failed: statfsSync is broken; ZooKeeper goes on/,
-  );
+  await container.says(/WARN .*the watch over the volumes has failed: statfs is broken; ZooKeeper goes on/);
   await expect.poll(() => container.get('/livez')).toMatchObject({ status: 200 });
   const { exitCode, reason } = await container.stop();
   expect([exitCode, reason]).toEqual([0, expect.stringContaining('SIGTERM')]);
@@ -38,42 +35,67 @@ it('a stop goes on where waiting for the others fails', async () => {
 
 const hasCompiler = execaSync('cc', ['--version'], { reject: false }).exitCode === 0;
 
-it.skipIf(!hasCompiler).each(['TERM', 'the end of the JVM'])(
-  'a volume that does not answer any more holds up no probe, no scrape and not the reason of %s',
-  async (what) => {
+describe.skipIf(!hasCompiler)('a volume that hangs', () => {
+  /** Variables of a member whose paths that begin so hang, once `hang` is called. */
+  function volumeThatHangs(part = '', variable = 'ZK_DATA_DIR') {
     const [volume, sign] = [temporaryFolder(), join(temporaryFolder(), 'hangs')];
     const library = makeHangingLibrary(temporaryFolder());
-    const hanging = hangingVariables('path' in library ? library.path : '', { volume, sign });
-    const container = startContainer({ mode: 'standalone' }, { ZK_DATA_DIR: volume, ...hanging });
-    const jvm = await container.runs();
-    await container.serves();
-    // A look at the volume that has begun cannot be given up; the next one is ten seconds away.
-    await expect.poll(async () => (await container.get('/metrics')).body).toContain('volume_free');
-    writeFileSync(sign, '');
-    for (const path of ['/metrics', '/status', '/livez', '/startupz', '/readyz'])
-      await expect.poll(() => container.get(path)).toMatchObject({ status: 200 });
-    const isStop = what === 'TERM';
-    process.kill(...((isStop ? [container.pid, 'SIGTERM'] : [jvm, 'SIGKILL']) as [number, string]));
-    const { exitCode, reason } = await container.ended();
-    expect([exitCode, reason]).toEqual(
-      isStop ? [0, expect.stringContaining('SIGTERM')] : [137, expect.stringContaining('SIGKILL')],
-    );
-  },
-);
+    const hanging = hangingVariables('path' in library ? library.path : '', { volume: volume + part, sign });
+    const env = { [variable]: volume, ...hanging };
+    return { env, volume, hang: () => writeFileSync(sign, ''), heal: () => rmSync(sign) };
+  }
 
-it.skipIf(!hasCompiler)(
-  'a volume that does not answer any more holds up no probe and no stop of a member that waits',
-  async () => {
-    const [volume, sign] = [temporaryFolder(), join(temporaryFolder(), 'hangs')];
-    const library = makeHangingLibrary(temporaryFolder());
-    const hanging = hangingVariables('path' in library ? library.path : '', { volume, sign });
-    const member = memberOf(await threeMembers(), { ZK_DATA_DIR: volume, ...hanging });
-    const container = startContainer({}, member);
+  // The kernel answers for a directory from its cache, long after the disk has gone.
+  it.each([
+    ['SIGTERM', 0, ''],
+    ['SIGKILL', 137, ''],
+    ['SIGTERM', 0, '/version-2/'],
+    ['SIGTERM', 0, '/conf'],
+    ['SIGTERM', 0, '/zk-entrypoint.'],
+  ])(
+    'holds up no probe, no scrape and not the reason of %s, status %d: data%s',
+    async (signal, status, part) => {
+      const { env, hang } = volumeThatHangs(part);
+      const container = startContainer({ mode: 'standalone' }, env);
+      const jvm = await container.runs();
+      hang();
+      await container.says(/ZooKeeper answers/);
+      for (const path of ['/metrics', '/status', '/livez', '/startupz', '/readyz'])
+        await expect.poll(() => container.get(path)).toMatchObject({ status: 200 });
+      process.kill(signal === 'SIGTERM' ? container.pid : jvm, signal);
+      const { exitCode, reason } = await container.ended();
+      expect([exitCode, reason]).toEqual([status, expect.stringContaining(signal)]);
+    },
+  );
+
+  it('holds up no probe and no stop of a member that waits', async () => {
+    const { env, hang } = volumeThatHangs();
+    const container = startContainer({}, memberOf(await threeMembers(), env));
     await container.waitsFor(/./);
-    writeFileSync(sign, '');
-    // Longer than from one look to the next.
-    await sleep(3_000);
+    hang();
+    await container.says(/does not answer, and this start waits/);
     expect(await container.get('/livez')).toMatchObject({ status: 200 });
     expect(await container.stop()).toMatchObject({ exitCode: 0 });
-  },
-);
+  });
+
+  it.each(['ZK_DATA_DIR', 'ZK_DATA_LOG_DIR', 'ZOO_DATA_DIR'])(
+    'before the start is named, and a stop is heard: %s',
+    async (variable) => {
+      const { env, hang, volume } = volumeThatHangs('', variable);
+      hang();
+      const container = startContainer({}, env);
+      await container.says(new RegExp(`${volume} does not answer`));
+      expect(await container.stop()).toMatchObject({ exitCode: 0 });
+    },
+  );
+
+  it('is used as soon as it answers', async () => {
+    const { env, hang, heal } = volumeThatHangs();
+    hang();
+    const container = startContainer({ mode: 'standalone' }, env);
+    await container.says(/does not answer/);
+    heal();
+    await container.serves();
+    expect(await container.stop()).toMatchObject({ exitCode: 0 });
+  });
+});

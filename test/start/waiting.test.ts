@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import type { Peer } from '../../src/admission/peer.ts';
 import type { Member } from '../../src/ensemble/member.ts';
@@ -33,10 +34,9 @@ it('is asked again of those that are there and were too busy, and the rest keep 
   expect(modes).toEqual(['follower', 'leader', 'follower']);
 });
 
-it('the findings of a start are looked at again only while the volume answers', async () => {
+it('the findings of a start are looked at again only once the volume answers', async () => {
   const ledger = new Ledger({ strict: false, ignoredFindings: [] });
   const found = [finding('ZK-VOLUME-026', { subject: 'x', problem: 'y', remedy: 'z' })];
-  const answers = [false, false, true];
   const seen: (boolean | undefined)[] = [];
   let asked: boolean | undefined;
   ledger.found('volume', found, () => {
@@ -51,8 +51,7 @@ it('the findings of a start are looked at again only while the volume answers', 
   await keepLooking(ledger, waiting, {
     isStarting: () => false,
     answers: async () => {
-      asked = answers.shift();
-      return asked === true;
+      asked = await setImmediate(true);
     },
   });
   expect(seen).toEqual([true]);

@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Ledger } from '../../src/findings/ledger.ts';
@@ -12,7 +12,7 @@ import { temporaryFolder } from '../process/run.ts';
 const MIB = 1_048_576;
 
 /** The watch of a member on a volume of 1,000 MiB, and every code that its ledger has told. */
-function watched() {
+async function watched() {
   const folder = temporaryFolder();
   const variables = { ZK_DATA_DIR: folder, ZK_DATA_LOG_DIR: folder };
   const { settings } = readSettings({ variables, files: new Map() });
@@ -25,20 +25,20 @@ function watched() {
     distribution: { release: parseRelease('3.9.6') },
   } as unknown as Ready;
   let freeBytes = 0;
-  const watch = volumeWatch(ready, {
+  const watch = await volumeWatch(ready, {
     ledger,
     log: { write: () => undefined },
-    roomOf: () => ({ freeBytes, sizeBytes: 1_000 * MIB }),
+    roomOf: async () => ({ freeBytes, sizeBytes: 1_000 * MIB }),
   });
   const look = (freeMib: number, atMs = 0) => {
     freeBytes = freeMib * MIB;
     return watch.look(atMs);
   };
-  return { look, told, ledger, watch, reserve: join(folder, RESERVE_FILE) };
+  return { look, told, ledger, watch, data: join(folder, 'version-2'), reserve: join(folder, RESERVE_FILE) };
 }
 
 it('little room is reported once, until there is more', async () => {
-  const { look, told, ledger } = watched();
+  const { look, told, ledger } = await watched();
   await look(900);
   expect(told).toEqual([]);
   for (const free of [90, 60, 5, 4]) await look(free);
@@ -48,7 +48,7 @@ it('little room is reported once, until there is more', async () => {
 });
 
 it('the reserve is given up when the volume is nearly full, and not when there is little room', async () => {
-  const { look, reserve } = watched();
+  const { look, reserve } = await watched();
   writeFileSync(reserve, 'x');
   await look(90);
   expect(existsSync(reserve)).toBe(true);
@@ -56,8 +56,17 @@ it('the reserve is given up when the volume is nearly full, and not when there i
   expect(existsSync(reserve)).toBe(false);
 });
 
+it('an early purge keeps three snapshots that are whole', async () => {
+  const { look, data } = await watched();
+  mkdirSync(data);
+  for (const zxid of [1, 2, 3, 4, 5])
+    writeFileSync(join(data, `snapshot.${zxid}`), `ZKSN01234567${zxid === 4 ? '' : '\0\0\0\x01/'}`);
+  await look(90);
+  expect(readdirSync(data).toSorted()).toEqual([2, 3, 4, 5].map((zxid) => `snapshot.${zxid}`));
+});
+
 it('the time until the volume is full is predicted', async () => {
-  const { look, watch } = watched();
+  const { look, watch } = await watched();
   for (const [free, atMs] of [
     [1_000, 0],
     [900, 50_000],

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { FileHead } from '../../src/volume/file-head.ts';
 import { fullInMs, pressureOf, purgeable, reserveBytes } from '../../src/volume/space.ts';
-import { type DataFile, dataFolder } from '../../src/volume/volume-facts.ts';
+import { dataFolder } from '../../src/volume/volume-facts.ts';
 
 const MIB = 1_048_576;
 const GIB = 1_024 * MIB;
@@ -68,19 +67,10 @@ describe('how short the space is', () => {
 });
 
 describe('what a purge may remove', () => {
-  const SEALED = new Uint8Array([0, 0, 0, 1, 0x2f]);
-  const head =
-    (damaged: readonly string[]) =>
-    (file: DataFile): FileHead => ({
-      file,
-      path: file.name,
-      bytes: 100,
-      head: new Uint8Array(16),
-      tail: damaged.includes(file.name) ? new Uint8Array(5) : SEALED,
-    });
   const of = (names: readonly string[], damaged: readonly string[] = [], keep = 3) => {
     const folder = dataFolder('v', names);
-    const { snapshots, logs } = purgeable({ data: folder, log: folder }, { keep, head: head(damaged) });
+    const whole = folder.snapshots.filter(({ name }) => !damaged.includes(name));
+    const { snapshots, logs } = purgeable({ data: folder, log: folder }, whole, keep);
     return [...snapshots, ...logs].map((path) => path.slice(2)).toSorted();
   };
   const FIVE = ['snapshot.5', 'snapshot.15', 'snapshot.25', 'snapshot.35', 'snapshot.45'];

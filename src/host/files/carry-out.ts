@@ -5,6 +5,7 @@ import {
   fsyncSync,
   mkdirSync,
   openSync,
+  promises,
   renameSync,
   rmSync,
   statSync,
@@ -87,8 +88,7 @@ export function replaceNow(path: string, content: string, mode: number): void {
 
 /** The same on a thread of libuv: beside a running server, a volume that hangs must hold up nothing else. Rejects with WriteFailure. */
 export async function replaceLater(path: string, content: string, mode: number): Promise<void> {
-  // No start waits for this module, which takes some milliseconds to load.
-  const { chmod, open, rename, rm, writeFile } = process.getBuiltinModule('node:fs/promises');
+  const { chmod, open, rename, rm, writeFile } = promises;
   const temporary = temporaryFor(path);
   try {
     await rm(temporary, { force: true });

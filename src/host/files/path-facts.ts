@@ -1,4 +1,12 @@
-import { accessSync, existsSync, realpathSync, type Stats, statfsSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  existsSync,
+  realpathSync,
+  type Stats,
+  type StatsFs,
+  statfsSync,
+  statSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import type { Settings } from '../../settings/table.ts';
 import { type Mount, mountOf, readMounts } from '../../volume/mounts.ts';
@@ -32,13 +40,12 @@ export function realPath(directory: string): string {
   return realpathSync(nearestExisting(directory));
 }
 
-export function deviceOf(directory: string): number {
-  return statSync(nearestExisting(directory)).dev;
+export function readFileSystem(directory: string) {
+  return freeSpace(statfsSync(nearestExisting(directory)));
 }
 
-/** What is free of that file system, by statfs(2). One that makes inodes as they are needed, such as btrfs, counts none. */
-export function readFileSystem(directory: string) {
-  const { bavail, blocks, bsize, files, ffree } = statfsSync(nearestExisting(directory));
+/** By statfs(2). A file system that makes inodes as they are needed, such as btrfs, counts none. */
+export function freeSpace({ bavail, blocks, bsize, files, ffree }: StatsFs) {
   return {
     freeBytes: bavail * bsize,
     sizeBytes: blocks * bsize,
@@ -56,8 +63,8 @@ export function mounts(): Mount[] {
   return readMounts(readTextIfPossible('/proc/self/mountinfo') ?? '');
 }
 
-export function isVolume(directory: string): boolean {
-  return (mountOf(mounts(), realPath(directory))?.point ?? '/') !== '/';
+export function isVolume(directory: string, real = realPath(directory)): boolean {
+  return (mountOf(mounts(), real)?.point ?? '/') !== '/';
 }
 
 export function markOf(path: string): string | undefined {

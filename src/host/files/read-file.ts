@@ -15,7 +15,7 @@ import {
 import type { FileText } from '../../settings/read-row.ts';
 import { formatSize } from '../../text/amounts.ts';
 import type { ReadAt } from '../../volume/logs.ts';
-import { describeErrno, errorCode, ifPossible } from '../errno.ts';
+import { describeErrno, errorCode, ifPossible, isAbsent } from '../errno.ts';
 
 /** The most that is read of a file at once: many times more than a ConfigMap, a key store or a list of mounts has. */
 const MOST_BYTES = 16_777_216;
@@ -158,8 +158,7 @@ export function listFolder(path: string, keep: (name: string) => boolean = () =>
   try {
     return readdirSync(path, { withFileTypes: true }).filter(({ name }) => keep(name));
   } catch (error) {
-    // If the parent is not a directory, nothing exists below it. The check of the parent reports that.
-    if (['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '')) return [];
+    if (isAbsent(error)) return [];
     throw error;
   }
 }

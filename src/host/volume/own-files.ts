@@ -1,12 +1,13 @@
 import { constants, existsSync, mkdirSync, renameSync, rmSync, statSync, unlinkSync, watch } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseRecord, RECORD_FILE, type RecordOnDisk } from '../../admission/record.ts';
-import { describeErrno, errorCode, ifPossible } from '../errno.ts';
+import { describeErrno, errorCode, ifPossible, isAbsent } from '../errno.ts';
 import { attempt, makeDirectory, replaceNow, syncFolder, WriteFailure } from '../files/carry-out.ts';
 import { type DataDirs, whyNotAccessible } from '../files/path-facts.ts';
 import { listFolder, readText, readTextIfPossible } from '../files/read-file.ts';
+import { namesLater } from '../files/read-later.ts';
 import { barredFinding } from './look-at-volume.ts';
-import { releaseReserve } from './room.ts';
+import { RESERVE_FILE } from './room.ts';
 
 export function readRecord(dataDir: string): { readonly disk: RecordOnDisk; readonly text: string } {
   const path = join(dataDir, RECORD_FILE);
@@ -14,8 +15,8 @@ export function readRecord(dataDir: string): { readonly disk: RecordOnDisk; read
     const text = readText(path);
     return { disk: parseRecord(text), text };
   } catch (error) {
-    const code = errorCode(error) ?? '';
-    if (['ENOENT', 'ENOTDIR'].includes(code)) return { disk: { kind: 'absent' }, text: '' };
+    const code = errorCode(error);
+    if (isAbsent(error)) return { disk: { kind: 'absent' }, text: '' };
     const words = code === 'EACCES' ? barredFinding(path, code) : { problem: describeErrno(error) };
     return { disk: { ...words, kind: 'unreadable' }, text: '' };
   }
@@ -72,7 +73,8 @@ export function leaveHold(dataDir: string, reason: string): void {
     leave();
   } catch (error) {
     const isFull = error instanceof WriteFailure && /^(ENOSPC|EDQUOT)$/.test(error.why ?? '');
-    if (!isFull || !releaseReserve(dataDir)) throw error;
+    if (!isFull) throw error;
+    rmSync(join(dataDir, RESERVE_FILE), { force: true });
     leave();
   }
 }
@@ -122,6 +124,10 @@ function listSetAside(directory: string): string[] {
 /** When damaged data was set aside in this directory, oldest first, in epoch milliseconds. */
 export function setAsideTimes(dataDir: string): readonly number[] {
   return listSetAside(dataDir).map((name) => Date.parse(name.replace(TIME, '$1T$2:$3:$4Z')));
+}
+
+export async function countSetAside(dataDir: string): Promise<number> {
+  return (await namesLater(join(dataDir, SET_ASIDE))).filter((name) => TIME.test(name)).length;
 }
 
 function timeName(now: Date): string {

@@ -6,6 +6,8 @@ import { describeErrno, errorCode } from '../errno.ts';
 import { attempt } from '../files/carry-out.ts';
 import type { DataDirs } from '../files/path-facts.ts';
 import { listFolder, readText, readTextIfPossible } from '../files/read-file.ts';
+import { namesLater, textLater } from '../files/read-later.ts';
+import { inTurn } from './in-turn.ts';
 import { barredFinding } from './look-at-volume.ts';
 
 export type MembershipOnVolume =
@@ -22,7 +24,6 @@ export type MembershipOnVolume =
 
 /** The name of a configuration that a server committed (QuorumPeer.makeDynamicConfigFilename), or that a joining member got from peers. */
 const VERSIONED = /^(?:zoo\.cfg\.dynamic|heard)\.([0-9a-f]{1,16})$/;
-const COMMITTED = 'zoo.cfg.dynamic';
 const NEXT = 'zoo.cfg.dynamic.next';
 
 /**
@@ -33,26 +34,44 @@ export function readMembership({ dataDir }: Pick<DataDirs, 'dataDir'>): Membersh
   const folder = membershipFolder(dataDir);
   let path = folder;
   try {
-    const [newest] = versionedFiles(folder);
+    const [newest] = versioned(folder);
     if (newest === undefined) return { kind: 'none' };
-    path = join(folder, newest.name);
-    const reading = readConfiguration(readText(path), newest.version);
-    if (reading.kind === 'strange')
-      return { kind: 'strange', path, problem: `has a line that is not supported: "${reading.line}"` };
-    const isOnVolume = newest.name.startsWith(`${COMMITTED}.`);
-    return { kind: 'committed', configuration: { ...reading.configuration, isOnVolume } };
+    path = newest.path;
+    return membershipIn(newest, readText(path));
   } catch (error) {
     const words = errorCode(error) === 'EACCES' ? barredFinding(path, 'EACCES') : undefined;
     return { problem: describeErrno(error), ...words, kind: 'strange', path };
   }
 }
 
-/** Names with versions, the newest first. A first start has version 0. */
-function versionedFiles(folder: string): { readonly name: string; readonly version: bigint }[] {
-  return listFolder(folder, (name) => VERSIONED.test(name))
-    .map(({ name }) => ({ name, version: BigInt(`0x${VERSIONED.exec(name)?.[1]}`) }))
+/** The same beside a server. `proposed` is the version of the last change that it has seen, until it takes that up. */
+export function readMembershipLater({ dataDir }: Pick<DataDirs, 'dataDir'>) {
+  const folder = membershipFolder(dataDir);
+  return inTurn('read', async () => {
+    const [newest] = versioned(folder, await namesLater(folder));
+    const committed = newest && membershipIn(newest, await textLater(newest.path)).configuration;
+    return { committed, proposed: versionIn(await textLater(join(folder, NEXT))) };
+  });
+}
+
+function membershipIn({ path, version, isOnVolume }: Versioned, text: string): MembershipOnVolume {
+  const reading = readConfiguration(text, version);
+  return reading.kind === 'strange'
+    ? { kind: 'strange', path, problem: `has a line that is not supported: "${reading.line}"` }
+    : { kind: 'committed', configuration: { ...reading.configuration, isOnVolume } };
+}
+
+type Versioned = ReturnType<typeof versioned>[number];
+
+/** Files with versions, the newest first. A first start has version 0. */
+function versioned(folder: string, names = listFolder(folder).map(({ name }) => name)) {
+  return names
+    .map((name) => {
+      const version = BigInt(`0x${VERSIONED.exec(name)?.[1] ?? 0}`);
+      return { name, path: join(folder, name), version, isOnVolume: name.startsWith('zoo.cfg') };
+    })
     .filter(({ version }) => version > 0n)
-    .sort((one, other) => Number(other.version - one.version) || (one.name.startsWith(COMMITTED) ? -1 : 1));
+    .sort((one, other) => Number(other.version - one.version) || (one.isOnVolume ? -1 : 1));
 }
 
 /** ZooKeeper keeps the file of every change. The last few show what has happened. */
@@ -64,10 +83,10 @@ const KEPT = 5;
  */
 export function tidyMembership({ dataDir }: DataDirs, committed: CommittedConfiguration | undefined): void {
   const folder = membershipFolder(dataDir);
-  const proposed = proposedVersion({ dataDir });
+  const proposed = versionIn(readTextIfPossible(join(folder, NEXT)));
   const isPast = committed !== undefined && proposed !== undefined && proposed <= committed.version;
   const joining = listFolder(folder, (name) => name.startsWith('joining.'));
-  remove(folder, [...versionedFiles(folder).slice(KEPT), ...joining, ...(isPast ? [{ name: NEXT }] : [])]);
+  remove(folder, [...versioned(folder).slice(KEPT), ...joining, ...(isPast ? [{ name: NEXT }] : [])]);
 }
 
 /** Removes all of them, so that the list of the settings decides again. @throws WriteFailure */
@@ -84,8 +103,7 @@ function remove(folder: string, files: readonly { readonly name: string }[]): vo
     attempt(path, () => rmSync(path, { force: true }));
 }
 
-/** Of the last change that the server has seen and not taken up. It stands in the file (QuorumPeerConfig.writeDynamicConfig). */
-export function proposedVersion({ dataDir }: Pick<DataDirs, 'dataDir'>): bigint | undefined {
-  const text = readTextIfPossible(join(membershipFolder(dataDir), NEXT));
-  return readConfiguration(text ?? '').configuration?.version;
+/** A proposal has its version in the file (QuorumPeerConfig.writeDynamicConfig). */
+function versionIn(text = ''): bigint | undefined {
+  return readConfiguration(text).configuration?.version;
 }

@@ -5,6 +5,7 @@ import type { Release } from '../../zookeeper/release.ts';
 import { describeErrno, ifPossible } from '../errno.ts';
 import { type DataDirs, mounts } from '../files/path-facts.ts';
 import { listFolder } from '../files/read-file.ts';
+import { namesLater } from '../files/read-later.ts';
 
 /** The folder in dataDir and dataLogDir that ZooKeeper keeps its data in (FileTxnSnapLog.VERSION). */
 const VERSION = 'version-2';
@@ -13,6 +14,12 @@ const VERSION = 'version-2';
 export function readVolume({ dataDir, dataLogDir }: DataDirs, release: Release): VolumeFacts {
   const data = readFolder(dataDir, release);
   return { data, log: dataLogDir === dataDir ? data : readFolder(dataLogDir, release) };
+}
+
+/** The same beside a server. @throws the system call's error */
+export async function readVolumeLater({ dataDir, dataLogDir }: DataDirs, release: Release) {
+  const read = async (path: string) => dataFolder(path, await namesLater(path), release);
+  return { data: await read(join(dataDir, VERSION)), log: await read(join(dataLogDir, VERSION)) };
 }
 
 /** The names in `version-2` below one directory that this release reads, or without one the newest. */

@@ -1,11 +1,11 @@
-import { carryOut, replaceLater } from '../../host/files/carry-out.ts';
-import { answersSoon } from '../../host/volume/answers-soon.ts';
-import { readMembership } from '../../host/volume/read-membership.ts';
-import { type CommittedConfiguration, configurationInConf } from '../../membership/configuration.ts';
-import { keptConfiguration, membershipFolder } from '../../render/zoo-cfg.ts';
+import { replaceLater } from '../../host/files/carry-out.ts';
+import { inTurn } from '../../host/volume/in-turn.ts';
+import { readMembershipLater } from '../../host/volume/read-membership.ts';
+import { configurationInConf } from '../../membership/configuration.ts';
+import type { RenderedFile } from '../../render/plan-input.ts';
+import { keptConfiguration } from '../../render/zoo-cfg.ts';
 import type { Settings } from '../../settings/table.ts';
 import type { MemberNow } from '../../start/own-member.ts';
-import type { Exchange } from '../../zookeeper/four-letter/exchange.ts';
 import { pauseOrEnd } from '../beside.ts';
 import { askOwnServer } from '../own-server.ts';
 
@@ -28,8 +28,9 @@ export async function keepCommittedOnVolume(
   pause: typeof pauseOrEnd = pauseOrEnd,
 ): Promise<void> {
   const missing = async () => {
-    const answer = await ask();
-    return (await answersSoon(membershipFolder(settings.dataDir))) ? missingOn(settings, answer) : undefined;
+    const inUse = configurationInConf(await ask());
+    const { committed } = await readMembershipLater(settings);
+    return inUse !== undefined && (committed?.version ?? 0n) < inUse.version ? inUse : undefined;
   };
   for (let said = ''; !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
     if ((await missing()) === undefined) {
@@ -42,7 +43,7 @@ export async function keepCommittedOnVolume(
     const version = configuration.version.toString(16);
     let sentence = `the server has not written the committed configuration ${version}: it is written now`;
     try {
-      carryOut({ directories: [], files: [keptConfiguration(settings, configuration)] });
+      await write(keptConfiguration(settings, configuration));
       void refresh?.();
     } catch (error) {
       sentence = `the committed configuration ${version} is not on the volume: ${(error as Error).message}`;
@@ -52,20 +53,14 @@ export async function keepCommittedOnVolume(
   }
 }
 
-/** The configuration that the server uses and the volume lacks; undefined if none is missing, or if the server does not answer. */
-function missingOn(settings: OnVolume, answer: Exchange): CommittedConfiguration | undefined {
-  const inServer = configurationInConf(answer);
-  const { kind, configuration } = readMembership(settings);
-  const isOlder = inServer !== undefined && (configuration?.version ?? 0n) < inServer.version;
-  return kind !== 'strange' && isOlder ? inServer : undefined;
-}
-
 /** For earlier releases (linesWithClientPorts). ZooKeeper writes that file at each change and start, and reads it at a start. */
 export async function addClientPorts(settings: OnVolume): Promise<void> {
-  if (!(await answersSoon(membershipFolder(settings.dataDir)))) return;
-  const { configuration } = readMembership(settings);
-  if (configuration === undefined || configuration.hasClientPorts) return;
-  const { path, content, mode } = keptConfiguration(settings, configuration, 'zoo.cfg.dynamic');
+  const { committed } = await readMembershipLater(settings);
+  if (committed === undefined || committed.hasClientPorts) return;
   // Without it this release starts all the same.
-  await replaceLater(path, content, mode).catch(() => undefined);
+  await write(keptConfiguration(settings, committed, 'zoo.cfg.dynamic')).catch(() => undefined);
+}
+
+function write({ path, content, mode }: RenderedFile): Promise<void> {
+  return inTurn('write', () => replaceLater(path, content, mode));
 }

@@ -1,6 +1,5 @@
 import { watch } from 'node:fs';
-import { answersSoon } from '../../host/volume/answers-soon.ts';
-import { proposedVersion } from '../../host/volume/read-membership.ts';
+import { readMembershipLater } from '../../host/volume/read-membership.ts';
 import { changeOfNothing } from '../../membership/change.ts';
 import { configurationInConf } from '../../membership/configuration.ts';
 import { membershipFolder } from '../../render/zoo-cfg.ts';
@@ -32,8 +31,8 @@ export function watchCommitted(now: MemberNow): Promise<never> {
  */
 async function hasCaughtUp(now: MemberNow): Promise<boolean> {
   const { settings } = now.member.ready;
-  if (!(await answersSoon(membershipFolder(settings.dataDir)))) return false;
-  if ((proposedVersion(settings) ?? 0n) <= (now.member.committed?.version ?? 0n)) return true;
+  const { committed, proposed = 0n } = await readMembershipLater(settings);
+  if (proposed <= (committed?.version ?? 0n)) return true;
   // In this order: a server uses a configuration before its tree has it.
   const read = await readThrough(now);
   const inUse = configurationInConf(await askOwnServer(settings, 'conf'));

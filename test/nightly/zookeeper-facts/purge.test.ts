@@ -17,7 +17,7 @@ const random = (below: number) => Math.floor(Math.random() * below);
 const names = (kind: string, count: number) =>
   Array.from({ length: count }, () => `${kind}.${random(64).toString(16)}${ENDS[random(ENDS.length)]}`);
 
-it('a purge before its time removes exactly what PurgeTxnLog of ZooKeeper removes', () => {
+it('a purge before its time removes exactly what PurgeTxnLog of ZooKeeper removes', async () => {
   for (let round = 0; round < ROUNDS; round += 1) {
     const keep = 3 + random(3);
     const snapshots = names('snapshot', 4 + random(12));
@@ -37,7 +37,7 @@ it('a purge before its time removes exactly what PurgeTxnLog of ZooKeeper remove
     const whole = new Set(snapshots.filter((name) => !damaged.has(name))).size;
     // What a start has set aside goes too (setAsideSnapshots).
     if (whole >= 3) writeFileSync(join(theirs, 'version-2/snapshot.unusable.5'), '');
-    purgeNow({ dataDir: ours, dataLogDir: ours, snapRetainCount: keep }, release);
+    await purgeNow({ dataDir: ours, dataLogDir: ours, snapRetainCount: keep }, release);
     const java = ['-cp', `${testHome()}/lib/*:${testHome()}/*`, 'org.apache.zookeeper.server.PurgeTxnLog'];
     execFileSync(join(testJavaHome(), 'bin/java'), [...java, theirs, '-n', String(keep)], {
       stdio: 'ignore',
