@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from './run.ts';
 
 const pathOf = (name: string) => join(import.meta.dirname, `../../dist/${name}`);
 const bundle = (name: string) => readFileSync(pathOf(`${name}.cjs`), 'utf8');
@@ -76,5 +77,37 @@ describe('what a container runs', () => {
     expect(slow.filter((name) => loaded.includes(name))).toEqual([]);
     // A control: what it does need is in the list that is looked at.
     expect(loaded).toContain('child_process');
+  });
+});
+
+describe('compiled code', () => {
+  /** A bundle that prints a word, after its first run. */
+  function ranOnce() {
+    const folder = temporaryFolder();
+    const path = join(folder, 'bundle.cjs');
+    const run = (word: string, ...flags: string[]) => {
+      writeFileSync(path, `(function say() { console.log('${word}') })()`);
+      const load = 'require(process.argv[1])(process.argv[2])';
+      return execaSync(process.execPath, [...flags, '-e', load, pathOf('../bin/compiled.js'), path]).stdout;
+    };
+    run('one');
+    const saved = join(folder, readdirSync(folder).find((name) => name.endsWith('.compiled')) ?? 'none');
+    return { run, saved, folder };
+  }
+
+  it('is kept for the same program, and not used for another one of the same length', () => {
+    const { run, saved } = ranOnce();
+    const { ino } = statSync(saved);
+    expect([run('one'), statSync(saved).ino]).toEqual(['one', ino]);
+    expect(run('two')).toBe('two');
+  });
+
+  it('is passed over where it is cut, of other flags, or cannot be replaced', () => {
+    const { run, saved, folder } = ranOnce();
+    truncateSync(saved, statSync(saved).size - 100);
+    expect([run('one'), run('one', '--no-lazy')]).toEqual(['one', 'one']);
+    rmSync(saved);
+    mkdirSync(saved);
+    expect([run('one'), readdirSync(folder).length]).toEqual(['one', 2]);
   });
 });

@@ -4,7 +4,7 @@ const Module = require('node:module');
 
 const load = Module._load;
 Module._load = (request, ...rest) => {
-  if (/\/(start|main)\.cjs$/.test(request))
+  if (request === './compiled.js')
     for (const signal of process.env.SIGNALS.split(' ')) process.kill(process.pid, signal);
   return load(request, ...rest);
 };

@@ -10,8 +10,8 @@ let answers = 0;
  * memory for years. Not earlier: at launch the same flags cost memory and make the start slower.
  */
 export function limitMemory(): void {
-  // Node writes its compiled code only at a regular exit, and a KILL would lose it.
-  process.getBuiltinModule('node:module').flushCompileCache();
+  // V8 refuses code that was saved under other flags, so bin/compiled.js saves it before they change.
+  process.emit('zk-entrypoint:started');
   // Both load slowly, and a start must not wait for them.
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   const { runInNewContext } = process.getBuiltinModule('node:vm');
