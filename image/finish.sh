@@ -30,9 +30,8 @@ chmod 0755 "$home"/bin/* "$home"/libexec/*.sh
 dpkg-divert --quiet --local --no-rename --divert /usr/bin/sh.distrib --add /usr/bin/sh
 ln -sf bash /usr/bin/sh
 
-# This Node knows the flag, so not even its first moments open its debugger on SIGUSR1. The two dashes end Node's own words:
-# it would take our --env-file for its own.
-sed -i '1s|.*|#!/usr/bin/env -S /usr/local/bin/node --disable-sigusr1 --|' "$program/bin/zk-entrypoint"
+# This Node knows the flag, so not even its first moments open its debugger on SIGUSR1.
+sed -i '2s|set -- node |set -- /usr/local/bin/node --disable-sigusr1 |' "$program/bin/zk-entrypoint"
 ln -s "$program/bin/zk-entrypoint" /usr/local/bin/zk-entrypoint
 
 # Where the tutorial looks for the configuration.
@@ -65,17 +64,10 @@ mkdir -p "$home/conf"
 export ZK_REPLICAS=1 POD_NAME=zk-0 ZK_HEAP_SIZE=128m ZK_USER=root ZK_TERMINATION_LOG=/tmp/termination
 bash /tmp/archive.sh "$home/lib/zookeeper-netty.jsa" /tmp/certificates
 bash /tmp/archive.sh "$home/lib/zookeeper.jsa" -
+chmod a+r "$program"/dist/*.compiled
 
-# And of the tables of other images, which a start reads where one of their names is set.
 ZK_REPLICAS='' ALLOW_ANONYMOUS_LOGIN=yes ZOO_SERVER_ID=1 ZOO_SERVERS=zoo1:2888:3888,zoo2:2888:3888 \
   zk-entrypoint render >/dev/null || fail "the names of another image cannot be read"
-
-# Node keeps compiled code by uid and for its owner alone; the container runs as 1000.
-# So do pods of Bitnami's chart, as 1001.
-for cache in "$program"/dist/.compile-cache/*-0; do
-  for uid in 1000 1001; do ln -s "${cache##*/}" "${cache%-0}-$uid"; done
-done
-chmod -R a+rX "$program/dist/.compile-cache"
 
 # What is inside, for whoever has to know when one of it has a hole: CycloneDX, https://cyclonedx.org
 mkdir -p /usr/share/sbom
