@@ -1,5 +1,5 @@
 import { endNow } from './host/process/end-now.ts';
-import { noteSignals } from './host/process/signals.ts';
+import { holdSignals } from './host/process/signals.ts';
 
 /**
  * The entry of the single executable, in the launcher's place: the plain forms first, each read only when it is run.
@@ -7,7 +7,7 @@ import { noteSignals } from './host/process/signals.ts';
  */
 async function runBinary(words: readonly string[]): Promise<void> {
   const [name] = words;
-  if (name === 'start') noteSignals();
+  if (name === 'start') holdSignals();
   const plain =
     name === 'start'
       ? (await import('./plain-start.ts')).run
