@@ -131,16 +131,15 @@ export async function keepLooking(
   waiting: Pick<Waiting, 'log' | 'signal' | 'pause'>,
   { isStarting, answers }: { isStarting(): boolean; answers(): Promise<unknown> },
 ): Promise<void> {
-  const { log, signal } = waiting;
+  const failed = seldom((problem) => waiting.log.write('warn', problem), Number.POSITIVE_INFINITY);
   for (let isLeft = true; isLeft || isStarting(); ) {
     await waiting.pause(LOOK_AGAIN_MS);
-    if (signal.aborted) return;
-    try {
-      isLeft = await answers().then(() => ledger.lookAgain());
-    } catch (error) {
-      log.write('warn', `the findings of the start are not looked at again: ${describeErrno(error)}`);
-      return;
-    }
+    if (waiting.signal.aborted) return;
+    await answers();
+    isLeft = await ledger.lookAgain().catch((error) => {
+      failed(`the findings of the start cannot be looked at again: ${describeErrno(error)}`);
+      return true;
+    });
   }
 }
 

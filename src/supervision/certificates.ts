@@ -9,10 +9,7 @@ import { loopbackOf } from '../health/address.ts';
 import type { CertificateFact } from '../health/facts.ts';
 import { markOf } from '../host/files/path-facts.ts';
 import { certificatesOf } from '../preparation/pod-files.ts';
-import { pauseOrEnd } from './beside.ts';
-import type { LifeNow } from './life-now.ts';
 
-const LOOK_EVERY_MS = 10_000;
 /** One store: what ZooKeeper uses of it, and the version of its file at the last look. */
 interface Watched {
   readonly asked: TlsStoreQuestion;
@@ -28,66 +25,46 @@ interface Watched {
  * Looks after the certificates that ZooKeeper uses. Whether it has taken up a renewed file depends on its release and on how the file was
  * renewed, so its port is asked.
  */
-export class CertificateWatch {
-  readonly #settings: SettingFacts;
-  readonly #podFiles: PodFiles;
-  readonly #ledger: Ledger;
-  #stores: readonly Watched[];
-  #reported: readonly Finding[];
-
-  constructor(settings: SettingFacts, podFiles: PodFiles, ledger: Ledger) {
-    this.#settings = settings;
-    this.#podFiles = podFiles;
-    this.#ledger = ledger;
-    this.#reported = tlsFindings(settings);
-    this.#stores = storesOf(settings).map((asked) => ({
-      asked,
-      inUse: podFiles.stores.get(asked.key),
-      seen: markOf(asked.path),
-    }));
-  }
-
-  async run(life: Pick<LifeNow, 'signal' | 'certificates'>): Promise<void> {
-    for (; !life.signal.aborted; await pauseOrEnd(LOOK_EVERY_MS, life.signal))
-      life.certificates = await this.look();
-  }
-
-  async look(): Promise<readonly CertificateFact[]> {
-    this.#stores = await Promise.all(this.#stores.map((store) => this.#lookAt(store)));
-    const stale = this.#stores.flatMap((store) => store.stale ?? []);
-    const found = [...tlsFindings({ ...this.#settings, podFiles: this.#inUse() }), ...stale];
-    this.#ledger.replace(this.#reported, found);
-    this.#reported = found;
-    return certificatesOf(this.#inUse(), this.#settings);
-  }
-
-  #inUse(): PodFiles {
+export function certificateWatch(facts: SettingFacts, podFiles: PodFiles, ledger: Ledger) {
+  let reported = tlsFindings(facts);
+  let stores = storesOf(facts).map(
+    (asked): Watched => ({ asked, inUse: podFiles.stores.get(asked.key), seen: markOf(asked.path) }),
+  );
+  return async function look(): Promise<readonly CertificateFact[]> {
+    stores = await Promise.all(stores.map((store) => lookAt(store, facts, podFiles)));
     const atMs = Date.now();
-    const held = this.#stores.flatMap(({ asked, inUse }) =>
+    const held = stores.flatMap(({ asked, inUse }) =>
       inUse ? [[asked.key, { ...inUse, atMs }] as const] : [],
     );
-    return { ...this.#podFiles, stores: new Map(held) };
-  }
+    const used = { ...podFiles, stores: new Map(held) };
+    const found = [
+      ...tlsFindings({ ...facts, podFiles: used }),
+      ...stores.flatMap(({ stale }) => stale ?? []),
+    ];
+    ledger.replace(reported, found);
+    reported = found;
+    return certificatesOf(used, facts);
+  };
+}
 
-  async #lookAt(store: Watched): Promise<Watched> {
-    const { asked, inUse } = store;
-    const seen = markOf(asked.path) ?? store.seen;
-    // A file that is missing for a moment is being replaced, and ZooKeeper may take up a new one a moment later.
-    if (seen !== store.seen) return { ...store, seen, isNew: true };
-    if (!store.isNew) return store;
-    const { inspectTlsStore, shownAt } = await import('../host/tls/mounted.ts');
-    const onDisk = inspectTlsStore(asked);
-    const port = endOf(onDisk) === endOf(inUse) ? undefined : portOf(this.#settings, asked.key);
-    const shown = port && (await shownAt(port));
-    if (shown === undefined || shown.validTo === endOf(onDisk)) return { asked, seen, inUse: onDisk };
-    const until = endOf(onDisk);
-    const stale = finding('ZK-TLS-011', {
-      subject: this.#podFiles.madeOf?.get(asked.path) ?? asked.path,
-      problem: `holds another certificate than ZooKeeper uses: the one in use ends at ${shown.validTo}, the one on the disk ${until === undefined ? 'cannot be read' : `ends at ${until}`}`,
-      remedy: 'restart this member when all others serve: ZooKeeper does not reload this file by itself',
-    });
-    return { asked, seen, inUse: { certificates: [shown], atMs: onDisk.atMs }, stale };
-  }
+async function lookAt(store: Watched, facts: SettingFacts, { madeOf }: PodFiles): Promise<Watched> {
+  const { asked, inUse } = store;
+  const seen = markOf(asked.path) ?? store.seen;
+  // A file that is missing for a moment is being replaced, and ZooKeeper may take up a new one a moment later.
+  if (seen !== store.seen) return { ...store, seen, isNew: true };
+  if (!store.isNew) return store;
+  const { inspectTlsStore, shownAt } = await import('../host/tls/mounted.ts');
+  const onDisk = inspectTlsStore(asked);
+  const port = endOf(onDisk) === endOf(inUse) ? undefined : portOf(facts, asked.key);
+  const shown = port && (await shownAt(port));
+  if (shown === undefined || shown.validTo === endOf(onDisk)) return { asked, seen, inUse: onDisk };
+  const until = endOf(onDisk);
+  const stale = finding('ZK-TLS-011', {
+    subject: madeOf?.get(asked.path) ?? asked.path,
+    problem: `holds another certificate than ZooKeeper uses: the one in use ends at ${shown.validTo}, the one on the disk ${until === undefined ? 'cannot be read' : `ends at ${until}`}`,
+    remedy: 'restart this member when all others serve: ZooKeeper does not reload this file by itself',
+  });
+  return { asked, seen, inUse: { certificates: [shown], atMs: onDisk.atMs }, stale };
 }
 
 const endOf = (store: TlsStore | undefined) => store?.certificates[0]?.validTo;

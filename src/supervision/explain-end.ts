@@ -13,8 +13,9 @@ import { loopbackOf } from '../health/address.ts';
 import { ifPossible } from '../host/errno.ts';
 import { askJava } from '../host/machine/ask-java.ts';
 import { countOomKills, readMemory } from '../host/machine/cgroup.ts';
+import { within } from '../host/monotonic.ts';
 import { isListening } from '../host/network/client-port.ts';
-import { answersSoon } from '../host/volume/in-turn.ts';
+import { untilAnswering } from '../host/volume/in-turn.ts';
 import { readFolder } from '../host/volume/read-volume.ts';
 import type { JvmExit, Reason } from '../lifecycle/reason.ts';
 import type { Prepared, Ready } from '../preparation/prepare.ts';
@@ -42,7 +43,7 @@ export async function explainEnd(
   const logged = readSevereErrors(settings);
   const isRefused = exit.status === REFUSED || life.hasGoneBack === true;
   // The volume may be why, so it is only read while it answers.
-  const isRead = await answersSoon(settings.dataDir, settings.dataLogDir);
+  const isRead = await within(500, untilAnswering(settings.dataDir, settings.dataLogDir), false);
   const overData = isRefused && isRead && now !== undefined ? await refusedOver(now, logged) : [];
   prepared?.ledger.report(overData);
   if (overData[0] !== undefined) return { ...reason, ...refusal(overData[0]) };

@@ -17,8 +17,8 @@ import { memberFact } from '../start/member-fact.ts';
 import { readSrvr, type Srvr } from '../zookeeper/four-letter/answers.ts';
 import type { Exchange, Word } from '../zookeeper/four-letter/exchange.ts';
 import { formatRelease } from '../zookeeper/release.ts';
-import { besideServer } from './beside.ts';
-import { CertificateWatch } from './certificates.ts';
+import { besideServer, pauseOrEnd } from './beside.ts';
+import { certificateWatch } from './certificates.ts';
 import type { LifeNow } from './life-now.ts';
 import { askOwnServer } from './own-server.ts';
 import type { PageAnswerer } from './page-answer.ts';
@@ -125,7 +125,9 @@ export function healthEndpoint(prepared: Prepared, life: LifeNow): StartHelpers[
       const { podFiles } = facts;
       if (closed === undefined && ports.length > 0 && podFiles !== undefined && podFiles.stores.size > 0)
         void besideServer('the look at the certificates', life, async () => {
-          await new CertificateWatch(facts, podFiles, ledger).run(life);
+          const look = certificateWatch(facts, podFiles, ledger);
+          for (; !life.signal.aborted; await pauseOrEnd(10_000, life.signal))
+            life.certificates = await look();
         });
       closed ??= ports;
       const tried = await Promise.all(

@@ -118,11 +118,8 @@ async function accompany(life: LifeNow, now: MemberNow): Promise<void> {
 
 /** The first part of a stop. Whatever fails in it, the stop continues. */
 async function awaitOthers({ now, log }: LifeNow, ms: number): Promise<void> {
-  const leave = async () => {
-    const { takeLeave } = await import('./take-leave.ts');
-    await takeLeave(now as MemberNow, ms);
-  };
-  await within(ms, leave(), undefined).catch((error) =>
+  const leaving = import('./take-leave.ts').then(({ takeLeave }) => takeLeave(now as MemberNow, ms));
+  await within(ms, leaving, undefined).catch((error) =>
     log.write('warn', `the stop does not wait for the others: ${messageOf(error)}`),
   );
 }

@@ -14,10 +14,6 @@ import { besideServer, pauseOrEnd } from './beside.ts';
 /** Some network file systems have no events for changes, and the kubelet takes a minute to bring a new Secret. */
 const LOOK_EVERY_MS = 10_000;
 
-interface Keeping extends Pick<StartLife, 'log' | 'signal'> {
-  readonly ledger: Ledger;
-}
-
 /**
  * Writes the files that ZooKeeper reads from the mounted certificates, and writes them again whenever the certificates change.
  * All files are written together, and only if they can be used: a certificate waits for its key. Newer releases of ZooKeeper
@@ -25,7 +21,7 @@ interface Keeping extends Pick<StartLife, 'log' | 'signal'> {
  */
 export function keepTlsFiles(
   { settings, ensemble }: Pick<Ready, 'settings' | 'ensemble'>,
-  keeping: Keeping,
+  keeping: Pick<StartLife, 'log' | 'signal'> & { readonly ledger: Ledger },
 ): boolean {
   const { ledger, log, signal } = keeping;
   const composed = () =>

@@ -7,7 +7,7 @@ import type { PodFiles } from '../../src/checks/setting-facts.ts';
 import type { TlsStoreQuestion } from '../../src/checks/tls/held.ts';
 import { inspectTlsStore } from '../../src/host/tls/mounted.ts';
 import { prepare } from '../../src/preparation/prepare.ts';
-import { CertificateWatch } from '../../src/supervision/certificates.ts';
+import { certificateWatch } from '../../src/supervision/certificates.ts';
 import { workshop } from '../host/tls/openssl.ts';
 import { fakeMachine } from '../preparation/fake-machine.ts';
 
@@ -75,11 +75,11 @@ async function watched(variables: Readonly<Record<string, string>>) {
     inspectTlsStore: async (question: TlsStoreQuestion) => inspectTlsStore(question),
   };
   const { facts, ledger } = await prepare(machine, { assume: { kind: 'nothing' } });
-  const watch = new CertificateWatch(facts, facts.podFiles as PodFiles, ledger);
+  const lookOnce = certificateWatch(facts, facts.podFiles as PodFiles, ledger);
   /** What it comes to after some looks: a new file counts when it is seen twice. */
   const comesTo = async (expected: string) => {
-    for (let looks = 0; looks < 3; looks += 1) await watch.look();
-    const own = (await watch.look()).find(({ name }) => name.endsWith('keyStore'));
+    for (let looks = 0; looks < 3; looks += 1) await lookOnce();
+    const own = (await lookOnce()).find(({ name }) => name.endsWith('keyStore'));
     const days = own === undefined ? 'none' : Math.round((own.expiresAtMs - Date.now()) / DAY_MS);
     expect([days, ...ledger.findings.map(({ code }) => code)].join(' ')).toBe(expected);
   };

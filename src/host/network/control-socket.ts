@@ -38,7 +38,8 @@ export function listenForControl(
     const tell = (line: ControlLine) => {
       if (socket.writable) socket.write(`${JSON.stringify(line)}\n`);
     };
-    once(createInterface(socket), 'line', { signal: gone.signal })
+    const lines = createInterface(socket).on('error', () => undefined);
+    once(lines, 'line', { signal: gone.signal })
       .then(([line]) => serve(parseJson(line), tell, gone.signal))
       .then(
         () => socket.end(),

@@ -1,6 +1,5 @@
 import { readdir, statfs } from 'node:fs';
 import { promisify } from 'node:util';
-import { within } from '../monotonic.ts';
 
 const last: Record<'read' | 'write', Promise<unknown>> = {
   read: Promise.resolve(),
@@ -26,8 +25,4 @@ export function untilAnswering(...directories: readonly string[]): Promise<boole
         .catch(() => undefined);
     return true;
   });
-}
-
-export function answersSoon(...directories: readonly string[]): Promise<boolean> {
-  return within(500, untilAnswering(...directories), false);
 }

@@ -46,14 +46,8 @@ export function takeConsent(directory: string): string | undefined {
 /** The file on the data volume while this member is held. No JVM runs then. */
 export const HOLD_FILE = 'zk-entrypoint.hold';
 
-/** Since when a member is held (epoch milliseconds), and why, in the words of the person; empty where none were given. */
-export interface Held {
-  readonly sinceMs: number;
-  readonly reason: string;
-}
-
-/** The hold of the member of this data directory; undefined without a hold. A file that cannot be read also holds. */
-export function readHold(dataDir: string): Held | undefined {
+/** Since when this member is held, and why, in the words of the person. A file that cannot be read also holds. */
+export function readHold(dataDir: string): { readonly sinceMs: number; readonly reason: string } | undefined {
   const path = join(dataDir, HOLD_FILE);
   // A directory that cannot be reached refuses the start by itself.
   const sinceMs = ifPossible(() => statSync(path))?.mtimeMs;

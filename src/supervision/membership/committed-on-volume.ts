@@ -33,10 +33,8 @@ export async function keepCommittedOnVolume(
     return inUse !== undefined && (committed?.version ?? 0n) < inUse.version ? inUse : undefined;
   };
   for (let said = ''; !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
-    if ((await missing()) === undefined) {
-      await addClientPorts(settings);
-      continue;
-    }
+    await addClientPorts(settings);
+    if ((await missing()) === undefined) continue;
     await pause(WRITES_WITHIN_MS, signal);
     const configuration = signal.aborted ? undefined : await missing();
     if (configuration === undefined) continue;
