@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { ask, eventually, mayRun, networkOf, tryEngine } from './engine.ts';
+import { ask, eventually, image, mayRun, networkOf, tryEngine } from './engine.ts';
 import { type Pod, serving, startPod } from './pod.ts';
 
 const probes = ['zkOk.sh', 'zookeeper-ready', 'zk-live', 'zk-ready'] as const;
@@ -119,4 +119,13 @@ describe.skipIf(!mayRun)('one container', () => {
     await ask('stop', '-t', '120', pod.container);
     expect((await pod.status()).exitCode).toBe(0);
   });
+});
+
+it.skipIf(!mayRun)('as the command of a pod, Node starts once, and finds compiled code', async () => {
+  // Says at the end whether the launcher would have saved its code anew.
+  const tell =
+    "console.log('node');process.on('exit',()=>console.log(process.listenerCount('zk-entrypoint:started')))";
+  const options = `NODE_OPTIONS=--import=data:text/javascript,${tell}`;
+  const flags = ['--rm', '--network=none', '--user=12345', '--entrypoint=zk-entrypoint', '-e', options];
+  expect(await tryEngine('run', ...flags, image, 'start')).toMatchObject({ exitCode: 78, stdout: 'node\n0' });
 });

@@ -75,6 +75,11 @@ describe('a stop before there is a JVM', () => {
     expect(container.output.trimEnd()).toMatch(new RegExp(`${reason}$`));
   });
 
+  it('is heard as well while the whole program is read, for a start with flags', async () => {
+    const { exitCode, stderr } = await run(['start', '--env-file', '/dev/null'], whileReading('SIGTERM'));
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('stopped by SIGTERM')]);
+  });
+
   // Each is written at another step of a start; the last one right before the JVM is started.
   it.each(['data/zk-entrypoint.lock', 'conf/zoo.cfg', 'data/zk-entrypoint.json'])(
     'leaves no process at the moment at which %s is written',

@@ -7,15 +7,7 @@ import { hangingVariables, makeHangingLibrary } from '../../scripts/local-ensemb
 import type { LocalMember } from '../../scripts/local-ensemble/member.ts';
 import { health, stop } from '../../scripts/local-ensemble/volumes.ts';
 import { askStatus } from '../../src/host/network/ask-supervisor.ts';
-import {
-  builtEntrypoint,
-  restart,
-  serving,
-  startMembers,
-  testHome,
-  testJavaHome,
-  underWriter,
-} from './members.ts';
+import { builtEntrypoint, restart, serving, testHome, testJavaHome, underWriter } from './members.ts';
 
 /** 3.4 has no dynamic membership. */
 const isOld = testHome().includes('zookeeper-3.4');
@@ -205,33 +197,34 @@ it.skipIf(isOld)('a voter that could not write down that it was let in comes bac
   }
 });
 
-it.skipIf(isOld)(
-  'a follower takes up a change that came while it synced with the leader',
-  async ({ skip }) => {
-    const patient = { ...DYNAMIC, ZK_INIT_LIMIT: '600', ZK_SYNC_LIMIT: '600', ZK_LOG_LEVEL: 'INFO' };
-    const { members, close } = await startMembers({ size: 4, launch: builtEntrypoint(patient) });
-    try {
-      const [slow, two, three, four] = members;
-      const library = makeHangingLibrary(slow.folder);
-      if ('problem' in library) return skip(library.problem);
-      await stop(slow);
-      await serving(two, three, four);
-      // The last thing that a follower writes before it tells the leader that it has all.
-      const [volume, sign] = [
-        join(slow.folder, 'data/version-2/currentEpoch.tmp'),
-        join(slow.folder, 'hangs'),
-      ];
-      writeFileSync(sign, '');
-      const before = slow.log().length;
-      slow.start({ env: { JAVA_HOME: javaWith(hangingVariables(library.path, { volume, sign }), slow) } });
-      await expect.poll(() => slow.log().slice(before)).toContain('received NEWLEADER');
-      const scaling = two.run(['scale', '3', '--timeout', '2m']);
-      await votersBecome([1, 2, 3], two, three);
-      rmSync(sign);
-      expect(await scaling).toMatchObject({ exitCode: 0 });
-      await votersBecome([1, 2, 3], slow);
-    } finally {
-      await close();
-    }
-  },
-);
+it.skipIf(isOld)('a follower takes up a change that came while it synced', async ({ skip }) => {
+  const launch = builtEntrypoint({ ...DYNAMIC, ZK_INIT_LIMIT: '120', ZK_SYNC_LIMIT: '120' });
+  const { members, all, leader, close } = await makeEnsemble({ size: 4, launch });
+  try {
+    const [one, two, three, four] = members;
+    const library = makeHangingLibrary(one.folder);
+    if ('problem' in library) return skip(library.problem);
+    // The fourth must not lead: an election would bring the change to all.
+    for (const member of [one, two, three]) member.start({ all: all.slice(0, 3) });
+    await serving(one, two, three);
+    four.start();
+    await votersBecome([1, 2, 3, 4], ...members);
+    await serving(...members);
+    const slow = (await leader()) === one ? two : one;
+    await stop(slow);
+    // The last thing that a follower writes before it tells the leader that it has all.
+    const volume = join(slow.folder, 'data/version-2/currentEpoch.tmp');
+    const sign = join(slow.folder, 'hangs');
+    writeFileSync(sign, '');
+    const before = slow.log().length;
+    slow.start({ env: { JAVA_HOME: javaWith(hangingVariables(library.path, { volume, sign }), slow) } });
+    await expect.poll(() => slow.log().slice(before)).toContain('received NEWLEADER');
+    const scaling = three.run(['scale', '3', '--timeout', '2m']);
+    await votersBecome([1, 2, 3], three);
+    rmSync(sign);
+    expect(await scaling).toMatchObject({ exitCode: 0 });
+    await votersBecome([1, 2, 3], slow);
+  } finally {
+    await close();
+  }
+});
