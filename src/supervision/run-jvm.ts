@@ -2,7 +2,7 @@ import { isForeignSecret } from '../dialects/detect.ts';
 import { MAIN_DIED } from '../ending/last-error.ts';
 import { whichServer } from '../ensemble/member.ts';
 import type { Ledger } from '../findings/ledger.ts';
-import { attempt, carryOut } from '../host/files/carry-out.ts';
+import { attempt, carryOut, replaceNow } from '../host/files/carry-out.ts';
 import { killsOfNode, wasKilledForMemory } from '../host/machine/cgroup.ts';
 import { startJvm } from '../host/process/jvm.ts';
 import { setAsideSnapshots } from '../host/volume/own-files.ts';
@@ -32,9 +32,13 @@ export async function writeStart(now: MemberNow, ledger: Ledger): Promise<void> 
     const { keepTlsFiles } = await import('./tls-files.ts');
     if (!keepTlsFiles(now.member.ready, { ledger, log, signal })) return;
   }
-  const { unusable, facts } = now.look.contents;
+  const { unusable, reached, facts } = now.look.contents;
   if (signal.aborted) return;
   for (const path of setAsideSnapshots(unusable)) log.write('info', `${path} is set aside`);
+  if (reached !== undefined) {
+    replaceNow(`${facts.data.path}/currentEpoch`, reached, 0o644);
+    log.write('info', `the last server ended while it synced: currentEpoch is now ${reached}, as in its log`);
+  }
   const headless = attempt(facts.log.path, () => dropHeadlessLog(facts.log));
   if (headless !== undefined) log.write('info', `${headless} is removed: it held no transaction`);
   if (settings.membership === 'dynamic') tidyMembership(settings, now.member.committed);

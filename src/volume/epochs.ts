@@ -35,12 +35,23 @@ export function newestEpoch(files: EpochFiles, { data, log }: VolumeFacts): numb
   return Math.min(Number(newest), Number.MAX_SAFE_INTEGER);
 }
 
-/** What tells whether a snapshot is a copy that was never acknowledged; asked only where there may be one. */
+/** What tells whether a sync with a leader was cut short; asked only where it may have been. */
 export interface CopyLook {
-  /** Whether anything was logged after this epoch, or the logs cannot tell. */
-  hasLoggedAfter(epoch: bigint): boolean;
+  /** The epoch of the last transaction in the logs; undefined if they cannot tell. */
+  loggedEpoch(): bigint | undefined;
   /** Whether this file was written after `currentEpoch`. */
   isLater(file: DataFile): boolean;
+}
+
+/**
+ * The epoch that a follower has logged and not yet written into currentEpoch, as it does right after (Learner.syncWithLeader). ZooKeeper
+ * would refuse every start. A log with a transaction of an epoch has all that came before it, as that of any follower in that epoch.
+ */
+export function reachedEpoch(newest: DataFile | undefined, epochs: EpochFiles, look: CopyLook) {
+  const [current, accepted = -1n] = [epochIn(epochs.currentEpoch), epochIn(epochs.acceptedEpoch)];
+  if (current === undefined || accepted <= current || !newest || !look.isLater(newest)) return undefined;
+  const logged = look.loggedEpoch() ?? current;
+  return current < logged && logged <= accepted ? String(logged) : undefined;
 }
 
 /**
@@ -53,12 +64,12 @@ export interface CopyLook {
 export function unfinishedCopies(
   snapshots: readonly DataFile[],
   { currentEpoch, acceptedEpoch, unfinished }: EpochFiles,
-  { hasLoggedAfter, isLater }: CopyLook,
+  { loggedEpoch, isLater }: CopyLook,
 ): readonly DataFile[] {
   const [current, accepted] = [epochIn(currentEpoch), epochIn(acceptedEpoch)];
-  // With currentEpoch.tmp, ZooKeeper goes on from what that holds.
-  if (current === undefined || accepted === undefined || unfinished !== undefined) return [];
+  // With currentEpoch.tmp, ZooKeeper goes on from what that holds. A kill may leave it empty.
+  if (current === undefined || accepted === undefined || unfinished) return [];
   const beyond = snapshots.filter(({ zxid }) => epochOfZxid(zxid) > current);
   const areCopies = beyond.every((file) => epochOfZxid(file.zxid) <= accepted && isLater(file));
-  return beyond.length > 0 && areCopies && !hasLoggedAfter(current) ? beyond : [];
+  return beyond.length > 0 && areCopies && (loggedEpoch() ?? accepted) <= current ? beyond : [];
 }

@@ -13,6 +13,8 @@ export interface VolumeContents {
   /** The first of ZooKeeper's files that it may not use. What cannot be read is not judged. */
   readonly barred: Finding | undefined;
   readonly epochs: EpochFiles;
+  /** What the start writes into currentEpoch (reachedEpoch). */
+  readonly reached?: string | undefined;
   /** Whether ZooKeeper would try to read one of the snapshots. */
   readonly hasSnapshot: boolean;
   /** Logs behind which ZooKeeper would go on without the transactions that are missing. */

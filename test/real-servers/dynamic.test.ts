@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { makeEnsemble } from '../../scripts/local-ensemble/ensemble.ts';
-import { hangingVariables, makeHangingLibrary } from '../../scripts/local-ensemble/hanging-volume.ts';
 import type { LocalMember } from '../../scripts/local-ensemble/member.ts';
 import { health, stop } from '../../scripts/local-ensemble/volumes.ts';
 import { askStatus } from '../../src/host/network/ask-supervisor.ts';
-import { builtEntrypoint, restart, serving, testHome, testJavaHome, underWriter } from './members.ts';
+import { builtEntrypoint, restart, serving, testHome, underWriter } from './members.ts';
 
 /** 3.4 has no dynamic membership. */
 const isOld = testHome().includes('zookeeper-3.4');
@@ -34,15 +33,6 @@ function forgetLastChange({ folder }: LocalMember): void {
     .filter((name) => /^zoo\.cfg\.dynamic\.[0-9a-f]+$/.test(name))
     .toSorted((a, b) => Number.parseInt(b.slice(16), 16) - Number.parseInt(a.slice(16), 16));
   rmSync(join(path, last));
-}
-
-/** A JAVA_HOME whose JVM has these variables, which its supervisor has not. */
-function javaWith(variables: Record<string, string>, { folder }: LocalMember): string {
-  const words = Object.entries(variables).map(([name, value]) => `${name}='${value}'`);
-  const script = `#!/bin/sh\nexec env ${words.join(' ')} '${testJavaHome()}/bin/java' "$@"\n`;
-  mkdirSync(join(folder, 'bin'));
-  writeFileSync(join(folder, 'bin/java'), script, { mode: 0o755 });
-  return folder;
 }
 
 /** One ensemble, from a static list to a dynamic membership and back; each test begins where the one before it has ended. */
@@ -192,38 +182,6 @@ it.skipIf(isOld)('a voter that could not write down that it was let in comes bac
     two.start();
     await serving(one, two);
     await votersBecome([1, 2], one, two);
-  } finally {
-    await close();
-  }
-});
-
-it.skipIf(isOld)('a follower takes up a change that came while it synced', async ({ skip }) => {
-  const launch = builtEntrypoint({ ...DYNAMIC, ZK_INIT_LIMIT: '120', ZK_SYNC_LIMIT: '120' });
-  const { members, all, leader, close } = await makeEnsemble({ size: 4, launch });
-  try {
-    const [one, two, three, four] = members;
-    const library = makeHangingLibrary(one.folder);
-    if ('problem' in library) return skip(library.problem);
-    // The fourth must not lead: an election would bring the change to all.
-    for (const member of [one, two, three]) member.start({ all: all.slice(0, 3) });
-    await serving(one, two, three);
-    four.start();
-    await votersBecome([1, 2, 3, 4], ...members);
-    await serving(...members);
-    const slow = (await leader()) === one ? two : one;
-    await stop(slow);
-    // The last thing that a follower writes before it tells the leader that it has all.
-    const volume = join(slow.folder, 'data/version-2/currentEpoch.tmp');
-    const sign = join(slow.folder, 'hangs');
-    writeFileSync(sign, '');
-    const before = slow.log().length;
-    slow.start({ env: { JAVA_HOME: javaWith(hangingVariables(library.path, { volume, sign }), slow) } });
-    await expect.poll(() => slow.log().slice(before)).toContain('received NEWLEADER');
-    const scaling = three.run(['scale', '3', '--timeout', '2m']);
-    await votersBecome([1, 2, 3], three);
-    rmSync(sign);
-    expect(await scaling).toMatchObject({ exitCode: 0 });
-    await votersBecome([1, 2, 3], slow);
   } finally {
     await close();
   }

@@ -10,7 +10,7 @@ import { remedyOf } from '../../volume/write-remedy.ts';
 import type { Release } from '../../zookeeper/release.ts';
 import { describeErrno } from '../errno.ts';
 import { type DataDirs, mounts, nearestExisting, realPath, whyNotAccessible } from '../files/path-facts.ts';
-import { isReplaceable, newestWhole, readEpochs, readTornLogs, readUnfinishedCopies } from './read-heads.ts';
+import { isReplaceable, newestWhole, readLastSync, readTornLogs } from './read-heads.ts';
 import { filesAbove, logsApart, readFolder, readVolume } from './read-volume.ts';
 
 /**
@@ -19,8 +19,7 @@ import { filesAbove, logsApart, readFolder, readVolume } from './read-volume.ts'
  */
 export function readContents(settings: DataDirs, release: Release): VolumeContents {
   const { data, log } = readVolume(settings, release);
-  const epochs = readEpochs(data.path);
-  const unfinished = readUnfinishedCopies({ data, log }, epochs);
+  const { unfinished, ...synced } = readLastSync({ data, log });
   const finished = data.snapshots.filter((file) => !unfinished.includes(file));
   const newest = newestWhole({ ...data, snapshots: finished });
   const all = readTornLogs(log);
@@ -31,7 +30,7 @@ export function readContents(settings: DataDirs, release: Release): VolumeConten
   return {
     facts: { data: rest, log: log === data ? rest : log },
     barred: barredIn({ data, log }),
-    epochs,
+    ...synced,
     hasSnapshot: newest !== undefined,
     torn,
     lost: finished.find(

@@ -1,6 +1,12 @@
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EpochFiles, unfinishedCopies } from '../../volume/epochs.ts';
+import {
+  type CopyLook,
+  type EpochFiles,
+  epochOf,
+  reachedEpoch,
+  unfinishedCopies,
+} from '../../volume/epochs.ts';
 import { type FileHead, HEAD_BYTES, isPassedOver, TAIL_BYTES } from '../../volume/file-head.ts';
 import {
   isIntact,
@@ -30,22 +36,30 @@ export function newestWhole({ path, snapshots }: DataFolder): FileHead | undefin
   return undefined;
 }
 
-/** Copies of a leader's data that were never acknowledged. */
-export function readUnfinishedCopies({ data, log }: VolumeFacts, epochs: EpochFiles): readonly DataFile[] {
-  const writtenMs = (name: string) =>
-    statSync(join(data.path, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return unfinishedCopies(data.snapshots, epochs, {
-    isLater: ({ name }) => writtenMs(name) >= writtenMs('currentEpoch'),
-    hasLoggedAfter: (epoch) => {
-      const [newest] = log.logs;
-      if (newest === undefined) return false;
-      let isLogged = epochOfZxid(newest.zxid) > epoch;
+/** The epochs as a start leaves them, and copies of a leader's data that were never acknowledged. */
+export function readLastSync({ data, log }: VolumeFacts) {
+  const writtenMs = ({ path }: DataFolder, name: string) =>
+    statSync(join(path, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const epochMs = () => writtenMs(data, 'currentEpoch');
+  const [newest] = log.logs;
+  const look: CopyLook = {
+    isLater: (file) =>
+      file === newest ? writtenMs(log, file.name) > epochMs() : writtenMs(data, file.name) >= epochMs(),
+    loggedEpoch: () => {
+      if (newest === undefined) return -1n;
+      let [last, isWhole] = [-1n, true];
       const read = readLog(join(log.path, newest.name), (record) => {
-        isLogged ||= epochOfZxid(record.zxid) > epoch || !isIntact(record);
+        [last, isWhole] = [record.zxid, isWhole && isIntact(record)];
       });
-      return isLogged || read === undefined;
+      // Of a log without a record, the name tells only that a later epoch may be in the one before.
+      const isKnown = last >= 0n || epochOfZxid(newest.zxid) <= epochOf(written);
+      return read && isWhole && isKnown ? epochOfZxid(last) : undefined;
     },
-  });
+  };
+  const written = readEpochs(data.path);
+  const reached = reachedEpoch(newest, written, look);
+  const epochs = { ...written, currentEpoch: reached ?? written.currentEpoch };
+  return { epochs, reached, unfinished: unfinishedCopies(data.snapshots, epochs, look) };
 }
 
 /** Reads the records of a whole log; undefined if it is not a file or may not be read. Other checks report that. */
