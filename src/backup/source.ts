@@ -8,19 +8,13 @@ import { readEpochs } from '../host/volume/read-heads.ts';
 import { readVolume } from '../host/volume/read-volume.ts';
 import type { Ready } from '../preparation/prepare.ts';
 import { newestEpoch } from '../volume/epochs.ts';
-import {
-  fuzzyUntil,
-  HEAD_BYTES,
-  isAsWritten,
-  isPassedOver,
-  SNAPSHOT_TAIL_BYTES,
-  TAIL_BYTES,
-} from '../volume/file-head.ts';
-import { gapIn, isIntact, type LogRecord, openedLogs, readRecords } from '../volume/logs.ts';
+import { HEAD_BYTES, isAsWritten, isPassedOver, TAIL_BYTES } from '../volume/file-head.ts';
+import { isIntact, type LogRecord, readRecords } from '../volume/logs.ts';
 import type { DataFile } from '../volume/volume-facts.ts';
 import { epochOfZxid, readSrvr } from '../zookeeper/four-letter/answers.ts';
 import type { Exchange } from '../zookeeper/four-letter/exchange.ts';
 import { formatRelease } from '../zookeeper/release.ts';
+import { fuzzyUntil, gapIn, openedLogs, SNAPSHOT_TAIL_BYTES } from './after-snapshot.ts';
 import type { Manifest } from './archive.ts';
 
 /** Why this volume gives no backup now, in a sentence. */

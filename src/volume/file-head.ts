@@ -34,7 +34,7 @@ function latin1(bytes: Uint8Array): string {
 }
 
 /** The last seal: the checksum of all before it, and the string "/". */
-const SEAL_BYTES = 8 + TAIL_BYTES;
+export const SEAL_BYTES = 8 + TAIL_BYTES;
 
 /**
  * Whether the content of a snapshot is unchanged, by its last checksum (SnapStream.checkSealIntegrity). `read` gives the
@@ -86,25 +86,4 @@ export class Adler32 {
   get value(): bigint {
     return BigInt(this.#high * 65_536 + this.#low);
   }
-}
-
-/** The zxid up to which a snapshot needs the log after it, since writes went on while it was made; undefined before 3.6. */
-export function fuzzyUntil(tail: Uint8Array): bigint | undefined {
-  const view = new DataView(tail.buffer, tail.byteOffset, tail.byteLength);
-  // Behind the tree: its seal, from 3.6 on zxid, version and digest with a seal, and from 3.9 on the last zxid with a seal.
-  const last = tail.length - SEAL_BYTES;
-  if (isSlash(tail, last)) return undefined;
-  for (const section of [8, 20]) {
-    const begin = last - section;
-    if (begin >= 5 && isSlash(tail, begin)) return view.getBigInt64(begin);
-  }
-  return undefined;
-}
-
-/** Enough for the three seals and what is between them. */
-export const SNAPSHOT_TAIL_BYTES = 3 * SEAL_BYTES + 28;
-
-/** Whether a string "/" ends there. */
-function isSlash(bytes: Uint8Array, end: number): boolean {
-  return [0, 0, 0, 1, 0x2f].every((byte, index) => bytes[end - 5 + index] === byte);
 }

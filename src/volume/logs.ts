@@ -1,16 +1,5 @@
-import { epochOfZxid } from '../zookeeper/four-letter/answers.ts';
 import { Adler32, HEAD_BYTES } from './file-head.ts';
 import type { DataFile } from './volume-facts.ts';
-
-/**
- * Those that ZooKeeper opens, newest first: all that begin after the snapshot, and the one before them. Without a snapshot
- * it opens all (FileTxnLog.FileTxnIterator.init).
- */
-export function openedLogs(logs: readonly DataFile[], snapshotZxid: bigint | undefined): readonly DataFile[] {
-  const from = snapshotZxid ?? -1n;
-  const before = logs.findIndex(({ zxid }) => zxid <= from);
-  return before === -1 ? logs : logs.slice(0, before + 1);
-}
 
 /** A log that ends within a record, although a later log exists that does not continue there. */
 export interface TornLog {
@@ -88,17 +77,3 @@ export function mayEndWithin(tail: Uint8Array): boolean {
 }
 
 export const LOG_TAIL_BYTES = 4_096;
-
-/**
- * The first two transactions after a snapshot between which others are missing: an epoch counts without a gap. From 3.9.4
- * on ZooKeeper ends over it (ZKDatabase.addCommittedProposal); before, it goes on without what is missing.
- */
-export function gapIn(zxids: readonly bigint[], snapshot: bigint): readonly [bigint, bigint] | undefined {
-  let last = snapshot;
-  for (const zxid of zxids) {
-    if (zxid <= last) continue;
-    if (epochOfZxid(zxid) === epochOfZxid(last) && zxid > last + 1n) return [last, zxid];
-    last = zxid;
-  }
-  return undefined;
-}
