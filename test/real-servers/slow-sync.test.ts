@@ -52,11 +52,12 @@ describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(testHome()))('a follower in the mid
   });
 
   it('starts again after a kill, with a log of a later epoch than it has written down', async ({ skip }) => {
-    const [slow, two, three] = ensemble.members;
+    const [one, two, three] = ensemble.members;
+    const [slow, other] = (await ensemble.leader()) === one ? [two, one] : [one, two];
     await stop(slow);
-    await restart(two);
-    await serving(three);
-    await write(two, '/later', 'kept');
+    await restart(await ensemble.leader());
+    await serving(other, three);
+    await write(three, '/later', 'kept');
     await startSlowly(slow, skip);
     await cutPower(slow);
     slow.start();
