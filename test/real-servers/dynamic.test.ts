@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { makeEnsemble } from '../../scripts/local-ensemble/ensemble.ts';
@@ -29,10 +29,13 @@ async function votersBecome(ids: readonly number[], ...members: readonly LocalMe
 /** As after a kill, or on a full volume, before the server has written what the ensemble has committed. */
 function forgetLastChange({ folder }: LocalMember): void {
   const path = join(folder, 'data/conf');
-  const [last = ''] = readdirSync(path)
+  const names = readdirSync(path)
     .filter((name) => /^zoo\.cfg\.dynamic\.[0-9a-f]+$/.test(name))
     .toSorted((a, b) => Number.parseInt(b.slice(16), 16) - Number.parseInt(a.slice(16), 16));
-  rmSync(join(path, last));
+  // The same members may have been committed more than once.
+  const lists = names.map((name) => readFileSync(join(path, name), 'utf8').replace(/;.*|\n/g, ''));
+  const earlier = lists.findIndex((list) => list !== lists[0]);
+  for (const name of earlier === -1 ? names : names.slice(0, earlier)) rmSync(join(path, name));
 }
 
 /** One ensemble, from a static list to a dynamic membership and back; each test begins where the one before it has ended. */
