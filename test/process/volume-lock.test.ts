@@ -71,7 +71,8 @@ describe('a second server on the volume of one that runs', () => {
     const both = [1, 2].map(() => startContainer({}, { ZK_DATA_DIR, ZK_DATA_LOG_DIR }));
     const first = await Promise.race(both.map((each) => each.runs().then(() => each)));
     const [second] = both.filter((each) => each !== first);
-    await second?.waitsFor(USED);
+    // The first one may not have written its name yet.
+    await second?.waitsFor(/is used by another server/);
     expect(second?.output()).not.toMatch(READY);
     await first.stop();
     await second?.runs();
