@@ -28,7 +28,7 @@ export interface PrepareOptions {
   /** The image that the names belong to. Without it, the names decide. */
   readonly from?: Dialect['id'] | undefined;
   /** Awaited before these directories are looked at. */
-  awaitVolumes?(directories: readonly string[]): Promise<void>;
+  awaitVolumes?(directories: readonly string[]): Promise<unknown>;
   /** Called once the settings are read, before anything else is: ends what is done as root. Returns why that is refused. */
   leaveRoot?(settings: Settings, isValid: boolean): readonly Finding[];
 }

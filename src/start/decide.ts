@@ -10,7 +10,7 @@ type Said = Wait | 'look again' | undefined;
 export async function decide(
   rules: readonly Rule[],
   { ledger, waiting }: Pick<StartServices, 'ledger' | 'waiting'>,
-  look: (wishesChange?: boolean) => Promise<void>,
+  look: (wishesChange?: boolean) => Promise<unknown>,
 ): Promise<boolean> {
   // A member whose settings are refused is held all the same.
   const wasRefused = ledger.refuses;

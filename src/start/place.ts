@@ -71,9 +71,10 @@ export async function lookAgain(
   services: Pick<StartServices, 'ask' | 'look' | 'waiting'>,
   wishesChange?: boolean,
 ): Promise<void> {
-  now.answers = await services.ask(whomToAsk(now), LATER_LOOK_MS, wishesChange);
   const { dataDir, dataLogDir } = now.member.ready.settings;
-  await services.waiting.forVolumes([dataDir, dataLogDir]);
+  // While a volume hangs, peers may get data or another list.
+  do now.answers = await services.ask(whomToAsk(now), LATER_LOOK_MS, wishesChange);
+  while (await services.waiting.forVolumes([dataDir, dataLogDir]));
   now.look = services.look();
 }
 

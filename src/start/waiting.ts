@@ -61,16 +61,20 @@ export class Waiting {
     this.#log(`${sentence}; ${remedy}`);
   }
 
-  /** Before a look at them: one that hangs would hold up the probes and a stop. Rejects if the start is given up meanwhile. */
-  async forVolumes(directories: readonly string[]): Promise<void> {
+  /** Before a look at them: one that hangs would hold up the probes and a stop. True if one has hung. Rejects if the start is given up. */
+  async forVolumes(directories: readonly string[]): Promise<boolean> {
+    let hasHung = false;
     for (const directory of directories) {
       const answering = untilAnswering(directory);
-      while (!(await within(2_000, answering, false)) && !this.signal.aborted)
+      while (!(await within(2_000, answering, false)) && !this.signal.aborted) {
+        hasHung = true;
         this.#log(
           `${directory} does not answer, and this start waits for it; look at the volume and its node`,
         );
+      }
     }
     this.signal.throwIfAborted();
+    return hasHung;
   }
 
   end(): void {

@@ -81,7 +81,7 @@ async function admitted(member: StartMember, world: World) {
     waiting: {
       signal: over.signal,
       show: (what) => void waited.push(what),
-      forVolumes: async () => {},
+      forVolumes: async () => false,
       pause: async (ms) => {
         if (world.reported !== undefined) ledger.report([world.reported]);
         counts.pauses += 1;

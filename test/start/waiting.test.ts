@@ -4,6 +4,8 @@ import type { Peer } from '../../src/admission/peer.ts';
 import type { Member } from '../../src/ensemble/member.ts';
 import { finding } from '../../src/findings/finding.ts';
 import { Ledger } from '../../src/findings/ledger.ts';
+import type { StartFacts } from '../../src/start/own-member.ts';
+import { lookAgain } from '../../src/start/place.ts';
 import { firstAnswers, keepLooking } from '../../src/start/waiting.ts';
 
 const peers = [1, 2, 3].map((id) => ({ id, host: `zk-${id}` }) as Member);
@@ -56,4 +58,19 @@ it('the findings of a start are looked at again only once the volume answers', a
   });
   expect(seen).toEqual([true]);
   expect(ledger.findings).toEqual([]);
+});
+
+it('what peers said before a volume hung decides nothing', async () => {
+  const [modes, hangs] = [
+    ['leader', 'follower'],
+    [true, false],
+  ];
+  const ready = { settings: {}, ensemble: { members: peers } };
+  const now = { member: { peers, ready }, look: {} } as unknown as StartFacts;
+  await lookAgain(now, {
+    ask: async () => [{ mode: modes.shift() }],
+    waiting: { forVolumes: async () => hangs.shift() },
+    look: () => now.look,
+  } as unknown as Parameters<typeof lookAgain>[1]);
+  expect(now.answers).toEqual([{ mode: 'follower' }]);
 });
