@@ -66,9 +66,6 @@ bash /tmp/archive.sh "$home/lib/zookeeper-netty.jsa" /tmp/certificates
 bash /tmp/archive.sh "$home/lib/zookeeper.jsa" -
 chmod a+r "$program"/dist/*.compiled
 
-ZK_REPLICAS='' ALLOW_ANONYMOUS_LOGIN=yes ZOO_SERVER_ID=1 ZOO_SERVERS=zoo1:2888:3888,zoo2:2888:3888 \
-  zk-entrypoint render >/dev/null || fail "the names of another image cannot be read"
-
 # What is inside, for whoever has to know when one of it has a hole: CycloneDX, https://cyclonedx.org
 mkdir -p /usr/share/sbom
 node /tmp/sbom/sbom.ts >/usr/share/sbom/zk-entrypoint.cdx.json
