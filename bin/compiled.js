@@ -6,9 +6,10 @@ const { Script } = require('node:vm');
 const DIGEST_BYTES = 32;
 
 /**
- * Loads a bundle with the V8 code cache of an earlier run, which shortens startup. Node's own compile cache is
- * created before any function has run, so it lacks their code. This cache is saved when a command exits or
- * ZooKeeper first responds. It is stored next to the bundle, where only the owner of the program can write.
+ * Loads a bundle with the V8 code cache from an earlier run, which shortens startup. Node's built-in compile cache is
+ * not used: it is created before any function has run, so it lacks the compiled functions. The cache file is saved
+ * when a command exits or, for the `start` command, when ZooKeeper first responds. The file is stored next to the
+ * bundle, where only the owner of the program can write.
  */
 module.exports = function loadBundle(filename, isStart) {
   const cachePath = `${filename}.${process.version}-${process.arch}.compiled`;
@@ -25,8 +26,9 @@ module.exports = function loadBundle(filename, isStart) {
 };
 
 /**
- * Returns the cached code, if the digest at the start of the file matches the source and the code. V8 compares only
- * the length of the source, and it can crash on corrupt code instead of rejecting it (nodejs/node#62781).
+ * Returns the cached code, or undefined if the digest at the start of the cache file does not match the source and
+ * the code. V8's own check is not enough: V8 compares only the length of the source, and it can crash on corrupt code
+ * (nodejs/node#62781).
  */
 function readCache(cachePath, source) {
   const content = tryOrUndefined(() => fs.readFileSync(cachePath));
@@ -39,7 +41,8 @@ function readCache(cachePath, source) {
 function writeCache(cachePath, source, script) {
   const temporary = `${cachePath}.${process.pid}`;
   tryOrUndefined(() => {
-    // Create the file first, so that no code is serialized if the directory is read-only.
+    // Create the file before serializing the code, so that no time is spent on serializing if the directory is
+    // read-only.
     fs.writeFileSync(temporary, '', { flag: 'wx', mode: 0o644 });
     const code = script.createCachedData();
     fs.appendFileSync(temporary, computeDigest(source, code));

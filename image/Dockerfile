@@ -5,8 +5,9 @@
 # - `root` is the default image, started as root.
 ARG BASE=docker.io/library/debian:trixie-slim
 
-# Collects zk-entrypoint, ZooKeeper and Node.js as staged by scripts/build-image. Each COPY includes LICENSE, which
-# always exists, so that a missing stage directory reaches the helpful error below instead of failing in COPY.
+# Collects the zk-entrypoint, ZooKeeper and Node.js files that scripts/build-image has prepared. COPY fails if none of
+# its sources exists, so each COPY also names LICENSE. If the prepared files are missing, the build then reaches the
+# helpful error below.
 FROM ${BASE} AS stage
 COPY LICENSE image/stag[e] /stage/
 COPY LICENSE dis[t]/*.cjs dis[t]/metafile-cjs.json /dist/
@@ -58,8 +59,8 @@ ENV PATH=/usr/local/bin:/opt/zookeeper/bin:/opt/java/bin:/usr/local/sbin:/usr/sb
     ZK_HOME=/opt/zookeeper
 RUN bash /tmp/finish.sh
 
-# Copying everything into one layer removes the files deleted above from the image. The last four variables only repeat
-# the defaults, because the Kubernetes tutorial inspects them with `env`.
+# Copying the file system into one layer keeps the files deleted above out of the image. The last four variables below
+# only repeat zk-entrypoint's defaults. They are set because the Kubernetes tutorial inspects them with `env`.
 FROM scratch AS plain
 COPY --from=system / /
 ENV PATH=/usr/local/bin:/opt/zookeeper/bin:/opt/java/bin:/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin \
@@ -77,7 +78,8 @@ LABEL org.opencontainers.image.title="zk-entrypoint" \
       org.opencontainers.image.licenses="Apache-2.0"
 USER 1000:1000
 WORKDIR /opt/zookeeper
-# Keep this path: Compose carries an anonymous volume over to a new image only if that image declares it too.
+# Do not change this path. On an upgrade, Compose reuses an anonymous volume only if the new image declares the same
+# path.
 VOLUME ["/var/lib/zookeeper"]
 EXPOSE 2181 2888 3888 8090
 STOPSIGNAL SIGTERM
@@ -90,14 +92,15 @@ FROM plain AS drop-in
 COPY image/other-images /usr/local/lib/zk-entrypoint/other-images
 USER 0
 RUN bash /usr/local/lib/zk-entrypoint/other-images/install.sh
-# The official image sets these variables, and custom commands use them. The second slash marks them as the image's defaults,
-# which zk-entrypoint ignores (src/config/compat/detect.ts).
+# The official ZooKeeper image sets these variables, and users' own commands rely on them. The doubled leading slash
+# lets zk-entrypoint recognize the values as the image's defaults and ignore them (src/config/compat/detect.ts).
 ENV ZOO_CONF_DIR=//conf \
     ZOO_DATA_DIR=//data \
     ZOO_DATA_LOG_DIR=//datalog \
     ZOO_LOG_DIR=//logs
 
-# For Compose files with host directories. Like the official image, it chowns its directories and then drops privileges.
+# The `root` image is for Compose files that mount host directories. Like the official ZooKeeper image, it starts as
+# root, chowns its directories and then drops privileges.
 FROM drop-in AS root
 USER 0:0
 

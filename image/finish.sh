@@ -60,8 +60,9 @@ mkdir -p /var/lib/zookeeper/data /var/lib/zookeeper/log /var/log/zookeeper
 rm -rf "$home/conf"
 mkdir -p "$home/conf"
 
-# Create the CDS archives for servers with and without TLS. These runs also fill the compile cache of zk-entrypoint. The
-# TLS archive comes first, because its run would use the other archive if that already existed.
+# Create the class data sharing (CDS) archives for servers with and without TLS. These runs also fill the compile
+# cache of zk-entrypoint. Create the TLS archive first. Otherwise the TLS run would load the existing archive for
+# servers without TLS.
 export ZK_REPLICAS=1 POD_NAME=zk-0 ZK_HEAP_SIZE=128m ZK_USER=root ZK_TERMINATION_LOG=/tmp/termination
 bash /tmp/archive.sh "$home/lib/zookeeper-netty.jsa" /tmp/certificates
 bash /tmp/archive.sh "$home/lib/zookeeper.jsa" -
@@ -73,7 +74,8 @@ node /tmp/sbom/sbom.ts >/usr/share/sbom/zk-entrypoint.cdx.json
 
 rm -rf /tmp/* "$home"/conf/* /var/lib/zookeeper/data /var/lib/zookeeper/log /var/log/zookeeper/*
 mkdir -p /var/lib/zookeeper/data /var/lib/zookeeper/log
-# The Kubernetes tutorial deletes a probe script from bin/ as the container user, to demonstrate a failing probe.
+# Make the data and configuration directories writable for the container user. bin/ must be writable too, because the
+# Kubernetes tutorial deletes a probe script there to demonstrate a failing probe.
 chown -R 1000:0 /var/lib/zookeeper /var/log/zookeeper "$home/conf"
 chown 1000:0 "$home/bin"
 chmod -R g=u /var/lib/zookeeper /var/log/zookeeper "$home/conf"

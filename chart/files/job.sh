@@ -15,7 +15,8 @@ in_pod() { # POD COMMAND...
   kubectl exec --quiet --stdin --container=zookeeper "$pod_name" -- "$@"
 }
 
-# Asks ZooKeeper itself, because a pod can be Ready without a quorum. The first check avoids a long wait for a dead node.
+# Succeeds if ZooKeeper in the pod serves clients. ZooKeeper is queried directly, because a pod can be Ready without a
+# quorum. The Ready condition is checked first, because kubectl exec is slow to fail if the node is down.
 is_serving() { # POD
   [ "$(kubectl get pod "$1" --ignore-not-found --output='jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = True ] &&
     in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving zk-entrypoint ready </dev/null >/dev/null
@@ -38,7 +39,8 @@ storage() { # list | write NAME | read NAME | rename NAME NEW_NAME | delete NAME
   esac
 }
 
-# Prints the names that this job has written, newest first. No other file is ever deleted.
+# Lists the archives whose names have the format that this job writes, newest first. The job never deletes any other
+# file.
 list_archives() { # [SUFFIX]
   storage list | grep -E "^zk-[0-9-]{10}T[0-9]{6}Z\\.tar${1-}\$" | sort -r
 }
@@ -46,7 +48,8 @@ list_archives() { # [SUFFIX]
 save() { if [ -n "${SAVE-}" ]; then sh -euc "$SAVE"; else storage write "$1"; fi; }
 load() { if [ -n "${LOAD-}" ]; then sh -euc "$LOAD"; else storage read "$1"; fi; }
 
-# Only a verified archive gets its final name, and old ones are deleted only after that. A failed run therefore costs no archive.
+# Gives a verified archive its final name, and then deletes the oldest archives beyond KEEP. Because of this order, a
+# failed backup never deletes an existing archive.
 publish() { # PARTIAL_NAME
   storage rename "$1" "$FILE"
   echo "stored $FILE in $location"
@@ -61,7 +64,8 @@ back_up() { # POD...
   case ${KEEP-} in '' | *[!0-9]* | 0*) fail "KEEP is \"${KEEP-}\"; expected a number of at least 1" ;; esac
   FILE=$(date -u +zk-%Y-%m-%dT%H%M%SZ.tar)
   export FILE
-  # A custom TIDY with the default SAVE expects the name "partial".
+  # Choose the temporary name of the archive. A custom TIDY command expects the default SAVE to use the name
+  # "partial".
   if [ -n "${TIDY-}" ]; then partial=partial; else partial=$FILE.partial; fi
   if [ -z "${SAVE-}" ]; then
     for old in $(list_archives '\.partial'); do storage delete "$old" || true; done
@@ -70,7 +74,8 @@ back_up() { # POD...
     is_serving "$pod" || { echo "skipping $pod, which is not serving" && continue; }
     echo "backing up $pod to $FILE"
     in_pod "$pod" zk-entrypoint backup --to - </dev/null | save "$partial" || continue
-    # This finds a failed or truncated transfer, and updates the metric of the alert ZooKeeperBackupOld.
+    # Read the stored archive back and verify it, to detect a failed or truncated transfer. The verification also
+    # updates the metric that the alert ZooKeeperBackupOld uses.
     load "$partial" | in_pod "$pod" zk-entrypoint backup --verify - || continue
     if [ -n "${TIDY-}" ]; then sh -euc "$TIDY"; elif [ -z "${SAVE-}" ]; then publish "$partial"; fi
     return
@@ -90,7 +95,8 @@ select_archive() {
   export FILE
 }
 
-# Only a member of a new ensemble accepts an upload. If the ensemble exists, the storage is not even contacted.
+# Uploads the archive to the members of a new ensemble that ask for it. Members of an existing ensemble never ask, so
+# the job then exits without contacting the backup storage.
 restore() { # POD...
   FILE=''
   echo 'waiting until the ensemble serves, or until its new members ask for the archive'

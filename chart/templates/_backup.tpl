@@ -33,8 +33,8 @@ app.kubernetes.io/component: backup
 {{- end }}
 {{- end }}
 
-{{- /* The pod template of a job. The action is backup, restore, or bind, which only mounts the PVC. Arguments: root, action,
-       mountsClaim. */}}
+{{- /* The pod template of a job. The action is `backup`, `restore` or `bind`. The `bind` action only mounts the PVC, so that
+       the PVC gets bound. Arguments: root, action, mountsClaim. */}}
 {{- define "zk-entrypoint.backupPod" -}}
 {{- $root := .root }}
 {{- $backup := $root.Values.backup }}

@@ -1,6 +1,6 @@
 {{- /* The name of the StatefulSet and the client Service, and the prefix of all other names. It is never truncated, because a
-       changed name would orphan the PVCs. Template names are global in a release. This one starts with "zookeeper." because
-       parent charts call it. The others start with "zk-entrypoint." to avoid collisions with other ZooKeeper charts. */}}
+       changed name would orphan the PVCs. This helper's name starts with "zookeeper." because parent charts call it. The other
+       helpers start with "zk-entrypoint.", because helper names are global in a release and could collide with other charts. */}}
 {{- define "zookeeper.fullname" -}}
 {{- $chart := .Values.nameOverride | default .Chart.Name }}
 {{- $defaultName := ternary .Release.Name (printf "%s-%s" .Release.Name $chart) (contains $chart .Release.Name) }}

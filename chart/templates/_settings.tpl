@@ -48,8 +48,8 @@ sslQuorum=true
 {{- if ne $tls.quorum.mode "tls" }}
 portUnification=true
 {{- end }}
-{{- /* The connecting member still verifies the host name. The accepting member cannot, because it knows only the peer's IP
-       address. */}}
+{{- /* Turn off host name verification on the member that accepts a quorum connection, because that member knows only the
+       peer's IP address. The connecting member still verifies the host name. */}}
 ssl.quorum.clientHostnameVerification=false
 {{- include "zk-entrypoint.keyStoreConfig" (dict "prefix" "ssl.quorum" "tls" $tls.quorum "directory" "/etc/zookeeper-tls/quorum") }}
 {{- end }}
@@ -333,7 +333,7 @@ ssl.quorum.clientHostnameVerification=false
 {{- /* The settings whose change must restart the pods. With dynamic membership, the server list is excluded because it is used
        only for bootstrap. */}}
 {{- define "zk-entrypoint.checksumSettings" -}}
-{{- /* The restore settings affect only members that have no data yet. */}}
+{{- /* Changing the restore settings must not restart the pods, because they affect only members that have no data yet. */}}
 {{- $settings := omit (include "zk-entrypoint.settings" . | fromYaml) "ZK_RESTORE_FROM" "ZK_RESTORE_AT" }}
 {{- if eq .Values.membership "dynamic" }}
 {{- $settings = omit $settings "ZK_REPLICAS" "ZK_ENSEMBLE" }}

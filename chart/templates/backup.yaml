@@ -22,8 +22,8 @@ spec:
 {{- $createsClaim := and $usesClaim (not $backup.existingClaim) }}
 {{- $liveClaim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace $name }}
 {{- $annotations := dig "metadata" "annotations" dict $liveClaim }}
-{{- /* Earlier chart versions created the PVC without the keep policy. Helm would delete it in an upgrade that also switches to
-       other storage, so it is rendered once more with the policy. */}}
+{{- /* Earlier chart versions created the PVC without the annotation `helm.sh/resource-policy: keep`. Helm would delete such a
+       PVC in an upgrade that also switches to other storage. The PVC is therefore rendered once more, with the annotation. */}}
 {{- $isUnprotected := and (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) (not (get $annotations "helm.sh/resource-policy")) }}
 {{- if or $createsClaim $isUnprotected }}
 ---

@@ -6,7 +6,8 @@
 query_supervisor() { # PATH
   local port=${ZK_HEALTH_PORT:-8090} host=${ZK_HEALTH_ADDRESS:-127.0.0.1} response body
   case $host in 0.0.0.0 | ::) host=127.0.0.1 ;; esac
-  # Leave anything other than a plain port number (0, a service link or a _FILE variable) to zk-entrypoint.
+  # Fall back to zk-entrypoint unless ZK_HEALTH_PORT is a plain port number. The variable may also be 0, a URL from a
+  # Kubernetes service link, or replaced by ZK_HEALTH_PORT_FILE.
   [[ $port =~ ^[1-9][0-9]{0,4}$ && -z ${ZK_HEALTH_PORT_FILE-} ]] || return 0
   # The supervisor writes its port to this file if the default port was in use (src/config/io/health-port-file.ts).
   local port_file=${ZK_CONF_DIR:-/opt/zookeeper/conf}/zk-entrypoint.health-port
@@ -18,7 +19,7 @@ query_supervisor() { # PATH
   [[ $response == *$'\r\nServer: zk-entrypoint\r\n'*$'\r\n\r\n'* ]] || return 0
   body=${response#*$'\r\n\r\n'}
   body=${body%$'\n'} body=${body//$'\n'/; }
-  # The supervisor sends no other control characters, but another program on this port might.
+  # Replace any remaining control characters. The supervisor sends none, but another program on this port might.
   body=${body//[[:cntrl:]]/?}
   if [[ $response == HTTP/1.[01]' 200 '* ]]; then printf '%s\n' "$body" && exit 0; fi
   [[ $response == HTTP/1.[01]' 503 '* ]] || return 0

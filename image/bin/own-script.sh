@@ -28,8 +28,9 @@ keep_only_system_properties() { # NAME
 }
 
 # Configures the JVM of a tool that runs next to the server. Warnings go to standard error, so that standard output
-# contains only the tool's output. The last JVM flag wins, and java.env (sourced by zkEnv.sh) puts JVMFLAGS after the
-# server's heap flags. FLAGS and CLIENT_JVMFLAGS are therefore appended to JVMFLAGS.
+# contains only the tool's output. FLAGS and CLIENT_JVMFLAGS are appended to JVMFLAGS, so that they override the
+# server's heap flags. That works because the last JVM flag wins, and java.env (sourced by zkEnv.sh) puts JVMFLAGS
+# after the heap flags.
 configure_tool_jvm() { # FLAGS...
   local logging name
   for name in JVMFLAGS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do keep_only_system_properties "$name"; done

@@ -17,7 +17,8 @@ export_config_file() {
   if [ -n "$file" ]; then export ZK_ZOO_CFG=$file; fi
 }
 
-# Succeeds and sets pid if the supervisor that `start` launched is still running. The pid file can outlive its container.
+# Succeeds and sets pid if the supervisor that `start` launched is still running. The command line of the process is
+# checked too, because the pid file may be left over from an earlier container.
 find_daemon() {
   { read -r pid <"$pid_file" && grep -qa zk-entrypoint "/proc/$pid/cmdline"; } 2>/dev/null
 }
@@ -33,7 +34,8 @@ start_daemon() {
   nohup zk-entrypoint start >"$output" 2>&1 </dev/null &
   pid=$!
   echo "$pid" >"$pid_file"
-  # A member that waits for its peers has no JVM yet, so the wait is limited to 10 seconds.
+  # Wait up to 10 seconds for the JVM to start. The limit is needed because a member that waits for its peers starts
+  # no JVM.
   for _ in {1..50}; do
     if ! kill -0 "$pid" 2>/dev/null || pgrep -x -P "$pid" java >/dev/null; then break; fi
     sleep 0.2
@@ -69,7 +71,7 @@ case $action in
   stop) if find_daemon; then stop_daemon && exit; fi ;;
 esac
 
-# ZooKeeper's script has its own variable for the directory of zoo.cfg.
+# ZooKeeper's original script reads the directory of zoo.cfg from ZOOCFGDIR instead of ZK_CONF_DIR.
 if [ -n "${ZK_CONF_DIR-}" ]; then export ZOOCFGDIR=${ZOOCFGDIR:-$ZK_CONF_DIR}; fi
 . "$(dirname "${BASH_SOURCE[0]}")/own-script.sh"
 case $action in status | version) configure_client_jvm ;; esac

@@ -2,7 +2,7 @@ import type { RuokResult, SrvrResult } from '../zookeeper/four-letter/responses.
 import type { ProbeInput } from './supervisor-state.ts';
 
 /** One condition of a probe. The check passes if it has no problem. */
-interface Check {
+interface ProbeCheck {
   readonly name: string;
   readonly problem?: string | undefined;
 }
@@ -10,15 +10,17 @@ interface Check {
 /** The result of a probe. The notes add information and do not affect the result. */
 export interface ProbeEvaluation {
   readonly ok: boolean;
-  readonly checks: readonly Check[];
+  readonly checks: readonly ProbeCheck[];
   readonly notes: readonly string[];
 }
 
 /**
- * Evaluates the liveness probe. It depends only on this server and never on the quorum, because restarting a member
- * that is waiting for its peers makes an outage worse. Before the first `imok`, a running JVM is enough, because a
- * large snapshot can take minutes to load. A running JVM is also enough during shutdown. A server that accepts the
- * probe's connection and closes it without a response counts as alive.
+ * Evaluates the liveness probe. The result depends only on this server and never on the quorum, because restarting a
+ * member that is waiting for its peers makes an outage worse.
+ *
+ * Until ZooKeeper first responds with `imok`, the probe passes as long as the JVM runs, because a large snapshot can
+ * take minutes to load. The same applies during shutdown. A server that accepts the probe's connection and closes it
+ * without a response counts as alive.
  * https://kubernetes.io/docs/concepts/configuration/liveness-readiness-startup-probes/
  */
 export function evaluateLiveness(input: ProbeInput): ProbeEvaluation {
@@ -31,18 +33,18 @@ export function evaluateLiveness(input: ProbeInput): ProbeEvaluation {
 }
 
 /**
- * Evaluates the startup probe, which passes after the first `imok`. It also passes while the member is waiting for its
- * peers, so that the kubelet does not kill it.
+ * Evaluates the startup probe, which passes once ZooKeeper has responded to `ruok` with `imok`. The probe also passes
+ * while the member is waiting for its peers, so that the kubelet does not kill the container.
  */
 export function evaluateStartup(input: ProbeInput): ProbeEvaluation {
   const { phase, waiting, hasSeenImok, ruok } = input;
   if (phase === 'preparing' && waiting !== undefined)
     return toProbeResult([{ name: 'waiting' }], [waiting.message]);
-  const reason = checkRuok(input).problem;
+  const ruokProblem = checkRuok(input).problem;
   const jvmProblem = ruok === undefined ? checkJvm(input).problem : undefined;
-  const problem = `ZooKeeper has not answered ruok yet: ${jvmProblem ?? input.activity?.description ?? reason}`;
+  const problem = `ZooKeeper has not answered ruok yet: ${jvmProblem ?? input.activity?.description ?? ruokProblem}`;
   return toProbeResult([
-    { name: 'started', problem: hasSeenImok || reason === undefined ? undefined : problem },
+    { name: 'started', problem: hasSeenImok || ruokProblem === undefined ? undefined : problem },
   ]);
 }
 
@@ -52,9 +54,9 @@ export function evaluateStartup(input: ProbeInput): ProbeEvaluation {
  * With ZK_READINESS=ruok, a member is ready while it looks for a leader, and also while it waits for its peers before
  * starting the JVM. Otherwise an OrderedReady StatefulSet would never create those peers.
  *
- * A waiting member is not ready if `waiting.isReady` is false. That is the case while it waits for the volume lock. It
- * is also the case after a change of the server list, because a rolling update would otherwise stop the next pod and
- * lose quorum.
+ * A waiting member is not ready in two cases, in which `waiting.isReady` is false. In the first case, another process
+ * has locked the data volume. In the second case, the server list has changed, and a rolling update would lose quorum
+ * if it stopped the next pod.
  */
 export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   const { phase, waiting } = input;
@@ -64,18 +66,18 @@ export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
     if (requiresQuorum) return toProbeResult([{ name: 'serving', problem: waiting.message }]);
     return toProbeResult([{ name: 'waiting' }], [waiting.message]);
   }
-  const stopping = isStopping(input) ? 'this member is stopping' : undefined;
-  const checks = [{ name: 'not-stopping', problem: stopping }, checkJvm(input)];
+  const stoppingProblem = isStopping(input) ? 'this member is stopping' : undefined;
+  const checks = [{ name: 'not-stopping', problem: stoppingProblem }, checkJvm(input)];
   if (listFailedChecks(checks).length === 0)
     checks.push(requiresQuorum ? { name: 'serving', problem: explainUnready(input) } : checkRuok(input));
   return toProbeResult(checks, listNotes(input));
 }
 
-function toProbeResult(checks: readonly Check[], notes: Iterable<string> = []): ProbeEvaluation {
+function toProbeResult(checks: readonly ProbeCheck[], notes: Iterable<string> = []): ProbeEvaluation {
   return { ok: listFailedChecks(checks).length === 0, checks, notes: [...notes] };
 }
 
-export function listFailedChecks(checks: readonly Check[]): string[] {
+export function listFailedChecks(checks: readonly ProbeCheck[]): string[] {
   return checks.flatMap(({ name, problem }) => (problem === undefined ? [] : [`${name}: ${problem}`]));
 }
 
@@ -83,13 +85,15 @@ export function isStopping({ phase }: Pick<ProbeInput, 'phase'>): boolean {
   return phase === 'stopping' || phase === 'stopped';
 }
 
-function checkJvm({ jvmRunning, phase }: ProbeInput): Check {
-  const reason =
-    phase === 'preparing' ? 'has not started yet' : 'has exited; see the container log for the reason';
-  return { name: 'jvm', problem: jvmRunning ? undefined : `the JVM ${reason}` };
+function checkJvm({ jvmRunning, phase }: ProbeInput): ProbeCheck {
+  const problem =
+    phase === 'preparing'
+      ? 'the JVM has not started yet'
+      : 'the JVM has exited; see the container log for the reason';
+  return { name: 'jvm', problem: jvmRunning ? undefined : problem };
 }
 
-function checkRuok({ ruok }: ProbeInput): Check {
+function checkRuok({ ruok }: ProbeInput): ProbeCheck {
   if (ruok === undefined) return { name: 'ruok', problem: 'ZooKeeper was not queried' };
   return { name: 'ruok', problem: ruok.ok || ruok.alive ? undefined : ruok.message };
 }
@@ -107,7 +111,8 @@ export function explainNotServing(srvr: SrvrResult | undefined): string | undefi
 }
 
 /**
- * Returns why the server is not serving. If it is loading or syncing its data, that activity is given as the reason.
+ * Returns why the server is not serving, or undefined if it is serving. If the server is loading or syncing its data,
+ * the reason describes that activity.
  */
 function explainUnready(input: ProbeInput): string | undefined {
   const reason = explainNotServing(input.srvr);

@@ -13,21 +13,33 @@ import {
 import { incrementCounter, type RequestCounters, type SupervisorSnapshot } from './supervisor-state.ts';
 
 export interface HealthHandlerDeps {
-  /** Returns the current state of the supervisor. It is called twice per request, so it must be cheap. */
+  /**
+   * Returns the current state of the supervisor. The handler calls this function twice per request, so it must be
+   * fast.
+   */
   getSupervisorState(): SupervisorSnapshot;
-  /** Sends a four-letter command to ZooKeeper. It applies its own cache and timeout, and never rejects. */
+  /** Sends a four-letter command to ZooKeeper. This function applies its own cache and timeout, and never rejects. */
   queryZooKeeper(command: FourLetterCommand): Promise<RequestResult>;
   readonly counters: RequestCounters;
-  /** Renders the web page from the local /status body. It is undefined if the page is disabled. */
+  /**
+   * Renders the status web page from the body of this member's /status response. Undefined if the page is disabled.
+   */
   readonly renderPage?:
     | ((localStatus: string, disableRefresh: boolean) => Promise<HealthResponse>)
     | undefined;
-  /** Signs a response body together with the nonce that a peer sent. It is absent if no peer key is configured. */
+  /**
+   * Signs a response body and the requesting member's nonce with the secret key that all members share (the peer
+   * key). Absent if no peer key is configured.
+   */
   sign?(nonce: string, body: string): string;
+  /** Returns the current time in milliseconds. */
   clock(): number;
 }
 
-/** The response header that proves that the sender has the peer key. Earlier versions look for this exact name. */
+/**
+ * The response header that carries the signatures made with the members' shared key. Earlier versions of
+ * zk-entrypoint look for this exact header name, so it must not change.
+ */
 export const SIGNATURES_HEADER = 'Zk-Entrypoint-Marks';
 
 /**
@@ -42,11 +54,11 @@ export function createHealthHandler(
 ): (request: HealthRequest) => Promise<HealthResponse> {
   const { getSupervisorState, queryZooKeeper, counters, renderPage, sign, clock } = deps;
 
-  const route = async (request: HealthRequest): Promise<HealthResponse> => {
-    const queries = listRequiredCommands(request, getSupervisorState()).map(
+  const computeResponse = async (request: HealthRequest): Promise<HealthResponse> => {
+    const pendingQueries = listRequiredCommands(request, getSupervisorState()).map(
       async (command) => [command, await queryZooKeeper(command)] as const,
     );
-    const commandResults = Object.fromEntries(await Promise.all(queries));
+    const commandResults = Object.fromEntries(await Promise.all(pendingQueries));
     // Read the supervisor's state again, because a shutdown may have begun while ZooKeeper was being queried.
     return respondToRequest(request, {
       supervisor: getSupervisorState(),
@@ -54,25 +66,29 @@ export function createHealthHandler(
       counters,
     });
   };
-  const routeCached = cacheWithTtl((url: string) => route({ method: 'GET', url }), RESPONSE_CACHE_MS, clock);
+  const getCachedResponse = cacheWithTtl(
+    (url: string) => computeResponse({ method: 'GET', url }),
+    RESPONSE_CACHE_MS,
+    clock,
+  );
 
   return async (request) => {
     const startedAtMs = clock();
     const { method, url } = request;
     const path = matchRoute(url);
     const query = parseQueryString(url);
-    const isPage = path === '/' && renderPage !== undefined && isReadMethod(method);
+    const isPageRequest = path === '/' && renderPage !== undefined && isReadMethod(method);
     const isCacheable = isReadMethod(method) && (path === '/metrics' || path === '/status');
-    const verbose = isPage || query.has('verbose') ? '?verbose' : '';
-    const routeResponse = await (isPage || isCacheable
-      ? routeCached(`${isPage ? '/status' : path}${verbose}`)
-      : route(request));
-    const response = isPage ? await renderPage(routeResponse.body, query.has('still')) : routeResponse;
+    const verboseSuffix = isPageRequest || query.has('verbose') ? '?verbose' : '';
+    const routeResponse = await (isPageRequest || isCacheable
+      ? getCachedResponse(`${isPageRequest ? '/status' : path}${verboseSuffix}`)
+      : computeResponse(request));
+    const response = isPageRequest ? await renderPage(routeResponse.body, query.has('still')) : routeResponse;
     const probe = path === '/' ? 'page' : (path?.slice(1) ?? 'other');
     const result = response.status === 200 ? 'ok' : 'failed';
     incrementCounter(counters.requests, { probe, result }, clock() - startedAtMs);
-    // Only /status is signed with the peer key. It is the only response that peers rely on, and no other program
-    // controls its content.
+    // Sign only /status responses. Other members rely on no other route, and no other program can choose the content
+    // of /status to get it signed.
     const nonce = path === '/status' ? query.get('nonce') : null;
     if (nonce === null || sign === undefined) return response;
     return { ...response, headers: { [SIGNATURES_HEADER]: sign(nonce, response.body) } };
@@ -80,8 +96,8 @@ export function createHealthHandler(
 }
 
 /**
- * Wraps an async function with a cache. Concurrent calls with the same key share one result, which is reused for
- * `ttlMs` after it settles.
+ * Wraps an async function with a cache. Concurrent calls with the same key share one result, and that result is
+ * reused for `ttlMs` after its promise settles.
  */
 export function cacheWithTtl<Key, Result>(
   load: (key: Key) => Promise<Result>,
@@ -90,14 +106,14 @@ export function cacheWithTtl<Key, Result>(
 ): (key: Key) => Promise<Result> {
   const cache = new Map<Key, { readonly result: Promise<Result>; expiresAtMs: number }>();
   return (key) => {
-    const cached = cache.get(key);
-    if (cached !== undefined && clock() < cached.expiresAtMs) return cached.result;
+    const cachedEntry = cache.get(key);
+    if (cachedEntry !== undefined && clock() < cachedEntry.expiresAtMs) return cachedEntry.result;
     const entry = { result: load(key), expiresAtMs: Number.POSITIVE_INFINITY };
     cache.set(key, entry);
-    const startTtl = () => {
+    const startExpiryCountdown = () => {
       entry.expiresAtMs = clock() + ttlMs;
     };
-    entry.result.then(startTtl, startTtl);
+    entry.result.then(startExpiryCountdown, startExpiryCountdown);
     return entry.result;
   };
 }

@@ -29,7 +29,7 @@ interface Route {
   respond(state: RouteInput, verbose: boolean): HealthResponse;
 }
 
-const routes = {
+const ROUTES = {
   // Used by the kubelet's livenessProbe, `zk-entrypoint live` and zk-live.
   '/livez': {
     commands: ({ phase }) => (phase === 'serving' ? ['ruok', 'srvr'] : []),
@@ -42,13 +42,14 @@ const routes = {
     respond: (state, verbose) =>
       formatProbeResponse('readyz', evaluateReadiness(toProbeInput(state)), verbose),
   },
-  // Used by zkOk.sh and zookeeper-ready, which the Kubernetes tutorials run as both liveness and readiness probe. It
-  // requires `imok` and ignores the quorum.
+  // Used by zkOk.sh and zookeeper-ready, which the Kubernetes tutorials run as both liveness and readiness probe.
+  // This route passes if ZooKeeper responds with `imok`, with or without a quorum.
   '/ruok': {
     commands: (state) => (isStopping(state) ? [] : ['ruok', 'srvr']),
     respond: (state, verbose) => formatProbeResponse('ruok', evaluateCombinedProbe(state), verbose),
   },
-  // Used by the kubelet's startupProbe. The other two probes start after it has passed once.
+  // Used by the kubelet's startupProbe. The kubelet starts the liveness and readiness probes only after this probe
+  // has passed once.
   '/startupz': {
     commands: ({ hasSeenImok }) => (hasSeenImok ? [] : ['ruok']),
     respond: (state, verbose) =>
@@ -65,15 +66,15 @@ const routes = {
   },
   // Used by peers, by `zk-entrypoint status`, and by operators and their scripts.
   '/status': {
-    // Peers poll this route during startup and shutdown. `mntr` is sent only on request, because ZooKeeper 3.4 walks
-    // the whole data tree for it.
+    // Send `mntr` only for `?verbose` requests, because ZooKeeper 3.4 walks the whole data tree to answer it. Other
+    // members poll this route without `?verbose` during their startup and shutdown.
     commands: (_, verbose) => (verbose ? ['ruok', 'srvr', 'mntr'] : ['ruok', 'srvr']),
     respond: (state) => {
       const body = `${serializeStatus(buildStatusJson(state, toProbeInput(state)))}\n`;
       return { status: 200, contentType: JSON_CONTENT_TYPE, body };
     },
   },
-  // The request handler serves the web page itself, and reaches this route only if the page is disabled.
+  // This route is used only if the web page is disabled. Otherwise `createHealthHandler` serves the page itself.
   '/': {
     commands: () => [],
     respond: () =>
@@ -84,25 +85,27 @@ const routes = {
   },
 } as const satisfies Record<string, Route>;
 
-export type RoutePath = keyof typeof routes;
+export type RoutePath = keyof typeof ROUTES;
 
 /**
- * Evaluates /ruok, which acts as liveness and readiness probe at once. It normally fails until ZooKeeper's first
- * `imok`, so that a rolling update does not stop the next pod too early.
+ * Evaluates /ruok, which acts as both liveness and readiness probe. The probe normally fails until ZooKeeper first
+ * responds with `imok`, so that a rolling update does not stop the next pod too early.
  *
- * In the following cases it uses the more lenient liveness rules, because a failure would only cause a useless restart.
- * First, the member is on hold (in maintenance mode, without a JVM). Second, the member is starting and either
- * bootstraps a new ensemble or has already passed this probe while it waited for its peers. A slow JVM takes longer to
- * start than such a probe allows.
+ * In three cases a failure would only cause a useless restart, so the more lenient liveness rules apply:
+ * - The member is in maintenance mode (the `hold` command) and has no JVM.
+ * - The member is starting and bootstraps a new ensemble.
+ * - The member is starting and has already passed this probe while it waited for its peers.
+ *
+ * In the last two cases, a slow JVM can take longer to start than the probe's failure threshold allows.
  */
 function evaluateCombinedProbe(state: RouteInput): ProbeEvaluation {
   const { phase, waiting, isBootstrapping } = state.supervisor;
   const isStartingUp = phase === 'starting' || (phase === 'preparing' && waiting === undefined);
-  const hasPassed = state.counters.requests.some(
+  const hasPassedBefore = state.counters.requests.some(
     ({ labels }) => labels['probe'] === 'ruok' && labels['result'] === 'ok',
   );
   const usesLivenessRules =
-    waiting?.kind === 'held' || (isStartingUp && (isBootstrapping === true || hasPassed));
+    waiting?.kind === 'held' || (isStartingUp && (isBootstrapping === true || hasPassedBefore));
   const input = toProbeInput(state);
   return usesLivenessRules ? evaluateLiveness(input) : evaluateReadiness({ ...input, readiness: 'ruok' });
 }
@@ -117,12 +120,13 @@ export function createTextResponse(status: number, body: string): HealthResponse
 /** Returns the route for a request URL, ignoring its query string, or undefined if there is none. */
 export function matchRoute(url: string): RoutePath | undefined {
   const path = url.split('?', 1)[0] ?? '';
-  return Object.hasOwn(routes, path) ? (path as RoutePath) : undefined;
+  return Object.hasOwn(ROUTES, path) ? (path as RoutePath) : undefined;
 }
 
 /**
  * Returns the four-letter commands that are needed to respond to a request, or none if the request will be rejected.
- * /livez sends `srvr` only to add a note about a lost quorum to its response, and does not fail because of it.
+ * /livez sends `srvr` only to add a note about a lost quorum to its response, and a lost quorum does not make /livez
+ * fail.
  */
 export function listRequiredCommands(
   { method, url }: HealthRequest,
@@ -130,7 +134,7 @@ export function listRequiredCommands(
 ): readonly FourLetterCommand[] {
   const path = matchRoute(url);
   if (path === undefined || !isReadMethod(method) || !state.jvmRunning) return [];
-  return (routes[path] as Route).commands(state, parseQueryString(url).has('verbose'));
+  return (ROUTES[path] as Route).commands(state, parseQueryString(url).has('verbose'));
 }
 
 export function respondToRequest({ method, url }: HealthRequest, state: RouteInput): HealthResponse {
@@ -138,7 +142,7 @@ export function respondToRequest({ method, url }: HealthRequest, state: RouteInp
   if (path === undefined) return createTextResponse(404, 'not found\n');
   if (!isReadMethod(method))
     return { ...createTextResponse(405, 'only GET and HEAD are allowed\n'), headers: { Allow: 'GET, HEAD' } };
-  return (routes[path] as Route).respond(state, parseQueryString(url).has('verbose'));
+  return (ROUTES[path] as Route).respond(state, parseQueryString(url).has('verbose'));
 }
 
 /** Checks for GET or HEAD. HEAD gets the same headers as GET, without the body (RFC 9110). */
@@ -147,7 +151,8 @@ export function isReadMethod(method: string): boolean {
 }
 
 /**
- * Formats a probe result like the Kubernetes API server: https://kubernetes.io/docs/reference/using-api/health-checks/
+ * Formats a probe result in the style of the health endpoints of the Kubernetes API server:
+ * https://kubernetes.io/docs/reference/using-api/health-checks/
  */
 function formatProbeResponse(
   route: string,
@@ -157,10 +162,10 @@ function formatProbeResponse(
   const checkLines = checks.map(({ name, problem }) =>
     problem === undefined ? `[+]${name} ok` : `[-]${name} failed: ${problem}`,
   );
-  const briefLines = ok ? ['ok', ...notes] : listFailedChecks(checks);
+  const nonVerboseLines = ok ? ['ok', ...notes] : listFailedChecks(checks);
   const lines = verbose
     ? [...checkLines, ...notes, `${route} check ${ok ? 'passed' : 'failed'}`]
-    : briefLines;
+    : nonVerboseLines;
   return createTextResponse(ok ? 200 : 503, `${escapeAndJoinLines(lines)}\n`);
 }
 

@@ -3,7 +3,10 @@ import { formatColumns } from '../util/escape.ts';
 import { formatMilliseconds, pluralize } from '../util/units.ts';
 import type { ClientConnection, ClientResult, RequestFailure } from '../zookeeper/client-types.ts';
 
-/** The result for one member. `tookMs` covers the write, or the sync and the read, but not the connection setup. */
+/**
+ * The result of the sanity check for one member. `tookMs` is the duration of the write, or of the sync and the read,
+ * without the time to connect. `sentence` says why the member failed or was skipped.
+ */
 type MemberReport = NamedClientAddress &
   (
     | { readonly kind: 'written' | 'read'; readonly connectMs: number; readonly tookMs: number }
@@ -17,8 +20,8 @@ type MemberReport = NamedClientAddress &
 export interface SanityReport {
   readonly ok: boolean;
   /**
-   * The path of the znode that was written. If `--path` already existed, this is a new znode next to it. The field is
-   * absent if nothing was written.
+   * The path of the znode that was written. If the znode at `--path` already existed, this is the path of a new
+   * sibling znode. The field is absent if nothing was written.
    */
   readonly node?: string;
   readonly value: string;
@@ -30,7 +33,10 @@ export interface SanityReport {
 interface SanityInput {
   readonly members: readonly NamedClientAddress[];
   readonly path: string;
-  /** The value to write. It must be unique to this run and valid as a znode name. */
+  /**
+   * The value to write. It must be unique to this run. It must also be valid in a znode name, because it names the
+   * fallback znode if `path` exists.
+   */
   readonly value: string;
   connect(to: NamedClientAddress): Promise<ClientConnection | RequestFailure>;
   /** Returns a monotonic time in milliseconds. */
@@ -44,18 +50,18 @@ interface MemberSession {
 }
 
 /**
- * Writes a value through the first reachable member, reads it from every other member after a sync, and deletes it. If
- * there is only one member, the value is read back from that member in a second session. Failures are returned in the
- * report and never thrown.
+ * Checks that the ensemble replicates writes. The check creates a znode through the first reachable member, reads the
+ * znode from every other member after a sync, and then deletes it. If there is only one member, the value is read
+ * back from that member in a second session. Failures are returned in the report and never thrown.
  */
 export async function runSanityCheck(input: SanityInput): Promise<SanityReport> {
   const { members, value, now } = input;
-  const attempts = await Promise.all(members.map((member) => openSession(input, member)));
-  const [only, second] = attempts;
-  if (only !== undefined && second === undefined && 'session' in only)
-    attempts.push(await openSession(input, only.member));
-  const openSessions = attempts.filter((attempt) => 'session' in attempt);
-  const connectFailures = attempts.filter((attempt) => 'kind' in attempt);
+  const connectAttempts = await Promise.all(members.map((member) => openSession(input, member)));
+  const [firstAttempt, secondAttempt] = connectAttempts;
+  if (firstAttempt !== undefined && secondAttempt === undefined && 'session' in firstAttempt)
+    connectAttempts.push(await openSession(input, firstAttempt.member));
+  const openSessions = connectAttempts.filter((attempt) => 'session' in attempt);
+  const connectFailures = connectAttempts.filter((attempt) => 'kind' in attempt);
   const [writer, ...readers] = openSessions;
   try {
     if (writer === undefined) return { ok: false, value, members: connectFailures, leftovers: [] };
@@ -66,18 +72,22 @@ export async function runSanityCheck(input: SanityInput): Promise<SanityReport> 
     if (writeResult.kind === 'failed') {
       await deleteZnodes(session, createdPaths);
       const message = 'was skipped because nothing was written';
-      const skipped = readers.map(
+      const skippedReports = readers.map(
         (reader) => ({ ...reader.member, kind: 'not-asked', sentence: message }) as const,
       );
-      const all = [reportFailure(member, writeResult.message), ...skipped, ...connectFailures];
-      return { ok: false, value, members: all, leftovers: [] };
+      const memberReports = [
+        reportFailure(member, writeResult.message),
+        ...skippedReports,
+        ...connectFailures,
+      ];
+      return { ok: false, value, members: memberReports, leftovers: [] };
     }
     const node = writeResult.value;
-    const written = { ...member, kind: 'written', connectMs, tookMs: now() - startMs } as const;
-    const read = await Promise.all(readers.map((reader) => readBack(input, reader, node)));
+    const writeReport = { ...member, kind: 'written', connectMs, tookMs: now() - startMs } as const;
+    const readReports = await Promise.all(readers.map((reader) => verifyValueOnMember(input, reader, node)));
     const leftovers = await deleteZnodes(session, createdPaths);
-    const ok = [...read, ...connectFailures].every(({ kind }) => kind === 'read');
-    return { ok, node, value, members: [written, ...read, ...connectFailures], leftovers };
+    const ok = [...readReports, ...connectFailures].every(({ kind }) => kind === 'read');
+    return { ok, node, value, members: [writeReport, ...readReports, ...connectFailures], leftovers };
   } finally {
     await Promise.all(openSessions.map(({ session }) => session.close()));
   }
@@ -97,7 +107,7 @@ function reportFailure(member: NamedClientAddress, message: string): MemberRepor
   return { ...member, kind: 'failed', sentence: message };
 }
 
-async function readBack(
+async function verifyValueOnMember(
   { now, value }: SanityInput,
   { session, member, connectMs }: MemberSession,
   node: string,
@@ -125,7 +135,7 @@ async function getAfterSync(session: ClientConnection, node: string): Promise<Cl
 }
 
 /**
- * Writes the value to a new znode: `path` itself or, if that exists, a sibling named after the value. Existing znodes
+ * Writes the value to a new znode: `path` itself or, if `path` exists, the sibling `<path>-<value>`. Existing znodes
  * are never modified. Every znode that is created is appended to `createdPaths`, parents first.
  */
 async function writeTestZnode(
@@ -143,28 +153,28 @@ async function writeTestZnode(
     createdPaths.push(node);
     return { kind: 'done', value: node };
   };
-  // ZooKeeper can reject the creation of an existing parent with a permission error instead of "node exists". An error
-  // here therefore does not end the check. If the parent is really missing, creating its child fails below.
+  // Create the parent znodes, and continue even if that fails. For a parent that already exists, ZooKeeper can return
+  // a permission error instead of "node exists". If a parent is really missing, creating its child fails below.
   let parentFailure: RequestFailure | undefined;
   for (const parent of listParentPaths(path)) {
     const result = await createZnode(parent, '', false);
     if (result.kind === 'failed' && result.reason !== 'node-exists') parentFailure ??= result;
   }
-  const candidates = path === '/' ? [`/${value}`] : [path, `${path}-${value}`];
-  for (const node of candidates) {
+  const candidatePaths = path === '/' ? [`/${value}`] : [path, `${path}-${value}`];
+  for (const node of candidatePaths) {
     // The znode is ephemeral, so that ZooKeeper deletes it even if this process is killed.
     const result = await createZnode(node, value, true);
     if (result.kind === 'done') return result;
     if (result.reason === 'no-node') return parentFailure ?? result;
     if (result.reason !== 'node-exists') return result;
   }
-  return { kind: 'failed', reason: 'node-exists', message: `already has ${candidates.join(' and ')}` };
+  return { kind: 'failed', reason: 'node-exists', message: `already has ${candidatePaths.join(' and ')}` };
 }
 
 /** Returns the ancestors of a path from the top down, without the root. For `/a/b/c`, these are `/a` and `/a/b`. */
 export function listParentPaths(path: string): string[] {
-  const names = path.split('/').slice(1, -1);
-  return names.map((_, index) => `/${names.slice(0, index + 1).join('/')}`);
+  const pathSegments = path.split('/').slice(1, -1);
+  return pathSegments.map((_, index) => `/${pathSegments.slice(0, index + 1).join('/')}`);
 }
 
 /** Deletes the znodes in reverse order. Returns a message for each one that could not be deleted. */
@@ -185,9 +195,11 @@ async function deleteZnodes(session: ClientConnection, paths: readonly string[])
 /** Formats the report as lines for the terminal. */
 export function formatSanityReport(report: SanityReport, path: string): string[] {
   const { members, node, leftovers } = report;
-  const usedSibling = node !== undefined && node !== path && path !== '/';
+  const hasUsedSiblingZnode = node !== undefined && node !== path && path !== '/';
   return [
-    ...(usedSibling ? [`${path} already exists and was left unchanged; the check used ${node} instead`] : []),
+    ...(hasUsedSiblingZnode
+      ? [`${path} already exists and was left unchanged; the check used ${node} instead`]
+      : []),
     ...formatColumns(members.map((member) => [member.name, describeMember(member, node)])),
     ...leftovers,
     formatSummary(report),
@@ -203,6 +215,6 @@ function describeMember(member: MemberReport, node = ''): string {
 
 function formatSummary({ ok, members, node }: SanityReport): string {
   if (ok) return `ok: one write, ${pluralize(members.length - 1, 'read')}, the same value everywhere`;
-  const failures = members.filter(({ kind }) => kind === 'failed').map(({ name }) => name);
-  return `failed: ${failures.join(', ')}${node === undefined ? '; nothing was written' : ''}`;
+  const failedMemberNames = members.filter(({ kind }) => kind === 'failed').map(({ name }) => name);
+  return `failed: ${failedMemberNames.join(', ')}${node === undefined ? '; nothing was written' : ''}`;
 }

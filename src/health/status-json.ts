@@ -10,8 +10,8 @@ import {
 import type { ProbeInput, RouteInput, WaitingStatus } from './supervisor-state.ts';
 
 /**
- * Builds the JSON object that `/status` returns. An unknown value is null. Peers of other versions and `zk-entrypoint
- * status` parse it, so its field names must not change.
+ * Builds the JSON object that `/status` returns. An unknown value is null. The `status` command and members that run
+ * other versions of zk-entrypoint parse this object, so its field names must not change.
  */
 export function buildStatusJson({ supervisor, commandResults }: RouteInput, probeInput: ProbeInput) {
   const { nowMs, startedAtMs, timeToImokMs, waiting } = supervisor;
@@ -31,7 +31,10 @@ export function buildStatusJson({ supervisor, commandResults }: RouteInput, prob
       configFingerprint: supervisor.configFingerprint ?? null,
       waiting: waiting === undefined ? null : toWaitingJson(waiting),
     },
-    /** Null until startup has determined the identity of this member. */
+    /**
+     * This member's identity and server list, for other members to read. Null until startup has determined the
+     * identity.
+     */
     member: supervisor.member?.() ?? null,
     zookeeper: {
       version: srvr?.version ?? supervisor.zookeeperVersion ?? null,
@@ -47,7 +50,7 @@ export function buildStatusJson({ supervisor, commandResults }: RouteInput, prob
       /** What the server is doing while it loads or syncs its data. */
       activity: srvr === undefined ? (supervisor.activity ?? null) : null,
     },
-    /** Null until disk and memory usage have been measured. */
+    /** Disk and memory usage. Null until the first measurement. */
     resources: supervisor.resources?.() ?? null,
     probes: {
       live: toProbeJson(evaluateLiveness(probeInput)),
@@ -55,12 +58,15 @@ export function buildStatusJson({ supervisor, commandResults }: RouteInput, prob
       startup: toProbeJson(evaluateStartup(probeInput)),
     },
     findings: supervisor.findings,
-    /** Extra fields for `zk-entrypoint status`, which may be unable to reach ZooKeeper's client port. */
+    /**
+     * The state of the ZooKeeper server for the `status` command. That command may be unable to reach ZooKeeper's
+     * client port and query the server itself.
+     */
     survey: {
       clientPort: supervisor.clientPort ?? null,
       /**
-       * Why the server is not serving. The text for a lost quorum must not change, because older versions (commit
-       * 9e4596ff) recognize a lost quorum by that exact text.
+       * Why the server is not serving. The text for a lost quorum must not change, because older versions of
+       * zk-entrypoint (commit 9e4596ff) recognize a lost quorum by that exact text.
        */
       problem: supervisor.jvmRunning
         ? (srvrFailure?.message ?? null)
@@ -78,23 +84,27 @@ export function buildStatusJson({ supervisor, commandResults }: RouteInput, prob
 }
 
 /**
- * Limits the number of findings, to keep the /status response below 64 KiB. Earlier versions of zk-entrypoint assume
- * that a longer response comes from another program.
+ * The maximum number of findings (errors, warnings and notes) in /status. The limit keeps the response below 64 KiB.
+ * Earlier versions of zk-entrypoint assume that a longer response comes from another program.
  */
-const MAX_FINDINGS = 80;
+const MAX_FINDINGS_IN_STATUS = 80;
 const SEVERITY_ORDER = ['error', 'warning', 'note'];
 
 /**
- * Serializes the status. If there are too many findings, it keeps the most severe ones and reports how many it
- * omitted.
+ * Serializes the /status response. If there are too many findings, only the most severe ones are included, and the
+ * field `findingsLeftOut` says how many were omitted.
  */
 export function serializeStatus(status: Pick<ReturnType<typeof buildStatusJson>, 'findings'>): string {
-  const findingsLeftOut = status.findings.length - MAX_FINDINGS;
+  const findingsLeftOut = status.findings.length - MAX_FINDINGS_IN_STATUS;
   if (findingsLeftOut <= 0) return stringifyEscapedJson(status);
   const findings = status.findings.toSorted(
     (left, right) => SEVERITY_ORDER.indexOf(left.severity) - SEVERITY_ORDER.indexOf(right.severity),
   );
-  return stringifyEscapedJson({ ...status, findings: findings.slice(0, MAX_FINDINGS), findingsLeftOut });
+  return stringifyEscapedJson({
+    ...status,
+    findings: findings.slice(0, MAX_FINDINGS_IN_STATUS),
+    findingsLeftOut,
+  });
 }
 
 function toWaitingJson({ message, sinceMs, remedy, kind, hasData }: WaitingStatus) {
@@ -116,23 +126,25 @@ function toProbeJson({ ok, checks, notes }: ProbeEvaluation) {
   return { ok, reasons: [...listFailedChecks(checks), ...notes] };
 }
 
-type Mntr = ReturnType<typeof parseMntr>;
+type MntrValues = ReturnType<typeof parseMntr>;
 
 /**
  * For a follower, checks whether it is in sync with the leader. For a leader, checks whether all of its learners
  * (followers and observers) are in sync. Returns undefined if `mntr` does not say, as on a 3.4 follower. ZooKeeper 3.4
  * reports its learners as zk_followers, and later versions count synced observers separately from synced followers.
  */
-export function isSynced(mode: string, mntr: Mntr): boolean | undefined {
+export function isSynced(mode: string, mntr: MntrValues): boolean | undefined {
   if (mode !== 'leader') return mntr.get('zk_peer_state')?.endsWith('broadcast');
-  const learners = mntr.get('zk_learners') ?? mntr.get('zk_followers');
-  const syncedFollowers = mntr.get('zk_synced_followers');
-  if (learners === undefined || syncedFollowers === undefined) return undefined;
-  return Number(syncedFollowers) + Number(mntr.get('zk_synced_observers') ?? 0) >= Number(learners);
+  const learnerCount = mntr.get('zk_learners') ?? mntr.get('zk_followers');
+  const syncedFollowerCount = mntr.get('zk_synced_followers');
+  if (learnerCount === undefined || syncedFollowerCount === undefined) return undefined;
+  return Number(syncedFollowerCount) + Number(mntr.get('zk_synced_observers') ?? 0) >= Number(learnerCount);
 }
 
 /** Returns how many whole seconds the server has been part of its quorum. ZooKeeper reports this since 3.6. */
-export function uptimeSeconds(mntr: Mntr): number | undefined {
-  const text = mntr.get('zk_uptime');
-  return text !== undefined && /^\d{1,15}$/.test(text) ? Math.floor(Number(text) / 1_000) : undefined;
+export function uptimeSeconds(mntr: MntrValues): number | undefined {
+  const uptimeMsText = mntr.get('zk_uptime');
+  return uptimeMsText !== undefined && /^\d{1,15}$/.test(uptimeMsText)
+    ? Math.floor(Number(uptimeMsText) / 1_000)
+    : undefined;
 }

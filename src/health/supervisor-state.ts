@@ -10,24 +10,34 @@ import type { SyncActivity } from './sync-progress.ts';
 export const SUPERVISOR_PHASES = ['preparing', 'starting', 'serving', 'stopping', 'stopped'] as const;
 export type Phase = (typeof SUPERVISOR_PHASES)[number];
 
-/** What the supervisor knows without querying ZooKeeper. Points in time are Unix time in milliseconds. */
+/**
+ * The current state of the supervisor, which is available without querying ZooKeeper. All timestamps are Unix time in
+ * milliseconds.
+ */
 export interface SupervisorSnapshot {
   readonly phase: Phase;
   readonly jvmRunning: boolean;
   /** True once ZooKeeper has responded with `imok` since the supervisor started. */
   readonly hasSeenImok: boolean;
-  /** The value of ZK_READINESS: a ready member either responds to `ruok` or serves clients. */
+  /**
+   * The value of ZK_READINESS, which selects when the member is ready: once ZooKeeper responds to `ruok`, or once it
+   * serves clients.
+   */
   readonly readiness: 'ruok' | 'serving';
+  /** The naming schemes under which /metrics exports ZooKeeper's `mntr` values. */
   readonly metricNames: readonly ('provider' | 'prometheus' | 'exporter')[];
   /** Returns the most recent measurement of disk and memory usage. */
   readonly resources?: (() => ResourceUsageReport | undefined) | undefined;
   readonly nowMs: number;
   readonly startedAtMs: number;
   readonly withoutQuorumSinceMs?: number | undefined;
-  /** What the server was last seen doing while it loaded or synced its data. It applies only while the server is not serving. */
+  /**
+   * The latest progress of the server in loading or syncing its data. It is meaningful only while the server is not
+   * serving.
+   */
   readonly activity?: SyncActivity | undefined;
   readonly entrypointVersion: string;
-  /** Undefined if the settings do not determine the server id. */
+  /** This member's server id, or undefined if the settings do not determine it. */
   readonly myid?: number | undefined;
   readonly zookeeperVersion?: string | undefined;
   readonly configFingerprint?: string | undefined;
@@ -35,14 +45,14 @@ export interface SupervisorSnapshot {
   readonly jvmStartedAtMs?: number | undefined;
   /** The duration from the start of the JVM to its first `imok`. */
   readonly timeToImokMs?: number | undefined;
-  /** The current findings. They contain no secrets. */
+  /** The errors, warnings and notes that currently apply to this member. They contain no secrets. */
   readonly findings: readonly ReportedFinding[];
   readonly certificates?: readonly CertificateExpiry[] | undefined;
   /** What startup is waiting for before it launches the JVM, if anything. */
   readonly waiting?: WaitingStatus | undefined;
   /**
-   * Returns this member's announcement to its peers that it is about to stop, if there is one. It is called only for
-   * /status, because it reads a file.
+   * Returns this member's announcement to the other members that it is about to stop, or undefined if there is none.
+   * This function reads a file, so only the /status route calls it.
    */
   readonly pendingStop?: (() => PendingStop | undefined) | undefined;
   /** True if this member is bootstrapping a new ensemble. */
@@ -51,20 +61,22 @@ export interface SupervisorSnapshot {
   readonly configuredVoters?: number | undefined;
   readonly clientPort?: number | undefined;
   readonly zone?: string | undefined;
-  /** Reads the JVM, CPU and backup metrics from files. It is called only for /metrics. */
+  /** Reads the JVM, CPU and backup metrics from files. Only the /metrics route calls this function. */
   readonly runtimeMetrics?: (() => readonly MetricFamily[]) | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
 
-/** The disk usage of one volume. If snapshots and transaction logs share a volume, it is reported as `data`. */
+/**
+ * The disk usage of one volume. If snapshots and transaction logs share a volume, that volume has the name `data`.
+ */
 export interface VolumeUsage {
   readonly name: 'data' | 'log';
   readonly freeBytes: number;
   readonly sizeBytes: number;
   /**
-   * The time until the volume is full at the recent growth rate. Undefined if it is not filling up or there are too
-   * few samples.
+   * The time until the volume is full at the recent growth rate. Undefined if the volume is not filling up, or if
+   * there are too few measurements.
    */
   readonly fullInMs: number | undefined;
 }
@@ -96,23 +108,29 @@ export interface WaitingStatus {
   readonly sinceMs: number;
   readonly remedy: string;
   /**
-   * False if the member must not be ready while it waits: another server holds the volume lock, or the voter list has
-   * changed and a rolling update must not stop the next member yet.
+   * False if the readiness probe must fail during this wait. That applies if another server has locked the data
+   * volume. It also applies if the voter list has changed, so that a rolling update does not stop the next member
+   * yet.
    */
   readonly isReady?: boolean;
   /**
-   * The kind of wait, as a value that programs can compare. `held`: an operator put the member in maintenance mode with
-   * the hold command. `repair`: it waits to move corrupt data aside. `lock`: it waits for the volume lock.
+   * The reason for the wait, as a value that programs can compare:
+   * - `held`: an operator put the member in maintenance mode with the `hold` command.
+   * - `repair`: the member waits until it is safe to move its corrupt data aside.
+   * - `lock`: the member waits for the lock on its data volume.
    */
   readonly kind?: 'held' | 'repair' | 'lock';
   /**
-   * Whether the volume has data. This is set only for a member in maintenance mode (on hold), whose status has no other
-   * information about its volume.
+   * Whether the volume has data. The field is set only for a member in maintenance mode (the `hold` command), because
+   * such a member reports nothing else about its volume.
    */
   readonly hasData?: boolean | undefined;
 }
 
-/** A finding as reported in /status. The code is any string, because a peer may run another version. */
+/**
+ * An error, warning or note as reported in /status. `code` can be any string, because a member that runs another
+ * version of zk-entrypoint may report codes that this version does not know.
+ */
 export type ReportedFinding = Omit<Finding, 'code' | 'exemptFromStrict'> & { readonly code: string };
 
 /** The input for evaluating a probe. `ruok` and `srvr` are present only if those commands were sent. */
@@ -147,7 +165,8 @@ export interface LabeledCounter {
 }
 
 /**
- * Counts HTTP requests and four-letter commands. Its size depends on the number of label combinations, not on traffic.
+ * Counts HTTP requests and four-letter commands. There is one counter per label combination, so memory usage does not
+ * grow with traffic.
  */
 export class RequestCounters {
   readonly requests: LabeledCounter[] = [];

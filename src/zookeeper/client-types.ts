@@ -4,7 +4,10 @@ export interface ClientAddress {
   readonly port: number;
 }
 
-/** The categories of failure that callers distinguish. */
+/**
+ * Why a ZooKeeper client request failed. `lost` means that the connection or the session was lost or never
+ * established.
+ */
 export type FailureReason =
   | 'no-node'
   | 'node-exists'
@@ -19,7 +22,7 @@ export interface RequestFailure {
   readonly kind: 'failed';
   readonly reason: FailureReason;
   /**
-   * The error message. It continues a sentence that starts with the member's name, such as `did not respond
+   * The error message, without a subject. Callers put the member's name in front of it. Example: `did not respond
    * within 3000 ms`.
    */
   readonly message: string;

@@ -4,8 +4,8 @@ type ValueTypeName = keyof typeof VALUE_TYPES;
 
 export interface KeyDefinition {
   /**
-   * `zoo.cfg` if QuorumPeerConfig parses the key itself, or `property` if the server reads the system
-   * property zookeeper.<key>.
+   * Where ZooKeeper reads the key. `zoo.cfg` means that its QuorumPeerConfig class parses the key. `property` means
+   * that the server reads the system property `zookeeper.<key>`.
    */
   readonly source: 'zoo.cfg' | 'property';
   /**
@@ -16,16 +16,20 @@ export interface KeyDefinition {
   readonly valueType: ValueTypeName;
 }
 
-/** Key names, grouped by the versions that introduced them (separated by spaces) and then by value type. */
+/**
+ * Names of zoo.cfg keys, grouped first by the ZooKeeper version that introduced them and then by value type. A
+ * backported key has several versions, separated by spaces.
+ */
 type KeysByVersion = Readonly<Record<string, Partial<Readonly<Record<ValueTypeName, readonly string[]>>>>>;
 
 /**
- * The newest version whose jars these tables were compared with (test/fixtures/zookeeper-keys.txt). The first
- * version of each key comes from ZooKeeper's git tags.
+ * The newest ZooKeeper version whose configuration keys were checked against the tables in this file. The keys found
+ * in its jars are listed in test/fixtures/zookeeper-keys.txt. The version that introduced each key comes from
+ * ZooKeeper's git tags.
  */
 export const KEYS_REVIEWED_UP_TO = '3.9.6';
 
-/** The keys that QuorumPeerConfig parses itself. A JVM flag has no effect on them. */
+/** The keys that ZooKeeper's QuorumPeerConfig class reads directly from zoo.cfg. A JVM flag cannot set them. */
 const ZOO_CFG_KEYS: KeysByVersion = {
   '3.4.0': {
     boolean: ['syncEnabled'],
@@ -74,7 +78,10 @@ const ZOO_CFG_KEYS: KeysByVersion = {
   '3.8.0': { text: ['oraclePath'] },
 };
 
-/** Keys that the server reads as the system property `zookeeper.<key>`: zoo.cfg sets them, and so does a flag -Dzookeeper.<key>. */
+/**
+ * The keys that the server reads as the system property `zookeeper.<key>`. They can be set in zoo.cfg or with the JVM
+ * flag `-Dzookeeper.<key>`.
+ */
 const PROPERTY_KEYS: KeysByVersion = {
   '3.4.0': {
     boolean: ['jmx.log4j.disable', 'allowSaslFailedClients', 'observer.syncEnabled'],
@@ -316,7 +323,10 @@ export const KEY_DEFINITIONS: ReadonlyMap<string, KeyDefinition> = new Map([
   ...toDefinitions('property', PROPERTY_KEYS),
 ]);
 
-/** Keys with variable names. Every name that matches a pattern is supported since the given version. */
+/**
+ * The keys whose names have a variable part, such as `server.1`. Each definition applies to every key that matches
+ * `names`.
+ */
 export const KEY_PATTERNS: readonly (KeyDefinition & { readonly names: RegExp })[] = [
   { names: /^(server|group|weight)\.\d+$/, source: 'zoo.cfg', since: ['3.0.0'], valueType: 'text' },
   { names: /^authProvider\.[^.]/, source: 'property', since: ['3.0.0'], valueType: 'provider' },

@@ -7,61 +7,63 @@ import {
 import { VALUE_TYPES } from './config-key-types.ts';
 import { includesChange, type ZooKeeperVersion } from './version.ts';
 
-function findDefinition(key: string): KeyDefinition | undefined {
+function findKeyDefinition(key: string): KeyDefinition | undefined {
   return KEY_DEFINITIONS.get(key) ?? KEY_PATTERNS.find(({ names }) => names.test(key));
 }
 
 /** Returns the versions that introduced a key, one per release line, or undefined for an unknown key. */
 export function getKeyFirstVersions(key: string): readonly string[] | undefined {
-  return findDefinition(key)?.since;
+  return findKeyDefinition(key)?.since;
 }
 
 /**
- * Returns false if the key is newer than this version. An unknown key counts as supported and is passed
- * through.
+ * Checks whether a ZooKeeper version supports a zoo.cfg key. A key that zk-entrypoint does not know counts as
+ * supported, so that it is passed on to ZooKeeper.
  */
 export function isKeySupportedBy(version: ZooKeeperVersion, key: string): boolean {
-  const since = getKeyFirstVersions(key);
-  return since === undefined || includesChange(version, since);
+  const firstVersions = getKeyFirstVersions(key);
+  return firstVersions === undefined || includesChange(version, firstVersions);
+}
+
+/** Checks whether a key can be set only in zoo.cfg, and not with a JVM system property. */
+export function isZooCfgOnlyKey(key: string): boolean {
+  return findKeyDefinition(key)?.source === 'zoo.cfg';
 }
 
 /**
- * Checks whether a key can only be set in zoo.cfg, because QuorumPeerConfig parses it and no system property
- * exists.
+ * Validates the value of a zoo.cfg key. Returns a description of the expected format if ZooKeeper would misread the
+ * value, or undefined if the value is valid.
  */
-export function isZooCfgOnlyKey(key: string): boolean {
-  return findDefinition(key)?.source === 'zoo.cfg';
-}
-
-/** Describes the expected value if ZooKeeper would misread this one. Returns undefined for a valid value. */
 export function describeExpectedValue(key: string, value: string): string | undefined {
-  const valueType = VALUE_TYPES[findDefinition(key)?.valueType ?? 'text'];
+  const valueType = VALUE_TYPES[findKeyDefinition(key)?.valueType ?? 'text'];
   return valueType.accepts(value) ? undefined : valueType.expected;
 }
 
 /** True if ZooKeeper exits on an invalid value of this key, instead of falling back to a default. */
 export function exitsOnInvalidValue(key: string): boolean {
-  return 'isFatal' in VALUE_TYPES[findDefinition(key)?.valueType ?? 'text'];
+  return 'isFatal' in VALUE_TYPES[findKeyDefinition(key)?.valueType ?? 'text'];
 }
 
 /** Matches the keys that configure TLS and authentication. */
-const SECURITY_KEYS =
+const SECURITY_KEY_PATTERN =
   /^(ssl|secureClient|quorum\.auth|enforce\.auth|authProvider)|AuthenticationProvider|Client(SASL)?Auth|forceHttps/;
 
-/** Checks whether a setting restricts access, so that a version that ignores the key would be less secure. */
+/**
+ * Checks whether a zoo.cfg entry turns on TLS or authentication, or restricts access in another way. A ZooKeeper
+ * version that ignores such an entry would be less secure than the user intended.
+ */
 export function restrictsAccess(key: string, value: string): boolean {
   const name = key.replace(/^zookeeper\./, '');
-  const isOff = /^(false|none)$/i.test(value) && name !== 'DigestAuthenticationProvider.enabled';
-  return SECURITY_KEYS.test(name) && !isOff;
+  const turnsProtectionOff = /^(false|none)$/i.test(value) && name !== 'DigestAuthenticationProvider.enabled';
+  return SECURITY_KEY_PATTERN.test(name) && !turnsProtectionOff;
 }
 
 export const knownKeys: readonly string[] = [...KEY_DEFINITIONS.keys()];
 
-/**
- * Returns a remedy for a key that looks valid but has no effect in zoo.cfg, or undefined for any other key.
- */
+/** Returns advice for a key that looks valid but has no effect in zoo.cfg. Returns undefined for any other key. */
 export function remedyForIneffectiveKey(key: string): string | undefined {
-  // QuorumPeerConfig adds the `zookeeper.` prefix itself, so the property would have it twice.
+  // ZooKeeper's QuorumPeerConfig prepends `zookeeper.` when it turns a key into a system property. A key that already
+  // has the prefix would become `zookeeper.zookeeper.<key>`.
   if (key.startsWith('zookeeper.')) return `write ${key.slice('zookeeper.'.length)}, without the prefix`;
   if (JVM_ONLY_PROPERTIES.test(key)) return `set JVMFLAGS=-D${key}=… instead`;
   return key === 'requireClientAuthScheme'

@@ -2,7 +2,7 @@ import { parseZooKeeperVersion, type ZooKeeperVersion } from './version.ts';
 
 export type LoggingBackend = 'log4j' | 'logback';
 
-/** A ZooKeeper installation, either found on disk or assumed. */
+/** A ZooKeeper installation. If none was found on disk, the fields contain assumed values and `assumed` is true. */
 export interface Distribution {
   readonly home: string;
   readonly version: ZooKeeperVersion;
@@ -13,25 +13,28 @@ export interface Distribution {
   readonly assumed: boolean;
 }
 
-const SERVER_JAR = /^zookeeper(?:-(\d+\.\d+\.\d+)[^/]*)?\.jar$/;
-const AUXILIARY_JAR = /(sources|javadoc|tests?)\.jar$/;
+const SERVER_JAR_PATTERN = /^zookeeper(?:-(\d+\.\d+\.\d+)[^/]*)?\.jar$/;
+const AUXILIARY_JAR_PATTERN = /(sources|javadoc|tests?)\.jar$/;
 
 /**
- * Finds the ZooKeeper server jars and the versions in their names. An intact installation has exactly one.
+ * Finds the ZooKeeper server jars and the versions in their names. An intact installation has exactly one server jar.
  */
 export function findServerJars(paths: readonly string[]) {
   return paths
-    .filter((path) => SERVER_JAR.test(baseName(path)) && !AUXILIARY_JAR.test(path))
-    .map((path) => ({ path, release: parseZooKeeperVersion(SERVER_JAR.exec(baseName(path))?.[1] ?? '') }));
+    .filter((path) => SERVER_JAR_PATTERN.test(baseName(path)) && !AUXILIARY_JAR_PATTERN.test(path))
+    .map((path) => ({
+      path,
+      release: parseZooKeeperVersion(SERVER_JAR_PATTERN.exec(baseName(path))?.[1] ?? ''),
+    }));
 }
 
 /** Sorts jars in a deterministic order: the SLF4J API, the server, and then the others by name. */
 export function sortClassPath(paths: readonly string[]): string[] {
-  const sortKey = (path: string) => {
+  const getSortKey = (path: string) => {
     const name = baseName(path);
-    return `${/^slf4j-api/.test(name) ? 0 : SERVER_JAR.test(name) ? 1 : 2}${name}`;
+    return `${/^slf4j-api/.test(name) ? 0 : SERVER_JAR_PATTERN.test(name) ? 1 : 2}${name}`;
   };
-  return paths.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+  return paths.toSorted((a, b) => (getSortKey(a) < getSortKey(b) ? -1 : 1));
 }
 
 /** Detects the logging backend. It depends on the installed jars, not on the ZooKeeper version. */

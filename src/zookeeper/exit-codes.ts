@@ -1,4 +1,7 @@
-/** The newest version whose `org.apache.zookeeper.server.ExitCode` this table was compared with. */
+/**
+ * The newest ZooKeeper version whose exit codes (`org.apache.zookeeper.server.ExitCode`) were checked against the
+ * table below.
+ */
 export const EXITS_REVIEWED_UP_TO = '3.9.6';
 
 /** The exit codes of ZooKeeper 3.5 and newer, with their names in its source. */

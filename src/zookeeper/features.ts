@@ -1,38 +1,40 @@
 import { includesChange, isAtLeast, type ZooKeeperVersion } from './version.ts';
 
-/** The newest version whose release notes and git history this table was compared with. */
+/**
+ * The newest ZooKeeper version whose release notes and git history were checked for changes that belong in FEATURES.
+ */
 export const FEATURES_REVIEWED_UP_TO = '3.9.6';
 
 /**
- * Behavior that depends on the ZooKeeper version, apart from zoo.cfg keys (config-key-table.ts) and exit
- * codes (exit-codes.ts). Each entry lists the first versions with that behavior, one per release line, oldest
- * first.
+ * The behaviors that differ between ZooKeeper versions. Each entry lists the first version with that behavior in each
+ * release line (such as 3.8 and 3.9), oldest first. Differences in zoo.cfg keys are in config-key-table.ts, and exit
+ * codes are in exit-codes.ts.
  */
 export const FEATURES = {
-  /** Accepted connections are no longer logged (NIOServerCnxnFactory, ZOOKEEPER-2488). */
+  /** The server no longer logs each client connection that it accepts (NIOServerCnxnFactory, ZOOKEEPER-2488). */
   omitsConnectionLog: ['3.5.0'],
   /**
    * A standalone server takes a snapshot at startup, and exits with code 10 if that fails
    * (ZooKeeperServer.takeSnapshot).
    */
   snapshotAtStart: ['3.5.0'],
-  /** Transaction logs without a snapshot are treated as data loss (ZOOKEEPER-2325). */
+  /** The server treats transaction logs without any snapshot as data loss, and refuses to start (ZOOKEEPER-2325). */
   needsSnapshot: ['3.5.4'],
   /**
    * The names of snapshots and transaction logs may have a suffix after the zxid (Util.getZxidFromName,
    * ZOOKEEPER-3179).
    */
   allowsFileNameSuffix: ['3.6.0'],
-  /** Compressed snapshots can be read (ZOOKEEPER-3179). */
+  /** The server can read compressed snapshots (ZOOKEEPER-3179). */
   readsPackedSnapshots: ['3.6.0'],
   /** Snapshots and transaction logs contain digests, which older versions do not support (ZOOKEEPER-3114). */
   digestsInFiles: ['3.6.0'],
   /**
-   * Supports db.autocreate and the `initialize` file, which lets an empty server start and vote
-   * (ZOOKEEPER-261).
+   * The server supports the db.autocreate property. If that property is false, a server without data may vote only if
+   * the `initialize` file exists (ZOOKEEPER-261).
    */
   autocreate: ['3.6.0'],
-  /** Ships with Logback instead of log4j 1.x (ZOOKEEPER-4427). */
+  /** The distribution ships with Logback instead of log4j 1.x (ZOOKEEPER-4427). */
   shipsLogback: ['3.8.0'],
   /** FIPS mode is on unless fips-mode is false (X509Util.getFipsMode, ZOOKEEPER-4393). */
   fipsByDefault: ['3.9.0'],
@@ -48,8 +50,9 @@ export const FEATURES = {
    */
   losesWrites: ['3.5.10', '3.6.3'],
   /**
-   * The data loss bugs of `losesWrites` are fixed, and so is a gap in the transaction log that spread to
-   * other members (ZOOKEEPER-4925). Release lines before 3.9 did not get all of these fixes.
+   * These versions fix the data loss bugs that `losesWrites` describes. They also fix a bug in which a gap in the
+   * transaction log spread to other members (ZOOKEEPER-4925). Release lines before 3.9 did not get all of these
+   * fixes.
    */
   hasDataLossFixes: ['3.9.4'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
@@ -68,13 +71,13 @@ export function formatFeatureVersions(feature: FeatureName): string {
 
 /**
  * The first versions without a published vulnerability (https://zookeeper.apache.org/security.html), one per
- * maintained line.
+ * maintained release line.
  */
 const PATCHED_VERSIONS: readonly string[] = ['3.8.8', '3.9.7'];
 
 /**
- * Formats the upgrade targets for a vulnerable version: `3.8.8, 3.9.7 or newer`. Returns undefined for a
- * patched version.
+ * Lists the versions to which a vulnerable ZooKeeper version should be upgraded, such as `3.8.8, 3.9.7 or newer`.
+ * Returns undefined if the version has no published vulnerability.
  */
 export function formatPatchedVersions(version: ZooKeeperVersion): string | undefined {
   if (includesChange(version, PATCHED_VERSIONS)) return undefined;

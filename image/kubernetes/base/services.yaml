@@ -15,7 +15,8 @@ spec:
     # Members request each other's /status before they start ZooKeeper.
     - { name: health, port: 8090, targetPort: health }
 ---
-# The client Service. Its service link would set ZK_CLIENT_PORT, so the pods disable enableServiceLinks.
+# The client Service. Kubernetes would derive the variable ZK_CLIENT_PORT from its name, so the pods set
+# enableServiceLinks to false.
 apiVersion: v1
 kind: Service
 metadata:

@@ -14,14 +14,17 @@ import {
 import type { ReportedFinding, ResourceUsageReport, VolumeUsage } from '../supervisor-state.ts';
 
 /**
- * What a supervisor reports in addition to the state of its ZooKeeper server. A missing or invalid value is undefined.
- * The field names are part of `status --output json`.
+ * The probe results, findings (errors, warnings and notes) and resource usage that a member's supervisor reports. A
+ * missing or invalid value is undefined. The field names are part of `status --output json`.
  */
 export type MemberDetails = NonNullable<ReturnType<typeof parseMemberDetails>>;
 
-const MAX_FINDINGS = 50;
+const MAX_FINDINGS_PER_MEMBER = 50;
 
-/** Parses the probe results, findings and resource usage in a /status response. Returns undefined if it is not a JSON object. */
+/**
+ * Extracts the member details from the body of a /status response. Returns undefined if the body is not a JSON
+ * object.
+ */
 export function parseMemberDetails(body: string) {
   const status = parseJson(body);
   if (!isObject(status)) return undefined;
@@ -29,34 +32,37 @@ export function parseMemberDetails(body: string) {
   return {
     alive: validOrUndefined(getAtPath(status, 'probes', 'live', 'ok'), isBoolean),
     ready: validOrUndefined(getAtPath(status, 'probes', 'ready', 'ok'), isBoolean),
-    findings: (Array.isArray(findings) ? findings : []).slice(0, MAX_FINDINGS).filter(isFinding),
-    resources: validOrUndefined(getAtPath(status, 'resources'), isResources),
+    findings: (Array.isArray(findings) ? findings : [])
+      .slice(0, MAX_FINDINGS_PER_MEMBER)
+      .filter(isReportedFinding),
+    resources: validOrUndefined(getAtPath(status, 'resources'), isResourceUsageReport),
     /** What the member's ZooKeeper server is doing while it loads or syncs its data. */
-    activity: validOrUndefined(getAtPath(status, 'zookeeper', 'activity'), isActivity),
+    activity: validOrUndefined(getAtPath(status, 'zookeeper', 'activity'), isSyncActivity),
     /** How many client connections the member's ZooKeeper server has rejected since it started. */
     rejectedConnections: validOrUndefined(
       getAtPath(status, 'survey', 'rejectedConnections'),
       isNonNegativeInteger,
     ),
     /**
-     * The ids of the voters that have had a copy of the ensemble's data at some time, as recorded in this member's
-     * state file (zk-entrypoint.json).
+     * The ids of the voters that this member knows to have stored the ensemble's data, now or in the past. The member
+     * records these ids in its state file (zk-entrypoint.json).
      */
-    known: validOrUndefined(getAtPath(status, 'member', 'known'), isIdList),
+    known: validOrUndefined(getAtPath(status, 'member', 'known'), isServerIdList),
   };
 }
 
-const isIdList = (value: unknown): value is number[] => arrayValidator(isNonNegativeInteger, 255)(value);
+const isServerIdList = (value: unknown): value is number[] =>
+  arrayValidator(isNonNegativeInteger, 255)(value);
 
-/** Limits the length of the text that a peer can put on the screen. */
+/** Accepts a string of at most 2,000 characters, so that a response from another member cannot flood the screen. */
 const isDisplayableText: JsonValidator = (value) => isString(value) && value.length <= 2_000;
 
-const isActivity = objectValidator<{ readonly phase: string; readonly description: string }>({
+const isSyncActivity = objectValidator<{ readonly phase: string; readonly description: string }>({
   phase: isDisplayableText,
   description: isDisplayableText,
 });
 
-const isFinding = objectValidator<ReportedFinding>({
+const isReportedFinding = objectValidator<ReportedFinding>({
   code: isDisplayableText,
   severity: (value) => value === 'error' || value === 'warning' || value === 'note',
   subject: isDisplayableText,
@@ -65,7 +71,7 @@ const isFinding = objectValidator<ReportedFinding>({
 });
 
 const isNonNegativeNumber: JsonValidator = (value) => Number.isFinite(value) && (value as number) >= 0;
-const isVolume = objectValidator<VolumeUsage>({
+const isVolumeUsage = objectValidator<VolumeUsage>({
   name: (value) => value === 'data' || value === 'log',
   freeBytes: isNonNegativeNumber,
   sizeBytes: isNonNegativeNumber,
@@ -76,8 +82,8 @@ const isFileUsage = objectValidator<ResourceUsageReport['logs']>({
   bytes: isNonNegativeNumber,
 });
 
-const isResources = objectValidator<ResourceUsageReport>({
-  volumes: arrayValidator(isVolume, 2),
+const isResourceUsageReport = objectValidator<ResourceUsageReport>({
+  volumes: arrayValidator(isVolumeUsage, 2),
   snapshots: isFileUsage,
   logs: isFileUsage,
   lastPurgeMs: optional(isNonNegativeNumber),

@@ -15,21 +15,27 @@ import { describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
 export interface EnsembleStatus {
   readonly quorum: QuorumCounts & { readonly sentence: string };
   readonly members: readonly MemberState[];
-  /** Present only with dynamic reconfiguration. */
+  /** How the running members differ from the committed configuration. Present only with dynamic reconfiguration. */
   readonly membership?: ReturnType<typeof summarizeMembership> | undefined;
-  /** The server ids in the local settings. */
+  /**
+   * The ids of the voters and observers that the local settings ask for. The running ensemble may have other members.
+   */
   readonly wished?: MemberTargets['configuredIds'];
 }
 
-/** Queries all members in parallel and combines their responses. `query` must apply its own timeout and never reject. */
+/**
+ * Queries all members in parallel and combines their responses. The `queryMember` callback must apply its own timeout
+ * and never reject.
+ */
 export async function collectEnsembleStatus(
   { members, name, committed, configuredIds }: MemberTargets,
-  query: (member: MemberTarget) => Promise<MemberResponses>,
+  queryMember: (member: MemberTarget) => Promise<MemberResponses>,
 ): Promise<EnsembleStatus> {
   const queriedMembers = await Promise.all(
-    members.map(async (member) => deriveMemberState(member, await query(member), members.length, name)),
+    members.map(async (member) => deriveMemberState(member, await queryMember(member), members.length, name)),
   );
-  // The local settings may still list members that were removed from the ensemble and whose pods are gone.
+  // The local settings may still list members that were removed from the ensemble and whose pods are gone. Omit a
+  // member that neither responds nor appears in the committed configuration.
   const currentMembers = queriedMembers.filter(
     (member) => member.hasAnswered || committed === undefined || isCommittedMember(committed, member),
   );
@@ -50,17 +56,17 @@ export async function collectEnsembleStatus(
 /**
  * Returns how many transactions a member is behind the leader, or undefined if their epochs differ. The upper 32 bits
  * of a zxid are the epoch, and the lower 32 bits count the transactions within it (ZxidUtils). A member that was
- * queried slightly later than the leader can appear to be ahead, which is reported as 0.
+ * queried slightly later than the leader can appear to be ahead. The result is 0 in that case.
  */
 export function countTransactionsBehind(
   leaderZxid: string | undefined,
   memberZxid: string | undefined,
 ): number | undefined {
   if (leaderZxid === undefined || memberZxid === undefined) return undefined;
-  const leader = BigInt(leaderZxid);
-  const member = BigInt(memberZxid);
-  if (epochOfZxid(leader) !== epochOfZxid(member)) return undefined;
-  return Math.max(0, Number(leader - member));
+  const leaderZxidValue = BigInt(leaderZxid);
+  const memberZxidValue = BigInt(memberZxid);
+  if (epochOfZxid(leaderZxidValue) !== epochOfZxid(memberZxidValue)) return undefined;
+  return Math.max(0, Number(leaderZxidValue - memberZxidValue));
 }
 
 /** Counts the voters and describes the quorum in one message. */
@@ -71,7 +77,7 @@ export function summarizeQuorum(members: readonly MemberState[]): EnsembleStatus
 }
 
 function countVoters(members: readonly MemberState[]): QuorumCounts {
-  const { voters, available, needed, margin } = findWeakestQuorum(members);
+  const { voters, available, needed, margin } = countLeastTolerantQuorum(members);
   const isStandalone = members.some(({ serves, mode }) => serves && mode === 'standalone');
   return {
     // A member serves only while its leader has quorum, so one serving member proves that a quorum exists, even if
@@ -84,15 +90,22 @@ function countVoters(members: readonly MemberState[]): QuorumCounts {
   };
 }
 
-function findWeakestQuorum(members: readonly MemberState[]): ReturnType<typeof countWeakestQuorum> {
-  // A member that was specified with --connect has an id only if its supervisor reports one. Members report their
-  // voters as lists of ids, so those lists can be matched to members only if every serving member has an id.
-  const hasIds = members.every(({ id, reported, serves }) => !serves || (id ?? reported?.id) !== undefined);
+/**
+ * Counts the quorum according to each member's own voter list, and returns the count that tolerates the fewest
+ * failures. The voter lists can differ during a rolling update.
+ */
+function countLeastTolerantQuorum(members: readonly MemberState[]): ReturnType<typeof countWeakestQuorum> {
+  // Each member reports its voters as a list of server ids. Those lists are usable only if the id of every serving
+  // member is known. The id can be unknown for a member that was specified with --connect, unless its supervisor
+  // reports the id.
+  const areServingIdsKnown = members.every(
+    ({ id, reported, serves }) => !serves || (id ?? reported?.id) !== undefined,
+  );
   const peers = members.map((member, index) => {
-    const reported = hasIds ? member.reported : undefined;
+    const reported = areServingIdsKnown ? member.reported : undefined;
     const placeholderId = -1 - index;
     return toQuorumPeer({ ...member, reported }, member.id ?? reported?.id ?? placeholderId);
   });
-  const voters = peers.filter((_, index) => members[index]?.votes).map(({ member }) => member.id);
-  return countWeakestQuorum([...new Set(voters)], peers);
+  const voterIds = peers.filter((_, index) => members[index]?.votes).map(({ member }) => member.id);
+  return countWeakestQuorum([...new Set(voterIds)], peers);
 }

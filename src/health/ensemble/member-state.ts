@@ -10,13 +10,17 @@ import { isInQuorum, readSrvr, WITHOUT_QUORUM } from '../../zookeeper/four-lette
 import { isSynced, uptimeSeconds } from '../status-json.ts';
 import type { MemberDetails } from './details.ts';
 
-/** A member to query, with what is known about it beforehand. The field names are part of `status --output json`. */
+/**
+ * The identity and addresses of a member that the `status` command queries. The field names are part of `status
+ * --output json`.
+ */
 export interface MemberTarget {
   readonly name: string;
-  /** Undefined for a member that was specified with --connect. */
+  /** The server id (myid). It is undefined for a member that was specified only by its address, with --connect. */
   readonly id: number | undefined;
   readonly host: string;
   readonly port: number;
+  /** True if the member is a voter, and false if it has no vote, like an observer. */
   readonly votes: boolean;
   /** The health port of the member's supervisor, or 0 if the supervisor cannot be queried. */
   readonly healthPort: number;
@@ -30,11 +34,17 @@ export interface MemberTarget {
 export interface MemberResponses {
   /** The IP address of the member, or undefined if its host name did not resolve. */
   readonly address: string | undefined;
-  /** Undefined if the supervisor's report was sufficient, so that ZooKeeper was not queried. */
+  /**
+   * The result of the `srvr` command. It is undefined if ZooKeeper was not queried, because the supervisor had
+   * already reported the state of the server.
+   */
   readonly srvr?: RequestResult | undefined;
   readonly mntr?: RequestResult | undefined;
+  /** The parsed /status response of the member's supervisor. */
   readonly report?: PeerStatus | undefined;
-  /** The parts of the supervisor's report that are only displayed. */
+  /**
+   * The parts of the supervisor's /status response that are meant for display, such as probe results and disk usage.
+   */
   readonly details?: MemberDetails | undefined;
 }
 
@@ -51,7 +61,7 @@ interface ObservedState extends Partial<ServerStats> {
    * True if the connection attempt timed out or found no route. The member may still be serving clients on other hosts.
    */
   readonly outOfReach: boolean;
-  /** True if ZooKeeper responded, whether or not it serves clients. */
+  /** True if the ZooKeeper server itself responded, whether or not it serves clients. */
   readonly answers: boolean;
   /** True if the member serves clients, as part of a quorum or as the only member. */
   readonly serves: boolean;
@@ -73,16 +83,22 @@ export interface MemberState extends MemberTarget, ObservedState {
   readonly removed: boolean;
   /** True if the member is stopping, or has told its peers that it is about to stop. */
   readonly stops: boolean;
-  /** The member's role according to its supervisor, or undefined without a report. */
+  /**
+   * The member's id, voter list and membership state as its supervisor reports them. It is undefined without a
+   * report.
+   */
   readonly reported: Pick<MemberStatus, 'id' | 'voters' | 'isRemoved' | 'joinsAs'> | undefined;
-  /** The version of the committed configuration on the member's volume, if it reports one. */
+  /** The version of the committed dynamic configuration on the member's volume, if it reports one. */
   readonly configuration: string | undefined;
-  /** How many transactions the member is behind the leader. It is undefined if their epochs differ. */
+  /**
+   * How many transactions the member is behind the leader. It is undefined if the member and the leader are in
+   * different epochs.
+   */
   readonly lag?: number | undefined;
   readonly details: MemberDetails | undefined;
 }
 
-const DEFAULT_STATE: ObservedState = {
+const DEFAULT_OBSERVED_STATE: ObservedState = {
   hasAnswered: true,
   outOfReach: false,
   answers: false,
@@ -91,29 +107,32 @@ const DEFAULT_STATE: ObservedState = {
   problems: [],
 };
 
-/** Derives the state of one member from its responses. The lag is added later, because it depends on the leader. */
+/**
+ * Derives the state of one member from its responses. The caller adds the `lag` field afterwards, because the lag
+ * also depends on the leader's response.
+ */
 export function deriveMemberState(
   member: MemberTarget,
-  answers: MemberResponses,
+  responses: MemberResponses,
   ensembleSize: number,
-  ensemble?: EnsembleName,
+  ensembleName?: EnsembleName,
 ): MemberState {
-  const claimedIdentity = answers.report?.member;
+  const claimedIdentity = responses.report?.member;
   const identityMismatch =
     claimedIdentity && member.id !== undefined
-      ? explainWrongIdentity(claimedIdentity, member.id, ensemble)
+      ? explainWrongIdentity(claimedIdentity, member.id, ensembleName)
       : undefined;
-  const report = identityMismatch === undefined ? getMatchingReport(member, answers) : undefined;
+  const report = identityMismatch === undefined ? getMatchingReport(member, responses) : undefined;
   const memberStatus = report?.member;
-  const observed =
+  const observedState =
     identityMismatch === undefined
-      ? (readSupervisorState(member, answers, ensembleSize) ??
-        readZooKeeperState(answers, ensembleSize) ??
-        explainNoResponse(member, answers))
+      ? (readSupervisorState(member, responses, ensembleSize) ??
+        readZooKeeperState(responses, ensembleSize) ??
+        buildNoResponseState(member, responses))
       : { hasAnswered: false, problems: [`the server at this member's address ${identityMismatch}`] };
-  const state: MemberState = {
+  const memberState: MemberState = {
     ...member,
-    address: answers.address,
+    address: responses.address,
     removed: memberStatus?.isRemoved === true,
     stops: report?.isStopping === true,
     reported: memberStatus && {
@@ -123,29 +142,32 @@ export function deriveMemberState(
       ...(memberStatus.joinsAs && { joinsAs: memberStatus.joinsAs }),
     },
     configuration: memberStatus?.committed?.version,
-    details: report && answers.details,
+    details: report && responses.details,
     withoutQuorumSeconds: report?.server?.withoutQuorumSeconds,
-    ...DEFAULT_STATE,
-    ...observed,
+    ...DEFAULT_OBSERVED_STATE,
+    ...observedState,
   };
-  // A server that is loading or syncing its data also has no quorum or times out. Report the loading or syncing as the
-  // problem, because it is the cause of those symptoms.
-  const activity = state.mode === undefined ? state.details?.activity : undefined;
-  return checkVotingRole(activity === undefined ? state : { ...state, problems: [activity.description] });
+  // While a server loads or syncs its data, it reports no quorum or its queries time out. Those are only symptoms, so
+  // replace them with a description of the loading or syncing.
+  const activity = memberState.mode === undefined ? memberState.details?.activity : undefined;
+  return addMissingVoteProblem(
+    activity === undefined ? memberState : { ...memberState, problems: [activity.description] },
+  );
 }
 
 /** Adds a problem if a serving member is listed as a voter but does not actually vote. */
-function checkVotingRole(state: MemberState): MemberState {
+function addMissingVoteProblem(state: MemberState): MemberState {
   if (!state.serves || state.mode === 'standalone') return state;
   const peer = toQuorumPeer(state, state.id ?? state.reported?.id ?? 0);
-  // A member from --connect has no configured role, so its actual role is used.
+  // For a member that was specified with --connect, the settings do not say whether it is a voter. Such a member
+  // counts as a voter if it currently votes.
   const votes =
     state.id === undefined ? explainMissingVote({ ...peer, isStopping: false }) === undefined : state.votes;
-  const reason = votes ? explainMissingVote(peer) : undefined;
+  const missingVoteReason = votes ? explainMissingVote(peer) : undefined;
   const problems =
-    reason === undefined
+    missingVoteReason === undefined
       ? []
-      : [`the member is listed as a voter, but ${reason}, so it does not count toward the quorum`];
+      : [`the member is listed as a voter, but ${missingVoteReason}, so it does not count toward the quorum`];
   return { ...state, votes, problems: [...state.problems, ...problems] };
 }
 
@@ -156,17 +178,21 @@ export function toQuorumPeer(
   return { member: { id, host: name }, mode, isStopping, status: reported };
 }
 
-/** Checks whether the supervisor's report is sufficient, so that ZooKeeper does not have to be queried. */
+/**
+ * Checks whether the supervisor's /status response already says that ZooKeeper is serving, or why it is not. In that
+ * case the caller does not have to query ZooKeeper directly.
+ */
 export function isReportSufficient(
   member: MemberTarget,
-  answers: Pick<MemberResponses, 'address' | 'report'>,
+  responses: Pick<MemberResponses, 'address' | 'report'>,
 ): boolean {
-  return readSupervisorState(member, answers, 1) !== undefined;
+  return readSupervisorState(member, responses, 1) !== undefined;
 }
 
 /**
- * Returns the supervisor's report if it is about this member. A member from --connect has no id, so it is matched by
- * its client port.
+ * Returns the supervisor's /status response if it describes the requested member, and otherwise undefined. The member
+ * is recognized by its server id. A member that was specified with --connect has no id, so it is recognized by its
+ * client port.
  */
 function getMatchingReport({ id, port }: MemberTarget, { report }: MemberResponses): PeerStatus | undefined {
   const reportedId = report?.member?.id ?? report?.myid;
@@ -180,40 +206,44 @@ function getMatchingReport({ id, port }: MemberTarget, { report }: MemberRespons
  */
 function readSupervisorState(
   member: MemberTarget,
-  answers: MemberResponses,
+  responses: MemberResponses,
   ensembleSize: number,
 ): Partial<ObservedState> | undefined {
-  const srvr = answers.srvr && readSrvr(answers.srvr);
+  const srvr = responses.srvr && readSrvr(responses.srvr);
   // A direct response from ZooKeeper takes precedence over the report.
   if (srvr?.serving === true || srvr?.cause === 'no-quorum') return undefined;
-  const { waiting, mode, server } = getMatchingReport(member, answers) ?? {};
+  const { waiting, mode, server } = getMatchingReport(member, responses) ?? {};
   if (waiting !== undefined) {
     const { since, for: reason, remedy } = waiting;
     return { waiting, problems: [`waiting since ${since}: ${reason}; ${remedy}`] };
   }
   if (server === undefined) return undefined;
-  if (mode !== undefined) return describeRunningServer(mode, server, ensembleSize);
+  if (mode !== undefined) return buildRunningServerState(mode, server, ensembleSize);
   const { version } = server;
-  const withoutQuorum = server.withoutQuorumSeconds !== undefined;
-  const problem = server.problem ?? (withoutQuorum ? WITHOUT_QUORUM : undefined);
+  const isWithoutQuorum = server.withoutQuorumSeconds !== undefined;
+  const problem = server.problem ?? (isWithoutQuorum ? WITHOUT_QUORUM : undefined);
   if (problem === undefined) return undefined;
-  // A report of time without quorum does not prove that an election is running, because the JVM may have frozen since
-  // it lost quorum. The `cause` field decides instead. Versions up to commit 9e4596ff do not send that field, so their
-  // problem text is compared with the fixed message for a lost quorum.
+  // Use the `cause` field to decide whether the server is in a leader election. `withoutQuorumSeconds` does not prove
+  // an election, because the JVM may have frozen after it lost quorum. Versions of zk-entrypoint up to commit
+  // 9e4596ff do not send `cause`. For those versions, compare the problem text with the fixed message for a lost
+  // quorum.
   const elects = server.cause === undefined ? problem === WITHOUT_QUORUM : server.cause === 'no-quorum';
-  return { answers: withoutQuorum, elects, version, problems: [problem] };
+  return { answers: isWithoutQuorum, elects, version, problems: [problem] };
 }
 
-/** Derives the state from ZooKeeper's own responses, if they show that a server is running. */
+/**
+ * Derives the member's state from ZooKeeper's responses to `srvr` and `mntr`. Returns undefined if the responses do
+ * not show a running server.
+ */
 function readZooKeeperState(
-  { srvr: exchange, mntr }: MemberResponses,
+  { srvr: srvrResult, mntr }: MemberResponses,
   ensembleSize: number,
 ): Partial<ObservedState> | undefined {
-  const srvr = exchange && readSrvr(exchange);
+  const srvr = srvrResult && readSrvr(srvrResult);
   if (srvr?.serving === true) {
     const metrics = parseMntr(mntr?.kind === 'answer' ? mntr.text : '');
     const synced = isSynced(srvr.mode, metrics);
-    return describeRunningServer(
+    return buildRunningServerState(
       srvr.mode,
       { ...srvr, synced, uptimeSeconds: uptimeSeconds(metrics) },
       ensembleSize,
@@ -224,9 +254,15 @@ function readZooKeeperState(
   return isRunning ? { answers: true, elects, problems: [srvr.message] } : undefined;
 }
 
-/** Explains why neither ZooKeeper nor its supervisor returned a usable response. */
-function explainNoResponse({ healthPort }: MemberTarget, answers: MemberResponses): Partial<ObservedState> {
-  const { address, srvr, report } = answers;
+/**
+ * Builds the state of a member for which neither ZooKeeper nor the supervisor returned a usable response. The state
+ * names the likely cause.
+ */
+function buildNoResponseState(
+  { healthPort }: MemberTarget,
+  responses: MemberResponses,
+): Partial<ObservedState> {
+  const { address, srvr, report } = responses;
   const parsedSrvr = srvr && readSrvr(srvr);
   const isSupervisorDown = report === undefined && healthPort !== 0;
   const isConnectFailure =
@@ -253,14 +289,15 @@ function suggestContainerCheck(): string {
   return `check the container with ${command}`;
 }
 
-function describeRunningServer(
+function buildRunningServerState(
   mode: string,
   server: Partial<ServerStats>,
   ensembleSize: number,
 ): Partial<ObservedState> {
   const { zxid, connections, latencyMs, synced, version, uptimeSeconds } = server;
   const stats = { mode, zxid, connections, latencyMs, synced, version, uptimeSeconds };
-  // A read-only server has no quorum, and a standalone server is not part of a larger ensemble.
+  // Two modes do not count as serving. A read-only server has no quorum. A standalone server is cut off from the
+  // others if the ensemble should have more than one member.
   const serves = mode === 'standalone' ? ensembleSize === 1 : isInQuorum(mode);
   return { ...stats, answers: true, serves, problems: listServerProblems(mode, ensembleSize, synced) };
 }

@@ -28,7 +28,7 @@ export function isCommittedMember(
 /** The members to query and, with dynamic reconfiguration, the committed configuration. */
 export interface MemberTargets {
   readonly members: readonly MemberTarget[];
-  /** Undefined if the members were specified with --connect. */
+  /** The name of the ensemble. It is undefined if the members were specified with --connect. */
   readonly name?: EnsembleName;
   readonly committed?: CommittedMembers | undefined;
   /** The server ids in the local settings. Undefined if the members were specified with --connect. */
@@ -38,30 +38,30 @@ export interface MemberTargets {
 export type LocalEnsembleConfig = Pick<PlanInput, 'settings' | 'ensemble'>;
 
 /**
- * Lists the members in the local settings with the addresses at which to query them. Peers are queried by their names
- * in the server list. A standalone server is queried at its listen address. The local member of an ensemble is also
- * queried at its listen address, if the settings specify one.
+ * Lists the members in the local settings, each with the address at which to query it. Other members are queried by
+ * their host names in the server list. A standalone server is queried at its listen address. The local member of an
+ * ensemble is queried at its listen address if the settings specify one.
  */
 export function listConfiguredMembers({ ensemble, settings }: LocalEnsembleConfig): MemberTarget[] {
   const { clientPort: port, healthPort, healthAddress, secureClientPort } = settings;
-  const address = getPlaintextAddress(settings);
+  const plaintextAddress = getPlaintextAddress(settings);
   const isStandalone = ensemble.members.length === 1 && settings.membership === 'static';
   const needsClientCertificate = !isStandalone && requiresClientCertificate(settings);
   const votingMembers = listVotingMembers(ensemble);
   return ensemble.members.map((member) => {
     const isLocal = isStandalone || member.id === ensemble.myid;
-    const isSecure = needsClientCertificate || (!isLocal && getClientTlsMode(settings) === 'tls');
+    const requiresTls = needsClientCertificate || (!isLocal && getClientTlsMode(settings) === 'tls');
     return {
       name: isStandalone ? ensemble.name : member.host,
       id: member.id,
       host:
-        isStandalone || (isLocal && !needsClientCertificate && address !== undefined)
-          ? localProbeAddress(address)
+        isStandalone || (isLocal && !needsClientCertificate && plaintextAddress !== undefined)
+          ? localProbeAddress(plaintextAddress)
           : member.host,
       port: (!isLocal && member.clientPort) || port,
       votes: votingMembers.includes(member),
       healthPort,
-      ...(isSecure ? { securePort: secureClientPort } : {}),
+      ...(requiresTls ? { securePort: secureClientPort } : {}),
       ...(isLocal && healthAddress !== undefined ? { healthHost: localProbeAddress(healthAddress) } : {}),
     };
   });
@@ -71,21 +71,22 @@ function groupIdsByRole(members: readonly Member[]): {
   readonly voters: number[];
   readonly observers: number[];
 } {
-  const ids = (role: Member['role']) => members.filter((entry) => entry.role === role).map(({ id }) => id);
-  return { voters: ids('participant'), observers: ids('observer') };
+  const listIdsWithRole = (role: Member['role']) =>
+    members.filter((entry) => entry.role === role).map(({ id }) => id);
+  return { voters: listIdsWithRole('participant'), observers: listIdsWithRole('observer') };
 }
 
 /**
- * Finds running members that are missing from the known server list. Several ensembles can share a DNS domain, so a
- * discovered pod is included only if its own server list contains a known member. The pod is queried at the address
- * where it was discovered, because the host name that it reports cannot be trusted.
+ * Returns the discovered pods that belong to this ensemble but are missing from `knownMembers`. Several ensembles can
+ * share a DNS domain, so a pod is included only if its own server list contains one of `knownMembers`. The pod will
+ * be queried at the address where it was discovered, because the host name that it reports cannot be trusted.
  */
 export function findUnlistedMembers(
   config: LocalEnsembleConfig,
-  discovered: readonly Peer[],
+  discoveredPeers: readonly Peer[],
   knownMembers: readonly MemberTarget[],
 ) {
-  return discovered.flatMap(({ member, status }) => {
+  return discoveredPeers.flatMap(({ member, status }) => {
     const { id, servers = [] } = status ?? {};
     const listsKnownMember = knownMembers.some((entry) =>
       servers.some((line) => line.startsWith(`${entry.id}=${entry.host}:`)),
@@ -103,24 +104,26 @@ export function findUnlistedMembers(
 
 /** Returns the newest valid configuration among those that members have reported. */
 export function findNewestConfiguration(
-  reported: readonly SerializedDynamicConfig[],
+  reportedConfigs: readonly SerializedDynamicConfig[],
 ): CommittedConfiguration | undefined {
-  return reported
+  return reportedConfigs
     .flatMap((report) => parseReportedConfig(report) ?? [])
     .reduce<CommittedConfiguration | undefined>(pickNewerConfig, undefined);
 }
 
-/** Lists the members of the committed configuration, followed by those that appear only in the local settings. */
+/**
+ * Lists the members of the committed configuration, followed by the members that appear only in the local settings.
+ */
 export function listMemberTargets(
   config: LocalEnsembleConfig,
-  newest: CommittedConfiguration | undefined,
+  newestConfiguration: CommittedConfiguration | undefined,
 ): MemberTargets {
   const { ensemble } = config;
   const configuredMembers = listConfiguredMembers(config);
   const name = deriveEnsembleName(config.settings, ensemble);
-  if (newest === undefined)
+  if (newestConfiguration === undefined)
     return { name, members: configuredMembers, configuredIds: groupIdsByRole(ensemble.members) };
-  const { members, version } = newest;
+  const { members, version } = newestConfiguration;
   // A member that is in the settings but not in the committed configuration may be joining, or may just have been
   // removed. Such a member is shown only if it responds.
   const uncommittedMembers = configuredMembers.filter(

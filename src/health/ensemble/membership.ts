@@ -19,8 +19,8 @@ interface MembershipComparison extends CommittedMembers {
 }
 
 /**
- * Compares the committed configuration with the running members. The first of the `sentences` describes the
- * configuration, and each further one describes a difference.
+ * Compares the committed dynamic configuration with the running members. In the result, `sentences[0]` describes the
+ * configuration. Each further sentence describes one difference, such as a member that is joining.
  */
 export function summarizeMembership(
   committed: CommittedMembers,
@@ -38,27 +38,32 @@ function compareMembers(
   configuredObservers: readonly number[],
 ): MembershipComparison {
   const { voters } = committed;
-  const unlisted = members.filter((member) => !isCommittedMember(committed, member) && member.hasAnswered);
-  const joining = unlisted.filter(({ removed }) => !removed);
-  const willVote = ({ id = 0, reported }: MemberState) => {
+  const membersOutsideConfiguration = members.filter(
+    (member) => !isCommittedMember(committed, member) && member.hasAnswered,
+  );
+  const joiningMembers = membersOutsideConfiguration.filter(({ removed }) => !removed);
+  const willJoinAsVoter = ({ id = 0, reported }: MemberState) => {
     if (reported?.joinsAs !== undefined) return reported.joinsAs === 'participant';
-    // An older zk-entrypoint does not report whether it joins as a voter or an observer, so the role is inferred from
-    // the id. Observers that use ZK_OBSERVER_OF have ids from OBSERVER_OFFSET upward.
+    // An older zk-entrypoint does not report whether it joins as a voter or an observer, so infer the role from the
+    // server id. Observers in a separate StatefulSet (ZK_OBSERVER_OF) have ids from DEFAULT_OBSERVER_ID_OFFSET
+    // upward.
     const hasObserverId =
       id >= DEFAULT_OBSERVER_ID_OFFSET && voters.every((voter) => voter < DEFAULT_OBSERVER_ID_OFFSET);
     return !hasObserverId && !configuredObservers.includes(id);
   };
   return {
     ...committed,
-    joining: getNames(joining),
-    removed: getNames(unlisted.filter(({ removed }) => removed)),
-    silent: getNames(members.filter((member) => isCommittedMember(committed, member) && !member.hasAnswered)),
+    joining: getMemberNames(joiningMembers),
+    removed: getMemberNames(membersOutsideConfiguration.filter(({ removed }) => removed)),
+    silent: getMemberNames(
+      members.filter((member) => isCommittedMember(committed, member) && !member.hasAnswered),
+    ),
     survives: countToleratedFailures(voters.length),
-    survivesThen: countToleratedFailures(voters.length + joining.filter(willVote).length),
+    survivesThen: countToleratedFailures(voters.length + joiningMembers.filter(willJoinAsVoter).length),
   };
 }
 
-function getNames(members: readonly MemberState[]): string[] {
+function getMemberNames(members: readonly MemberState[]): string[] {
   return members.map(({ name }) => name);
 }
 
@@ -69,35 +74,35 @@ function countToleratedFailures(voterCount: number): number {
 function describeMembership(comparison: MembershipComparison, hasQuorum: boolean): string[] {
   const { version, voters, observers, joining, removed, silent, survives, survivesThen } = comparison;
   // Version 0 is the initial server list, before any reconfig.
-  const subject = version === '0' ? 'initial server list' : `committed configuration ${version}`;
-  const andObservers = observers.length === 0 ? '' : ` and the observers ${observers.join(', ')}`;
-  const summary = `The ${subject} has the voters ${voters.join(', ')}${andObservers}`;
-  // No member can be added or removed without quorum, so no membership advice is given. The message about the quorum
-  // already says which members to bring back up.
+  const configurationName = version === '0' ? 'initial server list' : `committed configuration ${version}`;
+  const observersClause = observers.length === 0 ? '' : ` and the observers ${observers.join(', ')}`;
+  const summary = `The ${configurationName} has the voters ${voters.join(', ')}${observersClause}`;
+  // Give no advice on membership changes while there is no quorum, because no member can be added or removed then.
+  // The separate message from `describeQuorum` already says which members to bring back up.
   if (!hasQuorum) return [`${summary}; it cannot be changed without a quorum`];
 
   const messages = [`${summary}; with all voters up, it tolerates ${pluralize(survives, 'voter failure')}`];
   if (joining.length > 0) {
     messages.push(
-      `${formatSubject(joining)} joining; afterwards the ensemble tolerates ${pluralize(survivesThen, 'failure')}`,
+      `${formatNamesWithVerb(joining)} joining; afterwards the ensemble tolerates ${pluralize(survivesThen, 'failure')}`,
     );
   }
   if (removed.length > 0) {
     const remedy = advise({
-      kubernetes: 'reduce the replicas with kubectl scale, or delete the pod',
-      docker: 'remove the container, or restart it',
+      kubernetes: 'reduce the replicas with kubectl scale, or delete the pod to let it rejoin',
+      docker: 'remove the container, or restart it to let it rejoin',
     });
-    messages.push(`${formatSubject(removed)} removed but still running; ${remedy} to let it rejoin`);
+    messages.push(`${formatNamesWithVerb(removed)} removed but still running; ${remedy}`);
   }
   if (silent.length > 0) {
     messages.push(
-      `${formatSubject(silent)} in the configuration but not responding; if the pod is gone permanently, run zk-entrypoint scale <replicas> on a serving member`,
+      `${formatNamesWithVerb(silent)} in the configuration but not responding; if the pod is gone permanently, run zk-entrypoint scale <replicas> on a serving member`,
     );
   }
   return messages;
 }
 
-/** Returns "zk-1 is" or "zk-1, zk-2 are". */
-function formatSubject(names: readonly string[]): string {
+/** Formats member names as the start of a sentence: "zk-1 is" or "zk-1, zk-2 are". */
+function formatNamesWithVerb(names: readonly string[]): string {
   return `${names.join(', ')} ${names.length === 1 ? 'is' : 'are'}`;
 }

@@ -8,14 +8,14 @@ export interface QuorumCounts {
   readonly voters: number;
   /** The number of voters that serve clients and count toward the quorum. */
   readonly serving: number;
-  /** The quorum size. */
+  /** The number of voters that a quorum needs. */
   readonly needed: number;
   /** How many more voters can fail without loss of quorum. */
   readonly survives: number;
 }
 
 interface QuorumVerdict {
-  /** A summary that must fit on one line of 80 columns, so it never lists member names. */
+  /** A summary of the quorum state. It must fit on one line of 80 columns, so it never lists member names. */
   readonly headline: string;
   /** Explanations and next steps, each a complete clause. */
   readonly advice: readonly string[];
@@ -23,18 +23,20 @@ interface QuorumVerdict {
 
 /** Checks whether the ensemble has at most one leader and no member has a problem. */
 export function areAllHealthy(members: readonly MemberState[]): boolean {
-  const leaders = members.filter(({ mode }) => mode === 'leader').length;
-  return leaders <= 1 && members.every(({ problems }) => problems.length === 0);
+  const leaderCount = members.filter(({ mode }) => mode === 'leader').length;
+  return leaderCount <= 1 && members.every(({ problems }) => problems.length === 0);
 }
 
 /** Describes the state of the quorum, and what the operator should do about it. */
 export function describeQuorum(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
   if (members.length === 1) return { headline: describeSingleMember(members, counts), advice: [] };
-  const verdict = counts.exists ? describeServing(members, counts) : describeNotServing(members, counts);
-  const queriedVoters = members.filter(({ votes }) => votes).length;
-  if (counts.voters === queriedVoters) return verdict;
-  const mismatch = `the count is based on a member whose server list has ${pluralize(counts.voters, 'voter')}, while this command queried ${queriedVoters}`;
-  return { ...verdict, advice: [...verdict.advice, mismatch] };
+  const verdict = counts.exists
+    ? describeServingEnsemble(members, counts)
+    : describeNonServingEnsemble(members, counts);
+  const queriedVoterCount = members.filter(({ votes }) => votes).length;
+  if (counts.voters === queriedVoterCount) return verdict;
+  const voterCountNote = `the voter count comes from a member whose server list has ${pluralize(counts.voters, 'voter')}, while this command queried ${queriedVoterCount}`;
+  return { ...verdict, advice: [...verdict.advice, voterCountNote] };
 }
 
 function describeSingleMember(members: readonly MemberState[], { exists }: QuorumCounts): string {
@@ -42,62 +44,68 @@ function describeSingleMember(members: readonly MemberState[], { exists }: Quoru
   return `${formatHealth(members)}: the only member is serving; there is no fault tolerance`;
 }
 
-function describeServing(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
+function describeServingEnsemble(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
   const { serving, needed, survives } = counts;
   const leaders = members.filter(({ mode }) => mode === 'leader');
-  // Followers take several ticks (syncLimit) to notice that their leader is gone.
+  // Followers take several ticks (syncLimit) to notice that their leader is gone. Until then they keep serving,
+  // although no member reports that it is the leader.
   if (leaders.length === 0 && serving >= needed) {
-    const followers = listNames(members.filter(({ serves }) => serves));
+    const followerNames = joinMemberNames(members.filter(({ serves }) => serves));
     return {
-      headline: `no leader responds: ${formatServing(counts)}`,
-      advice: [`${followers} still follow a leader and will elect a new one shortly if it has failed`],
+      headline: `no leader responds: ${formatServingVoters(counts)}`,
+      advice: [`${followerNames} still follow a leader and will elect a new one shortly if it has failed`],
     };
   }
   if (leaders.length > 1) {
     return {
       headline: `possible split brain: ${leaders.length} members report that they are the leader`,
-      advice: [`check again, and if ${listNames(leaders)} are still leaders, compare their server lists`],
+      advice: [
+        `check again, and if ${joinMemberNames(leaders)} are still leaders, compare their server lists`,
+      ],
     };
   }
   if (serving < needed) {
     return {
-      headline: `quorum uncertain: ${formatServing(counts)}, quorum needs ${needed}`,
+      headline: `quorum uncertain: ${formatServingVoters(counts)}, quorum needs ${needed}`,
       advice: [
         'a member still serves clients, so voters that are unreachable from here may form a quorum',
-        'check again in a moment, and then from another host',
+        'check the status again in a moment, and then from another host',
       ],
     };
   }
-  const tolerance =
+  const faultToleranceText =
     survives === 0
       ? 'one more failure loses quorum'
       : `the ensemble tolerates ${pluralize(survives, 'failure')}`;
-  return { headline: `${formatHealth(members)}: ${formatServing(counts)}; ${tolerance}`, advice: [] };
+  return {
+    headline: `${formatHealth(members)}: ${formatServingVoters(counts)}; ${faultToleranceText}`,
+    advice: [],
+  };
 }
 
-function describeNotServing(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
+function describeNonServingEnsemble(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
   const { voters, needed } = counts;
-  // If no member responds, the quorum is unknown rather than lost. A server can be healthy although its client port is
-  // closed, because it may listen only on loopback or only on its TLS port.
+  // If no member responds, report the quorum as unknown rather than lost. A healthy server may listen only on
+  // loopback or only on its TLS port, where this command cannot query it.
   if (members.every(({ hasAnswered }) => !hasAnswered)) {
     return {
       headline: `quorum unknown: none of the ${pluralize(voters, 'voter')} could be queried, quorum needs ${needed}`,
       advice: [],
     };
   }
-  const shortfall = `${formatServing(counts)}, quorum needs ${needed}`;
-  const unreachable = members.filter(({ votes, outOfReach }) => votes && outOfReach);
-  if (unreachable.length >= needed) {
+  const voterCountsText = `${formatServingVoters(counts)}, quorum needs ${needed}`;
+  const unreachableVoters = members.filter(({ votes, outOfReach }) => votes && outOfReach);
+  if (unreachableVoters.length >= needed) {
     return {
-      headline: `no quorum seen from here: ${shortfall}`,
+      headline: `no quorum seen from here: ${voterCountsText}`,
       advice: [
-        `${listNames(unreachable)} are unreachable: their nodes are down, or they serve on the other side of a network partition`,
+        `${joinMemberNames(unreachableVoters)} are unreachable: their nodes are down, or they serve on the other side of a network partition`,
         'check from another host',
       ],
     };
   }
   return {
-    headline: `no quorum: ${shortfall}`,
+    headline: `no quorum: ${voterCountsText}`,
     advice: ['the ensemble is not serving clients', ...suggestRecovery(members, needed)],
   };
 }
@@ -105,35 +113,45 @@ function describeNotServing(members: readonly MemberState[], counts: QuorumCount
 /** Returns the next steps for an ensemble that has no quorum. */
 function suggestRecovery(members: readonly MemberState[], quorumSize: number): string[] {
   const voters = members.filter(({ votes }) => votes);
-  const electing = voters.filter(({ elects }) => elects);
+  const electingVoters = voters.filter(({ elects }) => elects);
   const syncingVoters = voters.filter(({ details }) => details?.activity !== undefined);
-  const running = new Set([...electing, ...syncingVoters]);
-  if (syncingVoters.length > 0 && running.size >= quorumSize)
+  const runningVoters = new Set([...electingVoters, ...syncingVoters]);
+  if (syncingVoters.length > 0 && runningVoters.size >= quorumSize)
     return [
-      `wait for ${listNames(syncingVoters)} to load or sync the data, because a restart would make that start over`,
+      `wait for ${joinMemberNames(syncingVoters)} to load or sync the data, because a restart would discard the progress`,
     ];
-  // The running voters are enough for a quorum, so starting another member would not help.
-  if (electing.length >= quorumSize) {
-    const seconds = Math.max(...electing.map(({ withoutQuorumSeconds = 0 }) => withoutQuorumSeconds));
-    const duration = seconds === 0 ? '' : ` (for ${formatTimeSpan(seconds * 1_000)} so far)`;
+  // Enough voters for a quorum are already in the leader election, so starting another member would not help. Suggest
+  // checking the network between them instead.
+  if (electingVoters.length >= quorumSize) {
+    const secondsWithoutQuorum = Math.max(
+      ...electingVoters.map(({ withoutQuorumSeconds = 0 }) => withoutQuorumSeconds),
+    );
+    const durationText =
+      secondsWithoutQuorum === 0 ? '' : ` (for ${formatTimeSpan(secondsWithoutQuorum * 1_000)} so far)`;
     return [
-      `${listNames(electing)} are electing a leader${duration}`,
-      'if that takes more than a minute, check that they can reach each other on the quorum and election ports',
-      'behind a proxy or a service mesh, set ZK_QUORUM_LISTEN_ON_ALL_IPS=true',
+      `${joinMemberNames(electingVoters)} are electing a leader${durationText}`,
+      'if the election takes more than a minute, check that the members can reach each other on the quorum and election ports',
+      'if the members run behind a proxy or a service mesh, set ZK_QUORUM_LISTEN_ON_ALL_IPS=true',
     ];
   }
-  const down = voters.filter((voter) => !voter.answers && voter.waiting === undefined && !running.has(voter));
-  return [down.length > 0 ? `bring ${listNames(down)} back up` : 'see the problem that each member reports'];
+  const downVoters = voters.filter(
+    (voter) => !voter.answers && voter.waiting === undefined && !runningVoters.has(voter),
+  );
+  return [
+    downVoters.length > 0
+      ? `bring ${joinMemberNames(downVoters)} back up`
+      : 'see the problem that each member reports',
+  ];
 }
 
 function formatHealth(members: readonly MemberState[]): string {
   return areAllHealthy(members) ? 'healthy' : 'degraded';
 }
 
-function formatServing({ serving, voters }: QuorumCounts): string {
+function formatServingVoters({ serving, voters }: QuorumCounts): string {
   return `${serving} of ${pluralize(voters, 'voter')} ${serving === 1 ? 'is' : 'are'} serving`;
 }
 
-function listNames(members: readonly MemberState[]): string {
+function joinMemberNames(members: readonly MemberState[]): string {
   return members.map(({ name }) => name).join(', ');
 }

@@ -13,20 +13,23 @@ import {
  */
 export type Colorize = (text: string, tone: Tone) => string;
 
-/** The member fields that the default output shows. */
-const COMPACT_LABELS = ['ID', 'Role', 'State', 'Sync', 'Connections', 'Version'];
-const LEADER_MARK = '* ';
+/** The columns of the member table in the default output of the `status` command. */
+const COMPACT_COLUMN_LABELS = ['ID', 'Role', 'State', 'Sync', 'Connections', 'Version'];
+const LEADER_ROW_PREFIX = '* ';
 const INDENT = '  ';
 
-/** Formats the default output of `status`: the verdict, a compact member table, and whatever needs attention. */
+/**
+ * Formats the default output of the `status` command: a one-line summary of the quorum, a compact member table, and
+ * the problems that need attention.
+ */
 export function formatCompactStatus(view: StatusView, colorize: Colorize, width: number): string {
   const noteCount = view.notes.entries.length;
   const notesHint = `Use --output wide to see ${pluralize(noteCount, 'note')}.`;
   return joinBlocks([
-    formatText(view.verdict.text, view.verdict.tone, colorize, width),
-    formatTable(view.members, COMPACT_LABELS, colorize, width),
+    formatWrappedText(view.verdict.text, view.verdict.tone, colorize, width),
+    formatTable(view.members, COMPACT_COLUMN_LABELS, colorize, width),
     formatMessages(view.attention, colorize, width),
-    noteCount === 0 ? [] : formatText(notesHint, 'faint', colorize, width),
+    noteCount === 0 ? [] : formatWrappedText(notesHint, 'faint', colorize, width),
   ]);
 }
 
@@ -34,7 +37,7 @@ export function formatCompactStatus(view: StatusView, colorize: Colorize, width:
 export function formatWideStatus(view: StatusView, colorize: Colorize): string {
   const width = Number.POSITIVE_INFINITY;
   return joinBlocks([
-    formatText(view.verdict.text, view.verdict.tone, colorize, width),
+    formatWrappedText(view.verdict.text, view.verdict.tone, colorize, width),
     formatTable(view.members, listFieldLabels(view.members.entries), colorize, width),
     formatMessages(view.attention, colorize, width),
     formatMessages(view.notes, colorize, width),
@@ -50,7 +53,7 @@ function joinBlocks(blocks: readonly (readonly string[])[]): string {
     .join('\n\n');
 }
 
-function formatText(text: string, tone: Tone, colorize: Colorize, width: number): string[] {
+function formatWrappedText(text: string, tone: Tone, colorize: Colorize, width: number): string[] {
   return wrapWords(escapeControlChars(text), width).map((line) => colorize(line, tone));
 }
 
@@ -58,15 +61,18 @@ function formatText(text: string, tone: Tone, colorize: Colorize, width: number)
 function formatMessages({ title, entries }: StatusSection, colorize: Colorize, width: number): string[] {
   if (entries.length === 0) return [];
   const formatEntry = (entry: StatusEntry) => [
-    ...formatText(entry.title, entry.tone ?? 'plain', colorize, width),
+    ...formatWrappedText(entry.title, entry.tone ?? 'plain', colorize, width),
     ...(entry.messages ?? [])
       .flatMap((message) => wrapWords(escapeControlChars(message), width - INDENT.length))
       .map((line) => INDENT + line),
   ];
-  return [...formatText(title, 'faint', colorize, width), ...entries.flatMap(formatEntry)];
+  return [...formatWrappedText(title, 'faint', colorize, width), ...entries.flatMap(formatEntry)];
 }
 
-/** Formats one row per entry. If the table would be too wide, each name gets its own line above its row, as in `df`. */
+/**
+ * Formats a table with one row per entry. If the table is wider than `width`, each entry's name is printed on its own
+ * line above the rest of its row.
+ */
 function formatTable(
   { title, entries }: StatusSection,
   labels: readonly string[],
@@ -74,33 +80,35 @@ function formatTable(
   width: number,
 ): string[] {
   if (entries.length === 0) return [];
-  const names = [
+  const nameColumn = [
     `${INDENT}NAME`,
-    ...entries.map((entry) => (entry.isLeader ? LEADER_MARK : INDENT) + escapeControlChars(entry.title)),
+    ...entries.map(
+      (entry) => (entry.isLeader ? LEADER_ROW_PREFIX : INDENT) + escapeControlChars(entry.title),
+    ),
   ];
   const cells = [
     labels.map((label) => label.toUpperCase()),
     ...entries.map(({ fields }) => labels.map((label) => escapeControlChars(String(fields?.[label] ?? '-')))),
   ];
-  const tones: Tone[] = ['faint', ...entries.map(({ tone = 'plain' }) => tone)];
-  const rows = formatColumns(cells.map((row, index) => [names[index] ?? '', ...row]));
+  const rowTones: Tone[] = ['faint', ...entries.map(({ tone = 'plain' }) => tone)];
+  const rows = formatColumns(cells.map((row, index) => [nameColumn[index] ?? '', ...row]));
   const linesByRow = rows.every((row) => row.length <= width)
     ? rows.map((row) => [row])
-    : formatColumns(cells).map((row, index) => [names[index] ?? '', INDENT + INDENT + row]);
+    : formatColumns(cells).map((row, index) => [nameColumn[index] ?? '', INDENT + INDENT + row]);
   // Colors are applied after the alignment, because escape codes would count toward the column widths.
   const lines = linesByRow.flatMap((row, index) =>
-    row.map((line) => colorize(line, tones[index] ?? 'plain')),
+    row.map((line) => colorize(line, rowTones[index] ?? 'plain')),
   );
-  return [...formatText(title, 'faint', colorize, width), ...lines];
+  return [...formatWrappedText(title, 'faint', colorize, width), ...lines];
 }
 
 /** Wraps a text at spaces. A word that is longer than a line, such as a URL, stays intact so that it can be copied. */
 function wrapWords(text: string, width: number): string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= width)
-      lines[lines.length - 1] = `${last} ${word}`;
+    const lastLine = lines.at(-1);
+    if (lastLine !== undefined && lastLine.length + 1 + word.length <= width)
+      lines[lines.length - 1] = `${lastLine} ${word}`;
     else lines.push(word);
   }
   return lines;

@@ -6,16 +6,19 @@ import type { EnsembleStatus } from './ensemble-status.ts';
 import type { MemberState } from './member-state.ts';
 import { areAllHealthy, describeQuorum } from './quorum-verdict.ts';
 
-/** The emphasis of a text. It may be rendered as a color, but color never carries information by itself. */
+/**
+ * How a text is highlighted, usually with a color. The color is only an aid: the text alone must carry the meaning.
+ */
 export type Tone = 'plain' | 'good' | 'warn' | 'bad' | 'faint';
 
 /** The ensemble status prepared for display. The terminal output and the web page are both rendered from it. */
 export interface StatusView {
+  /** The one-line summary of the quorum state. */
   readonly verdict: { readonly text: string; readonly tone: Tone };
   readonly members: StatusSection;
   /** Everything that an operator should act on. It has no entries for a healthy ensemble without warnings. */
   readonly attention: StatusSection;
-  /** Findings with the severity `note`. */
+  /** The informational messages of the members: findings with the severity `note`. */
   readonly notes: StatusSection;
   readonly resources: StatusSection;
   readonly membership: StatusSection;
@@ -29,11 +32,11 @@ export interface StatusSection {
 /** One table row or message in the terminal, and one card on the web page. */
 export interface StatusEntry {
   readonly title: string;
-  /** The default is `plain`. */
+  /** How the entry is highlighted. The default is `plain`. */
   readonly tone?: Tone;
   readonly isLeader?: boolean;
   readonly messages?: readonly string[];
-  /** Values by label. An unknown value is undefined. */
+  /** The values to show, keyed by their column label. An unknown value is undefined. */
   readonly fields?: Readonly<Record<string, string | number | undefined>>;
 }
 
@@ -48,12 +51,12 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     host: stripDomain(member.host),
   }));
   const { headline, advice } = describeQuorum(members, quorum);
-  const servingTone = areAllHealthy(members) ? 'good' : 'warn';
-  const tone = quorum.exists ? servingTone : 'bad';
-  const [configuration, ...membershipChanges] = membership?.sentences.map(stripDomain) ?? [];
+  const toneWithQuorum = areAllHealthy(members) ? 'good' : 'warn';
+  const tone = quorum.exists ? toneWithQuorum : 'bad';
+  const [configurationSummary, ...membershipChanges] = membership?.sentences.map(stripDomain) ?? [];
   const attention: StatusEntry[] = [
     { title: 'Quorum', tone, messages: advice.map(capitalize) },
-    ...members.map(listMemberProblems),
+    ...members.map(buildMemberProblemsEntry),
     { title: 'Membership', tone: 'warn', messages: membershipChanges },
     ...listFindings(members, 'error'),
     ...listFindings(members, 'warning'),
@@ -62,7 +65,7 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     verdict: { text: capitalize(headline), tone },
     members: {
       title: domain === '' ? 'Members' : `Members of ${domain.slice(1)}`,
-      entries: members.map(describeMember),
+      entries: members.map(buildMemberEntry),
     },
     attention: { title: 'Needs attention', entries: attention.filter(({ messages }) => messages?.length) },
     notes: { title: 'Notes', entries: listFindings(members, 'note') },
@@ -75,12 +78,18 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     },
     membership: {
       title: 'Membership',
-      entries: configuration === undefined ? [] : [{ title: 'Configuration', messages: [configuration] }],
+      entries:
+        configurationSummary === undefined
+          ? []
+          : [{ title: 'Configuration', messages: [configurationSummary] }],
     },
   };
 }
 
-/** Returns the labels of the fields that have a value in at least one entry, so that all entries show the same fields. */
+/**
+ * Returns the labels of the fields that have a value in at least one entry. Every entry is displayed with these
+ * labels, so that the rows line up.
+ */
 export function listFieldLabels(entries: readonly StatusEntry[]): string[] {
   const labels = new Set(entries.flatMap(({ fields = {} }) => Object.keys(fields)));
   return [...labels].filter((label) => entries.some(({ fields }) => fields?.[label] !== undefined));
@@ -90,14 +99,17 @@ function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** Returns the DNS suffix that all member names share, such as `.zk-headless.shop.svc.cluster.local`, or ''. */
+/**
+ * Returns the DNS suffix that all member names share, such as `.zk-headless.shop.svc.cluster.local`. Returns an empty
+ * string if there is no common suffix.
+ */
 function findCommonDomain(members: readonly MemberState[]): string {
   const domains = members.map(({ name }) => /^[^.]*[a-z][^.]*(\..*[a-z].*)$/i.exec(name)?.[1]);
-  const [domain = '', ...others] = new Set(domains);
-  return others.length === 0 ? domain : '';
+  const [domain = '', ...otherDomains] = new Set(domains);
+  return otherDomains.length === 0 ? domain : '';
 }
 
-function describeMember(member: MemberState): StatusEntry {
+function buildMemberEntry(member: MemberState): StatusEntry {
   const { id, name, host, address, port, mode, latencyMs, uptimeSeconds } = member;
   return {
     title: name,
@@ -148,10 +160,10 @@ function describeSync({ lag, synced, mode }: MemberState): string | undefined {
   return synced === true || lag === 0 ? 'in sync' : undefined;
 }
 
-function listMemberProblems({ name, problems, details }: MemberState): StatusEntry {
+function buildMemberProblemsEntry({ name, problems, details }: MemberState): StatusEntry {
   const messages = [...problems];
-  // The count covers all rejections since the server started, so the problem may be long over. It is therefore shown as
-  // a warning, but does not make the member unhealthy.
+  // Show rejected connections as a warning that does not make the member unhealthy. The count covers the whole time
+  // since the server started, so the problem may have ended long ago.
   if (details?.rejectedConnections) {
     messages.push(
       `the member has rejected ${pluralize(details.rejectedConnections, 'connection')} since it started; the usual cause is ZK_MAX_CLIENT_CNXNS (maxClientCnxns), the limit per client address`,
@@ -162,19 +174,25 @@ function listMemberProblems({ name, problems, details }: MemberState): StatusEnt
 
 const SEVERITY_TONES = { error: 'bad', warning: 'warn', note: 'plain' } as const;
 
-/** Lists the findings of one severity. A finding that several members report is listed once, with all their names. */
+/**
+ * Lists the members' findings of one severity (error, warning or note). If several members report the same finding,
+ * it is listed once, with the names of all those members.
+ */
 function listFindings(members: readonly MemberState[], severity: ReportedFinding['severity']): StatusEntry[] {
-  const groups = new Map<string, { readonly finding: ReportedFinding; readonly names: Set<string> }>();
+  const groupsByFinding = new Map<
+    string,
+    { readonly finding: ReportedFinding; readonly names: Set<string> }
+  >();
   for (const { name, details } of members) {
     for (const finding of details?.findings ?? []) {
       if (finding.severity !== severity) continue;
       const key = JSON.stringify([finding.code, finding.subject, finding.problem]);
-      const group = groups.get(key) ?? { finding, names: new Set<string>() };
+      const group = groupsByFinding.get(key) ?? { finding, names: new Set<string>() };
       group.names.add(name);
-      groups.set(key, group);
+      groupsByFinding.set(key, group);
     }
   }
-  return [...groups.values()].map(({ finding, names }) => ({
+  return [...groupsByFinding.values()].map(({ finding, names }) => ({
     title: `${severity} ${finding.code} (${[...names].join(', ')})`,
     tone: SEVERITY_TONES[severity],
     messages: [formatProblem(finding), `Fix: ${finding.remedy}`],
@@ -189,14 +207,17 @@ function describeResources(
 ): NonNullable<StatusEntry['fields']> {
   const { volumes, snapshots, logs, lastPurgeMs, setAside, memory } = resources;
   const volumeFields = volumes.map(({ name, freeBytes, sizeBytes, fullInMs }) => {
-    const forecast =
+    const timeUntilFullText =
       fullInMs === undefined ? '' : `, full in ${formatTimeSpan(fullInMs)} at the current rate`;
-    return [VOLUME_LABELS[name], `${formatSize(freeBytes)} free of ${formatSize(sizeBytes)}${forecast}`];
+    return [
+      VOLUME_LABELS[name],
+      `${formatSize(freeBytes)} free of ${formatSize(sizeBytes)}${timeUntilFullText}`,
+    ];
   });
   return {
     ...Object.fromEntries(volumeFields),
-    Snapshots: formatFiles(snapshots),
-    'Transaction logs': formatFiles(logs),
+    Snapshots: formatFileUsage(snapshots),
+    'Transaction logs': formatFileUsage(logs),
     'Last early purge': lastPurgeMs && `${formatTimeSpan(nowMs - lastPurgeMs)} ago`,
     'Data quarantined': setAside ? pluralize(setAside, 'time') : undefined,
     Memory: formatMemory(memory),
@@ -204,14 +225,14 @@ function describeResources(
   };
 }
 
-function formatFiles({ count, bytes }: ResourceUsageReport['logs']): string {
+function formatFileUsage({ count, bytes }: ResourceUsageReport['logs']): string {
   return `${pluralize(count, 'file')} (${formatSize(bytes)})`;
 }
 
 function formatMemory({ usedBytes, limitBytes }: ResourceUsageReport['memory']): string {
-  // The usage is unknown if no cgroup is readable.
+  // The memory usage is unknown if the member's supervisor cannot read its cgroup files.
   if (usedBytes === undefined)
     return limitBytes === undefined ? 'unknown' : `usage unknown, limit ${formatSize(limitBytes)}`;
-  const limit = limitBytes === undefined ? ', no limit' : ` of ${formatSize(limitBytes)}`;
-  return `${formatSize(usedBytes)} used${limit}`;
+  const limitText = limitBytes === undefined ? ', no limit' : ` of ${formatSize(limitBytes)}`;
+  return `${formatSize(usedBytes)} used${limitText}`;
 }

@@ -11,9 +11,18 @@ export interface StatusPageOptions {
   readonly entrypointVersion: string;
 }
 
-const TITLE_PREFIXES = { good: 'OK', warn: 'Warning', bad: 'No quorum', plain: '', faint: '' } as const;
+const PAGE_TITLE_PREFIX_BY_TONE = {
+  good: 'OK',
+  warn: 'Warning',
+  bad: 'No quorum',
+  plain: '',
+  faint: '',
+} as const;
 
-/** Renders the status page. It contains no script, no external resource and no text from the request. */
+/**
+ * Renders the HTML status page. For security, the page contains no script, loads no external resource and repeats no
+ * text from the request.
+ */
 export function renderStatusPage({
   view,
   reportedBy,
@@ -22,12 +31,12 @@ export function renderStatusPage({
   entrypointVersion,
 }: StatusPageOptions): string {
   const { verdict, attention, members, notes, resources, membership } = view;
-  // Problems come first, because a phone may show little else without scrolling.
+  // Put the problems (`attention`) at the top, so that they are visible on a phone without scrolling.
   const sections = [attention, members, notes, resources, membership].filter(
     ({ entries }) => entries.length > 0,
   );
   const timestamp = `${new Date(nowMs).toISOString().slice(0, 19)}Z`;
-  const [refreshTag, refreshNotice] =
+  const [refreshMetaTag, refreshNotice] =
     refreshSeconds === undefined
       ? [undefined, html`Auto-refresh is off. <a href="?">Turn it on</a>`]
       : [
@@ -40,9 +49,9 @@ export function renderStatusPage({
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-${refreshTag}
+${refreshMetaTag}
 <link rel="icon" href="data:,">
-<title>${TITLE_PREFIXES[verdict.tone]}: ZooKeeper, reported by ${reportedBy}</title>
+<title>${PAGE_TITLE_PREFIX_BY_TONE[verdict.tone]}: ZooKeeper, reported by ${reportedBy}</title>
 <style>${new Html(PAGE_STYLE)}</style>
 </head>
 <body>
@@ -70,13 +79,15 @@ function renderSection({ title, entries }: StatusSection, index: number): Html {
 `;
 }
 
-/** Renders one entry. Every card of a section has a row for each of the `labels`, so that the cards line up. */
+/**
+ * Renders one entry as a card. Every card of a section has a row for each of the `labels`, so that the cards line up.
+ */
 function renderCard(entry: StatusEntry, labels: readonly string[]): Html {
   const { title, tone = 'plain', isLeader, messages = [], fields = {} } = entry;
-  const badge = isLeader ? html` <span class="badge">Leader</span>` : undefined;
+  const leaderBadge = isLeader ? html` <span class="badge">Leader</span>` : undefined;
   const rows = labels.map((label) => html`<dt>${label}</dt><dd>${fields[label] ?? '–'}</dd>`);
   return html`<li class="${tone}">
-<h3>${title}${badge}</h3>
+<h3>${title}${leaderBadge}</h3>
 ${messages.map((message) => html`<p>${message}</p>`)}
 ${rows.length > 0 ? html`<dl>${rows}</dl>` : undefined}
 </li>
@@ -84,8 +95,9 @@ ${rows.length > 0 ? html`<dl>${rows}</dl>` : undefined}
 }
 
 /**
- * The style sheet, which the Content Security Policy allows by its hash. All text has a contrast ratio of at least 4.5
- * with its background (WCAG 1.4.3), and no state is indicated by color alone.
+ * The style sheet of the status page. The Content Security Policy header allows this inline style by its hash. All
+ * text has a contrast ratio of at least 4.5 with its background (WCAG 1.4.3), and no state is indicated by color
+ * alone.
  */
 export const PAGE_STYLE = `
 :root{color-scheme:light dark;--background:#fff;--card:#f5f6f8;--line:#b9bfca;--text:#1b1f27;--faint:#525a68;--link:#0b57b0;--good:#0d6832;--bad:#b3261e;--warn:#7a4d00;--alarm:#b3261e}

@@ -5,23 +5,26 @@ import { createTextResponse, type HealthResponse } from '../routes.ts';
 
 export interface ConnectionOptions {
   handleRequest(request: HealthRequest): Promise<HealthResponse>;
-  /** The time limit for receiving the complete request head. A slower client is disconnected. */
+  /** The time limit for receiving the request line and all headers. A slower client is disconnected. */
   readonly requestTimeoutMs?: number;
-  /** The time limit for the handler to produce a response, and again for the client to read it. */
+  /**
+   * The time limit for the handler to produce a response. The client then gets the same amount of time to read it.
+   */
   readonly responseTimeoutMs?: number;
 }
 
 /**
- * Handles one connection, which carries a single request and its response. Further bytes are discarded. Each step
- * (reading, handling, closing) has a time limit, so that a client cannot hold on to resources.
+ * Handles one HTTP connection, which carries a single request and its response. Any bytes after the request headers
+ * are discarded. Each step (reading, handling, closing) has a time limit, so that a client cannot hold on to
+ * resources.
  */
 export class HealthConnection {
   readonly #socket: Socket;
   readonly #handler: ConnectionOptions['handleRequest'];
   readonly #responseTimeoutMs: number;
   #step: 'reading' | 'handling' | 'closing' = 'reading';
-  #head = '';
-  #deadline: NodeJS.Timeout | undefined;
+  #receivedText = '';
+  #deadlineTimer: NodeJS.Timeout | undefined;
 
   constructor(
     socket: Socket,
@@ -31,11 +34,11 @@ export class HealthConnection {
     this.#handler = handleRequest;
     this.#responseTimeoutMs = responseTimeoutMs;
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
-    // After a half-close, an incomplete request can never be completed. A client that has sent a complete request may
-    // half-close and still wait for the response.
+    // Drop the connection if the client stops sending (half-close) before its request is complete. A client that has
+    // sent a complete request may half-close and still receive the response.
     socket.on('end', () => this.#step === 'reading' && this.drop());
     socket.on('error', () => undefined);
-    socket.on('close', () => clearTimeout(this.#deadline));
+    socket.on('close', () => clearTimeout(this.#deadlineTimer));
     this.#setDeadline(requestTimeoutMs, () =>
       this.#respond(createTextResponse(408, 'timed out waiting for the request\n')),
     );
@@ -47,9 +50,11 @@ export class HealthConnection {
 
   /**
    * Closes the connection immediately with a TCP reset. After a normal close, the kernel would keep buffering the
-   * response for a client that does not read it. The exception is a socket that is already shutting down: libuv rejects
-   * a reset then (uv_tcp_close_reset), and Node would leak the descriptor. Such a socket is closed normally, because
-   * the kernel already has the whole response.
+   * response for a client that does not read it.
+   *
+   * A socket that is already shutting down is closed normally instead. libuv rejects a reset of such a socket
+   * (uv_tcp_close_reset), and Node would then leak the file descriptor. The kernel already has the whole response at
+   * that point.
    */
   drop(): void {
     const isShuttingDown = this.#socket.writableEnded && !this.#socket.writableFinished;
@@ -59,15 +64,18 @@ export class HealthConnection {
 
   #receive(chunk: Buffer): void {
     if (this.#step !== 'reading') return;
-    this.#head += chunk.toString('latin1');
-    const head = parseRequestHead(this.#head);
-    if (head === undefined) return;
-    this.#head = '';
-    // Further bytes stay in the kernel's bounded receive buffer until the response is sent.
+    this.#receivedText += chunk.toString('latin1');
+    const requestOrErrorStatus = parseRequestHead(this.#receivedText);
+    if (requestOrErrorStatus === undefined) return;
+    this.#receivedText = '';
+    // Stop reading until the response is sent. Any further bytes from the client wait in the kernel's receive buffer,
+    // whose size is limited.
     this.#socket.pause();
-    if (typeof head === 'number')
-      this.#respond(createTextResponse(head, 'the request is malformed or its headers are too large\n'));
-    else void this.#handle(head);
+    if (typeof requestOrErrorStatus === 'number')
+      this.#respond(
+        createTextResponse(requestOrErrorStatus, 'the request is malformed or its headers are too large\n'),
+      );
+    else void this.#handle(requestOrErrorStatus);
   }
 
   async #handle({ method, url }: HealthRequest): Promise<void> {
@@ -85,23 +93,23 @@ export class HealthConnection {
    * Sends the response and waits for the client to close. Closing immediately could discard the response if the client
    * is still sending.
    */
-  #respond(response: HealthResponse, headOnly = false): void {
+  #respond(response: HealthResponse, omitBody = false): void {
     if (this.#socket.destroyed) return;
     this.#step = 'closing';
     this.#setDeadline(this.#responseTimeoutMs, () => this.drop());
-    // A socket cannot be reset while it is shutting down (see `drop`). The shutdown therefore begins only after the
-    // kernel has accepted the whole response.
+    // Call `end` only after the kernel has accepted the whole response. `end` starts the shutdown of the socket, and
+    // from then on `drop` can no longer reset the connection of a client that does not read.
     this.#socket.write(
-      headOnly ? formatResponseHead(response) : formatResponseHead(response) + response.body,
+      omitBody ? formatResponseHead(response) : formatResponseHead(response) + response.body,
       () => this.#socket.end(),
     );
     this.#socket.resume();
     collectGarbagePeriodically();
   }
 
-  #setDeadline(ms: number, onTimeout: () => void): void {
-    clearTimeout(this.#deadline);
-    this.#deadline = setTimeout(onTimeout, ms);
+  #setDeadline(timeoutMs: number, onTimeout: () => void): void {
+    clearTimeout(this.#deadlineTimer);
+    this.#deadlineTimer = setTimeout(onTimeout, timeoutMs);
   }
 }
 

@@ -10,23 +10,24 @@ export interface HealthServerOptions extends ConnectionOptions {
 }
 
 /**
- * Starts the HTTP server of the health port. Rejects with the system error if it cannot listen, and ignores later
- * errors.
+ * Starts the HTTP server on the health port. Rejects with the system error if the server cannot listen. Errors that
+ * occur after the server has started listening are ignored.
  */
 export async function startHealthServer(options: HealthServerOptions) {
   const { port, address, maxConnections = 1_024 } = options;
   const connections = new Set<HealthConnection>();
-  // A client may half-close the connection and still wait for the response.
+  // `allowHalfOpen` lets a client close its sending side and still receive the response.
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
-    // A connection flood must not lock out the kubelet. Evict the oldest connection, preferring one whose request is
-    // not being handled.
+    // At the connection limit, close an existing connection instead of rejecting the new one, so that a flood of
+    // connections cannot lock out the kubelet's probes. Choose the oldest connection whose request is not being
+    // handled, or else the oldest of all.
     if (connections.size >= maxConnections) {
-      const oldestFirst = [...connections];
-      const evicted =
-        oldestFirst.find(({ isHandlingRequest }) => !isHandlingRequest) ??
-        (oldestFirst[0] as HealthConnection);
-      connections.delete(evicted);
-      evicted.drop();
+      const connectionsOldestFirst = [...connections];
+      const connectionToClose =
+        connectionsOldestFirst.find(({ isHandlingRequest }) => !isHandlingRequest) ??
+        (connectionsOldestFirst[0] as HealthConnection);
+      connections.delete(connectionToClose);
+      connectionToClose.drop();
     }
     const connection = new HealthConnection(socket, options);
     connections.add(connection);

@@ -6,12 +6,13 @@ import { findSupervisor, isResponseFrom } from '../../quorum/io/find-supervisor.
 import type { MemberTarget } from '../ensemble/member-state.ts';
 import type { LocalEnsembleConfig } from '../ensemble/members.ts';
 
-const MAX_TIMEOUT_MS = 1_000;
+const MAX_PORT_LOOKUP_TIMEOUT_MS = 1_000;
 
 /**
- * Finds the health and client ports of each member, which may differ from those of the local member. Most server lists
- * omit client ports, so each member's supervisor is asked for its client port. If members share a host, their ids are
- * appended to their names to tell them apart. In Kubernetes all pods use the same ports, so no query is sent.
+ * Finds the health and client ports of each member, which may differ from those of the local member. Most server
+ * lists omit client ports, so each member's supervisor is asked for its client port. If several members share a host,
+ * each member's server id is appended to its name, to tell the members apart. In Kubernetes all pods use the same
+ * ports, so no query is sent.
  */
 export function locateMembers(
   members: readonly MemberTarget[],
@@ -19,15 +20,20 @@ export function locateMembers(
   timeoutMs: number,
 ): Promise<readonly MemberTarget[]> {
   const { settings, ensemble } = config;
-  const locate = async (member: MemberTarget): Promise<MemberTarget> => {
-    const listed = ensemble.members.find(({ id }) => id === member.id);
-    if (listed === undefined || !mayUseFallbackHealthPort(settings.healthPort)) return member;
-    const sharesHost = ensemble.members.filter(({ host }) => host === listed.host).length > 1;
-    const name = sharesHost ? `${member.name} (${listed.id})` : member.name;
-    if (listed.id === ensemble.myid) return { ...member, name, healthPort: readLocalHealthPort(settings) };
-    return { ...member, name, ...(await findPorts(listed, config, Math.min(timeoutMs, MAX_TIMEOUT_MS))) };
+  const resolveMemberPorts = async (member: MemberTarget): Promise<MemberTarget> => {
+    const serverListEntry = ensemble.members.find(({ id }) => id === member.id);
+    if (serverListEntry === undefined || !mayUseFallbackHealthPort(settings.healthPort)) return member;
+    const isHostShared = ensemble.members.filter(({ host }) => host === serverListEntry.host).length > 1;
+    const name = isHostShared ? `${member.name} (${serverListEntry.id})` : member.name;
+    if (serverListEntry.id === ensemble.myid)
+      return { ...member, name, healthPort: readLocalHealthPort(settings) };
+    return {
+      ...member,
+      name,
+      ...(await findPorts(serverListEntry, config, Math.min(timeoutMs, MAX_PORT_LOOKUP_TIMEOUT_MS))),
+    };
   };
-  return Promise.all(members.map(locate));
+  return Promise.all(members.map(resolveMemberPorts));
 }
 
 async function findPorts(member: Member, { settings }: LocalEnsembleConfig, timeoutMs: number) {
@@ -38,9 +44,9 @@ async function findPorts(member: Member, { settings }: LocalEnsembleConfig, time
       healthPort: supervisor.port,
       port: member.clientPort ?? supervisor.report?.server?.clientPort ?? port,
     };
-  // The peer's supervisor did not respond. If the peer's assumed client port belongs to the local server, a query would
-  // reach the local server and make the stopped peer look healthy. Port 0 is used instead, because it refuses every
-  // connection.
+  // The peer's supervisor did not respond, so the peer's client port is only a guess. If the local server listens on
+  // that port, a query would reach the local server and make the stopped peer look healthy. In that case use port 0,
+  // which refuses every connection.
   const isLocalServerPort = await isLocalClientPort({ host: member.host, port }, settings);
   return isLocalServerPort ? { healthPort: getFallbackHealthPort(member.id), port: 0 } : { port };
 }

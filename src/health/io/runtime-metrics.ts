@@ -20,8 +20,8 @@ export function collectRuntimeMetrics(pid: number, settings: BackupSettings): re
   ];
 }
 
-/** USER_HZ, which is 100 on every Linux that Node runs on (proc(5)). */
-const TICKS_PER_SECOND = 100;
+/** The unit of the CPU times in /proc/<pid>/stat (USER_HZ in proc(5)). It is 100 on every Linux that Node runs on. */
+const CLOCK_TICKS_PER_SECOND = 100;
 
 /**
  * Reads the performance counters and process statistics of a JVM without contacting it. A value that cannot be read is
@@ -29,20 +29,22 @@ const TICKS_PER_SECOND = 100;
  * (os::get_temp_directory).
  */
 export function readJvmStats(pid: number, { tmpDir = '/tmp', procDir = '/proc' } = {}): JvmStats {
-  // The file is `hsperfdata_<user>/<pid>`. The JVM chooses the user name, so all such directories are searched.
-  const userDirs =
+  // The JVM writes its counters to `hsperfdata_<user>/<pid>`. The JVM determines the user name itself, so search the
+  // directories of all users.
+  const perfDataDirs =
     tryOrUndefined(() => listDirectory(tmpDir, (name) => name.startsWith('hsperfdata_'))) ?? [];
-  const counters = userDirs.map(({ name }) =>
+  const countersPerDir = perfDataDirs.map(({ name }) =>
     tryOrUndefined(() => parsePerfData(readBytes(join(tmpDir, name, String(pid))))),
   );
   const readProcFile = (name: string) => tryReadText(`${procDir}/${pid}/${name}`, 'latin1');
   const procStatus = readProcFile('status');
   const readStatusBytes = (name: string) => Number(parseNamedNumber(`${name}:`, procStatus)) * 1_024;
-  // These fields are utime and stime. The program name before them is in parentheses and may contain spaces.
+  // Read the utime and stime fields of /proc/<pid>/stat. Fields are counted from the closing parenthesis of the
+  // program name, because that name may contain spaces.
   const [userTicks, systemTicks] = readProcFile('stat')?.split(') ').at(-1)?.split(' ').slice(11, 13) ?? [];
   return {
-    counters: counters.find((counter) => counter !== undefined),
-    cpuSeconds: (Number(userTicks) + Number(systemTicks)) / TICKS_PER_SECOND,
+    counters: countersPerDir.find((counters) => counters !== undefined),
+    cpuSeconds: (Number(userTicks) + Number(systemTicks)) / CLOCK_TICKS_PER_SECOND,
     residentBytes: readStatusBytes('VmRSS'),
     virtualBytes: readStatusBytes('VmSize'),
     // Only the JVM's own user and root can list its file descriptors.

@@ -1,4 +1,7 @@
-/** Inspects the open files and sockets of the JVM. It reads only /proc (proc(5)), so a volume that hangs cannot block it. */
+/**
+ * Inspects the open files and sockets of the JVM, to find out whether ZooKeeper is loading or syncing its data. This
+ * module reads only /proc (proc(5)), so an unresponsive data volume cannot block it.
+ */
 import { constants, readlinkSync } from 'node:fs';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { listDirectory, tryReadText } from '../../platform/fs/read.ts';
@@ -9,30 +12,33 @@ export interface QuorumPorts {
   readonly ofPeers: readonly number[];
 }
 
-const DATA_FILE = /\/version-2\/((?:snapshot|log)\.[^/]+)$/;
-const TCP_ESTABLISHED = '01';
-const TCP_LISTEN = '0A';
+const DATA_FILE_PATTERN = /\/version-2\/((?:snapshot|log)\.[^/]+)$/;
+const TCP_STATE_ESTABLISHED = '01';
+const TCP_STATE_LISTEN = '0A';
 
-/** Returns what the JVM has open. The sample is empty if the process has exited or may not be inspected. */
+/**
+ * Returns the data file and the quorum socket that the JVM currently has open. The sample is empty if the process has
+ * exited, or if this user may not inspect it.
+ */
 export function sampleJvm(pid: number, ports: QuorumPorts): JvmSample {
-  const directory = `/proc/${pid}`;
-  const descriptors = (tryOrUndefined(() => listDirectory(`${directory}/fd`)) ?? []).map(
+  const procDir = `/proc/${pid}`;
+  const fileDescriptors = (tryOrUndefined(() => listDirectory(`${procDir}/fd`)) ?? []).map(
     ({ name: number }) => ({
       number,
-      target: tryOrUndefined(() => readlinkSync(`${directory}/fd/${number}`)) ?? '',
+      target: tryOrUndefined(() => readlinkSync(`${procDir}/fd/${number}`)) ?? '',
     }),
   );
-  const files = descriptors.flatMap(({ number, target }) => {
-    const name = DATA_FILE.exec(target)?.[1];
-    return (name && inspectDataFile(name, `${directory}/fdinfo/${number}`)) || [];
+  const openDataFiles = fileDescriptors.flatMap(({ number, target }) => {
+    const name = DATA_FILE_PATTERN.exec(target)?.[1];
+    return (name && inspectDataFile(name, `${procDir}/fdinfo/${number}`)) || [];
   });
-  const socket = findQuorumSocket(directory, new Set(descriptors.map(({ target }) => target)), ports);
+  const socket = findQuorumSocket(procDir, new Set(fileDescriptors.map(({ target }) => target)), ports);
   return {
-    // A leader has already loaded its data. A file that it has open for reading is being sent to a follower, so it is
-    // not reported as loading.
-    file: files.find(({ use }) => use !== 'loading' || socket?.role !== 'leader'),
+    // On a leader, ignore files that are open for reading. A leader has already loaded its data, so it reads a file
+    // only to send it to a follower.
+    file: openDataFiles.find(({ use }) => use !== 'loading' || socket?.role !== 'leader'),
     socket,
-    bytesRead: Number(/^rchar: (\d+)/m.exec(tryReadText(`${directory}/io`) ?? '')?.[1] ?? 0),
+    bytesRead: Number(/^rchar: (\d+)/m.exec(tryReadText(`${procDir}/io`) ?? '')?.[1] ?? 0),
   };
 }
 
@@ -42,10 +48,11 @@ function inspectDataFile(name: string, fdinfoPath: string): JvmSample['file'] {
   const position = Number(offset);
   const isWritable = (Number.parseInt(octalFlags, 8) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
   if (!isWritable) return { use: 'loading', name, position };
-  // A transaction log that is open for writing is no sign of a sync, because the current log stays open between
-  // elections.
+  // Ignore a transaction log that is open for writing. The current log stays open between elections, so it does not
+  // indicate a sync with the leader.
   if (name.startsWith('log.')) return undefined;
-  // Only a snapshot from the leader is written through a temporary file (Learner.syncWithLeader, AtomicFileOutputStream).
+  // A `.tmp` suffix means that the server is storing a snapshot that it received from the leader. No other snapshot
+  // is written through a temporary file (Learner.syncWithLeader, AtomicFileOutputStream).
   return { use: name.endsWith('.tmp') ? 'storing' : 'writing', name, position };
 }
 
@@ -54,13 +61,13 @@ function inspectDataFile(name: string, fdinfoPath: string): JvmSample['file'] {
  * it is the leader. It connects to the quorum port of a peer only when that peer is its leader.
  */
 function findQuorumSocket(
-  directory: string,
-  targets: ReadonlySet<string>,
+  procDir: string,
+  descriptorTargets: ReadonlySet<string>,
   ports: QuorumPorts,
 ): JvmSample['socket'] {
   const parsePort = (address = '') => Number.parseInt(address.split(':')[1] ?? '', 16);
   const sockets = ['tcp', 'tcp6']
-    .flatMap((table) => (tryReadText(`${directory}/net/${table}`) ?? '').split('\n'))
+    .flatMap((table) => (tryReadText(`${procDir}/net/${table}`) ?? '').split('\n'))
     .map((line) => line.trim().split(/\s+/))
     .map((fields) => ({
       local: parsePort(fields[1]),
@@ -68,15 +75,17 @@ function findQuorumSocket(
       state: fields[3],
       inode: fields[9] ?? '',
     }))
-    .filter(({ inode }) => targets.has(`socket:[${inode}]`));
-  const established = sockets.filter(({ state }) => state === TCP_ESTABLISHED);
-  const listening = sockets.find(({ state, local }) => state === TCP_LISTEN && local === ports.own);
-  if (listening !== undefined)
+    .filter(({ inode }) => descriptorTargets.has(`socket:[${inode}]`));
+  const establishedSockets = sockets.filter(({ state }) => state === TCP_STATE_ESTABLISHED);
+  const listeningSocket = sockets.find(
+    ({ state, local }) => state === TCP_STATE_LISTEN && local === ports.own,
+  );
+  if (listeningSocket !== undefined)
     return {
       role: 'leader',
-      inode: listening.inode,
-      isConnected: established.some(({ local }) => local === ports.own),
+      inode: listeningSocket.inode,
+      isConnected: establishedSockets.some(({ local }) => local === ports.own),
     };
-  const leaderConnection = established.find(({ remote }) => ports.ofPeers.includes(remote));
+  const leaderConnection = establishedSockets.find(({ remote }) => ports.ofPeers.includes(remote));
   return leaderConnection && { role: 'learner', inode: leaderConnection.inode, isConnected: true };
 }

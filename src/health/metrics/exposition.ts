@@ -10,7 +10,7 @@ export interface MetricFamily {
 }
 
 export interface Sample {
-  /** Set for the sum and the count of a summary. */
+  /** The suffix to append to the metric name. Only the sum and the count of a summary have a suffix. */
   readonly suffix?: '_sum' | '_count';
   readonly labels?: Readonly<Record<string, string>>;
   readonly value: number;
@@ -52,12 +52,14 @@ export function toSummarySamples(labels: Sample['labels'] & object, sum: number,
 }
 
 /**
- * Returns the sample of an info metric, which has the value 1 and the defined labels. Returns no sample if no label is
- * defined.
+ * Returns the single sample of a Prometheus info metric, whose value is always 1 and whose labels carry the
+ * information. Undefined labels are omitted. If all labels are undefined, no sample is returned.
  */
 export function toInfoSamples(labels: Readonly<Record<string, string | undefined>>): Sample[] {
-  const defined = Object.entries(labels).filter((pair): pair is [string, string] => pair[1] !== undefined);
-  return defined.length === 0 ? [] : [{ labels: Object.fromEntries(defined), value: 1 }];
+  const definedLabels = Object.entries(labels).filter(
+    (pair): pair is [string, string] => pair[1] !== undefined,
+  );
+  return definedLabels.length === 0 ? [] : [{ labels: Object.fromEntries(definedLabels), value: 1 }];
 }
 
 /**
@@ -77,31 +79,31 @@ export function formatExposition(families: readonly MetricFamily[]): string {
   return text;
 }
 
-/** Returns the series names that a family uses. A summary also uses `_sum` and `_count`. */
+/** Returns the series names of a metric family. A summary has the `_sum` and `_count` series besides its own name. */
 function listSeriesNames({ name, type }: MetricFamily): string[] {
   return type === 'summary' ? [name, `${name}_sum`, `${name}_count`] : [name];
 }
 
 function formatFamily({ name, type, help, samples }: MetricFamily): string {
-  const head = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
-  const lines = new Map<string, string>();
+  const helpAndTypeLines = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
+  const linesBySeries = new Map<string, string>();
   for (const { suffix = '', labels, value } of samples) {
     const series = `${name}${suffix}${formatLabels(labels)}`;
-    if (!lines.has(series)) lines.set(series, `${series} ${value}\n`);
+    if (!linesBySeries.has(series)) linesBySeries.set(series, `${series} ${value}\n`);
   }
-  return head + [...lines.values()].join('');
+  return helpAndTypeLines + [...linesBySeries.values()].join('');
 }
 
 function formatLabels(labels: Sample['labels'] = {}): string {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escapeLabel(value)}"`);
-  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+  const labelPairs = Object.entries(labels).map(([name, value]) => `${name}="${escapeLabel(value)}"`);
+  return labelPairs.length === 0 ? '' : `{${labelPairs.join(',')}}`;
 }
 
 const MAX_LABEL_LENGTH = 200;
 
 /**
- * Escapes a label value. Only a line feed ends a line in this format. Lone surrogates are replaced, because they are
- * not valid UTF-8.
+ * Truncates and escapes a label value for the Prometheus text format, in which only a line feed ends a line. Unpaired
+ * UTF-16 surrogates are replaced, because they cannot be encoded as UTF-8.
  */
 function escapeLabel(value: string): string {
   const lines = value.toWellFormed().slice(0, MAX_LABEL_LENGTH).split('\n');

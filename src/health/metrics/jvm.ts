@@ -6,8 +6,8 @@ import type { JvmCounters } from './perf-data.ts';
 export interface JvmStats
   extends OptionalNumbers<'cpuSeconds' | 'residentBytes' | 'virtualBytes' | 'openFiles' | 'maxFiles'> {
   /**
-   * Undefined if the JVM writes no counter file (`-XX:-UsePerfData`, `-XX:+PerfDisableSharedMem`) or another user owns
-   * the file.
+   * HotSpot's performance counters. They are undefined if the JVM writes no counter file (`-XX:-UsePerfData`,
+   * `-XX:+PerfDisableSharedMem`) or another user owns the file.
    */
   readonly counters?: JvmCounters | undefined;
 }
@@ -18,15 +18,18 @@ export interface JvmStats
  * cover thread states, deadlocks, code heaps or buffer pools. HotSpot updates the Metaspace size only at a garbage
  * collection.
  */
-export function buildJvmMetrics({ counters = new Map(), ...process }: JvmStats): MetricFamily[] {
+export function buildJvmMetrics({ counters = new Map(), ...processStats }: JvmStats): MetricFamily[] {
   const readCounter = (name: string) => readNumber(counters, name);
-  const loaded = readCounter('java.cls.loadedClasses') + readCounter('java.cls.sharedLoadedClasses');
-  const unloaded = readCounter('java.cls.unloadedClasses') + readCounter('java.cls.sharedUnloadedClasses');
+  const loadedClassCount =
+    readCounter('java.cls.loadedClasses') + readCounter('java.cls.sharedLoadedClasses');
+  const unloadedClassCount =
+    readCounter('java.cls.unloadedClasses') + readCounter('java.cls.sharedUnloadedClasses');
   const labels = { area: 'heap' };
   const readMaxCapacity = (part: string) => readCounter(`sun.gc.generation.${part}.maxCapacity`);
-  const collector = detectCollector(counters);
-  const maxHeapBytes = collector && (collector.maxHeap?.(readMaxCapacity) ?? readMaxCapacity('1'));
-  // This is RuntimeMXBean's start time: the moment when the JVM finished initializing.
+  const collector = detectGarbageCollector(counters);
+  const maxHeapBytes =
+    collector && (collector.computeMaxHeapBytes?.(readMaxCapacity) ?? readMaxCapacity('1'));
+  // Use the moment when the JVM finished initializing as its start time, as Java's RuntimeMXBean does.
   const startTimeSeconds = readCounter('sun.rt.vmInitDoneTime') / 1_000;
   return defineMetrics({
     jvm_memory_bytes_used: [[{ labels, value: sumUsedHeap(counters) }], 'Used bytes of a JVM memory area.'],
@@ -39,104 +42,114 @@ export function buildJvmMetrics({ counters = new Map(), ...process }: JvmStats):
       'Peak number of live threads since the JVM started.',
     ],
     jvm_threads_started_total: [readCounter('java.threads.started'), 'Threads started.'],
-    jvm_classes_loaded: [loaded - unloaded, 'Classes currently loaded.'],
-    jvm_classes_loaded_total: [loaded, 'Classes loaded since the JVM started.'],
-    jvm_classes_unloaded_total: [unloaded, 'Classes unloaded since the JVM started.'],
-    process_cpu_seconds_total: [process.cpuSeconds, 'CPU time that the JVM has used, in seconds.'],
-    process_resident_memory_bytes: [process.residentBytes, 'Resident memory of the JVM.'],
-    process_virtual_memory_bytes: [process.virtualBytes, 'Virtual memory of the JVM.'],
+    jvm_classes_loaded: [loadedClassCount - unloadedClassCount, 'Classes currently loaded.'],
+    jvm_classes_loaded_total: [loadedClassCount, 'Classes loaded since the JVM started.'],
+    jvm_classes_unloaded_total: [unloadedClassCount, 'Classes unloaded since the JVM started.'],
+    process_cpu_seconds_total: [processStats.cpuSeconds, 'CPU time that the JVM has used, in seconds.'],
+    process_resident_memory_bytes: [processStats.residentBytes, 'Resident memory of the JVM.'],
+    process_virtual_memory_bytes: [processStats.virtualBytes, 'Virtual memory of the JVM.'],
     process_start_time_seconds: [startTimeSeconds, 'When the JVM started, in Unix time.'],
-    process_open_fds: [process.openFiles, 'File descriptors that the JVM has open.'],
-    process_max_fds: [process.maxFiles, 'Maximum number of open file descriptors of the JVM.'],
+    process_open_fds: [processStats.openFiles, 'File descriptors that the JVM has open.'],
+    process_max_fds: [processStats.maxFiles, 'Maximum number of open file descriptors of the JVM.'],
     jvm_gc_collection_seconds: [buildGcSamples(counters), 'Number and duration of garbage collections.'],
   });
 }
 
-/** Returns a numeric counter, or NaN if it is missing. NaN propagates through sums, and NaN metrics are omitted. */
+/**
+ * Returns a numeric counter, or NaN if it is missing. Any sum that includes a missing counter is therefore NaN too,
+ * and `defineMetrics` omits that metric.
+ */
 function readNumber(counters: JvmCounters, name: string): number {
   const value = counters.get(name);
   return typeof value === 'number' ? value : Number.NaN;
 }
 
-/** Sums the used bytes of all heap spaces. A collector has up to two generations with up to three spaces each. */
+/**
+ * Sums the used bytes of all heap spaces. A garbage collector has up to two generations with up to three spaces each.
+ */
 function sumUsedHeap(counters: JvmCounters): number {
-  const used = ['0.space.0', '0.space.1', '0.space.2', '1.space.0']
+  const usedBytesPerSpace = ['0.space.0', '0.space.1', '0.space.2', '1.space.0']
     .map((space) => readNumber(counters, `sun.gc.generation.${space}.used`))
     .filter((bytes) => !Number.isNaN(bytes));
-  return used.length === 0 ? Number.NaN : addUp(used);
+  return usedBytesPerSpace.length === 0 ? Number.NaN : sumNumbers(usedBytesPerSpace);
 }
 
-function addUp(values: readonly number[]): number {
+function sumNumbers(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0);
 }
 
-interface Collector {
-  /** Matches the collector's name in the counters. Java 8 and 11 use the shorter names. */
-  readonly counter: RegExp;
+interface GarbageCollector {
+  /**
+   * Matches the garbage collector's name in HotSpot's performance counters. Where a pattern has two alternatives,
+   * Java 8 and 11 use the shorter name.
+   */
+  readonly namePattern: RegExp;
   /** Maps each MemoryPoolMXBean name to the heap spaces that make up the pool. */
   readonly pools: Readonly<Record<string, readonly string[]>>;
   /**
-   * Computes `Runtime.maxMemory` from the maximum capacities of the generations and spaces. The default is the
-   * capacity of the old generation.
+   * Computes `Runtime.maxMemory` from the maximum capacities of the generations and spaces. If this method is absent,
+   * the capacity of the old generation is used.
    */
-  maxHeap?(maxCapacity: (part: string) => number): number;
+  computeMaxHeapBytes?(getMaxCapacity: (part: string) => number): number;
 }
 
-const COLLECTORS: readonly Collector[] = [
+const GARBAGE_COLLECTORS: readonly GarbageCollector[] = [
   {
-    counter: /^(?:Serial young|Copy$)/,
+    namePattern: /^(?:Serial young|Copy$)/,
     pools: {
       'Eden Space': ['0.space.0'],
       'Survivor Space': ['0.space.1', '0.space.2'],
       'Tenured Gen': ['1.space.0'],
     },
     // One of the two survivor spaces is always empty, so it does not count toward the maximum heap size.
-    maxHeap: (maxCapacity) => maxCapacity('0') + maxCapacity('1') - maxCapacity('0.space.1'),
+    computeMaxHeapBytes: (getMaxCapacity) =>
+      getMaxCapacity('0') + getMaxCapacity('1') - getMaxCapacity('0.space.1'),
   },
   {
-    counter: /^(?:Parallel young|PSScavenge$)/,
+    namePattern: /^(?:Parallel young|PSScavenge$)/,
     pools: {
       'PS Eden Space': ['0.space.0'],
       'PS Survivor Space': ['0.space.1', '0.space.2'],
       'PS Old Gen': ['1.space.0'],
     },
     // The maximum heap size cannot be derived, because the parallel collector resizes its spaces adaptively.
-    maxHeap: () => Number.NaN,
+    computeMaxHeapBytes: () => Number.NaN,
   },
   {
-    counter: /^G1 /,
+    namePattern: /^G1 /,
     pools: {
       'G1 Eden Space': ['0.space.0'],
       'G1 Survivor Space': ['0.space.2'],
       'G1 Old Gen': ['1.space.0'],
     },
-    // Older HotSpot versions add 8 bytes to G1's sizes in the counters, so that no size is 0 (pad_capacity in
-    // G1MonitoringSupport). Rounding down to a multiple of 1024 removes those bytes.
-    maxHeap: (maxCapacity) => maxCapacity('1') - (maxCapacity('1') % 1_024),
+    // Older HotSpot versions add 8 bytes of padding to each G1 size in the counters, so that no size is 0
+    // (pad_capacity in G1MonitoringSupport). Round down to a multiple of 1024 to remove the padding.
+    computeMaxHeapBytes: (getMaxCapacity) => getMaxCapacity('1') - (getMaxCapacity('1') % 1_024),
   },
-  { counter: /^Shenandoah /, pools: { Shenandoah: ['1.space.0'] } },
-  { counter: /^Z concurrent cycle pauses$/, pools: { ZHeap: ['1.space.0'] } },
-  // Generational ZGC is optional in Java 21 and the only ZGC since Java 24. Each generation can grow to the whole
-  // heap.
+  { namePattern: /^Shenandoah /, pools: { Shenandoah: ['1.space.0'] } },
+  { namePattern: /^Z concurrent cycle pauses$/, pools: { ZHeap: ['1.space.0'] } },
+  // This entry is generational ZGC, which is optional in Java 21 and the only ZGC since Java 24. Each generation can
+  // grow to the whole heap, so the old generation's capacity is the maximum heap size.
   {
-    counter: /^ZGC minor collection pauses$/,
+    namePattern: /^ZGC minor collection pauses$/,
     pools: { 'ZGC Young Generation': ['0.space.0'], 'ZGC Old Generation': ['1.space.0'] },
   },
 ];
 
-function detectCollector(counters: JvmCounters): Collector | undefined {
+function detectGarbageCollector(counters: JvmCounters): GarbageCollector | undefined {
   const names = [0, 1, 2].map((index) => String(counters.get(`sun.gc.collector.${index}.name`)));
-  return COLLECTORS.find(({ counter }) => names.some((name) => counter.test(name)));
+  return GARBAGE_COLLECTORS.find(({ namePattern }) => names.some((name) => namePattern.test(name)));
 }
 
 function buildPoolSamples(counters: JvmCounters): Sample[] {
-  const used = (name: string) => readNumber(counters, `sun.gc.${name}.used`);
-  const sumUsed = (spaces: readonly string[]) => addUp(spaces.map((space) => used(`generation.${space}`)));
-  const heap = Object.entries(detectCollector(counters)?.pools ?? {});
+  const readUsedBytes = (name: string) => readNumber(counters, `sun.gc.${name}.used`);
+  const sumUsedBytes = (spaces: readonly string[]) =>
+    sumNumbers(spaces.map((space) => readUsedBytes(`generation.${space}`)));
+  const heapPools = Object.entries(detectGarbageCollector(counters)?.pools ?? {});
   return [
-    ...heap.map(([pool, spaces]) => ({ labels: { pool }, value: sumUsed(spaces) })),
-    { labels: { pool: 'Metaspace' }, value: used('metaspace') },
-    { labels: { pool: 'Compressed Class Space' }, value: used('compressedclassspace') },
+    ...heapPools.map(([pool, spaces]) => ({ labels: { pool }, value: sumUsedBytes(spaces) })),
+    { labels: { pool: 'Metaspace' }, value: readUsedBytes('metaspace') },
+    { labels: { pool: 'Compressed Class Space' }, value: readUsedBytes('compressedclassspace') },
   ];
 }
 
@@ -158,22 +171,23 @@ const GC_BEAN_NAMES: readonly (readonly [RegExp, string])[] = [
 ];
 
 function buildGcSamples(counters: JvmCounters): Sample[] {
-  const frequency = readNumber(counters, 'sun.os.hrt.frequency');
+  const timerTicksPerSecond = readNumber(counters, 'sun.os.hrt.frequency');
   const isJava20OrLater = Number(counters.get('java.property.java.vm.specification.version')) >= 20;
   return [0, 1, 2].flatMap((index): Sample[] => {
-    const read = (field: string) => readNumber(counters, `sun.gc.collector.${index}.${field}`);
+    const readCollectorCounter = (field: string) =>
+      readNumber(counters, `sun.gc.collector.${index}.${field}`);
     const name = String(counters.get(`sun.gc.collector.${index}.name`));
-    const [, gc] = GC_BEAN_NAMES.find(([counter]) => counter.test(name)) ?? [];
-    const seconds = read('time') / frequency;
-    const isKnown =
+    const [, gc] = GC_BEAN_NAMES.find(([namePattern]) => namePattern.test(name)) ?? [];
+    const seconds = readCollectorCounter('time') / timerTicksPerSecond;
+    const isExportable =
       gc !== undefined && (isJava20OrLater || gc !== G1_CONCURRENT_BEAN) && Number.isFinite(seconds);
-    return isKnown ? toSummarySamples({ gc }, seconds, read('invocations')) : [];
+    return isExportable ? toSummarySamples({ gc }, seconds, readCollectorCounter('invocations')) : [];
   });
 }
 
 /**
- * Builds the CPU metrics of the container. Throttling pauses the JVM like a garbage collection does, but no JVM
- * counter shows it.
+ * Builds the CPU metrics of the container. These metrics reveal CPU throttling, which pauses the JVM like a garbage
+ * collection but appears in no JVM counter.
  */
 export function buildCpuMetrics(cpu: CpuStats): MetricFamily[] {
   return defineMetrics({
@@ -192,8 +206,8 @@ export function buildCpuMetrics(cpu: CpuStats): MetricFamily[] {
 }
 
 /**
- * Builds the backup metrics. `lastBackupAtMs` is the time of the newest archive that `backup --verify` has verified on this
- * member.
+ * Builds the backup metrics. `lastBackupAtMs` is the time of the newest archive that the `backup --verify` command
+ * has verified on this member.
  */
 export function buildBackupMetrics(
   lastBackupAtMs: number | undefined,

@@ -24,7 +24,7 @@ export function formatMetricsResponse({
   counters,
 }: RouteInput): string {
   const hasResponded = mntr?.kind === 'answer';
-  const values = parseMntr(hasResponded ? mntr.text : '');
+  const mntrValues = parseMntr(hasResponded ? mntr.text : '');
   return formatExposition([
     ...buildSupervisorMetrics(supervisor),
     ...(supervisor.runtimeMetrics?.() ?? []),
@@ -39,12 +39,17 @@ export function formatMetricsResponse({
         'Number and duration of four-letter commands sent to ZooKeeper, by result.',
       ],
     }),
-    ...buildServerMetrics(values, hasResponded && values.size > 0 ? (mntr.shortened ?? false) : undefined),
-    ...supervisor.metricNames.flatMap((names) => NAMING_SCHEMES[names](values, hasResponded)),
+    ...buildServerMetrics(
+      mntrValues,
+      hasResponded && mntrValues.size > 0 ? (mntr.shortened ?? false) : undefined,
+    ),
+    ...supervisor.metricNames.flatMap((namingScheme) =>
+      METRIC_BUILDERS_BY_NAMING_SCHEME[namingScheme](mntrValues, hasResponded),
+    ),
   ]);
 }
 
-const NAMING_SCHEMES = {
+const METRIC_BUILDERS_BY_NAMING_SCHEME = {
   provider: buildProviderMetrics,
   prometheus: buildConventionalMetrics,
   exporter: buildExporterMetrics,
@@ -54,25 +59,25 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
   const { entrypointVersion: version, configFingerprint: config, zone, nowMs, waiting } = state;
   const member = state.member?.();
   // Use the committed configuration if there is one, and otherwise the server list from the settings.
-  const lines = member?.committed?.servers ?? member?.servers ?? [];
-  const observers = lines.filter((line) => /:observer(;|$)/.test(line)).length;
-  const voters = lines.length - observers;
+  const serverLines = member?.committed?.servers ?? member?.servers ?? [];
+  const observerCount = serverLines.filter((line) => /:observer(;|$)/.test(line)).length;
+  const voterCount = serverLines.length - observerCount;
   const isLocalServerLine = (line: string) => line.startsWith(`server.${member?.id}=`);
-  const noQuorumMs = Math.max(0, nowMs - (state.withoutQuorumSinceMs ?? nowMs));
-  const findingCounts = ['error', 'warning', 'note'].map((severity) => {
+  const timeWithoutQuorumMs = Math.max(0, nowMs - (state.withoutQuorumSinceMs ?? nowMs));
+  const findingCountSamples = ['error', 'warning', 'note'].map((severity) => {
     const value = state.findings.filter((finding) => finding.severity === severity).length;
     return { labels: { severity }, value };
   });
-  const certificateExpiries = state.certificates?.map(({ name: certificate, expiresAtMs }) => {
+  const certificateExpirySamples = state.certificates?.map(({ name: certificate, expiresAtMs }) => {
     return { labels: { certificate }, value: expiresAtMs / 1_000 };
   });
-  const members = [
-    { labels: { role: 'voter' }, value: voters },
-    { labels: { role: 'observer' }, value: observers },
+  const memberCountSamples = [
+    { labels: { role: 'voter' }, value: voterCount },
+    { labels: { role: 'observer' }, value: observerCount },
   ];
   // With dynamic membership, the desired number of voters comes from the committed configuration. The settings that the
   // pod was started with apply only until a configuration is committed.
-  const desiredVoters = member?.committed ? voters : state.configuredVoters;
+  const desiredVoterCount = member?.committed ? voterCount : state.configuredVoters;
   return defineMetrics({
     zk_entrypoint_info: [
       toInfoSamples({ version, config }),
@@ -102,53 +107,59 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
       'Time from the start of the JVM to its first imok response.',
     ],
     zk_entrypoint_without_quorum_seconds: [
-      toSeconds(noQuorumMs),
+      toSeconds(timeWithoutQuorumMs),
       'How long this member has been without quorum, or 0 if it has quorum.',
     ],
     zk_entrypoint_members: [
-      member && members,
+      member && memberCountSamples,
       'Number of members in the server list of this member, by role.',
     ],
     zk_entrypoint_voters_wished: [
-      member && desiredVoters,
+      member && desiredVoterCount,
       'Desired number of voters, from the committed configuration or the static server list.',
     ],
     zk_entrypoint_member_of_configuration: [
       member && (member.committed?.servers.some(isLocalServerLine) ?? true),
       'Whether this member is in the committed configuration. Always 1 with a static server list.',
     ],
-    zk_entrypoint_findings: [findingCounts, 'Number of current findings, by severity.'],
+    zk_entrypoint_findings: [
+      findingCountSamples,
+      'Number of problems that the checks of zk-entrypoint currently report, by severity.',
+    ],
     zk_entrypoint_certificate_expiry_timestamp_seconds: [
-      certificateExpiries,
+      certificateExpirySamples,
       'Expiry time of a certificate, in Unix time.',
     ],
   });
 }
 
 /**
- * Returns one sample per possible value, with 1 for the current value and 0 for the others, so that queries can sum
- * over members. All samples are 0 if `current` is empty.
+ * Returns one sample per possible state, with the value 1 for `currentState` and 0 for the others. A query can then
+ * count the members in each state with a sum. All samples are 0 if `currentState` is empty.
  */
-function toStateSetSamples(label: string, current: string, states: readonly string[]): Sample[] {
-  const entries = states.includes(current) || current === '' ? states : [...states, current];
-  return entries.map((value) => ({ labels: { [label]: value }, value: Number(value === current) }));
+function toStateSetSamples(label: string, currentState: string, states: readonly string[]): Sample[] {
+  const allStates = states.includes(currentState) || currentState === '' ? states : [...states, currentState];
+  return allStates.map((value) => ({ labels: { [label]: value }, value: Number(value === currentState) }));
 }
 
 function toSeconds(ms: number | undefined): number | undefined {
   return ms === undefined ? undefined : ms / 1_000;
 }
 
-function buildResourceMetrics(state: ResourceUsageReport | undefined): MetricFamily[] {
-  if (state === undefined) return [];
-  const { volumes, snapshots, logs, memory } = state;
-  const perVolume = (getValue: (volume: VolumeUsage) => number | undefined) =>
+function buildResourceMetrics(usage: ResourceUsageReport | undefined): MetricFamily[] {
+  if (usage === undefined) return [];
+  const { volumes, snapshots, logs, memory } = usage;
+  const buildVolumeSamples = (getValue: (volume: VolumeUsage) => number | undefined) =>
     volumes.map((volume) => ({ labels: { volume: volume.name }, value: getValue(volume) }));
-  const lastPurgeSeconds = toSeconds(state.lastPurgeMs);
+  const lastPurgeSeconds = toSeconds(usage.lastPurgeMs);
   return defineMetrics({
-    zk_entrypoint_volume_size_bytes: [perVolume(({ sizeBytes }) => sizeBytes), 'Size of a volume.'],
-    zk_entrypoint_volume_free_bytes: [perVolume(({ freeBytes }) => freeBytes), 'Free bytes of a volume.'],
+    zk_entrypoint_volume_size_bytes: [buildVolumeSamples(({ sizeBytes }) => sizeBytes), 'Size of a volume.'],
+    zk_entrypoint_volume_free_bytes: [
+      buildVolumeSamples(({ freeBytes }) => freeBytes),
+      'Free bytes of a volume.',
+    ],
     zk_entrypoint_volume_full_seconds: [
-      perVolume(({ fullInMs }) => toSeconds(fullInMs)),
+      buildVolumeSamples(({ fullInMs }) => toSeconds(fullInMs)),
       'Estimated time until a volume is full at the recent growth rate.',
     ],
     zk_entrypoint_snapshots: [snapshots.count, 'Snapshots on the volume.'],
@@ -156,7 +167,7 @@ function buildResourceMetrics(state: ResourceUsageReport | undefined): MetricFam
     zk_entrypoint_logs: [logs.count, 'Transaction logs on the volume.'],
     zk_entrypoint_logs_bytes: [logs.bytes, 'Size of the transaction logs.'],
     zk_entrypoint_set_aside: [
-      state.setAside,
+      usage.setAside,
       'Number of copies of corrupt data that were moved aside (quarantined) on the volume.',
     ],
     zk_entrypoint_last_purge_timestamp_seconds: [
@@ -174,7 +185,7 @@ function buildResourceMetrics(state: ResourceUsageReport | undefined): MetricFam
     ],
     zk_entrypoint_memory_throttled_total: [
       memory.throttles,
-      'Times the container was throttled for exceeding memory.high.',
+      'Number of times that the container was throttled for exceeding memory.high.',
     ],
     zk_entrypoint_heap_limit_bytes: [memory.heapLimitBytes, 'Maximum size of the JVM heap.'],
   });
@@ -184,28 +195,28 @@ function toDurationSamples(entries: readonly LabeledCounter[]): Sample[] {
   return entries.flatMap(({ labels, count, totalMs }) => toSummarySamples(labels, totalMs / 1_000, count));
 }
 
-const MODES = ['leader', 'follower', 'observer', 'standalone', 'read-only'];
+const SERVER_MODES = ['leader', 'follower', 'observer', 'standalone', 'read-only'];
 
 /** Builds the metrics on the state of the server. A server without quorum returns no `mntr` values and has no mode. */
 function buildServerMetrics(
   mntr: ReadonlyMap<string, string>,
-  isShortened: boolean | undefined,
+  areNamespacesOmitted: boolean | undefined,
 ): MetricFamily[] {
   const build = mntr.get('zk_version');
   // Debian's builds have unexpanded placeholders after the three numbers.
   const [version] = /^\d+\.\d+\.\d+/.exec(build ?? '') ?? [];
-  const modes = toStateSetSamples('mode', mntr.get('zk_server_state') ?? '', MODES);
+  const modeSamples = toStateSetSamples('mode', mntr.get('zk_server_state') ?? '', SERVER_MODES);
   const state = mntr.get('zk_peer_state');
   return defineMetrics({
     zookeeper_up: [mntr.size > 0, 'Whether ZooKeeper is serving, based on its response to mntr.'],
     zookeeper_mode: [
-      modes,
+      modeSamples,
       'Mode of ZooKeeper: 1 for the current mode, and 0 for all modes while it is not serving.',
     ],
     zookeeper_info: [toInfoSamples({ version, build }), 'Version and build of ZooKeeper.'],
     zookeeper_peer_state: [toInfoSamples({ state }), 'State of this member in the quorum.'],
     zk_entrypoint_namespaces_left_out: [
-      isShortened,
+      areNamespacesOmitted,
       'Whether the metrics per top-level znode (namespace) were omitted because there are too many top-level znodes.',
     ],
   });

@@ -12,67 +12,83 @@ import {
 } from '../../zookeeper/four-letter/mntr-names.ts';
 import { defineMetrics, type MetricFamily, type Sample, toInfoSamples } from './exposition.ts';
 
-type Mntr = ReadonlyMap<string, string>;
+type MntrValues = ReadonlyMap<string, string>;
 
 /** One numeric line of `mntr`, with its key split into parts. */
 interface MntrEntry {
-  /** The key without the `zk_` prefix, the statistic and the namespace or learner. */
+  /**
+   * The metric name: the `mntr` key without its `zk_` prefix, its statistic (such as `avg`) and its namespace or
+   * learner id.
+   */
   readonly name: string;
-  /** The part of the key after the statistic. */
-  readonly rest?: string;
+  /** The part of the key that follows the statistic, such as `fsynctime` in `zk_avg_fsynctime`. */
+  readonly keyAfterStatistic?: string;
   readonly value: number;
+  /** The statistic at the start of the key, such as `avg`, `sum` or `p99`. */
   readonly statistic?: string | undefined;
-  /** The namespace or learner that the value belongs to. */
-  readonly owner?: LabeledMntrKey | undefined;
+  /** The namespace (top-level znode) or learner (follower or observer) that the value belongs to, if any. */
+  readonly labeledKey?: LabeledMntrKey | undefined;
 }
 
 /**
  * Splits an `mntr` key into its leading statistic, such as `avg` or `p99`, and the rest. ZooKeeper's AvgMinMaxCounter
- * and AvgMinMaxPercentileCounter write such keys. In the keys of the corresponding `...Set` classes, the namespace or
- * learner comes right after the statistic.
+ * and AvgMinMaxPercentileCounter write such keys. The corresponding `...Set` classes put a namespace or a learner id
+ * right after the statistic.
  */
-const STATISTIC = /^(avg|min|max|last|cnt|sum|p50|p90|p95|p99|p999)_(.+)$/;
+const STATISTIC_KEY_PATTERN = /^(avg|min|max|last|cnt|sum|p50|p90|p95|p99|p999)_(.+)$/;
 
-function parseEntry(key: string, value: number): MntrEntry {
-  const quota = parseQuotaKey(key);
-  if (quota !== undefined) return { name: quota.name, value, owner: quota };
-  const [, statistic, rest = ''] = MNTR_METRIC_NAMES.has(key) ? [] : (STATISTIC.exec(key) ?? []);
+function parseMntrEntry(key: string, value: number): MntrEntry {
+  const quotaKey = parseQuotaKey(key);
+  if (quotaKey !== undefined) return { name: quotaKey.name, value, labeledKey: quotaKey };
+  const [, statistic, keyAfterStatistic = ''] = MNTR_METRIC_NAMES.has(key)
+    ? []
+    : (STATISTIC_KEY_PATTERN.exec(key) ?? []);
   if (statistic === undefined) return { name: key, value };
-  const owner = parseLabeledKey(rest);
-  return { name: owner?.name ?? rest, rest, value, statistic, owner };
+  const labeledKey = parseLabeledKey(keyAfterStatistic);
+  return { name: labeledKey?.name ?? keyAfterStatistic, keyAfterStatistic, value, statistic, labeledKey };
 }
 
 /** The Prometheus series for an `mntr` entry: its family, suffix and labels, and a divisor that converts its unit. */
-type Series = Pick<MetricFamily, 'name' | 'type'> & Omit<Sample, 'value'> & { readonly divisor?: number };
+type PrometheusSeries = Pick<MetricFamily, 'name' | 'type'> &
+  Omit<Sample, 'value'> & { readonly divisor?: number };
 
 /**
  * Converts the numeric `mntr` entries to metric families. An entry is omitted if `toSeries` returns undefined for it.
  */
-function convertEntries(mntr: Mntr, toSeries: (entry: MntrEntry) => Series | undefined): MetricFamily[] {
-  const converted = [...mntr].flatMap(([key, text]) => {
+function convertEntries(
+  mntr: MntrValues,
+  toSeries: (entry: MntrEntry) => PrometheusSeries | undefined,
+): MetricFamily[] {
+  const convertedEntries = [...mntr].flatMap(([key, text]) => {
     const value = parseJavaNumber(text);
     if (value === undefined) return [];
-    const series = toSeries(parseEntry(key.slice('zk_'.length), value));
-    if (series === undefined || !METRIC_NAME.test(series.name)) return [];
+    const series = toSeries(parseMntrEntry(key.slice('zk_'.length), value));
+    if (series === undefined || !METRIC_NAME_PATTERN.test(series.name)) return [];
     const { name, type, divisor = 1, ...sample } = series;
     return [{ name, type, sample: { ...sample, value: value / divisor } }];
   });
-  return [...Map.groupBy(converted, ({ name, type }) => `${type} ${name}`)].map(([familyKey, members]) => {
-    const [type, name] = familyKey.split(' ') as [MetricFamily['type'], string];
-    return {
-      name,
-      type,
-      help: 'Value reported by the mntr command.',
-      samples: members.map(({ sample }) => sample),
-    };
-  });
+  return [...Map.groupBy(convertedEntries, ({ name, type }) => `${type} ${name}`)].map(
+    ([familyKey, familyEntries]) => {
+      const [type, name] = familyKey.split(' ') as [MetricFamily['type'], string];
+      return {
+        name,
+        type,
+        help: 'Value reported by the mntr command.',
+        samples: familyEntries.map(({ sample }) => sample),
+      };
+    },
+  );
 }
 
-/** Matches valid Prometheus metric names. Other keys are ignored. */
-const METRIC_NAME = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
+/** Matches valid Prometheus metric names. An `mntr` key that does not give a valid name is not exported. */
+const METRIC_NAME_PATTERN = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 
 /** Returns the summary series for a sum, a count or a quantile such as p999. Returns undefined for other statistics. */
-function toSummarySeries(name: string, statistic: string, labels: Sample['labels'] = {}): Series | undefined {
+function toSummarySeries(
+  name: string,
+  statistic: string,
+  labels: Sample['labels'] = {},
+): PrometheusSeries | undefined {
   const type = 'summary';
   if (statistic === 'sum') return { name, type, suffix: '_sum', labels };
   if (statistic === 'cnt') return { name, type, suffix: '_count', labels };
@@ -81,26 +97,39 @@ function toSummarySeries(name: string, statistic: string, labels: Sample['labels
 }
 
 /** Converts `mntr` to `zookeeper_*` metrics that follow the Prometheus naming conventions. */
-export function buildConventionalMetrics(mntr: Mntr): MetricFamily[] {
-  const toSeries = ({ name, rest, value, statistic, owner }: MntrEntry): Series | undefined => {
-    const labels = owner && { [owner.of]: owner.key };
+export function buildConventionalMetrics(mntr: MntrValues): MetricFamily[] {
+  const toSeries = ({
+    name,
+    keyAfterStatistic,
+    value,
+    statistic,
+    labeledKey,
+  }: MntrEntry): PrometheusSeries | undefined => {
+    const labels = labeledKey && { [labeledKey.of]: labeledKey.key };
     const knownName = statistic === undefined ? MNTR_METRIC_NAMES.get(name) : undefined;
-    // mntr reports -1 for a value that does not exist yet.
+    // Omit the metric if its value is -1, which `mntr` reports for a value that does not exist yet.
     if (value === -1) return undefined;
     if (knownName !== undefined) {
       const divisor = /_seconds(_total)?$/.test(knownName) ? 1_000 : 1;
       const type = knownName.endsWith('_total') ? 'counter' : 'gauge';
       return { name: `zookeeper_${knownName}`, type, divisor, ...(labels && { labels }) };
     }
-    const base = owner?.of === 'namespace' ? `namespace_${name.replace('_per_namespace', '_bytes')}` : name;
-    const derived = deriveMetricName(base);
-    // This key comes from a newer ZooKeeper version. It is untyped, because it could be a counter or a gauge.
-    if (statistic === undefined) return { ...derived, type: 'untyped' };
-    const series = toSummarySeries(derived.name, statistic, labels);
-    if (series !== undefined) return { ...series, divisor: statistic === 'cnt' ? 1 : derived.divisor };
-    // The average is redundant, because rate(sum) / rate(count) gives it for any time range.
-    if (statistic === 'avg' && mntr.has(`zk_sum_${rest}`)) return undefined;
-    return { ...derived, name: `${derived.name}_${statistic}`, type: 'gauge', ...(labels && { labels }) };
+    const baseName =
+      labeledKey?.of === 'namespace' ? `namespace_${name.replace('_per_namespace', '_bytes')}` : name;
+    const derivedMetric = deriveMetricName(baseName);
+    // A single-valued key that is not in MNTR_METRIC_NAMES comes from a newer ZooKeeper version. Export it as
+    // untyped, because it could be a counter or a gauge.
+    if (statistic === undefined) return { ...derivedMetric, type: 'untyped' };
+    const series = toSummarySeries(derivedMetric.name, statistic, labels);
+    if (series !== undefined) return { ...series, divisor: statistic === 'cnt' ? 1 : derivedMetric.divisor };
+    // Omit the average if the sum is exported, because rate(sum) / rate(count) gives the average for any time range.
+    if (statistic === 'avg' && mntr.has(`zk_sum_${keyAfterStatistic}`)) return undefined;
+    return {
+      ...derivedMetric,
+      name: `${derivedMetric.name}_${statistic}`,
+      type: 'gauge',
+      ...(labels && { labels }),
+    };
   };
   // The first version of zk-entrypoint exported zk_watch_bytes as the gauge zookeeper_watches_bytes. That name is kept
   // for existing dashboards.
@@ -121,44 +150,45 @@ function deriveMetricName(key: string): { readonly name: string; readonly diviso
   const knownSpelling = Object.hasOwn(NORMALIZED_SUMMARY_NAMES, key)
     ? NORMALIZED_SUMMARY_NAMES[key]
     : undefined;
-  const normalized = (knownSpelling ?? key)
+  const normalizedKey = (knownSpelling ?? key)
     .toLowerCase()
     .replace(/[^a-z0-9_]/g, '_')
     .replace(/_count$/, '');
-  if (DURATION.test(normalized))
-    return { name: `zookeeper_${normalized.replace(/_ms$/, '')}_seconds`, divisor: 1_000 };
-  return { name: `zookeeper_${normalized}${BYTE_SIZE_SUMMARIES.has(key) ? '_bytes' : ''}`, divisor: 1 };
+  if (DURATION_KEY_PATTERN.test(normalizedKey))
+    return { name: `zookeeper_${normalizedKey.replace(/_ms$/, '')}_seconds`, divisor: 1_000 };
+  return { name: `zookeeper_${normalizedKey}${BYTE_SIZE_SUMMARIES.has(key) ? '_bytes' : ''}`, divisor: 1 };
 }
 
-const DURATION = /_ms$|(?:^|_)time(?:_|$)|latency$|uptime$/;
+const DURATION_KEY_PATTERN = /_ms$|(?:^|_)time(?:_|$)|latency$|uptime$/;
 
 /** For these metrics, ZooKeeper's Prometheus provider exports the avg, last, max and min values as separate gauges. */
-const METRICS_WITH_GAUGES: readonly string[] = ['latency', 'client_response_size', 'proposal_size'];
+const METRICS_WITH_STATISTIC_GAUGES: readonly string[] = ['latency', 'client_response_size', 'proposal_size'];
 
 /**
  * Matches the JVM metrics that `mntr` includes if ZooKeeper's Prometheus provider is enabled, such as
  * `jvm_threads_state{state="RUNNABLE"}`.
  */
-const JVM_METRIC = /^(jvm_\w+)\{(\w+)="([^"]*)"\}$/;
+const JVM_METRIC_KEY_PATTERN = /^(jvm_\w+)\{(\w+)="([^"]*)"\}$/;
 
 /**
  * Converts `mntr` to the metric names of ZooKeeper's PrometheusMetricsProvider, which existing dashboards use. Gauges
- * and counters keep their names, a distribution becomes a summary with `_sum` and `_count`, and a member of a set gets
- * the label `key`. Some quantiles and the JVM metrics are missing, because `mntr` does not report them.
+ * and counters keep their names. A distribution becomes a summary with `_sum` and `_count`. A value per namespace or
+ * learner gets the label `key`. Some quantiles and the JVM metrics are missing, because `mntr` does not report them.
  */
-export function buildProviderMetrics(mntr: Mntr): MetricFamily[] {
-  return convertEntries(mntr, ({ name, rest, statistic, owner }) => {
-    const labels = owner && { key: owner.key };
-    const [, jvmName, label = '', text = ''] = JVM_METRIC.exec(name) ?? [];
+export function buildProviderMetrics(mntr: MntrValues): MetricFamily[] {
+  return convertEntries(mntr, ({ name, keyAfterStatistic, statistic, labeledKey }) => {
+    const labels = labeledKey && { key: labeledKey.key };
+    const [, jvmName, label = '', text = ''] = JVM_METRIC_KEY_PATTERN.exec(name) ?? [];
     if (jvmName !== undefined) return { name: jvmName, type: 'gauge', labels: { [label]: text } };
     if (statistic === undefined)
       return { name, type: isServerCounter(name) ? 'counter' : 'gauge', ...(labels && { labels }) };
     const summarySeries = toSummarySeries(name, statistic, labels);
-    if (METRICS_WITH_GAUGES.includes(name) && summarySeries === undefined)
+    if (METRICS_WITH_STATISTIC_GAUGES.includes(name) && summarySeries === undefined)
       return { name: `${statistic}_${name}`, type: 'gauge' };
     const series = ['p95', 'p999'].includes(statistic) ? undefined : summarySeries;
-    // A quantile of no observations is undefined. The provider reports NaN for it, whereas mntr reports 0.
-    const isEmptyQuantile = statistic.startsWith('p') && mntr.get(`zk_cnt_${rest}`) === '0';
+    // A quantile has no meaningful value if nothing was observed. `mntr` reports 0 then, whereas ZooKeeper's
+    // Prometheus provider reports NaN. Dividing by NaN gives the provider's result.
+    const isEmptyQuantile = statistic.startsWith('p') && mntr.get(`zk_cnt_${keyAfterStatistic}`) === '0';
     return series && { ...series, divisor: isEmptyQuantile ? Number.NaN : 1 };
   });
 }
@@ -167,7 +197,7 @@ export function buildProviderMetrics(mntr: Mntr): MetricFamily[] {
  * Converts `mntr` to the metric names of common third-party exporters. Each key is exported unchanged and untyped,
  * along with the extra metrics that widely used alerts rely on (`zk_up == 0`, `sum(zk_server_leader) == 0`).
  */
-export function buildExporterMetrics(mntr: Mntr, hasResponded: boolean): MetricFamily[] {
+export function buildExporterMetrics(mntr: MntrValues, hasResponded: boolean): MetricFamily[] {
   const state = mntr.get('zk_server_state');
   const version = mntr.get('zk_version');
   return [
@@ -183,7 +213,7 @@ export function buildExporterMetrics(mntr: Mntr, hasResponded: boolean): MetricF
     }),
     ...[...mntr].flatMap(([name, text]): MetricFamily[] => {
       const value = parseJavaNumber(text);
-      if (value === undefined || !METRIC_NAME.test(name)) return [];
+      if (value === undefined || !METRIC_NAME_PATTERN.test(name)) return [];
       return [{ name, type: 'untyped', help: 'Value reported by the mntr command.', samples: [{ value }] }];
     }),
   ];

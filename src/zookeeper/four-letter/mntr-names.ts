@@ -1,15 +1,15 @@
 /**
- * The newest ZooKeeper version that the tables in this file were compared with. The comparison covered
- * MonitorCommand, LeaderZooKeeperServer and ServerMetrics of the versions from 3.4.13 on.
+ * The newest ZooKeeper version whose `mntr` keys were checked against the tables in this file. The check covered the
+ * classes MonitorCommand, LeaderZooKeeperServer and ServerMetrics in the versions since 3.4.13.
  */
 export const MNTR_REVIEWED_UP_TO = '3.9.6';
 
 /**
- * Maps single-valued `mntr` keys (without `zk_`) to names that follow the Prometheus conventions, where a
- * counter ends in `_total`. Keys that end in `_per_namespace` exist once per namespace with a quota
- * (QuotaMetricsUtils).
+ * Maps single-valued `mntr` keys (without `zk_`) to names that follow the Prometheus conventions, where a counter
+ * ends in `_total`. Keys that end in `_per_namespace` exist once for each namespace (top-level znode) that has a
+ * quota (QuotaMetricsUtils).
  */
-const RENAMED_KEYS: Readonly<Record<string, string>> = {
+const RENAMED_MNTR_KEYS: Readonly<Record<string, string>> = {
   num_alive_connections: 'connections',
   znode_count: 'znodes',
   watch_count: 'watches',
@@ -39,8 +39,8 @@ const RENAMED_KEYS: Readonly<Record<string, string>> = {
   quota_exceeded_error_per_namespace: 'namespace_quota_exceeded_total',
 };
 
-/** Keys that already follow the Prometheus conventions. */
-const UNCHANGED_KEYS = [
+/** The `mntr` keys that already follow the Prometheus naming conventions, and are therefore not renamed. */
+const UNCHANGED_MNTR_KEYS = [
   'outstanding_requests',
   'learners',
   'synced_followers',
@@ -54,8 +54,8 @@ const UNCHANGED_KEYS = [
   'connection_drop_probability',
 ];
 
-/** Counters whose metric name is the key without `_count`, plus `_total`. */
-const COUNTER_KEYS = [
+/** The `mntr` keys of counters. The metric name is the key with any `_count` suffix removed and `_total` appended. */
+const MNTR_COUNTER_KEYS = [
   'packets_received',
   'packets_sent',
   'auth_failed_count',
@@ -105,16 +105,16 @@ const COUNTER_KEYS = [
 ];
 
 /**
- * Maps every known single-valued key (without `zk_`) to its metric name. Newer ZooKeeper versions may have
- * more.
+ * Maps every known single-valued `mntr` key (without `zk_`) to its Prometheus metric name. Newer ZooKeeper versions
+ * may report keys that are missing here.
  */
 export const MNTR_METRIC_NAMES: ReadonlyMap<string, string> = new Map([
-  ...Object.entries(RENAMED_KEYS),
-  ...UNCHANGED_KEYS.map((key) => [key, key] as const),
-  ...COUNTER_KEYS.map((key) => [key, `${key.replace(/_count$/, '')}_total`] as const),
+  ...Object.entries(RENAMED_MNTR_KEYS),
+  ...UNCHANGED_MNTR_KEYS.map((key) => [key, key] as const),
+  ...MNTR_COUNTER_KEYS.map((key) => [key, `${key.replace(/_count$/, '')}_total`] as const),
 ]);
 
-/** Normalized names for the summaries whose keys are ambiguous or lack word separators. */
+/** Clearer metric names for the `mntr` summaries whose keys are ambiguous or lack underscores between words. */
 export const NORMALIZED_SUMMARY_NAMES: Readonly<Record<string, string>> = {
   latency: 'request_latency',
   readlatency: 'read_latency',
@@ -124,7 +124,9 @@ export const NORMALIZED_SUMMARY_NAMES: Readonly<Record<string, string>> = {
   dbinittime: 'db_init_time',
 };
 
-/** The summaries that measure bytes. Every other `_size` key counts items. */
+/**
+ * The `mntr` summaries whose unit is bytes. All other keys that end in `_size` count items, such as queue entries.
+ */
 export const BYTE_SIZE_SUMMARIES: ReadonlySet<string> = new Set([
   'proposal_size',
   'client_response_size',
@@ -132,8 +134,8 @@ export const BYTE_SIZE_SUMMARIES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Counters of MonitorCommand that ZooKeeper's metrics provider registers as gauges
- * (ZooKeeperServer.registerMetrics).
+ * The `mntr` keys that behave like counters, but that ZooKeeper registers with its metrics provider as gauges
+ * (MonitorCommand, ZooKeeperServer.registerMetrics).
  */
 const COUNTERS_REGISTERED_AS_GAUGES = [
   'packets_received',

@@ -2,12 +2,14 @@ import { escapeControlChars } from '../../util/escape.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 
 /**
- * The four-letter commands that this program sends. They are always whitelisted, whatever `ZK_4LW_WHITELIST`
- * says.
+ * The four-letter commands that zk-entrypoint sends. They are always whitelisted, whatever `ZK_4LW_WHITELIST` says.
  */
 export type FourLetterCommand = 'ruok' | 'srvr' | 'mntr';
 
-/** Checks whether a response rejects a command that is not in `4lw.commands.whitelist` (NIOServerCnxn). */
+/**
+ * Checks whether a response is ZooKeeper's refusal of a command that is not in `4lw.commands.whitelist`
+ * (NIOServerCnxn).
+ */
 export function isWhitelistRefusal(text: string): boolean {
   return /^\S{1,16} is not executed because it is not in the whitelist\.\s*$/.test(text);
 }
@@ -24,16 +26,16 @@ export function explainFailure(
   if (protocolProblem !== undefined) return protocolProblem;
   switch (result.kind) {
     case 'refused':
-      return 'nothing listens on the client port; ZooKeeper has not opened it yet, or ZK_CLIENT_PORT is another port';
+      return 'nothing listens on the client port; ZooKeeper has not opened it yet, or ZK_CLIENT_PORT is set to the wrong port';
     case 'unreachable':
       return `the server cannot be reached (${result.code}); check its address and the network`;
     case 'no-socket':
       return `this host cannot open another socket (${result.code}); raise its limit of open files or local ports`;
     case 'timeout': {
-      const time = `${Math.round(result.timeoutMs)} ms`;
+      const timeoutText = `${Math.round(result.timeoutMs)} ms`;
       if (result.stage === 'connect')
-        return `no connection within ${time}; the JVM is frozen with a full accept backlog, or a network policy drops the packets`;
-      return `connected, but got no complete response within ${time}; the JVM is paused or frozen (garbage collection, memory, CPU limit), or the port requires TLS`;
+        return `no connection within ${timeoutText}; the JVM is frozen with a full accept backlog, or a network policy drops the packets`;
+      return `connected, but got no complete response within ${timeoutText}; the JVM is paused or frozen (garbage collection, memory, CPU limit), or the port requires TLS`;
     }
     case 'reset':
     case 'empty':
@@ -67,7 +69,10 @@ export function quoteResponse(text: string): string {
   return `"${escapeControlChars(text, 40)}"`;
 }
 
-/** Every four-letter command of any ZooKeeper version (FourLetterCommands, or ServerCnxn in 3.4). */
+/**
+ * All four-letter commands that exist in any ZooKeeper version. ZooKeeper defines them in its FourLetterCommands
+ * class, or in ServerCnxn in 3.4.
+ */
 export const FOUR_LETTER_WORDS: readonly string[] = [
   'conf',
   'cons',

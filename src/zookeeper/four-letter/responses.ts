@@ -23,12 +23,12 @@ export function evaluateRuok(result: RequestResult): RuokResult {
   if (result.kind === 'answer' && result.text === 'imok') return { ok: true };
   const message =
     result.kind === 'answer' ? explainUnexpectedResponse(result.text) : explainFailure(result, 'ruok');
-  return { ok: false, alive: provesServerRuns(result), message: message };
+  return { ok: false, alive: isProofOfRunningServer(result), message };
 }
 
 /** Checks whether the server is running, even if it did not respond with `imok`. */
-export function isAlive(verdict: RuokResult): boolean {
-  return verdict.ok || verdict.alive;
+export function isAlive(ruokResult: RuokResult): boolean {
+  return ruokResult.ok || ruokResult.alive;
 }
 
 /**
@@ -37,7 +37,7 @@ export function isAlive(verdict: RuokResult): boolean {
  * closes connections when it has reached a connection limit (NIOServerCnxnFactory, NettyServerCnxnFactory) or
  * requires TLS. The client sees a reset if the server closes the connection without reading the request.
  */
-function provesServerRuns(result: RequestResult): boolean {
+function isProofOfRunningServer(result: RequestResult): boolean {
   if (result.kind !== 'answer') return ['empty', 'reset'].includes(result.kind);
   return isWhitelistRefusal(result.text) || 'imok'.startsWith(result.text) || isTlsAlert(result.text);
 }
@@ -46,15 +46,15 @@ function explainUnexpectedResponse(text: string): string {
   if (isWhitelistRefusal(text))
     return 'ZooKeeper rejected ruok because it is not whitelisted; add ruok to ZK_4LW_WHITELIST';
   if ('imok'.startsWith(text)) return explainFailure({ kind: 'empty', tookMs: 0 }, 'ruok');
-  const unexpected = `the response to ruok was ${quoteResponse(text)} instead of imok; check which program listens on ZK_CLIENT_PORT`;
-  return explainOtherProtocol(text) ?? unexpected;
+  const unexpectedResponseMessage = `the response to ruok was ${quoteResponse(text)} instead of imok; check which program listens on ZK_CLIENT_PORT`;
+  return explainOtherProtocol(text) ?? unexpectedResponseMessage;
 }
 
 /**
  * The `srvr` response of a server that serves clients. Any field except the mode may be missing from a
  * corrupt response.
  */
-interface ServingSrvr extends Partial<ReturnType<typeof readFields>> {
+interface ServingSrvr extends Partial<ReturnType<typeof parseSrvrFields>> {
   readonly serving: true;
   /** The mode as ZooKeeper reports it: leader, follower, observer, standalone or read-only. */
   readonly mode: string;
@@ -73,35 +73,38 @@ interface NotServingSrvr {
 export type SrvrResult = ServingSrvr | NotServingSrvr;
 
 /**
- * The message for a server in leader election. Members that run other versions compare this text, so do not
- * change it.
+ * The message for a server that is in a leader election. Other versions of zk-entrypoint compare this exact text when
+ * they read /status, so do not change it.
  */
 export const WITHOUT_QUORUM = 'ZooKeeper is not serving: it is without a quorum';
 
 /** Parses a `srvr` response (StatCommand of ZooKeeper 3.4 to 3.9). Never throws. */
 export function parseSrvr(text: string): SrvrResult {
   const mode = /^Mode: ([a-z-]{1,32})\s*$/m.exec(text)?.[1];
-  if (mode !== undefined) return { serving: true, mode, ...readFields(text) };
-  const notServing = (cause: NotServingSrvr['cause'], message: string): NotServingSrvr => ({
+  if (mode !== undefined) return { serving: true, mode, ...parseSrvrFields(text) };
+  const createNotServingResult = (cause: NotServingSrvr['cause'], message: string): NotServingSrvr => ({
     serving: false,
     cause,
-    message: message,
+    message,
   });
-  if (text.includes('not currently serving requests')) return notServing('no-quorum', WITHOUT_QUORUM);
+  if (text.includes('not currently serving requests'))
+    return createNotServingResult('no-quorum', WITHOUT_QUORUM);
   if (isWhitelistRefusal(text))
-    return notServing(
+    return createNotServingResult(
       'whitelist',
       'ZooKeeper rejected srvr because it is not whitelisted; add srvr to ZK_4LW_WHITELIST',
     );
-  const unexpected = `the response to srvr was ${quoteResponse(text)}, which has no Mode line; check which program listens on ZK_CLIENT_PORT`;
-  return notServing('unrecognised', explainOtherProtocol(text) ?? unexpected);
+  const unexpectedResponseMessage = `the response to srvr was ${quoteResponse(text)}, which has no Mode line; check which program listens on ZK_CLIENT_PORT`;
+  return createNotServingResult('unrecognised', explainOtherProtocol(text) ?? unexpectedResponseMessage);
 }
 
 export function isVoting(mode: string | undefined): boolean {
   return mode === 'leader' || mode === 'follower';
 }
 
-/** Checks whether a server in this mode is connected to a working quorum. A standalone server is not. */
+/**
+ * Checks whether a server in this mode is connected to a working quorum. The result is false for a standalone server.
+ */
 export function isInQuorum(mode: string | undefined): boolean {
   return isVoting(mode) || mode === 'observer';
 }
@@ -111,7 +114,7 @@ export function readSrvr(result: RequestResult): SrvrResult {
   return { serving: false, cause: 'no-answer', message: explainFailure(result, 'srvr') };
 }
 
-function readFields(text: string) {
+function parseSrvrFields(text: string) {
   const readCount = (name: string) => {
     const digits = new RegExp(`^${name}: (\\d{1,15})\\s*$`, 'm').exec(text)?.[1];
     return digits === undefined ? undefined : Number(digits);
@@ -120,8 +123,8 @@ function readFields(text: string) {
     /^Latency min\/avg\/max: (\d{1,15})\/(\d{1,15}(?:\.\d{1,15})?)\/(\d{1,15})\s*$/m.exec(text) ?? [];
   return {
     /**
-     * The version as major.minor.patch. The rest is dropped, because Debian's builds print unexpanded
-     * placeholders there.
+     * The version as major.minor.patch. The build information after it is dropped, because Debian's builds print
+     * unexpanded placeholders there.
      */
     version: /^Zookeeper version: (\d{1,9}\.\d{1,9}\.\d{1,9})/m.exec(text)?.[1],
     latencyMs: min === undefined ? undefined : { min: Number(min), avg: Number(avg), max: Number(max) },

@@ -7,9 +7,9 @@ const { OP_CODES, data, protocol } = jute;
 
 /** ZooKeeper's OPEN_ACL_UNSAFE, which grants all permissions to everyone. */
 export const OPEN_ACL_UNSAFE = [new data.ACL(31, new data.Id('world', 'anyone'))];
-const ANY_VERSION = -1;
-const PERSISTENT = 0;
-const EPHEMERAL = 1;
+const ANY_ZNODE_VERSION = -1;
+const CREATE_MODE_PERSISTENT = 0;
+const CREATE_MODE_EPHEMERAL = 1;
 
 /** Opens a session with a single member. */
 export async function connectToMember(options: SessionOptions): Promise<ClientConnection | RequestFailure> {
@@ -18,14 +18,14 @@ export async function connectToMember(options: SessionOptions): Promise<ClientCo
   return {
     kind: 'connected',
     create({ path, value, ephemeral }) {
-      const mode = ephemeral ? EPHEMERAL : PERSISTENT;
-      const request = new protocol.CreateRequest(path, Buffer.from(value), OPEN_ACL_UNSAFE, mode);
-      return session.request(OP_CODES.CREATE, request, ignoreBody);
+      const createMode = ephemeral ? CREATE_MODE_EPHEMERAL : CREATE_MODE_PERSISTENT;
+      const request = new protocol.CreateRequest(path, Buffer.from(value), OPEN_ACL_UNSAFE, createMode);
+      return session.request(OP_CODES.CREATE, request, ignoreResponseBody);
     },
     get: (path) => session.request(OP_CODES.GET_DATA, new protocol.GetDataRequest(path), readJuteString),
     set(path, value) {
-      const request = new protocol.SetDataRequest(path, Buffer.from(value), ANY_VERSION);
-      return session.request(OP_CODES.SET_DATA, request, ignoreBody);
+      const request = new protocol.SetDataRequest(path, Buffer.from(value), ANY_ZNODE_VERSION);
+      return session.request(OP_CODES.SET_DATA, request, ignoreResponseBody);
     },
     remove: (path) => remove(session, path),
     sync: (path) => sync(session, path),
@@ -34,10 +34,12 @@ export async function connectToMember(options: SessionOptions): Promise<ClientCo
 }
 
 /**
- * Waits until this member has applied all earlier writes, by deleting a znode that never exists. This is
- * stronger than ZooKeeper's `sync`: PrepRequestProcessor turns the failed write into an error transaction,
- * which is proposed and committed in order with all others. A leader that was just deposed can therefore not
- * respond with stale data, as it can to `sync` (ZOOKEEPER-1675, ZOOKEEPER-2136).
+ * Waits until the connected member has applied all earlier writes. It does so by trying to delete a znode that never
+ * exists. ZooKeeper's PrepRequestProcessor turns that failed delete into an error transaction, which the quorum
+ * commits in order with all other writes.
+ *
+ * ZooKeeper's own `sync` operation is weaker: a leader that was just deposed can still answer it, and then return
+ * stale data (ZOOKEEPER-1675, ZOOKEEPER-2136).
  */
 export async function sync(session: Session, path: string): Promise<ClientResult<void>> {
   const result = await remove(session, `${path === '/' ? '' : path}/zk-entrypoint-never-made`);
@@ -46,7 +48,11 @@ export async function sync(session: Session, path: string): Promise<ClientResult
 }
 
 function remove(session: Session, path: string): Promise<ClientResult<void>> {
-  return session.request(OP_CODES.DELETE, new protocol.DeleteRequest(path, ANY_VERSION), ignoreBody);
+  return session.request(
+    OP_CODES.DELETE,
+    new protocol.DeleteRequest(path, ANY_ZNODE_VERSION),
+    ignoreResponseBody,
+  );
 }
 
-function ignoreBody(): void {}
+function ignoreResponseBody(): void {}

@@ -2,25 +2,25 @@ import { sendTcpRequest, type TcpRequest } from '../../platform/network/tcp-requ
 import type { RequestResult } from '../../util/request-result.ts';
 import { withoutNamespaces } from '../four-letter/mntr.ts';
 
-type Server = Omit<TcpRequest, 'payload' | 'mayNotClose'>;
+type ServerTarget = Omit<TcpRequest, 'payload' | 'mayNotClose'>;
 
 /**
- * The supervisor's response on the client port before ZooKeeper starts. Other members recognize this text, so
- * do not change it.
+ * The text that the supervisor sends on the client port while it has not started ZooKeeper yet. Other members
+ * recognize this exact text, so do not change it.
  */
 export const PLACEHOLDER_RESPONSE =
   'zk-entrypoint: ZooKeeper has not started yet; see the log of this member\n';
 
 /**
- * Sends a four-letter command to a ZooKeeper server. If the supervisor answers on the client port because it
- * has not started ZooKeeper yet, the result is reported as a refused connection. Never rejects for a valid
+ * Sends a four-letter command to a ZooKeeper server. If the supervisor answers on the client port because it has not
+ * started ZooKeeper yet, the result is a refused connection with `isStandIn` set to true. Never rejects for a valid
  * port, and always closes its socket.
  */
 export async function sendFourLetterCommand({
   command,
   waitForClose = false,
   ...server
-}: Server & { readonly command: string; readonly waitForClose?: boolean }): Promise<
+}: ServerTarget & { readonly command: string; readonly waitForClose?: boolean }): Promise<
   RequestResult & { readonly isStandIn?: true }
 > {
   const result = await sendTcpRequest({
@@ -39,10 +39,10 @@ export async function sendFourLetterCommand({
 const MAX_MNTR_BYTES = 16_777_216;
 
 /**
- * Sends `mntr`. If the response exceeds `maxBytes`, its per-namespace lines are removed and it is marked as
- * shortened.
+ * Sends `mntr`. If the response exceeds `maxBytes`, its per-namespace lines are removed and the result has
+ * `shortened` set to true.
  */
-export async function fetchMntr({ maxBytes, ...server }: Server): Promise<RequestResult> {
+export async function fetchMntr({ maxBytes, ...server }: ServerTarget): Promise<RequestResult> {
   // ZooKeeper sends this response in several writes and can pause between them, so the response is complete
   // only when the server closes the connection.
   const result = await sendFourLetterCommand({

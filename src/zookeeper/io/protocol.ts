@@ -5,8 +5,9 @@ import type { ClientResult, FailureReason, RequestFailure } from '../client-type
 export type Reply<T> = ClientResult<T> & { readonly code?: number };
 
 /**
- * Builds a Jute record that node-zookeeper-client does not define. A record is encoded according to its
- * `specification`.
+ * Builds a record in Jute, ZooKeeper's serialization format, for a request that node-zookeeper-client does not
+ * define. The library encodes any record by the field list in its `specification`, so this function takes an existing
+ * record class and replaces that list.
  */
 export function buildJuteRecord(...fields: readonly (readonly [type: string, value: unknown])[]): jute.Row {
   const record = new jute.protocol.RequestHeader();
@@ -31,8 +32,8 @@ export function readJuteString(bytes: Buffer): string {
 const MAX_FRAME_BYTES = 4_194_304;
 
 /**
- * Splits received bytes into complete frames and a remainder. Throws a RangeError for an invalid frame
- * length.
+ * Splits received bytes into complete length-prefixed frames and the bytes that remain (`rest`). Throws a RangeError
+ * for an invalid frame length.
  */
 export function splitFrames(received: Buffer): { frames: Buffer[]; rest: Buffer } {
   const frames: Buffer[] = [];
@@ -48,11 +49,14 @@ export function splitFrames(received: Buffer): { frames: Buffer[]; rest: Buffer 
 }
 
 export function requestFailure(reason: FailureReason, message: string): RequestFailure {
-  return { kind: 'failed', reason, message: message };
+  return { kind: 'failed', reason, message };
 }
 
-/** The values of KeeperException.Code that this client can receive. */
-const KEEPER_ERRORS: Readonly<Record<number, readonly [FailureReason, string]>> = {
+/**
+ * Maps each ZooKeeper error code (KeeperException.Code) that this client can receive to a failure reason and a
+ * message. Callers put the member's name in front of the message.
+ */
+const FAILURES_BY_ERROR_CODE: Readonly<Record<number, readonly [FailureReason, string]>> = {
   [-101]: ['no-node', 'has no such znode'],
   [-102]: ['not-allowed', 'rejected the request: the ACL of the znode does not allow it'],
   [-108]: ['other', 'rejected the request: an ephemeral znode cannot have children'],
@@ -68,8 +72,8 @@ const KEEPER_ERRORS: Readonly<Record<number, readonly [FailureReason, string]>> 
 };
 
 export function failureForErrorCode(code: number): RequestFailure & { readonly code: number } {
-  const [reason, sentence] = KEEPER_ERRORS[code] ?? ['other', `responded with error ${code}`];
-  return { ...requestFailure(reason, sentence), code };
+  const [reason, message] = FAILURES_BY_ERROR_CODE[code] ?? ['other', `responded with error ${code}`];
+  return { ...requestFailure(reason, message), code };
 }
 
 export const INVALID_RESPONSE = requestFailure(

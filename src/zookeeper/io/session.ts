@@ -28,33 +28,36 @@ export interface SessionOptions extends ClientAddress {
 }
 
 /**
- * The session timeout is short, so that ephemeral znodes expire soon if this program is killed. A server with
- * a higher minSessionTimeout uses that instead.
+ * The session timeout to request. It is short, so that the session's ephemeral znodes are deleted soon if
+ * zk-entrypoint is killed. A server with a higher minSessionTimeout grants that minimum instead.
  */
 const SESSION_TIMEOUT_MS = 10_000;
 
 /** How long to wait for the response to a close request before dropping the connection. */
-const MAX_CLOSE_MS = 1_000;
+const CLOSE_TIMEOUT_MS = 1_000;
 
-const CLOSED_FAILURE = requestFailure('lost', 'closed the connection before it responded');
+const CONNECTION_CLOSED_FAILURE = requestFailure('lost', 'closed the connection before it responded');
 
-/** NIOServerCnxn closes every connection while the server is not part of a quorum. */
+/**
+ * The failure for a connection that the server closes during the handshake. ZooKeeper's NIOServerCnxn closes every
+ * client connection while the server is not part of a quorum.
+ */
 const NOT_SERVING_FAILURE = requestFailure(
   'lost',
   'closed the connection immediately: it is not serving (possibly no quorum), accepts no more clients, or requires TLS',
 );
 
 /**
- * A ZooKeeper session with a single member over one connection. Responses arrive in request order. Requests
- * never reject: they resolve with a failure whose message continues a sentence that starts with the member's
- * name.
+ * A ZooKeeper session with a single member over one connection. Responses arrive in request order. A failed request
+ * does not reject, but resolves with a RequestFailure. Its message has no subject, because callers put the member's
+ * name in front of it.
  */
 export class Session {
   readonly #socket: Socket;
   readonly #timeoutMs: number;
   /** One callback for each request that has no response yet, oldest first. */
   readonly #pendingRequests: ((frame: Buffer | RequestFailure) => void)[] = [];
-  #received: Buffer = Buffer.alloc(0);
+  #receivedBytes: Buffer = Buffer.alloc(0);
   #lastXid = 0;
   #pingTimer: NodeJS.Timeout | undefined;
   #failure: RequestFailure | undefined;
@@ -72,7 +75,8 @@ export class Session {
 
   private constructor({ host, port, timeoutMs, credentials: { tls } = {} }: SessionOptions) {
     this.#timeoutMs = timeoutMs;
-    // The certificate must match the host. As in Java, an intermediate CA can be a trust anchor.
+    // The server's certificate must match the host. `allowPartialTrustChain` accepts an intermediate CA as a trust
+    // anchor, as Java does.
     const tlsOptions = { allowPartialTrustChain: true, ...(isIP(host) === 0 ? { servername: host } : {}) };
     this.#socket =
       tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tlsOptions, ...tls });
@@ -83,58 +87,72 @@ export class Session {
       .on('error', ({ message, code }: NodeJS.ErrnoException) =>
         this.#failPendingRequests(requestFailure('lost', `cannot be reached: ${message || code}`)),
       )
-      .on('close', () => this.#failPendingRequests(CLOSED_FAILURE));
+      .on('close', () => this.#failPendingRequests(CONNECTION_CLOSED_FAILURE));
   }
 
-  /** Sends a request. `read` parses the response body after the header, and throws if it is malformed. */
+  /** Sends a request. `parseResponse` parses the response body after the header, and throws if it is malformed. */
   request<T>(
     operation: number,
     payload: jute.Row | undefined,
-    read: (body: Buffer) => T,
+    parseResponse: (body: Buffer) => T,
     xid = ++this.#lastXid,
   ): Promise<Reply<T>> {
     const request = new jute.Request(new jute.protocol.RequestHeader(xid, operation), payload);
     return this.#send(request, (frame) => {
-      // A ReplyHeader consists of the xid, the zxid and the error code.
+      // The frame starts with a 16-byte ReplyHeader: the request id (xid, 4 bytes), the zxid (8 bytes) and the error
+      // code (4 bytes).
       if (frame.readInt32BE(0) !== xid)
         throw new RangeError(`the response does not belong to request ${xid}`);
       const code = frame.readInt32BE(12);
-      return code === 0 ? { kind: 'done', value: read(frame.subarray(16)) } : failureForErrorCode(code);
+      return code === 0
+        ? { kind: 'done', value: parseResponse(frame.subarray(16)) }
+        : failureForErrorCode(code);
     });
   }
 
   async close(): Promise<void> {
-    const closed = this.request(jute.OP_CODES.CLOSE_SESSION, undefined, () => undefined);
-    await withTimeout(MAX_CLOSE_MS, closed, undefined);
+    const pendingClose = this.request(jute.OP_CODES.CLOSE_SESSION, undefined, () => undefined);
+    await withTimeout(CLOSE_TIMEOUT_MS, pendingClose, undefined);
     this.#socket.destroy();
   }
 
   async #handshake(): Promise<RequestFailure | undefined> {
     const timeoutMs = Math.max(SESSION_TIMEOUT_MS, this.#timeoutMs);
-    const password = Buffer.alloc(16);
-    const request = new jute.protocol.ConnectRequest(0, undefined, timeoutMs, undefined, password);
+    const emptySessionPassword = Buffer.alloc(16);
+    const request = new jute.protocol.ConnectRequest(
+      0,
+      undefined,
+      timeoutMs,
+      undefined,
+      emptySessionPassword,
+    );
     // Add the readOnly field, which node-zookeeper-client omits. Servers log a warning for each client that
     // does not send it.
     request.specification = [...request.specification, { name: 'readOnly', type: 'boolean' }];
-    // A ConnectResponse starts with the protocol version and the session timeout. A timeout of 0 means no
-    // session.
+    // A ConnectResponse starts with the protocol version and the session timeout. A timeout of 0 means that the
+    // server did not grant a session.
     const negotiatedTimeout = await this.#send(new jute.Request(undefined, request), (frame) =>
       frame.readInt32BE(4),
     );
-    if (negotiatedTimeout === CLOSED_FAILURE) return NOT_SERVING_FAILURE;
+    if (negotiatedTimeout === CONNECTION_CLOSED_FAILURE) return NOT_SERVING_FAILURE;
     if (this.#socket.connecting)
       return requestFailure('timeout', `did not accept the connection within ${this.#timeoutMs} ms`);
     if (typeof negotiatedTimeout !== 'number') return negotiatedTimeout;
     if (negotiatedTimeout <= 0) return requestFailure('lost', 'did not grant a session');
-    const ping = new jute.Request(new jute.protocol.RequestHeader(jute.XID_PING, jute.OP_CODES.PING));
-    this.#pingTimer = setInterval(() => this.#socket.write(ping.toBuffer()), negotiatedTimeout / 3);
+    const pingRequest = new jute.Request(new jute.protocol.RequestHeader(jute.XID_PING, jute.OP_CODES.PING));
+    this.#pingTimer = setInterval(() => this.#socket.write(pingRequest.toBuffer()), negotiatedTimeout / 3);
     return undefined;
   }
 
-  async #send<T>(request: { toBuffer(): Buffer }, read: (frame: Buffer) => T): Promise<T | RequestFailure> {
+  async #send<T>(
+    request: { toBuffer(): Buffer },
+    parseResponse: (frame: Buffer) => T,
+  ): Promise<T | RequestFailure> {
     if (this.#failure !== undefined) return this.#failure;
     const { promise, resolve } = Promise.withResolvers<T | RequestFailure>();
-    this.#pendingRequests.push((response) => resolve('kind' in response ? response : read(response)));
+    this.#pendingRequests.push((response) =>
+      resolve('kind' in response ? response : parseResponse(response)),
+    );
     this.#socket.write(request.toBuffer());
     return withTimeout(
       this.#timeoutMs,
@@ -145,8 +163,8 @@ export class Session {
 
   #receive(chunk: Buffer): void {
     try {
-      const { frames, rest } = splitFrames(Buffer.concat([this.#received, chunk]));
-      this.#received = rest;
+      const { frames, rest } = splitFrames(Buffer.concat([this.#receivedBytes, chunk]));
+      this.#receivedBytes = rest;
       for (const frame of frames.filter((frame) => frame.readInt32BE(0) !== jute.XID_PING)) {
         this.#pendingRequests[0]?.(frame);
         this.#pendingRequests.shift();

@@ -83,7 +83,7 @@ describe('the warning about initLimit', () => {
   it('a warning is issued once a snapshot transfer has taken half of the time that initLimit allows', () => {
     expect(track(lasting(0, 9, storing('a'))).checkInitLimit()).toEqual([]);
     expect(track(lasting(0, 10, storing('a'))).checkInitLimit()).toMatchObject([
-      { code: 'ZK-TIMING-008', remedy: expect.stringContaining('set it to 30 ') },
+      { code: 'ZK-TIMING-008', remedy: expect.stringContaining('set ZK_INIT_LIMIT to 30 ') },
     ]);
   });
 

@@ -16,7 +16,7 @@ configMapGenerator:
     files: [job.sh]
     options: { disableNameSuffixHash: true }
 patches:
-  # This is in the pod template and not in zk-config, so that it takes effect without a manual restart.
+  # Set the variable in the pod template and not in the ConfigMap zk-config, so that the pods restart and pick it up.
   - target: { kind: StatefulSet, name: zk }
     patch: |
       - op: add

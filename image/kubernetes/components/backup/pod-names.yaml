@@ -1,4 +1,5 @@
-# These objects are never output. They make kustomize apply a namePrefix to the pod names in the Role and the jobs.
+# These placeholder objects do not appear in kustomize's output. They exist so that kustomize applies a namePrefix to
+# the pod names in the Role and the jobs.
 ---
 {
   apiVersion: v1,

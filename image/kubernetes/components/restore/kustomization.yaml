@@ -1,5 +1,6 @@
-# Bootstraps a new ensemble from the archive that RESTORE_FROM in the ConfigMap zk-backup names. It has no effect on an ensemble that
-# exists. List it after backup-s3 or backup-pvc, whose pod it copies. See docs/backup-restore.md.
+# Bootstraps a new ensemble from the archive that RESTORE_FROM in the ConfigMap zk-backup names. This component has no
+# effect on an existing ensemble. List it after backup-s3 or backup-pvc, because it copies the pod template of their
+# backup job. See docs/backup-restore.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
