@@ -23,5 +23,8 @@ const definitions = {
 
 export type FindingCode = keyof typeof definitions;
 
-/** Every code that zk-entrypoint can report. Users alert on codes, so a code never changes its meaning. */
+/**
+ * The documentation of every error, warning and note that zk-entrypoint can report, indexed by its code. Users write
+ * alerts for these codes, so a code never changes its meaning.
+ */
 export const findingCatalog: Readonly<Record<FindingCode, CodeDefinition>> = definitions;

@@ -6,22 +6,25 @@ import { failsInStrictMode } from './store.ts';
 
 export const sortedCodes = (Object.keys(findingCatalog) as FindingCode[]).toSorted();
 
-const ADMIN_GUIDE = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html';
-const KUBERNETES_DOCS = 'https://kubernetes.io/docs';
+const ADMIN_GUIDE_URL = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html';
+const KUBERNETES_DOCS_URL = 'https://kubernetes.io/docs';
 
-/** Background reading, by the category in the middle of a code. Other categories link to the ZooKeeper Administrator's Guide. */
+/**
+ * Links to background reading, indexed by the category of a code, such as JVM in ZK-JVM-003. Codes of other categories
+ * link to the ZooKeeper Administrator's Guide.
+ */
 const LINKS_BY_CATEGORY: Readonly<Record<string, string>> = {
   DISTRIBUTION: 'https://zookeeper.apache.org/releases.html',
-  IDENTITY: `${KUBERNETES_DOCS}/concepts/workloads/controllers/statefulset/#stable-network-id`,
+  IDENTITY: `${KUBERNETES_DOCS_URL}/concepts/workloads/controllers/statefulset/#stable-network-id`,
   JVM: 'https://docs.oracle.com/en/java/javase/21/docs/specs/man/java.html',
-  MANIFEST: `${KUBERNETES_DOCS}/concepts/workloads/controllers/statefulset/`,
+  MANIFEST: `${KUBERNETES_DOCS_URL}/concepts/workloads/controllers/statefulset/`,
   MEMBERSHIP: 'https://zookeeper.apache.org/doc/current/zookeeperReconfig.html',
-  MEMORY: `${KUBERNETES_DOCS}/concepts/configuration/manage-resources-containers/`,
+  MEMORY: `${KUBERNETES_DOCS_URL}/concepts/configuration/manage-resources-containers/`,
 };
 
-function getLink(code: FindingCode): string {
+function getBackgroundLink(code: FindingCode): string {
   const [, category = ''] = code.split('-');
-  return LINKS_BY_CATEGORY[category] ?? ADMIN_GUIDE;
+  return LINKS_BY_CATEGORY[category] ?? ADMIN_GUIDE_URL;
 }
 
 /** Returns the title, cause and fix of a code, for `check --explain CODE`. */
@@ -32,11 +35,11 @@ export function explainCode(code: FindingCode): string {
       ? 'This error cannot be ignored with ZK_IGNORE_FINDINGS.'
       : `To ignore this ${severity}, set ZK_IGNORE_FINDINGS=${code}.`;
   return [
-    wrap(`${code} (${severity}): ${title}`),
-    `Cause:\n${wrap(cause, '  ')}`,
-    `Fix:\n${wrap(fix, '  ')}`,
-    wrap(severity === 'warning' ? `${ignoreHint} ${describeStrictMode(code)}` : ignoreHint),
-    `Background: ${getLink(code)}`,
+    wrapParagraph(`${code} (${severity}): ${title}`),
+    `Cause:\n${wrapParagraph(cause, '  ')}`,
+    `Fix:\n${wrapParagraph(fix, '  ')}`,
+    wrapParagraph(severity === 'warning' ? `${ignoreHint} ${describeStrictMode(code)}` : ignoreHint),
+    `Background: ${getBackgroundLink(code)}`,
   ].join('\n\n');
 }
 
@@ -50,12 +53,15 @@ export function describeStrictMode(code: FindingCode): string {
 const LINE_WIDTH = 80;
 
 /** Breaks a paragraph at spaces so that it fits a terminal. A word that is longer than a line stays whole. */
-function wrap(paragraph: string, indent = ''): string {
+function wrapParagraph(paragraph: string, indent = ''): string {
   const linePattern = new RegExp(`\\S.{0,${LINE_WIDTH - indent.length - 1}}(?= |$)|\\S+`, 'g');
   return (paragraph.match(linePattern) ?? []).map((line) => `${indent}${line}`).join('\n');
 }
 
-/** Returns one line that says what replaced a retired code, or undefined if the code is not retired. */
+/**
+ * Explains in one line what has replaced a code that only earlier versions reported. The result is undefined for any
+ * other code.
+ */
 export function explainRetiredCode(code: string): string | undefined {
   const replacement = Object.hasOwn(retiredCodes, code) ? retiredCodes[code] : undefined;
   if (replacement === undefined) return undefined;
@@ -71,5 +77,5 @@ export function listAllCodes(): string {
 
 /** Converts a finding to its form in `--output json`. The fields and their order are a public interface. */
 export function toJsonFinding({ code, severity, subject, problem, remedy }: Finding) {
-  return { code, severity, subject, problem, remedy, link: getLink(code) };
+  return { code, severity, subject, problem, remedy, link: getBackgroundLink(code) };
 }

@@ -2,7 +2,7 @@ import { escapeControlChars } from '../util/escape.ts';
 import type { FindingCode, Severity } from './catalog.ts';
 import { severities, successors } from './severities.ts';
 
-/** A problem that a check has detected, with the way to fix it. */
+/** An error, warning or note that a check has produced, with a stable code and the way to fix the problem. */
 export interface Finding {
   readonly code: FindingCode;
   readonly severity: Severity;
@@ -13,19 +13,22 @@ export interface Finding {
   /** What to do, as an imperative in lower case, without a semicolon or a final period. */
   readonly remedy: string;
   /**
-   * Keeps `ZK_STRICT=true` from turning this warning into an error. It is set, for example, on warnings about the
-   * variables of other ZooKeeper images: earlier versions ignored those variables, and an upgrade must not break
-   * startup. `ZK_STRICT=all` does not honor this exemption.
+   * If set, `ZK_STRICT=true` does not turn this warning into an error, but `ZK_STRICT=all` still does. One use is for
+   * warnings about the variables of other ZooKeeper images. Earlier versions ignored those variables, and a pod that
+   * started then must still start after an upgrade.
    */
   readonly exemptFromStrict?: true;
 }
 
-/** A problem and its remedy, without a subject. Neither may quote anything that could be a secret. */
+/** The description of a problem and the way to fix it. Neither text may quote anything that could be a secret. */
 export type ProblemAndRemedy = Pick<Finding, 'problem' | 'remedy'>;
 
 type FindingText = ProblemAndRemedy & Pick<Finding, 'subject'>;
 
-/** Limits each part of a finding, so that a huge value cannot push the remedy out of the log line. */
+/**
+ * The maximum number of characters in the subject, problem or remedy of a message. Without it, a huge quoted value
+ * could push the remedy out of the log line.
+ */
 const MAX_TEXT_LENGTH = 2_000;
 
 /** Creates a finding with the severity of its code. Control characters in the text are escaped. */
@@ -56,7 +59,10 @@ export function createUnverifiedFinding(code: (typeof UNVERIFIED_CODES)[number],
   return { ...createFinding(code, text), exemptFromStrict: true };
 }
 
-/** Looks up a code case-insensitively. A retired code resolves to its replacement. Returns undefined if there is no such code. */
+/**
+ * Looks up an error or warning code, ignoring case. A code that only earlier versions reported resolves to the code
+ * that replaced it. The result is undefined if there is no such code.
+ */
 export function resolveFindingCode(text: string): FindingCode | undefined {
   const code = successors[text.toUpperCase()] || text.toUpperCase();
   return Object.hasOwn(severities, code) ? (code as FindingCode) : undefined;
@@ -72,7 +78,10 @@ export function formatFindingLine(finding: Finding): string {
   return `${finding.severity} ${finding.code} ${formatProblem(finding)}; ${finding.remedy}`;
 }
 
-/** Formats what is wrong, without the code and the remedy. Every output that shows a finding uses this. */
+/**
+ * Formats a finding as `subject: problem`, without its code and remedy. All outputs use this function, so that they
+ * word a problem in the same way.
+ */
 export function formatProblem({ subject, problem }: Pick<Finding, 'subject' | 'problem'>): string {
   return `${subject}: ${problem}`;
 }

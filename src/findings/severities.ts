@@ -1,5 +1,5 @@
-// The build replaces this module with its computed values (tsup.config.ts), which keeps the text of the catalog out of the
-// bundles for `start` and the probes.
+// The build evaluates this module and replaces it with the resulting constants (tsup.config.ts). That keeps the long
+// texts of the error catalog out of the bundles for the `start` command and the probes.
 import { type FindingCode, findingCatalog, type Severity } from './catalog.ts';
 import { retiredCodes } from './codes/retired.ts';
 

@@ -3,8 +3,8 @@ import { type Finding, formatFindingLine, hasErrors, UNVERIFIED_CODES } from './
 import { laterWarnings } from './severities.ts';
 
 /**
- * The value of ZK_STRICT, which turns warnings into errors. `true` applies to the warnings that the catalog marks with
- * `failsStrict`. `all` also applies to the other warnings, except for ALWAYS_WARNINGS.
+ * The value of ZK_STRICT, which turns warnings into errors that prevent startup. `true` affects only the warnings that
+ * are marked with `failsStrict` in the catalog. `all` affects every warning except those in NEVER_FATAL_WARNINGS.
  */
 export type StrictMode = boolean | 'all';
 
@@ -16,10 +16,11 @@ export interface FindingPolicy {
   readonly ignoredFindings: readonly FindingCode[];
 }
 
-/** The warnings that no strict mode turns into errors. */
-const ALWAYS_WARNINGS: readonly FindingCode[] = [
+/** The warnings that never become errors, whatever the value of ZK_STRICT. */
+const NEVER_FATAL_WARNINGS: readonly FindingCode[] = [
   ...UNVERIFIED_CODES,
-  // These report an event or a temporary state, not a configuration mistake. Refusing to start would block the recovery.
+  // The following warnings report an event or a temporary state, not a configuration mistake. Refusing to start because
+  // of them would keep the member from recovering.
   'ZK-MEMORY-008',
   'ZK-SPACE-005',
   'ZK-TIMING-008',
@@ -31,13 +32,14 @@ const ALWAYS_WARNINGS: readonly FindingCode[] = [
 
 /** Checks whether the strict mode turns a warning with this code into an error. */
 export function failsInStrictMode(code: FindingCode, strict: StrictMode): boolean {
-  if (strict === false || ALWAYS_WARNINGS.includes(code)) return false;
+  if (strict === false || NEVER_FATAL_WARNINGS.includes(code)) return false;
   return strict === 'all' || !laterWarnings.includes(code);
 }
 
 /**
- * Applies ZK_IGNORE_FINDINGS and then ZK_STRICT, so an ignored warning never becomes an error. Applying the same policy twice
- * changes nothing.
+ * Removes the warnings and notes listed in ZK_IGNORE_FINDINGS, and then turns warnings into errors according to
+ * ZK_STRICT. Because of that order, an ignored warning never becomes an error. Calling the function again on its own
+ * result changes nothing.
  */
 export function applyFindingPolicy<T extends Finding>(
   findings: readonly T[],
@@ -50,17 +52,21 @@ export function applyFindingPolicy<T extends Finding>(
     .map((finding) => (becomesError(finding) ? { ...finding, severity: 'error' } : finding));
 }
 
-type Recheck = () => readonly Finding[] | Promise<readonly Finding[]>;
+type RecheckFunction = () => readonly Finding[] | Promise<readonly Finding[]>;
 
 /**
- * Collects the findings of one process for the log, `/status`, `/metrics` and `check`. It applies the policy, reports each
- * finding once, and withdraws the findings of a repeatable check when their cause is gone.
+ * Collects the errors, warnings and notes of one process, for the log, `/status`, `/metrics` and the `check` command.
+ * It applies ZK_IGNORE_FINDINGS and ZK_STRICT, and reports each finding only once. If a check is repeated and its
+ * problem is gone, the finding is removed.
  */
 export class FindingStore {
   readonly #policy: FindingPolicy;
   readonly #seenLines = new Set<string>();
   /** The repeatable checks that currently have findings, by name. */
-  readonly #checks = new Map<string, { readonly findings: readonly Finding[]; readonly recheck: Recheck }>();
+  readonly #checks = new Map<
+    string,
+    { readonly findings: readonly Finding[]; readonly recheck: RecheckFunction }
+  >();
   #listener: (finding: Finding) => void = () => {};
   #findings: readonly Finding[] = [];
   #ignoredCount = 0;
@@ -77,27 +83,35 @@ export class FindingStore {
       if (!this.#seenLines.has(line)) newFindings.push(finding);
       this.#seenLines.add(line);
     }
-    const added = applyFindingPolicy(newFindings, this.#policy);
-    this.#findings = [...this.#findings, ...added];
-    this.#ignoredCount += newFindings.length - added.length;
-    for (const finding of added) this.#listener(finding);
+    const acceptedFindings = applyFindingPolicy(newFindings, this.#policy);
+    this.#findings = [...this.#findings, ...acceptedFindings];
+    this.#ignoredCount += newFindings.length - acceptedFindings.length;
+    for (const finding of acceptedFindings) this.#listener(finding);
   }
 
-  /** Reports the current findings and withdraws the previous ones that no longer apply. A withdrawn finding can be reported again. */
+  /**
+   * Replaces the previous findings of a check with its current findings. A previous finding that no longer applies is
+   * removed, and is reported again if it comes back later.
+   */
   replace(previous: readonly Finding[], current: readonly Finding[]): void {
     const currentLines = new Set(current.map(formatFindingLine));
-    const stale = previous.filter((finding) => !currentLines.has(formatFindingLine(finding)));
-    for (const finding of stale) this.#seenLines.delete(formatFindingLine(finding));
+    const staleFindings = previous.filter((finding) => !currentLines.has(formatFindingLine(finding)));
+    for (const finding of staleFindings) this.#seenLines.delete(formatFindingLine(finding));
     // The severity is not compared, because ZK_STRICT may have turned the stored warning into an error.
     this.#findings = this.#findings.filter(
       ({ code, subject, problem }) =>
-        !stale.some((old) => old.code === code && old.subject === subject && old.problem === problem),
+        !staleFindings.some(
+          (staleFinding) =>
+            staleFinding.code === code &&
+            staleFinding.subject === subject &&
+            staleFinding.problem === problem,
+        ),
     );
     this.report(current);
   }
 
   /** Records the result of a named check, replacing its previous result. `recheck` runs the same check again later. */
-  recordCheck(checkName: string, findings: readonly Finding[], recheck: Recheck): void {
+  recordCheck(checkName: string, findings: readonly Finding[], recheck: RecheckFunction): void {
     this.replace(this.#checks.get(checkName)?.findings ?? [], findings);
     if (findings.length === 0) this.#checks.delete(checkName);
     else this.#checks.set(checkName, { findings, recheck });
@@ -110,10 +124,10 @@ export class FindingStore {
   async repeatChecks(): Promise<boolean> {
     for (const [checkName, { recheck }] of [...this.#checks]) {
       const findings = await recheck();
-      // Startup may have recorded a newer result while the check was running.
+      // Discard this result if the startup code has recorded a newer result for the same check in the meantime.
       if (this.#checks.get(checkName)?.recheck !== recheck) continue;
-      const withoutErrors = findings.filter(({ severity }) => severity !== 'error');
-      this.recordCheck(checkName, withoutErrors, recheck);
+      const nonErrorFindings = findings.filter(({ severity }) => severity !== 'error');
+      this.recordCheck(checkName, nonErrorFindings, recheck);
     }
     return this.#checks.size > 0;
   }

@@ -45,9 +45,9 @@ export async function checkKubernetesObjects(
         results.push(buildSkippedResult(`${kind}/${name}`, zooKeeperContainer));
       continue;
     }
-    const resolved = await resolvePods(workload, versionAssumption);
-    const findings = WORKLOAD_CHECKS.flatMap((check) => [...check(resolved)]);
-    results.push(buildCheckResult({ ...resolved, findings }));
+    const resolvedWorkload = await resolvePods(workload, versionAssumption);
+    const findings = WORKLOAD_CHECKS.flatMap((check) => [...check(resolvedWorkload)]);
+    results.push(buildCheckResult({ ...resolvedWorkload, findings }));
   }
   return results;
 }

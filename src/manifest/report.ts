@@ -4,7 +4,7 @@ import { escapeControlChars, formatColumns } from '../util/escape.ts';
 import { pluralize } from '../util/units.ts';
 import type { CheckResult } from './result.ts';
 
-/** Returns the results with only the fields of `--output json`, which are a public interface. */
+/** Converts the check results to the report for `--output json`. The fields of that report are a public interface. */
 export function toJsonReport(results: readonly CheckResult[]) {
   return {
     manifests: results.map(({ title, ours, checked, pods, findings, settings }) => ({
@@ -21,13 +21,15 @@ export function toJsonReport(results: readonly CheckResult[]) {
 /** Formats the results as lines of text. Findings that apply to only some pods are grouped under the names of those pods. */
 export function formatCheckResults(results: readonly CheckResult[]): string[] {
   return results.flatMap((result, index) => {
-    const groups = Map.groupBy(sortBySeverity(result.findings), ({ pods = [] }) => pods.join(', '));
-    const podGroups = [...groups].filter(([names]) => names !== '');
+    const findingsByPodNames = Map.groupBy(sortBySeverity(result.findings), ({ pods = [] }) =>
+      pods.join(', '),
+    );
+    const podSpecificGroups = [...findingsByPodNames].filter(([podNames]) => podNames !== '');
     return [
       ...(index === 0 ? [] : ['']),
-      ...(groups.get('') ?? []).map(formatFindingLine),
-      ...podGroups.flatMap(([names, findings]) => [
-        `${names}:`,
+      ...(findingsByPodNames.get('') ?? []).map(formatFindingLine),
+      ...podSpecificGroups.flatMap(([podNames, findings]) => [
+        `${podNames}:`,
         ...findings.map((finding) => `  ${formatFindingLine(finding)}`),
       ]),
       ...formatSettings(result),
@@ -37,20 +39,35 @@ export function formatCheckResults(results: readonly CheckResult[]): string[] {
 }
 
 /** Formats the settings that the variables of another image translate to. Settings with their default value are omitted. */
-function formatSettings({ settings = [], defaultedSettings = [], pods: [pod] }: CheckResult): string[] {
+function formatSettings({
+  settings = [],
+  defaultedSettings = [],
+  pods: [firstPodName],
+}: CheckResult): string[] {
   const rows = settings
     .filter(({ setting }) => !defaultedSettings.includes(setting))
     .map(({ setting, value, from }) => [setting, value, from].map((cell) => escapeControlChars(cell)));
   if (rows.length === 0) return [];
   const lines = formatColumns([['SETTING', 'VALUE', 'FROM'], ...rows], 60);
-  return [`settings of ${pod}:`, ...lines.map((line) => `  ${line}`)];
+  return [`settings of ${firstPodName}:`, ...lines.map((line) => `  ${line}`)];
 }
 
-function formatSummary({ title, isComposeService, ours, checked, pods, findings }: CheckResult): string {
-  if (!ours) return `${title}: not checked`;
-  const count = (severity: Finding['severity']) =>
+function formatSummary({
+  title,
+  isComposeService,
+  ours: runsZooKeeper,
+  checked: isFullyChecked,
+  pods,
+  findings,
+}: CheckResult): string {
+  if (!runsZooKeeper) return `${title}: not checked`;
+  const formatCount = (severity: Finding['severity']) =>
     pluralize(findings.filter((finding) => finding.severity === severity).length, severity);
-  const verdict = hasErrors(findings) ? 'would not work' : checked ? 'would start' : 'not checked completely';
-  const podCount = isComposeService ? '' : `${pluralize(pods.length, 'pod')} `;
-  return `${title}: ${podCount}${verdict} (${count('error')}, ${count('warning')})`;
+  const verdict = hasErrors(findings)
+    ? 'would not work'
+    : isFullyChecked
+      ? 'would start'
+      : 'not checked completely';
+  const podCountText = isComposeService ? '' : `${pluralize(pods.length, 'pod')} `;
+  return `${title}: ${podCountText}${verdict} (${formatCount('error')}, ${formatCount('warning')})`;
 }

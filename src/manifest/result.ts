@@ -9,14 +9,17 @@ import { detectOtherImage, getCommandLine, isEntrypointImage, isKnownCommand } f
 import type { Pod } from './pods/resolve-pod.ts';
 import { findZkServerCall } from './pods/zk-server.ts';
 
-/** A finding. `pods` is set if it applies to only some pods of the workload. */
+/**
+ * An error, warning or note about a workload. If it applies to only some pods of the workload, `pods` lists their
+ * names.
+ */
 export interface PodFinding extends Finding {
   readonly pods?: readonly string[];
 }
 
 /** The result of checking one Kubernetes workload or one Compose service. */
 export interface CheckResult {
-  /** For example `StatefulSet/zk` or `service/zk`. */
+  /** The kind and name of the workload or service, such as `StatefulSet/zk` or `service/zk`. */
   readonly title: string;
   /**
    * True if the workload or service runs a ZooKeeper server that can be checked. The field name is part of the JSON
@@ -24,17 +27,20 @@ export interface CheckResult {
    */
   readonly ours: boolean;
   /**
-   * False if the workload or service was skipped, or if its command or server list is unknown. It may then fail to
-   * start even though the check found no error.
+   * True if the check was complete. It is false if the workload or service was skipped, or if its command or server
+   * list is unknown. In that case, the server may fail to start even though no error is reported.
    */
   readonly checked: boolean;
   readonly pods: readonly string[];
   readonly findings: readonly PodFinding[];
-  /** The translated settings of the first pod, if the manifest uses another ZooKeeper image. */
+  /**
+   * If the manifest uses another ZooKeeper image, the zk-entrypoint settings that the first pod's variables translate
+   * to.
+   */
   readonly settings?: readonly SettingExplanation[];
   /** The variables among `settings` that are unset or have their default value. Not part of the JSON output. */
   readonly defaultedSettings?: readonly string[];
-  /** Not part of the JSON output. */
+  /** True for a Compose service, and false for a Kubernetes workload. Not part of the JSON output. */
   readonly isComposeService?: boolean;
 }
 
@@ -42,14 +48,16 @@ interface CheckInput extends Pick<CheckResult, 'title' | 'isComposeService'> {
   readonly container: YamlValue;
   readonly imageProfile: ImageProfile['id'] | undefined;
   readonly pods: readonly Pod[];
-  /** Findings about the manifest, in addition to those that `start` would report in each pod. */
+  /** The problems in the manifest itself. The problems that the `start` command would report are in `pods` instead. */
   readonly findings: readonly Finding[];
 }
 
 /**
- * Builds the result for one workload or service. Secret values are masked, including their individual lines and words, because a
- * message may quote part of a value. For another ZooKeeper image, the result also has a note about the image and the translated
- * settings.
+ * Builds the check result for one workload or service. If it uses another ZooKeeper image, the result also has a note
+ * about that image, and the translated settings.
+ *
+ * Secret values are masked in all messages. The individual lines and words of a secret are masked too, because a
+ * message may quote only part of a value.
  */
 export function buildCheckResult({
   title,
@@ -72,38 +80,50 @@ export function buildCheckResult({
     problem:
       'the container runs a custom command or script, which is not checked and may need programs or files from another image',
     remedy:
-      'remove it if it only sets the id or writes zoo.cfg, or test it in a container (docs/migration.md lists the contents of the image)',
+      'remove the command if it only sets the server id or writes zoo.cfg, or test it in a container (docs/migration.md lists the contents of the image)',
   });
   const allFindings = [
     ...(imageProfile === undefined ? [] : [otherImageFinding]),
     ...(isCommandKnown ? [] : [customCommandFinding]),
     ...mergePodFindings(pods),
     ...findings,
-    ...daemonFindings(title, container),
+    ...checkBackgroundStart(title, container),
   ].map((finding) => ({
     ...finding,
     problem: maskSecrets(finding.problem),
     remedy: maskSecrets(finding.remedy),
   }));
-  const checked = isCommandKnown && !pods.some(({ isServerListUnknown }) => isServerListUnknown);
-  const result = { title, isComposeService, ours: true, checked, pods: pods.map(({ name }) => name) };
+  const isFullyChecked = isCommandKnown && !pods.some(({ isServerListUnknown }) => isServerListUnknown);
+  const baseResult = {
+    title,
+    isComposeService,
+    ours: true,
+    checked: isFullyChecked,
+    pods: pods.map(({ name }) => name),
+  };
   const [firstPod] = pods;
-  if (firstPod === undefined) return { ...result, findings: allFindings };
-  const reported = { ...result, findings: applyFindingPolicy(allFindings, firstPod.resolution.settings) };
-  if (imageProfile === undefined || firstPod.ensemble === undefined) return reported;
+  if (firstPod === undefined) return { ...baseResult, findings: allFindings };
+  const resultWithFindings = {
+    ...baseResult,
+    findings: applyFindingPolicy(allFindings, firstPod.resolution.settings),
+  };
+  if (imageProfile === undefined || firstPod.ensemble === undefined) return resultWithFindings;
   const settings = explainSettings(firstPod.resolution).map((setting) => ({
     ...setting,
     value: maskSecrets(setting.value),
   }));
-  const { origins, settings: values } = firstPod.resolution;
+  const { origins, settings: settingValues } = firstPod.resolution;
   const defaultedSettings = settingEntries
-    .filter(([key]) => origins.get(key)?.kind === 'default' || values[key] === undefined)
+    .filter(([key]) => origins.get(key)?.kind === 'default' || settingValues[key] === undefined)
     .map(([, { variable }]) => variable);
-  return { ...reported, settings, defaultedSettings };
+  return { ...resultWithFindings, settings, defaultedSettings };
 }
 
-/** Reports a command that returns after starting the server in the background. */
-function daemonFindings(title: string, container: YamlValue): Finding[] {
+/**
+ * Reports an error if the container's command starts the server in the background and returns, which ends the
+ * container.
+ */
+function checkBackgroundStart(title: string, container: YamlValue): Finding[] {
   if (!findZkServerCall(getCommandLine(container))?.exitsAtOnce) return [];
   return [
     createFinding('ZK-MANIFEST-042', {
@@ -114,15 +134,20 @@ function daemonFindings(title: string, container: YamlValue): Finding[] {
   ];
 }
 
-/** Merges identical findings of different pods. Findings that apply to all pods come first, and the others list their pods. */
+/**
+ * Merges the findings that are identical in several pods. Findings that apply to all pods come first. Each of the
+ * remaining findings gets the list of the pods that it applies to.
+ */
 function mergePodFindings(pods: readonly Pod[]): PodFinding[] {
-  const all = pods.flatMap(({ name, findings }) => findings.map((finding) => ({ name, finding })));
-  return [...Map.groupBy(all, ({ finding }) => JSON.stringify(finding)).values()]
+  const findingsWithPodName = pods.flatMap(({ name, findings }) =>
+    findings.map((finding) => ({ name, finding })),
+  );
+  return [...Map.groupBy(findingsWithPodName, ({ finding }) => JSON.stringify(finding)).values()]
     .flatMap((group): PodFinding[] => {
-      const names = [...new Set(group.map(({ name }) => name))];
+      const podNames = [...new Set(group.map(({ name }) => name))];
       return group
         .slice(0, 1)
-        .map(({ finding }) => (names.length === pods.length ? finding : { ...finding, pods: names }));
+        .map(({ finding }) => (podNames.length === pods.length ? finding : { ...finding, pods: podNames }));
     })
     .toSorted((a, b) => Number('pods' in a) - Number('pods' in b));
 }
@@ -132,8 +157,12 @@ export function buildSkippedResult(title: string, container: YamlValue): CheckRe
   const isKnownImage = isEntrypointImage(container) || detectOtherImage(container) !== undefined;
   const note = createFinding('ZK-MANIFEST-001', {
     subject: title,
-    problem: `the container is not checked, because its ${isKnownImage ? 'command is not known to start a ZooKeeper server' : 'image and command are not recognized'}`,
-    remedy: `if it should run ZooKeeper, ${isKnownImage ? 'set the command to zk-entrypoint start' : 'specify its image with --image'}`,
+    problem: isKnownImage
+      ? 'the container is not checked, because its command is not known to start a ZooKeeper server'
+      : 'the container is not checked, because its image and command are not recognized',
+    remedy: isKnownImage
+      ? 'if it should run ZooKeeper, set the command to zk-entrypoint start'
+      : 'if it should run ZooKeeper, specify its image with --image',
   });
   return { title, ours: false, checked: false, pods: [], findings: [note] };
 }

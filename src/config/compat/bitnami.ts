@@ -9,7 +9,10 @@ import {
   type TranslationRule,
 } from './image-profile.ts';
 
-const NETTY_FACTORY = ['serverCnxnFactory', 'org.apache.zookeeper.server.NettyServerCnxnFactory'] as const;
+const NETTY_FACTORY_ASSIGNMENT = [
+  'serverCnxnFactory',
+  'org.apache.zookeeper.server.NettyServerCnxnFactory',
+] as const;
 const splitItems = (list = '') => list.split(/[\s,;]+/).filter((item) => item !== '');
 
 /**
@@ -32,23 +35,32 @@ function translateServers(list: string): Translation {
  * Creates the translation rule for an on/off variable such as ZOO_ENABLE_AUTH. It calls `translate` only if the
  * variable is on.
  */
-const whenEnabled =
+const translateIfEnabled =
   (translate: (read: ReadVariable) => Translation): TranslationRule =>
   (value, read) =>
     isYes(value) ? translate(read) : {};
 
-/** Pairs the key store and trust store variables with their zoo.cfg keys: `ZOO_TLS_QUORUM_KEYSTORE_FILE` is ssl.quorum.keyStore.location. */
-const listStoreVariables = (side: 'CLIENT' | 'QUORUM', keyPrefix: string) =>
+/**
+ * Lists Bitnami's key store and trust store variables, each paired with its zoo.cfg key. For example,
+ * `ZOO_TLS_QUORUM_KEYSTORE_FILE` is paired with ssl.quorum.keyStore.location.
+ */
+const listStoreVariables = (connectionType: 'CLIENT' | 'QUORUM', keyPrefix: string) =>
   ['keyStore', 'trustStore'].flatMap((store) =>
     Object.entries({ FILE: 'location', TYPE: 'type', PASSWORD: 'password' }).map(
       ([suffix, property]) =>
-        [`ZOO_TLS_${side}_${store.toUpperCase()}_${suffix}`, `${keyPrefix}.${store}.${property}`] as const,
+        [
+          `ZOO_TLS_${connectionType}_${store.toUpperCase()}_${suffix}`,
+          `${keyPrefix}.${store}.${property}`,
+        ] as const,
     ),
   );
-const CLIENT_STORES = listStoreVariables('CLIENT', 'ssl');
-const QUORUM_STORES = listStoreVariables('QUORUM', 'ssl.quorum');
+const CLIENT_STORE_VARIABLES = listStoreVariables('CLIENT', 'ssl');
+const QUORUM_STORE_VARIABLES = listStoreVariables('QUORUM', 'ssl.quorum');
 
-/** Pairs the lists of users and passwords by position, as the image does, and returns one `user:password` per line. */
+/**
+ * Reads the variables `PREFIX_USERS` and `PREFIX_PASSWORDS`, and returns one `user:password` per line. As in Bitnami's
+ * image, the first user gets the first password, and so on.
+ */
 function readUsers(prefix: string, read: ReadVariable): string {
   const passwords = splitItems(read(`${prefix}_PASSWORDS`));
   return splitItems(read(`${prefix}_USERS`))
@@ -57,12 +69,14 @@ function readUsers(prefix: string, read: ReadVariable): string {
 }
 
 /**
- * Bitnami variables that are accepted without a warning but are not translated individually. Most are read while a
- * related on/off variable is translated: for example, ZOO_TLS_CLIENT_ENABLE reads ZOO_TLS_PORT_NUMBER. The others are
- * unnecessary: anonymous clients are allowed by default, zkCli.sh authenticates as the first user in ZK_CLIENT_USERS,
- * and the kubelet enforces the probe timeout.
+ * Bitnami variables that are accepted without a warning, but have no translation of their own. Most are read when a
+ * related on/off variable is translated. For example, the translation of ZOO_TLS_CLIENT_ENABLE reads
+ * ZOO_TLS_PORT_NUMBER. The rest are not needed in zk-entrypoint:
+ * - ALLOW_*: anonymous clients are allowed by default.
+ * - ZOO_CLIENT_*: zkCli.sh authenticates as the first user in ZK_CLIENT_USERS.
+ * - ZOO_HC_TIMEOUT: the kubelet enforces the probe timeout.
  */
-const VARIABLES_WITHOUT_OWN_RULE = [
+const VARIABLES_WITHOUT_OWN_TRANSLATION = [
   'ALLOW_ANONYMOUS_LOGIN',
   'ALLOW_EMPTY_PASSWORD',
   'ZOO_CLIENT_USER',
@@ -83,9 +97,9 @@ const VARIABLES_WITHOUT_OWN_RULE = [
 ];
 
 /**
- * The profile of Bitnami's image and chart, based on its `zookeeper-env.sh` and `libzookeeper.sh` (3.9).
- * ALLOW_ANONYMOUS_LOGIN and ALLOW_EMPTY_PASSWORD configure nothing here. They are listed so that the image can be
- * detected from them, because most deployments set no other variable.
+ * Describes the variables and paths of Bitnami's image and Helm chart. The source is `zookeeper-env.sh` and
+ * `libzookeeper.sh` in version 3.9 of the image. ALLOW_ANONYMOUS_LOGIN and ALLOW_EMPTY_PASSWORD have no effect in
+ * zk-entrypoint. They are listed only to detect the image, because most deployments set no other Bitnami variable.
  */
 export const bitnami: ImageProfile = {
   id: 'bitnami',
@@ -113,7 +127,7 @@ export const bitnami: ImageProfile = {
     ZOO_LISTEN_ALLIPS_ENABLED: createBooleanRule('quorumListenOnAllIPs'),
     ZOO_FIPS_MODE: createBooleanRule('fips-mode'),
     ZOO_LOG_LEVEL: 'ZK_LOG_LEVEL',
-    // The image reads a number without a unit as MiB: 1024 becomes `-Xmx1024m`.
+    // Bitnami's image reads a heap size without a unit as MiB, so 1024 means `-Xmx1024m`.
     ZOO_HEAP_SIZE: (value) => ({
       assignments: [['ZK_HEAP_SIZE', /^\d+$/.test(value) ? `${value}m` : value]],
     }),
@@ -130,28 +144,28 @@ export const bitnami: ImageProfile = {
     ZOO_SERVERS: translateServers,
     // In Bitnami's image, this variable enables ZooKeeper's Prometheus provider. In zk-entrypoint, the supervisor
     // serves the same metrics on the same port.
-    ZOO_ENABLE_PROMETHEUS_METRICS: whenEnabled((read) => ({
+    ZOO_ENABLE_PROMETHEUS_METRICS: translateIfEnabled((read) => ({
       assignments: [['ZK_METRICS_PORTS', read('ZOO_PROMETHEUS_METRICS_PORT_NUMBER') ?? '7000']],
     })),
-    ZOO_TLS_CLIENT_ENABLE: whenEnabled((read) => ({
+    ZOO_TLS_CLIENT_ENABLE: translateIfEnabled((read) => ({
       assignments: [
         ['ssl.clientAuth', read('ZOO_TLS_CLIENT_AUTH') ?? 'need'],
         ['secureClientPort', read('ZOO_TLS_PORT_NUMBER') ?? '3181'],
-        NETTY_FACTORY,
-        ...CLIENT_STORES.map(([name, key]) => [key, read(name)] as const),
+        NETTY_FACTORY_ASSIGNMENT,
+        ...CLIENT_STORE_VARIABLES.map(([name, key]) => [key, read(name)] as const),
       ],
     })),
-    ZOO_TLS_QUORUM_ENABLE: whenEnabled((read) => ({
+    ZOO_TLS_QUORUM_ENABLE: translateIfEnabled((read) => ({
       assignments: [
         ['sslQuorum', 'true'],
         ['ssl.quorum.clientAuth', read('ZOO_TLS_QUORUM_CLIENT_AUTH') ?? 'need'],
-        NETTY_FACTORY,
-        ...QUORUM_STORES.map(([name, key]) => [key, read(name)] as const),
+        NETTY_FACTORY_ASSIGNMENT,
+        ...QUORUM_STORE_VARIABLES.map(([name, key]) => [key, read(name)] as const),
       ],
     })),
     // In Bitnami's image, this variable enables SASL, but unauthenticated clients are still accepted. In zk-entrypoint,
     // it makes authentication mandatory.
-    ZOO_ENABLE_AUTH: whenEnabled((read) => ({
+    ZOO_ENABLE_AUTH: translateIfEnabled((read) => ({
       assignments: [
         ['ZK_CLIENT_LOGIN', 'require'],
         ['ZK_CLIENT_USERS', readUsers('ZOO_SERVER', read)],
@@ -163,7 +177,7 @@ export const bitnami: ImageProfile = {
     })),
     // The users and the SASL mode are the same as in Bitnami's image, so that members that still run that image can
     // connect to this member during a rolling migration.
-    ZOO_ENABLE_QUORUM_AUTH: whenEnabled((read) => ({
+    ZOO_ENABLE_QUORUM_AUTH: translateIfEnabled((read) => ({
       assignments: [
         ['ZK_QUORUM_LOGIN', 'require'],
         ['ZK_QUORUM_USER', read('ZOO_QUORUM_LEARNER_USER') ?? ''],
@@ -171,8 +185,8 @@ export const bitnami: ImageProfile = {
         ['ZK_QUORUM_USERS', readUsers('ZOO_QUORUM_SERVER', read)],
       ],
     })),
-    ...Object.fromEntries([...CLIENT_STORES, ...QUORUM_STORES].map(([name]) => [name, {}])),
-    ...Object.fromEntries(VARIABLES_WITHOUT_OWN_RULE.map((name) => [name, {}])),
+    ...Object.fromEntries([...CLIENT_STORE_VARIABLES, ...QUORUM_STORE_VARIABLES].map(([name]) => [name, {}])),
+    ...Object.fromEntries(VARIABLES_WITHOUT_OWN_TRANSLATION.map((name) => [name, {}])),
   },
   ignoredVariables: {
     ZOO_DATA_DIR: 'ZK_DATA_DIR',

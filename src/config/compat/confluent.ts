@@ -1,29 +1,35 @@
 import { createRulesForKeys, type ImageProfile, type TranslationRule } from './image-profile.ts';
 
-/** Creates a rule that turns a semicolon-separated list into zoo.cfg keys numbered from 1, such as `server.1` and `server.2`. */
+/**
+ * Creates a translation that turns a semicolon-separated list into numbered zoo.cfg keys, such as `server.1` and
+ * `server.2`.
+ */
 const createNumberedListRule =
-  (name: 'server' | 'group' | 'weight'): TranslationRule =>
+  (keyPrefix: 'server' | 'group' | 'weight'): TranslationRule =>
   (list) => {
     const entries = list.split(';').map((text) => text.trim());
     return {
-      assignments: entries.flatMap((text, index) => (text === '' ? [] : [[`${name}.${index + 1}`, text]])),
+      assignments: entries.flatMap((text, index) =>
+        text === '' ? [] : [[`${keyPrefix}.${index + 1}`, text]],
+      ),
     };
   };
 
 /**
- * Creates a rule for a variable with JVM flags. The value of the last flag that matches `pattern` goes to `target`. Flags that
- * match `droppedPattern` are removed, and the rest go to SERVER_JVMFLAGS.
+ * Creates the translation for a variable that contains JVM flags, one of which has its own setting. The last flag that
+ * matches `valuePattern` provides the value for `target`, as `-Xmx` does for ZK_HEAP_SIZE. Flags that match
+ * `droppedPattern` are removed, and all other flags go to SERVER_JVMFLAGS.
  */
 const createJvmFlagsRule =
-  (target: string, pattern: RegExp, droppedPattern = pattern): TranslationRule =>
+  (target: string, valuePattern: RegExp, droppedPattern = valuePattern): TranslationRule =>
   (value) => {
     const flags = value.split(/\s+/);
-    const lastMatch = flags.flatMap((flag) => pattern.exec(flag)?.[1] ?? []).slice(-1);
-    const rest = flags.filter((flag) => !droppedPattern.test(flag)).join(' ');
+    const lastMatch = flags.flatMap((flag) => valuePattern.exec(flag)?.[1] ?? []).slice(-1);
+    const remainingFlags = flags.filter((flag) => !droppedPattern.test(flag)).join(' ');
     return {
       assignments: [
         ...lastMatch.map((text) => [target, text] as const),
-        ...(rest ? [['SERVER_JVMFLAGS', rest] as const] : []),
+        ...(remainingFlags ? [['SERVER_JVMFLAGS', remainingFlags] as const] : []),
       ],
     };
   };
@@ -45,9 +51,9 @@ const TLS_PROPERTIES = [
 ];
 
 /**
- * The profile of Confluent's `cp-zookeeper` image, based on its `zookeeper.properties.template` and `configure` script (7.9, the
- * last version with ZooKeeper). That image omits unset keys, so it runs with ZooKeeper's own defaults, such as a tickTime of 3000
- * (ZooKeeperServer).
+ * Describes the variables of Confluent's `cp-zookeeper` image. The source is the `zookeeper.properties.template` and
+ * `configure` script of version 7.9, the last one with ZooKeeper. That image writes no zoo.cfg key for an unset
+ * variable, so ZooKeeper's own defaults apply there, such as a tickTime of 3000 (ZooKeeperServer).
  */
 export const confluent: ImageProfile = {
   id: 'confluent',
@@ -97,7 +103,7 @@ export const confluent: ImageProfile = {
     ZOOKEEPER_FSYNC_WARNING_THRESHOLDMS: 'fsync.warningthresholdms',
     ZOOKEEPER_SSL_CIPHER_SUITES: 'ssl.ciphersuites',
     ZOOKEEPER_SSL_QUORUM_CIPHER_SUITES: 'ssl.quorum.ciphersuites',
-    // The image misspells OCSP as OCPS.
+    // Confluent's image misspells OCSP as OCPS in its variable names.
     ZOOKEEPER_SSL_OCPS: 'ssl.ocsp',
     ZOOKEEPER_SSL_QUORUM_OCPS: 'ssl.quorum.ocsp',
     ZOOKEEPER_SERVER_ID: 'ZK_MYID',
@@ -107,10 +113,12 @@ export const confluent: ImageProfile = {
     ZOOKEEPER_LOG4J_ROOT_LOGLEVEL: 'ZK_LOG_LEVEL',
     ZOOKEEPER_TOOLS_LOG4J_LOGLEVEL: {},
     KAFKA_HEAP_OPTS: createJvmFlagsRule('ZK_HEAP_SIZE', /^-Xmx(\S+)$/, /^-Xm[xs]/),
-    // The rendered zoo.cfg always sets 4lw.commands.whitelist, which would override the flag, so the flag is translated to the key.
+    // The flag -Dzookeeper.4lw.commands.whitelist is translated to the zoo.cfg key of the same name. As a JVM flag it
+    // would have no effect, because the zoo.cfg that zk-entrypoint generates always sets that key.
     KAFKA_OPTS: createJvmFlagsRule('4lw.commands.whitelist', /^-Dzookeeper\.4lw\.commands\.whitelist=(.+)$/),
     KAFKA_JVM_PERFORMANCE_OPTS: 'SERVER_JVMFLAGS',
-    // kafka-run-class takes its own options from this variable, and passes the rest to the JVM.
+    // Kafka's kafka-run-class script consumes -name, -loggc and -daemon from EXTRA_ARGS, and passes the rest to the
+    // JVM.
     EXTRA_ARGS: (value) => ({
       assignments: [
         [
@@ -128,7 +136,8 @@ export const confluent: ImageProfile = {
     KAFKA_LOG4J_OPTS: 'ZK_LOG_LEVEL',
     ZOOKEEPER_LOG4J_LOGGERS: 'JVMFLAGS=-Dlogback.configurationFile=…',
     ZOOKEEPER_4LW_COMMANDS_WHITELIST: 'ZK_4LW_WHITELIST',
-    // The image writes the next three to zoo.cfg, where ZooKeeper ignores them (QuorumPeerConfig).
+    // Confluent's image writes the next three variables to zoo.cfg, but ZooKeeper ignores them there
+    // (QuorumPeerConfig).
     ZOOKEEPER_JUTE_MAX_BUFFER: 'JVMFLAGS=-Djute.maxbuffer=…',
     ZOOKEEPER_CLIENT_CNXN_SOCKET: '',
     ZOOKEEPER_SERVER_CNXN_SOCKET: '',

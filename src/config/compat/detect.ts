@@ -3,25 +3,29 @@ import { DEFAULT_DIRECTORIES } from '../settings/data-directories.ts';
 import { isServiceLink } from '../settings/read-setting.ts';
 import { resolveDotSegments } from '../settings/types/strings.ts';
 
-/** Matches the variables of other images that have no ZOO_ or ZOOKEEPER_ prefix: Bitnami's ALLOW_* and Confluent's JVM options. */
-const UNPREFIXED_VARIABLE =
+/**
+ * Matches the variables of other ZooKeeper images whose names do not start with ZOO_ or ZOOKEEPER_. These are Bitnami's
+ * ALLOW_* variables and Confluent's JVM options.
+ */
+const UNPREFIXED_VARIABLE_PATTERN =
   /^(ALLOW_ANONYMOUS_LOGIN|ALLOW_EMPTY_PASSWORD|KAFKA_((HEAP_|JMX_|JVM_PERFORMANCE_|GC_LOG_|LOG4J_)?OPTS|JMX_PORT|JMX_HOSTNAME)|EXTRA_ARGS)(_FILE)?$/;
 
 /**
- * The values of the ZOO_*_DIR variables in the zk-entrypoint image. It sets them, as the official ZooKeeper image does,
- * because custom container commands may rely on them. The doubled slash distinguishes these defaults from values that a
- * user has set.
+ * The default values that the zk-entrypoint image gives to the ZOO_*_DIR variables. The official ZooKeeper image sets
+ * these variables, so custom container commands may rely on them. Each default starts with a double slash, so that it
+ * can be told apart from the same path set by a user.
  */
-const IMAGE_DEFAULTS: Variables = {
+const IMAGE_DEFAULT_VARIABLES: Variables = {
   ZOO_CONF_DIR: '//conf',
   ZOO_DATA_DIR: '//data',
   ZOO_DATA_LOG_DIR: '//datalog',
   ZOO_LOG_DIR: '//logs',
 };
 
+/** Removes the ZOO_*_DIR variables that still have the default value from the zk-entrypoint image. */
 export function dropImageDefaults(variables: Variables): Variables {
   return Object.fromEntries(
-    Object.entries(variables).filter(([name, value]) => value !== IMAGE_DEFAULTS[name]),
+    Object.entries(variables).filter(([name, value]) => value !== IMAGE_DEFAULT_VARIABLES[name]),
   );
 }
 
@@ -37,7 +41,7 @@ export function isKafkaVariable(name: string): boolean {
 export function listForeignVariables(variables: Variables): (readonly [name: string, value: string])[] {
   const entries: [string, string][] = [];
   for (const name of Object.keys(variables)) {
-    if (!(name.startsWith('ZOO_') || name.startsWith('ZOOKEEPER_') || UNPREFIXED_VARIABLE.test(name)))
+    if (!(name.startsWith('ZOO_') || name.startsWith('ZOOKEEPER_') || UNPREFIXED_VARIABLE_PATTERN.test(name)))
       continue;
     const value = variables[name]?.trim();
     if (!value || isServiceLink(name, value)) continue;
@@ -54,11 +58,11 @@ export function isForeignSecret(name: string): boolean {
 }
 
 /**
- * Extends a list of variable names: if it has one of Bitnami's user or password variables, adds the variables that are
- * derived from those credentials or that enable them.
+ * Returns the given variable names, plus the variables that depend on them. Only Bitnami's user and password variables
+ * have dependents: the ZK_* settings that are derived from them, and the variables that enable authentication.
  */
 export function addDependentVariables(names: readonly string[]): readonly string[] {
-  const dependents = [
+  const dependentVariables = [
     'ZK_CLIENT_USERS',
     'ZK_QUORUM_USERS',
     'ZK_QUORUM_PASSWORD',
@@ -66,7 +70,7 @@ export function addDependentVariables(names: readonly string[]): readonly string
     'ZOO_ENABLE_QUORUM_AUTH',
   ];
   const hasCredentials = names.some((name) => /^ZOO_\w*(USER|PASSWORD)S?(_FILE)?$/.test(name));
-  return hasCredentials ? [...names, ...dependents] : names;
+  return hasCredentials ? [...names, ...dependentVariables] : names;
 }
 
 /** The data and transaction log directories of other images. Confluent's are the same as zk-entrypoint's defaults. */
@@ -76,7 +80,10 @@ export const IMAGE_DATA_DIRS = {
   confluent: { data: DEFAULT_DIRECTORIES.ZK_DATA_DIR, log: DEFAULT_DIRECTORIES.ZK_DATA_LOG_DIR },
 } as const;
 
-/** The directories of images that are recognized only by their data path, because a standalone server needs no variables. */
+/**
+ * The directories of ZooKeeper images that can be recognized only by their data path. A standalone server needs no
+ * environment variables in these images, so there are none to detect.
+ */
 export const PATH_ONLY_IMAGES = [
   { displayName: 'Debezium image', data: '/zookeeper/data', log: '/zookeeper/txns' },
   {
@@ -95,7 +102,7 @@ export const FOREIGN_DATA_DIRS: readonly string[] = [
 ];
 
 /** The paths from which other images read a mounted zoo.cfg. */
-const FOREIGN_CONFIGS = [
+const OTHER_IMAGE_CONFIG_PATHS = [
   '/conf/zoo.cfg',
   '/opt/bitnami/zookeeper/conf/zoo.cfg',
   '/bitnami/zookeeper/conf/zoo.cfg',
@@ -106,7 +113,10 @@ export function isVariableSet(variable: string, variables: Variables): boolean {
   return Boolean(variables[variable]?.trim() || variables[`${variable}_FILE`]?.trim());
 }
 
-/** Checks whether a variable is not set, or is a directory variable with the default value that the image sets. */
+/**
+ * Checks whether the user has left a variable alone. That is true if the variable is not set, or if it is a directory
+ * variable that still has its default from the zk-entrypoint image.
+ */
 export function isUnsetOrDefault(variable: string, variables: Variables): boolean {
   const defaults: Variables = DEFAULT_DIRECTORIES;
   return variables[variable]?.trim() === defaults[variable] || !isVariableSet(variable, variables);
@@ -128,42 +138,50 @@ export function getRenderedConfigPath(variables: Variables): string {
  */
 export function listConfigPaths(variables: Variables): string[] {
   const renderedPath = getRenderedConfigPath(variables);
-  const name = variables['ZOOCFG']?.trim();
-  const zkEnvDir =
+  const configFileName = variables['ZOOCFG']?.trim();
+  const zkEnvConfDir =
     readDirectoryVariable(variables, 'ZOOCFGDIR') ??
-    (name ? renderedPath.slice(0, renderedPath.lastIndexOf('/')) : undefined);
+    (configFileName ? renderedPath.slice(0, renderedPath.lastIndexOf('/')) : undefined);
   const imageConfDir = readDirectoryVariable(variables, 'ZOO_CONF_DIR');
   const conventionalPaths = [
     ...(imageConfDir ? [`${imageConfDir}/zoo.cfg`] : []),
-    ...(zkEnvDir ? [`${zkEnvDir}/${name || 'zoo.cfg'}`] : []),
-    ...FOREIGN_CONFIGS,
+    ...(zkEnvConfDir ? [`${zkEnvConfDir}/${configFileName || 'zoo.cfg'}`] : []),
+    ...OTHER_IMAGE_CONFIG_PATHS,
   ].filter((path) => path !== renderedPath);
   return [...listExplicitConfigPaths(variables), ...conventionalPaths];
 }
 
-/** Returns the paths at which the file in ZK_ZOO_CFG may be, in order of precedence, or none if the variable is not set. */
+/**
+ * Returns the paths at which to look for the configuration file that ZK_ZOO_CFG names, in order of precedence. The list
+ * is empty if ZK_ZOO_CFG is not set.
+ */
 export function listExplicitConfigPaths(variables: Variables): string[] {
   const file = variables['ZK_ZOO_CFG']?.trim();
   if (!file) return [];
   if (file.includes('/')) return [file.startsWith('/') ? resolveDotSegments(file) : file];
-  // The other images set ZOOCFGDIR to their own directory, but the zk-entrypoint image does not, so without it all of their directories are tried.
+  // ZK_ZOO_CFG is a bare file name. Other ZooKeeper images look for it in ZOOCFGDIR, which they set themselves. The
+  // zk-entrypoint image does not set ZOOCFGDIR, so by default the configuration directories of all those images are
+  // searched.
   const configuredDir =
     readDirectoryVariable(variables, 'ZOOCFGDIR') ?? readDirectoryVariable(variables, 'ZOO_CONF_DIR');
   const directories = configuredDir
     ? [configuredDir]
-    : [...FOREIGN_CONFIGS, getRenderedConfigPath(variables)].map((path) =>
+    : [...OTHER_IMAGE_CONFIG_PATHS, getRenderedConfigPath(variables)].map((path) =>
         path.slice(0, path.lastIndexOf('/')),
       );
   return directories.map((directory) => `${directory}/${file}`);
 }
 
-/** Checks whether an image generates its configuration at this path, so that the file need not exist beforehand. */
+/**
+ * Checks whether zk-entrypoint or another ZooKeeper image generates a configuration file at this path during startup.
+ * Such a file does not have to exist before the container starts.
+ */
 export function isGeneratedConfig(path: string, variables: Variables): boolean {
   const directories = ['ZOOCFGDIR', 'ZOO_CONF_DIR'].flatMap(
     (name) => readDirectoryVariable(variables, name) ?? [],
   );
   return [
-    ...FOREIGN_CONFIGS,
+    ...OTHER_IMAGE_CONFIG_PATHS,
     ...listOverwrittenConfigs(variables),
     ...directories.map((directory) => `${directory}/zoo.cfg`),
   ].includes(path);
@@ -175,8 +193,8 @@ export function listOverwrittenConfigs(variables: Variables): string[] {
 }
 
 /**
- * Checks whether a user-provided zoo.cfg exists, even an unreadable one. If neither ZK_REPLICAS nor ZK_ENSEMBLE is set, the files
- * that are overwritten at startup are checked too.
+ * Checks whether the user has provided a zoo.cfg, even an unreadable one. If neither ZK_REPLICAS nor ZK_ENSEMBLE is
+ * set, a file at a path that is overwritten at startup also counts, because it may hold the only server list.
  */
 export function hasUserZooCfg(variables: Variables, readText: (path: string) => FileText): boolean {
   if (listExplicitConfigPaths(variables).length > 0) return true;
@@ -189,11 +207,18 @@ export function hasUserZooCfg(variables: Variables, readText: (path: string) => 
   );
 }
 
-/** Inspects data directories and mounts. A method is absent if the volumes are not available on this machine. */
+/**
+ * Inspects data directories and mounts. All methods are optional, because the volumes may not be available on the
+ * machine that runs the command.
+ */
 export interface DirectoryInspector {
+  /** Tells whether the directory is missing, exists without ZooKeeper data, or contains ZooKeeper data. */
   findData?(directory: string): 'absent' | 'empty' | 'data';
   hasTransactionLogs?(directory: string): boolean;
-  /** Finds directories that contain only transaction logs, next to the data directory and on mounted volumes. */
+  /**
+   * Finds separate transaction log directories: those that contain logs but no snapshots. The search covers the
+   * directories next to the given data directory, and the mounted volumes.
+   */
   findSeparateLogDirs?(directory: string): readonly string[];
   /** Checks whether the directory is on a volume that the user has mounted, even if the directory does not exist yet. */
   isMounted?(directory: string): boolean;

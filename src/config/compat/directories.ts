@@ -17,15 +17,18 @@ import { imageProfiles } from './select-profile.ts';
 
 const DEFAULT_DATA_DIR = DEFAULT_DIRECTORIES.ZK_DATA_DIR;
 /**
- * The directory for the rendered files if the default ZK_CONF_DIR contains the user's own zoo.cfg, which must not be
- * overwritten. /dev/shm is writable even with a read-only root file system.
+ * The directory in which zk-entrypoint writes its generated configuration if the user has mounted their own zoo.cfg in
+ * the default ZK_CONF_DIR. Writing there would overwrite the user's file. /dev/shm is writable even with a read-only
+ * root file system.
  */
 const FALLBACK_CONF_DIR = '/dev/shm/zk-entrypoint-conf';
 
 /**
- * Sets `dataDir` and `dataLogDir` to another image's directories if its volume is mounted. The data is used in place and never
- * moved. Data in two directories is an error, because a guess could pick the stale copy. A directory that a variable or a mounted
- * zoo.cfg specifies takes precedence over detection.
+ * Chooses `dataDir` and `dataLogDir` for a deployment that was written for another ZooKeeper image, such as Bitnami's.
+ * If a volume is mounted at that image's data path, the data is used in place and is never moved.
+ *
+ * A directory that a variable or a mounted zoo.cfg specifies is used without detection. If detection finds data in two
+ * directories, it reports an error, because a guess could pick the stale copy.
  */
 export function resolveDataDirs(
   values: TranslatedValues,
@@ -35,32 +38,37 @@ export function resolveDataDirs(
   const { findData } = inspector;
   const hasData = (directory: string) => findData?.(directory) === 'data';
   const isDataDirUnset = isUnsetOrDefault('ZK_DATA_DIR', variables);
-  const configured = values.get('dataDir');
+  const configuredDataDir = values.get('dataDir');
   // Earlier versions of zk-entrypoint ignored variables such as ZOO_DATA_DIR, and stored the data in the default
-  // directory. If the data is there and not in the configured directory, keep using the default directory.
-  if (configured !== undefined && isDataDirUnset && hasData(DEFAULT_DATA_DIR) && !hasData(configured.text)) {
+  // directory. If only the default directory has data, keep using it, so that the server does not start empty.
+  if (
+    configuredDataDir !== undefined &&
+    isDataDirUnset &&
+    hasData(DEFAULT_DATA_DIR) &&
+    !hasData(configuredDataDir.text)
+  ) {
     values.delete('dataDir');
     values.delete('dataLogDir');
     return [
       {
         code: 'ZK-DIALECT-002',
         subject: DEFAULT_DATA_DIR,
-        problem: `this directory contains ZooKeeper data, so it is used instead of ${configured.text} (from ${configured.origin.label}), which has none`,
-        remedy: `remove the leftover setting, or set ZK_DATA_DIR=${configured.text} and ZK_DATA_LOG_DIR`,
+        problem: `this directory contains ZooKeeper data, so it is used instead of ${configuredDataDir.text} (from ${configuredDataDir.origin.label}), which has none`,
+        remedy: `remove the leftover setting, or set ZK_DATA_DIR=${configuredDataDir.text} and ZK_DATA_LOG_DIR`,
       },
     ];
   }
-  if (configured === undefined && (findData === undefined || !isDataDirUnset)) return [];
-  const layouts = [
+  if (configuredDataDir === undefined && (findData === undefined || !isDataDirUnset)) return [];
+  const imageLayouts = [
     ...imageProfiles.map((image) => ({
       image,
       displayName: image.displayName,
       ...IMAGE_DATA_DIRS[image.id],
     })),
-    ...PATH_ONLY_IMAGES.map((layout) => ({ image: null, ...layout })),
+    ...PATH_ONLY_IMAGES.map((imageLayout) => ({ image: null, ...imageLayout })),
   ];
-  const [dirWithData, ...otherDirsWithData] = layouts.map(({ data }) => data).filter(hasData);
-  if (configured === undefined && dirWithData !== undefined && otherDirsWithData.length > 0)
+  const [dirWithData, ...otherDirsWithData] = imageLayouts.map(({ data }) => data).filter(hasData);
+  if (configuredDataDir === undefined && dirWithData !== undefined && otherDirsWithData.length > 0)
     return [
       {
         code: 'ZK-DIALECT-008',
@@ -69,94 +77,107 @@ export function resolveDataDirs(
         remedy: `mount only one of the volumes, or select one, for example with ZK_DATA_DIR=${dirWithData} and ZK_DATA_LOG_DIR`,
       },
     ];
-  const dataDir = configured?.text ?? dirWithData ?? chooseEmptyDirectory(profile, inspector);
-  const layout = layouts.find(({ image, data }) =>
-    configured === undefined ? data === dataDir : image === profile,
+  const dataDir = configuredDataDir?.text ?? dirWithData ?? chooseDataDirForNewServer(profile, inspector);
+  const imageLayout = imageLayouts.find(({ image, data }) =>
+    configuredDataDir === undefined ? data === dataDir : image === profile,
   );
   if (profile?.id === 'confluent' && dataDir === DEFAULT_DATA_DIR)
     resolveConfluentLogDir(values, profile, { variables, inspector });
-  if (layout === undefined || layout.data === DEFAULT_DATA_DIR)
-    return dirWithData === DEFAULT_DATA_DIR && configured === undefined ? findUnusedVolumes(inspector) : [];
-  if (configured === undefined) values.set('dataDir', createDirectoryValue(layout.data, layout));
+  if (imageLayout === undefined || imageLayout.data === DEFAULT_DATA_DIR)
+    return dirWithData === DEFAULT_DATA_DIR && configuredDataDir === undefined
+      ? findUnusedVolumes(inspector)
+      : [];
+  if (configuredDataDir === undefined)
+    values.set('dataDir', createDirectoryValue(imageLayout.data, imageLayout));
   if (!values.has('dataLogDir')) {
-    const imageLogDir = layout.log === layout.data ? dataDir : layout.log;
+    const imageLogDir = imageLayout.log === imageLayout.data ? dataDir : imageLayout.log;
     values.set(
       'dataLogDir',
-      createDirectoryValue(chooseLogDirectory(dataDir, imageLogDir, inspector), layout),
+      createDirectoryValue(chooseLogDirectory(dataDir, imageLogDir, inspector), imageLayout),
     );
   }
   return [];
 }
 
 /**
- * Sets `dataLogDir` for a deployment of Confluent's image. That image uses the same directories as zk-entrypoint, so
- * the key is set only if the transaction logs need another directory, for example because the default one is not on a
- * volume.
+ * Sets `dataLogDir` for a deployment that was written for Confluent's image. That image has the same default
+ * directories as zk-entrypoint. `dataLogDir` is therefore set only if the transaction logs must go elsewhere, for
+ * example because the default log directory is not on a volume.
  */
 function resolveConfluentLogDir(
   values: TranslatedValues,
   profile: ImageProfile,
   { variables, inspector }: Pick<TranslationInput, 'variables' | 'inspector'>,
 ): void {
-  const { data, log } = IMAGE_DATA_DIRS.confluent;
+  const { data: imageDataDir, log: imageLogDir } = IMAGE_DATA_DIRS.confluent;
   const isConfigured = values.has('dataLogDir') || !isUnsetOrDefault('ZK_DATA_LOG_DIR', variables);
-  if (isConfigured || !inspector.isMounted?.(data)) return;
-  const logDir = chooseLogDirectory(data, log, inspector);
-  if (logDir !== log) values.set('dataLogDir', createDirectoryValue(logDir, profile));
+  if (isConfigured || !inspector.isMounted?.(imageDataDir)) return;
+  const logDir = chooseLogDirectory(imageDataDir, imageLogDir, inspector);
+  if (logDir !== imageLogDir) values.set('dataLogDir', createDirectoryValue(logDir, profile));
 }
 
 function createDirectoryValue(directory: string, { displayName }: { displayName: string }) {
   return createForeignValue(directory, `${directory} (path of the ${displayName})`);
 }
 
-/** Chooses the data directory of a new server: the first known one on a mounted volume, preferring that of the detected image. */
-function chooseEmptyDirectory(
+/**
+ * Chooses the data directory for a server that has no data yet. The result is the first well-known data directory that
+ * is on a mounted volume. The directory of the image that the user is migrating from is tried first.
+ */
+function chooseDataDirForNewServer(
   profile: ImageProfile | undefined,
   { findData, isMounted }: DirectoryInspector,
 ): string {
-  const preferred = profile === undefined ? [] : [IMAGE_DATA_DIRS[profile.id].data];
-  const mounted = [...preferred, DEFAULT_DATA_DIR, ...FOREIGN_DATA_DIRS].find((directory) =>
+  const preferredDirs = profile === undefined ? [] : [IMAGE_DATA_DIRS[profile.id].data];
+  const mountedDir = [...preferredDirs, DEFAULT_DATA_DIR, ...FOREIGN_DATA_DIRS].find((directory) =>
     isMounted?.(directory),
   );
-  // An empty /bitnami/zookeeper/data exists only if the user has created it, which shows that it should be used. An
-  // empty /data shows nothing, because the zk-entrypoint image contains that directory.
-  const isPrepared = profile?.id === 'bitnami' && findData?.(IMAGE_DATA_DIRS.bitnami.data) === 'empty';
-  return mounted ?? (isPrepared ? IMAGE_DATA_DIRS.bitnami.data : DEFAULT_DATA_DIR);
+  // Without a mounted volume, an empty /bitnami/zookeeper/data is used, because only the user can have created it. The
+  // same does not hold for an empty /data, which is part of the zk-entrypoint image.
+  const hasEmptyBitnamiDir =
+    profile?.id === 'bitnami' && findData?.(IMAGE_DATA_DIRS.bitnami.data) === 'empty';
+  return mountedDir ?? (hasEmptyBitnamiDir ? IMAGE_DATA_DIRS.bitnami.data : DEFAULT_DATA_DIR);
 }
 
-/** Reports a mounted volume that stays empty because the existing data is in the default directory, outside the user's volumes. */
+/**
+ * Warns that a volume mounted at another image's data path stays empty. This happens when the existing data is in
+ * zk-entrypoint's default directory, and that directory is not on a mounted volume.
+ */
 function findUnusedVolumes({ isMounted }: DirectoryInspector): CompatFinding[] {
-  const unused = FOREIGN_DATA_DIRS.find((directory) => isMounted?.(directory));
-  if (unused === undefined || isMounted?.(DEFAULT_DATA_DIR)) return [];
+  const unusedVolumeDir = FOREIGN_DATA_DIRS.find((directory) => isMounted?.(directory));
+  if (unusedVolumeDir === undefined || isMounted?.(DEFAULT_DATA_DIR)) return [];
   return [
     {
       code: 'ZK-DIALECT-002',
       subject: DEFAULT_DATA_DIR,
-      problem: `this directory contains the existing data, so the empty volume for ${unused} is not used`,
+      problem: `this directory contains the existing data, so the empty volume for ${unusedVolumeDir} is not used`,
       remedy: 'before you remove this container, move the data with backup and restore (docs/migration.md)',
     },
   ];
 }
 
 /**
- * Chooses the transaction log directory: the one that already contains logs, or else the image's default if it is on a volume.
- * Many charts for the official image mount only /data, and logs in an unmounted /datalog would be lost with the container.
- * Some Kubernetes operators that use Bitnami's image put the logs on a separate volume.
+ * Chooses the transaction log directory. A directory that already contains logs comes first. That may be a separate
+ * volume, as some Kubernetes operators for Bitnami's image create one for the logs.
+ *
+ * If there are no logs yet, the other image's default log directory is used only if it is on a volume. Many charts for
+ * the official image mount only /data, so logs in /datalog would be lost with the container.
  */
 function chooseLogDirectory(dataDir: string, imageLogDir: string, inspector: DirectoryInspector): string {
   if (dataDir !== imageLogDir && inspector.findData?.(imageLogDir) === 'data') return imageLogDir;
   if (inspector.hasTransactionLogs?.(dataDir)) return dataDir;
   const hasData = inspector.findData?.(dataDir) === 'data';
-  const [separateDir, ...otherDirs] = hasData ? (inspector.findSeparateLogDirs?.(dataDir) ?? []) : [];
-  // If several directories contain transaction logs, none is chosen here. The validation of the volume later refuses to
-  // start the server.
-  if (separateDir !== undefined && otherDirs.length === 0) return separateDir;
+  const [separateLogDir, ...otherLogDirs] = hasData ? (inspector.findSeparateLogDirs?.(dataDir) ?? []) : [];
+  // Use a separate log directory only if there is exactly one. If several directories contain transaction logs, a later
+  // startup check reports that and refuses to start the server.
+  if (separateLogDir !== undefined && otherLogDirs.length === 0) return separateLogDir;
   return inspector.isMounted?.(imageLogDir) ? imageLogDir : dataDir;
 }
 
 /**
- * Sets ZK_CONF_DIR and ZK_LOG_DIR to the corresponding directories of the detected image, if volumes are mounted there.
- * A directory that contains the user's own zoo.cfg is never chosen, because the file would be overwritten.
+ * Points ZK_CONF_DIR and ZK_LOG_DIR at the configuration and log directories of the image that the user is migrating
+ * from, if volumes are mounted there. A directory that contains the user's own zoo.cfg is never chosen, because
+ * zk-entrypoint would overwrite that file.
  */
 export function resolveWritableDirs(
   values: TranslatedValues,

@@ -7,8 +7,8 @@ import type { DirectoryInspector } from './detect.ts';
 export type ReadVariable = (name: string) => string | undefined;
 
 /**
- * A pair of a target and the value to assign to it. The target is a zoo.cfg key or the variable of a setting, such as
- * ZK_MYID. A pair with an undefined value is skipped.
+ * One result of translating a variable: what to set, and its value. The target is a zoo.cfg key or a zk-entrypoint
+ * variable such as ZK_MYID. If the value is undefined, nothing is set.
  */
 export type Assignment = readonly [target: string, text: string | undefined];
 
@@ -19,7 +19,10 @@ export interface Translation {
   readonly behaviorChange?: ProblemAndRemedy;
 }
 
-/** How to translate a variable: copy its value to the named target, use a fixed result, or compute the result. */
+/**
+ * Describes how to translate one variable of another ZooKeeper image. A string names the zoo.cfg key or ZK_* variable
+ * that receives the value. An object is a fixed result, and a function computes the result from the value.
+ */
 export type TranslationRule = string | Translation | ((value: string, read: ReadVariable) => Translation);
 
 export type TranslationRules = Readonly<Record<string, TranslationRule>>;
@@ -29,11 +32,20 @@ export interface ImageProfile {
   readonly id: 'bitnami' | 'docker-library' | 'confluent';
   /** The name of the image in messages, such as `Bitnami image`. */
   readonly displayName: string;
-  /** The rules by variable, in the order in which the image applies them. If two rules set the same key, the later one wins. */
+  /**
+   * How to translate each variable, indexed by variable name. The entries are in the order in which the original image
+   * applies them. If two variables set the same zoo.cfg key, the later entry wins.
+   */
   readonly rules: TranslationRules;
-  /** Variables that have no effect here, and usually none in the original image, each with the setting to use instead. */
+  /**
+   * The variables that zk-entrypoint ignores, each mapped to the setting that the user should set instead. Most of them
+   * have no effect in the original image either.
+   */
   readonly ignoredVariables: Readonly<Record<string, string>>;
-  /** The prefix of variables that set an arbitrary zoo.cfg key. The rest of the name is the key, with underscores for dots. */
+  /**
+   * The prefix of the variables that can set any zoo.cfg key, such as ZOO_CFG_. The rest of such a variable's name is
+   * the key, written with underscores instead of dots.
+   */
   readonly prefix?: string;
   /**
    * The writable directories that the image's Helm chart mounts, indexed by the equivalent setting, such as
@@ -42,32 +54,43 @@ export interface ImageProfile {
   readonly writableDirs?: Readonly<Record<string, string>>;
 }
 
-/** The environment to translate, and read-only access to the machine. */
+/**
+ * The input for translating the configuration of another ZooKeeper image: the environment variables, and read-only
+ * access to files.
+ */
 export interface TranslationInput {
   /** The variables of other images that are set. */
   readonly foreignVariables: readonly (readonly [name: string, value: string])[];
   readonly variables: Variables;
-  /** The value of `render --from`. Without it, the image is detected from the variable names. */
+  /**
+   * The image that the user is migrating from, as given with `render --from`. If it is absent, the image is detected
+   * from the variable names.
+   */
   readonly from?: ImageProfile['id'] | undefined;
   readText(path: string): FileText;
   /**
-   * True if zk-entrypoint runs in Docker or Podman, in the image variant that is a drop-in replacement for other
-   * ZooKeeper images.
+   * True if zk-entrypoint runs in Docker or Podman as a drop-in replacement for another ZooKeeper image. This is the
+   * case only in the variant of the zk-entrypoint image that is built for that purpose.
    */
   readonly isDropIn?: boolean | undefined;
   /** Inspects directories and mounts. It has no methods if the volumes are not on this machine. */
   readonly inspector: DirectoryInspector;
 }
 
-/** Translated values, by zoo.cfg key or by the variable of a setting. */
+/** The values translated from another ZooKeeper image, indexed by zoo.cfg key or by zk-entrypoint variable name. */
 export type TranslatedValues = Map<string, RawValue>;
 
-/** Creates a value that comes from another image. `source` describes the variable or path for the user. */
+/**
+ * Creates a setting value that was translated from another ZooKeeper image. `source` is shown to the user, and names
+ * the variable or path that the value came from.
+ */
 export function createForeignValue(text: string, source: string): RawValue {
   return { text, origin: { kind: 'foreign', label: source } };
 }
 
-/** A finding without its severity, which the caller adds from the catalog. */
+/**
+ * A problem found while translating the configuration of another image. The caller looks up its severity by its code.
+ */
 export type CompatFinding = Omit<Finding, 'severity'>;
 
 /** Parses a boolean like `is_boolean_yes` in Bitnami's scripts: 1, yes and true mean yes, and anything else means no. */
@@ -75,14 +98,15 @@ export function isYes(value: string | undefined): boolean {
   return /^\s*(1|yes|true)\s*$/i.test(value ?? '');
 }
 
-/** Creates a rule that normalizes a boolean to `true` or `false`, the only values that ZooKeeper accepts. */
+/** Creates a translation that sets a zoo.cfg key to `true` or `false`, the only booleans that ZooKeeper accepts. */
 export function createBooleanRule(key: string): TranslationRule {
   return (value) => ({ assignments: [[key, String(isYes(value))]] });
 }
 
 /**
- * Creates rules for variables that are named after their zoo.cfg key, such as `ZOOKEEPER_SSL_KEYSTORE_LOCATION` for
- * ssl.keyStore.location. The keys are listed explicitly, because a variable that the image never read must not take effect now.
+ * Creates the translations for variables that are named after their zoo.cfg key, such as
+ * `ZOOKEEPER_SSL_KEYSTORE_LOCATION` for ssl.keyStore.location. The caller lists only the keys that the original image
+ * supports. A variable that the original image ignored must not start to take effect after the migration.
  */
 export function createRulesForKeys(prefix: string, keys: readonly string[]): TranslationRules {
   const toVariableName = (key: string) =>
@@ -93,7 +117,10 @@ export function createRulesForKeys(prefix: string, keys: readonly string[]): Tra
   return Object.fromEntries(keys.map((key) => [`${prefix}${toVariableName(key)}`, key]));
 }
 
-/** Variables that users often set although neither the official image nor Bitnami's reads them, each with the setting to use instead. */
+/**
+ * Variables that users often set by mistake: neither the official image nor Bitnami's reads them. Each is mapped to the
+ * zk-entrypoint setting to use instead.
+ */
 export const COMMONLY_MISTAKEN_VARIABLES = {
   ZOO_LOG4J_PROP: 'ZK_LOG_LEVEL',
   ZOO_PORT: 'ZK_CLIENT_PORT',

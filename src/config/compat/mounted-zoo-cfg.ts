@@ -15,7 +15,7 @@ import { parseShellAssignments } from './shell-variables.ts';
 
 export interface MountedConfig {
   readonly path: string;
-  /** The image that uses this path. */
+  /** The ZooKeeper image that reads its zoo.cfg from this path. */
   readonly id: ImageProfile['id'];
   /** The entries of the file. As in ZooKeeper, the last occurrence of a key wins. */
   readonly keys: readonly Assignment[];
@@ -26,21 +26,22 @@ export interface MountedConfig {
 
 /**
  * Reads a zoo.cfg that the user has mounted for another ZooKeeper image. Those images use a mounted file instead of
- * generating one. zk-entrypoint never overwrites the file. An unreadable file is an error, because without its server
- * list every member would run standalone. The file that `dynamicConfigFile` points to may be missing if ZK_REPLICAS or
- * ZK_ENSEMBLE is set.
+ * generating one, and zk-entrypoint never overwrites it.
+ *
+ * An unreadable file is an error, because without its server list every member would run standalone. The same applies
+ * to the file that `dynamicConfigFile` points to, unless ZK_REPLICAS or ZK_ENSEMBLE provides the server list.
  */
 export function readMountedConfig(
   input: TranslationInput,
-  hasNativeServerList: boolean,
+  hasReplicasOrEnsemble: boolean,
 ): MountedConfig | CompatFinding | undefined {
   const { variables, readText } = input;
-  const missing = findMissingConfig(input);
-  if (missing !== undefined) return missing;
+  const missingFileFinding = findMissingConfig(input);
+  if (missingFileFinding !== undefined) return missingFileFinding;
   const path = listConfigPaths(variables).find((candidate) => parseZooCfg(readText(candidate)) !== undefined);
-  const keys = path === undefined ? undefined : parseZooCfg(readText(path));
-  if (path === undefined || keys === undefined) return undefined;
-  if (typeof keys === 'string') return createUnreadableFinding(path, keys);
+  const entries = path === undefined ? undefined : parseZooCfg(readText(path));
+  if (path === undefined || entries === undefined) return undefined;
+  if (typeof entries === 'string') return createUnreadableFinding(path, entries);
   if (path === getRenderedConfigPath(variables) && !isUnsetOrDefault('ZK_CONF_DIR', variables))
     return {
       code: 'ZK-DIALECT-010',
@@ -48,24 +49,30 @@ export function readMountedConfig(
       problem: 'the file is in ZK_CONF_DIR, where it would be overwritten',
       remedy: 'set ZK_CONF_DIR to another directory, or remove the variable',
     };
-  const dynamicPath = keys.get('dynamicConfigFile');
-  const members = (dynamicPath !== undefined && parseZooCfg(readText(dynamicPath))) || 'does not exist';
-  if (typeof members === 'object') for (const [key, value] of members) keys.set(key, value);
-  else if (dynamicPath !== undefined && !hasNativeServerList)
-    return createUnreadableFinding(dynamicPath, members);
-  for (const key of ['dynamicConfigFile', 'version']) keys.delete(key);
-  // Without dataLogDir, ZooKeeper writes transaction logs to dataDir (QuorumPeerConfig), unlike zk-entrypoint's default.
-  const data = keys.get('dataDir');
-  if (data !== undefined && !keys.has('dataLogDir')) keys.set('dataLogDir', data);
+  const dynamicConfigPath = entries.get('dynamicConfigFile');
+  const dynamicEntriesOrProblem =
+    (dynamicConfigPath !== undefined && parseZooCfg(readText(dynamicConfigPath))) || 'does not exist';
+  if (typeof dynamicEntriesOrProblem === 'object')
+    for (const [key, value] of dynamicEntriesOrProblem) entries.set(key, value);
+  else if (dynamicConfigPath !== undefined && !hasReplicasOrEnsemble)
+    return createUnreadableFinding(dynamicConfigPath, dynamicEntriesOrProblem);
+  for (const key of ['dynamicConfigFile', 'version']) entries.delete(key);
+  // If zoo.cfg has no dataLogDir, ZooKeeper writes its transaction logs to dataDir (QuorumPeerConfig). zk-entrypoint
+  // has a separate log directory by default, so dataLogDir is set explicitly to keep the logs where they are.
+  const dataDir = entries.get('dataDir');
+  if (dataDir !== undefined && !entries.has('dataLogDir')) entries.set('dataLogDir', dataDir);
   return {
     path,
     id: path.includes('bitnami') ? 'bitnami' : 'docker-library',
-    keys: [...keys],
+    keys: [...entries],
     ...readAdjacentFiles(path.slice(0, path.lastIndexOf('/')), input),
   };
 }
 
-/** Reports that the file in ZK_ZOO_CFG does not exist. Without it, a member could start standalone or with the wrong data directory. */
+/**
+ * Reports an error if the configuration file that ZK_ZOO_CFG names does not exist. Without that file, a member could
+ * start standalone or with the wrong data directory.
+ */
 function findMissingConfig({ variables, readText }: TranslationInput): CompatFinding | undefined {
   const paths = listExplicitConfigPaths(variables);
   const exists = (file: FileText) => file.ok || file.exists;
@@ -83,9 +90,9 @@ function findMissingConfig({ variables, readText }: TranslationInput): CompatFin
 }
 
 /**
- * Reports a server list that the user has put in a configuration file that is overwritten at startup. The list would be
- * gone at the second startup, so it cannot be used, and silently ignoring it would make the member run standalone. Call
- * this only if no setting provides a server list.
+ * Reports an error if the user has put a server list in a configuration file that is overwritten at startup. The list
+ * cannot be used, because it would be gone at the next startup. Ignoring it silently would make the member run
+ * standalone. Call this function only if no variable provides a server list.
  */
 export function findIgnoredServerList({ variables, readText }: TranslationInput): CompatFinding | undefined {
   for (const path of listOverwrittenConfigs(variables)) {
@@ -103,8 +110,9 @@ export function findIgnoredServerList({ variables, readText }: TranslationInput)
 }
 
 /**
- * Parses a zoo.cfg. Returns a description of the problem if the file exists but cannot be used, and undefined if it is missing or
- * was rendered by zk-entrypoint. Java reads the file as ISO-8859-1, so comments may contain any bytes.
+ * Parses a zoo.cfg into its entries. If the file exists but cannot be used, the result is a string that describes the
+ * problem. If the file is missing or was generated by zk-entrypoint, the result is undefined. Comments may contain any
+ * bytes, because Java reads the file as ISO-8859-1.
  */
 function parseZooCfg(file: FileText): Map<string, string> | string | undefined {
   if (!file.ok) return file.exists && file.problem;
@@ -118,22 +126,30 @@ function parseZooCfg(file: FileText): Map<string, string> | string | undefined {
   return isText ? keys : 'is not UTF-8 text';
 }
 
-function createUnreadableFinding(path: string, problem: string, contents = 'the server list'): CompatFinding {
+function createUnreadableFinding(
+  path: string,
+  problem: string,
+  neededFor = 'the server list',
+): CompatFinding {
   return {
     code: 'ZK-DIALECT-010',
     subject: path,
-    problem: `the file ${problem}, and it may be needed for ${contents}`,
+    problem: `the file ${problem}, and it may be needed for ${neededFor}`,
     remedy: `make it readable by the container's user (${advise({ kubernetes: 'defaultMode, fsGroup', docker: 'chmod on the host' })}), correct it, or remove the mount`,
   };
 }
 
-/** Matches the variables that are taken from java.env and zookeeper-env.sh. Each is a setting with the same name. */
-const SUPPORTED_VARIABLE = /^(JVMFLAGS|SERVER_JVMFLAGS|JMX(DISABLE|PORT|LOCALONLY|AUTH|SSL|LOG4J|HOSTNAME))$/;
+/**
+ * Matches the variables that zk-entrypoint reads from java.env and zookeeper-env.sh. Each of them is also a
+ * zk-entrypoint setting of the same name.
+ */
+const SUPPORTED_VARIABLE_PATTERN =
+  /^(JVMFLAGS|SERVER_JVMFLAGS|JMX(DISABLE|PORT|LOCALONLY|AUTH|SSL|LOG4J|HOSTNAME))$/;
 
 /**
- * Reads the files next to a mounted zoo.cfg, and warns about the parts that have no effect. ZooKeeper's scripts source
- * zookeeper-env.sh and java.env from that directory, and load the logging configuration from it because it comes first on the
- * class path (bin/zkEnv.sh, bin/zkServer.sh).
+ * Reads the JVM options from the files next to a mounted zoo.cfg, and warns about everything else in those files.
+ * ZooKeeper's own scripts source zookeeper-env.sh and java.env from that directory. They also put the directory first
+ * on the class path, so its logging configuration applies (bin/zkEnv.sh, bin/zkServer.sh).
  */
 function readAdjacentFiles(
   directory: string,
@@ -144,32 +160,33 @@ function readAdjacentFiles(
   for (const name of ['zookeeper-env.sh', 'java.env', 'logback.xml', 'log4j.properties']) {
     const path = `${directory}/${name}`;
     const file = readText(path);
-    const isShell = name.includes('env');
-    if (!file.ok && file.exists && isShell)
+    const isShellScript = name.includes('env');
+    if (!file.ok && file.exists && isShellScript)
       findings.push(createUnreadableFinding(path, file.problem, 'JVM flags'));
     if (!file.ok) continue;
-    const script = parseShellAssignments(isShell ? file.text : '', {
+    const script = parseShellAssignments(isShellScript ? file.text : '', {
       ...variables,
       ...Object.fromEntries(values),
     });
     for (const [key, value] of script.values) values.set(key, value);
-    const ignored = [...script.values.keys()].filter(
-      (key) => !SUPPORTED_VARIABLE.test(key) && key !== 'ZK_SERVER_HEAP',
+    const ignoredParts = [...script.values.keys()].filter(
+      (key) => !SUPPORTED_VARIABLE_PATTERN.test(key) && key !== 'ZK_SERVER_HEAP',
     );
-    if (!script.isFullyParsed) ignored.push('lines other than NAME=value');
-    if (!isShell || ignored.length > 0)
+    if (!script.isFullyParsed) ignoredParts.push('lines other than NAME=value');
+    if (!isShellScript || ignoredParts.length > 0)
       findings.push({
         code: 'ZK-DIALECT-011',
         subject: path,
-        problem: isShell
-          ? `only JVM options are read from this file, and these parts have no effect: ${ignored.join(', ')}`
+        problem: isShellScript
+          ? `only JVM options are read from this file, and these parts have no effect: ${ignoredParts.join(', ')}`
           : 'the file is not used, and logs go to standard output',
         remedy:
           'set what you need as environment variables (JVMFLAGS, SERVER_JVMFLAGS, ZK_HEAP_SIZE, ZK_LOG_LEVEL)',
       });
   }
-  const heap = values.get('ZK_SERVER_HEAP');
+  const heapSizeMiB = values.get('ZK_SERVER_HEAP');
   // As in zkEnv.sh, the heap size comes first, so that the other flags can override it.
-  if (heap) values.set('SERVER_JVMFLAGS', `-Xmx${heap}m ${values.get('SERVER_JVMFLAGS') ?? ''}`.trim());
-  return { envVariables: [...values].filter(([name]) => SUPPORTED_VARIABLE.test(name)), findings };
+  if (heapSizeMiB)
+    values.set('SERVER_JVMFLAGS', `-Xmx${heapSizeMiB}m ${values.get('SERVER_JVMFLAGS') ?? ''}`.trim());
+  return { envVariables: [...values].filter(([name]) => SUPPORTED_VARIABLE_PATTERN.test(name)), findings };
 }

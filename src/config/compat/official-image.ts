@@ -9,8 +9,8 @@ import {
 const splitOnSpaces = (text: string) => text.split(/\s+/).filter((item) => item !== '');
 
 /**
- * Translates ZOO_CFG_EXTRA, a space-separated list of zoo.cfg entries. An item without a value is probably the rest of a value
- * that contains a space, and the ZK_EXTRA_CONFIG parser rejects it.
+ * Translates ZOO_CFG_EXTRA, a space-separated list of `key=value` entries for zoo.cfg. If a value contains a space, its
+ * second half looks like a key without a value. The ZK_EXTRA_CONFIG parser later rejects such a key.
  */
 function translateExtraConfig(value: string): Translation {
   return {
@@ -21,7 +21,10 @@ function translateExtraConfig(value: string): Translation {
   };
 }
 
-/** Translates ZOO_SERVERS, a space-separated list of `server.N=host:2888:3888[:role][;[address:]port]`. An item without an id is rejected later. */
+/**
+ * Translates ZOO_SERVERS, a space-separated list of `server.N=host:2888:3888[:role][;[address:]port]`. An item without
+ * an id gets the invalid key `server.?`, so that the ZK_ENSEMBLE parser reports an error.
+ */
 function translateServers(list: string): Translation {
   return {
     assignments: splitOnSpaces(list).map((item) => {
@@ -31,7 +34,10 @@ function translateServers(list: string): Translation {
   };
 }
 
-/** The profile of the Docker Official Image `zookeeper`, based on its `docker-entrypoint.sh` and Dockerfile (3.9.4, 3.8.6). */
+/**
+ * Describes the variables of the Docker Official Image `zookeeper`. The source is the `docker-entrypoint.sh` and
+ * Dockerfile of its versions 3.9.4 and 3.8.6.
+ */
 export const officialImage: ImageProfile = {
   id: 'docker-library',
   displayName: 'official image',
@@ -52,7 +58,8 @@ export const officialImage: ImageProfile = {
     ZOO_MY_ID: 'ZK_MYID',
     ZOO_SERVERS: translateServers,
     ZOO_LOG_DIR: 'ZK_LOG_DIR',
-    // This variable only locates a mounted zoo.cfg. The rendered zoo.cfg is always written to ZK_CONF_DIR.
+    // ZOO_CONF_DIR sets nothing, and is used only to find a mounted zoo.cfg. zk-entrypoint always writes its own
+    // zoo.cfg to ZK_CONF_DIR.
     ZOO_CONF_DIR: {},
     ZOO_CFG_EXTRA: translateExtraConfig,
   },

@@ -4,21 +4,24 @@ import { type DirectoryInspector, IMAGE_DATA_DIRS, isKafkaVariable } from './det
 import type { ImageProfile } from './image-profile.ts';
 import { officialImage } from './official-image.ts';
 
-/** The profiles of all supported images. */
+/** The descriptions of all ZooKeeper images from which users can migrate without changing their variables. */
 export const imageProfiles: readonly ImageProfile[] = [bitnami, officialImage, confluent];
 
 /** A variable of another image that is set in the environment. */
 export interface ForeignVariable {
-  /** The name as it is set, which may end in `_FILE`. */
+  /** The variable name as it appears in the environment, which may end in `_FILE`. */
   readonly fullName: string;
   readonly value: string;
-  /** The name under which the profiles list the variable, without `_FILE`. */
+  /** The base name of the variable. For `ZOO_SERVERS_FILE`, which names a file with the value, it is `ZOO_SERVERS`. */
   readonly name: string;
   /** The ZooKeeper images (Bitnami's, Confluent's or the official one) that read this variable. */
   readonly profiles: readonly ImageProfile[];
 }
 
-/** Finds the profiles that know a variable: by its exact name, by its name without `_FILE`, or by their prefix for zoo.cfg keys. */
+/**
+ * Determines which ZooKeeper images read a variable. The lookup tries the exact name, then the name without `_FILE`,
+ * and then the prefix with which an image accepts any zoo.cfg key (ZOO_CFG_).
+ */
 export function classifyForeignVariable(fullName: string, value: string): ForeignVariable {
   for (const name of [fullName, fullName.replace(/_FILE$/, '')]) {
     const profiles = imageProfiles.filter(
@@ -32,41 +35,47 @@ export function classifyForeignVariable(fullName: string, value: string): Foreig
   return { fullName, value, name: fullName, profiles };
 }
 
-interface Detection {
+interface ImageDetectionResult {
   readonly profile?: ImageProfile | undefined;
-  /** If the variables belong to several images and none can be chosen, one identifying variable of each image. */
+  /**
+   * Empty unless the variables belong to several images and no image could be chosen. It then has one variable per
+   * image, as an example for the error message.
+   */
   readonly conflictingVariables: readonly ForeignVariable[];
 }
 
 /**
- * Detects which ZooKeeper image the variables were written for, from the variables that only one image supports. If all
- * variables are supported by several images, the format of the server list decides. Such shared variables have the same
- * meaning in every image.
+ * Detects which ZooKeeper image the variables were written for. A variable that only one image supports identifies that
+ * image. If there is no such variable, the format of the server list decides. Variables that several images support
+ * have the same meaning in each of them.
  */
 export function detectImageProfile(
   variables: readonly ForeignVariable[],
   inspector: DirectoryInspector = {},
-): Detection {
-  // Kafka's variables appear in many pods that have nothing to do with Confluent's image.
-  const recognized = variables.filter(
+): ImageDetectionResult {
+  // KAFKA_* variables do not identify Confluent's image, because many unrelated pods have them too.
+  const recognizedVariables = variables.filter(
     (variable) => variable.profiles.length > 0 && !isKafkaVariable(variable.fullName),
   );
-  if (recognized.length === 0) return { conflictingVariables: [] };
-  let identifying = findIdentifyingVariables(recognized);
-  // Bitnami's ALLOW_ANONYMOUS_LOGIN configures nothing, and is often copied into files for other images.
-  if (identifying.length > 1)
-    identifying = findIdentifyingVariables(
-      recognized.filter((variable) => !variable.fullName.startsWith('ALLOW_')),
+  if (recognizedVariables.length === 0) return { conflictingVariables: [] };
+  let identifyingVariables = findIdentifyingVariables(recognizedVariables);
+  // If several images match, try again without the ALLOW_* variables. Bitnami's ALLOW_ANONYMOUS_LOGIN configures
+  // nothing, and users often copy it into deployments of other images.
+  if (identifyingVariables.length > 1)
+    identifyingVariables = findIdentifyingVariables(
+      recognizedVariables.filter((variable) => !variable.fullName.startsWith('ALLOW_')),
     );
-  if (identifying.length === 0)
-    return { conflictingVariables: [], profile: detectByServerList(recognized)[0] ?? officialImage };
-  const candidates = identifying.flatMap((variable) => variable.profiles);
+  if (identifyingVariables.length === 0)
+    return { conflictingVariables: [], profile: detectByServerList(recognizedVariables)[0] ?? officialImage };
+  const candidates = identifyingVariables.flatMap((variable) => variable.profiles);
   const profile =
-    candidates.length === 1 ? candidates[0] : resolveMixedVariables(candidates, recognized, inspector);
-  return { conflictingVariables: profile === undefined ? identifying : [], profile };
+    candidates.length === 1
+      ? candidates[0]
+      : resolveMixedVariables(candidates, recognizedVariables, inspector);
+  return { conflictingVariables: profile === undefined ? identifyingVariables : [], profile };
 }
 
-/** Returns one variable for each image that proves that the settings are meant for it, because no other image reads the variable. */
+/** For each ZooKeeper image, returns the first of the given variables that only this image reads, if there is one. */
 function findIdentifyingVariables(variables: readonly ForeignVariable[]): ForeignVariable[] {
   return imageProfiles.flatMap(
     (profile) =>
@@ -74,7 +83,10 @@ function findIdentifyingVariables(variables: readonly ForeignVariable[]): Foreig
   );
 }
 
-/** Returns the images whose server lists are set. Two images read ZOO_SERVERS, each in its own format. */
+/**
+ * Returns the images that the server list variables belong to. Both Bitnami's image and the official image read
+ * ZOO_SERVERS, so the format of its value decides between them.
+ */
 function detectByServerList(variables: readonly ForeignVariable[]): ImageProfile[] {
   return variables.flatMap(({ name, value }) => {
     if (name === 'ZOOKEEPER_SERVERS') return confluent;
@@ -83,15 +95,19 @@ function detectByServerList(variables: readonly ForeignVariable[]): ImageProfile
   });
 }
 
-/** Matches variables that only restate the defaults of a standalone server, so that ignoring them changes nothing. */
-const RESTATES_DEFAULT =
+/**
+ * Matches a `NAME=value` pair that sets a variable to its default for a standalone server. Ignoring such a variable
+ * changes nothing.
+ */
+const DEFAULT_ASSIGNMENT_PATTERN =
   /^(ZOO(KEEPER)?_(MY|SERVER)_ID=1|(ZOOKEEPER_CLIENT_PORT|ZOO_PORT_NUMBER)=2181|ZOOKEEPER_TICK_TIME=2000|ALLOW_\w+=.*)$/;
 
 /**
- * Chooses one image when the variables belong to several, which happens when users copy from different examples. The
- * mount path of the data volume and the format of the server list are considered first, and nothing is chosen if they
- * contradict each other. If neither indicates an image, the result is the image that supports all the variables, apart
- * from those that only restate a default.
+ * Chooses one image when variables of several images are set, which happens when users copy from different examples.
+ *
+ * The mount path of the data volume and the format of the server list are considered first. If they point to different
+ * images, the result is undefined. If neither points to an image, the result is the image that supports every variable
+ * with a non-default value.
  */
 function resolveMixedVariables(
   candidates: readonly ImageProfile[],
@@ -101,8 +117,10 @@ function resolveMixedVariables(
   const profilesWithMountedVolume = candidates.filter(({ id }) => isMounted?.(IMAGE_DATA_DIRS[id].data));
   const indicatedProfiles = [...new Set([...profilesWithMountedVolume, ...detectByServerList(variables)])];
   if (indicatedProfiles.length > 0) return indicatedProfiles.length === 1 ? indicatedProfiles[0] : undefined;
-  const effective = variables.filter(
-    (variable) => !RESTATES_DEFAULT.test(`${variable.fullName}=${variable.value}`),
+  const nonDefaultVariables = variables.filter(
+    (variable) => !DEFAULT_ASSIGNMENT_PATTERN.test(`${variable.fullName}=${variable.value}`),
   );
-  return candidates.find((profile) => effective.every((variable) => variable.profiles.includes(profile)));
+  return candidates.find((profile) =>
+    nonDefaultVariables.every((variable) => variable.profiles.includes(profile)),
+  );
 }

@@ -18,41 +18,48 @@ interface TranslationContext {
   readonly profile: ImageProfile;
   readonly config: MountedConfig | undefined;
   /** True if ZK_REPLICAS defines the members. A server list in a variable such as ZOO_SERVERS is then ignored. */
-  readonly hasReplicas: boolean;
+  readonly usesZkReplicas: boolean;
   readonly variables: Variables;
 }
 
 type ServerEntry = readonly [key: string, value: RawValue];
 
-/** Translates the variables of one image, and then its mounted zoo.cfg. If two of them set the same target, the later one wins. */
+/**
+ * Translates the variables of another ZooKeeper image, and then the entries of a mounted zoo.cfg. If a zoo.cfg key or a
+ * setting is assigned twice, the later assignment wins.
+ */
 export function translateVariables(
   imageVariables: ReadonlyMap<string, RawValue>,
-  { profile, config, hasReplicas, variables }: TranslationContext,
+  { profile, config, usesZkReplicas, variables }: TranslationContext,
 ): { readonly values: TranslatedValues; readonly findings: readonly CompatFinding[] } {
   const findings: CompatFinding[] = [];
   const values: TranslatedValues = new Map();
   const servers: ServerEntry[] = [];
-  const assign = (assignments: readonly Assignment[], origin: Origin) => {
+  const applyAssignments = (assignments: readonly Assignment[], origin: Origin) => {
     for (const [target, text] of assignments) {
       if (text === undefined || (text === '' && target.startsWith('ZK_'))) continue;
       const value = { text, origin };
-      const earlierFlags = target === 'SERVER_JVMFLAGS' ? values.get(target) : undefined;
+      const earlierJvmFlags = target === 'SERVER_JVMFLAGS' ? values.get(target) : undefined;
       if (target.startsWith('server.')) servers.push([target, value]);
-      else values.set(target, earlierFlags ? joinValues([earlierFlags, value], ' ') : value);
+      else values.set(target, earlierJvmFlags ? joinValues([earlierJvmFlags, value], ' ') : value);
     }
   };
 
   for (const [name, { text, origin }] of sortByRuleOrder(imageVariables, profile)) {
-    // A variable without a rule has the profile's prefix, and the rest of its name is a zoo.cfg key.
+    // A variable without its own translation has the form ZOO_CFG_key. The part after the prefix is the zoo.cfg key,
+    // with underscores instead of dots.
     const rule = profile.rules[name] ?? name.slice(profile.prefix?.length).replaceAll('_', '.');
     const result =
       typeof rule === 'function' ? rule(text, (variable) => imageVariables.get(variable)?.text) : rule;
     const { assignments = [], behaviorChange }: Translation =
       typeof result === 'string' ? { assignments: [[result, text]] } : result;
-    // If a zoo.cfg is mounted, the other images ignore the variables that set zoo.cfg keys, but still read those for
-    // the server id, the heap and logging. Targets in uppercase are of the second kind.
-    const effective = assignments.filter(([target]) => config === undefined || /^[A-Z0-9_]+$/.test(target));
-    if (effective.length < assignments.length)
+    // If a zoo.cfg is mounted, the other images ignore every variable that sets a zoo.cfg key. They still read the
+    // variables for the server id, the heap size and logging. Those are translated to uppercase names such as ZK_MYID,
+    // so only assignments to uppercase names are kept.
+    const effectiveAssignments = assignments.filter(
+      ([target]) => config === undefined || /^[A-Z0-9_]+$/.test(target),
+    );
+    if (effectiveAssignments.length < assignments.length)
       findings.push({
         code: 'ZK-DIALECT-005',
         subject: name,
@@ -61,16 +68,16 @@ export function translateVariables(
       });
     else if (behaviorChange !== undefined)
       findings.push({ code: 'ZK-DIALECT-005', subject: name, ...behaviorChange });
-    assign(effective, origin);
+    applyAssignments(effectiveAssignments, origin);
   }
   if (config !== undefined) {
-    assign(config.keys, { kind: 'foreign', label: `${config.path} (mounted)` });
-    assign(config.envVariables, { kind: 'foreign', label: `the files next to ${config.path}` });
+    applyAssignments(config.keys, { kind: 'foreign', label: `${config.path} (mounted)` });
+    applyAssignments(config.envVariables, { kind: 'foreign', label: `the files next to ${config.path}` });
     findings.push(...config.findings);
   }
 
   const serverListOrigin = servers[0]?.[1].origin;
-  if (serverListOrigin !== undefined && hasReplicas)
+  if (serverListOrigin !== undefined && usesZkReplicas)
     findings.push({
       code: 'ZK-DIALECT-002',
       subject: 'ZK_REPLICAS',
@@ -82,15 +89,22 @@ export function translateVariables(
   findings.push(...dropUnknownCommands(values));
   // Determine whether the other image would open a plaintext client port by default. Bitnami's image always does. The
   // official image does so only if the user has set no server list.
-  const hasDefaultPort =
+  const hasDefaultPlaintextPort =
     config === undefined &&
     (profile.id === 'bitnami' || (profile.id === 'docker-library' && serverListOrigin === undefined));
-  const hasListedPort = hasReplicas && servers.some(([, { text }]) => /;.*\d$/.test(text));
-  setClientTlsMode(values, hasListedPort ? 'explicit' : hasDefaultPort ? 'default' : undefined, variables);
+  const hasClientPortInServerList = usesZkReplicas && servers.some(([, { text }]) => /;.*\d$/.test(text));
+  setClientTlsMode(
+    values,
+    hasClientPortInServerList ? 'explicit' : hasDefaultPlaintextPort ? 'default' : undefined,
+    variables,
+  );
   return { values, findings };
 }
 
-/** Sorts variables in the order in which the image applies them. Variables without a rule come last, in their original order. */
+/**
+ * Sorts variables in the order in which the original image applies them. Variables that set an arbitrary zoo.cfg key
+ * (ZOO_CFG_*) come last, and keep their relative order.
+ */
 function sortByRuleOrder(
   variables: ReadonlyMap<string, RawValue>,
   profile: ImageProfile,
@@ -100,7 +114,10 @@ function sortByRuleOrder(
   return [...variables].toSorted(([a], [b]) => getPosition(a) - getPosition(b));
 }
 
-/** Removes unknown four-letter commands from the whitelist. ZooKeeper ignores them, so they must not prevent startup here. */
+/**
+ * Removes unknown four-letter commands from `4lw.commands.whitelist`, and warns about them. ZooKeeper ignores unknown
+ * commands, so they must not prevent zk-entrypoint from starting.
+ */
 function dropUnknownCommands(values: TranslatedValues): CompatFinding[] {
   const key = '4lw.commands.whitelist';
   const whitelist = values.get(key);
@@ -121,29 +138,38 @@ function dropUnknownCommands(values: TranslatedValues): CompatFinding[] {
   ];
 }
 
-/** Merges admin.enableServer and admin.serverPort into one port, because ZK_ADMIN_PORT disables the AdminServer with 0. */
+/**
+ * Combines admin.enableServer and admin.serverPort into a single port value. zk-entrypoint has only the setting
+ * ZK_ADMIN_PORT for both, where 0 disables the AdminServer.
+ */
 function mergeAdminServerKeys(values: TranslatedValues): void {
-  const enabled = values.get('admin.enableServer');
-  if (enabled === undefined) return;
+  const enableServerValue = values.get('admin.enableServer');
+  if (enableServerValue === undefined) return;
   values.delete('admin.enableServer');
-  if (!/^true$/i.test(enabled.text)) values.set('admin.serverPort', { ...enabled, text: '0' });
-  else if (!values.has('admin.serverPort')) values.set('admin.serverPort', { ...enabled, text: '8080' });
+  if (!/^true$/i.test(enableServerValue.text))
+    values.set('admin.serverPort', { ...enableServerValue, text: '0' });
+  else if (!values.has('admin.serverPort'))
+    values.set('admin.serverPort', { ...enableServerValue, text: '8080' });
 }
 
-/** Sets ZK_ENSEMBLE from `server.N` entries, and takes the client address and port from the `;address:port` of this member's entry. */
+/**
+ * Sets ZK_ENSEMBLE from `server.N` entries. If this member's entry ends in `;address:port`, the client address and
+ * client port are taken from there.
+ */
 function addServerList(values: TranslatedValues, servers: readonly ServerEntry[], origin: Origin): void {
   const entries = servers.map(([key, { text }]) => {
-    const [, address = text, client = ''] = /^([^;]*);((?:.+:)?\d+)$/.exec(text) ?? [];
-    return { key, address, client, clientPort: client.replace(/.*:/, '') };
+    const [, address = text, clientEndpoint = ''] = /^([^;]*);((?:.+:)?\d+)$/.exec(text) ?? [];
+    return { key, address, clientEndpoint, clientPort: clientEndpoint.replace(/.*:/, '') };
   });
-  // Members need to know each other's client ports only if they differ.
+  // Client ports are included in ZK_ENSEMBLE only if they differ. By default, a member assumes that its peers have the
+  // same client port as itself.
   const hasDifferentPorts = new Set(entries.map(({ clientPort }) => clientPort)).size > 1;
-  const items = entries.map(({ key, address, clientPort }) =>
+  const serverListItems = entries.map(({ key, address, clientPort }) =>
     hasDifferentPorts && clientPort ? `${key}=${address};${clientPort}` : `${key}=${address}`,
   );
-  values.set('ZK_ENSEMBLE', { text: items.join(';'), origin });
+  values.set('ZK_ENSEMBLE', { text: serverListItems.join(';'), origin });
   const localEntry = entries.find(({ key }) => key === `server.${values.get('ZK_MYID')?.text ?? 1}`);
-  const [, address, port] = /^(?:(.+):)?(\d+)$/.exec((localEntry ?? entries[0])?.client ?? '') ?? [];
+  const [, address, port] = /^(?:(.+):)?(\d+)$/.exec((localEntry ?? entries[0])?.clientEndpoint ?? '') ?? [];
   if (port !== undefined) values.set('clientPort', { text: port, origin });
   if (address !== undefined && !/^(0\.0\.0\.0|\[?::\]?)$/.test(address))
     values.set('clientPortAddress', { text: address, origin });

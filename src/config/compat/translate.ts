@@ -23,74 +23,82 @@ import {
 import { translateVariables } from './translate-variables.ts';
 
 interface TranslationResult {
-  /** The translated values. A setting's own variable takes precedence over them. */
+  /** The translated values. If the user also sets the corresponding ZK_* variable, that variable takes precedence. */
   readonly values: TranslatedValues;
   readonly findings: readonly CompatFinding[];
 }
 
-/** Detects which image the deployment was written for, translates its variables, files and paths, and reports what differs. */
+/**
+ * Detects which ZooKeeper image the deployment was written for, and translates the variables, files and paths of that
+ * image to zk-entrypoint settings. It also reports everything that is ignored or behaves differently.
+ */
 export function translateImageConfig(input: TranslationInput): TranslationResult {
   const { from, variables } = input;
-  const hasReplicas = isVariableSet('ZK_REPLICAS', variables) && !isVariableSet('ZK_ENSEMBLE', variables);
-  const hasNativeServerList = hasReplicas || isVariableSet('ZK_ENSEMBLE', variables);
+  const usesZkReplicas = isVariableSet('ZK_REPLICAS', variables) && !isVariableSet('ZK_ENSEMBLE', variables);
+  const hasReplicasOrEnsemble = usesZkReplicas || isVariableSet('ZK_ENSEMBLE', variables);
   const foreignVariables = input.foreignVariables.map(([name, value]) =>
     classifyForeignVariable(name, value),
   );
-  const detection = detectImageProfile(foreignVariables, hasNativeServerList ? {} : input.inspector);
-  const isMixed = from === undefined && detection.conflictingVariables.length > 1;
-  const findings = isMixed
-    ? [createMixedImagesFinding(detection.conflictingVariables, hasNativeServerList)]
+  const detection = detectImageProfile(foreignVariables, hasReplicasOrEnsemble ? {} : input.inspector);
+  const hasMixedImages = from === undefined && detection.conflictingVariables.length > 1;
+  const findings = hasMixedImages
+    ? [createMixedImagesFinding(detection.conflictingVariables, hasReplicasOrEnsemble)]
     : [];
-  if (isMixed && !hasNativeServerList) return { values: new Map(), findings };
-  const config = readMountedConfig(input, hasNativeServerList);
-  if (config !== undefined && 'code' in config) return { values: new Map(), findings: [config] };
+  if (hasMixedImages && !hasReplicasOrEnsemble) return { values: new Map(), findings };
+  const mountedConfig = readMountedConfig(input, hasReplicasOrEnsemble);
+  if (mountedConfig !== undefined && 'code' in mountedConfig)
+    return { values: new Map(), findings: [mountedConfig] };
 
   const findProfile = (id: ImageProfile['id'] | undefined) =>
     imageProfiles.find((candidate) => candidate.id === id);
-  const profile = findProfile(from) ?? detection.profile ?? findProfile(config?.id);
+  const profile = findProfile(from) ?? detection.profile ?? findProfile(mountedConfig?.id);
   const imageVariables = readImageVariables(
-    isMixed ? [] : foreignVariables,
-    { profile, hasNativeServerList },
+    hasMixedImages ? [] : foreignVariables,
+    { profile, hasReplicasOrEnsemble },
     input,
   );
   const translated =
-    profile && translateVariables(imageVariables.values, { profile, config, hasReplicas, variables });
+    profile &&
+    translateVariables(imageVariables.values, { profile, config: mountedConfig, usesZkReplicas, variables });
   const values: TranslatedValues = translated?.values ?? new Map();
   findings.push(
     ...imageVariables.findings,
     ...(translated?.findings ?? []),
     ...resolveDataDirs(values, profile, input),
   );
-  resolveWritableDirs(values, { profile, configPath: config?.path }, input);
+  resolveWritableDirs(values, { profile, configPath: mountedConfig?.path }, input);
 
-  if (!hasNativeServerList && !values.has('ZK_ENSEMBLE')) {
-    const ignoredList = findIgnoredServerList(input);
-    // Even without any variables, the path of the volume can identify the image.
+  if (!hasReplicasOrEnsemble && !values.has('ZK_ENSEMBLE')) {
+    const ignoredServerListFinding = findIgnoredServerList(input);
+    // Even if no variable identifies the previous ZooKeeper image, the path of the data volume can identify it.
     const dataDir = values.get('dataDir')?.text;
-    const hasProfile =
+    const isSupportedImage =
       profile !== undefined || imageProfiles.some(({ id }) => IMAGE_DATA_DIRS[id].data === dataDir);
-    const isOtherImage = FOREIGN_DATA_DIRS.includes(dataDir ?? '') || isUnconfigured(input);
-    if (ignoredList !== undefined) findings.push(ignoredList);
+    const looksLikeOtherImage = FOREIGN_DATA_DIRS.includes(dataDir ?? '') || reliesOnImageDefaults(input);
+    if (ignoredServerListFinding !== undefined) findings.push(ignoredServerListFinding);
     // The other ZooKeeper images run a standalone server if no server list is set, so zk-entrypoint does the same.
-    else if (hasProfile || (isOtherImage && !suggestsEnsemble(variables))) {
-      const localEntry = `server.${values.get('ZK_MYID')?.text ?? 1}=0.0.0.0`;
-      values.set('ZK_ENSEMBLE', createForeignValue(localEntry, 'no server list, so standalone'));
+    else if (isSupportedImage || (looksLikeOtherImage && !suggestsEnsemble(variables))) {
+      const standaloneEntry = `server.${values.get('ZK_MYID')?.text ?? 1}=0.0.0.0`;
+      values.set('ZK_ENSEMBLE', createForeignValue(standaloneEntry, 'no server list, so standalone'));
     }
   }
   return { values, findings };
 }
 
-/** Reads the values of the variables that the profile supports, including `_FILE` variables, and reports the others. */
+/**
+ * Reads the values of the variables that the detected image supports, including those in the `NAME_FILE` form. Each
+ * variable that the image does not support gets a warning.
+ */
 function readImageVariables(
   variables: readonly ForeignVariable[],
-  { profile, hasNativeServerList }: { profile: ImageProfile | undefined; hasNativeServerList: boolean },
+  { profile, hasReplicasOrEnsemble }: { profile: ImageProfile | undefined; hasReplicasOrEnsemble: boolean },
   { readText }: TranslationInput,
 ): { values: TranslatedValues; findings: CompatFinding[] } {
   const values: TranslatedValues = new Map();
   const findings: CompatFinding[] = [];
   for (const variable of variables) {
     const { fullName, value, name } = variable;
-    // Kafka's variables apply only to Confluent's image.
+    // Skip KAFKA_* variables unless the user is migrating from Confluent's image, the only one that reads them.
     if (isKafkaVariable(fullName) && profile?.id !== 'confluent') continue;
     if (profile === undefined || !variable.profiles.includes(profile) || name in profile.ignoredVariables) {
       findings.push(createIgnoredVariableFinding(variable, profile));
@@ -104,7 +112,7 @@ function readImageVariables(
         findings.push({
           // If ZK_REPLICAS or ZK_ENSEMBLE is set, the deployment has been migrated to zk-entrypoint. The other image's
           // variable is then probably left over, so an unreadable file is only a warning.
-          code: hasNativeServerList ? 'ZK-DIALECT-002' : 'ZK-SETTING-003',
+          code: hasReplicasOrEnsemble ? 'ZK-DIALECT-002' : 'ZK-SETTING-003',
           subject: fullName,
           problem: `${value} ${file.problem}`,
           remedy: 'mount a valid file at that path, or correct the path',
@@ -117,10 +125,10 @@ function readImageVariables(
 }
 
 /**
- * Checks whether the container relies on the defaults of the replaced image, as `docker run zookeeper` does. Such a
- * container has no ZK_* settings, and no data volume at an unknown path.
+ * Checks whether the container relies entirely on the defaults of the image that zk-entrypoint replaces, as `docker run
+ * zookeeper` does. The user has then set no ZK_* variable, and has mounted no data volume at an unrecognized path.
  */
-function isUnconfigured({ isDropIn, variables, inspector }: TranslationInput): boolean {
+function reliesOnImageDefaults({ isDropIn, variables, inspector }: TranslationInput): boolean {
   if (!isDropIn) return false;
   const isSetByImage = (name: string) =>
     /^ZK_(HOME|USER|SERVER_HEAP|ZOO_CFG)$/.test(name) || isUnsetOrDefault(name, variables);
@@ -131,7 +139,10 @@ function isUnconfigured({ isDropIn, variables, inspector }: TranslationInput): b
   );
 }
 
-/** Checks whether the variables of an unknown image describe an ensemble: Debezium's SERVER_COUNT, or anything like a server list. */
+/**
+ * Checks whether the environment suggests a multi-member ensemble, although the previous image was not recognized. The
+ * signs are a SERVER_COUNT above 1 (Debezium's image), or any value that contains two ports, as in `host:2888:3888`.
+ */
 function suggestsEnsemble(variables: TranslationInput['variables']): boolean {
   return (
     Number(variables['SERVER_COUNT']) > 1 ||
@@ -140,20 +151,20 @@ function suggestsEnsemble(variables: TranslationInput['variables']): boolean {
 }
 
 /**
- * Reports that the variables belong to several different ZooKeeper images. If ZK_REPLICAS or ZK_ENSEMBLE is set, they
- * are left over from before a migration, so the finding is only a warning.
+ * Reports that variables of several different ZooKeeper images are set. This is normally an error. If ZK_REPLICAS or
+ * ZK_ENSEMBLE is set, it is only a warning, because the variables are then leftovers from before the migration.
  */
 function createMixedImagesFinding(
   variables: readonly ForeignVariable[],
-  hasNativeServerList: boolean,
+  hasReplicasOrEnsemble: boolean,
 ): CompatFinding {
-  const clauses = variables.map(
+  const variableDescriptions = variables.map(
     (variable) => `${variable.fullName} belongs to the ${variable.profiles[0]?.displayName}`,
   );
   return {
-    code: hasNativeServerList ? 'ZK-DIALECT-002' : 'ZK-DIALECT-001',
+    code: hasReplicasOrEnsemble ? 'ZK-DIALECT-002' : 'ZK-DIALECT-001',
     subject: variables.map((variable) => variable.fullName).join(', '),
-    problem: `${clauses.join(' and ')}, so the source image is ambiguous and none of its variables is applied`,
+    problem: `${variableDescriptions.join(' and ')}, so the source image is ambiguous and none of its variables is applied`,
     remedy: 'remove the variables that your previous image did not read',
   };
 }

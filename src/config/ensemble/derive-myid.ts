@@ -15,14 +15,15 @@ import {
   splitHostName,
 } from './member.ts';
 
-/** What the machine reports about its own identity. */
+/** The host name and domain of the machine or container, from which the server id is derived. */
 export interface HostIdentity {
   /** The output of `hostname`, or the value of --hostname. It may be fully qualified. */
   readonly hostName: string;
   /** The domain from the hosts file or the resolver, if any. */
   readonly domain: string | undefined;
   /**
-   * True if the name may be that of a StatefulSet pod. Other host names can end in a number by chance (ip-10-0-0-12).
+   * True if the host may be a StatefulSet pod, so that a number at the end of its name is an ordinal. Other host names
+   * can end in a number by chance, such as ip-10-0-0-12.
    */
   readonly isPod: boolean;
   /** Reads the server id stored on the volume. It is used only if nothing else determines the id. */
@@ -40,7 +41,7 @@ export interface IdentityResult {
  */
 export function deriveEnsemble(settings: Settings, host: HostIdentity): IdentityResult {
   if (settings.replicas === undefined && settings.ensemble === undefined) {
-    const noMembers = createFinding('ZK-SETTING-006', {
+    const missingServerListFinding = createFinding('ZK-SETTING-006', {
       subject: 'ZK_REPLICAS',
       problem: 'the variable is not set, and neither is ZK_ENSEMBLE',
       remedy: advise({
@@ -48,25 +49,34 @@ export function deriveEnsemble(settings: Settings, host: HostIdentity): Identity
         docker: `set ZK_REPLICAS=1 for a standalone server (with ZK_DATA_DIR and ZK_DATA_LOG_DIR on a mounted volume), or for an ensemble set ZK_MYID and ${COMPOSE_SERVER_LIST_EXAMPLE}`,
       }),
     });
-    return { ensemble: undefined, findings: [noMembers] };
+    return { ensemble: undefined, findings: [missingServerListFinding] };
   }
   const { observerOf, peerType } = settings;
   const localName = resolveLocalName(settings, host);
-  const standalone = resolveStandaloneServer(settings, localName, host);
-  const listed = standalone === undefined ? buildServerList(settings, localName, host.isPod) : [standalone];
-  const self =
-    standalone ??
-    resolveLocalMember(settings, localName, { listed, idOnVolume: () => host.readIdFromVolume?.() });
-  const member = 'code' in self ? undefined : self;
+  const standaloneMember = resolveStandaloneServer(settings, localName, host);
+  const listedMembers =
+    standaloneMember === undefined ? buildServerList(settings, localName, host.isPod) : [standaloneMember];
+  const memberOrFinding =
+    standaloneMember ??
+    resolveLocalMember(settings, localName, {
+      listedMembers,
+      readIdFromVolume: () => host.readIdFromVolume?.(),
+    });
+  const member = 'code' in memberOrFinding ? undefined : memberOrFinding;
   // A member that joins an existing ensemble is not in the configured server list, so it is appended to the list.
-  const isJoining = member !== undefined && !listed.includes(member);
-  const members = isJoining ? [...listed, member] : listed;
-  // Without an id or an ordinal, the generated server list is meaningless and is not validated.
+  const isJoining = member !== undefined && !listedMembers.includes(member);
+  const members = isJoining ? [...listedMembers, member] : listedMembers;
+  // If this host has neither an id nor an ordinal, the server list generated from ZK_REPLICAS is meaningless. It is not
+  // validated, because that would only add misleading errors.
   const isUnidentified =
     member === undefined && settings.ensemble === undefined && parsePodOrdinal(localName.name) === undefined;
   const findings = [
-    ...(isUnidentified ? [] : checkServerList(settings, listed)),
-    ...('code' in self ? [self] : isJoining ? [] : checkPeerType(settings, self)),
+    ...(isUnidentified ? [] : checkServerList(settings, listedMembers)),
+    ...('code' in memberOrFinding
+      ? [memberOrFinding]
+      : isJoining
+        ? []
+        : checkPeerType(settings, memberOrFinding)),
     ...checkDomain(settings, host, { localName, members }),
   ];
   if (member === undefined || hasErrors(findings)) return { ensemble: undefined, findings };
@@ -81,19 +91,20 @@ export function deriveEnsemble(settings: Settings, host: HostIdentity): Identity
 }
 
 /**
- * Resolves this member's name and domain. POD_NAME overrides the host name, and the host's domain applies only if
- * both names match.
+ * Determines this member's short name and DNS domain. If POD_NAME is set, it is used instead of the host name. The
+ * host's domain is used only if the member's name equals the host name.
  */
 function resolveLocalName({ podName, domain }: Settings, host: HostIdentity): LocalName {
-  const machine = splitHostName(host.hostName);
-  const localName = podName === undefined ? machine : parsePodName(podName);
-  const machineDomain = localName.name === machine.name ? (machine.domain ?? host.domain) : undefined;
-  return { name: localName.name, domain: domain ?? localName.domain ?? machineDomain };
+  const parsedHostName = splitHostName(host.hostName);
+  const localName = podName === undefined ? parsedHostName : parsePodName(podName);
+  const hostDomain =
+    localName.name === parsedHostName.name ? (parsedHostName.domain ?? host.domain) : undefined;
+  return { name: localName.name, domain: domain ?? localName.domain ?? hostDomain };
 }
 
 /**
- * Parses POD_NAME. A pod name can contain dots, so it counts as fully qualified only if its first label, and not its
- * last, ends in an ordinal.
+ * Splits POD_NAME into a name and a domain. A plain pod name can contain dots too, as in `my.zk-0`. The value is
+ * therefore split only if the ordinal is in its first label and not at its end, as in `zk-0.zk-headless`.
  */
 function parsePodName(podName: string): LocalName {
   const qualifiedName = splitHostName(podName);
@@ -103,10 +114,12 @@ function parsePodName(podName: string): LocalName {
 }
 
 /**
- * Returns the member entry for a standalone server (ZK_REPLICAS=1) whose id cannot be derived from its name, and
- * undefined in all other cases. Such a server keeps the id that is stored on its volume, or else gets the lowest id. A
- * StatefulSet pod is excluded and always gets its id from its ordinal. Otherwise, if ZK_REPLICAS=1 were set by mistake,
- * three pods would run as three separate ensembles.
+ * Returns the server list entry for a standalone server (ZK_REPLICAS=1) whose id cannot be derived from its name. Such
+ * a server keeps the id that is stored on its volume, or else gets the lowest id. In all other cases, the result is
+ * undefined.
+ *
+ * A StatefulSet pod never gets an entry here, and always takes its id from its ordinal. Otherwise, three pods with
+ * ZK_REPLICAS=1 set by mistake would run as three separate ensembles.
  */
 function resolveStandaloneServer(
   settings: Settings,
@@ -114,8 +127,8 @@ function resolveStandaloneServer(
   host: HostIdentity,
 ): Member | undefined {
   const { ensemble, membership, myid, observerOf, ordinalsStart, replicas } = settings;
-  const isExplicit = ensemble !== undefined || myid !== undefined || observerOf !== undefined;
-  if (replicas !== 1 || isExplicit || membership === 'dynamic') return undefined;
+  const hasExplicitIdentity = ensemble !== undefined || myid !== undefined || observerOf !== undefined;
+  if (replicas !== 1 || hasExplicitIdentity || membership === 'dynamic') return undefined;
   const { ordinal } = parsePodOrdinal(localName.name) ?? {};
   // A number up to 255 at the end of a pod name is a StatefulSet ordinal. The random suffix of a Deployment's pod can
   // be numeric too, but it has five digits.
@@ -134,28 +147,31 @@ function* checkPeerType({ peerType }: Settings, { id, role }: Member): Generator
     });
 }
 
-/** Reports member names that peers could not resolve, because the domain is unknown. */
+/**
+ * Reports an error if the server list has short host names and their DNS domain is unknown. The members could then not
+ * resolve each other.
+ */
 function* checkDomain(
   { ensemble = [], podName }: Settings,
   { hostName }: HostIdentity,
   { localName, members }: { localName: LocalName; members: readonly Member[] },
 ): Generator<Finding> {
-  // The host names of entries with explicit ids are used as written.
+  // If the entries have explicit ids (`server.1=zk1`), their host names are used as written, so no domain is needed.
   const hasExplicitIds = ensemble.some(({ id }) => id !== undefined);
   if (members.length < 2 || localName.domain !== undefined || hasExplicitIds) return;
   if (!members.some(({ host }) => needsDomain(host))) return;
-  const [first] = ensemble;
-  const isOtherHost = podName !== undefined && podName !== splitHostName(hostName).name;
+  const [firstEntry] = ensemble;
+  const podNameDiffersFromHost = podName !== undefined && podName !== splitHostName(hostName).name;
   yield createFinding('ZK-IDENTITY-003', {
     subject: 'ZK_DOMAIN',
-    problem: `the variable is not set and the host ${hostName} ${isOtherHost ? `is not ${podName}` : 'has no domain'}, so peers could not resolve the short name ${localName.name}`,
+    problem: `the variable is not set and the host ${hostName} ${podNameDiffersFromHost ? `is not ${podName}` : 'has no domain'}, so peers could not resolve the short name ${localName.name}`,
     remedy:
-      first === undefined
+      firstEntry === undefined
         ? advise({
             kubernetes:
               'set serviceName in the StatefulSet, or ZK_DOMAIN=zk-headless.default.svc.cluster.local',
             docker: `replace ZK_REPLICAS with a list of the service names, as in ${COMPOSE_SERVER_LIST_EXAMPLE}`,
           })
-        : `set ZK_DOMAIN, or list the members with their ids, as in server.1=${first.host}, if the short names resolve (Docker Compose)`,
+        : `set ZK_DOMAIN, or list the members with their ids, as in server.1=${firstEntry.host}, if the short names resolve (Docker Compose)`,
   });
 }

@@ -7,11 +7,11 @@ export interface CommittedConfiguration {
   /** The zxid of the reconfig that created the configuration. A newer configuration has a higher version. */
   readonly version: bigint;
   readonly members: readonly Member[];
-  /** True if it was read from a zoo.cfg.dynamic file on the volume, rather than learned from peers. */
+  /** True if the configuration was read from a zoo.cfg.dynamic file on the volume, and not learned from peers. */
   readonly isOnVolume?: boolean;
   /**
-   * True if the parsed server lines included client ports. The server is never started directly from a file with client
-   * ports, because the client port is set in zoo.cfg.
+   * True if the `server.N` lines of this configuration include client ports. zk-entrypoint never passes such a file to
+   * ZooKeeper unchanged, because it sets the client port in zoo.cfg.
    */
   readonly hasClientPorts?: true;
 }
@@ -22,20 +22,22 @@ export type DynamicConfigParseResult =
   | { readonly kind: 'read'; readonly configuration: CommittedConfiguration }
   | { readonly kind: 'invalid'; readonly line: string; readonly configuration?: undefined };
 
-const SERVER_LINE = /^server\.(\d+)\s*=\s*(.+)$/;
-const VERSION_LINE = /^version\s*=\s*([0-9a-f]+)$/i;
+const SERVER_LINE_PATTERN = /^server\.(\d+)\s*=\s*(.+)$/;
+const VERSION_LINE_PATTERN = /^version\s*=\s*([0-9a-f]+)$/i;
 
 /**
- * Matches `host:2888:3888[:role][;[address:]clientPort]`. QuorumServer.toString always writes the role, and IPv6 in
- * brackets.
+ * Matches the value of a `server.N` line: `host:2888:3888[:role][;[address:]clientPort]`. When ZooKeeper writes such a
+ * line, it always includes the role and puts IPv6 addresses in brackets (QuorumServer.toString).
  */
-const SERVER_SPEC = /^(\[[0-9a-fA-F:.]+\]|[^:;|[\]]+):(\d+):(\d+)(?::(participant|observer))?(?:;\S+)?$/;
+const SERVER_ADDRESS_PATTERN =
+  /^(\[[0-9a-fA-F:.]+\]|[^:;|[\]]+):(\d+):(\d+)(?::(participant|observer))?(?:;\S+)?$/;
 
 /**
- * Parses the `/zookeeper/config` znode or a dynamic configuration file. The version of a file is only in its name, so
- * the caller passes it as `fileVersion` (QuorumPeerConfig.getVersionFromFilename). Members with several addresses are
- * not supported. Groups and weights are not supported either, because ZooKeeper has no incremental reconfig for them,
- * and their quorums are not simple majorities (QuorumMaj).
+ * Parses the `/zookeeper/config` znode or a dynamic configuration file. A file has its version only in its file name,
+ * so the caller passes that as `fileVersion` (QuorumPeerConfig.getVersionFromFilename).
+ *
+ * Members with several addresses are not supported. Neither are groups and weights: ZooKeeper has no incremental
+ * reconfig for them, and their quorums are not simple majorities (QuorumMaj).
  */
 export function parseDynamicConfig(text: string, fileVersion?: bigint): DynamicConfigParseResult {
   const lines = text
@@ -45,19 +47,19 @@ export function parseDynamicConfig(text: string, fileVersion?: bigint): DynamicC
   let version = fileVersion;
   const members = new Map<number, Member>();
   for (const line of lines) {
-    const versionText = VERSION_LINE.exec(line)?.[1];
+    const versionText = VERSION_LINE_PATTERN.exec(line)?.[1];
     const member = parseServerLine(line);
     if (versionText !== undefined) version = BigInt(`0x${versionText}`);
     else if (member !== undefined && !members.has(member.id)) members.set(member.id, member);
     else return { kind: 'invalid', line };
   }
   if (version === undefined || members.size === 0) return { kind: 'invalid', line: lines.at(-1) ?? '' };
-  const sorted = [...members.values()].sort((a, b) => a.id - b.id);
-  const ports = text.includes(';') ? ({ hasClientPorts: true } as const) : {};
-  return { kind: 'read', configuration: { version, members: sorted, ...ports } };
+  const sortedMembers = [...members.values()].sort((a, b) => a.id - b.id);
+  const clientPortsField = text.includes(';') ? ({ hasClientPorts: true } as const) : {};
+  return { kind: 'read', configuration: { version, members: sortedMembers, ...clientPortsField } };
 }
 
-/** Parses the configuration that a peer reports in its status. */
+/** Parses the dynamic configuration that a peer reports at its `/status` endpoint. */
 export function parseReportedConfig({
   version,
   servers,
@@ -65,7 +67,10 @@ export function parseReportedConfig({
   return parseDynamicConfig(servers.join('\n'), BigInt(`0x${version}`)).configuration;
 }
 
-/** Extracts the server's active configuration from the response to `conf` (ConfCommand, QuorumZooKeeperServer). */
+/**
+ * Extracts the server's active dynamic configuration from its response to the four-letter command `conf` (ConfCommand,
+ * QuorumZooKeeperServer).
+ */
 export function parseConfResponse(response: RequestResult): CommittedConfiguration | undefined {
   if (response.kind !== 'answer') return undefined;
   const lines = response.text.split('\n').filter((line) => /^(server\.\d+|version)\s*=/.test(line));
@@ -73,9 +78,9 @@ export function parseConfResponse(response: RequestResult): CommittedConfigurati
 }
 
 function parseServerLine(line: string): Member | undefined {
-  const [, id, spec] = SERVER_LINE.exec(line) ?? [];
-  if (spec === undefined) return undefined;
-  const [, host, serverPort, electionPort, role] = SERVER_SPEC.exec(spec) ?? [];
+  const [, id, serverAddress] = SERVER_LINE_PATTERN.exec(line) ?? [];
+  if (serverAddress === undefined) return undefined;
+  const [, host, serverPort, electionPort, role] = SERVER_ADDRESS_PATTERN.exec(serverAddress) ?? [];
   if (host === undefined) return undefined;
   return {
     id: Number(id),
@@ -88,27 +93,31 @@ function parseServerLine(line: string): Member | undefined {
 
 /**
  * Formats the `server.N` lines for a dynamic configuration file or a reconfig request. There is no `version` line,
- * because ZooKeeper rejects one in both places. The client port is omitted too, and stays in zoo.cfg. If the lines had
- * it, Apache Curator clients would build their connection string from them (EnsembleTracker), without TLS and with the
- * current IP addresses.
+ * because ZooKeeper rejects one in both places.
+ *
+ * The lines have no client port, which is set in zoo.cfg instead. If they had one, Apache Curator clients would rebuild
+ * their connection string from the lines (EnsembleTracker). That string would bypass TLS and contain the current IP
+ * addresses.
  */
 export function formatServerLines({ members }: MemberList): string[] {
   return members.map((member) => `server.${member.id}=${formatQuorumAddress(member)}:${member.role}`);
 }
 
 /**
- * Formats the `server.N` lines including client ports, for the copy of the configuration that is stored on the volume.
- * The earliest zk-entrypoint versions with dynamic membership cannot start a server without these ports, so they are
- * needed for a rollback. If `clientAddress` is the host name of a member, each line gets the host name of its own
- * member. Otherwise all lines get `clientAddress`.
+ * Formats the `server.N` lines with client ports, for the copy of the dynamic configuration that is stored on the
+ * volume. The ports allow a rollback to the earliest zk-entrypoint versions with dynamic membership, which cannot start
+ * a server without them.
+ *
+ * Each line also gets a client address. If `clientAddress` is the host name of a member, each line uses its own
+ * member's host name. Otherwise, all lines use `clientAddress`.
  */
 export function formatServerLinesWithClientPorts(
   { members }: MemberList,
   { clientPort, clientAddress }: { readonly clientPort: number; readonly clientAddress: string | undefined },
 ): string[] {
-  const listensOnMemberHost = members.some(({ host }) => host === clientAddress);
+  const isClientAddressMemberHost = members.some(({ host }) => host === clientAddress);
   return formatServerLines({ members }).map((line, index) => {
-    const address = listensOnMemberHost ? members[index]?.host : clientAddress;
+    const address = isClientAddressMemberHost ? members[index]?.host : clientAddress;
     const addressPrefix = address === undefined ? '' : `${address.includes(':') ? `[${address}]` : address}:`;
     return `${line};${addressPrefix}${clientPort}`;
   });

@@ -1,7 +1,10 @@
 import type { Settings } from '../settings/table.ts';
 import { type Ensemble, getIdOffset, parsePodOrdinal } from './member.ts';
 
-/** Identifies the ensemble that a volume belongs to. A null part is unknown and matches any value. */
+/**
+ * Identifies the ensemble that a volume belongs to. `name` or `domain` is null if it is unknown, and then matches any
+ * value in a comparison.
+ */
 export interface EnsembleName {
   readonly name: string | null;
   readonly domain: string | null;
@@ -10,9 +13,11 @@ export interface EnsembleName {
 type NamingSettings = Pick<Settings, 'clusterName' | 'ensemble' | 'myid' | 'myidOffset' | 'observerOf'>;
 
 /**
- * Returns ZK_CLUSTER_NAME, or else the name and domain of the StatefulSet. The name is unknown with ZK_ENSEMBLE,
- * which may span several StatefulSets or hosts, and for a container whose random host name changes at every start.
- * Observers in a separate StatefulSet belong to the ensemble of their voters.
+ * Returns the name of this member's ensemble: ZK_CLUSTER_NAME if it is set, and otherwise the name and domain of the
+ * StatefulSet. Observers in a separate StatefulSet get the name of the voters' StatefulSet.
+ *
+ * With ZK_ENSEMBLE, no name can be derived, because the list may span several StatefulSets or hosts. The same applies
+ * to a container whose random host name changes at every start.
  */
 export function deriveEnsembleName(
   settings: NamingSettings,
@@ -24,12 +29,12 @@ export function deriveEnsembleName(
     const host = members.find(({ role }) => role === 'participant')?.host ?? '';
     return { name: voterStatefulSet, domain: extractDomain(host) };
   }
-  const pod = parsePodOrdinal(name);
+  const parsedPodName = parsePodOrdinal(name);
   const isNamedByOrdinal =
-    settings.ensemble === undefined && settings.myid === undefined && pod !== undefined;
-  if (!isNamedByOrdinal || pod.ordinal + getIdOffset(settings) !== self.id)
+    settings.ensemble === undefined && settings.myid === undefined && parsedPodName !== undefined;
+  if (!isNamedByOrdinal || parsedPodName.ordinal + getIdOffset(settings) !== self.id)
     return { name: null, domain: null };
-  return { name: pod.base, domain: extractDomain(self.host) };
+  return { name: parsedPodName.base, domain: extractDomain(self.host) };
 }
 
 function extractDomain(host: string): string | null {
@@ -37,20 +42,20 @@ function extractDomain(host: string): string | null {
 }
 
 /**
- * Checks whether two names certainly refer to different ensembles. zk-headless and zk-headless.default.svc are the
- * same domain.
+ * Checks whether two ensemble names certainly refer to different ensembles. A domain and its longer form, such as
+ * zk-headless and zk-headless.default.svc, count as the same domain.
  */
 export function isOtherEnsemble(first: EnsembleName, second: EnsembleName): boolean {
   if (first.name === null || second.name === null) return false;
-  return first.name !== second.name || domainsDiffer(first.domain, second.domain);
+  return first.name !== second.name || areDifferentDomains(first.domain, second.domain);
 }
 
-function domainsDiffer(first: string | null, second: string | null): boolean {
+function areDifferentDomains(first: string | null, second: string | null): boolean {
   if (first === null || second === null) return false;
-  const [short, long] = [first, second]
+  const [shorterDomain, longerDomain] = [first, second]
     .map((domain) => `${domain.toLowerCase()}.`)
     .toSorted((a, b) => a.length - b.length);
-  return !(long as string).startsWith(short as string);
+  return !(longerDomain as string).startsWith(shorterDomain as string);
 }
 
 /** Formats the name for messages, as in `zk (zk-headless.default)`. */

@@ -11,11 +11,13 @@ export interface Member {
   readonly serverPort: number;
   readonly electionPort: number;
   readonly role: Role;
-  /** Set only if the server list specifies one. Otherwise all members have the same client port. */
+  /**
+   * The client port of this member, if the server list specifies one. Otherwise, all members have the same client port.
+   */
   readonly clientPort?: number;
   /**
-   * The wildcard address (0.0.0.0 or ::) from this member's entry in the server list. If it is set, this member's
-   * zoo.cfg uses it instead of `host`.
+   * The wildcard address (0.0.0.0 or ::), if the server list gives one for the local member. The local zoo.cfg then has
+   * this address instead of `host` in the member's own `server.N` line.
    */
   readonly wildcard?: string;
 }
@@ -23,12 +25,17 @@ export interface Member {
 /** An example of a server list for Docker Compose. */
 export const COMPOSE_SERVER_LIST_EXAMPLE = 'ZK_ENSEMBLE="server.1=zk1 server.2=zk2 server.3=zk3"';
 
+/** The server list, and the identity of the local member in it. */
 export interface Ensemble {
   readonly myid: number;
+  /** The entry of the local member in the server list. */
   readonly self: Member;
   /** The name of this member, usually its pod name. */
   readonly name: string;
-  /** The role that this member should have after it has joined. Absent if it is in the configured server list. */
+  /**
+   * The role that this member should get once it has joined a running ensemble. It is absent if the member is already
+   * in the configured server list, and so does not have to join.
+   */
   readonly targetRole?: Role;
   /** The members, sorted by id. A single member means a standalone server. */
   readonly members: readonly Member[];
@@ -39,7 +46,10 @@ export function formatQuorumAddress({ host, serverPort, electionPort }: Member):
   return `${bracketIPv6(host)}:${serverPort}:${electionPort}`;
 }
 
-/** Describes this member for a message, as in "server 2, one of 3". Ids do not have to start at 1. */
+/**
+ * Describes this member for a message, as in "server 2, one of 3". The wording "2 of 3" would mislead, because ids do
+ * not have to start at 1.
+ */
 export function describeLocalServer({ myid, members }: Pick<Ensemble, 'myid' | 'members'>): string {
   return members.length === 1 ? `server ${myid}` : `server ${myid}, one of ${members.length}`;
 }
@@ -81,13 +91,14 @@ export function splitHostName(hostName: string): LocalName {
 /** The default id of the first pod in a StatefulSet of observers. It leaves the ids 1 to 100 for voters. */
 export const DEFAULT_OBSERVER_ID_OFFSET = 101;
 
+/** Returns the number that is added to a pod's ordinal to get its server id. */
 export function getIdOffset({ myidOffset, observerOf }: Pick<Settings, 'myidOffset' | 'observerOf'>): number {
   return myidOffset ?? (observerOf === undefined ? 1 : DEFAULT_OBSERVER_ID_OFFSET);
 }
 
 /**
- * Returns the first ordinal of this member's StatefulSet. With ZK_OBSERVER_OF, ZK_ORDINALS_START applies to the
- * voters instead.
+ * Returns the ordinal of the first pod in this member's StatefulSet, which is normally ZK_ORDINALS_START. For an
+ * observer with ZK_OBSERVER_OF it is 0, because ZK_ORDINALS_START then describes the StatefulSet of the voters.
  */
 export function getFirstOrdinal({ ordinalsStart, observerOf }: Settings): number {
   return observerOf === undefined ? ordinalsStart : 0;
@@ -95,38 +106,42 @@ export function getFirstOrdinal({ ordinalsStart, observerOf }: Settings): number
 
 /** Builds the server list from ZK_ENSEMBLE or ZK_REPLICAS. */
 export function buildServerList(settings: Settings, localName: LocalName, isPod = true): Member[] {
-  const entries = settings.ensemble ?? expandReplicas(settings, localName.name);
+  const entries = settings.ensemble ?? listReplicaEntries(settings, localName.name);
   // With ZK_OBSERVER_OF, the entries describe the voters, whose ids use the default offset of 1. ZK_MYID_OFFSET then
   // applies only to the ids of the observers.
   const ids = assignIds(entries, settings.observerOf === undefined ? getIdOffset(settings) : 1);
-  // If this member is listed by name, a wildcard entry belongs to another member and must not be replaced with this
-  // member's name.
+  // A wildcard address (0.0.0.0) in the server list normally stands for the local member. If the local member is also
+  // listed by name, the wildcard belongs to another member and is left as it is.
   const isListedByName = entries.some(({ host }) => getFirstLabel(host) === localName.name);
-  // Outside Kubernetes, this member's wildcard address (0.0.0.0) is kept in its zoo.cfg instead of being replaced with
-  // its host name. A member sends the address from its own `server.N` line to its peers, and peers with higher ids
-  // connect back to that address unless it is a wildcard (QuorumCnxManager.InitialMessage). Peers on other hosts could
-  // not resolve the host name of a container. Dynamic membership cannot keep the wildcard, because all members share
-  // one configuration.
-  const keepsWildcard = !isPod && !isListedByName && settings.membership === 'static' && entries.length > 1;
+  // Outside Kubernetes, this member's `server.N` line keeps its wildcard address (0.0.0.0) instead of getting the
+  // container's host name, which peers on other hosts could not resolve.
+  //
+  // That matters because a member sends the address in its own line to its peers. Peers with higher ids connect back to
+  // that address unless it is a wildcard (QuorumCnxManager.InitialMessage).
+  //
+  // With dynamic membership the wildcard cannot be kept, because all members share one configuration.
+  const shouldKeepWildcard =
+    !isPod && !isListedByName && settings.membership === 'static' && entries.length > 1;
   return entries.map((entry, index) => ({
     id: ids[index] as number,
     host: isListedByName ? resolveListedHost(entry, localName) : resolveHost(entry, localName),
     serverPort: entry.serverPort ?? settings.serverPort,
     electionPort: entry.electionPort ?? settings.electionPort,
     role: entry.role,
-    ...(keepsWildcard && isWildcard(entry) && { wildcard: entry.host }),
+    ...(shouldKeepWildcard && isWildcard(entry) && { wildcard: entry.host }),
     ...(entry.clientPort && { clientPort: entry.clientPort }),
   }));
 }
 
-function expandReplicas(
+function listReplicaEntries(
   { replicas = 0, observerOf, ordinalsStart }: Settings,
   podName: string,
 ): EnsembleEntry[] {
-  const [voterStatefulSet, ...labels] = observerOf?.split('.') ?? [];
-  const base = voterStatefulSet ?? parsePodOrdinal(podName)?.base;
-  const domain = labels.length === 0 ? '' : `.${labels.join('.')}`;
-  const getPodHost = (ordinal: number) => (base === undefined ? podName : `${base}-${ordinal}${domain}`);
+  const [voterStatefulSet, ...domainLabels] = observerOf?.split('.') ?? [];
+  const statefulSetName = voterStatefulSet ?? parsePodOrdinal(podName)?.base;
+  const domainSuffix = domainLabels.length === 0 ? '' : `.${domainLabels.join('.')}`;
+  const getPodHost = (ordinal: number) =>
+    statefulSetName === undefined ? podName : `${statefulSetName}-${ordinal}${domainSuffix}`;
   return Array.from({ length: replicas }, (_, index) => ({
     host: getPodHost(ordinalsStart + index),
     role: 'participant' as const,
@@ -134,8 +149,8 @@ function expandReplicas(
 }
 
 /**
- * Returns the host of an entry. The server lists of other images use a wildcard address for the local member, which
- * is replaced with its name.
+ * Returns the host name of a server list entry. The server lists of other ZooKeeper images give the local member a
+ * wildcard address (0.0.0.0), which is replaced here with the local member's name.
  */
 function resolveHost(entry: EnsembleEntry, localName: LocalName): string {
   return isWildcard(entry)
@@ -152,8 +167,8 @@ function resolveListedHost({ host, id }: EnsembleEntry, localName: LocalName): s
 }
 
 /**
- * Assigns the server ids. An entry without an id gets its ordinal plus the offset, or its index plus the offset if
- * the ordinals are not unique.
+ * Returns the server id of each entry in the server list. An entry without an explicit id gets its pod ordinal plus
+ * `offset`. If any ordinal is missing or occurs twice, the position in the list is used instead of the ordinal.
  */
 function assignIds(entries: readonly EnsembleEntry[], offset: number): number[] {
   const ordinals = entries.map(({ host }) => parsePodOrdinal(getFirstLabel(host))?.ordinal);
@@ -168,7 +183,7 @@ function getFirstLabel(host: string): string {
   return host.includes(':') || isIPv4(host) ? '' : (host.split('.')[0] as string);
 }
 
-/** Checks whether a host name resolves only with a domain appended. */
+/** Checks whether a host name is a short name, such as `zk-0`, which resolves only with a domain appended. */
 export function needsDomain(host: string): boolean {
   return !host.includes('.') && !host.includes(':') && host !== 'localhost';
 }
@@ -204,15 +219,16 @@ export function* checkServerList(settings: Settings, members: readonly Member[])
 }
 
 /**
- * Reports ZK_MYID_OFFSET with a list that has duplicate ordinals, such as zk-0 and zko-0. Ids then follow the list
- * order, so the offset would shift all of them.
+ * Reports an error if ZK_MYID_OFFSET is set while ZK_ENSEMBLE repeats an ordinal, as with zk-0 and zko-0. In such a
+ * list, ids are assigned by position. The offset would shift the ids of all members, but only in this member's zoo.cfg.
  */
 function* checkIdOffset({ ensemble = [], myidOffset, observerOf }: Settings): Generator<Finding> {
   const ordinals = ensemble.flatMap(({ host, id }) =>
     id === undefined ? (parsePodOrdinal(getFirstLabel(host))?.ordinal ?? []) : [],
   );
-  const usesListOrder = ordinals.length === ensemble.length && new Set(ordinals).size < ordinals.length;
-  if (usesListOrder && myidOffset !== undefined && observerOf === undefined)
+  const areIdsAssignedByListOrder =
+    ordinals.length === ensemble.length && new Set(ordinals).size < ordinals.length;
+  if (areIdsAssignedByListOrder && myidOffset !== undefined && observerOf === undefined)
     yield createFinding('ZK-IDENTITY-002', {
       subject: 'ZK_MYID_OFFSET',
       problem: `the offset ${myidOffset} shifts the ids of all members in ZK_ENSEMBLE, but only in the configuration of this member`,
@@ -222,21 +238,21 @@ function* checkIdOffset({ ensemble = [], myidOffset, observerOf }: Settings): Ge
 }
 
 function* checkDuplicateAddresses(members: readonly Member[]): Generator<Finding> {
-  const idsByListener = new Map<string, number>();
+  const idsByEndpoint = new Map<string, number>();
   for (const { id, host, serverPort, electionPort } of members) {
     const address = bracketIPv6(normalizeHost(host));
-    const listeners = new Set([`${address}:${serverPort}`, `${address}:${electionPort}`]);
-    for (const listener of listeners) {
-      const conflictingId = idsByListener.get(listener);
+    const endpoints = new Set([`${address}:${serverPort}`, `${address}:${electionPort}`]);
+    for (const endpoint of endpoints) {
+      const conflictingId = idsByEndpoint.get(endpoint);
       if (conflictingId !== undefined)
         yield createFinding('ZK-IDENTITY-004', {
           subject: 'ZK_ENSEMBLE',
-          problem: `members ${conflictingId} and ${id} both use the address ${listener}`,
+          problem: `members ${conflictingId} and ${id} both use the address ${endpoint}`,
           remedy: 'list every member once, and use different ports for members on the same host',
         });
-      idsByListener.set(listener, id);
+      idsByEndpoint.set(endpoint, id);
     }
-    if (listeners.size === 1)
+    if (endpoints.size === 1)
       yield createFinding('ZK-SETTING-012', {
         subject: 'ZK_ELECTION_PORT',
         problem: `member ${id} (${host}) would use port ${serverPort} both as server port and as election port`,

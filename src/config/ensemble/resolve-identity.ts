@@ -7,9 +7,11 @@ import { deriveEnsemble, type IdentityResult } from './derive-myid.ts';
 import { splitHostName } from './member.ts';
 
 /**
- * Resolves this member's id and the server list, and returns them with the settings adjusted to match. If the server
- * list comes from ZK_REPLICAS or ZK_ENSEMBLE, an id from another image's variable (such as ZOO_MY_ID) is used only as a
- * last resort. That variable is probably left over from before a migration, and has the same value in all pods.
+ * Determines this member's id and the server list, and returns them together with the updated settings.
+ *
+ * If ZK_REPLICAS or ZK_ENSEMBLE provides the server list, an id from another image's variable (such as ZOO_MY_ID) is
+ * used only as a last resort. That variable is probably left over from before a migration, and has the same value in
+ * all pods.
  */
 export async function resolveIdentity(
   settings: Settings,
@@ -20,61 +22,70 @@ export async function resolveIdentity(
   }: { machine: Machine; origins: ParsedSettings['origins']; unknown: UnknownSettings },
 ): Promise<IdentityResult & { readonly settings: Settings }> {
   const host = await readHostIdentity(machine, settings);
-  const isForeign = (key: 'myid' | 'ensemble') => origins.get(key)?.kind === 'foreign';
-  if (isForeign('myid') && !isForeign('ensemble')) {
-    const withoutId = { ...settings, myid: undefined };
-    const result = deriveEnsemble(withoutId, host);
-    if (result.ensemble !== undefined) return { ...result, settings: withoutId };
+  const isFromOtherImage = (key: 'myid' | 'ensemble') => origins.get(key)?.kind === 'foreign';
+  if (isFromOtherImage('myid') && !isFromOtherImage('ensemble')) {
+    const settingsWithoutId = { ...settings, myid: undefined };
+    const result = deriveEnsemble(settingsWithoutId, host);
+    if (result.ensemble !== undefined) return { ...result, settings: settingsWithoutId };
   }
   const result = deriveEnsemble(settings, host);
   const findings = result.findings.filter((finding) =>
-    areKnown({ unknown }, ...listDependencies(finding, settings)),
+    areKnown({ unknown }, ...listSettingsBehindFinding(finding, settings)),
   );
-  // The port in this member's own entry is its client port, unless ZK_CLIENT_PORT is set.
-  const isPortUnset = ['default', 'foreign'].includes(origins.get('clientPort')?.kind ?? 'default');
-  const clientPort = (isPortUnset && result.ensemble?.self.clientPort) || settings.clientPort;
+  // If this member's entry in the server list has a client port, that port is used unless ZK_CLIENT_PORT is set.
+  const isClientPortUnset = ['default', 'foreign'].includes(origins.get('clientPort')?.kind ?? 'default');
+  const clientPort = (isClientPortUnset && result.ensemble?.self.clientPort) || settings.clientPort;
   return { ...result, findings, settings: { ...settings, clientPort } };
 }
 
-/** Returns the settings that a finding about the identity or the server list depends on. */
-function listDependencies({ code }: Finding, settings: Settings): SettingKey[] {
-  const serverList: SettingKey[] = ['replicas', 'ensemble', 'observerOf'];
+/**
+ * Returns the settings that can cause a given error about the server id or the server list. The caller drops the error
+ * if the value of any of those settings is unknown.
+ */
+function listSettingsBehindFinding({ code }: Finding, settings: Settings): SettingKey[] {
+  const serverListKeys: SettingKey[] = ['replicas', 'ensemble', 'observerOf'];
   switch (code) {
     case 'ZK-SETTING-006':
       return ['replicas', 'ensemble'];
     case 'ZK-IDENTITY-003':
-      return [...serverList, 'podName', 'domain'];
+      return [...serverListKeys, 'podName', 'domain'];
     case 'ZK-IDENTITY-004':
     case 'ZK-SETTING-012':
-      return [...serverList, 'serverPort', 'electionPort'];
+      return [...serverListKeys, 'serverPort', 'electionPort'];
     default: {
-      const id: SettingKey[] = ['podName', 'myid', 'myidOffset', 'ordinalsStart', 'membership'];
+      const serverIdKeys: SettingKey[] = ['podName', 'myid', 'myidOffset', 'ordinalsStart', 'membership'];
       const isMatchedByName = settings.ensemble !== undefined || settings.observerOf !== undefined;
-      return isMatchedByName ? [...serverList, ...id, 'domain'] : [...serverList, ...id];
+      return isMatchedByName
+        ? [...serverListKeys, ...serverIdKeys, 'domain']
+        : [...serverListKeys, ...serverIdKeys];
     }
   }
 }
 
-/** Reads the identity of the host. DNS is queried only if there are peers and nothing else provides the domain. */
+/**
+ * Reads the host name and domain of this machine. The domain is looked up in DNS only if the server is not standalone,
+ * and neither the host name nor ZK_DOMAIN provides it.
+ */
 async function readHostIdentity(
   { hostName, readServerId, findDomain, variables }: Machine,
   settings: Settings,
 ) {
   const { name, domain } = splitHostName(hostName);
-  const needsQuorum =
+  const runsInQuorumMode =
     settings.membership === 'dynamic' ||
     settings.observerOf !== undefined ||
     settings.extraConfig.some(([key]) => key === 'standaloneEnabled');
-  const isStandalone = (settings.ensemble?.length ?? settings.replicas ?? 1) < 2 && !needsQuorum;
-  const skipsLookup = domain !== undefined || settings.domain !== undefined || isStandalone;
-  // Kubernetes sets KUBERNETES_SERVICE_HOST in every container. When a manifest is checked instead of a running pod,
-  // that variable is missing, so a pod is recognized by the Service domain in its host name.
-  const isInCluster =
+  const isStandalone = (settings.ensemble?.length ?? settings.replicas ?? 1) < 2 && !runsInQuorumMode;
+  const shouldSkipDnsLookup = domain !== undefined || settings.domain !== undefined || isStandalone;
+  // A running pod is recognized by KUBERNETES_SERVICE_HOST, which Kubernetes sets in every container. That variable is
+  // missing when `check --manifest` simulates a pod, so a simulated pod is recognized by the Service domain in its host
+  // name.
+  const isInKubernetes =
     readServerId === undefined ? domain !== undefined : variables['KUBERNETES_SERVICE_HOST'];
   return {
     hostName,
-    domain: skipsLookup ? undefined : await findDomain(name),
-    isPod: settings.podName !== undefined || Boolean(isInCluster),
+    domain: shouldSkipDnsLookup ? undefined : await findDomain(name),
+    isPod: settings.podName !== undefined || Boolean(isInKubernetes),
     readIdFromVolume: () => readServerId?.(settings.dataDir),
   };
 }

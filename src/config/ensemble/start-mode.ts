@@ -4,16 +4,23 @@ import type { Ensemble } from './member.ts';
 /** Which server list a member starts with. */
 export type StartMode =
   /**
-   * Bootstrap: no configuration was committed yet, so the member uses the server list from the settings, as part of a
-   * new ensemble.
+   * Bootstrap: the ensemble is new and has not committed a dynamic configuration yet. The member starts with the server
+   * list from its settings.
    */
   | { readonly kind: 'bootstrap' }
-  /** Resume: the member starts with the committed configuration, which includes it. */
+  /**
+   * Resume: the member is in the dynamic configuration that the ensemble has committed, and starts with that
+   * configuration.
+   */
   | { readonly kind: 'resume'; readonly configuration: CommittedConfiguration }
   /**
-   * Join: the member is not in the committed configuration yet. It starts with a local copy to which it is added as an
-   * observer, so that it cannot vote before the ensemble has accepted it.
+   * Join: the member is not yet in the dynamic configuration that the ensemble has committed. It starts with a local
+   * copy of that configuration, which lists it as an observer. It therefore cannot vote before the ensemble has
+   * accepted it.
    */
   | { readonly kind: 'join'; readonly configuration: CommittedConfiguration }
-  /** Migrate: the member keeps the previous static server list until all members switch to dynamic configuration. */
+  /**
+   * The ensemble is migrating from a static server list to dynamic configuration. The member keeps the static list
+   * until all members have switched.
+   */
   | { readonly kind: 'static-list'; readonly ensemble: Ensemble };

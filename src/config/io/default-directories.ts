@@ -4,37 +4,42 @@ import { statRegularFile } from '../../platform/fs/paths.ts';
 import { listPathCandidates } from '../../platform/process/executables.ts';
 import type { Variables } from '../../util/input.ts';
 
-/** The directories of a system that an image or an administrator has set up for ZooKeeper. */
+/** The standard installation and data directories. They exist if an image or an administrator has set up ZooKeeper. */
 const SYSTEM_DIRECTORIES = { home: '/opt/zookeeper', data: '/var/lib/zookeeper' } as const;
 
 /**
- * Returns path defaults, by variable, for trying a server on a workstation: the ZooKeeper on PATH, and directories in
- * the user's home. The directories are not changed if the system data directory exists, because it may hold data, and
- * a container loses whatever is outside its volume. `isWorkstationUser` is true for a non-root user outside a
- * container.
+ * Returns default paths for trying out a server on a workstation, indexed by variable name. ZK_HOME becomes the
+ * ZooKeeper installation on PATH. The data, configuration and log directories move to the user's home directory.
+ *
+ * The directories move only if `isWorkstationUser` returns true, meaning a non-root user outside a container. In a
+ * container, data outside the volume would be lost. They also do not move if /var/lib/zookeeper exists, because it may
+ * hold data.
  */
 export function detectDefaultDirectories(
   { HOME: home = '', PATH: path }: Variables,
   isWorkstationUser: () => boolean,
-  system: { home: string; data: string } = SYSTEM_DIRECTORIES,
+  systemDirectories: { home: string; data: string } = SYSTEM_DIRECTORIES,
 ) {
   const defaults = new Map<string, string>();
-  const installation = existsSync(system.home) ? undefined : findZooKeeperOnPath(path);
-  if (installation !== undefined) defaults.set('ZK_HOME', installation);
-  if (!existsSync(home) || existsSync(system.data) || !isWorkstationUser()) return defaults;
+  const installationDir = existsSync(systemDirectories.home) ? undefined : findZooKeeperOnPath(path);
+  if (installationDir !== undefined) defaults.set('ZK_HOME', installationDir);
+  if (!existsSync(home) || existsSync(systemDirectories.data) || !isWorkstationUser()) return defaults;
   const userDirectory = join(home, '.local/share/zookeeper');
-  for (const [variable, name] of USER_DIRECTORIES) defaults.set(variable, join(userDirectory, name));
+  for (const [variable, name] of USER_SUBDIRECTORIES) defaults.set(variable, join(userDirectory, name));
   return defaults;
 }
 
-const USER_DIRECTORIES = [
+const USER_SUBDIRECTORIES = [
   ['ZK_DATA_DIR', 'data'],
   ['ZK_DATA_LOG_DIR', 'log'],
   ['ZK_CONF_DIR', 'conf'],
   ['ZK_LOG_DIR', 'logs'],
 ] as const;
 
-/** Finds the installation of the zkServer.sh on PATH. Apache's archive has its scripts in bin/, next to lib/. */
+/**
+ * Finds zkServer.sh on PATH, and returns the ZooKeeper installation directory that it belongs to. In Apache's release
+ * archive, the script is in the bin/ subdirectory.
+ */
 function findZooKeeperOnPath(path: string | undefined): string | undefined {
   const script = listPathCandidates('zkServer.sh', path).find(
     (candidate) => statRegularFile(candidate) !== undefined,

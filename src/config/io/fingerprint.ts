@@ -2,11 +2,11 @@ import { shortDigest } from '../../platform/crypto.ts';
 import type { Plan } from '../render/plan.ts';
 
 /**
- * Returns a digest that differs between members with different configurations. It covers the Java arguments and all of
- * zoo.cfg, including comments. Pass a plan whose secrets are masked, because an attacker could otherwise test password
- * guesses against the digest.
+ * Returns a short digest of the Java arguments and of the whole zoo.cfg, including comments. Members with different
+ * configurations have different digests. The secrets in the input must already be masked, because an attacker could
+ * otherwise test password guesses against the digest.
  */
 export function computeConfigFingerprint({ files, java }: Pick<Plan, 'files' | 'java'>): string {
-  const config = files.filter(({ path }) => path.endsWith('/zoo.cfg')).map(({ content }) => content);
-  return shortDigest(config.join('') + java.args.join('\0'), 12);
+  const zooCfgContents = files.filter(({ path }) => path.endsWith('/zoo.cfg')).map(({ content }) => content);
+  return shortDigest(zooCfgContents.join('') + java.args.join('\0'), 12);
 }

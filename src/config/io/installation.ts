@@ -10,23 +10,23 @@ import type { Machine } from '../machine.ts';
 /** Finds the ZooKeeper jars in ZK_HOME and its lib directory. Versions before 3.5 keep the server jar outside lib. */
 export function findDistribution(home: string): ReturnType<Machine['findDistribution']> {
   const jars = [...listJars(home), ...listJars(join(home, 'lib'))];
-  const servers = findServerJars(jars);
-  const [server] = servers;
-  if (server === undefined) return { kind: 'absent' };
-  if (servers.length > 1) {
+  const serverJars = findServerJars(jars);
+  const [serverJar] = serverJars;
+  if (serverJar === undefined) return { kind: 'absent' };
+  if (serverJars.length > 1) {
     return {
       kind: 'unclear',
-      problem: `contains more than one server jar: ${servers.map(({ path }) => path).join(' and ')}`,
+      problem: `contains more than one server jar: ${serverJars.map(({ path }) => path).join(' and ')}`,
     };
   }
-  const version = server.release ?? findServerJars([realpathSync(server.path)])[0]?.release;
+  const version = serverJar.release ?? findServerJars([realpathSync(serverJar.path)])[0]?.release;
   if (version === undefined)
-    return { kind: 'unclear', problem: `contains ${server.path}, whose file name has no version` };
+    return { kind: 'unclear', problem: `contains ${serverJar.path}, whose file name has no version` };
   return {
     kind: 'found',
     distribution: {
       home,
-      version: version,
+      version,
       jars: sortClassPath(jars),
       logging: detectLoggingBackend(jars),
       assumed: false,

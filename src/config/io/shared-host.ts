@@ -5,8 +5,8 @@ import type { Settings } from '../settings/table.ts';
 const LOOKUP_TIMEOUT_MS = 1_000;
 
 /**
- * Checks whether a member may use its fallback health port. It never does in Kubernetes, because the kubelet probes a
- * fixed port. A port that the user has chosen is never replaced either.
+ * Checks whether this member may switch to another health port if the default port is in use. That is not allowed in
+ * Kubernetes, because the kubelet probes a fixed port. It is also not allowed if the user has chosen the port.
  */
 export function mayUseFallbackHealthPort(healthPort: number): boolean {
   return healthPort === DEFAULT_HEALTH_PORT && !process.env['KUBERNETES_SERVICE_HOST'];
@@ -17,18 +17,18 @@ export async function isThisHost(host: string): Promise<boolean> {
 }
 
 /**
- * Checks whether the address at which a peer is expected is in fact this member's own client port. That happens if
- * several members share a host and the peer's client port is not known. Responses from that address would describe this
- * member and not the peer.
+ * Checks whether a peer's assumed client address is in fact this member's own client port. That happens if several
+ * members share a host and the peer's real client port is not known. A query to that address would then be answered by
+ * this member instead of the peer.
  */
 export async function isLocalClientPort(
   { host, port }: { readonly host: string; readonly port: number },
   settings: Pick<Settings, 'clientPort' | 'healthPort'> & Partial<Pick<Settings, 'clientAddress'>>,
 ): Promise<boolean> {
-  const listensEverywhere = ['0.0.0.0', '::'].includes(settings.clientAddress ?? '::');
+  const listensOnAllAddresses = ['0.0.0.0', '::'].includes(settings.clientAddress ?? '::');
   return (
     mayUseFallbackHealthPort(settings.healthPort) &&
-    listensEverywhere &&
+    listensOnAllAddresses &&
     port === settings.clientPort &&
     isThisHost(host)
   );

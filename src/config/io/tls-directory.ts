@@ -17,14 +17,23 @@ import { adviseSecretMode } from '../../util/platform-advice.ts';
 import type { ConvertedTlsDirectory, TlsDirectory } from '../validation/tls/store-contents.ts';
 import { checkValidityPeriod } from '../validation/tls/tls.ts';
 
-/** A single file with the key and the certificates, as in a projected pod certificate (Kubernetes KEP-4317). */
-const BUNDLE_FILE = 'credentialbundle.pem';
-/** The CA file name that cert-manager and Kubernetes use, and common names of trust bundles. */
+/**
+ * The name of the file that holds both the key and the certificates in a projected pod certificate (Kubernetes
+ * KEP-4317).
+ */
+const BUNDLE_FILE_NAME = 'credentialbundle.pem';
+/**
+ * The file names under which the CA certificates are looked for. cert-manager and Kubernetes use ca.crt, and the other
+ * names are common for trust bundles.
+ */
 const CA_FILE_NAMES = ['ca.crt', 'trust-bundle.pem', 'ca-bundle.crt'];
-const MOUNT_REMEDY =
+const MOUNT_SECRET_REMEDY =
   'mount the TLS Secret (tls.crt, tls.key, ca.crt) there, so that the ZooKeeper user can read it';
 
-/** Prefixes "the file" to a problem that a certificate parser returned, such as "contains no PEM certificate". */
+/**
+ * Completes a message from a certificate parser by adding its subject. For example, "contains no PEM certificate"
+ * becomes "the file contains no PEM certificate".
+ */
 export function toFileProblem(message: ProblemAndRemedy): ProblemAndRemedy;
 export function toFileProblem(message: ProblemAndRemedy | undefined): ProblemAndRemedy | undefined;
 export function toFileProblem(message: ProblemAndRemedy | undefined): ProblemAndRemedy | undefined {
@@ -32,9 +41,9 @@ export function toFileProblem(message: ProblemAndRemedy | undefined): ProblemAnd
 }
 
 /**
- * Converts a mounted certificate directory into the stores that ZooKeeper reads: the PKCS#8 key with its certificate
- * chain, and the CA certificates. Reports all problems at once, each with its file. Never throws, and no finding
- * contains a secret.
+ * Converts a mounted certificate directory into the key store and trust store that ZooKeeper reads. The key store holds
+ * the PKCS#8 key with its certificate chain, and the trust store holds the CA certificates. This function never throws.
+ * It returns all problems as findings that name the file and contain no secret.
  */
 export function convertTlsDirectory({
   directory,
@@ -44,7 +53,7 @@ export function convertTlsDirectory({
   isClientCertificate,
 }: TlsDirectory): ConvertedTlsDirectory {
   const findings: Finding[] = [];
-  const report = (subject: string, message: ProblemAndRemedy): undefined => {
+  const reportProblem = (subject: string, message: ProblemAndRemedy): undefined => {
     findings.push(createFinding('ZK-TLS-015', { subject, ...message }));
   };
   const readAndParse = <Parsed extends object>(
@@ -53,22 +62,25 @@ export function convertTlsDirectory({
   ) => {
     try {
       const parsed = parse(readText(path, 'latin1'));
-      return 'problem' in parsed ? report(path, toFileProblem(parsed)) : parsed;
+      return 'problem' in parsed ? reportProblem(path, toFileProblem(parsed)) : parsed;
     } catch (error) {
-      return report(path, { problem: `the file ${describeErrno(error)}`, remedy: MOUNT_REMEDY });
+      return reportProblem(path, {
+        problem: `the file ${describeErrno(error)}`,
+        remedy: MOUNT_SECRET_REMEDY,
+      });
     }
   };
-  const bundle = join(directory, BUNDLE_FILE);
-  const [keyPath, certificatePath] = existsSync(bundle)
-    ? [bundle, bundle]
+  const bundlePath = join(directory, BUNDLE_FILE_NAME);
+  const [keyPath, certificatePath] = existsSync(bundlePath)
+    ? [bundlePath, bundlePath]
     : [join(directory, 'tls.key'), join(directory, 'tls.crt')];
-  const trustPath =
+  const caFilePath =
     caFile ?? CA_FILE_NAMES.map((name) => join(directory, name)).find((path) => existsSync(path));
-  const sourcePaths = { certificate: certificatePath, trust: trustPath ?? directory };
+  const sourcePaths = { certificate: certificatePath, trust: caFilePath ?? directory };
   if (!existsSync(keyPath) && !existsSync(certificatePath)) {
-    report(directory, {
-      problem: `the directory contains neither tls.crt and tls.key nor ${BUNDLE_FILE}`,
-      remedy: MOUNT_REMEDY,
+    reportProblem(directory, {
+      problem: `the directory contains neither tls.crt and tls.key nor ${BUNDLE_FILE_NAME}`,
+      remedy: MOUNT_SECRET_REMEDY,
     });
     return { findings, sourcePaths };
   }
@@ -85,49 +97,59 @@ export function convertTlsDirectory({
       }),
     );
   const certificates = readAndParse(certificatePath, parsePemCertificates) ?? [];
-  const anchors = trustPath === undefined ? [] : (readAndParse(trustPath, parsePemCertificates) ?? []);
-  if (trustPath === undefined && requiresCa)
-    report(directory, {
+  const caCertificates =
+    caFilePath === undefined ? [] : (readAndParse(caFilePath, parsePemCertificates) ?? []);
+  if (caFilePath === undefined && requiresCa)
+    reportProblem(directory, {
       problem: `the directory contains no CA file (${CA_FILE_NAMES.join(', ')})`,
       remedy: 'add the CA certificate as ca.crt, or set ZK_TLS_CA to its path',
     });
-  const [leaf, ...issuers] = certificates;
-  if (leaf === undefined) return { findings, sourcePaths };
-  const { path, isTrusted } = buildCertificateChain(leaf, issuers, anchors);
+  const [leafCertificate, ...issuers] = certificates;
+  if (leafCertificate === undefined) return { findings, sourcePaths };
+  const { path: certificateChain, isTrusted } = buildCertificateChain(
+    leafCertificate,
+    issuers,
+    caCertificates,
+  );
   const readAtMs = Date.now();
-  // A certificate that is used only as a server certificate need not be issued by a CA in the local CA file, because
-  // that file may be meant only for verifying clients. It is accepted if clients have a way to verify it: the
-  // certificate file includes its issuers, or the certificate itself is in the CA file.
-  const isVerifiedByClients =
-    !isClientCertificate && (issuers.length > 0 || anchors.some(({ raw }) => raw.equals(leaf.raw)));
+  // A certificate that is used only as a server certificate does not have to come from a CA in the local CA file. That
+  // file may be meant only for verifying clients. The certificate is accepted if clients have a way to verify it:
+  // either its file includes its issuers, or the certificate itself is in the CA file.
+  const isVerifiableByClients =
+    !isClientCertificate &&
+    (issuers.length > 0 || caCertificates.some(({ raw }) => raw.equals(leafCertificate.raw)));
   const untrustedIssuerProblem = {
-    problem: `the certificate was issued by ${path.at(-1)?.issuer?.replaceAll('\n', ', ') ?? 'an unnamed issuer'}, whose CA certificate is neither in this file nor in ${trustPath}`,
-    remedy: `append the intermediate CA certificates (CA:TRUE) to the file, up to a CA that is in ${trustPath}`,
+    problem: `the certificate was issued by ${certificateChain.at(-1)?.issuer?.replaceAll('\n', ', ') ?? 'an unnamed issuer'}, whose CA certificate is neither in this file nor in ${caFilePath}`,
+    remedy: `append the intermediate CA certificates (CA:TRUE) to the file, up to a CA that is in ${caFilePath}`,
   };
   const problem =
     toFileProblem(key && checkKeyPair(key, certificates)) ??
-    toFileProblem(checkKeyUsage(leaf, { anchors, connects: isClientCertificate })) ??
-    (isTrusted || isVerifiedByClients || anchors.length === 0 ? undefined : untrustedIssuerProblem) ??
-    // Check the validity periods of the issuers. The leaf certificate is checked later, as for every key store. If the
-    // chain does not lead to a CA in the local CA file, the issuers are skipped: such a chain may end in an expired
-    // root that only cross-signed the root that clients trust.
-    (isTrusted ? path.slice(1) : []).flatMap(
+    toFileProblem(
+      checkKeyUsage(leafCertificate, { anchors: caCertificates, connects: isClientCertificate }),
+    ) ??
+    (isTrusted || isVerifiableByClients || caCertificates.length === 0
+      ? undefined
+      : untrustedIssuerProblem) ??
+    // Check that no issuer certificate has expired. The leaf certificate is checked later, together with those of other
+    // key stores. The issuers are checked only if the chain leads to a CA in the local CA file. Any other chain may end
+    // in an expired root that merely cross-signed the root that clients trust, which is harmless.
+    (isTrusted ? certificateChain.slice(1) : []).flatMap(
       (issuer) => checkValidityPeriod(describeCertificate(issuer), readAtMs) ?? [],
     )[0];
-  if (problem !== undefined) report(certificatePath, problem);
+  if (problem !== undefined) reportProblem(certificatePath, problem);
   if (key === undefined || hasErrors(findings)) return { findings, sourcePaths };
   // If there is no CA file, the server requests no client certificates and never consults its trust store. The store
   // must not be empty, so the server's own certificates are put in it.
-  const trusted = anchors.length === 0 ? certificates : anchors;
+  const trustedCertificates = caCertificates.length === 0 ? certificates : caCertificates;
   return {
     findings,
     sourcePaths,
     generated: {
       key: `${key.export({ type: 'pkcs8', format: 'pem' })}${certificates.join('')}`,
-      trust: trusted.join(''),
-      trustJks: buildJksTrustStore(trusted.map(({ raw }) => raw)).toString('latin1'),
-      keyStore: { certificates: path.map(describeCertificate), readAtMs },
-      trustStore: { certificates: trusted.map(describeCertificate), readAtMs },
+      trust: trustedCertificates.join(''),
+      trustJks: buildJksTrustStore(trustedCertificates.map(({ raw }) => raw)).toString('latin1'),
+      keyStore: { certificates: certificateChain.map(describeCertificate), readAtMs },
+      trustStore: { certificates: trustedCertificates.map(describeCertificate), readAtMs },
     },
   };
 }

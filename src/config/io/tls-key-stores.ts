@@ -20,12 +20,14 @@ import { toFileProblem } from './tls-directory.ts';
 export { fetchServedCertificate } from '../../platform/tls/served-certificate.ts';
 export { convertTlsDirectory } from './tls-directory.ts';
 
-/** The contents of a store, as far as they can be read without Java. */
+/** The contents of a key store or trust store, as far as Node.js can read them without running Java. */
 interface StoreContents {
   readonly problem?: ProblemAndRemedy | undefined;
-  /** The certificate of the only private key, followed by its issuers. */
+  /** The certificate chain of the store's private key: its certificate first, followed by the issuers. */
   readonly chain?: readonly X509Certificate[];
-  /** The trusted certificates. Absent if only Java can read them. */
+  /**
+   * The trusted certificates in the store. The property is absent if the store has a format that only Java can read.
+   */
   readonly trusted?: readonly X509Certificate[];
 }
 
@@ -34,47 +36,57 @@ export function inspectTlsStore(request: TlsStoreRequest): TlsStore {
   const { key, trust } = request;
   const isKeyStore = key.endsWith('keyStore');
   const { problem, chain = [], trusted = [] } = readStore(request);
-  const [leaf, ...issuers] = isKeyStore ? chain : [];
+  const [leafCertificate, ...issuers] = isKeyStore ? chain : [];
   const readAtMs = Date.now();
-  if (leaf === undefined)
+  if (leafCertificate === undefined)
     return { problem, certificates: isKeyStore ? [] : trusted.map(describeCertificate), readAtMs };
-  const anchors =
+  const caCertificates =
     trust === 'public CAs'
       ? rootCertificates.map((pem) => new X509Certificate(pem))
       : ((trust && readStore(trust).trusted) ?? []);
-  const { path, isTrusted } = buildCertificateChain(leaf, issuers, anchors);
-  // All members have the same trust store, so a quorum certificate must chain to it. Clients may trust another CA.
-  // The chain in a PKCS#12 file cannot be checked, because Node exposes only its first certificate.
+  const { path: certificateChain, isTrusted } = buildCertificateChain(
+    leafCertificate,
+    issuers,
+    caCertificates,
+  );
+  // Only the certificate for quorum TLS must be issued by a CA in the local trust store, because all members use that
+  // same trust store. Clients may trust a different CA. The chain in a PKCS#12 file cannot be verified, because Node.js
+  // exposes only its first certificate.
   const isQuorumKeyStore = key === 'ssl.quorum.keyStore';
-  const canVerifyChain = isQuorumKeyStore && trusted.length > 0 && anchors.length > 0;
+  const canVerifyChain = isQuorumKeyStore && trusted.length > 0 && caCertificates.length > 0;
   const untrustedIssuerProblem = {
     problem:
       'no CA in the trust store has issued the certificate, so members with the same trust store would reject this member',
     remedy:
       'add the issuing CA to the file in ssl.quorum.trustStore.location, and append any intermediate CAs to the certificate',
   };
-  const rejection =
-    toFileProblem(checkKeyUsage(leaf, { anchors, connects: isQuorumKeyStore })) ??
+  const rejectionReason =
+    toFileProblem(checkKeyUsage(leafCertificate, { anchors: caCertificates, connects: isQuorumKeyStore })) ??
     (isTrusted || !canVerifyChain ? undefined : untrustedIssuerProblem);
-  return { problem, rejection, certificates: path.map(describeCertificate), readAtMs };
+  return {
+    problem,
+    rejection: rejectionReason,
+    certificates: certificateChain.map(describeCertificate),
+    readAtMs,
+  };
 }
 
 function readStore(request: TlsStoreRequest): StoreContents {
   const { key, path, type, password = '' } = request;
-  let bytes: Buffer;
+  let storeBytes: Buffer;
   try {
-    bytes = readBytes(path);
+    storeBytes = readBytes(path);
   } catch (error) {
     const remedy = 'mount the Secret there, so that the ZooKeeper user can read it';
     return { problem: { problem: `the file ${describeErrno(error)}`, remedy } };
   }
-  if (type === 'PEM') return readPemStore(bytes.toString('latin1'), request);
+  if (type === 'PEM') return readPemStore(storeBytes.toString('latin1'), request);
   if (type !== 'JKS' && type !== 'PKCS12') return {};
-  // Java reads both formats under either type (DualFormatJKS), and since Java 9 keytool writes PKCS#12 even to a .jks
-  // file.
-  const opened: OpenedStore = readJks(bytes, password) ?? openPkcs12(bytes, password);
-  const { chain, trusted } = opened;
-  const storeProblem = findStoreProblem(key, opened);
+  // Try both JKS and PKCS#12, whatever the configured type is. Java accepts both formats under either type
+  // (DualFormatJKS), and since Java 9 keytool writes PKCS#12 even to a .jks file.
+  const openedStore: OpenedStore = readJks(storeBytes, password) ?? openPkcs12(storeBytes, password);
+  const { chain, trusted } = openedStore;
+  const storeProblem = findStoreProblem(key, openedStore);
   const parseCertificates = (encoded: readonly Buffer[] = []) =>
     encoded.map((der) => new X509Certificate(der));
   try {
@@ -84,7 +96,7 @@ function readStore(request: TlsStoreRequest): StoreContents {
       ...(trusted && { trusted: parseCertificates(trusted) }),
     };
   } catch {
-    // Java may accept a certificate that OpenSSL cannot parse.
+    // A certificate that OpenSSL cannot parse is not reported as a problem, because Java may still accept it.
     return { problem: storeProblem };
   }
 }
@@ -94,9 +106,9 @@ function readStore(request: TlsStoreRequest): StoreContents {
  * determined.
  */
 interface OpenedStore {
-  /** Whether the password opens the store. */
+  /** True if the configured password opens the store. */
   readonly opens?: boolean | undefined;
-  /** Whether the same password opens the keys in the store. */
+  /** True if the store password also decrypts the private keys in the store. */
   readonly opensKeys?: boolean | undefined;
   readonly chain?: readonly Buffer[] | undefined;
   readonly trusted?: readonly Buffer[] | undefined;
@@ -114,7 +126,8 @@ function findStoreProblem(
       remedy: `correct ${key}.passwordPath or ${key}.password`,
     };
   if (!key.endsWith('keyStore')) {
-    // X509Util.createTrustManager fails on an empty trust store, even if no client certificate is requested.
+    // An empty trust store is an error even if no client certificate is requested, because ZooKeeper fails to load it
+    // (X509Util.createTrustManager).
     if (!isEmptyForJava) return undefined;
     return {
       problem: 'the store contains no certificate that is marked as trusted, so Java treats it as empty',
@@ -126,7 +139,7 @@ function findStoreProblem(
       problem: 'the store contains no private key',
       remedy: 'import the key with its certificate chain',
     };
-  // X509Util.createKeyManager uses one password for the store and its keys.
+  // ZooKeeper uses the same password for the key store and for the keys in it (X509Util.createKeyManager).
   if (opensKeys === false)
     return {
       problem: 'the key password differs from the store password, which ZooKeeper does not support',
@@ -140,10 +153,15 @@ function readPemStore(text: string, request: TlsStoreRequest): StoreContents {
   const certificates = parsePemCertificates(text);
   if ('problem' in certificates) return { problem: toFileProblem(certificates) };
   if (!key.endsWith('keyStore')) return { trusted: certificates };
-  const opened = parsePrivateKey(text, password, `${key}.passwordPath or ${key}.password`);
-  // Java may support a legacy encryption that OpenSSL has dropped.
+  const keyOrProblem = parsePrivateKey(text, password, `${key}.passwordPath or ${key}.password`);
+  // A key whose encryption OpenSSL does not support is not reported. It may be a legacy encryption that Java still
+  // supports.
   const keyProblem =
-    'problem' in opened ? (opened.isUnknown ? undefined : opened) : checkKeyPair(opened, certificates);
+    'problem' in keyOrProblem
+      ? keyOrProblem.isUnknown
+        ? undefined
+        : keyOrProblem
+      : checkKeyPair(keyOrProblem, certificates);
   return {
     problem: findKeyFormatProblem(text, request) ?? toFileProblem(keyProblem),
     chain: certificates,
@@ -151,25 +169,31 @@ function readPemStore(text: string, request: TlsStoreRequest): StoreContents {
   };
 }
 
-/** DER object identifiers: PBES2, and the only PBES2 variant that Java supports, PBKDF2 with AES (RFC 8018). */
-const PBES2 = '2a864886f70d01050d';
-const SUPPORTED_PBES2 = new RegExp(`${PBES2}.*2a864886f70d01050c.*6086480165030401`);
+/** The DER object identifier of the PBES2 encryption scheme, in hexadecimal (RFC 8018). */
+const PBES2_OID = '2a864886f70d01050d';
+/** Matches the object identifiers of PBES2 with PBKDF2 and AES, the only PBES2 variant that Java supports. */
+const SUPPORTED_PBES2_PATTERN = new RegExp(`${PBES2_OID}.*2a864886f70d01050c.*6086480165030401`);
 /**
- * The first Java version that reads PEM keys encrypted with PBES2, OpenSSL's default. Observed: 17 does not, and 25
- * does.
+ * The first Java version that reads PEM keys encrypted with PBES2, which is OpenSSL's default. In tests, Java 17 failed
+ * to read such a key and Java 25 read it.
  */
 const MIN_JAVA_VERSION_FOR_PBES2 = 19;
 
 /** Reports a valid key in a format that ZooKeeper's PemReader cannot read. */
 function findKeyFormatProblem(
   text: string,
-  { key, password, java = MIN_JAVA_VERSION_FOR_PBES2 }: TlsStoreRequest,
+  { key, password, java: javaVersion = MIN_JAVA_VERSION_FOR_PBES2 }: TlsStoreRequest,
 ) {
-  const [, kind, body = ''] = /-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]*)/.exec(text) ?? [];
-  const scheme = Buffer.from(body, 'base64').subarray(0, 200).toString('hex');
-  const isSupported =
-    !scheme.includes(PBES2) || (java >= MIN_JAVA_VERSION_FOR_PBES2 && SUPPORTED_PBES2.test(scheme));
-  if (kind === undefined || (kind === '' && !password) || (kind === 'ENCRYPTED ' && isSupported))
+  const [, pemLabelPrefix, base64Body = ''] = /-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]*)/.exec(text) ?? [];
+  const keyHeaderHex = Buffer.from(base64Body, 'base64').subarray(0, 200).toString('hex');
+  const isEncryptionSupported =
+    !keyHeaderHex.includes(PBES2_OID) ||
+    (javaVersion >= MIN_JAVA_VERSION_FOR_PBES2 && SUPPORTED_PBES2_PATTERN.test(keyHeaderHex));
+  if (
+    pemLabelPrefix === undefined ||
+    (pemLabelPrefix === '' && !password) ||
+    (pemLabelPrefix === 'ENCRYPTED ' && isEncryptionSupported)
+  )
     return undefined;
   return {
     problem:
@@ -179,12 +203,12 @@ function findKeyFormatProblem(
 }
 
 /**
- * Opens a PKCS#12 file. The result is empty for legacy encryptions (RC2, 3DES), which Java supports but OpenSSL 3 may
- * not.
+ * Opens a PKCS#12 file with its password. If the file uses a legacy encryption (RC2, 3DES), the result may be an empty
+ * object: Java supports those, but OpenSSL 3 may not.
  */
-function openPkcs12(bytes: Buffer, passphrase: string): OpenedStore {
+function openPkcs12(storeBytes: Buffer, passphrase: string): OpenedStore {
   try {
-    const secureContext = createSecureContext({ pfx: bytes, passphrase });
+    const secureContext = createSecureContext({ pfx: storeBytes, passphrase });
     const socket = new TLSSocket(new Socket(), { isServer: true, secureContext });
     const certificate = socket.getX509Certificate();
     socket.destroy();
@@ -192,7 +216,7 @@ function openPkcs12(bytes: Buffer, passphrase: string): OpenedStore {
   } catch (error) {
     const errorMatches = (pattern: RegExp) => error instanceof Error && pattern.test(error.message);
     if (errorMatches(/unable to load private key/i))
-      return { chain: [], isEmptyForJava: hasTrustedCertificate(bytes, passphrase) === false };
+      return { chain: [], isEmptyForJava: hasTrustedCertificate(storeBytes, passphrase) === false };
     // The password opens the store, but not the key in it.
     if (errorMatches(/bad decrypt|cipherfinal/i)) return { opensKeys: false };
     return errorMatches(/mac verify/i) ? { opens: false } : {};

@@ -5,7 +5,7 @@ export const configurationCodes = {
   'ZK-CLIENT-002': {
     severity: 'warning',
     failsStrict: true,
-    title: 'The connection limit per client address is off or very low',
+    title: 'The connection limit per client address is disabled or very low',
     cause:
       '`ZK_MAX_CLIENT_CNXNS` (`maxClientCnxns`) is below 10. With 0 there is no limit, so one client can exhaust the server\'s connections. With 1 to 9, clients and probes that share an address block each other, and ZooKeeper logs "Too many connections".',
     fix: 'Set `ZK_MAX_CLIENT_CNXNS` to the number of connections that the busiest client address needs, at least 10. The default is 60.',
@@ -30,7 +30,7 @@ export const configurationCodes = {
     severity: 'error',
     title: 'A zoo.cfg value is invalid',
     cause:
-      'ZooKeeper would misread a value or exit because of it. For example, it silently replaces a number with a unit (`snapCount=100k`) with the default. This code is also reported for a key that is set without another key that it requires, `group.N` lines that do not match the voters, an unknown digest algorithm, and a `jute.maxbuffer` below 1024 bytes.',
+      'ZooKeeper would misread a zoo.cfg value, or would exit because of it. For example, it silently ignores a number with a unit (`snapCount=100k`) and uses the default. The error also appears if a key lacks another key that it requires, or if `group.N` lines do not match the voters. Further causes are an unknown digest algorithm and a `jute.maxbuffer` below 1024 bytes.',
     fix: 'Correct the key that the message names, in `ZK_EXTRA_CONFIG` or in the JVM flags. Write numbers without units, and put comments on their own lines.',
   },
   'ZK-CONFIG-002': {
@@ -60,7 +60,7 @@ export const configurationCodes = {
     severity: 'error',
     title: 'Dynamic reconfiguration is enabled with static membership',
     cause:
-      '`reconfigEnabled=true` or `dynamicConfigFile` is set while `ZK_MEMBERSHIP` is `static`. zoo.cfg is rewritten at every startup, which would undo each reconfig. Members with the old server list could then form a second quorum (split brain).',
+      '`reconfigEnabled=true` or `dynamicConfigFile` is set while `ZK_MEMBERSHIP` is `static`. With static membership, zk-entrypoint rewrites zoo.cfg at every startup, so a restarted member would forget every reconfig. Members with the old server list could then form a second quorum (split brain).',
     fix: 'Remove `reconfigEnabled` and `dynamicConfigFile` from the configuration. To change the members while the ensemble runs, set `ZK_MEMBERSHIP=dynamic`. Otherwise, change `ZK_REPLICAS` or `ZK_ENSEMBLE` and do a rolling restart.',
   },
   'ZK-CONFIG-006': {
@@ -74,7 +74,7 @@ export const configurationCodes = {
     severity: 'error',
     title: 'FIPS mode conflicts with the authentication settings',
     cause:
-      'ZooKeeper runs in FIPS mode, which rules out SASL DIGEST-MD5 and hostname verification of client certificates. One of them is configured, so the server would start and then reject the affected clients or members.',
+      'ZooKeeper runs in FIPS mode, and the configuration uses a feature that FIPS mode does not allow: SASL DIGEST-MD5, or hostname verification of client certificates. The server would start, but would reject the clients or members that depend on that feature.',
     fix: 'Add `fips-mode=false` to `ZK_EXTRA_CONFIG`. Clients of version 3.9.4 or later that use DIGEST-MD5 also need `-Dzookeeper.fips-mode=false`. To stay in FIPS mode, use Kerberos or TLS, and remove `ssl.clientHostnameVerification`.',
   },
   'ZK-CONFIG-013': {
@@ -95,7 +95,7 @@ export const configurationCodes = {
     severity: 'warning',
     title: 'Followers may sync from a transaction log that has a gap',
     cause:
-      '`snapshotSizeFactor` is 0 or more, so a leader may sync a follower from its transaction log on disk. That log has a gap wherever the leader itself once received a full snapshot, so the follower can silently miss acknowledged writes (ZOOKEEPER-2846).',
+      "`snapshotSizeFactor` is 0 or more, which lets a leader sync a follower from the transaction log on the leader's disk. If the leader was itself once synced with a full snapshot, its log lacks the transactions that the snapshot covered. The follower can then silently miss acknowledged writes (ZOOKEEPER-2846).",
     fix: 'Remove `snapshotSizeFactor` from `ZK_EXTRA_CONFIG` and from the JVM flags.',
   },
   'ZK-CONFIG-017': {
@@ -117,12 +117,12 @@ export const configurationCodes = {
     severity: 'error',
     title: 'A setting has an invalid value',
     cause:
-      'A variable has a value of the wrong type or out of range, such as `ZK_TICK_TIME=2s`, or contains an unexpanded reference such as `$(NAME)`. This code also covers a setting that is set as both `NAME` and `NAME_FILE`, and a malformed line in an `--env-file`.',
+      'A variable has a value of the wrong type or out of range, such as `ZK_TICK_TIME=2s`, or contains an unexpanded reference such as `$(NAME)`. The error also appears if both `NAME` and `NAME_FILE` are set, or if the file given with `--env-file` has a malformed line.',
     fix: 'Correct the variable that the message names. `zk-entrypoint settings` shows the type and default of every setting.',
   },
   'ZK-SETTING-003': {
     severity: 'error',
-    title: 'The file of a _FILE variable cannot be read',
+    title: 'The file that a _FILE variable points to cannot be read',
     cause:
       'A `NAME_FILE` variable points to a file that is missing, unreadable or not UTF-8 text. An empty file is also an error if it should contain a password or key.',
     fix: "Mount the Secret or ConfigMap at that path, or correct the path. Check that the container's user can read the file (`defaultMode`, `fsGroup`).",
@@ -132,7 +132,7 @@ export const configurationCodes = {
     failsStrict: true,
     title: 'Unknown ZK_* variable',
     cause:
-      'A variable starts with `ZK_` but is not a setting, so it has no effect. It is usually misspelled. An invalid `ZK_SERVER_HEAP` is reported with this code too.',
+      'A variable starts with `ZK_` but is not a zk-entrypoint setting, so it has no effect. Usually its name is misspelled. The warning also appears if `ZK_SERVER_HEAP` has an invalid value.',
     fix: 'Rename the variable as the message suggests, or remove it. `zk-entrypoint settings` lists all settings.',
   },
   'ZK-SETTING-005': {
@@ -147,14 +147,14 @@ export const configurationCodes = {
     severity: 'error',
     title: 'A required setting is missing',
     cause:
-      'Neither `ZK_REPLICAS` nor `ZK_ENSEMBLE` is set, so zk-entrypoint cannot build the server list. This code is also reported when a setting needs another setting that is missing, such as a TLS option without a certificate directory.',
+      'Usually neither `ZK_REPLICAS` nor `ZK_ENSEMBLE` is set, so zk-entrypoint cannot build the server list. The error also appears if one setting requires another that is not set. For example, a TLS option may require a certificate directory.',
     fix: 'Set `ZK_REPLICAS` to the number of replicas of the StatefulSet (1 for a standalone server), or set the variable that the message names.',
   },
   'ZK-SETTING-007': {
     severity: 'error',
     title: 'ZK_EXTRA_CONFIG contains a key that has its own setting',
     cause:
-      'zk-entrypoint already writes this zoo.cfg key from a variable, so the key could appear twice with different values.',
+      '`ZK_EXTRA_CONFIG` sets a zoo.cfg key that zk-entrypoint already writes from a dedicated variable. The key could then appear twice in zoo.cfg, with different values.',
     fix: 'Remove the key from `ZK_EXTRA_CONFIG` and set the variable that the message names, for example `ZK_TICK_TIME` for `tickTime`.',
   },
   'ZK-SETTING-009': {
@@ -162,14 +162,14 @@ export const configurationCodes = {
     failsStrict: true,
     title: 'ZooKeeper would ignore a zoo.cfg key',
     cause:
-      'The key is misspelled, works only as a JVM system property (such as `jute.maxbuffer`), or is not supported by the installed ZooKeeper version.',
+      'A zoo.cfg key would have no effect. The key is misspelled, is not supported by the installed ZooKeeper version, or works only as a JVM system property (such as `jute.maxbuffer`).',
     fix: 'Follow the suggestion in the message: correct the spelling of the key, set it as a `-D` option in `JVMFLAGS` instead, or remove it.',
   },
   'ZK-SETTING-012': {
     severity: 'error',
     title: 'Two listeners use the same port',
     cause:
-      'Two of the client, TLS, server, election, admin, health and metrics ports have the same number, so one of them could not be opened.',
+      'Two ports of one member have the same number, so one of them could not be opened. The client, TLS, server, election, admin, health and metrics ports must all differ.',
     fix: 'Change one of the two ports that the message names.',
   },
   'ZK-SETTING-018': {
@@ -204,9 +204,9 @@ export const configurationCodes = {
   },
   'ZK-TIMING-008': {
     severity: 'warning',
-    title: 'A sync with the leader comes close to initLimit',
+    title: 'A sync with the leader takes almost as long as initLimit allows',
     cause:
-      'Writing, transferring or storing a snapshot took more than half of `initLimit`, or a long sync was aborted. A leader drops a follower that exceeds `initLimit`, and the transfer starts over, so the follower may never finish. By default, each member derives its limit from the size of its snapshot when it starts. If the data has grown since the leader started, that limit can be too low.',
+      "Writing, transferring or storing a snapshot took more than half of the time that `initLimit` allows, or a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
     fix: 'Raise `ZK_INIT_LIMIT` on all members, or give them a faster volume or more CPU. Restart the leader too, because the leader enforces its own limit on the followers. If the sync was aborted because the leader failed, no change is needed.',
   },
   'ZK-TIMING-007': {
@@ -214,7 +214,7 @@ export const configurationCodes = {
     failsStrict: true,
     title: 'A session timeout limit is unusually short or long',
     cause:
-      "ZooKeeper silently clamps each client's session timeout to `ZK_MIN_SESSION_TIMEOUT` and `ZK_MAX_SESSION_TIMEOUT`. With short limits, sessions expire during brief pauses. With long limits, the ephemeral znodes and locks of a dead client remain for a long time.",
+      'ZooKeeper silently forces the session timeout that a client requests into the range from `ZK_MIN_SESSION_TIMEOUT` to `ZK_MAX_SESSION_TIMEOUT`. With short limits, sessions expire during brief pauses. With long limits, the ephemeral znodes and locks of a dead client remain for a long time.',
     fix: 'Set `ZK_MIN_SESSION_TIMEOUT` to between 1000 and 30000 ms, and `ZK_MAX_SESSION_TIMEOUT` to between 10000 and 600000 ms. The defaults are 2 and 20 ticks.',
   },
 } satisfies CodeDefinitions;

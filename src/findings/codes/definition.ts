@@ -5,8 +5,9 @@ export type Severity = 'error' | 'warning' | 'note';
 export interface CodeDefinition {
   readonly severity: Severity;
   /**
-   * Marks a warning that `ZK_STRICT=true` turns into an error. Never set this on a new warning: a pod that starts today must
-   * still start after an upgrade. Users opt in to new warnings with `ZK_STRICT=all`.
+   * Marks a warning that `ZK_STRICT=true` turns into an error. Never set this on a new warning, because a pod that
+   * starts today must still start after an upgrade. Users who want new warnings to be errors too can set
+   * `ZK_STRICT=all`.
    */
   readonly failsStrict?: true;
   /** A one-line summary without a final period. */

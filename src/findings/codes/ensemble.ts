@@ -21,7 +21,7 @@ export const ensembleCodes = {
     severity: 'error',
     title: 'The server id cannot be derived from the pod name',
     cause:
-      'The server id (`myid`) is derived from the ordinal at the end of the pod name, as in `zk-0`. The name of this pod or host does not end in an ordinal. That is the case in a Deployment, in Docker, and with `hostNetwork`, where the hostname is that of the node.',
+      'The server id (`myid`) is derived from the ordinal at the end of the pod name, as in `zk-0`. The name of this pod or host does not end in an ordinal. That happens in a Deployment and in Docker. It also happens with `hostNetwork`, where the pod has the hostname of its node.',
     fix: 'Run the pods in a StatefulSet and set `POD_NAME` from `metadata.name`. Alternatively, list all members in `ZK_ENSEMBLE` and set `ZK_MYID` for each.',
   },
   'ZK-IDENTITY-002': {
@@ -43,35 +43,35 @@ export const ensembleCodes = {
     title: 'Two members have the same address or id',
     cause:
       '`ZK_ENSEMBLE` lists the same host and port twice, or two pods in the manifest would get the same server id.',
-    fix: 'List every member once, with distinct ports if members share a host. Remove a `ZK_MYID` or `POD_NAME` that has the same value in every pod.',
+    fix: 'List every member only once in `ZK_ENSEMBLE`. Give members on the same host different ports. If `ZK_MYID` or `POD_NAME` has the same value in every pod, remove that variable.',
   },
   'ZK-MEMBERSHIP-002': {
     severity: 'error',
     title: 'A setting is incompatible with dynamic membership',
     cause:
-      '`ZK_MEMBERSHIP` is `dynamic`, but dynamic membership cannot work. Either the ZooKeeper version is too old to restrict reconfig to an authenticated user, or zoo.cfg has one of these conflicting keys: `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, a super user digest, `group.N` or `weight.N`.',
+      '`ZK_MEMBERSHIP=dynamic` cannot work with this ZooKeeper version or configuration. Old ZooKeeper versions cannot restrict reconfig to an authenticated user. In zoo.cfg, the following conflict with dynamic membership: `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, a super user digest, `group.N` and `weight.N`.',
     fix: 'Remove the key that the message names, or upgrade to ZooKeeper 3.8 or 3.9. If you need the key, set `ZK_MEMBERSHIP=static`.',
   },
   'ZK-MEMBERSHIP-004': {
     severity: 'error',
-    title: 'This static member is not in the committed configuration',
+    title: "This member has a static server list, and is not in the ensemble's dynamic one",
     cause:
-      '`ZK_MEMBERSHIP` is `static` on this member, but the other members use dynamic reconfiguration, and the server list that they have committed does not include this member. Two different server lists could elect two leaders (split brain) and lose acknowledged writes.',
+      'This member has `ZK_MEMBERSHIP=static`, but the other members use dynamic reconfiguration. The server list that they have committed does not include this member. Running with two different server lists could result in two leaders (split brain) and lose acknowledged writes.',
     fix: 'Set `ZK_MEMBERSHIP=dynamic`, so that this member joins through a reconfig.',
   },
   'ZK-MEMBERSHIP-005': {
     severity: 'warning',
     title: "This member's address differs from the committed configuration",
     cause:
-      'With dynamic reconfiguration, the ensemble stores its own server list (the committed configuration). The settings of this member specify a host or quorum ports that differ from its entry in that list. The committed entry is used.',
-    fix: 'Change the host and ports in the settings of this member back to those in the committed server list. The message shows them.',
+      "With dynamic reconfiguration, the ensemble stores its own server list, called the committed configuration. This member's host or quorum ports in that list differ from those in its settings. zk-entrypoint uses the address from the committed configuration.",
+    fix: "Change this member's settings back to the host and ports in the committed configuration. The message shows those values.",
   },
   'ZK-MEMBERSHIP-006': {
     severity: 'error',
-    title: 'The committed configuration on the volume cannot be used',
+    title: 'The dynamic configuration file on the volume cannot be used',
     cause:
       'With dynamic reconfiguration, ZooKeeper stores the current server list in a file on the data volume. That file is unreadable or corrupt, or contains something that zk-entrypoint does not support.',
-    fix: 'Copy the file that the message names from a running member, unless the message gives a more specific remedy.',
+    fix: 'If the message gives a specific remedy, follow it. Otherwise, replace the file that the message names with a copy from a running member.',
   },
   'ZK-MEMBERSHIP-007': {
     severity: 'note',
@@ -84,21 +84,21 @@ export const ensembleCodes = {
     severity: 'warning',
     title: 'Another server reports the same server id',
     cause:
-      "A running peer reports this member's id as its own. A single peer can be wrong, so this member starts anyway if it has data. If it has no data, it ignores that peer and keeps waiting for the other members.",
+      'Another running server reports that it has the same server id as this member. This is only a warning, because a single faulty peer must not be able to block startup. If this member has data, it starts anyway. If it has no data, it ignores that peer and keeps waiting for the other members.',
     fix: 'Give each member a unique id. Check `ZK_MYID` and `ZK_MYID_OFFSET` on both servers.',
   },
   'ZK-PEER-002': {
     severity: 'warning',
     title: 'A peer belongs to another ensemble',
     cause:
-      'A name in the server list resolves to a server that reports another ensemble. The name is wrong, or its DNS record is stale. This member starts anyway if it has data. If it has no data, it ignores that peer and keeps waiting for the other members.',
+      'A host name in the server list resolves to a server that says it belongs to another ensemble. Either the host name is wrong, or its DNS record is stale. If this member has data, it starts anyway. If it has no data, it ignores that peer and keeps waiting for the other members.',
     fix: 'Check `ZK_ENSEMBLE`, `ZK_DOMAIN` and `ZK_CLUSTER_NAME` on both servers.',
   },
   'ZK-PEER-003': {
     severity: 'warning',
     title: 'A peer has a different server list',
     cause:
-      'Another member was started with a different server list. This is expected during a rolling update that changes the list, and by itself it cannot create a second quorum.',
+      'Another member was started with a different server list. That is expected during a rolling update that changes the list. The difference alone cannot create a second quorum.',
     fix: 'Wait for the rolling update to finish. If none is in progress, set the same `ZK_REPLICAS` or `ZK_ENSEMBLE` on all members.',
   },
   'ZK-PEER-005': {
@@ -120,28 +120,28 @@ export const ensembleCodes = {
     severity: 'error',
     title: 'The running quorum has an incompatible voter list',
     cause:
-      "This member's list of voters differs so much from the list of the running members that each list could reach a majority without the other. The two groups could elect two leaders (split brain) and lose acknowledged writes.",
-    fix: 'Revert to the voter list of the running members. Then change it in the smaller steps that the message shows, with a complete rolling update after each step.',
+      "The voters in this member's server list differ too much from the voters that the running members use. A majority of one list would not have to overlap with a majority of the other. The two groups could then elect two leaders (split brain) and lose acknowledged writes.",
+    fix: 'Revert this member to the server list of the running members. Then change the list in the smaller steps that the message shows, and complete a rolling update after each step.',
   },
   'ZK-PEER-009': {
     severity: 'note',
     title: 'This member is waiting for a safe change of the voter list',
     cause:
-      'The voter list has changed, and the members that still have the old list could form a second quorum. This member waits and stays not ready, which pauses the rolling update.',
+      'This member was restarted with a changed list of voters. If it started now, the members that still have the old list could form a second quorum. It therefore waits and stays not ready, which pauses the rolling update.',
     fix: 'Start the members that are unreachable, and wait until all of them are running with the previous voter list. Alternatively, revert this member to the previous voter list. The message names the members that it is waiting for.',
   },
   'ZK-PEER-010': {
     severity: 'error',
     title: 'Most servers in the list belong to another ensemble',
     cause:
-      "A majority of the voters' names resolve to members of another ensemble. This server would follow their leader and discard its own data.",
+      "Most of the voters' host names in the server list resolve to members of another ensemble. If this server started, it would follow the leader of that ensemble and discard its own data.",
     fix: 'Correct `ZK_ENSEMBLE`, `ZK_DOMAIN` or `ZK_CLUSTER_NAME`. Look for a namespace or Service name that was copied from another installation.',
   },
   'ZK-PEER-011': {
     severity: 'warning',
     title: "A peer's response is not signed with the peer key",
     cause:
-      "The health endpoint at a peer's address responds without a valid signature for `ZK_PEER_KEY`. Either that member does not have the key yet, or another program is listening there. With `ZK_PEER_AUTH=need`, its responses are ignored.",
+      "Members sign the responses of their health endpoint with a shared secret, `ZK_PEER_KEY`. The response from one peer's address has no valid signature. Either that member does not have the key yet, or another program is listening at its address. With `ZK_PEER_AUTH=need`, such responses are ignored.",
     fix: 'Set the same `ZK_PEER_KEY` on all members. During a key rotation, give every member both the old and the new key. If the keys already match, find out which program is listening at the address in the message.',
   },
   'ZK-PEER-012': {

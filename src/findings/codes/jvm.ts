@@ -21,14 +21,14 @@ export const jvmCodes = {
     failsStrict: true,
     title: 'This ZooKeeper version can lose acknowledged writes',
     cause:
-      'In this version, a follower can skip transactions in its transaction log and later pass the gap on to other members (ZOOKEEPER-4712, ZOOKEEPER-4785, ZOOKEEPER-4925).',
-    fix: 'Upgrade to the version that the message names. If a member then exits with "Committed proposal cached out of order", its transaction log already has a gap. While the other members have quorum, move the data of that member out of its data directories, so that it syncs from the leader.',
+      'The installed ZooKeeper version has a bug that lets a follower skip transactions in its transaction log. The follower can later pass that gap on to other members (ZOOKEEPER-4712, ZOOKEEPER-4785, ZOOKEEPER-4925).',
+    fix: 'Upgrade to the version that the message names. If a member exits with "Committed proposal cached out of order" after the upgrade, its transaction log already has a gap. In that case, make sure that the other members have quorum. Then move all data out of the data directories of that member, so that it syncs from the leader.',
   },
   'ZK-DISTRIBUTION-010': {
     severity: 'note',
     title: 'This ZooKeeper version has known vulnerabilities',
     cause:
-      'The installed ZooKeeper version has published security vulnerabilities that newer versions fix. For example, one vulnerability means that any client that can write below /zookeeper/quota can crash a server so that it no longer starts with its data.',
+      'The installed ZooKeeper version has published security vulnerabilities that newer versions fix. For example, a client with write access below /zookeeper/quota can crash a server, and that server then cannot start again with its data.',
     fix: 'Upgrade to the version that the message names, and until then allow only trusted clients. If your distribution has backported the fixes, add this code to `ZK_IGNORE_FINDINGS`.',
   },
   'ZK-DISTRIBUTION-011': {
@@ -42,7 +42,7 @@ export const jvmCodes = {
     severity: 'error',
     title: 'The JVM flags contain an argument that is not a JVM option',
     cause:
-      '`JVMFLAGS` or a similar variable contains a stray argument, or an option such as `-version` or `-jar` that would keep Java from starting ZooKeeper. As in zkServer.sh, the value is split on spaces even inside quotes.',
+      '`JVMFLAGS` or a similar variable contains an argument that would keep Java from starting ZooKeeper. That is a word that is not an option, or an option such as `-version` or `-jar`. A common cause is a quoted value with a space: as in zkServer.sh, the flags are split at every space, even inside quotes.',
     fix: 'Remove the argument that the message names. If an option contains spaces, write it in quotes in a separate file, and set `JVMFLAGS=@/path/to/file`.',
   },
   'ZK-JVM-004': {
@@ -56,7 +56,7 @@ export const jvmCodes = {
     severity: 'warning',
     title: 'A ZooKeeper system property has no effect',
     cause:
-      'A `-Dzookeeper.*` or `-Djute.maxbuffer` flag is ignored, because zoo.cfg takes precedence or because ZooKeeper cannot parse the value, as with `-Djute.maxbuffer=4m`.',
+      'A `-Dzookeeper.*` or `-Djute.maxbuffer` flag has no effect. Either zoo.cfg overrides the flag, or ZooKeeper cannot parse its value, as in `-Djute.maxbuffer=4m`.',
     fix: 'Replace the flag with the variable or zoo.cfg key that the message names. Write sizes in bytes, for example `-Djute.maxbuffer=4194304`.',
   },
   'ZK-JVM-007': {
@@ -64,7 +64,7 @@ export const jvmCodes = {
     title: 'Remote JMX or a debugger port is open without authentication',
     cause:
       'The JVM options open a JMX or debugger port without authentication, so anyone who can reach that port can run code in the server. A debugger agent without `suspend=n` also makes the JVM wait for a debugger before it starts ZooKeeper.',
-    fix: 'For JMX, set `JMXAUTH=true` and a password file, or bind the JMX port to 127.0.0.1. For a debugger, use `suspend=n,address=127.0.0.1:PORT` and `kubectl port-forward`. Metrics do not need JMX: scrape `/metrics`.',
+    fix: 'For JMX, set `JMXAUTH=true` and configure a password file, or bind the JMX port to 127.0.0.1. For a debugger, use the agent options `suspend=n,address=127.0.0.1:PORT` and connect with `kubectl port-forward`. If you use JMX only for metrics, scrape `/metrics` instead.',
   },
   'ZK-JVM-009': {
     severity: 'error',
@@ -92,7 +92,7 @@ export const jvmCodes = {
     failsStrict: true,
     title: 'Too little memory is left outside the heap',
     cause:
-      "The memory limit leaves too little for the JVM's code, threads, buffers and garbage collector, and for Netty if TLS is enabled. The container may be OOMKilled under load.",
+      "Besides the heap, the JVM needs memory for code, threads, buffers and the garbage collector. With TLS, Netty needs memory too. The container's memory limit leaves too little for these, so the container may be OOMKilled under load.",
     fix: 'Raise `resources.limits.memory` to the value in the message, or lower `ZK_HEAP_SIZE`.',
   },
   'ZK-MEMORY-003': {
@@ -112,7 +112,7 @@ export const jvmCodes = {
     severity: 'warning',
     title: 'The previous container was probably OOMKilled',
     cause:
-      'The previous container exited without recording a reason, and the node has had an out-of-memory kill since that container started. Since Kubernetes 1.28, the kernel kills all processes of a container together, so no termination message is written.',
+      'The previous container exited without recording a reason, and the kernel has killed a process on this node for lack of memory since that container started. An OOM kill leaves no termination message, because since Kubernetes 1.28 the kernel kills all processes of the container at once.',
     fix: 'Confirm the cause with `kubectl describe pod`. Then raise `resources.limits.memory` or lower `ZK_HEAP_SIZE`, as the message suggests.',
   },
 } satisfies CodeDefinitions;

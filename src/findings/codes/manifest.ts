@@ -6,15 +6,15 @@ export const manifestCodes = {
     severity: 'note',
     title: 'A workload was not checked',
     cause:
-      'The image or command of this StatefulSet or Compose service is not recognized as one that starts ZooKeeper.',
-    fix: 'If it is a ZooKeeper member, pass its image with `--image`, or set its command to `zk-entrypoint start`.',
+      '`zk-entrypoint check --manifest` skipped a workload or Compose service, because its image and command do not appear to start a ZooKeeper server.',
+    fix: 'If the workload runs a ZooKeeper server, pass its image with `--image`, or set its command to `zk-entrypoint start`.',
   },
   'ZK-MANIFEST-003': {
     severity: 'error',
     title: 'The startup order would deadlock',
     cause:
-      'A probe of the first pod passes only when there is a quorum, but with `podManagementPolicy: OrderedReady` the other pods are created only after it passes. In Compose, `depends_on` with `condition: service_healthy` has the same effect.',
-    fix: 'Set `podManagementPolicy: Parallel`, or use `/readyz` as the readiness probe and set `ZK_READINESS=ruok`, which makes a pod ready without a quorum. In Compose, use `condition: service_started`.',
+      'A startup or readiness probe of the first pod passes only when other members are running. With `podManagementPolicy: OrderedReady`, Kubernetes creates the other pods only after that probe has passed, so the ensemble never starts. In Compose, `depends_on` with `condition: service_healthy` causes the same deadlock.',
+    fix: 'Set `podManagementPolicy: Parallel`. Alternatively, use `/readyz` as the readiness probe and set `ZK_READINESS=ruok`, so that a pod becomes ready without a quorum. In Compose, use `condition: service_started`.',
   },
   'ZK-MANIFEST-004': {
     severity: 'warning',
@@ -37,14 +37,14 @@ export const manifestCodes = {
     title: 'No PodDisruptionBudget covers the pods',
     cause:
       'None of the checked files has a PodDisruptionBudget that selects these pods, so a node drain can evict several members at once.',
-    fix: 'Add a PodDisruptionBudget with `maxUnavailable: 1`. If one exists, pass its file with another `--manifest`.',
+    fix: 'Add a PodDisruptionBudget with `maxUnavailable: 1`. If you already have one in another file, include that file in the check with an additional `--manifest` option.',
   },
   'ZK-MANIFEST-009': {
     severity: 'warning',
     failsStrict: true,
     title: 'The termination grace period is too short',
     cause:
-      'A graceful shutdown can take as long as the preStop hook, `ZK_STOP_WAIT`, `ZK_STOP_DELAY` and `ZK_STOP_TIMEOUT` together, plus 2 seconds. `terminationGracePeriodSeconds` does not exceed that total, so the kubelet could send SIGKILL before the shutdown is complete.',
+      '`terminationGracePeriodSeconds` is not longer than a graceful shutdown can take, so the kubelet could send SIGKILL before the shutdown is complete. The longest shutdown is the sum of the preStop hook, `ZK_STOP_WAIT`, `ZK_STOP_DELAY`, `ZK_STOP_TIMEOUT` and a margin of 2 seconds.',
     fix: 'Raise `terminationGracePeriodSeconds` to the value in the message, or lower `ZK_STOP_WAIT`, `ZK_STOP_DELAY` or `ZK_STOP_TIMEOUT`.',
   },
   'ZK-MANIFEST-011': {
@@ -82,22 +82,22 @@ export const manifestCodes = {
     severity: 'note',
     title: 'A value cannot be determined from the files',
     cause:
-      'A variable or mounted file comes from a source that is not in the checked files, such as a Secret or ConfigMap. The check treats it as not set.',
-    fix: 'Pass the missing file with another `--manifest`, or check the running pod with `kubectl exec zk-0 -- zk-entrypoint check`.',
+      'A variable or mounted file comes from a source that is not in the checked files, such as a Secret or ConfigMap. The manifest is checked as if that variable or file were not set.',
+    fix: 'Include the missing file in the check with an additional `--manifest` option, or check the running pod with `kubectl exec zk-0 -- zk-entrypoint check`.',
   },
   'ZK-MANIFEST-026': {
     severity: 'error',
     title: 'A probe can never succeed',
     cause:
       'The probe or Compose health check uses a port, path, program or four-letter command that the container does not provide. The pod would never become ready, or would end up in CrashLoopBackOff.',
-    fix: 'Probe `/livez`, `/readyz` and `/startupz` on the health port, or run `zk-live` and `zk-ready`.',
+    fix: 'Use HTTP probes on the health port, with the paths `/livez`, `/readyz` and `/startupz`. For exec probes and Compose health checks, use the commands `zk-live` and `zk-ready`.',
   },
   'ZK-MANIFEST-031': {
     severity: 'note',
     title: 'The manifest uses another ZooKeeper image',
     cause:
       'The image is a known third-party ZooKeeper image. The manifest is checked as if it used the zk-entrypoint image, to show what a migration requires.',
-    fix: 'Resolve the other findings for this manifest, and then replace the image with the zk-entrypoint image.',
+    fix: 'Resolve the other errors and warnings for this manifest, and then replace the image with the zk-entrypoint image.',
   },
   'ZK-MANIFEST-033': {
     severity: 'warning',
@@ -110,7 +110,7 @@ export const manifestCodes = {
     severity: 'note',
     title: 'POD_UID is not set',
     cause:
-      'With `ZK_MEMBERSHIP=dynamic`, `POD_UID` distinguishes a restarted container from a new pod. Without it, a member that `zk-entrypoint scale` removed rejoins when its container restarts.',
+      'With `ZK_MEMBERSHIP=dynamic`, zk-entrypoint needs `POD_UID` to tell a restarted container from a new pod. Without it, a member that `zk-entrypoint scale` has removed from the ensemble joins again when its container restarts.',
     fix: 'Add the variable `POD_UID` with `valueFrom.fieldRef.fieldPath: metadata.uid`.',
   },
   'ZK-MANIFEST-036': {
@@ -118,7 +118,7 @@ export const manifestCodes = {
     title: 'A rolling update can cause quorum loss',
     cause:
       'The readiness probe is missing, or passes while a member is still loading its data. Kubernetes would stop the next member before the previous one has rejoined.',
-    fix: 'Use `/readyz` on the health port, or `zk-ready`, as the readiness probe.',
+    fix: 'Use an HTTP readiness probe with the path `/readyz` on the health port, or an exec probe with the command `zk-ready`.',
   },
   'ZK-MANIFEST-040': {
     severity: 'warning',
@@ -145,21 +145,21 @@ export const manifestCodes = {
     severity: 'note',
     title: 'A custom command was not checked',
     cause:
-      'The container runs a custom command or script. The check does not interpret it, so it cannot tell whether the server starts. The script may need programs or files that the zk-entrypoint image does not contain.',
+      'The container runs a custom command or script. zk-entrypoint does not interpret scripts, so it cannot tell whether the server would start. The script may need programs or files that the zk-entrypoint image does not contain.',
     fix: 'If the custom command only sets the server id or writes zoo.cfg, remove it, because zk-entrypoint does both. Otherwise, test the command in a container that runs the zk-entrypoint image.',
   },
   'ZK-MANIFEST-044': {
     severity: 'error',
     title: 'The user of a Compose service cannot write to a directory',
     cause:
-      "The service's `user` has no write permission for a directory that ZooKeeper needs. Host directories are checked on the machine that runs the check, and named volumes are assumed to be new.",
+      "The service's `user` has no write permission for a directory that ZooKeeper needs. For a bind mount, the permissions are read on the machine where you run the `check` command. A named volume is assumed to be newly created.",
     fix: "Change the owner of the directory, or the service's `user`, as the message suggests.",
   },
   'ZK-MANIFEST-045': {
     severity: 'error',
     title: 'The members of a Compose ensemble cannot query each other',
     cause:
-      'Before a new ensemble bootstraps, each member asks the others whether they have data. The ports, addresses or peer keys of these services keep those queries from succeeding, so they would wait forever.',
+      'Before a new ensemble starts for the first time, each member asks the others whether they have data. With the ports, addresses or peer keys of these services, those queries cannot succeed. The members would wait forever.',
     fix: 'Change the setting that the message names. Use the same `ZK_HEALTH_PORT` on all members, and do not bind it to loopback.',
   },
   'ZK-MANIFEST-046': {

@@ -6,42 +6,42 @@ export const migrationCodes = {
     severity: 'error',
     title: 'Variables of two different images are set',
     cause:
-      "The environment mixes variables of two ZooKeeper images, such as Bitnami's `ZOO_SERVER_ID` and the official image's `ZOO_MY_ID`. Each image reads only its own, so zk-entrypoint must know which image you are migrating from. It cannot tell that from the volume path or the server list.",
+      "The environment mixes variables of two ZooKeeper images, such as Bitnami's `ZOO_SERVER_ID` and the official image's `ZOO_MY_ID`. Your previous image read only its own variables, and zk-entrypoint must apply the same ones. Neither the volume path nor the server list reveals which image that was.",
     fix: 'Remove the variables that your previous image did not read.',
   },
   'ZK-DIALECT-002': {
     severity: 'warning',
     title: 'A variable or volume of another image is ignored',
     cause:
-      'zk-entrypoint also reads the variables of the Bitnami, Confluent and official ZooKeeper images. One such variable is ignored, because a `ZK_*` variable overrides it or because it cannot be used. Likewise, a volume at the data path of one of those images is ignored if /var/lib/zookeeper already contains data.',
-    fix: 'Remove the variable that you no longer need. If the message is about a volume, use `zk-entrypoint backup` and `zk-entrypoint restore` to move the data to that volume before you remove the container.',
+      'A variable of the Bitnami, Confluent or official ZooKeeper image is ignored, because a `ZK_*` variable overrides it or because its value cannot be used. This warning can also be about a volume. If /var/lib/zookeeper already contains data, zk-entrypoint ignores a volume at the data path of one of those images.',
+    fix: 'If the message is about a variable, remove the variable that you no longer need. If it is about a volume, move the data to that volume with `zk-entrypoint backup` and `zk-entrypoint restore`. Do that before you remove the container.',
   },
   'ZK-DIALECT-005': {
     severity: 'warning',
     title: 'A variable of another image has no effect or behaves differently',
     cause:
-      "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, or is overridden by a mounted zoo.cfg. `ZOO_ENABLE_AUTH` is reported because zk-entrypoint then requires every client to authenticate, while Bitnami's image also accepts unauthenticated clients.",
+      "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, or is overridden by a mounted zoo.cfg. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. Every client must authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
     fix: 'Use the replacement that the message names, or remove the variable. To keep accepting unauthenticated clients, set `ZK_CLIENT_LOGIN=accept`.',
   },
   'ZK-DIALECT-008': {
     severity: 'error',
     title: 'Two data directories contain ZooKeeper data',
     cause:
-      'More than one of the known data directories, such as /bitnami/zookeeper/data, /data and /var/lib/zookeeper/data, contains data. Choosing the wrong one would serve stale data.',
+      'zk-entrypoint looks for existing data in the data directories of several ZooKeeper images, such as /bitnami/zookeeper/data, /data and /var/lib/zookeeper/data. More than one of them contains data. zk-entrypoint does not guess, because the wrong choice would serve stale data.',
     fix: 'Mount only the volume with the current data, or select it with `ZK_DATA_DIR` and `ZK_DATA_LOG_DIR`.',
   },
   'ZK-DIALECT-010': {
     severity: 'error',
     title: 'A mounted zoo.cfg cannot be used',
     cause:
-      'A zoo.cfg, its dynamic configuration file or a java.env next to it is missing, empty or unreadable, or the zoo.cfg is in a directory where it would be overwritten. Without its server list, each member would run standalone with its own data.',
+      'A mounted zoo.cfg is missing, empty or unreadable, or is in a directory where zk-entrypoint would overwrite it. The error also appears if the dynamic configuration file or a java.env next to the zoo.cfg cannot be read. Without the server list from zoo.cfg, each member would run standalone with its own data.',
     fix: "Mount the file at /conf/zoo.cfg and make it readable by the container's user, or remove the mount and list the members in `ZK_ENSEMBLE`.",
   },
   'ZK-DIALECT-011': {
     severity: 'warning',
     title: 'A mounted configuration file is not used, or only in part',
     cause:
-      "ZooKeeper's own scripts would read this file, but zk-entrypoint does not. It takes only JVM and JMX options from java.env and zookeeper-env.sh next to a mounted zoo.cfg, and it generates its own logging configuration.",
+      "ZooKeeper's own scripts would use a file that is next to the mounted zoo.cfg, but zk-entrypoint ignores all or part of that file. From java.env and zookeeper-env.sh, it reads only the JVM and JMX options. It does not read logback.xml or log4j.properties, because it generates its own logging configuration.",
     fix: 'Move the options that you need from the file to environment variables of the pod (`JVMFLAGS`, `ZK_HEAP_SIZE`, `ZK_LOG_LEVEL`, `ZK_EXTRA_CONFIG`), and remove the file.',
   },
   'ZK-DIALECT-012': {

@@ -13,14 +13,14 @@ export const networkCodes = {
     severity: 'error',
     title: 'The health port cannot be opened',
     cause:
-      '`ZK_HEALTH_PORT` is already in use or not permitted, or `ZK_HEALTH_ADDRESS` is not an address of this host. With `hostNetwork`, pods on the same node share their ports.',
-    fix: 'Set another `ZK_HEALTH_PORT` on all members and in the probes, stop the other process, or correct `ZK_HEALTH_ADDRESS`.',
+      'zk-entrypoint cannot listen on `ZK_HEALTH_PORT`, which serves the probes and metrics. The port is already in use, the user is not permitted to open it, or `ZK_HEALTH_ADDRESS` is not an address of this host. With `hostNetwork`, another pod on the same node may be using the port.',
+    fix: 'Stop the process that uses the port, or change `ZK_HEALTH_PORT` on all members and in the probes. If `ZK_HEALTH_ADDRESS` is wrong, correct it.',
   },
   'ZK-NETWORK-003': {
     severity: 'warning',
     title: 'A metrics port cannot be opened',
     cause:
-      'A port in `ZK_METRICS_PORTS` is already in use or not permitted, for example because an exporter sidecar listens on it. The member starts without that port.',
+      'zk-entrypoint cannot listen on a port in `ZK_METRICS_PORTS`. The user is not permitted to open the port, or another process such as an exporter sidecar already uses it. The member starts anyway, but serves no metrics on that port.',
     fix: 'Remove the port from `ZK_METRICS_PORTS`, or remove the sidecar. `/metrics` is also served on `ZK_HEALTH_PORT`.',
   },
   'ZK-NETWORK-004': {

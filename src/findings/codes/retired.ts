@@ -1,6 +1,6 @@
 /**
- * Codes that are no longer reported. Each maps to the code that replaced it, or to a sentence that says how the problem shows
- * up now. ZK_IGNORE_FINDINGS and `check --explain` still accept them.
+ * The codes that only earlier versions reported. Each maps to the code that replaced it, or to a sentence that says how
+ * the problem shows up now. ZK_IGNORE_FINDINGS and `check --explain` still accept these codes.
  */
 export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-CLIENT-001': 'ZK-CLIENT-002',
@@ -11,7 +11,7 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-CONFIG-012': 'ZooKeeper exits and logs which JAAS section is missing',
   'ZK-CONFIG-015': 'ZK-CONFIG-009',
   'ZK-DIALECT-004': 'ZK-DIALECT-005',
-  'ZK-DIALECT-006': 'No action is needed, and the variable can stay',
+  'ZK-DIALECT-006': 'No action is needed: the variable that this code was about can stay set',
   'ZK-DIALECT-007': 'The defaults of zk-entrypoint apply, and `zk-entrypoint settings` lists them',
   'ZK-DIALECT-009': 'ZK-DIALECT-005',
   'ZK-DISTRIBUTION-002': 'ZK-DISTRIBUTION-001',
@@ -31,7 +31,7 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-IDENTITY-006': 'ZK-IDENTITY-002',
   'ZK-IDENTITY-007': 'ZK-IDENTITY-002',
   'ZK-IDENTITY-008': 'ZK-IDENTITY-002',
-  'ZK-IDENTITY-009': 'ZooKeeper works with server id 0',
+  'ZK-IDENTITY-009': 'No action is needed: ZooKeeper works with server id 0',
   'ZK-IDENTITY-010': 'ZK-IDENTITY-002',
   'ZK-IDENTITY-011': 'A volume with another server id prevents startup (ZK-VOLUME-001)',
   'ZK-JVM-001': '-XX:-ExitOnOutOfMemoryError is honored: the JVM keeps running after an OutOfMemoryError',
@@ -61,7 +61,8 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-MANIFEST-025': 'Startup reports a directory that is not writable (ZK-VOLUME-003)',
   'ZK-MANIFEST-027': 'The kubelet reports the problem in a pod event',
   'ZK-MANIFEST-028': 'The Service has empty EndpointSlices, and kube-linter detects the problem in manifests',
-  'ZK-MANIFEST-029': 'kubectl warns about duplicate variables, and the other cases were harmless',
+  'ZK-MANIFEST-029':
+    'kubectl warns about duplicate variables, and the other cases that this code covered were harmless',
   'ZK-MANIFEST-030': 'The startup log shows the value as it was set',
   'ZK-MANIFEST-032': 'ZK-MANIFEST-026',
   'ZK-MANIFEST-035': 'ZK-MANIFEST-005',
@@ -103,7 +104,7 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-TLS-007': 'ZK-TLS-008',
   'ZK-TLS-009': 'ZK-TLS-005',
   'ZK-TLS-010':
-    'ZooKeeper logs the hostnames that it rejects, and with a version that verifies them more strictly, startup is refused (ZK-TLS-005)',
+    'ZooKeeper logs the hostnames that it rejects. If the ZooKeeper version verifies hostnames strictly, zk-entrypoint refuses to start it (ZK-TLS-005)',
   'ZK-TLS-012': 'ZK-TLS-005',
   'ZK-TLS-013': 'ZK-CONFIG-009',
   'ZK-TLS-018': 'ZK-LOGIN-005',
@@ -116,7 +117,8 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-VOLUME-012': 'No action is needed: the file that this code was about has no effect where it is',
   'ZK-VOLUME-015': 'Either ZooKeeper can read the data, or startup is refused (ZK-VOLUME-014)',
   'ZK-VOLUME-016': 'ZK-VOLUME-003',
-  'ZK-VOLUME-019': 'A separate device for the transaction log is optional (ZK_DATA_LOG_DIR)',
+  'ZK-VOLUME-019':
+    'No action is needed: a separate device for the transaction log (ZK_DATA_LOG_DIR) is optional',
   'ZK-VOLUME-020': 'ZK-VOLUME-001',
   'ZK-VOLUME-022': 'No action is needed: the data belongs to this member, and startup writes the state file',
   'ZK-VOLUME-024': 'ZK-VOLUME-023',

@@ -6,14 +6,14 @@ export const securityCodes = {
     severity: 'error',
     title: 'The authentication settings are inconsistent',
     cause:
-      'The SASL settings conflict with each other, with `ZK_EXTRA_CONFIG` or with the JVM flags. Examples are `ZK_QUORUM_LOGIN=require` without a user or keytab, a weak `ZK_QUORUM_PASSWORD`, and Kerberos between members with `ZK_MEMBERSHIP=dynamic`.',
+      'The SASL settings conflict with each other, with `ZK_EXTRA_CONFIG` or with the JVM flags. For example, `ZK_QUORUM_LOGIN=require` is set without a user or keytab, or `ZK_QUORUM_PASSWORD` is weak. Another example is Kerberos authentication between members together with `ZK_MEMBERSHIP=dynamic`.',
     fix: 'Change the setting that the message names. docs/security.md describes the supported combinations.',
   },
   'ZK-LOGIN-003': {
     severity: 'error',
     title: 'A step was skipped while enabling or disabling quorum authentication',
     cause:
-      '`ZK_QUORUM_LOGIN` changed by more than one step in the sequence `off`, `accept`, `both`, `require`. Restarted members could not connect to those that still have the old value, and the ensemble would lose quorum.',
+      '`ZK_QUORUM_LOGIN` must go through the values `off`, `accept`, `both` and `require` in order, in either direction, but a value was skipped. Restarted members could not connect to the members that still have the old value, and the ensemble would lose quorum.',
     fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step.',
   },
   'ZK-LOGIN-004': {
@@ -34,7 +34,7 @@ export const securityCodes = {
     severity: 'warning',
     title: 'Client authentication is not actually enforced',
     cause:
-      '`enforce.auth.schemes` has no effect without `enforce.auth.enabled=true`. The schemes `digest` and `ip` do not exclude any client either, because `digest` accepts any password and every client has an IP address.',
+      'The configuration appears to require client authentication, but any client can still connect. `enforce.auth.schemes` has no effect without `enforce.auth.enabled=true`. Enforcing the scheme `digest` or `ip` keeps nobody out, because `digest` accepts any password and every client has an IP address.',
     fix: 'Set `ZK_CLIENT_USERS_FILE`, which enforces SASL. Alternatively, enforce the scheme `sasl` or `x509` with `enforce.auth.enabled=true`.',
   },
   'ZK-LOGIN-007': {
@@ -48,7 +48,7 @@ export const securityCodes = {
     severity: 'error',
     title: 'A key store or trust store cannot be used',
     cause:
-      'A store that TLS needs is not configured, is missing, has an unknown type or the wrong password, or lacks a key or certificate. ZooKeeper might still start, but every TLS handshake would fail.',
+      'A key store or trust store that TLS needs is not configured, is missing, or cannot be used. For example, it has an unknown type, does not open with the password, or lacks a key or certificate. ZooKeeper might still start, but every TLS handshake would fail.',
     fix: 'Mount the store and correct its `location`, `type` and `password` keys in `ZK_EXTRA_CONFIG`. Alternatively, mount PEM files and set `ZK_TLS_DIR`.',
   },
   'ZK-TLS-003': {
@@ -62,7 +62,7 @@ export const securityCodes = {
     severity: 'error',
     title: "The quorum certificate does not match this member's name",
     cause:
-      "Hostname verification between members would fail. The certificate's subject alternative names (SANs) lack the DNS name in the server list, or they lack the member's IP address, which the other members verify when they accept a connection from it.",
+      "Hostname verification between members would fail, because the certificate's subject alternative names (SANs) are incomplete. They lack either the member's DNS name from the server list, or its IP address. The other members verify the IP address when they accept a connection from this member.",
     fix: "Reissue the certificate with the member's DNS name, or with a wildcard for the headless Service. If only the IP address is missing, set `ssl.quorum.clientHostnameVerification=false` on all members (ZooKeeper 3.9.4 or later).",
   },
   'ZK-TLS-008': {
@@ -70,7 +70,7 @@ export const securityCodes = {
     failsStrict: true,
     title: 'A certificate expires soon',
     cause:
-      'A certificate in a key store expires within 14 days, or an issuer certificate in its chain has expired. A certificate with a lifetime below 42 days is reported only in the last third of that lifetime.',
+      'A certificate in a key store expires within 14 days, or an issuer certificate in its chain has expired. For a certificate that is valid for less than 42 days in total, the warning appears only in the last third of that time.',
     fix: 'Renew the certificate. With cert-manager, check the status of the Certificate. Certificates in `ZK_TLS_DIR` are reloaded automatically. If you mount your own key stores instead, do a rolling restart after the renewal.',
   },
   'ZK-TLS-011': {
@@ -84,28 +84,28 @@ export const securityCodes = {
     severity: 'warning',
     title: 'Other members or clients would reject this certificate',
     cause:
-      "The quorum trust store does not contain the certificate's CA, the certificate lacks a required key usage, or Java does not accept it.",
-    fix: 'Add the CA to the trust store, or reissue the certificate as the message describes. If each member deliberately has its own CA, which only the other members trust, silence this warning with `ZK_IGNORE_FINDINGS`.',
+      "The TLS handshake with this member would fail. The certificate's CA is not in the quorum trust store, the certificate lacks a required key usage, or Java does not accept the certificate.",
+    fix: 'Add the CA to the trust store, or reissue the certificate as the message describes. The warning is harmless if you deliberately give each member its own CA, which only the other members trust. In that case, add this code to `ZK_IGNORE_FINDINGS`.',
   },
   'ZK-TLS-015': {
     severity: 'error',
     title: 'A file in the certificate directory cannot be used',
     cause:
-      'tls.crt, tls.key or ca.crt is missing or corrupt, the key is encrypted and has no password, the key does not match the certificate, or Java would reject the certificate.',
+      'The file tls.crt, tls.key or ca.crt in the certificate directory is missing or corrupt. The error also appears if the key is encrypted and no password is set, if the key does not match the certificate, or if Java would reject the certificate.',
     fix: 'Correct the file that the message names in the Secret that is mounted at `ZK_TLS_DIR`. For an encrypted key, set `ZK_TLS_KEY_PASSWORD_FILE`. For a separate CA bundle, set `ZK_TLS_CA`.',
   },
   'ZK-TLS-016': {
     severity: 'error',
     title: 'The TLS settings are inconsistent',
     cause:
-      'TLS would fail, or the server would use plaintext. Usually two TLS settings conflict, as with `ZK_QUORUM_TLS=tls` and no certificate directory. A TLS setting can also conflict with `ZK_EXTRA_CONFIG` or the ZooKeeper version, or the distribution can lack the netty-codec jar.',
+      'With these settings, TLS would fail or the server would use plaintext. Usually two TLS settings conflict: for example, `ZK_QUORUM_TLS=tls` is set without a certificate directory. A TLS setting can also conflict with `ZK_EXTRA_CONFIG` or with the ZooKeeper version. Another cause is a ZooKeeper installation without the netty-codec jar.',
     fix: 'Change the setting that the message names. docs/security.md describes the supported combinations.',
   },
   'ZK-TLS-017': {
     severity: 'error',
     title: 'A step was skipped while enabling or disabling quorum TLS',
     cause:
-      '`ZK_QUORUM_TLS` changed by more than one step in the sequence `plain`, `accept`, `both`, `tls`. Restarted members could not connect to those that still have the old value, and the ensemble would lose quorum.',
+      '`ZK_QUORUM_TLS` must go through the values `plain`, `accept`, `both` and `tls` in order, in either direction, but a value was skipped. Restarted members could not connect to the members that still have the old value, and the ensemble would lose quorum.',
     fix: 'Change `ZK_QUORUM_TLS` one step at a time, with a complete rolling update after each step.',
   },
   'ZK-TLS-019': {
@@ -127,13 +127,13 @@ export const securityCodes = {
     title: 'The plaintext client port bypasses mTLS',
     cause:
       'The TLS port requires client certificates, but the plaintext client port is also open to the network, so clients can connect without a certificate.',
-    fix: 'Set `ZK_CLIENT_TLS=tls` to bind the plaintext port to loopback. While clients are still migrating to TLS, set `ZK_CLIENT_TLS=both`.',
+    fix: 'Set `ZK_CLIENT_TLS=tls`, which binds the plaintext port to loopback. If some clients still need the plaintext port while they migrate to TLS, set `ZK_CLIENT_TLS=both` instead.',
   },
   'ZK-TLS-022': {
     severity: 'warning',
     title: 'The TLS client port listens only on loopback',
     cause:
-      '`ZK_CLIENT_ADDRESS` applies to both client ports. With a loopback address, clients outside the pod cannot reach the TLS port either.',
-    fix: 'Remove `ZK_CLIENT_ADDRESS`. `ZK_CLIENT_TLS=tls` binds only the plaintext port to loopback.',
+      '`ZK_CLIENT_ADDRESS` is a loopback address, and it applies to the TLS client port as well as the plaintext one. Clients outside the pod therefore cannot reach the TLS port.',
+    fix: 'Remove `ZK_CLIENT_ADDRESS`. To bind only the plaintext port to loopback, set `ZK_CLIENT_TLS=tls`.',
   },
 } satisfies CodeDefinitions;

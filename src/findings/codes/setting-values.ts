@@ -1,10 +1,13 @@
 import type { FindingCode } from '../catalog.ts';
 
 /** A warning that depends only on the value of one setting. */
-interface ValueRule {
-  /** Tests for a risky value, by variable name or zoo.cfg key. A list is passed as comma-separated text. */
+interface RiskyValueWarning {
+  /**
+   * Functions that return true for a risky value, indexed by variable name or zoo.cfg key. A list value is passed to
+   * them as comma-separated text.
+   */
   readonly riskyValues: Readonly<Record<string, (value: string) => boolean>>;
-  /** The consequence, as a clause that follows the value in the message. */
+  /** What goes wrong with a risky value. The warning shows this text after the value. */
   readonly consequence: string;
   readonly remedy: string;
 }
@@ -14,18 +17,18 @@ const isAbove = (max: number) => (value: string) => Number(value) > max;
 const isOutside = (min: number, max: number) => (value: string) => Number(value) < min || Number(value) > max;
 
 /** Values that ZooKeeper accepts, but that are almost always a mistake. */
-const valueRules = {
+const riskyValueWarnings = {
   'ZK-CLIENT-002': {
     riskyValues: { ZK_MAX_CLIENT_CNXNS: isBelow(10) },
     consequence:
-      'without a limit (0) one client can exhaust all connections, and with a low limit clients and probes that share an address block each other',
+      'a limit of 0 lets one client use up all connections, and a limit of 1 to 9 makes clients and probes with the same IP address block each other',
     remedy:
       'set it to the number of connections that the busiest client address needs, at least 10 (default: 60)',
   },
   'ZK-CLIENT-003': {
     riskyValues: { ZK_4LW_WHITELIST: (commands) => commands.split(',').includes('*') },
     consequence:
-      'anyone can run wchp and wchc, which are expensive, and envi and dump, which reveal private data',
+      'anyone can slow the server down with the wchp and wchc commands, or read private data with the envi and dump commands',
     remedy: 'list only the commands that you need (those that the probes use are always enabled)',
   },
   'ZK-CONFIG-003': {
@@ -61,9 +64,13 @@ const valueRules = {
       ZK_MAX_SESSION_TIMEOUT: isOutside(10_000, 600_000),
     },
     consequence:
-      'ZooKeeper silently clamps session timeouts to this limit, so sessions expire during short pauses or outlive dead clients',
-    remedy: 'use 1 to 30 s for the minimum and 10 s to 10 minutes for the maximum (defaults: 2 and 20 ticks)',
+      'ZooKeeper silently clamps session timeouts to this limit, so sessions either expire during short pauses or last long after their client has died',
+    remedy:
+      'set the minimum session timeout between 1 and 30 s, and the maximum between 10 s and 10 minutes (defaults: 2 and 20 ticks)',
   },
-} satisfies Partial<Record<FindingCode, ValueRule>>;
+} satisfies Partial<Record<FindingCode, RiskyValueWarning>>;
 
-export const valueRuleList = Object.entries(valueRules) as readonly (readonly [FindingCode, ValueRule])[];
+export const valueRuleList = Object.entries(riskyValueWarnings) as readonly (readonly [
+  FindingCode,
+  RiskyValueWarning,
+])[];

@@ -6,21 +6,21 @@ export const storageCodes = {
     severity: 'error',
     title: 'A data directory cannot be listed',
     cause:
-      'The version-2 directory, which holds snapshots and transaction logs, cannot be read, so it is unknown whether the volume has data.',
+      'zk-entrypoint cannot read the version-2 directory, in which ZooKeeper keeps its snapshots and transaction logs. It therefore cannot tell whether the volume has data.',
     fix: 'Check the mount, the permissions and the health of the disk. If the volume is corrupt, restore it from a backup.',
   },
   'ZK-SPACE-005': {
     severity: 'warning',
     title: 'The disk is almost full',
     cause:
-      'A data volume is running out of space or inodes. zk-entrypoint purges old snapshots and transaction logs early, and as a last resort deletes its reserve file (a placeholder that sets aside disk space for emergencies). On a full disk ("No space left on device") the member stops, and it starts again when there is space.',
-    fix: 'Expand the PVC, or delete files that ZooKeeper does not need, such as the zk-entrypoint.set-aside directory, which holds data that was moved aside earlier. Do not delete snapshots or transaction logs by hand.',
+      'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes the placeholder file with which it reserves disk space for emergencies. If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
+    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. One candidate is the zk-entrypoint.set-aside directory, where zk-entrypoint keeps old data that it has moved out of the way. Do not delete snapshots or transaction logs by hand.',
   },
   'ZK-VOLUME-001': {
     severity: 'error',
     title: 'The volume belongs to another member',
     cause:
-      "The `myid` file or the state file (zk-entrypoint.json) on the volume has another server id, or `myid` is unreadable. Running with another member's data can lose writes.",
+      "The server id that is stored on the volume differs from this member's id, or the `myid` file is unreadable. The id is stored in `myid` and in the state file, zk-entrypoint.json. Running with another member's data can lose writes.",
     fix: 'Attach the PVC that belongs to this member, and do not edit `myid`. If the volumes come from a chart whose ids start at 0, set `ZK_MYID_OFFSET=0`.',
   },
   'ZK-VOLUME-003': {
@@ -34,14 +34,14 @@ export const storageCodes = {
     severity: 'error',
     title: 'There are transaction logs but no snapshot',
     cause:
-      'ZooKeeper would exit with "No snapshot found, but there are log entries" (ZOOKEEPER-3056). Either the snapshots were lost, or the data comes from ZooKeeper 3.4, which may never have written one.',
+      'The volume has transaction logs but no snapshot, so ZooKeeper would exit with "No snapshot found, but there are log entries" (ZOOKEEPER-3056). Either the snapshots were lost, or the data comes from ZooKeeper 3.4, which can run without ever writing a snapshot.',
     fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. If you are sure that a snapshot was never written, override this check: set `ZK_CONSENT` to the `trust-empty-snapshots` token that the message shows.",
   },
   'ZK-VOLUME-005': {
     severity: 'error',
     title: 'No usable snapshot is left',
     cause:
-      'Every snapshot is corrupt ("Not able to find valid snapshots"), or the newest one is corrupt and the transaction logs cannot rebuild its content from an older one.',
+      'ZooKeeper cannot rebuild its data from the snapshots on this volume. Either every snapshot is corrupt ("Not able to find valid snapshots"), or the newest snapshot is corrupt and the transaction logs do not reach back to an older one.',
     fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
   },
   'ZK-VOLUME-007': {
@@ -49,27 +49,27 @@ export const storageCodes = {
     title: 'A transaction log has a corrupt header',
     cause:
       'A transaction log that ZooKeeper must replay has no valid header, so ZooKeeper would exit with "invalid magic number" or an `EOFException` (ZOOKEEPER-2332).',
-    fix: "If the message says that the file has no transactions, move only that file away. If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
+    fix: "If the message says that the file has no transactions, move only that file away. Otherwise, check whether the other members have quorum. If they do, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
   },
   'ZK-VOLUME-010': {
     severity: 'error',
     title: 'The epoch files are corrupt or inconsistent',
     cause:
-      '`currentEpoch` or `acceptedEpoch` is unreadable, or does not match the data. ZooKeeper exits with a message such as "The current epoch is older than the last zxid" (ZOOKEEPER-1653).',
+      'The file `currentEpoch` or `acceptedEpoch` in the data directory is unreadable, or does not match the snapshots and transaction logs. ZooKeeper exits with a message such as "The current epoch is older than the last zxid" (ZOOKEEPER-1653).',
     fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. Edit an epoch file only as the message describes, because a wrong epoch can let stale data win an election.",
   },
   'ZK-VOLUME-013': {
     severity: 'error',
     title: 'Snapshots or transaction logs are in the wrong directory',
     cause:
-      'The volume has data files in a directory that ZooKeeper would not read them from, usually because `ZK_DATA_DIR` or `ZK_DATA_LOG_DIR` changed. ZooKeeper would silently start without those transactions, or exit with code 3 (ZOOKEEPER-2967).',
+      'The volume has snapshots or transaction logs in a directory where ZooKeeper would not look for them. Usually `ZK_DATA_DIR` or `ZK_DATA_LOG_DIR` has changed. ZooKeeper would silently start without that data, or exit with code 3 (ZOOKEEPER-2967).',
     fix: 'Set `ZK_DATA_DIR` and `ZK_DATA_LOG_DIR` back to their previous values, or move the files while the server is stopped.',
   },
   'ZK-VOLUME-014': {
     severity: 'error',
     title: 'The data is too new for this ZooKeeper version',
     cause:
-      'ZooKeeper 3.6 or later last used this data, and the installed version is older than 3.6. After such a downgrade, ZooKeeper cannot read all of the data (ZOOKEEPER-3114).',
+      'The data was last used by ZooKeeper 3.6 or later, but the installed version is older than 3.6. The older version cannot read all of that data (ZOOKEEPER-3114).',
     fix: 'Run the version that the message names, or a later one. To downgrade anyway, take a backup and then override this check: set `ZK_CONSENT` to the `downgrade` token that the message shows.',
   },
   'ZK-VOLUME-017': {
@@ -91,21 +91,21 @@ export const storageCodes = {
     severity: 'error',
     title: 'The volume belongs to another ensemble',
     cause:
-      'The state file (zk-entrypoint.json) or the committed configuration on the volume has another ensemble name or domain. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
+      'The volume was last used by an ensemble with another name or DNS domain, according to its state file (zk-entrypoint.json) or its dynamic configuration file. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
     fix: 'Attach the right volume, or set `ZK_CLUSTER_NAME` to the ensemble name that is recorded on the volume. To copy data between ensembles, use `zk-entrypoint backup` and restore the archive on empty volumes (docs/backup-restore.md).',
   },
   'ZK-VOLUME-023': {
     severity: 'error',
     title: 'The state file cannot be read',
     cause:
-      'zk-entrypoint.json, which records the member and ensemble that the volume belongs to, is corrupt or was written by a newer zk-entrypoint.',
+      'The state file, zk-entrypoint.json, records which member and ensemble the volume belongs to. The file is corrupt, or was written by a newer version of zk-entrypoint.',
     fix: 'If a newer version wrote the file, run that version. Otherwise, make sure that the data belongs to this member and delete zk-entrypoint.json. The file is recreated at startup.',
   },
   'ZK-VOLUME-025': {
     severity: 'error',
     title: 'Too many voters were removed at once',
     cause:
-      'The new server list keeps too few of the voters that this member last ran with, for example after changing `ZK_REPLICAS` from 3 to 1. The remaining members may lack acknowledged writes.',
+      'Too many voters have been removed from the server list since this member last ran, for example by changing `ZK_REPLICAS` from 3 to 1. Acknowledged writes may exist only on the removed members, and would be lost.',
     fix: 'Correct `ZK_REPLICAS` or `ZK_ENSEMBLE`, or scale down in steps that each keep more than half of the voters. If the other members are permanently lost and you accept possible data loss, override this check: set `ZK_CONSENT` to the `shrink` token that the message shows.',
   },
   'ZK-VOLUME-026': {
@@ -113,8 +113,8 @@ export const storageCodes = {
     failsStrict: true,
     title: 'The remaining members may lack the latest writes',
     cause:
-      'Many members were removed from the server list at once. If the remaining members were not in sync before that change, they may lack writes that the removed members acknowledged. This code also covers a standalone server that starts on the data of an ensemble member.',
-    fix: 'Before you shorten the list, make sure that the remaining members are running and in sync. If this server belongs to an ensemble, set `ZK_REPLICAS` or `ZK_ENSEMBLE`. If it was always standalone, no action is needed.',
+      'Many members were removed from the server list at once. If the remaining members were not in sync before that change, they may lack writes that the removed members acknowledged. The warning also appears if a standalone server starts with data that an ensemble member wrote.',
+    fix: 'Before you remove members from the server list, make sure that the remaining members are running and in sync. If this server runs standalone but belongs to an ensemble, set `ZK_REPLICAS` or `ZK_ENSEMBLE`. If it was always standalone, no action is needed.',
   },
   'ZK-VOLUME-027': {
     severity: 'error',
@@ -128,77 +128,77 @@ export const storageCodes = {
     failsStrict: true,
     title: 'This member has lost its data',
     cause:
-      'The state file (zk-entrypoint.json) shows that this member has run before, but the volume has no data. An empty member that votes could help elect a leader that lacks acknowledged writes (ZOOKEEPER-261), so it waits until the other members have quorum and then syncs from them.',
-    fix: 'If the other members have quorum, no action is needed. Otherwise, start them. If a majority has lost its data, restore a backup (docs/backup-restore.md).',
+      'The state file (zk-entrypoint.json) shows that this member has run before, but the volume has no data. If an empty member voted, it could help elect a leader that lacks acknowledged writes (ZOOKEEPER-261). This member therefore waits until the other members have quorum, and then syncs from them.',
+    fix: 'If the other members have quorum, no action is needed. Otherwise, start them. If most members have lost their data, restore a backup (docs/backup-restore.md).',
   },
   'ZK-VOLUME-029': {
     severity: 'note',
-    title: 'A consent token was used',
+    title: 'A safety check was overridden with ZK_CONSENT',
     cause:
-      'A token in `ZK_CONSENT` overrode a safety check that would have prevented startup. The time is recorded in zk-entrypoint.json on the volume. A token works only once, and only for the member and the volume state that it was issued for.',
+      'A safety check would have prevented startup, but `ZK_CONSENT` contained the token that overrides that check. The time of the override is recorded in zk-entrypoint.json on the volume. A token works only once, only for this member, and only while the volume is in the state for which the token was issued.',
     fix: 'Remove the token from `ZK_CONSENT`. If writes were lost, the server rejects clients that have seen a newer zxid than its own. Restart those clients.',
   },
   'ZK-VOLUME-031': {
     severity: 'error',
     title: 'Another server is using the volume',
     cause:
-      'Another process holds the lock on the volume and did not release it in time. Two servers on one volume lose acknowledged writes. A pod that was force-deleted may still be running on its node.',
+      'Another process holds the lock on the volume and did not release it in time. For example, a pod that was force-deleted may still be running on its node. Two servers that write to the same volume lose acknowledged writes.',
     fix: 'Stop the other server, or give each server its own volume.',
   },
   'ZK-VOLUME-032': {
     severity: 'note',
     title: 'The volume cannot be locked',
     cause:
-      'The image has no `flock` program, or the file system does not support locks, so a second server on the same volume would not be detected.',
+      'zk-entrypoint locks the volume so that two servers cannot use it at once. It could not take the lock, because the image has no `flock` program or the file system does not support locks. A second server on this volume would not be detected.',
     fix: 'Add `flock` (util-linux or BusyBox) to the image, and use a file system that supports locks. Until then, make sure that no two servers share a volume.',
   },
   'ZK-VOLUME-040': {
     severity: 'error',
     title: 'A directory cannot be chowned safely',
     cause:
-      'When started as root, zk-entrypoint chowns its directories to `ZK_USER`. It refuses if the path has a symbolic link that other users can change, or if the directory has an unsafe entry, such as a hard link that could be a system file.',
+      'When started as root, zk-entrypoint changes the owner of its directories to `ZK_USER`. It refuses if doing so could change the owner of an unrelated file. That is possible if the path contains a symbolic link that other users can change. It is also possible if the directory has an unsafe entry, such as a hard link that may point to a system file.',
     fix: 'Remove the link or file that the message names, or start the container as the ZooKeeper user with `runAsUser` and `fsGroup`.',
   },
   'ZK-VOLUME-042': {
     severity: 'error',
     title: 'Root privileges cannot be dropped',
     cause:
-      'The container starts as root, but is not permitted to switch to `ZK_USER` or to chown the directories, usually because its capabilities were dropped. It exits with code 77.',
+      'The container starts as root, but is not permitted to switch to `ZK_USER` or to chown the directories. Usually its Linux capabilities were dropped in the security context. zk-entrypoint exits with code 77.',
     fix: 'Start the container as the ZooKeeper user with `runAsUser` and `fsGroup`, so that it does not need root.',
   },
   'ZK-VOLUME-050': {
     severity: 'warning',
     title: 'This member is on hold',
     cause:
-      '`zk-entrypoint hold` put this member in maintenance mode. The container runs without ZooKeeper, so that you can repair or restore the volume. The hold persists across restarts.',
+      'The command `zk-entrypoint hold` has put this member in maintenance mode. The container runs without ZooKeeper, so that you can repair or restore the volume. The member stays in maintenance mode across restarts.',
     fix: 'When the maintenance is finished, run `zk-entrypoint release` in the pod.',
   },
   'ZK-VOLUME-051': {
     severity: 'error',
     title: 'A transaction log is corrupt',
     cause:
-      'A record that ZooKeeper must replay is corrupt ("CRC check failed", "Unreasonable length"), or transactions are missing within an epoch. Typical causes of this corruption are a disk fault, a full disk (ZOOKEEPER-2332) and ZOOKEEPER-4712.',
+      'A record that ZooKeeper must replay at startup is corrupt ("CRC check failed", "Unreasonable length"), or transactions are missing within an epoch. Typical causes are a disk fault, a full disk (ZOOKEEPER-2332) and the ZooKeeper bug ZOOKEEPER-4712.',
     fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
   },
   'ZK-VOLUME-052': {
     severity: 'warning',
     title: 'Corrupt data was moved aside',
     cause:
-      "With `ZK_REPAIR=quorum`, this member's corrupt data was moved to the zk-entrypoint.set-aside directory, and the member syncs from the quorum. The two most recent copies are kept.",
+      "This member's data was corrupt. Because `ZK_REPAIR=quorum` is set, zk-entrypoint moved the data to the zk-entrypoint.set-aside directory, and the member syncs from the other members. That directory keeps the two most recent copies.",
     fix: 'Check the health of the disk. When the member is serving again, delete the zk-entrypoint.set-aside directory to free its space.',
   },
   'ZK-VOLUME-053': {
     severity: 'note',
     title: 'The other members were checked for an automatic repair',
     cause:
-      'This note accompanies an error about corrupt data. It reports whether the other members have quorum and all of the data, so that this member could discard its copy and sync from them.',
+      'This note accompanies an error about corrupt data, and says whether an automatic repair is possible. This member can discard its data and sync again only if the other members have quorum and have all of the data.',
     fix: 'If the message says that the other members have quorum and all of the data, set `ZK_REPAIR=quorum` or follow the manual steps in the message. Otherwise, keep every volume, and start the other members or restore a backup.',
   },
   'ZK-VOLUME-054': {
     severity: 'error',
     title: 'The transaction logs have a gap',
     cause:
-      'A transaction log is truncated or missing, the snapshot that covered the gap was deleted, or the log volume was replaced. ZooKeeper would start without the missing transactions, and could become the leader with that gap.',
+      'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. ZooKeeper would start without the missing transactions, and this member could then become the leader.',
     fix: "If the log volume was replaced, attach the original. If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup.",
   },
   'ZK-VOLUME-057': {

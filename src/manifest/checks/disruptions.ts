@@ -12,73 +12,80 @@ export function* disruptionFindings(workload: ResolvedWorkload): Iterable<Findin
   // Observers do not count toward the quorum, so any number of them may be down.
   const isObserver = ensemble?.self.role === 'observer';
   const tolerableFailures = isObserver ? Number.POSITIVE_INFINITY : voterCount - quorumSize(voterCount);
-  yield* budgetFindings(workload, tolerableFailures);
-  if (tolerableFailures > 0 && tolerableFailures < replicas) yield* placementFindings(workload);
+  yield* checkDisruptionBudget(workload, tolerableFailures);
+  if (tolerableFailures > 0 && tolerableFailures < replicas) yield* checkPodPlacement(workload);
 }
 
-function* budgetFindings(
+function* checkDisruptionBudget(
   { labels, objects, title, replicas, object }: ResolvedWorkload,
   tolerableFailures: number,
 ) {
   const { namespace } = object;
-  const isCovered = (budget: YamlValue, podLabels: typeof labels) =>
+  const budgetSelectsPods = (budget: YamlValue, podLabels: typeof labels) =>
     matchesSelector(valueAt(budget, 'spec', 'selector'), podLabels);
   const namespaceObjects = objects.filter((candidate) => candidate.namespace === namespace);
   const budget = namespaceObjects.find(
-    ({ kind, tree }) => kind === 'PodDisruptionBudget' && isCovered(tree, labels),
+    ({ kind, tree }) => kind === 'PodDisruptionBudget' && budgetSelectsPods(tree, labels),
   );
   if (budget === undefined && replicas > 2)
     yield createFinding('ZK-MANIFEST-006', {
       subject: title,
       problem: 'no PodDisruptionBudget in the input covers its pods',
-      remedy: `add one with maxUnavailable: 1, for the pods with ${formatLabels(labels)}`,
+      remedy: `add a PodDisruptionBudget with maxUnavailable: 1 for the pods with ${formatLabels(labels)}`,
     });
   if (budget === undefined || tolerableFailures < 1) return;
-  // A budget counts all pods that it selects, even if each member has its own StatefulSet.
-  const coveredPods = namespaceObjects
+  // Count the pods of every workload that the PodDisruptionBudget selects, because each member may have its own
+  // StatefulSet.
+  const coveredPodCount = namespaceObjects
     .filter(({ tree }) => hasValueAt(tree, 'spec', 'template'))
-    .filter(({ tree }) => isCovered(budget.tree, labelsAt(tree, 'spec', 'template', 'metadata', 'labels')))
+    .filter(({ tree }) =>
+      budgetSelectsPods(budget.tree, labelsAt(tree, 'spec', 'template', 'metadata', 'labels')),
+    )
     .reduce((sum, { tree }) => sum + countAt(tree, 1, 'spec', 'replicas'), 0);
   const minAvailable =
-    resolvePodCount(valueAt(budget.tree, 'spec', 'minAvailable'), coveredPods) ?? coveredPods;
+    resolvePodCount(valueAt(budget.tree, 'spec', 'minAvailable'), coveredPodCount) ?? coveredPodCount;
   const allowedEvictions =
-    resolvePodCount(valueAt(budget.tree, 'spec', 'maxUnavailable'), coveredPods) ??
-    coveredPods - minAvailable;
-  // A budget that allows no eviction needs no finding, because kubectl drain already reports it.
+    resolvePodCount(valueAt(budget.tree, 'spec', 'maxUnavailable'), coveredPodCount) ??
+    coveredPodCount - minAvailable;
+  // Report only a budget that allows too many evictions. If a budget allows none at all, `kubectl drain` already tells
+  // the user.
   if (allowedEvictions <= tolerableFailures) return;
   yield createFinding('ZK-MANIFEST-005', {
     subject: `PodDisruptionBudget/${budget.name} spec`,
-    problem: `the budget allows ${allowedEvictions} of ${coveredPods} pods to be evicted at once, so a node drain can cause quorum loss`,
+    problem: `the budget allows ${allowedEvictions} of ${coveredPodCount} pods to be evicted at once, so a node drain can cause quorum loss`,
     remedy: 'set maxUnavailable: 1, and remove minAvailable',
   });
 }
 
 /**
- * Converts an absolute number or a percentage to a pod count. Percentages round up (Kubernetes, "Rounding logic when specifying
- * percentages").
+ * Converts `minAvailable` or `maxUnavailable` of a PodDisruptionBudget to a number of pods. A percentage is rounded up
+ * (Kubernetes docs, "Rounding logic when specifying percentages").
  */
 function resolvePodCount(value: YamlValue, replicas: number): number | undefined {
-  const [, number, percent] = /^(\d+)(%?)$/.exec(stringAt(value) ?? '') ?? [];
-  if (number === undefined) return undefined;
-  return percent === '%' ? Math.ceil((Number(number) * replicas) / 100) : Number(number);
+  const [, amountText, percentSign] = /^(\d+)(%?)$/.exec(stringAt(value) ?? '') ?? [];
+  if (amountText === undefined) return undefined;
+  return percentSign === '%' ? Math.ceil((Number(amountText) * replicas) / 100) : Number(amountText);
 }
 
-function* placementFindings({ pod, labels, title }: ResolvedWorkload): Iterable<Finding> {
+function* checkPodPlacement({ pod, labels, title }: ResolvedWorkload): Iterable<Finding> {
   const affinity = valueAt(pod, 'affinity', 'podAntiAffinity');
-  const terms = [
+  const placementTerms = [
     ...listAt(affinity, 'requiredDuringSchedulingIgnoredDuringExecution'),
     ...listAt(affinity, 'preferredDuringSchedulingIgnoredDuringExecution').map((term) =>
       valueAt(term, 'podAffinityTerm'),
     ),
     ...listAt(pod, 'topologySpreadConstraints'),
   ];
-  // One anti-affinity term or spread constraint that selects these pods is enough, because the others may be about
-  // unrelated pods. With hostNetwork, port conflicts already keep the pods on different nodes.
-  const isSpread = terms.some((term) => matchesSelector(valueAt(term, 'labelSelector'), labels));
-  if (isSpread || valueAt(pod, 'hostNetwork') === true) return;
+  // The pods count as spread over nodes if at least one anti-affinity term or topology spread constraint selects them.
+  // Any further terms may be about unrelated pods. Pods with hostNetwork need no such term, because port conflicts keep
+  // them on different nodes.
+  const arePodsSpread = placementTerms.some((term) =>
+    matchesSelector(valueAt(term, 'labelSelector'), labels),
+  );
+  if (arePodsSpread || valueAt(pod, 'hostNetwork') === true) return;
   yield createFinding('ZK-MANIFEST-041', {
     subject: `${title} podAntiAffinity`,
-    problem: `${terms.length === 0 ? 'the pods have no anti-affinity' : 'the selector does not match the pods'}, so all members may run on one node, whose failure would stop the ensemble`,
+    problem: `${placementTerms.length === 0 ? 'the pods have no anti-affinity' : 'the selector does not match the pods'}, so all members may run on one node, whose failure would stop the ensemble`,
     remedy: `add a podAntiAffinity with topologyKey kubernetes.io/hostname for the pods with ${formatLabels(labels)}`,
   });
 }

@@ -11,20 +11,24 @@ export function* ensembleFindings(workload: ResolvedWorkload): Iterable<Finding>
   const firstPod = workload.pods.find(({ ensemble }) => ensemble !== undefined);
   if (firstPod?.ensemble === undefined) return;
   const { ensemble: explicitServerList, membership, podUid } = firstPod.resolution.settings;
-  // A pod that will join through a reconfig adds itself to its own server list, but is not a member yet. It is left out
-  // here.
+  // A pod that is about to join through a reconfig lists itself in its own server list, although it is not a member
+  // yet. Such a pod has a `targetRole`, and is not counted as a member here.
   const { targetRole, members: allMembers, myid } = firstPod.ensemble;
   const members = targetRole === undefined ? allMembers : allMembers.filter(({ id }) => id !== myid);
-  const duplicate = workload.pods.find((pod) => pod.name !== firstPod.name && pod.ensemble?.myid === myid);
-  // Startup may miss a duplicate id, because it can compare ids only with members that are already running.
-  if (duplicate !== undefined && members.length > 1)
+  const podWithSameId = workload.pods.find(
+    (pod) => pod.name !== firstPod.name && pod.ensemble?.myid === myid,
+  );
+  // Duplicate server ids are reported here because the check at startup can miss them. At startup, a member can compare
+  // its id only with those of members that are already running.
+  if (podWithSameId !== undefined && members.length > 1)
     yield createFinding('ZK-IDENTITY-004', {
       subject: `${title} server ids`,
-      problem: `${firstPod.name} and ${duplicate.name} both have the server id ${myid}`,
+      problem: `${firstPod.name} and ${podWithSameId.name} both have the server id ${myid}`,
       remedy:
         'remove any ZK_MYID or POD_NAME that is the same in every pod, so that each pod derives its id from its own name',
     });
-  // Without POD_UID, a restarted container cannot be told apart from a recreated pod, which is supposed to rejoin.
+  // A member that the `scale` command has removed must stay out when its container restarts, but rejoin when its pod is
+  // recreated. Without POD_UID, the two cases cannot be told apart.
   if (membership === 'dynamic' && podUid === undefined)
     yield createFinding('ZK-MANIFEST-034', {
       subject: `${title} env`,
@@ -42,13 +46,13 @@ export function* ensembleFindings(workload: ResolvedWorkload): Iterable<Finding>
   if (members.length === 1) return;
   const workloads = objects.flatMap((object) => toWorkload(object, objects) ?? []);
   const podNames = workloads.flatMap(listPodNames);
-  const missing = members
+  const hostsWithoutPod = members
     .map((member) => member.host.split('.'))
-    .filter(([pod = '', , , svc]) => svc === 'svc' && !podNames.includes(pod));
-  if (missing.length > 0)
+    .filter(([pod = '', , , fourthDnsLabel]) => fourthDnsLabel === 'svc' && !podNames.includes(pod));
+  if (hostsWithoutPod.length > 0)
     yield createFinding('ZK-MANIFEST-016', {
       subject: `${title} ${explicitServerList === undefined ? 'spec.replicas' : 'ZK_ENSEMBLE'}`,
-      problem: `the server list includes ${missing.map(([pod]) => pod).join(', ')}, but the input has no such pod (this workload creates ${listPodNames(workload).join(', ')})`,
+      problem: `the server list includes ${hostsWithoutPod.map(([pod]) => pod).join(', ')}, but the input has no such pod (this workload creates ${listPodNames(workload).join(', ')})`,
       remedy:
         'set ZK_REPLICAS and ZK_ORDINALS_START to match the StatefulSet, or pass the manifests of all StatefulSets in the ensemble',
     });

@@ -9,15 +9,20 @@ import { hasSidecars } from '../pods/workload.ts';
 
 export interface ProbeClassification {
   /**
-   * When the probe passes:
-   * - `alive`: while the supervisor runs, even if the server is still starting or waiting.
-   * - `started`: once the server has started.
-   * - `server`: once ZooKeeper listens on its own port, which happens only after the member has stopped waiting for its peers.
-   * - `quorum`: while the member is part of a quorum.
+   * The condition under which the probe passes:
+   * - `alive`: the zk-entrypoint supervisor is running, even if the server is still starting or waiting.
+   * - `started`: the server has started.
+   * - `server`: ZooKeeper listens on its own port. That happens only after the member has stopped waiting for its
+   *   peers.
+   * - `quorum`: the member is part of a quorum.
    * - `never`: the probe always fails.
+   * - `unknown`: the condition cannot be determined from the manifest.
    */
   readonly kind: 'alive' | 'started' | 'server' | 'quorum' | 'never' | 'unknown';
-  /** A short description for messages, such as `httpGet /livez`. It is never the full command, which may contain a password. */
+  /**
+   * A short description of what the probe calls, for messages, such as `httpGet /livez`. It never contains the full
+   * command, because that may include a password.
+   */
   readonly target: string;
   /** Why a probe of the kind `never` always fails. */
   readonly failureReason?: string;
@@ -26,10 +31,10 @@ export interface ProbeClassification {
 type ProbeKind = ProbeClassification['kind'];
 
 /**
- * Maps the known probe commands to the condition under which they pass. The first match wins. `ready` is resolved
- * later, because its meaning depends on ZK_READINESS.
+ * Maps each known probe command to the condition under which it passes. The first matching pattern applies. The
+ * condition `ready` is later replaced with `started` or `quorum`, depending on ZK_READINESS.
  */
-const KNOWN_COMMANDS: readonly (readonly [RegExp, ProbeKind | 'ready'])[] = [
+const KNOWN_PROBE_COMMANDS: readonly (readonly [RegExp, ProbeKind | 'ready'])[] = [
   [/\bcub\s+zk-ready\b|\bzookeeper-shell\b/, 'quorum'],
   [/\bzk-live\b|\bzk-entrypoint\s+live\b/, 'alive'],
   [/\bzk-ready\b|\bzk-entrypoint\s+ready\b/, 'ready'],
@@ -39,14 +44,15 @@ const KNOWN_COMMANDS: readonly (readonly [RegExp, ProbeKind | 'ready'])[] = [
 ];
 
 /**
- * Matches a probe command that sends a four-letter command whose response depends on the quorum. Such a probe fails
- * without quorum only if it also inspects the response.
+ * Matches a probe command that sends a four-letter command, such as `srvr`, whose response differs when there is no
+ * quorum. The probe notices the difference only if it also inspects the response, for example with grep.
  */
-const QUORUM_FOUR_LETTER_WORD = /(?:echo|printf|<<<)\s+(?:-\w+\s+)*["']?(srvr|mntr|stat|isro|cons)\b/;
-const INSPECTS_OUTPUT = /\b(grep|awk|sed|test|case)\b|\[/;
+const QUORUM_DEPENDENT_COMMAND_PATTERN =
+  /(?:echo|printf|<<<)\s+(?:-\w+\s+)*["']?(srvr|mntr|stat|isro|cons)\b/;
+const OUTPUT_INSPECTION_PATTERN = /\b(grep|awk|sed|test|case)\b|\[/;
 
 /** Matches programs that probes for other images use, but that the zk-entrypoint image does not include. */
-const MISSING_PROGRAM =
+const MISSING_PROGRAM_PATTERN =
   /^[^|]*\b(curl|wget|netstat|ss|lsof|telnet|ncat|netcat)\b(?!.*\|\|\s*(?!exit|false))/s;
 
 /** Determines what a Kubernetes probe checks. Returns undefined if the probe is missing or of an unsupported type. */
@@ -63,47 +69,61 @@ export function classifyProbe(workload: ResolvedWorkload, probe: YamlValue): Pro
 /** Classifies the command of an exec probe or of a Compose healthcheck. */
 export function classifyProbeCommand(
   workload: Pick<ResolvedWorkload, 'pods'> & { readonly container: YamlValue },
-  line: string,
+  commandLine: string,
 ): ProbeClassification {
   const settings = workload.pods[0]?.resolution.settings;
-  const [, missingProgram] = (isStockImage(workload.container) && MISSING_PROGRAM.exec(line)) || [];
+  const [, missingProgram] =
+    (isStockImage(workload.container) && MISSING_PROGRAM_PATTERN.exec(commandLine)) || [];
   if (missingProgram !== undefined)
     return {
       kind: 'never',
       target: missingProgram,
       failureReason: 'the zk-entrypoint image does not include that program',
     };
-  const [, word] = (INSPECTS_OUTPUT.test(line) && QUORUM_FOUR_LETTER_WORD.exec(line)) || [];
-  const allowedWords = buildFourLetterWhitelist(settings?.fourLetterWords ?? []);
-  if (word !== undefined && allowedWords !== '*' && !allowedWords.split(',').includes(word))
-    return { kind: 'never', target: word, failureReason: 'that command is not in ZK_4LW_WHITELIST' };
-  if (word !== undefined) return { kind: 'quorum', target: word };
-  const [pattern, kind = 'unknown'] = KNOWN_COMMANDS.find(([candidate]) => candidate.test(line)) ?? [];
+  const [, fourLetterCommand] =
+    (OUTPUT_INSPECTION_PATTERN.test(commandLine) && QUORUM_DEPENDENT_COMMAND_PATTERN.exec(commandLine)) || [];
+  const commandWhitelist = buildFourLetterWhitelist(settings?.fourLetterWords ?? []);
+  if (
+    fourLetterCommand !== undefined &&
+    commandWhitelist !== '*' &&
+    !commandWhitelist.split(',').includes(fourLetterCommand)
+  )
+    return {
+      kind: 'never',
+      target: fourLetterCommand,
+      failureReason: 'that command is not in ZK_4LW_WHITELIST',
+    };
+  if (fourLetterCommand !== undefined) return { kind: 'quorum', target: fourLetterCommand };
+  const [pattern, kind = 'unknown'] =
+    KNOWN_PROBE_COMMANDS.find(([candidate]) => candidate.test(commandLine)) ?? [];
   return {
     kind: resolveReadiness(kind, workload),
-    target: pattern?.exec(line)?.[0].trim() ?? 'a custom command',
+    target: pattern?.exec(commandLine)?.[0].trim() ?? 'a custom command',
   };
 }
 
-/** Resolves `ready` to a probe kind. With ZK_READINESS=serving, a member is ready only while it is part of a quorum. */
+/**
+ * Replaces the condition `ready` with what readiness means for these pods. With ZK_READINESS=serving, a member is ready
+ * only while it is part of a quorum. Otherwise, it is ready once the server has started.
+ */
 function resolveReadiness(kind: ProbeKind | 'ready', { pods }: Pick<ResolvedWorkload, 'pods'>): ProbeKind {
-  const requiresServing = pods.some(({ resolution }) => resolution.settings.readiness === 'serving');
-  return kind !== 'ready' ? kind : requiresServing ? 'quorum' : 'started';
+  const readinessRequiresQuorum = pods.some(({ resolution }) => resolution.settings.readiness === 'serving');
+  return kind !== 'ready' ? kind : readinessRequiresQuorum ? 'quorum' : 'started';
 }
 
 /**
- * The probe kind of each health endpoint path (docs/monitoring.md). Any other valid path passes whenever the supervisor
- * is running.
+ * The condition under which an HTTP probe passes, for each path of the health endpoint (docs/monitoring.md). A probe on
+ * any other valid path passes whenever the supervisor is running.
  */
-const KIND_BY_PATH: Readonly<Record<string, ProbeKind | 'ready'>> = {
+const PROBE_KIND_BY_PATH: Readonly<Record<string, ProbeKind | 'ready'>> = {
   '/startupz': 'started',
   '/readyz': 'ready',
   '/ruok': 'started',
 };
 
 /**
- * Classifies an httpGet or tcpSocket probe by what listens on its port. The kind is `unknown` for another host, an undefined port
- * name, or a port that a sidecar may serve.
+ * Determines when an httpGet or tcpSocket probe passes, based on what listens on its port. The result is `unknown` if
+ * the probe targets another host, an undefined port name, or a port that a sidecar may serve.
  */
 function classifyNetworkProbe(
   action: YamlValue,
@@ -125,16 +145,19 @@ function classifyNetworkProbe(
     if (handler === 'tcpSocket') return { kind: 'alive', target };
     const path = matchRoute(stringAt(action, 'path') ?? '/');
     if (path === undefined) return { kind: 'never', target, failureReason: 'the path does not exist' };
-    return { kind: resolveReadiness(KIND_BY_PATH[path] ?? 'alive', workload), target: `httpGet ${path}` };
+    return {
+      kind: resolveReadiness(PROBE_KIND_BY_PATH[path] ?? 'alive', workload),
+      target: `httpGet ${path}`,
+    };
   }
-  const [portSetting] =
+  const [portSettingName] =
     listListeningPorts(validationInput).find(([, openPort]) => openPort === portNumber) ?? [];
-  if (portSetting === undefined)
+  if (portSettingName === undefined)
     return hasSidecars(workload)
       ? { kind: 'unknown', target }
       : { kind: 'never', target, failureReason: 'nothing listens on that port' };
-  const speaksHttp = /ADMIN|METRICS|^metrics/.test(portSetting);
-  return handler === 'httpGet' && !speaksHttp
+  const isHttpPort = /ADMIN|METRICS|^metrics/.test(portSettingName);
+  return handler === 'httpGet' && !isHttpPort
     ? { kind: 'never', target, failureReason: 'that port does not serve HTTP' }
     : { kind: 'server', target };
 }

@@ -10,15 +10,19 @@ import { findVolume } from '../pods/volumes.ts';
  * because a member reports at runtime that its DNS name does not resolve.
  */
 export function* headlessServiceFindings(workload: ResolvedWorkload): Iterable<Finding> {
-  const { serviceName: name, object, objects, replicas, pods } = workload;
+  const { serviceName, object, objects, replicas, pods } = workload;
   const memberCounts = pods.map(({ ensemble }) => ensemble?.members.length ?? 1);
-  if (name === '' || Math.max(replicas, ...memberCounts) < 2) return;
-  const service = findKubernetesObject(objects, { kind: 'Service', name, namespace: object.namespace });
-  // Older manifests use the annotation tolerate-unready-endpoints instead, which no longer has any effect
-  // (kubernetes/kubernetes#108020).
+  if (serviceName === '' || Math.max(replicas, ...memberCounts) < 2) return;
+  const service = findKubernetesObject(objects, {
+    kind: 'Service',
+    name: serviceName,
+    namespace: object.namespace,
+  });
+  // Only the field publishNotReadyAddresses counts. Older manifests use the annotation tolerate-unready-endpoints for
+  // the same purpose, but Kubernetes now ignores it (kubernetes/kubernetes#108020).
   if (service !== undefined && valueAt(service.tree, 'spec', 'publishNotReadyAddresses') !== true)
     yield createFinding('ZK-MANIFEST-004', {
-      subject: `Service/${name} spec.publishNotReadyAddresses`,
+      subject: `Service/${serviceName} spec.publishNotReadyAddresses`,
       problem: 'the field is not true, so a member has a DNS name only while it is ready',
       remedy: 'set publishNotReadyAddresses: true',
     });
@@ -29,10 +33,11 @@ export function* headlessServiceFindings(workload: ResolvedWorkload): Iterable<F
  * change.
  */
 export function* certificateFindings(workload: ResolvedWorkload): Iterable<Finding> {
-  const [pod] = workload.pods;
-  const tlsDir = pod?.resolution.settings.quorumTlsDir ?? pod?.resolution.settings.tlsDir;
-  const hosts = pod?.ensemble?.members.map(({ host }) => host) ?? [];
-  if (tlsDir === undefined || hosts.length < 2 || pod?.resolution.settings.quorumTls === 'plain') return;
+  const [firstPod] = workload.pods;
+  const tlsDir = firstPod?.resolution.settings.quorumTlsDir ?? firstPod?.resolution.settings.tlsDir;
+  const memberHosts = firstPod?.ensemble?.members.map(({ host }) => host) ?? [];
+  if (tlsDir === undefined || memberHosts.length < 2 || firstPod?.resolution.settings.quorumTls === 'plain')
+    return;
   const secretName = stringAt(findVolume(workload, tlsDir)?.source, 'secretName');
   for (const { kind, name, tree } of workload.objects) {
     if (
@@ -42,14 +47,14 @@ export function* certificateFindings(workload: ResolvedWorkload): Iterable<Findi
     )
       continue;
     const dnsNames = stringsAt(tree, 'spec', 'dnsNames');
-    const host = hosts.find(
+    const uncoveredHost = memberHosts.find(
       (candidate) => !dnsNames.some((dnsName) => certificateNameMatches(dnsName, candidate)),
     );
-    if (host !== undefined)
+    if (uncoveredHost !== undefined)
       yield createFinding('ZK-TLS-005', {
         subject: `Certificate/${name} spec.dnsNames`,
-        problem: `the certificate covers ${dnsNames.join(', ') || 'no DNS name'}, but the members connect to ${host} and would reject it`,
-        remedy: `add ${host.replace(/^[^.]+/, '*')}`,
+        problem: `the certificate covers ${dnsNames.join(', ') || 'no DNS name'}, but the members connect to ${uncoveredHost} and would reject it`,
+        remedy: `add ${uncoveredHost.replace(/^[^.]+/, '*')} to the DNS names of the certificate`,
       });
   }
 }

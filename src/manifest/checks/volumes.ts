@@ -6,7 +6,7 @@ import type { ResolvedWorkload } from '../pods/pods.ts';
 import type { Pod } from '../pods/resolve-pod.ts';
 import { findVolume, isWithin } from '../pods/volumes.ts';
 
-/** The volume types that do not outlive the pod (Kubernetes, "Volumes"). */
+/** The volume types whose contents are lost when the pod is deleted (Kubernetes docs, "Volumes"). */
 const EPHEMERAL_VOLUME_TYPES = [
   'emptyDir',
   'ephemeral',
@@ -20,38 +20,44 @@ const EPHEMERAL_VOLUME_TYPES = [
 /** Reports data directories that are not on persistent storage. Unwritable directories are reported at startup instead. */
 export function* volumeFindings(workload: ResolvedWorkload): Iterable<Finding> {
   const { title, container, pods } = workload;
-  const [pod] = pods;
-  if (pod === undefined) return;
-  const mounts = listAt(container, 'volumeMounts').map((mount) => stringAt(mount, 'mountPath') ?? '');
-  yield* strandedDataFindings(workload, pod, { mounts, platform: 'kubernetes' });
-  if (!pod.hasKnownDataDirs) return;
-  const { dataDir, dataLogDir } = pod.resolution.settings;
+  const [firstPod] = pods;
+  if (firstPod === undefined) return;
+  const mountPaths = listAt(container, 'volumeMounts').map((mount) => stringAt(mount, 'mountPath') ?? '');
+  yield* strandedDataFindings(workload, firstPod, { mounts: mountPaths, platform: 'kubernetes' });
+  if (!firstPod.hasKnownDataDirs) return;
+  const { dataDir, dataLogDir } = firstPod.resolution.settings;
   for (const [variable, path] of Object.entries({ ZK_DATA_DIR: dataDir, ZK_DATA_LOG_DIR: dataLogDir })) {
-    const mounted = findVolume(workload, path);
-    // The runtime creates an anonymous volume at the path that the image declares with VOLUME. That volume hides any
-    // volume that is mounted at a parent directory.
-    const isHidden =
-      mounted !== undefined && isWithin(path, IMAGE_VOLUME) && !isWithin(mounted.mountedAt, IMAGE_VOLUME);
-    const volume = isHidden ? undefined : mounted;
+    const mountedVolume = findVolume(workload, path);
+    // The zk-entrypoint image declares /var/lib/zookeeper as a VOLUME, so the container runtime creates an anonymous
+    // volume there. If the user mounts a volume at a parent directory such as /var/lib, the anonymous volume hides it
+    // and receives the data instead.
+    const isHiddenByImageVolume =
+      mountedVolume !== undefined &&
+      isWithin(path, IMAGE_VOLUME) &&
+      !isWithin(mountedVolume.mountedAt, IMAGE_VOLUME);
+    const volume = isHiddenByImageVolume ? undefined : mountedVolume;
     if (volume === undefined || EPHEMERAL_VOLUME_TYPES.includes(volume.type))
       yield createFinding('ZK-MANIFEST-014', {
         subject: `${title} volumeMounts (${variable})`,
-        problem: `${path} is on ${volume ? `the ${volume.type} volume ${volume.name}, which is lost with the pod` : 'no volume, so it is lost with the container'}`,
-        remedy: isHidden
-          ? `mount the volume at ${IMAGE_VOLUME}, because the image's VOLUME hides a mount above that path`
-          : 'mount a PVC from volumeClaimTemplates at that path or a parent directory',
+        problem: volume
+          ? `${path} is on the ${volume.type} volume ${volume.name}, so its data is lost when the pod is deleted`
+          : `${path} is not on a volume, so its data is lost when the container restarts`,
+        remedy: isHiddenByImageVolume
+          ? `mount the volume at exactly ${IMAGE_VOLUME}, because the image declares an anonymous volume there, which hides a volume mounted at a parent directory`
+          : 'mount a PVC from volumeClaimTemplates at the data directory or at a parent directory',
       });
   }
 }
 
 /**
- * Reports data that would stay in the old container when its image is replaced with the zk-entrypoint image.
+ * Warns about data that would stay behind in the old container when the user switches to the zk-entrypoint image.
  *
- * Docker and containerd create an anonymous volume for each VOLUME that an image declares (Bitnami's declares none),
- * unless something is mounted at exactly that path. A mount at a parent directory therefore does not receive the data.
+ * Docker and containerd create an anonymous volume for each VOLUME that the old image declares, unless something is
+ * mounted at exactly that path. A volume mounted at a parent directory therefore does not receive the data. Bitnami's
+ * image declares no VOLUME.
  *
  * A data directory without any mount is reported only for Compose, which keeps anonymous volumes. Kubernetes discards
- * them with each container, so changing the image loses nothing more than a restart does.
+ * them with each container, so there a change of image loses no more data than any restart does.
  */
 export function* strandedDataFindings(
   { title, imageProfile }: Pick<ResolvedWorkload, 'title' | 'imageProfile'>,
@@ -60,15 +66,15 @@ export function* strandedDataFindings(
 ): Iterable<Finding> {
   if (imageProfile === undefined || !hasKnownDataDirs) return;
   const readVariable = (name: string) => variables.get(name)?.text.trim();
-  const { data, log } = IMAGE_DATA_DIRS[imageProfile];
-  const directories = [
-    (imageProfile === 'docker-library' && readVariable('ZOO_DATA_DIR')) || data,
-    readVariable('ZOO_DATA_LOG_DIR') || log,
+  const { data: imageDataDir, log: imageLogDir } = IMAGE_DATA_DIRS[imageProfile];
+  const dataDirectories = [
+    (imageProfile === 'docker-library' && readVariable('ZOO_DATA_DIR')) || imageDataDir,
+    readVariable('ZOO_DATA_LOG_DIR') || imageLogDir,
   ];
-  const strandedDirectories = [...new Set(directories)].filter((directory) => {
+  const strandedDirectories = [...new Set(dataDirectories)].filter((directory) => {
     const containingMounts = mounts.filter((mount) => isWithin(directory, mount.replace(/\/+$/, '')));
     const imageVolume =
-      imageProfile !== 'bitnami' && [data, log].find((volume) => isWithin(directory, volume));
+      imageProfile !== 'bitnami' && [imageDataDir, imageLogDir].find((volume) => isWithin(directory, volume));
     if (containingMounts.length === 0) return platform === 'compose';
     return (
       imageVolume &&

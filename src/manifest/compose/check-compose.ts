@@ -34,7 +34,7 @@ import { listMounts } from './mounts.ts';
 import type { ComposeContext, ComposeFile, Service } from './service.ts';
 
 /** A placeholder for the container id, which Docker uses as the default host name. */
-const CONTAINER_ID = '0123456789ab';
+const PLACEHOLDER_CONTAINER_ID = '0123456789ab';
 
 /** Checks every service of a Compose file that runs ZooKeeper, in the order of the file. */
 export async function checkComposeFile(
@@ -53,8 +53,8 @@ async function checkServices(
   file: ComposeFile,
   versionAssumption: VersionAssumption,
 ): Promise<CheckResult[]> {
-  const env = file.read('.env');
-  const context = { ...file, dotenv: env.ok ? parse(env.text) : {} };
+  const dotenvFile = file.read('.env');
+  const context = { ...file, dotenv: dotenvFile.ok ? parse(dotenvFile.text) : {} };
   const entries: (Service | CheckResult)[] = [];
   for (const [name, service] of entriesAt(file.document, 'services')) {
     const container = toContainer(service, context);
@@ -79,26 +79,26 @@ async function resolveService(
   const title = `service/${name}`;
   const imageProfile = detectOtherImage(container);
   const mounts = listMounts(service, context);
-  // The anonymous volume that Docker creates for the image's VOLUME does not count as a mount. The start command
-  // ignores it too.
+  // Docker creates an anonymous volume for the VOLUME that the image declares. That volume does not count as a mount
+  // here, because the `start` command does not count it either.
   const isMounted = (directory: string) =>
     mounts.some(
       ({ target, isAnonymous }) => isWithin(directory, target) && !(isAnonymous && target === IMAGE_VOLUME),
     );
-  const host = interpolate(stringAt(service, 'hostname') ?? CONTAINER_ID, context.dotenv);
+  const hostName = interpolate(stringAt(service, 'hostname') ?? PLACEHOLDER_CONTAINER_ID, context.dotenv);
   const environment = resolveServiceEnvironment(title, service, getCommandLine(container), context);
-  const limit =
+  const memoryLimitText =
     stringAt(service, 'mem_limit') ?? stringAt(service, 'deploy', 'resources', 'limits', 'memory');
   const pod = await resolvePod(
     {
       ...environment,
-      unknown: [...environment.unknown, ...(host.missing.length > 0 ? ['POD_NAME'] : [])],
+      unknown: [...environment.unknown, ...(hostName.missing.length > 0 ? ['POD_NAME'] : [])],
       title,
       name,
       imageProfile,
       line: getCommandLine(container),
-      hostName: host.value,
-      memoryLimit: limit?.toUpperCase().replace(/([KMG])B?$/, '$1i'),
+      hostName: hostName.value,
+      memoryLimit: memoryLimitText?.toUpperCase().replace(/([KMG])B?$/, '$1i'),
       isMounted,
       compose: {
         mountPoints: mounts.map(({ target }) => target),
@@ -117,7 +117,9 @@ async function resolveService(
         const file = context.read(`${source}${relativePath}`);
         if (file.ok) return { text: file.text, secret: false };
         const mountSource = context.read(source);
-        // A missing data directory is usually created on the first run, so it contains no files yet.
+        // The file could not be read. If the source of the bind mount is missing too, the file's content is unknown.
+        // The exception is a path in a subdirectory of the mount. That mount is usually a data directory that the first
+        // run will create, so it has no files yet.
         return mountSource.ok || mountSource.exists || /\/.*\//.test(relativePath)
           ? undefined
           : 'unavailable';
@@ -152,7 +154,10 @@ function checkService(service: Service, services: readonly Service[], context: C
   return buildCheckResult({ title, isComposeService: true, container, imageProfile, pods: [pod], findings });
 }
 
-/** Converts a service to a Kubernetes container. The Compose keys entrypoint and command correspond to command and args. */
+/**
+ * Converts a Compose service to a Kubernetes container. Compose's `entrypoint` becomes the container's `command`, and
+ * Compose's `command` becomes its `args`.
+ */
 function toContainer(service: YamlValue, { dotenv, images }: ComposeContext): YamlValue {
   const readArgs = (name: string) => {
     const rawValue = valueAt(service, name);
@@ -165,15 +170,15 @@ function toContainer(service: YamlValue, { dotenv, images }: ComposeContext): Ya
 function resolveServiceEnvironment(
   title: string,
   service: YamlValue,
-  line: string,
-  { name, document, dotenv, read }: ComposeContext,
+  commandLine: string,
+  { name: composeFileName, document, dotenv, read }: ComposeContext,
 ): Environment {
   const variables = new Map<string, Variable>();
-  const unknown: string[] = [];
+  const unknownVariables: string[] = [];
   const findings: Finding[] = [];
-  const overrideName = name.replace(/\.ya?ml$/, '.override$&');
+  const overrideFileName = composeFileName.replace(/\.ya?ml$/, '.override$&');
   const unreadSources = [
-    ...(overrideName !== name && read(overrideName).ok ? ['an override file'] : []),
+    ...(overrideFileName !== composeFileName && read(overrideFileName).ok ? ['an override file'] : []),
     ...(hasValueAt(service, 'extends') ? ['the service that it extends'] : []),
     ...(hasValueAt(document, 'include') ? ['an included file'] : []),
   ];
@@ -187,7 +192,7 @@ function resolveServiceEnvironment(
       }),
     );
   // env_file is a path, a list of paths, or a list of `{ path, required }`.
-  const files = [valueAt(service, 'env_file')].flat().flatMap((entry) => {
+  const envFileEntries = [valueAt(service, 'env_file')].flat().flatMap((entry) => {
     const path = stringAt(entry, 'path') ?? stringAt(entry);
     const file = path === undefined ? undefined : read(interpolate(path, dotenv).value);
     if (file?.ok) return Object.entries(parse(file.text));
@@ -197,8 +202,9 @@ function resolveServiceEnvironment(
     }
     return [];
   });
-  // The environment key overrides the env files, and a later file overrides an earlier one.
-  for (const [key, rawValue] of [...files, ...listEnvironmentEntries(service)]) {
+  // As in Compose, later entries win: `environment` overrides `env_file`, and a later env file overrides an earlier
+  // one.
+  for (const [key, rawValue] of [...envFileEntries, ...listEnvironmentEntries(service)]) {
     // A variable without a value inherits it from .env or from the shell.
     const { value, missing } = interpolate(rawValue ?? `\${${key}}`, dotenv);
     variables.delete(key);
@@ -207,25 +213,28 @@ function resolveServiceEnvironment(
       findings.push(
         unknownValueFinding(`${title} environment.${key}`, `the value refers to ${missing.join(', ')}`),
       );
-      unknown.push(key);
+      unknownVariables.push(key);
     }
   }
-  for (const [key, isExported] of findShellAssignments(line))
+  for (const [key, isExported] of findShellAssignments(commandLine))
     if (SETTING_NAME.test(key) && (variables.delete(key) || isExported)) {
       findings.push(unknownValueFinding(`${title} ${key}`, 'the shell command sets the variable'));
-      unknown.push(key);
+      unknownVariables.push(key);
     }
-  return { variables, unknown, hasMissingSource, findings };
+  return { variables, unknown: unknownVariables, hasMissingSource, findings };
 }
 
-/** Lists the entries of `environment`, which is a list of `NAME=value` or a mapping. A null value is inherited from the shell. */
+/**
+ * Lists the entries of a service's `environment`, which is either a list of `NAME=value` or a mapping. The value is
+ * null for a variable that is listed without one, and so inherits its value from the shell.
+ */
 function listEnvironmentEntries(service: YamlValue): (readonly [name: string, text: string | null])[] {
-  const listed = listAt(service, 'environment').map((item) => {
+  const listFormEntries = listAt(service, 'environment').map((item) => {
     const [, name = '', text = null] = /^([^=]*)(?:=(.*))?$/s.exec(stringAt(item) ?? '') ?? [];
     return [name, text] as const;
   });
-  const mapped = entriesAt(service, 'environment').map(
+  const mappingFormEntries = entriesAt(service, 'environment').map(
     ([name, text]) => [name, stringAt(text) ?? null] as const,
   );
-  return [...listed, ...mapped];
+  return [...listFormEntries, ...mappingFormEntries];
 }

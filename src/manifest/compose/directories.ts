@@ -13,8 +13,8 @@ export function unmountedDataFindings({ title, pod, mounts }: Service): Finding[
   const { dataDir, dataLogDir } = pod.resolution.settings;
   const unmountedDirectories = [...new Set([dataDir, dataLogDir])].filter((directory) => {
     const mount = mounts.find(({ target }) => isWithin(directory, target));
-    // Docker creates an anonymous volume at the path that the image declares with VOLUME. That volume hides any volume
-    // that is mounted at a parent directory.
+    // The zk-entrypoint image declares /var/lib/zookeeper as a VOLUME, so Docker creates an anonymous volume there. If
+    // the user mounts a volume at a parent directory, the anonymous volume hides it and receives the data instead.
     return (
       mount === undefined ||
       mount.isAnonymous ||
@@ -32,7 +32,7 @@ export function unmountedDataFindings({ title, pod, mounts }: Service): Finding[
 }
 
 /** The directories in the zk-entrypoint image that belong to uid 1000 and group 0 (image/finish.sh, image/other-images/install.sh). */
-const WRITABLE_IN_IMAGE = [
+const WRITABLE_IMAGE_DIRECTORIES = [
   IMAGE_VOLUME,
   ...Object.values(DEFAULT_DIRECTORIES),
   ...FOREIGN_DATA_DIRS,
@@ -43,11 +43,11 @@ const WRITABLE_IN_IMAGE = [
   '/datalog',
   '/logs',
 ];
-const WRITE_AND_EXECUTE = 0o3;
-const IMAGE_OWNERSHIP: Ownership = { uid: 1_000, gid: 0, mode: 0o775 };
+const WRITE_AND_EXECUTE_BITS = 0o3;
+const IMAGE_DIRECTORY_OWNERSHIP: Ownership = { uid: 1_000, gid: 0, mode: 0o775 };
 /**
- * Rootless Docker and Podman map container users to host uids from this value upward (subuid(5)). A host directory with
- * such an owner may therefore belong to the container's user.
+ * The lowest host uid to which rootless Docker and Podman map the users of a container (subuid(5)). A host directory
+ * whose owner has this uid or a higher one may belong to the container's user, so it is not reported as unwritable.
  */
 const FIRST_SUBORDINATE_UID = 100_000;
 
@@ -68,7 +68,10 @@ export function* unwritableFindings(service: Service, context: ComposeContext): 
     yield createFinding('ZK-MANIFEST-044', { subject: `${title} volumes`, ...message });
 }
 
-/** Returns the ids of a service's `user`, or undefined for a name that is not known. A uid that is not in /etc/passwd gets group 0. */
+/**
+ * Parses the `user` key of a Compose service into a uid and a gid. The result is undefined for an unknown user or group
+ * name. If no group is given, a uid that is not in the image's /etc/passwd gets group 0.
+ */
 function parseUser(text: string): UserIds | undefined {
   const [name = '', group] = text.split(':');
   const parseId = (part: string) =>
@@ -79,8 +82,8 @@ function parseUser(text: string): UserIds | undefined {
 }
 
 function canWrite(user: UserIds, { uid, gid, mode }: Ownership): boolean {
-  const shift = user.uid === uid ? 6 : user.gid === gid ? 3 : 0;
-  return ((mode >> shift) & WRITE_AND_EXECUTE) === WRITE_AND_EXECUTE;
+  const permissionBitShift = user.uid === uid ? 6 : user.gid === gid ? 3 : 0;
+  return ((mode >> permissionBitShift) & WRITE_AND_EXECUTE_BITS) === WRITE_AND_EXECUTE_BITS;
 }
 
 function explainUnwritable(
@@ -94,7 +97,6 @@ function explainUnwritable(
     .flatMap((entry) => stringAt(entry)?.split(':', 1) ?? []);
   if (tmpfsPaths.some((path) => isWithin(directory, path))) return undefined;
   const mount = mounts.find(({ target }) => isWithin(directory, target));
-  const consequence = `so uid ${user.uid} cannot write to it`;
   if (mount?.source !== undefined) {
     const { source, target } = mount;
     if (/^~|\$/.test(source)) return undefined;
@@ -103,38 +105,38 @@ function explainUnwritable(
       directoryOwner === 'missing' ? (context.readOwnership?.(source) ?? 'unknown') : directoryOwner;
     if (owner === 'missing')
       return {
-        problem: `${source} does not exist on this host, and Docker would create it with root as the owner, ${consequence}`,
+        problem: `${source} does not exist on this host, and Docker would create it with root as the owner, so uid ${user.uid} cannot write to it`,
         remedy: suggestDockerOwnershipRemedy(user.uid, 0),
       };
     if (owner === 'unknown' || owner.uid >= FIRST_SUBORDINATE_UID || canWrite(user, owner)) return undefined;
     return {
-      problem: `${source} belongs to uid ${owner.uid} on this host, ${consequence}`,
+      problem: `${source} belongs to uid ${owner.uid} on this host, so uid ${user.uid} cannot write to it`,
       remedy: suggestDockerOwnershipRemedy(user.uid, owner.uid),
     };
   }
   if (mount === undefined && valueAt(tree, 'read_only') === true && !isWithin(directory, IMAGE_VOLUME))
     return {
-      problem: `${directory} is read-only because of read_only`,
-      remedy: 'add it to tmpfs, or mount a volume there',
+      problem: `${directory} is read-only because the service sets read_only`,
+      remedy: 'add the directory to the tmpfs list of the service, or mount a volume there',
     };
   // A new volume inherits the content and the owner of its mount point in the image.
-  const existsInImage = WRITABLE_IN_IMAGE.some(
+  const existsInImage = WRITABLE_IMAGE_DIRECTORIES.some(
     (path) => isWithin(directory, path) && (mount === undefined || isWithin(path, mount.target)),
   );
   if (
     existsInImage
-      ? canWrite(user, IMAGE_OWNERSHIP)
+      ? canWrite(user, IMAGE_DIRECTORY_OWNERSHIP)
       : mount === undefined && /^(\/var)?\/tmp\//.test(directory)
   )
     return undefined;
   if (existsInImage)
     return {
-      problem: `${mount?.target ?? directory} belongs to uid 1000 and group 0, ${consequence}`,
+      problem: `${mount?.target ?? directory} belongs to uid 1000 and group 0, so uid ${user.uid} cannot write to it`,
       remedy: suggestWriteRemedy({ errorCode: 'EACCES', ...user, isInImage: true }),
     };
-  const cause =
+  const problem =
     mount === undefined
-      ? `${directory} is not in the image`
-      : `a new volume at ${mount.target} belongs to root`;
-  return { problem: `${cause}, ${consequence}`, remedy: suggestDockerOwnershipRemedy(user.uid, 0, true) };
+      ? `${directory} is not in the image, so uid ${user.uid} cannot write to it`
+      : `a new volume at ${mount.target} belongs to root, so uid ${user.uid} cannot write to it`;
+  return { problem, remedy: suggestDockerOwnershipRemedy(user.uid, 0, true) };
 }

@@ -17,38 +17,41 @@ import type { ComposeContext, Service } from './service.ts';
 
 /** Returns the other services of the file that are members of the same ensemble. */
 export function findPeers({ pod: { ensemble } }: Service, services: readonly Service[]): Service[] {
-  return services.filter(({ pod: { ensemble: other } }) => {
-    const listed = ensemble?.members.find(({ id }) => id === other?.myid);
+  return services.filter(({ pod: { ensemble: otherEnsemble } }) => {
+    const listedMember = ensemble?.members.find(({ id }) => id === otherEnsemble?.myid);
     return (
-      listed !== undefined &&
-      listed.id !== ensemble?.myid &&
-      other?.members.length === ensemble?.members.length
+      listedMember !== undefined &&
+      listedMember.id !== ensemble?.myid &&
+      otherEnsemble?.members.length === ensemble?.members.length
     );
   });
 }
 
-/** Reports a service that has its own id, as if it were a member of an ensemble, but no server list. */
+/**
+ * Warns about a Compose service that has a server id but no server list, while other services have different ids. The
+ * user probably wanted one ensemble, but each service would run standalone.
+ */
 export function* separateServerFindings(
   { title, pod }: Service,
   services: readonly Service[],
 ): Generator<Finding> {
   const getStandaloneId = ({ ensemble }: Service['pod']) =>
     ensemble?.members.length === 1 ? ensemble.myid : undefined;
-  const others = services.filter(
+  const otherStandaloneServices = services.filter(
     (other) => ![undefined, getStandaloneId(pod)].includes(getStandaloneId(other.pod)),
   );
-  if (getStandaloneId(pod) === undefined || others.length === 0) return;
+  if (getStandaloneId(pod) === undefined || otherStandaloneServices.length === 0) return;
   yield createFinding('ZK-MANIFEST-046', {
     subject: title,
-    problem: `the service has the id ${getStandaloneId(pod)} but no server list, so it shares no data with ${others.map(({ name }) => name).join(' and ')}`,
+    problem: `the service has the id ${getStandaloneId(pod)} but no server list, so it shares no data with ${otherStandaloneServices.map(({ name }) => name).join(' and ')}`,
     remedy:
       'to form one ensemble, give every service the same list in ZOO_SERVERS, ZOOKEEPER_SERVERS or ZK_ENSEMBLE',
   });
 }
 
 /**
- * Reports network problems that keep the members of a new ensemble from checking each other for data. The bootstrap would wait
- * forever.
+ * Reports network problems that would keep a new ensemble from starting. Before the first start, each member asks the
+ * others whether they have data. If those queries cannot get through, the members wait forever.
  */
 export function* bootstrapFindings(
   service: Service,
@@ -58,19 +61,19 @@ export function* bootstrapFindings(
   const { title, tree, pod } = service;
   const { ensemble, resolution } = pod;
   if (ensemble === undefined || ensemble.members.length < 2 || ensemble.self.role === 'observer') return;
-  const report = (problem: string, remedy: string) =>
+  const createBootstrapFinding = (problem: string, remedy: string) =>
     createFinding('ZK-MANIFEST-045', {
       subject: title,
       problem: `${problem}, so a new ensemble would never start`,
       remedy,
     });
   const { healthPort, healthAddress, peerKey, clientPort } = resolution.settings;
-  const { self } = ensemble;
-  // The client port that each peer in this file expects for this member. Peers on other hosts are assumed to be configured like this
-  // member.
-  const expectedPorts = (peers.length > 0 ? peers : [service]).map(
+  const { self: localMember } = ensemble;
+  // Collect the client port at which each peer in this file expects to reach this member. If all peers run on other
+  // hosts, their settings are unknown, and are assumed to equal this member's.
+  const expectedClientPorts = (peers.length > 0 ? peers : [service]).map(
     (peer) =>
-      peer.pod.ensemble?.members.find(({ id }) => id === self.id)?.clientPort ??
+      peer.pod.ensemble?.members.find(({ id }) => id === localMember.id)?.clientPort ??
       peer.pod.resolution.settings.clientPort,
   );
   const reportsStatusOnClientPort =
@@ -79,51 +82,53 @@ export function* bootstrapFindings(
     !isLoopback(getPlaintextAddress(resolution.settings) ?? '');
 
   if (usesHostNetwork(tree)) {
-    const hostPeers = peers.filter((peer) => usesHostNetwork(peer.tree));
-    const isFoundByClientPort =
+    const hostNetworkPeers = peers.filter((peer) => usesHostNetwork(peer.tree));
+    const isReachableViaClientPort =
       reportsStatusOnClientPort &&
-      expectedPorts.every((port) => port === clientPort) &&
-      hostPeers.every((peer) => peer.pod.resolution.settings.healthPort !== healthPort);
+      expectedClientPorts.every((port) => port === clientPort) &&
+      hostNetworkPeers.every((peer) => peer.pod.resolution.settings.healthPort !== healthPort);
     if (
-      hostPeers.length > 0 &&
+      hostNetworkPeers.length > 0 &&
       healthPort !== DEFAULT_HEALTH_PORT &&
       healthAddress === undefined &&
-      !isFoundByClientPort
+      !isReachableViaClientPort
     )
-      yield report(
-        `the service shares the host network with ${hostPeers.map(({ name }) => name).join(' and ')}, which cannot reach it with ZK_HEALTH_PORT=${healthPort}`,
+      yield createBootstrapFinding(
+        `the service shares the host network with ${hostNetworkPeers.map(({ name }) => name).join(' and ')}, which cannot reach it with ZK_HEALTH_PORT=${healthPort}`,
         'remove ZK_HEALTH_PORT from all members, so that each picks a free port',
       );
     return;
   }
-  const names = listContainerNames(context);
+  const containerNames = listContainerNames(context);
   const externalPeers = listVotingMembers(ensemble).filter(
-    ({ id, host }) => id !== self.id && !matchesContainerName(host, names),
+    ({ id, host }) => id !== localMember.id && !matchesContainerName(host, containerNames),
   );
-  const published = listPublishedPorts(tree, context);
-  if (externalPeers.length === 0 || published === undefined) return;
-  const publishes = (hostPort: number, containerPort: number) =>
-    published.some(([host, target]) => host === hostPort && target === containerPort);
-  // A published election port indicates that the peers connect through the host.
+  const publishedPorts = listPublishedPorts(tree, context);
+  if (externalPeers.length === 0 || publishedPorts === undefined) return;
+  const isPortPublished = (hostPort: number, containerPort: number) =>
+    publishedPorts.some(([host, target]) => host === hostPort && target === containerPort);
+  // If the service publishes its election port, its peers connect through the Docker host. They then also need a
+  // published port on which to query this member's status.
   if (
-    published.some(([, target]) => target === self.electionPort) &&
+    publishedPorts.some(([, target]) => target === localMember.electionPort) &&
     externalPeers.some((peer) => !isUnresolvable(peer, service, context))
   ) {
-    const sharesHost = peers.length > 0 && healthPort === DEFAULT_HEALTH_PORT;
+    const needsFallbackHealthPort = peers.length > 0 && healthPort === DEFAULT_HEALTH_PORT;
     const isReachable =
-      publishes(healthPort, healthPort) ||
-      (healthPort === DEFAULT_HEALTH_PORT && publishes(getFallbackHealthPort(self.id), healthPort)) ||
-      (reportsStatusOnClientPort && expectedPorts.every((port) => publishes(port, clientPort)));
+      isPortPublished(healthPort, healthPort) ||
+      (healthPort === DEFAULT_HEALTH_PORT &&
+        isPortPublished(getFallbackHealthPort(localMember.id), healthPort)) ||
+      (reportsStatusOnClientPort && expectedClientPorts.every((port) => isPortPublished(port, clientPort)));
     if (!isReachable)
-      yield report(
+      yield createBootstrapFinding(
         'the service publishes neither its health port nor the client port that the other members expect',
-        `add "${sharesHost ? getFallbackHealthPort(self.id) : healthPort}:${healthPort}" to its ports`,
+        `add "${needsFallbackHealthPort ? getFallbackHealthPort(localMember.id) : healthPort}:${healthPort}" to its ports`,
       );
   }
-  const missing = externalPeers.filter((peer) => isUnresolvable(peer, service, context));
-  if (missing.length > 0)
-    yield report(
-      `the server list includes ${missing.map(({ host }) => host).join(' and ')}, but this file has no such service`,
+  const unresolvablePeers = externalPeers.filter((peer) => isUnresolvable(peer, service, context));
+  if (unresolvablePeers.length > 0)
+    yield createBootstrapFinding(
+      `the server list includes ${unresolvablePeers.map(({ host }) => host).join(' and ')}, but this file has no such service`,
       'add the missing members, or remove them from the server list',
     );
 }
@@ -152,27 +157,30 @@ function matchesContainerName(host: string, names: readonly string[]): boolean {
 }
 
 /**
- * Checks whether a peer's host name certainly does not resolve. That is assumed only if the name has no domain, the
- * service uses only the networks of this file, and this file defines at least one other member. A file with a single
- * member usually describes one of several machines, and the DNS of that machine may resolve the names of the others.
+ * Checks whether a peer's host name certainly does not resolve. That is assumed only if all of these hold:
+ * - The name has no domain.
+ * - The service uses only the networks that this Compose file defines.
+ * - This file defines at least one other member. A file with a single member usually describes one of several machines,
+ *   and that machine's DNS may resolve the names of the others.
  */
 function isUnresolvable({ host }: Member, { tree, pod }: Service, context: ComposeContext): boolean {
   const { document } = context;
-  const names = listContainerNames(context);
+  const containerNames = listContainerNames(context);
   const usesOnlyLocalNames =
     !['extra_hosts', 'external_links', 'dns_search', 'network_mode', 'extends'].some((key) =>
       hasValueAt(tree, key),
     ) &&
     !hasValueAt(document, 'include') &&
-    !names.some((name) => name.includes('$')) &&
+    !containerNames.some((name) => name.includes('$')) &&
     !entriesAt(document, 'networks').some(
       ([, network]) => valueAt(network, 'external') || hasValueAt(network, 'name'),
     );
   const hasPeerInFile = pod.ensemble?.members.some(
-    ({ id, host: other }) => id !== pod.ensemble?.myid && matchesContainerName(other, names),
+    ({ id, host: memberHost }) =>
+      id !== pod.ensemble?.myid && matchesContainerName(memberHost, containerNames),
   );
   // Compose also resolves the generated name of a container, such as project-zk-1.
-  const isGeneratedContainerName = names.some((name) =>
+  const isGeneratedContainerName = containerNames.some((name) =>
     host.replaceAll('_', '-').includes(`-${name.replaceAll('_', '-')}-`),
   );
   return usesOnlyLocalNames && hasPeerInFile === true && !isGeneratedContainerName && !/[.:]/.test(host);
@@ -193,10 +201,10 @@ function listPublishedPorts(
   );
   if (mappings.some((text) => /[$-]/.test(text))) return undefined;
   return mappings.map((text) => {
-    const [target, host] = text
+    const [containerPort, hostPort] = text
       .replace(/\/\w+$/, '')
       .split(':')
       .toReversed();
-    return [Number(host), Number(target)];
+    return [Number(hostPort), Number(containerPort)];
   });
 }

@@ -5,12 +5,15 @@ import type { Service } from './service.ts';
 
 function classifyHealthcheck({ tree, pod, container }: Service): ProbeClassification | undefined {
   if (valueAt(tree, 'healthcheck', 'disable') === true) return undefined;
-  const line =
+  const commandLine =
     stringAt(tree, 'healthcheck', 'test') ?? stringsAt(tree, 'healthcheck', 'test').slice(1).join(' ');
-  return line === '' ? undefined : classifyProbeCommand({ pods: [pod], container }, line);
+  return commandLine === '' ? undefined : classifyProbeCommand({ pods: [pod], container }, commandLine);
 }
 
-/** Reports a healthcheck that can never pass, and one that keeps the other members of a new ensemble from starting. */
+/**
+ * Reports a Compose healthcheck that can never pass. It also reports a deadlock: the healthcheck needs a quorum, but
+ * another member starts only after the healthcheck has passed.
+ */
 export function* healthcheckFindings(service: Service, peers: readonly Service[]): Generator<Finding> {
   const { kind, target, failureReason } = classifyHealthcheck(service) ?? {};
   const subject = `${service.title} healthcheck`;
@@ -20,16 +23,16 @@ export function* healthcheckFindings(service: Service, peers: readonly Service[]
       problem: `the healthcheck uses ${target}, but ${failureReason}, so the service never becomes healthy`,
       remedy: 'use test: [CMD, zk-ready]',
     });
-  const dependent = peers.find(({ tree }) =>
+  const dependentService = peers.find(({ tree }) =>
     entriesAt(tree, 'depends_on').some(
       ([name, dependency]) =>
         name === service.name && stringAt(dependency, 'condition') === 'service_healthy',
     ),
   );
-  if (kind === 'quorum' && dependent !== undefined)
+  if (kind === 'quorum' && dependentService !== undefined)
     yield createFinding('ZK-MANIFEST-003', {
       subject,
-      problem: `the healthcheck uses ${target}, which needs a quorum, but ${dependent.name} starts only after it passes, and a new ensemble needs all its members`,
-      remedy: `use condition: service_started in the depends_on of ${dependent.name}`,
+      problem: `the healthcheck uses ${target}, which needs a quorum, but a new ensemble needs all its members, and ${dependentService.name} starts only after the healthcheck passes`,
+      remedy: `use condition: service_started in the depends_on of ${dependentService.name}`,
     });
 }

@@ -1,34 +1,40 @@
 import type { Variables } from '../../util/input.ts';
 
 /** Matches a variable reference with no nested reference: `$NAME`, `${NAME}`, `${NAME:-text}`, `${NAME+text}` or `${NAME:?message}`. */
-const REFERENCE = /\$(?:(\w+)|\{(\w+)(?:(:?)([-+?])([^{}$]*))?\})/;
+const VARIABLE_REFERENCE_PATTERN = /\$(?:(\w+)|\{(\w+)(?:(:?)([-+?])([^{}$]*))?\})/;
 /** A placeholder for a literal dollar sign during interpolation. */
 const DOLLAR_PLACEHOLDER = '\u0000';
-/** A marker that is placed before and after a variable reference whose value is unknown. */
-const MISSING_MARKER = '\u0001';
+/**
+ * A control character that encloses each variable reference whose value is unknown, so that those references can be
+ * listed afterward.
+ */
+const UNRESOLVED_DELIMITER = '\u0001';
 
 /**
- * Interpolates variables like Docker Compose does, innermost reference first, using the variables of the .env file. Shell variables
- * and Swarm templates such as {{.Task.Slot}} cannot be resolved. They stay in the value, and are listed in `missing`.
+ * Substitutes variable references as Docker Compose does, innermost reference first, with the values from the .env
+ * file. Variables from the user's shell and Swarm templates such as {{.Task.Slot}} cannot be resolved. They stay in the
+ * value, and are listed in `missing`.
  */
 export function interpolate(text: string, dotenv: Variables): { value: string; missing: readonly string[] } {
   const escapeDollars = (text: string) => text.replaceAll('$', DOLLAR_PLACEHOLDER);
   let value = text
     .replaceAll('$$', DOLLAR_PLACEHOLDER)
-    .replaceAll(/\{\{[^}]*\}\}/g, `${MISSING_MARKER}$&${MISSING_MARKER}`);
+    .replaceAll(/\{\{[^}]*\}\}/g, `${UNRESOLVED_DELIMITER}$&${UNRESOLVED_DELIMITER}`);
   for (;;) {
-    const match = REFERENCE.exec(value);
+    const match = VARIABLE_REFERENCE_PATTERN.exec(value);
     if (match === null) break;
     const [reference, bareName, name = bareName ?? '', colon, operator, operand = ''] = match;
-    const current = dotenv[name];
-    // With a colon, an empty value counts as unset.
-    const isSet = current !== undefined && !(colon === ':' && current === '');
+    const variableValue = dotenv[name];
+    // In the forms with a colon, such as `${NAME:-text}`, an empty variable counts as unset.
+    const isSet = variableValue !== undefined && !(colon === ':' && variableValue === '');
     const valueIfUnset =
-      operator === '-' ? operand : `${MISSING_MARKER}${DOLLAR_PLACEHOLDER}${name}${MISSING_MARKER}`;
-    const replaced =
-      operator === '+' ? (isSet ? operand : '') : isSet ? escapeDollars(current) : valueIfUnset;
-    value = value.replace(reference, () => replaced);
+      operator === '-'
+        ? operand
+        : `${UNRESOLVED_DELIMITER}${DOLLAR_PLACEHOLDER}${name}${UNRESOLVED_DELIMITER}`;
+    const replacement =
+      operator === '+' ? (isSet ? operand : '') : isSet ? escapeDollars(variableValue) : valueIfUnset;
+    value = value.replace(reference, () => replacement);
   }
-  const parts = value.replaceAll(DOLLAR_PLACEHOLDER, '$').split(MISSING_MARKER);
+  const parts = value.replaceAll(DOLLAR_PLACEHOLDER, '$').split(UNRESOLVED_DELIMITER);
   return { value: parts.join(''), missing: parts.filter((_, index) => index % 2 === 1) };
 }

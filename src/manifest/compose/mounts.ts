@@ -14,17 +14,18 @@ export function listMounts(service: YamlValue, context: ComposeContext): Compose
     const longSyntaxSource = stringAt(volume, 'source');
     const source =
       longSyntaxSource === undefined ? shortSource : interpolate(longSyntaxSource, context.dotenv).value;
-    // A source that comes from an unresolved variable does not make the volume anonymous.
+    // A volume is anonymous if it has no source. An entry that contains a variable is not counted as anonymous, because
+    // the variable may provide the source.
     const isAnonymous = source === undefined && !(stringAt(volume) ?? '').includes('$');
     return target
       ? [{ target, isAnonymous, source: source && !/^\w[\w.-]*$/.test(source) ? source : undefined }]
       : [];
   });
-  const files = [
+  const fileMounts = [
     ...listFileMounts('configs', service, context),
     ...listFileMounts('secrets', service, context),
   ];
-  return [...volumes, ...files].toSorted((a, b) => b.target.length - a.target.length);
+  return [...volumes, ...fileMounts].toSorted((a, b) => b.target.length - a.target.length);
 }
 
 /** Lists the configs or secrets of a service. Each entry is a name or `{ source, target }`. */

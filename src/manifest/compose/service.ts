@@ -3,7 +3,7 @@ import type { FileText, Variables } from '../../util/input.ts';
 import type { YamlValue } from '../objects/yaml-value.ts';
 import type { Pod, PodDescription } from '../pods/resolve-pod.ts';
 
-/** A Compose file and the files around it. All paths are relative to the Compose file. */
+/** A Compose file, with access to the files that it refers to. All paths are relative to the Compose file. */
 export interface ComposeFile {
   /** The file name, such as `docker-compose.yml`, or `-` for standard input. */
   readonly name: string;
@@ -11,7 +11,10 @@ export interface ComposeFile {
   /** The images to check as if they were the zk-entrypoint image (--image). */
   readonly images?: readonly string[];
   read(path: string): FileText;
-  /** Undefined if the ownership of host directories does not matter, as with Docker Desktop. */
+  /**
+   * Returns the owner and mode of a host directory. The method is absent where ownership does not matter, as with
+   * Docker Desktop.
+   */
   readOwnership?(path: string): Ownership | 'missing' | 'unknown';
 }
 
@@ -27,21 +30,26 @@ export interface ComposeContext extends ComposeFile {
 }
 
 export interface ComposeMount {
+  /** The path in the container. */
   readonly target: string;
   readonly isAnonymous?: boolean;
   /** The host path of a bind mount. */
   readonly source?: string | undefined;
+  /** The content of the mounted file, if the mount is a Compose config or secret. */
   readonly file?: ReturnType<PodDescription['readMountedFile']>;
 }
 
 /** A service that runs ZooKeeper, with its resolved settings. */
 export interface Service {
   readonly name: string;
-  /** For example `service/zk`. */
+  /** The name of the service in messages, such as `service/zk`. */
   readonly title: string;
+  /** The definition of the service as parsed YAML. */
   readonly tree: YamlValue;
+  /** The image and command of the service, in the form of a Kubernetes container. */
   readonly container: YamlValue;
   readonly imageProfile: ImageProfile['id'] | undefined;
   readonly mounts: readonly ComposeMount[];
+  /** The configuration with which the service's container would start. It is resolved like that of a Kubernetes pod. */
   readonly pod: Pod;
 }

@@ -4,6 +4,7 @@ export interface KubernetesObject {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string;
+  /** The whole object as parsed YAML. */
   readonly tree: YamlValue;
 }
 
@@ -21,10 +22,10 @@ export function extractObjects(documents: readonly YamlValue[], maxListDepth = 3
 
 /** Keeps the last of several objects with the same kind, namespace and name, as `kubectl apply` does. */
 export function deduplicateObjects(objects: readonly KubernetesObject[]): KubernetesObject[] {
-  const byIdentity = new Map(
+  const objectsByIdentity = new Map(
     objects.map((object) => [`${object.kind} ${object.namespace} ${object.name}`, object]),
   );
-  return [...byIdentity.values()];
+  return [...objectsByIdentity.values()];
 }
 
 export function findKubernetesObject(
@@ -43,8 +44,9 @@ export function labelsAt(tree: YamlValue, ...path: readonly (string | number)[])
 }
 
 /**
- * Checks whether a LabelSelector matches the labels of a pod. An empty selector matches all pods, and a missing one matches none
- * (Kubernetes, "Labels and Selectors"). Expressions with an operator other than In are assumed to match.
+ * Checks whether a LabelSelector matches the labels of a pod. An empty selector matches all pods, and a missing
+ * selector matches none (Kubernetes docs, "Labels and Selectors"). In `matchExpressions`, only the operator `In` is
+ * evaluated. Expressions with other operators are assumed to match.
  */
 export function matchesSelector(selector: YamlValue, labels: Labels): boolean {
   if (selector === undefined || selector === null) return false;

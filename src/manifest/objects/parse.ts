@@ -2,9 +2,9 @@ import { parseAllDocuments, type YAMLError } from 'yaml';
 import { entriesAt, hasValueAt, stringAt, valueAt, type YamlValue } from './yaml-value.ts';
 
 /**
- * Parses a multi-document YAML file, and never throws. Manifests are read as YAML 1.1, like kubectl and Helm do, so yes and on are
- * booleans. Compose files are read as YAML 1.2. For duplicate keys the last one wins, because those tools either do the same or reject
- * the file themselves.
+ * Parses a multi-document YAML file, and never throws. Kubernetes manifests are read as YAML 1.1, as kubectl and Helm
+ * do, so `yes` and `on` are booleans. Compose files are read as YAML 1.2. If a key occurs twice, the last value wins.
+ * That is not reported, because kubectl, Helm and Compose either do the same or reject the file themselves.
  */
 export function parseManifest(
   text: string,
@@ -14,8 +14,8 @@ export function parseManifest(
     if (!documents.some(isCompose)) return { ok: true, documents };
     return { ok: true, documents: parseDocuments(text, '1.2') };
   } catch (error) {
-    // Besides syntax errors, this catches excessive aliases (ten lines can expand to gigabytes) and a stack overflow from deep
-    // nesting.
+    // Three kinds of input end up here: syntax errors, too many YAML aliases (ten lines can expand to gigabytes), and
+    // nesting so deep that it overflows the stack.
     const [problem = ''] = (error instanceof Error ? error.message : String(error)).split('\n', 1);
     return {
       ok: false,
@@ -25,7 +25,8 @@ export function parseManifest(
 }
 
 function parseDocuments(text: string, version: '1.1' | '1.2'): YamlValue[] {
-  // The yaml package supports neither these YAML 1.1 line breaks ("Line Break Characters") nor the !!merge tag that yq writes.
+  // Rewrite two constructs that the yaml package does not support. These are the extra line break characters of YAML
+  // 1.1 (see "Line Break Characters" in its specification), and the !!merge tag that yq writes.
   const source = text.replaceAll(/\r(?!\n)|[\u0085\u2028\u2029]/g, '\n').replaceAll('!!merge <<:', '<<:');
   const documents = parseAllDocuments(source, {
     version,
@@ -37,13 +38,14 @@ function parseDocuments(text: string, version: '1.1' | '1.2'): YamlValue[] {
   });
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) {
-    const repaired = repairTolerableError(source, error);
-    if (repaired === source) throw new Error(formatYamlError(error));
-    return parseDocuments(repaired, version);
+    const repairedSource = repairTolerableError(source, error);
+    if (repairedSource === source) throw new Error(formatYamlError(error));
+    return parseDocuments(repairedSource, version);
   }
   return documents.map((document) => {
     const tree = document.toJS({ maxAliasCount: 10_000 }) as YamlValue;
-    // Version 1 Compose files have their services at the top level. Helm values look similar, but have `enabled` keys.
+    // A version 1 Compose file has its services at the top level, so it is wrapped in a `services` key here. A Helm
+    // values file can look similar, and is told apart by its `enabled` keys.
     const isServiceEntry = ([, value]: readonly [string, unknown]) =>
       (hasValueAt(value, 'image') || hasValueAt(value, 'build')) && !hasValueAt(value, 'enabled');
     return entriesAt(tree).length > 0 && entriesAt(tree).every(isServiceEntry) ? { services: tree } : tree;
@@ -51,28 +53,32 @@ function parseDocuments(text: string, version: '1.1' | '1.2'): YamlValue[] {
 }
 
 /**
- * Repairs two syntax errors that kubectl and Docker Compose tolerate: a quoted string that continues with too little indentation, and
- * a bare `-` in a flow sequence such as `[wget, -O, -, URL]`. Returns the text unchanged for any other error.
+ * Repairs a YAML syntax error that kubectl and Docker Compose tolerate. For any other error, the text is returned
+ * unchanged. Two errors are repaired:
+ * - a quoted string whose continuation lines are not indented enough
+ * - an unquoted `-` in a flow sequence, as in `[wget, -O, -, URL]`
  */
-function repairTolerableError(text: string, { message, pos: [start] }: YAMLError): string {
+function repairTolerableError(text: string, { message, pos: [errorOffset] }: YAMLError): string {
   const [, quote] = /^Missing closing (["'])/.exec(message) ?? [];
   const replaceAtError = (pattern: RegExp, replace: (match: string) => string) => {
-    pattern.lastIndex = start;
+    pattern.lastIndex = errorOffset;
     const [match = ''] = pattern.exec(text) ?? [];
-    return text.slice(0, start) + replace(match) + text.slice(start + match.length);
+    return text.slice(0, errorOffset) + replace(match) + text.slice(errorOffset + match.length);
   };
   if (quote === undefined) return replaceAtError(/-(?=[,\]}])/y, (match) => match && '"-"');
-  const quotedText = quote === '"' ? /[^"\\]*(?:\\.[^"\\]*)*/sy : /[^']*(?:''[^']*)*/y;
-  return replaceAtError(quotedText, (match) => match.replaceAll(/\n[ \t]*/g, `\n${' '.repeat(99)}`));
+  const quotedTextPattern = quote === '"' ? /[^"\\]*(?:\\.[^"\\]*)*/sy : /[^']*(?:''[^']*)*/y;
+  return replaceAtError(quotedTextPattern, (match) => match.replaceAll(/\n[ \t]*/g, `\n${' '.repeat(99)}`));
 }
 
 function formatYamlError({ message, linePos }: YAMLError): string {
-  const start = linePos?.[0];
+  const errorPosition = linePos?.[0];
   const [firstLine = ''] = message.split(/ at line \d|:?\n/);
   const description = firstLine.startsWith('With stringKeys')
     ? 'a mapping is used where a string is expected, as in an unrendered {{ }} template'
     : firstLine;
-  return start === undefined ? description : `line ${start.line}, column ${start.col}: ${description}`;
+  return errorPosition === undefined
+    ? description
+    : `line ${errorPosition.line}, column ${errorPosition.col}: ${description}`;
 }
 
 /** Checks whether a document is a Compose file, which has `services` and no `kind`. */
@@ -90,13 +96,18 @@ export function explainUnsupportedDocuments(documents: readonly YamlValue[]): st
   });
 }
 
-/** Looks for artifacts of copying from a web page or chat in text that failed to parse. Returns a message for the first one. */
+/**
+ * Explains why a file failed to parse, if it contains characters that were probably pasted from a web page or chat.
+ * These are Markdown code fences and Unicode spaces. The result is undefined if the file has neither.
+ */
 export function explainPastedText(text: string): string | undefined {
   const lines = text.split('\n');
-  const fence = lines.findIndex((line) => /^(```|~~~)/.test(line));
-  if (fence >= 0) return `line ${fence + 1} is a Markdown code fence; remove it`;
-  const space = lines.findIndex((line) => /^[ -]*([\w."-]+:)? *[\u00a0\u2000-\u200b\u202f\u3000]/.test(line));
-  return space < 0
+  const fenceLineIndex = lines.findIndex((line) => /^(```|~~~)/.test(line));
+  if (fenceLineIndex >= 0) return `line ${fenceLineIndex + 1} is a Markdown code fence; remove it`;
+  const unicodeSpaceLineIndex = lines.findIndex((line) =>
+    /^[ -]*([\w."-]+:)? *[\u00a0\u2000-\u200b\u202f\u3000]/.test(line),
+  );
+  return unicodeSpaceLineIndex < 0
     ? undefined
-    : `line ${space + 1} has a no-break space or another Unicode space; replace each with an ordinary space`;
+    : `line ${unicodeSpaceLineIndex + 1} has a no-break space or another Unicode space; replace each with an ordinary space`;
 }

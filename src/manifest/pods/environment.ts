@@ -5,54 +5,63 @@ import { entriesAt, hasValueAt, listAt, stringAt, valueAt, type YamlValue } from
 import { findShellAssignments } from './shell-line.ts';
 import type { Workload } from './workload.ts';
 
-type PodLocation = Pick<Workload, 'object' | 'objects' | 'container'> & { readonly podName: string };
+type ContainerContext = Pick<Workload, 'object' | 'objects' | 'container'> & { readonly podName: string };
 
 export interface Variable {
   readonly text: string;
   /** Describes the object that the value comes from, such as `ConfigMap/zk-config data.tick`. Empty for a literal value. */
   readonly origin: string;
+  /** True if the value is secret and must be masked in messages. */
   readonly secret: boolean;
 }
 
 export interface Environment {
   readonly variables: ReadonlyMap<string, Variable>;
-  /** The variables that are set in the pod, but whose values cannot be determined from the input. */
+  /**
+   * The names of the variables that are set in the pod, but whose values cannot be determined from the checked files.
+   */
   readonly unknown: readonly string[];
-  /** True if the input lacks a source that can set any variable, such as the ConfigMap of an envFrom entry. */
+  /**
+   * True if the checked files lack a source that could set any variable, such as the ConfigMap of an `envFrom` entry.
+   */
   readonly hasMissingSource: boolean;
   readonly findings: readonly Finding[];
 }
 
 /**
- * Matches the variables that zk-entrypoint reads, including those of other ZooKeeper images. Other variables never produce a finding.
+ * Matches the names of the variables that zk-entrypoint reads, including those of other ZooKeeper images. The manifest
+ * check reports nothing about any other variable.
  */
 export const SETTING_NAME =
   /^(ZK|ZOO|ZOOKEEPER|KAFKA|ALLOW)_|JVMFLAGS$|^JMX|^(POD_NAME|JAVA_HOME|EXTRA_ARGS)$/;
 
 /** Matches the variables that Kubernetes injects for Services (service links). */
-const SERVICE_LINK_NAME = /_SERVICE_(HOST|PORT\w*)$|_PORT(_\d+_\w+)?$/;
+const SERVICE_LINK_NAME_PATTERN = /_SERVICE_(HOST|PORT\w*)$|_PORT(_\d+_\w+)?$/;
 
 /**
- * Resolves the environment of a container like the kubelet does: first envFrom, then env, each in order (Kubernetes, "Define dependent
- * environment variables").
+ * Resolves the environment of a container as the kubelet does. The `envFrom` entries are applied first and then the
+ * `env` entries, each in order (Kubernetes docs, "Define dependent environment variables").
  */
-export function resolveContainerEnvironment(location: PodLocation, line = ''): Environment {
-  const { object, container } = location;
+export function resolveContainerEnvironment(
+  containerContext: ContainerContext,
+  commandLine = '',
+): Environment {
+  const { object, container } = containerContext;
   const title = `${object.kind}/${object.name}`;
   const variables = new Map<string, Variable>();
-  const unknown = new Set<string>();
+  const unknownVariables = new Set<string>();
   const findings: Finding[] = [];
   let areAllEnvFromSourcesKnown = true;
   let hasMissingSource = false;
   const markUnknown = (name: string, reason: string) => {
     variables.delete(name);
-    unknown.add(name);
+    unknownVariables.add(name);
     if (SETTING_NAME.test(name)) findings.push(unknownValueFinding(`${title} ${name}`, reason));
   };
   for (const entry of listAt(container, 'envFrom')) {
-    const { name, data, secret, optional } = resolveReference(entry, 'Ref', location);
+    const { name, data, secret, isOptional } = resolveReference(entry, 'Ref', containerContext);
     if (data === undefined) areAllEnvFromSourcesKnown = false;
-    if (data === undefined && !optional) {
+    if (data === undefined && !isOptional) {
       hasMissingSource = true;
       findings.push(unknownValueFinding(`${title} envFrom`, `${name} is not in the input`));
     }
@@ -67,15 +76,21 @@ export function resolveContainerEnvironment(location: PodLocation, line = ''): E
     const name = stringAt(entry, 'name') ?? '';
     const source = valueAt(entry, 'valueFrom');
     if (hasValueAt(source, 'configMapKeyRef') || hasValueAt(source, 'secretKeyRef')) {
-      const { name: from, data, secret, optional, key } = resolveReference(source, 'KeyRef', location);
+      const {
+        name: sourceName,
+        data,
+        secret,
+        isOptional,
+        key,
+      } = resolveReference(source, 'KeyRef', containerContext);
       const text = data?.get(key);
-      if (text !== undefined) variables.set(name, { text, origin: `${from} data.${key}`, secret });
-      else if (!optional)
-        markUnknown(name, data ? `${from} has no key ${key}` : `${from} is not in the input`);
+      if (text !== undefined) variables.set(name, { text, origin: `${sourceName} data.${key}`, secret });
+      else if (!isOptional)
+        markUnknown(name, data ? `${sourceName} has no key ${key}` : `${sourceName} is not in the input`);
       continue;
     }
     if (hasValueAt(source)) {
-      const text = resolveFieldRef(source, location);
+      const text = resolveFieldRef(source, containerContext);
       if (text === undefined) markUnknown(name, 'the value is available only when the pod runs');
       else variables.set(name, { text, origin: '', secret: false });
       continue;
@@ -85,18 +100,21 @@ export function resolveContainerEnvironment(location: PodLocation, line = ''): E
     const references = [...rawValue.matchAll(/\$\$|\$\(([\w.-]+)\)/g)].flatMap(
       ([, reference]) => reference ?? [],
     );
-    const missing = references.filter((reference) => !variables.has(reference));
+    const unresolvedReferences = references.filter((reference) => !variables.has(reference));
     const text = rawValue.replaceAll(/\$\$|\$\(([\w.-]+)\)/g, (match, reference) =>
       reference === undefined ? '$' : (variables.get(reference)?.text ?? match),
     );
-    // An unresolved reference may still be set at runtime, by a service link or by an object that is not in the input.
+    // The value is unknown if it refers to a variable that may still be set at runtime. Such a variable can come from a
+    // service link, or from a ConfigMap or Secret that is not in the checked files.
     if (
-      missing.some(
+      unresolvedReferences.some(
         (reference) =>
-          !areAllEnvFromSourcesKnown || unknown.has(reference) || SERVICE_LINK_NAME.test(reference),
+          !areAllEnvFromSourcesKnown ||
+          unknownVariables.has(reference) ||
+          SERVICE_LINK_NAME_PATTERN.test(reference),
       )
     )
-      markUnknown(name, `the value refers to ${missing.join(', ')}`);
+      markUnknown(name, `the value refers to ${unresolvedReferences.join(', ')}`);
     else
       variables.set(name, {
         text,
@@ -104,12 +122,13 @@ export function resolveContainerEnvironment(location: PodLocation, line = ''): E
         secret: references.some((reference) => variables.get(reference)?.secret),
       });
   }
-  // A variable that the shell does not export does not reach the server.
-  for (const [name, isExported] of findShellAssignments(line))
+  // The value of a variable that the container's shell command assigns is unknown. An assignment matters only if the
+  // server inherits the variable: the shell exports it, or it is already in the environment.
+  for (const [name, isExported] of findShellAssignments(commandLine))
     if (isExported || variables.has(name)) markUnknown(name, 'the shell command sets the variable');
   return {
     variables,
-    unknown: [...unknown].filter((name) => SETTING_NAME.test(name)),
+    unknown: [...unknownVariables].filter((name) => SETTING_NAME.test(name)),
     hasMissingSource,
     findings,
   };
@@ -119,18 +138,18 @@ export function resolveContainerEnvironment(location: PodLocation, line = ''): E
 function resolveReference(
   entry: YamlValue,
   suffix: 'Ref' | 'KeyRef',
-  { objects, object: { namespace } }: PodLocation,
+  { objects, object: { namespace } }: ContainerContext,
 ) {
-  const secret = hasValueAt(entry, `secret${suffix}`);
-  const reference = valueAt(entry, `${secret ? 'secret' : 'configMap'}${suffix}`);
-  const kind = secret ? 'Secret' : 'ConfigMap';
+  const isSecret = hasValueAt(entry, `secret${suffix}`);
+  const reference = valueAt(entry, `${isSecret ? 'secret' : 'configMap'}${suffix}`);
+  const kind = isSecret ? 'Secret' : 'ConfigMap';
   const name = stringAt(reference, 'name') ?? '';
-  const referenced = findKubernetesObject(objects, { kind, name, namespace });
+  const referencedObject = findKubernetesObject(objects, { kind, name, namespace });
   return {
     name: `${kind}/${name}`,
-    secret,
-    data: referenced && readDataEntries(referenced.tree),
-    optional: valueAt(reference, 'optional') === true,
+    secret: isSecret,
+    data: referencedObject && readDataEntries(referencedObject.tree),
+    isOptional: valueAt(reference, 'optional') === true,
     key: stringAt(reference, 'key') ?? '',
   };
 }
@@ -147,17 +166,17 @@ export function readDataEntries(object: YamlValue): Map<string, string> {
 }
 
 /** Resolves a downward API field, if its value is known before the pod exists. */
-function resolveFieldRef(source: YamlValue, { object, podName }: PodLocation): string | undefined {
-  const fields: Readonly<Record<string, string>> = {
+function resolveFieldRef(source: YamlValue, { object, podName }: ContainerContext): string | undefined {
+  const knownFieldValues: Readonly<Record<string, string>> = {
     'metadata.name': podName,
     'metadata.namespace': object.namespace,
     // A placeholder is enough, because the checks only need to know that the uid is set.
     'metadata.uid': '00000000-0000-0000-0000-000000000000',
   };
-  return fields[stringAt(source, 'fieldRef', 'fieldPath') ?? ''];
+  return knownFieldValues[stringAt(source, 'fieldRef', 'fieldPath') ?? ''];
 }
 
-/** Creates the note for a value that cannot be determined from the input files. */
+/** Creates the note that tells the user that a value cannot be determined from the checked files. */
 export function unknownValueFinding(subject: string, reason: string): Finding {
   return createFinding('ZK-MANIFEST-018', {
     subject,

@@ -11,22 +11,22 @@ export interface ResolvedWorkload extends Workload {
 }
 
 /**
- * The maximum number of pods to check. Server ids go up to 255, so further pods cannot be members. For a larger
- * StatefulSet, the last checked pod gets the finding ZK-IDENTITY-002.
+ * The maximum number of pods to check. Server ids go up to 255, so further pods cannot be members. A larger StatefulSet
+ * is still reported, because the last checked pod gets an error for its out-of-range id (ZK-IDENTITY-002).
  */
 const MAX_PODS = 256;
 
 /**
- * Returns the pod names of a StatefulSet (Kubernetes, "Ordinal index"). Pods of other workloads have random names, so one name
- * represents them all.
+ * Returns the pod names of a workload. For a StatefulSet, these are the real names (Kubernetes docs, "Ordinal index").
+ * Pods of other workloads have random names, so the result is only the name of the workload.
  */
 export function listPodNames({ object, firstOrdinal, replicas }: Workload): string[] {
   if (object.kind !== 'StatefulSet') return [object.name];
-  const length = Math.min(replicas, MAX_PODS);
-  return Array.from({ length }, (_, index) => `${object.name}-${firstOrdinal + index}`);
+  const podCount = Math.min(replicas, MAX_PODS);
+  return Array.from({ length: podCount }, (_, index) => `${object.name}-${firstOrdinal + index}`);
 }
 
-/** Resolves the configuration that the start command would use in each pod of a workload. */
+/** Resolves the configuration that the `start` command would use in each pod of a workload. */
 export async function resolvePods(
   workload: Workload,
   versionAssumption: VersionAssumption,
@@ -38,7 +38,7 @@ export async function resolvePods(
     inlineScripts({ ...workload, container: podContainer ?? null }, getCommandLine(podContainer)),
   );
   for (const name of listPodNames(workload)) {
-    const description = {
+    const podDescription = {
       ...resolveContainerEnvironment({ ...workload, podName: name }, commandLines[0]),
       title,
       name,
@@ -49,14 +49,14 @@ export async function resolvePods(
       isMounted: (directory: string) => findVolume(workload, directory) !== undefined,
       readMountedFile: (path: string) => readMountedFile(workload, path),
     };
-    pods.push(await resolvePod(description, versionAssumption));
+    pods.push(await resolvePod(podDescription, versionAssumption));
   }
   return { ...workload, pods };
 }
 
 /**
- * Returns the host name of a pod. The headless Service provides the domain ("Stable Network ID"). With hostNetwork, it is the name of
- * the node.
+ * Returns the host name that a pod would have. For a StatefulSet, the headless Service provides the domain (Kubernetes
+ * docs, "Stable Network ID"). With hostNetwork, a pod has the host name of its node, for which `node` is a placeholder.
  */
 function getHostName({ object, serviceName, pod }: Workload, name: string): string {
   if (valueAt(pod, 'hostNetwork') === true) return 'node';

@@ -20,62 +20,85 @@ import { findZkServerCall } from './zk-server.ts';
 
 /** Everything that a manifest or Compose file specifies about one pod or service. */
 export interface PodDescription extends Environment {
-  /** For example `StatefulSet/zk` or `service/zk`. */
+  /** The kind and name of the workload or service, such as `StatefulSet/zk` or `service/zk`. */
   readonly title: string;
   readonly name: string;
   readonly hostName: string;
   /** The command line of the container, followed by any mounted scripts that it runs. */
   readonly line: string;
-  /** The profile id, if the container uses another ZooKeeper image. */
+  /** Which other ZooKeeper image the container uses, if any, such as `bitnami`. */
   readonly imageProfile: ImageProfile['id'] | undefined;
   readonly memoryLimit: string | undefined;
-  /** Set for a service of a Compose file. */
+  /** The details that only a Compose service has. The property is absent for a Kubernetes pod. */
   readonly compose?: { readonly mountPoints: readonly string[]; readonly isPlainImage: boolean };
   isMounted(directory: string): boolean;
-  /** Returns a mounted file, `unavailable` if its content is not in the input, or undefined if no file is mounted at the path. */
+  /**
+   * Returns the file that is mounted at a path. The result is `unavailable` if the checked files do not include its
+   * content, and undefined if no file is mounted there.
+   */
   readMountedFile(path: string): Pick<Variable, 'text' | 'secret'> | 'unavailable' | undefined;
 }
 
+/** The configuration with which one pod or Compose service would start. */
 export interface Pod extends Pick<PodDescription, 'name' | 'variables'> {
   readonly resolution: ConfigResolution;
-  /** Undefined if the settings are invalid, or if the server list is known only at runtime. */
+  /**
+   * The server list and this pod's id. It is undefined if the settings are invalid, or if the server list is known only
+   * at runtime.
+   */
   readonly ensemble: Ensemble | undefined;
-  /** False if a variable or zoo.cfg that is not in the input may change the data directories. */
+  /**
+   * True if the data directories are known. It is false if a variable or zoo.cfg that is missing from the checked files
+   * may change them.
+   */
   readonly hasKnownDataDirs: boolean;
-  /** True if the server list is not in the input, which prevents most checks. */
+  /** True if the server list cannot be determined from the checked files. Most checks are then skipped. */
   readonly isServerListUnknown: boolean;
-  /** These findings may still contain secrets. `buildCheckResult` masks them. */
+  /** The problems in the pod's configuration. Their text may still contain secrets, which `buildCheckResult` masks. */
   readonly findings: readonly Finding[];
   readonly secrets: readonly string[];
 }
 
-/** The memory size to assume for a container without a limit. It is large enough to cause no finding. */
+/**
+ * The memory size to assume for a container without a memory limit. It is large enough to cause no warning about
+ * memory.
+ */
 const ASSUMED_MEMORY_BYTES = 8 * 2 ** 30;
 const SERVER_LIST_VARIABLES = ['ZK_REPLICAS', 'ZK_ENSEMBLE', 'ZOO_SERVERS', 'ZOOKEEPER_SERVERS'];
 
 const SETTING_VARIABLES = new Set(settingEntries.map(([, { variable }]) => variable));
 /**
- * Checks whether a variable points to a file that holds the value of a setting, like ZK_TICK_TIME_FILE but unlike
- * ZOO_TLS_CLIENT_KEYSTORE_FILE.
+ * Checks whether a variable is the `_FILE` form of a setting, so that the file contains the setting's value.
+ * ZK_TICK_TIME_FILE is such a variable. ZOO_TLS_CLIENT_KEYSTORE_FILE is not, because there the path itself is the
+ * value.
  */
 const isFileVariable = (name: string) =>
   SETTING_NAME.test(name) && /(?<!STORE)_FILE$/.test(name) && !SETTING_VARIABLES.has(name);
 
 /**
- * Resolves the configuration of a pod in the same way as the start command. Findings that depend on values missing from
- * the input are omitted.
+ * Resolves the configuration of a pod in the same way as the `start` command does. A problem is not reported if it
+ * depends on a value that is missing from the checked files.
  */
 export async function resolvePod(
   description: PodDescription,
   versionAssumption: VersionAssumption,
 ): Promise<Pod> {
-  const { title, name, hostName, line, imageProfile, compose, isMounted, readMountedFile, hasMissingSource } =
-    description;
+  const {
+    title,
+    name,
+    hostName,
+    line: commandLine,
+    imageProfile,
+    compose,
+    isMounted,
+    readMountedFile,
+    hasMissingSource,
+  } = description;
   const variables = new Map(description.variables);
-  const unknown = [...description.unknown];
+  const unknownVariables = [...description.unknown];
   const findings = [...description.findings];
   const secrets = [...variables.values()].flatMap(({ secret, text }) => (secret ? text : []));
-  for (const [variable, text] of parseStartZookeeperFlags(line, (candidate) =>
+  for (const [variable, text] of parseStartZookeeperFlags(commandLine, (candidate) =>
     Boolean(variables.get(candidate)?.text),
   )) {
     variables.set(variable, { text, origin: '', secret: false });
@@ -85,15 +108,17 @@ export async function resolvePod(
     const file = isFileVariable(variable) && text.trim() !== '' ? readMountedFile(text.trim()) : { text };
     if (typeof file === 'object') continue;
     variables.delete(variable);
-    unknown.push(variable);
-    // Secrets are rarely stored with the manifests, so a mounted secret that is not in the input needs no note.
+    unknownVariables.push(variable);
+    // Tell the user that the file could not be checked, unless it is a mounted password or key. Secrets are rarely
+    // stored with the manifests, so their absence is expected.
     if (file === undefined || !listSecretVariables().includes(variable.replace(/_FILE$/, '')))
       findings.push(unknownValueFinding(`${title} ${variable}`, `the file ${text} is not in the input`));
   }
-  const configFile = findZkServerCall(line, variables.get('ZOOCFG')?.text)?.configFile;
+  const configFile = findZkServerCall(commandLine, variables.get('ZOOCFG')?.text)?.configFile;
   if (configFile !== undefined) variables.set('ZK_ZOO_CFG', { text: configFile, origin: '', secret: false });
-  const hasOwnConfig = writesConfig(line) || isConfigUnknown(description, toPlainVariables(variables));
-  if (hasOwnConfig) {
+  const hasUnknownZooCfg =
+    writesConfig(commandLine) || isConfigUnknown(description, toPlainVariables(variables));
+  if (hasUnknownZooCfg) {
     variables.delete('ZK_ZOO_CFG');
     findings.push(
       unknownValueFinding(
@@ -103,18 +128,19 @@ export async function resolvePod(
     );
   }
   const isServerListUnknown =
-    hasOwnConfig ||
-    unknown.some((candidate) => SERVER_LIST_VARIABLES.includes(candidate)) ||
+    hasUnknownZooCfg ||
+    unknownVariables.some((candidate) => SERVER_LIST_VARIABLES.includes(candidate)) ||
     (hasMissingSource && !SERVER_LIST_VARIABLES.some((candidate) => variables.has(candidate)));
   const unknownSettings = addDependentVariables([
-    ...unknown,
+    ...unknownVariables,
     ...(isServerListUnknown ? [...SERVER_LIST_VARIABLES, 'ZK_MYID', 'ZOO_MY_ID'] : []),
-    // If the id is unknown, the pod name must not be used to derive one.
-    ...(unknown.some((candidate) => /_(MY_?|SERVER_)ID$/.test(candidate)) ? ['POD_NAME'] : []),
+    // If a variable sets the server id to an unknown value, treat POD_NAME as unknown too. Otherwise, an id would
+    // wrongly be derived from the pod name.
+    ...(unknownVariables.some((candidate) => /_(MY_?|SERVER_)ID$/.test(candidate)) ? ['POD_NAME'] : []),
   ]);
-  const limitBytes = parseMemoryQuantity(description.memoryLimit);
+  const memoryLimitBytes = parseMemoryQuantity(description.memoryLimit);
   const variableValues = toPlainVariables(variables);
-  /** The mounted files that the configuration reads, but whose content is not in the input. */
+  /** The paths of mounted files that the configuration needs, but whose content is not in the checked files. */
   const unavailablePaths = new Set<string>();
   const machine: Machine = {
     variables: variableValues,
@@ -125,9 +151,9 @@ export async function resolvePod(
       readServerId: (directory) => parseMyid(readMountedFile(`${directory}/myid`)),
     }),
     memory:
-      limitBytes === undefined
+      memoryLimitBytes === undefined
         ? { memoryBytes: ASSUMED_MEMORY_BYTES, memorySource: 'machine' }
-        : { memoryBytes: limitBytes, memorySource: 'limit' },
+        : { memoryBytes: memoryLimitBytes, memorySource: 'limit' },
     readText(path) {
       const file = readMountedFile(path);
       if (file === 'unavailable') unavailablePaths.add(path);
@@ -157,9 +183,9 @@ export async function resolvePod(
       versionAssumption.kind === 'version'
         ? versionAssumption
         : { kind: 'version', version: NEWEST_TESTED_VERSION },
-    // The start command detects which image the user is migrating from by its variables and paths, not by the image
-    // name. If some values are missing from the input, that detection could fail here, so the image name in the
-    // manifest decides.
+    // The `start` command detects the previous ZooKeeper image from its variables and paths, not from the image name.
+    // That detection could fail here if some values are missing from the checked files. In that case, the image name in
+    // the manifest decides.
     from: findings.some(({ code }) => code === 'ZK-MANIFEST-018') ? imageProfile : undefined,
   });
   const isAboutUnavailableFile = ({ code, subject }: Finding) =>
@@ -174,19 +200,19 @@ export async function resolvePod(
     );
   }
   const ensemble = isServerListUnknown ? undefined : resolution.unvalidatedConfig?.ensemble;
-  const unavailableConfigs = [...unavailablePaths].filter((path) => path.includes('zoo.cfg'));
+  const unavailableZooCfgPaths = [...unavailablePaths].filter((path) => path.includes('zoo.cfg'));
   const isConfigUnavailable = resolution.findings.some(
-    (finding) => isAboutUnavailableFile(finding) && unavailableConfigs.includes(finding.subject),
+    (finding) => isAboutUnavailableFile(finding) && unavailableZooCfgPaths.includes(finding.subject),
   );
   const hasKnownDataDirs =
     !hasMissingSource &&
-    !hasOwnConfig &&
+    !hasUnknownZooCfg &&
     !isConfigUnavailable &&
-    !unknown.some((variable) => /DATA_(LOG_)?DIR/.test(variable));
+    !unknownVariables.some((variable) => /DATA_(LOG_)?DIR/.test(variable));
   return {
     name,
     variables,
-    resolution: resolution,
+    resolution,
     ensemble,
     isServerListUnknown,
     hasKnownDataDirs,
@@ -203,21 +229,27 @@ function toPlainVariables(variables: ReadonlyMap<string, Variable>): Variables {
   return Object.fromEntries([...variables].map(([name, { text }]) => [name, text]));
 }
 
-/** Checks whether the file that ZK_ZOO_CFG refers to is missing from the input, but may still exist in the container. */
+/**
+ * Checks whether the configuration file that ZK_ZOO_CFG names is missing from the checked files, but may still exist in
+ * the container.
+ */
 function isConfigUnknown(
-  { line, imageProfile, isMounted, readMountedFile }: PodDescription,
+  { line: commandLine, imageProfile, isMounted, readMountedFile }: PodDescription,
   variables: Variables,
 ): boolean {
   const paths = listExplicitConfigPaths(variables);
   if (paths.some((path) => readMountedFile(path) !== undefined || isGeneratedConfig(path, variables)))
     return false;
-  // The file may be part of a custom image, be on a volume, be written by the container's command, or have a path that
-  // only the shell can resolve.
+  // The file may exist at runtime in four cases, one per condition below:
+  // - It is part of a custom image.
+  // - It is on a volume.
+  // - The container's command mentions it more than once, and so may write it.
+  // - Its path can be resolved only by the shell.
   return paths.some(
     (path) =>
       imageProfile === undefined ||
       isMounted(path) ||
-      line.split(path.slice(path.lastIndexOf('/') + 1)).length > 2 ||
+      commandLine.split(path.slice(path.lastIndexOf('/') + 1)).length > 2 ||
       !/^\/[^$`]*$/.test(path),
   );
 }

@@ -4,7 +4,9 @@ import { readDataEntries } from './environment.ts';
 import type { PodDescription } from './resolve-pod.ts';
 import type { Workload } from './workload.ts';
 
-/** Finds the volume that contains a path, using the most specific mount. */
+/**
+ * Finds the volume that contains a path in the container. If several mounts contain the path, the deepest one applies.
+ */
 export function findVolume({ object, pod, container }: Workload, path: string) {
   const [mount] = listAt(container, 'volumeMounts')
     .map((tree) => ({
@@ -17,31 +19,39 @@ export function findVolume({ object, pod, container }: Workload, path: string) {
   if (mount === undefined) return undefined;
   const { tree, mountedAt } = mount;
   const name = stringAt(tree, 'name') ?? '';
-  const claims = listAt(object.tree, 'spec', 'volumeClaimTemplates');
-  const claim = claims.find((candidate) => stringAt(candidate, 'metadata', 'name') === name);
+  const claimTemplates = listAt(object.tree, 'spec', 'volumeClaimTemplates');
+  const claimTemplate = claimTemplates.find((candidate) => stringAt(candidate, 'metadata', 'name') === name);
   const volume = listAt(pod, 'volumes').find((candidate) => stringAt(candidate, 'name') === name);
-  if (claim === undefined && volume === undefined) return undefined;
-  const relativePath = [stringAt(tree, 'subPath') ?? '', path.slice(mountedAt.length + 1)];
+  if (claimTemplate === undefined && volume === undefined) return undefined;
+  const relativePathParts = [stringAt(tree, 'subPath') ?? '', path.slice(mountedAt.length + 1)];
   return {
     name,
-    ...(claim === undefined ? getVolumeSource(volume) : { type: 'claim', source: valueAt(claim, 'spec') }),
+    ...(claimTemplate === undefined
+      ? getVolumeSource(volume)
+      : { type: 'claim', source: valueAt(claimTemplate, 'spec') }),
     mountedAt,
-    relativePath: relativePath.filter((part) => part !== '').join('/'),
+    relativePath: relativePathParts.filter((part) => part !== '').join('/'),
   };
 }
 
-/** Checks whether a path is a directory or lies inside it. */
+/** Checks whether `path` equals `directory` or lies inside it. */
 export function isWithin(path: string, directory: string): boolean {
   return path === directory || path.startsWith(`${directory}/`);
 }
 
-/** Returns the type of a volume, such as `configMap`, and its fields. The default type is emptyDir (SetDefaults_Volume). */
+/**
+ * Returns the type of a volume, such as `configMap`, and the fields of that type. Kubernetes treats a volume without a
+ * type as an emptyDir (SetDefaults_Volume).
+ */
 function getVolumeSource(volume: YamlValue): { readonly type: string; readonly source: YamlValue } {
   const [type, source] = entriesAt(volume).find(([key]) => key !== 'name') ?? ['emptyDir', undefined];
   return { type, source };
 }
 
-/** Reads a file that a ConfigMap or Secret mounts. Returns `unavailable` if the file may exist but its content is not in the input. */
+/**
+ * Reads a file that is mounted from a ConfigMap or Secret. The result is `unavailable` if the file may exist, but its
+ * content is not in the checked files.
+ */
 export function readMountedFile(
   workload: Workload,
   path: string,
@@ -49,31 +59,34 @@ export function readMountedFile(
   const volume = findVolume(workload, path);
   if (volume === undefined) return undefined;
   const { type, source, mountedAt, relativePath } = volume;
-  const secret = type === 'secret';
+  const isSecret = type === 'secret';
   if (type === 'projected') return 'unavailable';
-  // The content of other volume types is unknown. Such a volume may contain the file if it is mounted at the file or at
-  // the file's directory, unless it is an emptyDir.
-  if (!secret && type !== 'configMap')
+  // The content of any other volume type, such as a PVC, is unknown. The file is assumed to possibly exist only if the
+  // volume is mounted at the file itself or at its directory. An emptyDir never contains the file.
+  if (!isSecret && type !== 'configMap')
     return type === 'emptyDir' || path.slice(mountedAt.length + 1).includes('/') ? undefined : 'unavailable';
   const name = stringAt(source, 'secretName') ?? stringAt(source, 'name') ?? '';
   const { namespace } = workload.object;
-  const object = findKubernetesObject(workload.objects, {
-    kind: secret ? 'Secret' : 'ConfigMap',
+  const sourceObject = findKubernetesObject(workload.objects, {
+    kind: isSecret ? 'Secret' : 'ConfigMap',
     name,
     namespace,
   });
-  if (object === undefined) return 'unavailable';
-  // If the volume lists items, only those are mounted.
+  if (sourceObject === undefined) return 'unavailable';
+  // If the volume has an `items` list, only the keys in that list are mounted, each under its own `path`.
   const items = listAt(source, 'items');
   const item = items.find((candidate) => stringAt(candidate, 'path') === relativePath);
-  const text = readDataEntries(object.tree).get(
+  const text = readDataEntries(sourceObject.tree).get(
     items.length === 0 ? relativePath : (stringAt(item, 'key') ?? ''),
   );
-  return text === undefined ? undefined : { text, secret };
+  return text === undefined ? undefined : { text, secret: isSecret };
 }
 
-/** Appends the content of every mounted script that a command line refers to, if that content is in the input. */
-export function inlineScripts(workload: Workload, line: string): string {
-  const files = (line.match(/\/[\w./-]+/g) ?? []).map((path) => readMountedFile(workload, path));
-  return [line, ...files.flatMap((file) => (typeof file === 'object' ? file.text : []))].join('\n');
+/**
+ * Returns a command line followed by the content of each mounted script that it refers to. Scripts whose content is not
+ * in the checked files are left out.
+ */
+export function inlineScripts(workload: Workload, commandLine: string): string {
+  const files = (commandLine.match(/\/[\w./-]+/g) ?? []).map((path) => readMountedFile(workload, path));
+  return [commandLine, ...files.flatMap((file) => (typeof file === 'object' ? file.text : []))].join('\n');
 }

@@ -12,22 +12,26 @@ export interface ZkServerCall {
  * Finds the first `zkServer.sh [--config DIR] start|start-foreground|restart [FILE]` in a command line, or Kafka's equivalent
  * zookeeper-server-start.
  */
-export function findZkServerCall(commandLine: string, defaultName = 'zoo.cfg'): ZkServerCall | undefined {
-  const line = commandLine.replaceAll(/\bzookeeper-server-start(?:\.sh)?(\s+-daemon)?/g, (_, daemon) =>
-    daemon ? 'zkServer.sh start' : 'zkServer.sh start-foreground',
+export function findZkServerCall(
+  commandLine: string,
+  defaultConfigName = 'zoo.cfg',
+): ZkServerCall | undefined {
+  const normalizedLine = commandLine.replaceAll(
+    /\bzookeeper-server-start(?:\.sh)?(\s+-daemon)?/g,
+    (_, daemonFlag) => (daemonFlag ? 'zkServer.sh start' : 'zkServer.sh start-foreground'),
   );
-  for (const match of line.matchAll(/\bzkServer\.sh["']?((?:\\\n|[^;&|\n#)])*)/g)) {
+  for (const match of normalizedLine.matchAll(/\bzkServer\.sh["']?((?:\\\n|[^;&|\n#)])*)/g)) {
     const args = splitShellWords((match[1] ?? '').replace(/\s\d?[<>].*/s, ''));
-    const directory = args[0] === '--config' ? args[1] : undefined;
-    const [action = '', file = ''] = args.slice(directory === undefined ? 0 : 2);
+    const configDir = args[0] === '--config' ? args[1] : undefined;
+    const [action = '', file = ''] = args.slice(configDir === undefined ? 0 : 2);
     if (!['start', 'start-foreground', 'restart'].includes(action)) continue;
-    const isInDirectory = directory !== undefined && !file.includes('/');
-    const rest = line.slice(match.index + match[0].length);
+    const isFileInConfigDir = configDir !== undefined && !file.includes('/');
+    const followingCommands = normalizedLine.slice(match.index + match[0].length);
     return {
-      configFile: isInDirectory
-        ? `${directory.replace(/\/$/, '')}/${file || defaultName}`
+      configFile: isFileInConfigDir
+        ? `${configDir.replace(/\/$/, '')}/${file || defaultConfigName}`
         : file || undefined,
-      exitsAtOnce: action !== 'start-foreground' && /^[\s;]*$/.test(rest),
+      exitsAtOnce: action !== 'start-foreground' && /^[\s;]*$/.test(followingCommands),
     };
   }
   return undefined;
