@@ -22,22 +22,24 @@ import { printToStderr } from './output.ts';
 const PROGRESS_INTERVAL_MS = 5_000;
 
 /**
- * Reads an archive or other restorable data; "-" is standard input. Input that must be unpacked first, such as a tar
- * file of a data directory, is unpacked on the data volume of the `local` member, or in the temporary directory if
- * there is no such member. Input that cannot be restored exits with code 69.
+ * Opens a backup archive or other restorable data, and passes it to `consumeInput`. The path "-" means
+ * standard input. If the input cannot be restored, the command exits with code 69.
+ *
+ * Some input must be unpacked first, such as a tar file of a data directory. It is unpacked on the data
+ * volume of `localMember`, or in the system's temporary directory if `localMember` is undefined.
  */
 export async function readRestoreInput<T>(
   path: string,
-  local: LocalMember | undefined,
-  use: (input: RestoreInput) => Promise<T>,
+  localMember: LocalMember | undefined,
+  consumeInput: (input: RestoreInput) => Promise<T>,
 ): Promise<T> {
   if (path === '-' && isatty(0))
     throw new CliError(
       ExitCode.wrongFlags,
       'standard input is a terminal, which corrupts an archive; redirect the archive to it, and run kubectl exec or docker exec with -i but without -t',
     );
-  const scratchDir = local
-    ? join(local.config.settings.dataDir, IMPORT_DIR)
+  const scratchDir = localMember
+    ? join(localMember.config.settings.dataDir, IMPORT_DIR)
     : join(tmpdir(), `zk-entrypoint-${randomHexDigits(16)}`);
   const read = () =>
     showProgress(
@@ -45,30 +47,36 @@ export async function readRestoreInput<T>(
       'read',
     );
   try {
-    return await withRestoreInput(path, { read, scratchDir }, use);
+    return await withRestoreInput(path, { read, scratchDir }, consumeInput);
   } catch (error) {
     if (!(error instanceof InvalidArchiveError)) throw error;
     throw new CliError(ExitCode.noAnswer, `${path === '-' ? 'standard input' : path} ${error.message}`);
   }
 }
 
-/** Yields the chunks unchanged, and prints the number of bytes every few seconds. */
+/**
+ * Passes the chunks through unchanged, and prints a progress line such as "12 MiB read so far" every few
+ * seconds.
+ */
 export async function* showProgress(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  verb: string,
+  pastTenseVerb: string,
 ): AsyncGenerator<Uint8Array> {
-  let bytes = 0;
+  let totalBytes = 0;
   let nextReportMs = monotonicMs() + PROGRESS_INTERVAL_MS;
   for await (const chunk of chunks) {
     yield chunk;
-    bytes += chunk.length;
+    totalBytes += chunk.length;
     if (monotonicMs() < nextReportMs) continue;
-    printToStderr(`${formatSize(bytes)} ${verb} so far`);
+    printToStderr(`${formatSize(totalBytes)} ${pastTenseVerb} so far`);
     nextReportMs = monotonicMs() + PROGRESS_INTERVAL_MS;
   }
 }
 
-/** Loads the member in this container. It drops root privileges, because restored files must belong to the server's user. */
+/**
+ * Loads the configuration and the stored state of the member in this container. If the command runs as root,
+ * it switches to ZooKeeper's user, because the restored files must belong to that user.
+ */
 export async function loadLocalMember(flags: ConfigFlags): Promise<LocalMember> {
   const { resolution } = await loadLocalConfig(flags, DROP_PRIVILEGES);
   const config = requireValidConfig(resolution, 'valid');
@@ -80,6 +88,7 @@ export function describeRestorePoint({ manifest, chain }: VerifiedArchive, atMs:
   return `${atMs === undefined ? manifest.last.time : formatTime(atMs)} (zxid ${formatZxid(chain.lastZxid)})`;
 }
 
+/** Formats one line for each property of the restore input that could not be verified. */
 export function formatCaveats(caveats: readonly string[]): string[] {
   return caveats.map((caveat) => `not verified: ${caveat}`);
 }

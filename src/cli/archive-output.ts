@@ -6,10 +6,11 @@ import { fsyncDirectory, WriteFailure } from '../platform/fs/write.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 export interface ArchiveOutput {
-  /** Resolves once the operating system has taken the chunk. @throws WriteFailure */
+  /** Writes a chunk, and resolves once the operating system has accepted it. @throws WriteFailure */
   write(chunk: Uint8Array): Promise<void>;
   /** Syncs the temporary file to disk and renames it to its final name. @throws WriteFailure */
   commit(): Promise<void>;
+  /** Closes the output and deletes the incomplete temporary file. */
   discard(): Promise<void>;
 }
 
@@ -21,25 +22,26 @@ export async function openArchiveOutput(path: string): Promise<ArchiveOutput> {
   };
   // An archive file is written under a temporary name and then renamed. A pipe or a device is written directly, because
   // the rename would replace it with a regular file.
-  const isFile = (await stat(path).catch(() => undefined))?.isFile() ?? true;
-  const target = isFile ? await realpath(path).catch(() => path) : path;
-  // The pid keeps two backups with the same destination from writing into one file.
-  const writePath = isFile ? `${target}.${process.pid}.partial` : target;
+  const isRegularFile = (await stat(path).catch(() => undefined))?.isFile() ?? true;
+  const targetPath = isRegularFile ? await realpath(path).catch(() => path) : path;
+  // The temporary name includes the pid, so that two concurrent backups to the same path do not write to the
+  // same file.
+  const writePath = isRegularFile ? `${targetPath}.${process.pid}.partial` : targetPath;
   const file = await open(writePath, 'w', 0o600).catch(throwWriteFailure);
   assertNotTerminal(file.fd, path);
   const commit = async () => {
-    if (isFile) await file.sync();
+    if (isRegularFile) await file.sync();
     await file.close();
-    if (!isFile) return;
-    await rename(writePath, target);
-    fsyncDirectory(dirname(target));
+    if (!isRegularFile) return;
+    await rename(writePath, targetPath);
+    fsyncDirectory(dirname(targetPath));
   };
   return {
     write: (chunk) => file.writeFile(chunk).catch(throwWriteFailure),
     commit: () => commit().catch(throwWriteFailure),
     async discard() {
       await file.close().catch(() => undefined);
-      if (isFile) await rm(writePath, { force: true });
+      if (isRegularFile) await rm(writePath, { force: true });
     },
   };
 }
@@ -62,8 +64,8 @@ function openStandardOutput(): ArchiveOutput {
  * Rejects a terminal as the destination. A terminal would corrupt the archive, because it converts LF to CRLF and mixes
  * in standard error.
  */
-function assertNotTerminal(descriptor: number, name: string): void {
-  if (isatty(descriptor))
+function assertNotTerminal(fileDescriptor: number, name: string): void {
+  if (isatty(fileDescriptor))
     throw new CliError(
       ExitCode.wrongFlags,
       `${name} is a terminal, which would corrupt the archive; redirect it to a file, and run kubectl exec or docker exec without -t`,

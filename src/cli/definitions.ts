@@ -35,29 +35,29 @@ const connectOption = new Option(
   ...previous,
   ...createParser('--connect', connectStringType.parse)(text),
 ]);
-const restoreAtOption = new Option(
+const restoreTimeOption = new Option(
   '--at <time>',
   'restore the state at this RFC 3339 time, such as 2026-01-31T03:00:00Z',
 );
-const restoreOfOption = new Option(
+const sourceEnsembleOption = new Option(
   '--of <ensemble>',
-  'confirm a restore from another ensemble by giving its name',
+  'allow an archive from another ensemble; the value is the name of that ensemble',
 );
-const restoreWithoutOption = new Option(
+const excludedMembersOption = new Option(
   '--without <member...>',
   'exclude members that are down, such as zk-2',
 );
-const createTimeoutOption = (description: string, seconds: number) =>
+const createTimeoutOption = (description: string, defaultSeconds: number) =>
   new Option('--timeout <duration>', `${description}, such as 3s or 500ms`)
     .argParser(createParser('--timeout', duration.parse))
-    .default(seconds * 1_000, `${seconds}s`);
+    .default(defaultSeconds * 1_000, `${defaultSeconds}s`);
 const createOutputOption = <const Format extends string>(...formats: readonly Format[]) =>
   new Option('--output <format>', 'output format').choices(formats).default('text' as const);
 
 interface CommandHelp {
-  /** Shown in the list of commands. */
+  /** The one-line summary that `zk-entrypoint --help` shows in its list of commands. */
   readonly summary: string;
-  /** Shown in the command's own help. Defaults to the summary. */
+  /** The text that `zk-entrypoint COMMAND --help` shows. Defaults to the summary. */
   readonly description?: string;
   readonly example: string;
 }
@@ -92,10 +92,10 @@ export const definitions = {
 
   render: () =>
     createMemberCommand('render', {
-      summary: 'show the files and the java command that start would generate',
+      summary: 'show the files and the java command that the start command would generate',
       description:
-        'Shows the files and the java command that start would generate. Outside a pod, it previews zk-0 of an example ' +
-        'StatefulSet if the settings identify no member, and prints its assumptions to stderr.',
+        'Shows the files and the java command that the start command would generate. If it runs outside a pod and the settings identify ' +
+        'no member, it shows the files for zk-0 of an example StatefulSet, and prints its assumptions to stderr.',
       example: 'zk-entrypoint render --env-file zk.env --hostname zk-1.zk --explain',
     })
       .addOption(hostnameOption)
@@ -103,7 +103,7 @@ export const definitions = {
       .addOption(
         new Option(
           '--from <image>',
-          'the image that the variables were written for (default: detected from their names)',
+          'the ZooKeeper image that the environment variables were written for (default: detected from their names)',
         ).choices(['bitnami', 'docker-library', 'confluent'] as const),
       )
       .option('--explain', 'show each setting with its value, its source and what it configures')
@@ -115,7 +115,7 @@ export const definitions = {
     createMemberCommand('check', {
       summary: 'check the settings and the volume, or a manifest, for problems',
       description:
-        'Reports all problems with the settings and the volume, errors first. Exits with code 78 if start would fail.',
+        'Reports all problems with the settings and the volume, errors first. Exits with code 78 if the start command would fail.',
       example: 'kubectl get sts,cm,svc,pdb -o yaml | zk-entrypoint check --manifest -',
     })
       .addOption(hostnameOption)
@@ -135,7 +135,10 @@ export const definitions = {
         'with --manifest: exit with code 78 if no server was checked, or if any server was checked only partly',
       )
       .addOption(createOutputOption('text', 'json'))
-      .option('--explain [code]', 'explain a finding code, or list all codes'),
+      .option(
+        '--explain [code]',
+        'explain an error or warning code, such as ZK-VOLUME-003, or list all codes',
+      ),
 
   settings: () =>
     createCommand('settings', {
@@ -201,16 +204,16 @@ export const definitions = {
     createMemberCommand('hold', {
       summary: 'stop ZooKeeper but keep the pod running, for maintenance of its volume',
       description:
-        'Stops ZooKeeper on this member until you run release. The pod keeps running but is not ready, and the hold ' +
-        'survives restarts. Exits with code 69 if the other members have no quorum without this one.',
+        'Stops ZooKeeper on this member until you run the release command. The pod keeps running but is not ready, and ZooKeeper ' +
+        'stays stopped even if the pod restarts. Exits with code 69 if the other members have no quorum without this one.',
       example: 'kubectl exec zk-1 -- zk-entrypoint hold --reason "new disk"',
     })
       .option('--reason <text>', 'a note to show in the status and in the log', '')
-      .option('--without-quorum', 'put the member on hold even if the ensemble loses its quorum'),
+      .option('--without-quorum', 'stop this member even if the ensemble loses its quorum'),
 
   release: () =>
     createMemberCommand('release', {
-      summary: 'take this member off hold, so that ZooKeeper starts',
+      summary: 'start ZooKeeper again after the hold command has stopped it',
       example: 'kubectl exec zk-1 -- zk-entrypoint release',
     }),
 
@@ -246,7 +249,7 @@ export const definitions = {
       .addOption(
         new Option(
           '--since <time>',
-          'include the data for a point-in-time restore to any time since this RFC 3339 time',
+          'include older data, so that the archive can restore any point in time since this RFC 3339 time',
         ).conflicts(['verify', 'list']),
       )
       .addOption(
@@ -260,17 +263,18 @@ export const definitions = {
     createMemberCommand('restore', {
       summary: 'replace the data of one member that is on hold; kubectl zk restore restores a whole ensemble',
       description:
-        'The manual restore: put every member on hold, restore the archive in one member, run restore --join in the others, then ' +
-        'release them all. The old data is quarantined, and every session expires.',
+        'Restores an ensemble manually. First stop every member with the hold command. Restore the archive in one member, and run ' +
+        'restore --join in the others. Then run the release command in every member. The old data is moved to a quarantine ' +
+        'directory, and every session expires.',
       example: 'kubectl exec -i zk-0 -- zk-entrypoint restore - < zk.tar',
     })
       .argument(
         '[file]',
         'an archive, a data directory, a tar file of one, or a snapshot; - is standard input',
       )
-      .addOption(restoreAtOption.conflicts(['join', 'deleteQuarantine']))
-      .addOption(restoreOfOption)
-      .addOption(restoreWithoutOption)
+      .addOption(restoreTimeOption.conflicts(['join', 'deleteQuarantine']))
+      .addOption(sourceEnsembleOption)
+      .addOption(excludedMembersOption)
       .addOption(
         new Option('--dry-run', 'check the archive against this member, and change nothing').conflicts([
           'join',
@@ -280,7 +284,7 @@ export const definitions = {
       .addOption(
         new Option(
           '--join',
-          "quarantine this member's data, so that it syncs from the restored member",
+          "move this member's data to a quarantine directory, so that this member syncs from the restored member",
         ).conflicts('without'),
       )
       .option('--delete-quarantine', 'delete the data that earlier restores replaced on this member'),
@@ -308,13 +312,13 @@ export const definitions = {
           'upload',
         ] as const),
       )
-      .addOption(restoreAtOption)
-      .addOption(restoreOfOption)
-      .addOption(restoreWithoutOption)
-      .option('--dry-run', 'stop after the plan')
+      .addOption(restoreTimeOption)
+      .addOption(sourceEnsembleOption)
+      .addOption(excludedMembersOption)
+      .option('--dry-run', 'print the restore plan, and change nothing')
       .option('--undo', 'restore the data that the last restore replaced')
-      .addOption(createTimeoutOption('how long to wait for a quorum after the switch', 1_800))
-      .option('--pod <name>', 'the name by which kubectl knows this member')
+      .addOption(createTimeoutOption('how long to wait for a quorum after the data is replaced', 1_800))
+      .option('--pod <name>', 'the name of the pod that this member runs in')
       .option('--report <report...>', 'the output of the report step of each member')
       .option('--plan <plan>', 'the output of the plan step')
       .option('--source <source>', 'the output of the choose-undo step'),
@@ -323,7 +327,7 @@ export const definitions = {
     createMemberCommand('consent', {
       summary: 'allow a waiting member to start after data loss or a change of the voter list',
       example: 'kubectl exec zk-2 -- zk-entrypoint consent 1f0c9a3e',
-    }).argument('<token>', 'the one-time token from the log of the waiting member'),
+    }).argument('<token>', 'the one-time confirmation token from the log of the waiting member'),
 };
 
 export type FlagsOf<Name extends keyof typeof definitions> = Readonly<

@@ -8,8 +8,11 @@ const EXAMPLE_DOMAIN = 'zk-headless.default.svc.cluster.local';
 const EXAMPLE_REPLICAS = '3';
 
 /**
- * Resolves the settings for the first pod of an example StatefulSet, and prints what it assumed to stderr. Returns undefined in a
- * pod, if the settings already identify a member, or if the assumptions would not identify one either.
+ * Lets the `render` command work outside Kubernetes, by resolving the settings as if for the first pod of an
+ * example StatefulSet. The assumed values are printed to stderr.
+ *
+ * Returns undefined if the command runs in a pod, or if the settings already identify a member. It also
+ * returns undefined if the settings identify no member even with the assumed values.
  */
 export async function previewExamplePod(
   { validationInput, findings, settings }: ConfigResolution,
@@ -17,7 +20,7 @@ export async function previewExamplePod(
 ): Promise<ConfigResolution | undefined> {
   if (validationInput.ensemble !== undefined || createLocalMachine().platform === 'kubernetes')
     return undefined;
-  const needsReplicas = findings.some(({ code }) => code === 'ZK-SETTING-006');
+  const isReplicaCountMissing = findings.some(({ code }) => code === 'ZK-SETTING-006');
   const hostName =
     flags.hostname ??
     `${settings.podName ?? `zk-${settings.ordinalsStart}`}`.replace(
@@ -26,13 +29,13 @@ export async function previewExamplePod(
     );
   const machine = createLocalMachine({
     ...process.env,
-    ...(needsReplicas && { ZK_REPLICAS: EXAMPLE_REPLICAS }),
+    ...(isReplicaCountMissing && { ZK_REPLICAS: EXAMPLE_REPLICAS }),
   });
   const preview = await resolveConfig(machine, { ...(await buildResolveOptions(flags)), hostName });
   if (preview.validationInput.ensemble === undefined) return undefined;
   if (flags.hostname === undefined)
     printToStderr(`this is not a pod, so the preview is for ${hostName}; choose another pod with --hostname`);
-  if (needsReplicas)
+  if (isReplicaCountMissing)
     printToStderr(
       `the preview assumes ZK_REPLICAS=${EXAMPLE_REPLICAS}; set it in the environment or with --env-file`,
     );

@@ -40,9 +40,11 @@ export async function buildResolveOptions(
 }
 
 /**
- * Resolves the configuration of the member in this container. It uses the environment of the running supervisor, because the
- * container's command may have set variables that `kubectl exec` does not see; `startedAs` is then the supervisor's pid. With
- * --env-file or --hostname, or without a supervisor, it uses the environment of this command.
+ * Resolves the configuration of the member in this container.
+ *
+ * If a supervisor is running, its environment variables are used, and its pid is returned as `startedAs`. The
+ * container's command may have set variables that a process started by `kubectl exec` does not inherit. This
+ * command's own environment is used if there is no supervisor, or if --env-file or --hostname is given.
  *
  * @param privileges How to drop root privileges, for commands that access the volume.
  */
@@ -60,7 +62,7 @@ async function resolveWithSupervisor(
   if (supervisor?.variables === undefined) {
     if (supervisor !== undefined)
       printToStderr(
-        `cannot read the environment of the running supervisor (pid ${supervisor.pid}), so this command uses its own; set the same variables, for example: env ZK_REPLICAS=3 zk-entrypoint status`,
+        `cannot read the environment of the running supervisor (pid ${supervisor.pid}), so this command uses its own environment; set the same variables, for example: env ZK_REPLICAS=3 zk-entrypoint status`,
       );
     return { resolution: await resolveConfig(createLocalMachine(), options) };
   }
@@ -76,8 +78,9 @@ async function resolveWithSupervisor(
 }
 
 /**
- * Returns the resolved configuration, or exits with the code that `start` would use. The level `valid` requires that no finding is an
- * error. The level `parsed` requires only that the values could be parsed.
+ * Returns the resolved configuration. If it is invalid, the command exits with the code that the `start`
+ * command would use. With the level `valid`, any validation error counts as invalid. With the level `parsed`,
+ * only a value that cannot be parsed does.
  */
 export function requireValidConfig(resolution: ConfigResolution, level: 'parsed' | 'valid'): ResolvedConfig {
   const config = level === 'valid' ? resolution.config : resolution.unvalidatedConfig;
@@ -100,8 +103,9 @@ export async function loadClientConfig(flags: ConfigFlags): Promise<ResolvedConf
 }
 
 /**
- * Resolves the configuration. If the settings define no server list, it uses the settings of a `zk-entrypoint start`
- * that the same user runs in another terminal.
+ * Resolves the configuration for a command that needs the server list. If the settings define none, it looks
+ * for a `zk-entrypoint start` process of the same user, and uses the settings of that process. This helps a
+ * developer who runs the server in another terminal.
  */
 async function resolveConfigWithServerList(flags: ConfigFlags): Promise<ConfigResolution> {
   const { resolution, startedAs } = await loadLocalConfig(flags);

@@ -3,11 +3,11 @@ import type { Settings } from '../config/settings/table.ts';
 import { fetchVerboseStatus } from '../quorum/io/supervisor-client.ts';
 import { localProbeAddress } from '../util/loopback.ts';
 
-const TIMEOUT_MS = 3_000;
+const QUERY_TIMEOUT_MS = 3_000;
 
 /** Fetches /status from the supervisor in this container. Returns undefined if it is unreachable or its health port is disabled. */
 export async function queryLocalSupervisor(settings: Settings) {
   const host = localProbeAddress(settings.healthAddress);
   const port = readLocalHealthPort(settings);
-  return port === 0 ? undefined : fetchVerboseStatus({ host, port, timeoutMs: TIMEOUT_MS });
+  return port === 0 ? undefined : fetchVerboseStatus({ host, port, timeoutMs: QUERY_TIMEOUT_MS });
 }

@@ -26,7 +26,10 @@ import { findMountForPath } from '../util/mounts.ts';
  */
 const DROP_IN_SCRIPTS_DIR = '/usr/local/lib/zk-entrypoint/other-images';
 
-/** Returns access to the local machine for resolving the configuration. `variables` may be the environment of another process. */
+/**
+ * Creates the `Machine` object through which the configuration code inspects this host's files, memory and
+ * network. `variables` may be the environment of another process.
+ */
 export function createLocalMachine(variables: Variables = process.env): Machine {
   const platform = detectPlatform(variables);
   return {
@@ -41,7 +44,8 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
       findData,
       hasTransactionLogs: (directory) => listDataDir(directory).logs.length > 0,
       findSeparateLogDirs: (directory) => findSeparateLogDirs(directory).map(({ path }) => dirname(path)),
-      // The directory may not exist yet, while a volume is mounted at one of its parents, such as /bitnami/zookeeper.
+      // Look up the mount that contains the path, because the directory itself may not exist yet. The volume
+      // may be mounted at a parent directory, such as /bitnami/zookeeper.
       isMounted: (directory) => isUserMount(findMountForPath(readMountTable(), realPath(directory))),
       mountPoints: () =>
         readMountTable()
@@ -55,12 +59,13 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
     findDomain,
     findDistribution,
     findFile,
-    // Loaded on demand, because few configurations use TLS and node:tls is slow to load.
+    // The TLS module is loaded on demand, because few configurations use TLS and node:tls is slow to load.
     inspectTlsStore: async (options) => (await loadTlsKeyStores()).inspectTlsStore(options),
     convertTlsDirectory: async (options) => (await loadTlsKeyStores()).convertTlsDirectory(options),
     isInMemory,
     isReadableByAll,
-    // The size counts only for a dedicated volume, because a root file system also holds unrelated files.
+    // Report the size only if the directory is on a mounted volume. The size of the root file system is not
+    // meaningful, because unrelated files share it.
     readVolumeBytes: (directory) =>
       isOnMountedVolume(directory) ? readFileSystemSpace(directory).sizeBytes : undefined,
     estimateSnapshotBytes,
@@ -93,7 +98,7 @@ function countCommittedVoters(dataDir: string): number | undefined {
 function findData(directory: string): 'absent' | 'empty' | 'data' {
   if (!existsSync(directory)) return 'absent';
   const { snapshots, logs, problem } = listDataDir(directory);
-  // A directory that cannot be read may hold data.
+  // An unreadable directory is treated as if it had data, because it might.
   const hasData =
     snapshots.length + logs.length > 0 || problem !== undefined || existsSync(join(directory, 'myid'));
   return hasData ? 'data' : 'empty';
@@ -101,11 +106,11 @@ function findData(directory: string): 'absent' | 'empty' | 'data' {
 
 /** Checks whether a path is on tmpfs or ramfs. The path need not exist yet. Returns undefined if its mount is unknown. */
 function isInMemory(path: string): boolean | undefined {
-  const type = findMountForPath(readMountTable(), realPath(path))?.type;
-  return type === undefined ? undefined : ['tmpfs', 'ramfs'].includes(type);
+  const fileSystemType = findMountForPath(readMountTable(), realPath(path))?.type;
+  return fileSystemType === undefined ? undefined : ['tmpfs', 'ramfs'].includes(fileSystemType);
 }
 
 function listLocalAddresses(): string[] {
-  const all = Object.values(networkInterfaces()).flatMap((interfaces) => interfaces ?? []);
-  return all.filter(({ internal }) => !internal).map(({ address }) => address);
+  const addresses = Object.values(networkInterfaces()).flatMap((interfaces) => interfaces ?? []);
+  return addresses.filter(({ internal }) => !internal).map(({ address }) => address);
 }

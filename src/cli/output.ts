@@ -13,7 +13,10 @@ export function printLines(lines: readonly string[]): void {
   print(escapeAndJoinLines(lines));
 }
 
-/** Prints lines like `printLines`, but wraps them between words on a terminal. In a pipe they stay whole, so that grep works. */
+/**
+ * Prints lines like `printLines`, and word-wraps them if stdout is a terminal. Lines are not wrapped in a
+ * pipe, so that grep matches whole messages.
+ */
 export function printWrappedLines(lines: readonly string[]): void {
   const { isTTY, columns } = process.stdout;
   printLines(

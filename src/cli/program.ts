@@ -20,12 +20,13 @@ export async function runCli(argv: readonly string[], initWarning: string | unde
   process.stderr.on('error', () => {});
   const exitCode = await runCommand(argv, initWarning);
   await drainStdin(argv.slice(2));
-  // Flush the output, because writes to a pipe are asynchronous and process.exit drops the pending ones. The start
-  // command is exempt, because the supervisor flushes its own log with a timeout.
+  // Flush the output, because writes to a pipe are asynchronous and process.exit discards pending writes.
+  // Skip this for the `start` command, whose supervisor flushes its own log with a timeout.
   if (argv[2] !== 'start') await Promise.all([flush(process.stdout), flush(process.stderr)]);
-  // Node reports a failed write in the next turn of the event loop.
+  // Wait for one turn of the event loop, because Node emits the error of a failed write only then.
   await nextTurn();
-  // `zk-entrypoint settings | head` closes our output early. That is not an error.
+  // EPIPE is not an error here. It means that the reader closed the pipe early, as in `zk-entrypoint settings
+  // | head`.
   if (exitCode !== 0 || stdoutError === undefined || errorCode(stdoutError) === 'EPIPE') return exitCode;
   return reportError(new WriteFailure('standard output', stdoutError));
 }
@@ -54,8 +55,8 @@ async function runCommand(argv: readonly string[], initWarning: string | undefin
  */
 function sanitizeUsageError(text: string): string {
   const [, message = '', suggestion = ''] = /^(.*?)(\n\(Did you mean [\w ,-]*\?\))?\n?$/s.exec(text) ?? [];
-  const masked = message.replace(/('-[^'=]*=).*'/s, "$1…'");
-  return `${escapeControlChars(masked)}${suggestion}\n`;
+  const maskedMessage = message.replace(/('-[^'=]*=).*'/s, "$1…'");
+  return `${escapeControlChars(maskedMessage)}${suggestion}\n`;
 }
 
 function reportError(error: unknown): number {
@@ -69,8 +70,8 @@ function toCliError(error: unknown): CliError {
   if (error instanceof CliError) return error;
   if (error instanceof WriteFailure)
     return new CliError(ExitCode.cannotWrite, `cannot write: ${error.message}; ${suggestWriteRemedy(error)}`);
-  const path = describeFileError(error);
-  if (path !== undefined) return new CliError(ExitCode.refused, path.problem);
+  const fileError = describeFileError(error);
+  if (fileError !== undefined) return new CliError(ExitCode.refused, fileError.problem);
   const message = error instanceof Error ? error.message : String(error);
   const { version } = packageJson;
   return new CliError(
@@ -85,14 +86,17 @@ function toCliError(error: unknown): CliError {
  */
 function rejectEmptyFlags(command: CommandUnknownOpts): void {
   const isEmpty = (value: unknown) => value === '' || (Array.isArray(value) && value.includes(''));
-  const empty = command.options.find(
+  const emptyOption = command.options.find(
     (option) =>
       command.getOptionValueSource(option.attributeName()) === 'cli' &&
       option.defaultValue !== '' &&
       isEmpty(command.getOptionValue(option.attributeName())),
   );
-  if (empty !== undefined)
-    throw new CliError(ExitCode.wrongFlags, `${empty.long} is empty; specify a value, or omit the flag`);
+  if (emptyOption !== undefined)
+    throw new CliError(
+      ExitCode.wrongFlags,
+      `${emptyOption.long} is empty; specify a value, or omit the flag`,
+    );
 }
 
 function createProgram(initWarning: string | undefined, setExitCode: (exitCode: number) => void): Command {
@@ -137,17 +141,17 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
       (await import('./commands/consent.ts')).consent(token, flags),
     ),
   ];
-  const root = new Command('zk-entrypoint')
+  const program = new Command('zk-entrypoint')
     .description('Starts and supervises Apache ZooKeeper in a container, configured by ZK_* variables.')
     .version(packageJson.version)
     .helpCommand('help [command]', 'show help for a command');
-  for (const command of commands) root.addCommand(command.hook('preAction', rejectEmptyFlags));
-  for (const command of [root, ...root.commands])
+  for (const command of commands) program.addCommand(command.hook('preAction', rejectEmptyFlags));
+  for (const command of [program, ...program.commands])
     command
       .exitOverride()
       .configureOutput({ outputError: (text, write) => write(sanitizeUsageError(text)) })
-      // Do not change the prefix "(run ", because kubectl-zk uses it to cut this hint from a usage error. kubectl-zk
-      // also relies on the words "unknown command" in commander's error.
+      // The kubectl-zk script removes this hint from usage errors by searching for "(run ", so do not change
+      // that prefix. The script also searches for the words "unknown command" in commander's error message.
       .showHelpAfterError('(run zk-entrypoint --help for usage)');
-  return root;
+  return program;
 }

@@ -4,15 +4,16 @@ import { decodeText } from '../util/escape.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 /**
- * Reads the text file that a flag refers to. A file that is unreadable or not text exits with code 64.
+ * Reads the text file that a flag refers to. If the file is unreadable or not text, the command exits with
+ * code 64.
  *
- * @param label Starts the error message, for example `--env-file zk.env`.
- * @param expected Describes the file that the flag expects.
+ * @param label The start of the error message, for example `--env-file zk.env`.
+ * @param expectedFile What the flag expects, for the error message, for example `a YAML file`.
  */
-export async function readFlagFile(label: string, path: string, expected: string): Promise<string> {
+export async function readFlagFile(label: string, path: string, expectedFile: string): Promise<string> {
   const createUsageError = (problem: string) => new CliError(ExitCode.wrongFlags, `${label} ${problem}`);
   const bytes = await readFileOrPipe(path).catch((error) => {
-    throw createUsageError(`${describeErrno(error)}; specify the path of ${expected}`);
+    throw createUsageError(`${describeErrno(error)}; specify the path of ${expectedFile}`);
   });
   const decoded = decodeText(bytes);
   if (!decoded.ok) throw createUsageError(`${decoded.problem}; save it as UTF-8`);

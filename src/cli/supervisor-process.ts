@@ -9,23 +9,29 @@ import type { UserIds } from '../util/user-ids.ts';
 
 export interface SupervisorProcess {
   readonly pid: number;
-  /** Its initial environment, including changes that the container's command made. Undefined if it cannot be read. */
+  /**
+   * The environment that the supervisor was started with, including variables that the container's command
+   * set. Undefined if it cannot be read.
+   */
   readonly variables: Variables | undefined;
-  /** The absolute paths of its --env-file flags. */
+  /** The absolute paths of the files that the supervisor was given with --env-file. */
   readonly envFiles: readonly string[] | undefined;
 }
 
 interface ProcessEntry {
   readonly pid: number;
-  /** 0 if the parent is outside this container (pid_namespaces(7)). */
+  /** The pid of the parent process, or 0 if the parent is outside this container (pid_namespaces(7)). */
   readonly parentPid: number;
   readonly argv: readonly string[];
 }
 
 /**
- * Finds the supervisor of the container in which this command runs through `kubectl exec` or `docker exec`. The container runtime
- * starts both processes from outside, so they have no common ancestor. A supervisor that does share an ancestor with this command,
- * as on a developer's machine, is ignored. Returns undefined unless there is exactly one.
+ * Finds the supervisor process when this command is run in its container with `kubectl exec` or `docker
+ * exec`. Returns undefined unless exactly one supervisor is found.
+ *
+ * The container runtime starts the supervisor and this command separately, so they have no common ancestor in
+ * the container. A supervisor that does share an ancestor with this command, as on a developer's machine, is
+ * ignored.
  */
 export function findContainerSupervisor(
   procDir = '/proc',
@@ -40,7 +46,10 @@ export function findContainerSupervisor(
   return inspectSupervisor(supervisor, processes, procDir, selfPid);
 }
 
-/** Finds the supervisor that the user with this home directory runs in another terminal. Returns undefined unless there is exactly one. */
+/**
+ * Finds a supervisor that the same user has started in another terminal, by comparing its HOME variable with
+ * `home`. Returns undefined unless exactly one supervisor matches.
+ */
 export function findUserSupervisor(
   home: string,
   procDir = '/proc',
@@ -55,9 +64,10 @@ export function findUserSupervisor(
 
 function listSupervisors(processes: readonly ProcessEntry[]): ProcessEntry[] {
   const candidates = processes.filter(({ argv }) => getStartArgs(argv) !== undefined);
-  // An init process such as tini also has `zk-entrypoint start` in its arguments. The supervisor is its descendant.
-  const ancestors = candidates.flatMap(({ pid }) => listAncestors(pid, processes));
-  return candidates.filter(({ pid }) => !ancestors.includes(pid));
+  // An init process such as tini also has `zk-entrypoint start` in its arguments. The real supervisor is its
+  // descendant, so skip every candidate that is an ancestor of another candidate.
+  const ancestorPids = candidates.flatMap(({ pid }) => listAncestors(pid, processes));
+  return candidates.filter(({ pid }) => !ancestorPids.includes(pid));
 }
 
 /** Reads the settings of a supervisor. Returns undefined if it belongs to another container. */
@@ -67,24 +77,29 @@ function inspectSupervisor(
   procDir: string,
   selfPid: number,
 ): SupervisorProcess | undefined {
-  // If the supervisor's environment cannot be read, that of its child, the JVM, is used. The kernel hides the
-  // environment of a process that has dropped root privileges, even from its new user (ptrace(2)). The JVM is started
-  // after the drop, so it is readable. It has the same working directory and variables, except for variables that may
-  // contain secrets.
+  // If the supervisor's environment cannot be read, read the environment of its child, the JVM. The kernel
+  // hides the environment of a process that has dropped root privileges, even from its new user (ptrace(2)).
+  // The JVM is started after the privileges are dropped, so its environment is readable. The JVM has the
+  // supervisor's working directory and variables, except for variables that may contain secrets.
   const childPids = processes.filter(({ parentPid }) => parentPid === pid).map((child) => child.pid);
-  const [details] = [pid, ...childPids].flatMap(
+  const [processDetails] = [pid, ...childPids].flatMap(
     (candidate) => readProcessDetails(`${procDir}/${candidate}`) ?? [],
   );
-  if (details === undefined) return { pid, variables: undefined, envFiles: undefined };
-  // The containers of a pod can share a process namespace (shareProcessNamespace), but never a mount namespace.
-  if (details.mountNamespace !== readMountNamespace(`${procDir}/${selfPid}`)) return undefined;
+  if (processDetails === undefined) return { pid, variables: undefined, envFiles: undefined };
+  // A different mount namespace means that the supervisor runs in another container. Its process is visible
+  // here if the pod sets shareProcessNamespace.
+  if (processDetails.mountNamespace !== readMountNamespace(`${procDir}/${selfPid}`)) return undefined;
   const { values } = parseArgs({
     args: [...(getStartArgs(argv) ?? [])],
     options: { 'env-file': { type: 'string', multiple: true } },
     strict: false,
   });
   const envFiles = (values['env-file'] ?? []).filter((file) => typeof file === 'string');
-  return { pid, variables: details.variables, envFiles: envFiles.map((file) => resolve(details.cwd, file)) };
+  return {
+    pid,
+    variables: processDetails.variables,
+    envFiles: envFiles.map((file) => resolve(processDetails.cwd, file)),
+  };
 }
 
 /** Lists all visible processes, or none if there is no /proc. A process that exits during the scan is skipped. */
@@ -92,7 +107,8 @@ function readProcesses(procDir: string): ProcessEntry[] {
   const entries = tryOrUndefined(() => listDirectory(procDir, (name) => /^\d+$/.test(name))) ?? [];
   return entries.flatMap(({ name }) => {
     const entry = tryOrUndefined(() => {
-      // The command name is in parentheses and can contain any character (proc_pid_stat(5)).
+      // The parent pid follows the command name and the state. The command name is in parentheses and can
+      // contain any character, so match from the last ")" (proc_pid_stat(5)).
       const stat = readText(`${procDir}/${name}/stat`);
       const [, parentPid] = /\) \S (\d+)[^)]*$/.exec(stat) ?? [];
       const argv = readText(`${procDir}/${name}/cmdline`).split('\0').slice(0, -1);
@@ -105,13 +121,13 @@ function readProcesses(procDir: string): ProcessEntry[] {
 /** Returns the pids of a process's ancestors in this pid namespace, starting with its parent. */
 function listAncestors(pid: number, processes: readonly ProcessEntry[]): number[] {
   const findParent = (child: number) => processes.find((entry) => entry.pid === child)?.parentPid;
-  const chain = [pid];
+  const pidChain = [pid];
   let parentPid = findParent(pid);
-  while (parentPid && !chain.includes(parentPid)) {
-    chain.push(parentPid);
+  while (parentPid && !pidChain.includes(parentPid)) {
+    pidChain.push(parentPid);
     parentPid = findParent(parentPid);
   }
-  return chain.slice(1);
+  return pidChain.slice(1);
 }
 
 /** Returns the arguments after `zk-entrypoint start`, or undefined for any other command line. */
@@ -137,8 +153,8 @@ function readMountNamespace(processDir: string): string {
 }
 
 /**
- * Runs an action with the effective ids of another user. Root needs this to read that user's files in /proc, because in
- * a container it can switch users but usually lacks CAP_SYS_PTRACE.
+ * Runs an action with the effective uid and gid of another user, in order to read that user's files in /proc.
+ * Root in a container usually cannot read them directly, because it lacks CAP_SYS_PTRACE.
  */
 function runAsUser<T>({ uid, gid }: UserIds, action: () => T): T {
   if (uid === 0 || process.geteuid?.() !== 0) return action();

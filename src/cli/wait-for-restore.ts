@@ -12,11 +12,13 @@ import { formatTimeSpan } from '../util/units.ts';
 import { epochOfZxid, readSrvr } from '../zookeeper/four-letter/responses.ts';
 import { printToStderr } from './output.ts';
 
-const POLL_MS = 500;
+const POLL_INTERVAL_MS = 500;
 const PEER_TIMEOUT_MS = 3_000;
 const PROGRESS_INTERVAL_MS = 10_000;
-/** How long to wait for the remaining members once a quorum serves. */
-const STRAGGLER_WAIT_MS = 60_000;
+/**
+ * How long to keep waiting for the remaining members after a quorum has started serving the restored data.
+ */
+const REMAINING_MEMBERS_TIMEOUT_MS = 60_000;
 
 interface RestoreProgress {
   readonly hasQuorum: boolean;
@@ -35,7 +37,7 @@ export async function waitUntilRestored(
   timeoutMs: number,
 ): Promise<void> {
   const startMs = monotonicMs();
-  let progressDueMs = startMs + PROGRESS_INTERVAL_MS;
+  let nextProgressReportMs = startMs + PROGRESS_INTERVAL_MS;
   let quorumSinceMs: number | undefined;
   for (;;) {
     const { hasQuorum, waitingFor, summary } = await queryProgress(config.settings, plan);
@@ -44,7 +46,7 @@ export async function waitUntilRestored(
     quorumSinceMs = hasQuorum ? (quorumSinceMs ?? nowMs) : undefined;
     if (
       quorumSinceMs !== undefined &&
-      (waitingFor.length === 0 || hasTimedOut || nowMs - quorumSinceMs >= STRAGGLER_WAIT_MS)
+      (waitingFor.length === 0 || hasTimedOut || nowMs - quorumSinceMs >= REMAINING_MEMBERS_TIMEOUT_MS)
     ) {
       if (waitingFor.length > 0)
         printToStderr(
@@ -58,13 +60,13 @@ export async function waitUntilRestored(
         ExitCode.noAnswer,
         `no quorum serves the restored data after ${formatTimeSpan(timeoutMs)} (${summary}); see kubectl zk status and the logs of the pods`,
       );
-    if (nowMs >= progressDueMs) {
+    if (nowMs >= nextProgressReportMs) {
       printToStderr(
         `waiting for ${waitingFor.join(', ')} to load the data (${formatTimeSpan(nowMs - startMs)})`,
       );
-      progressDueMs = nowMs + PROGRESS_INTERVAL_MS;
+      nextProgressReportMs = nowMs + PROGRESS_INTERVAL_MS;
     }
-    await sleep(POLL_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 

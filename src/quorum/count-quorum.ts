@@ -15,15 +15,20 @@ export interface Quorum {
   readonly voters: readonly number[];
   /** The quorum size: a majority of `voters`. */
   readonly needed: number;
-  /** The ids of the voters that vote now and are not about to stop. */
+  /** The ids of the voters that are serving in the quorum and are not about to stop. */
   readonly available: readonly number[];
-  /** The other voters, each with a clause such as `zk-2 is stopping`. */
+  /**
+   * The voters that are not available, each with a reason for use in messages, such as `zk-2 is stopping`.
+   */
   readonly unavailable: readonly { readonly id: number; readonly reason: string }[];
   /** How many more voters may fail. Negative if the available voters are not a quorum. */
   readonly margin: number;
 }
 
-/** Explains why the quorum cannot rely on a listed voter, or returns undefined if it can. */
+/**
+ * Explains why a voter does not count toward the quorum, as text that follows its host name. Returns
+ * undefined if the voter counts.
+ */
 export function explainMissingVote(peer: QuorumPeer): string | undefined {
   const { member, status, mode } = peer;
   if (status !== undefined && status.id !== member.id) return `answers as member ${status.id}`;
@@ -33,17 +38,20 @@ export function explainMissingVote(peer: QuorumPeer): string | undefined {
   if (mode === undefined) return peer.noStatusReason || 'is not serving';
   if (mode === 'observer') return 'runs as an observer';
   if (!isVoting(mode)) return `runs in ${mode} mode`;
-  // Removed and joining members report the mode "follower" although they have no vote (QuorumPeer.updateLearnerType).
+  // The mode alone is not enough. Removed and joining members report the mode "follower" although they have
+  // no vote (QuorumPeer.updateLearnerType).
   if (status?.isRemoved) return 'was removed from the ensemble';
   if (status !== undefined && !status.voters.includes(member.id)) return 'has not joined as a voter yet';
   return undefined;
 }
 
 /**
- * Counts which of `voters` the quorum can rely on. Every decision to stop or remove a member or to discard
- * its data uses this function, and so does the status command. A voter that is missing from `peers` is
- * unavailable. Callers must first discard responses with the wrong identity (see peer.ts), so that a member
- * of another ensemble does not count.
+ * Counts how many of `voters` are available, and compares that with the quorum size. A voter that is missing
+ * from `peers` counts as unavailable.
+ *
+ * The `status` command uses this function, and so does every decision to stop a member, remove it or discard
+ * its data. Callers must first filter the responses with `verifyPeerIdentity`, so that a member of another
+ * ensemble does not count.
  */
 export function countQuorum(voters: readonly number[], peers: readonly QuorumPeer[]): Quorum {
   const available: number[] = [];
@@ -59,35 +67,35 @@ export function countQuorum(voters: readonly number[], peers: readonly QuorumPee
 }
 
 /**
- * Counts the available voters once for `voters` and once for the voter list of each available peer. Returns
- * the result that tolerates the fewest further failures.
+ * Counts the available voters for every voter list in use, and returns the result that tolerates the fewest
+ * further failures. The lists are `voters` and the list that each available peer reports.
  *
- * The lists differ in the middle of a rollout, and each server counts votes by its own list
+ * The lists can differ during a rollout, and each server counts votes by its own list
  * (QuorumMaj.containsQuorum).
  */
 export function countWeakestQuorum(voters: readonly number[], peers: readonly QuorumPeer[]): Quorum {
-  let weakest = countQuorum(voters, peers);
+  let leastTolerantQuorum = countQuorum(voters, peers);
   for (const peer of peers) {
     if (peer.status === undefined || explainMissingVote(peer) !== undefined) continue;
     const quorum = countQuorum(peer.status.voters, peers);
-    if (quorum.margin < weakest.margin) weakest = quorum;
+    if (quorum.margin < leastTolerantQuorum.margin) leastTolerantQuorum = quorum;
   }
-  return weakest;
+  return leastTolerantQuorum;
 }
 
-/** Counts the quorum that remains when member `id` stops. */
+/** Counts the voters that would still be available if member `id` stopped. */
 export function countQuorumWithout(
   id: number,
   voters: readonly number[],
   peers: readonly QuorumPeer[],
 ): Quorum {
-  const others = peers.filter(({ member }) => member.id !== id);
-  const quorum = countWeakestQuorum(voters, others);
+  const otherPeers = peers.filter(({ member }) => member.id !== id);
+  const quorum = countWeakestQuorum(voters, otherPeers);
   return { ...quorum, unavailable: quorum.unavailable.filter((voter) => voter.id !== id) };
 }
 
-/** Formats a count for a message: `1 of 3 voters available, 2 needed; zk-2 is stopping`. */
+/** Formats the state of the quorum for a message: `1 of 3 voters available, 2 needed; zk-2 is stopping`. */
 export function formatQuorum({ available, voters, needed, unavailable }: Quorum, separator = '; '): string {
-  const count = `${available.length} of ${voters.length} voters available, ${needed} needed`;
-  return [count, ...unavailable.map(({ reason }) => reason)].join(separator);
+  const countText = `${available.length} of ${voters.length} voters available, ${needed} needed`;
+  return [countText, ...unavailable.map(({ reason }) => reason)].join(separator);
 }

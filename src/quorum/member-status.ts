@@ -1,12 +1,15 @@
 import type { SerializedDynamicConfig } from '../config/ensemble/dynamic-config.ts';
 
 /**
- * Why a member wants to stop: for maintenance (the hold command) or because its container is shutting down.
- * The member announces this to its peers while it checks whether they have quorum without it.
+ * Why a member wants to stop: for maintenance (the `hold` command), or because its container is shutting
+ * down. The member reports this reason to its peers while it checks whether they would have a quorum without
+ * it.
  */
 export type PendingStop = 'hold' | 'shutdown';
 
-/** The values of the `changes` field of a member's status. */
+/**
+ * The values with which a member reports whether it can take part in a reconfig. See `MemberStatus.changes`.
+ */
 export const RECONFIG_READINESS = ['never', 'later', 'soon', 'now'] as const;
 
 /**
@@ -17,7 +20,8 @@ export const RECONFIG_READINESS = ['never', 'later', 'soon', 'now'] as const;
 export interface MemberStatus {
   readonly id: number;
   /**
-   * A random id, generated at every startup. A member that receives its own instance id has queried itself.
+   * A random id of the supervisor process, generated at every startup. If a response contains a member's own
+   * instance id, the member has accidentally queried itself instead of a peer.
    */
   readonly instance: string;
   /** The name of the ensemble, or null if it is unknown. */
@@ -26,17 +30,25 @@ export interface MemberStatus {
   /** The member's server list, with entries such as `1=zk-0.zk:2888:3888`. */
   readonly servers: readonly string[];
   readonly voters: readonly number[];
-  /** `data` if the volume may ever have served clients, otherwise `empty`. */
+  /**
+   * Whether the member's volume has data. It is `empty` only if the volume has certainly never been used to
+   * serve clients.
+   */
   readonly volume: 'empty' | 'data';
-  /** The voters that this member last served with, according to its volume. Empty if it has never served. */
+  /**
+   * The server ids of the voters at the time this member last served clients, as recorded on its volume.
+   * Empty if it has never served.
+   */
   readonly known: readonly number[];
   /** True while the supervisor waits and has not started ZooKeeper yet. */
   readonly waiting: boolean;
   /** The first epoch after the last restore of the ensemble. Absent if the ensemble was never restored. */
   readonly restored?: number;
-  /** Identifies the data that this member got from `kubectl zk restore` or ZK_RESTORE_FROM. */
+  /** An id of the data that `kubectl zk restore` or ZK_RESTORE_FROM restored on this member. */
   readonly restoreId?: string;
-  /** True if this member has restored ZK_RESTORE_FROM and has not been in a quorum yet. */
+  /**
+   * True if this member has restored the archive in ZK_RESTORE_FROM, but has not been part of a quorum since.
+   */
   readonly isRestorePending?: boolean;
   /**
    * The committed dynamic configuration on this member's volume. Version 0 is the initial server list, before
@@ -59,12 +71,17 @@ export interface MemberStatus {
    */
   readonly joinsAs?: 'participant' | 'observer';
   /**
-   * The last `zk-entrypoint scale` command that ran on this member. `endedMsAgo` is null while the command is
-   * running.
+   * The last `zk-entrypoint scale` command that ran on this member: its replica count, and how long ago it
+   * ended. `endedMsAgo` is null while the command is running.
    */
   readonly scale?: { readonly replicas: number; readonly endedMsAgo: number | null };
-  /** This member's step in the rollout of quorum TLS (ZK_QUORUM_TLS). */
+  /**
+   * This member's value of ZK_QUORUM_TLS. Quorum TLS is enabled in steps, with one rolling restart per value.
+   */
   readonly quorumTls?: 'plain' | 'accept' | 'both' | 'tls';
-  /** This member's step in the rollout of SASL authentication between members (ZK_QUORUM_LOGIN). */
+  /**
+   * This member's value of ZK_QUORUM_LOGIN. SASL authentication between members is enabled in steps, with one
+   * rolling restart per value.
+   */
   readonly quorumLogin?: 'off' | 'accept' | 'both' | 'require';
 }

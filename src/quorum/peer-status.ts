@@ -22,7 +22,10 @@ import type { Scale } from './reconfig/scaling.ts';
 
 /** The `entrypoint.waiting` object of /status, which says why a supervisor has not started ZooKeeper yet. */
 interface PeerWaiting {
-  /** A message for people. Code must use `kind` instead of matching on this text. */
+  /**
+   * What the supervisor is waiting for, as human-readable text. The wording may change, so code must check
+   * `kind` instead.
+   */
   readonly for: string;
   readonly since: string;
   readonly remedy: string;
@@ -37,7 +40,10 @@ export interface PeerStatus {
   /** The mode that `srvr` reports, or undefined while the server is not serving. */
   readonly mode: string | undefined;
   readonly waiting: PeerWaiting | undefined;
-  /** The peer's server id. Unlike `member`, it is available before the peer has read its volume. */
+  /**
+   * The peer's server id. The peer reports it from the start, whereas it reports `member` only after it has
+   * read its volume.
+   */
   readonly myid?: number | undefined;
   /** True if the peer is stopping or has announced that it wants to stop. */
   readonly isStopping?: boolean;
@@ -46,22 +52,23 @@ export interface PeerStatus {
 }
 
 /**
- * Parses the body of a /status response and drops invalid parts. Returns undefined if it is not from
- * zk-entrypoint.
+ * Parses the body of a /status response, and omits fields that are invalid. Returns undefined if the response
+ * does not come from zk-entrypoint.
  */
 export function parsePeerStatus(body: string): PeerStatus | undefined {
   const status = parseJson(body);
   if (!isObject(getAtPath(status, 'entrypoint'))) return undefined;
   const myid = getAtPath(status, 'entrypoint', 'myid');
-  const state = getAtPath(status, 'entrypoint', 'state');
-  const pending = getAtPath(status, 'entrypoint', 'pendingStop');
-  const pendingStop = pending === 'hold' || pending === 'shutdown' ? pending : undefined;
+  const supervisorState = getAtPath(status, 'entrypoint', 'state');
+  const reportedPendingStop = getAtPath(status, 'entrypoint', 'pendingStop');
+  const pendingStop =
+    reportedPendingStop === 'hold' || reportedPendingStop === 'shutdown' ? reportedPendingStop : undefined;
   return {
     mode: validOrUndefined(getAtPath(status, 'zookeeper', 'mode'), patternValidator(/^[a-z-]{1,32}$/)),
     member: validOrUndefined(getAtPath(status, 'member'), isMemberStatus),
-    waiting: validOrUndefined(getAtPath(status, 'entrypoint', 'waiting'), isWaiting),
+    waiting: validOrUndefined(getAtPath(status, 'entrypoint', 'waiting'), isPeerWaiting),
     ...(isValidServerId(myid) ? { myid } : {}),
-    isStopping: state === 'stopping' || state === 'stopped' || pendingStop !== undefined,
+    isStopping: supervisorState === 'stopping' || supervisorState === 'stopped' || pendingStop !== undefined,
     ...(pendingStop && { pendingStop }),
     server: parseServerState(status),
   };
@@ -71,45 +78,47 @@ export function parsePeerStatus(body: string): PeerStatus | undefined {
  * Extracts the state of a peer's ZooKeeper server from its /status. A missing or invalid value is undefined.
  */
 function parseServerState(status: unknown) {
-  const zookeeperField = (name: string) => getAtPath(status, 'zookeeper', name);
-  const surveyField = (name: string) => getAtPath(status, 'survey', name);
-  const problem = validOrUndefined(surveyField('problem'), isPrintableLine);
+  const getZooKeeperField = (name: string) => getAtPath(status, 'zookeeper', name);
+  const getSurveyField = (name: string) => getAtPath(status, 'survey', name);
+  const problem = validOrUndefined(getSurveyField('problem'), isPrintableLine);
   // This field is present only while the server is running and waiting for a leader election.
-  const withoutQuorumSeconds = validOrUndefined(zookeeperField('withoutQuorumSeconds'), isNonNegativeInteger);
-  const hasServerState = isString(zookeeperField('mode')) || (problem ?? withoutQuorumSeconds) !== undefined;
+  const withoutQuorumSeconds = validOrUndefined(
+    getZooKeeperField('withoutQuorumSeconds'),
+    isNonNegativeInteger,
+  );
+  const hasServerState =
+    isString(getZooKeeperField('mode')) || (problem ?? withoutQuorumSeconds) !== undefined;
   if (!hasServerState || !isObject(getAtPath(status, 'zookeeper'))) return undefined;
   return {
     problem,
-    /**
-     * The same reason as `problem`, as a value for programs. Older versions of zk-entrypoint do not send it.
-     */
-    cause: validOrUndefined(surveyField('cause'), patternValidator(/^[a-z-]{1,32}$/)),
-    clientPort: validOrUndefined(surveyField('clientPort'), isNonNegativeInteger),
-    zxid: validOrUndefined(zookeeperField('zxid'), patternValidator(/^0x[0-9a-f]{1,16}$/)),
-    connections: validOrUndefined(zookeeperField('connections'), isNonNegativeInteger),
-    latencyMs: validOrUndefined(zookeeperField('latencyMs'), isLatency),
-    synced: validOrUndefined(surveyField('synced'), isBoolean),
-    version: validOrUndefined(zookeeperField('version'), patternValidator(/^[0-9A-Za-z.+-]{1,32}$/)),
-    uptimeSeconds: validOrUndefined(surveyField('uptimeSeconds'), isNonNegativeInteger),
+    /** A machine-readable code for `problem`. Older versions of zk-entrypoint do not send it. */
+    cause: validOrUndefined(getSurveyField('cause'), patternValidator(/^[a-z-]{1,32}$/)),
+    clientPort: validOrUndefined(getSurveyField('clientPort'), isNonNegativeInteger),
+    zxid: validOrUndefined(getZooKeeperField('zxid'), patternValidator(/^0x[0-9a-f]{1,16}$/)),
+    connections: validOrUndefined(getZooKeeperField('connections'), isNonNegativeInteger),
+    latencyMs: validOrUndefined(getZooKeeperField('latencyMs'), isLatencyStats),
+    synced: validOrUndefined(getSurveyField('synced'), isBoolean),
+    version: validOrUndefined(getZooKeeperField('version'), patternValidator(/^[0-9A-Za-z.+-]{1,32}$/)),
+    uptimeSeconds: validOrUndefined(getSurveyField('uptimeSeconds'), isNonNegativeInteger),
     withoutQuorumSeconds,
   };
 }
 
-const isLatency = objectValidator<{ readonly min: number; readonly avg: number; readonly max: number }>({
+const isLatencyStats = objectValidator<{ readonly min: number; readonly avg: number; readonly max: number }>({
   min: Number.isFinite,
   avg: Number.isFinite,
   max: Number.isFinite,
 });
 
 /**
- * Checks that a message from a peer is safe to print. A genuine supervisor escapes control characters before
- * it sends one.
+ * Checks that a message from a peer is short enough and has no control characters, so that it is safe to
+ * print. A real supervisor escapes control characters before it sends a message.
  */
 function isPrintableLine(value: unknown): value is string {
   return isString(value) && value.length < 4_000 && !hasControlChars(value);
 }
 
-const isWaiting = objectValidator<PeerWaiting>({
+const isPeerWaiting = objectValidator<PeerWaiting>({
   for: isPrintableLine,
   since: isPrintableLine,
   remedy: isPrintableLine,
@@ -117,9 +126,9 @@ const isWaiting = objectValidator<PeerWaiting>({
   hasData: optional(isBoolean),
 });
 
-/** Limits the length of names and server entries from a peer. */
+/** Accepts a string of limited length. It is used for the names and server entries that a peer reports. */
 const isShortText: JsonValidator = (value) => isString(value) && value.length <= 1_024;
-/** Limits lists from a peer to the number of possible server ids. */
+/** The longest list that is accepted from a peer. It allows one entry for each possible server id. */
 const MAX_LIST_LENGTH = 256;
 
 const isMemberStatus = objectValidator<MemberStatus>({

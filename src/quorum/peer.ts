@@ -6,8 +6,8 @@ import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus, PendingStop } from './member-status.ts';
 
 /**
- * The result of querying another member. All functions that decide whether a member may start or stop take
- * their input in this form.
+ * The result of querying another member. The decisions whether this member may start or stop are based on a
+ * list of these results.
  */
 export interface Peer {
   readonly member: Member;
@@ -17,8 +17,8 @@ export interface Peer {
    */
   readonly status?: MemberStatus | undefined;
   /**
-   * Why there is no status, as text that follows the host name, such as `does not resolve`. Empty if there is
-   * a status.
+   * Why the peer reported no status. Messages print this text after the host name, as in `zk-2 does not
+   * resolve`. Empty if there is a status.
    */
   readonly noStatusReason: string;
   /** The mode of the peer's ZooKeeper server, or undefined while the server is not serving. */
@@ -31,6 +31,7 @@ export interface Peer {
   /** True if the peer is stopping or has announced that it wants to stop. */
   readonly isStopping?: boolean | undefined;
   readonly pendingStop?: PendingStop | undefined;
+  /** True if an operator has stopped the peer's ZooKeeper server with the `hold` command. */
   readonly isOnHold?: boolean | undefined;
   /** True if the peer's server is running and waiting for a leader election. */
   readonly isElecting?: boolean | undefined;
@@ -44,16 +45,18 @@ export interface Peer {
   /** True if the peer's supervisor responded on the client port, because its health port is unreachable. */
   readonly isOnClientPort?: boolean;
   /**
-   * What is wrong with the signature of the response. Absent if the signature is valid, or if ZK_PEER_KEY is
-   * not set.
+   * Set if the peer's response was signed with an unknown key (`wrong`) or was not signed (`none`). Absent if
+   * the signature is valid, or if ZK_PEER_KEY is not set.
    */
   readonly signature?: 'wrong' | 'none';
 }
 
 /**
- * Verifies that a response comes from the expected member, and otherwise treats the peer as unreachable. A
- * stale DNS record or a reused pod IP can lead to this member itself, to another member, or to another
- * ensemble, and such a response must not count as a vote.
+ * Verifies that a response comes from the expected member. If it does not, the peer is treated as
+ * unreachable, so that it does not count toward the quorum.
+ *
+ * With a stale DNS record or a reused pod IP, a query can reach a different member, another ensemble, or this
+ * member itself.
  */
 export function verifyPeerIdentity(
   peer: Peer,
@@ -67,19 +70,20 @@ export function verifyPeerIdentity(
       noStatusReason:
         'is this member itself (correct ZK_MYID, or if members share a host, unset ZK_HEALTH_PORT or set a separate ZK_HEALTH_ADDRESS for each)',
     };
-  const mismatch = explainWrongIdentity(peer.status, member.id, self.ensembleName);
-  return mismatch === undefined ? peer : { member, noStatusReason: mismatch };
+  const identityMismatch = explainWrongIdentity(peer.status, member.id, self.ensembleName);
+  return identityMismatch === undefined ? peer : { member, noStatusReason: identityMismatch };
 }
 
-/** Explains why `status` does not come from member `id` of the ensemble `name`, or returns undefined if it does. */
+/** Explains why `status` does not come from member `id` of the given ensemble, or returns undefined if it does. */
 export function explainWrongIdentity(
   status: MemberStatus,
   id: number,
-  name: EnsembleName | undefined,
+  ensembleName: EnsembleName | undefined,
 ): string | undefined {
   if (status.id !== id) return `answers as member ${status.id}`;
-  const isForeign = name !== undefined && isOtherEnsemble(getReportedEnsembleName(status), name);
-  return isForeign ? `belongs to the ensemble ${formatReportedEnsemble(status)}` : undefined;
+  const isFromOtherEnsemble =
+    ensembleName !== undefined && isOtherEnsemble(getReportedEnsembleName(status), ensembleName);
+  return isFromOtherEnsemble ? `belongs to the ensemble ${formatReportedEnsemble(status)}` : undefined;
 }
 
 /** Formats why a peer reported no status, such as `zk-2 does not resolve`. */
@@ -108,6 +112,6 @@ export function isPeerServing({ mode }: Peer): boolean {
 
 /** Returns a member's host name from its own entry in its server list. */
 export function getReportedHost({ id, servers }: Pick<MemberStatus, 'id' | 'servers'>): string | undefined {
-  const line = servers.find((entry) => entry.startsWith(`${id}=`));
-  return /^\d+=(.+):\d+:\d+(?::observer)?$/.exec(line ?? '')?.[1];
+  const ownServerEntry = servers.find((entry) => entry.startsWith(`${id}=`));
+  return /^\d+=(.+):\d+:\d+(?::observer)?$/.exec(ownServerEntry ?? '')?.[1];
 }

@@ -8,72 +8,79 @@ export interface StopInput {
   readonly peers: readonly Peer[];
 }
 
-/** Orders members that want to stop at the same time: followers by ascending id, then the leader. */
+/**
+ * Checks whether the peer stops before this member when both want to stop at the same time. Followers stop
+ * first, by ascending id, and the leader stops last.
+ */
 function stopsBefore({ member, mode }: Peer, self: StopInput): boolean {
   const peerIsLeader = mode === 'leader';
   return peerIsLeader === self.isLeader ? member.id < self.myid : self.isLeader;
 }
 
 /**
- * Returns a copy of the peers in which those that match `keepsRunning` are no longer marked as stopping, so
- * that they count toward the quorum.
+ * Clears the `isStopping` flag of each peer for which `keepsRunning` returns true, so that the peer counts
+ * toward the quorum. The input is not modified.
  */
 export function ignoreStops(peers: readonly Peer[], keepsRunning = (_: Peer) => true): Peer[] {
   return peers.map((peer): Peer => (keepsRunning(peer) ? { ...peer, isStopping: false } : peer));
 }
 
 /**
- * Decides whether a member that was asked to shut down may stop its server now. It may if the other voters
- * have quorum without it. This prevents an outage when several pods are deleted at once, or when another
- * member is already down.
+ * Decides whether a member that was asked to shut down may stop its server now. Stopping is allowed if the
+ * other voters have a quorum without this member. This prevents an outage when several pods are deleted at
+ * once, or when another member is already down.
  *
- * The member may also stop if waiting cannot preserve the quorum: with at most two voters, or when all other
- * voters are down or stopping too.
+ * Stopping is also allowed if waiting could not preserve the quorum. That is the case with at most two
+ * voters, or when all other voters are down or stopping too.
  */
 export function mayStop(input: StopInput): boolean {
   const { myid, voters } = input;
   if (!voters.includes(myid) || voters.length <= 2) return true;
-  const others = input.peers.filter(({ member }) => member.id !== myid);
-  if (countQuorum(voters, others).available.length === 0) return true;
-  // When several members shut down at once, they stop in a fixed order (see `stopsBefore`). A peer that comes
-  // after this member and is still checking the quorum will wait, so it counts as available.
+  const otherPeers = input.peers.filter(({ member }) => member.id !== myid);
+  if (countQuorum(voters, otherPeers).available.length === 0) return true;
+  // Members that shut down at the same time stop in a fixed order (see `stopsBefore`). A peer that is later
+  // in that order keeps running while it checks the quorum, so it counts as available.
   const waitsForThisMember = (peer: Peer) => peer.pendingStop === 'shutdown' && !stopsBefore(peer, input);
-  return countQuorumWithout(myid, voters, ignoreStops(others, waitsForThisMember)).margin >= 0;
+  return countQuorumWithout(myid, voters, ignoreStops(otherPeers, waitsForThisMember)).margin >= 0;
 }
 
 export interface HoldDecision {
-  /** `wait` means that the answer depends on a leader election, or on a concurrent `hold` in another member. */
+  /**
+   * `hold`: this member may stop now. `refuse`: the ensemble would lose its quorum. `wait`: ask again after a
+   * leader election, or after a concurrent `hold` command on another member has ended.
+   */
   readonly kind: 'hold' | 'wait' | 'refuse';
   readonly quorum: Quorum;
 }
 
 /**
- * Decides whether a member with a running server may be put on hold (stopped for maintenance). It may if the
- * other voters keep their quorum, so that maintenance does not cause an outage. `serves` is false while this
- * member waits for a leader election.
+ * Decides whether the `hold` command may stop this member's running server for maintenance. That is allowed
+ * if the other voters keep their quorum. `isServing` is false while this member waits for a leader election.
  *
- * Two hold commands may run at the same time on different members. Each announces itself before it queries
- * the peers, so at least one sees the other. A member with an announced hold never counts toward the quorum.
- * If only one of them can stop, the member that is first in the stop order (see `stopsBefore`) waits until
- * the other command has given up.
+ * Two `hold` commands may run at the same time on different members. Each command announces its stop before
+ * it queries the peers, so at least one command sees the other. A member that has announced a stop does not
+ * count toward the quorum. If only one of the two members can stop, the stop order decides (see
+ * `stopsBefore`). The member that is first in that order waits until the other command has given up.
  */
-export function decideHold(input: StopInput & { readonly serves: boolean }): HoldDecision {
-  const { myid, voters, serves: isServing } = input;
-  // Members in an election are not a quorum yet, but they will form one if enough of them keep running.
-  const afterElection = input.peers.map(
+export function decideHold(input: StopInput & { readonly isServing: boolean }): HoldDecision {
+  const { myid, voters, isServing } = input;
+  // Predict the state after a leader election by treating the peers that are electing as followers. They will
+  // form a quorum if enough of them keep running.
+  const peersAfterElection = input.peers.map(
     (peer): Peer => (peer.isElecting ? { ...peer, isElecting: false, mode: 'follower' } : peer),
   );
-  const countRemaining = (peers: readonly Peer[], keepsRunning: (peer: Peer) => boolean) =>
+  const countRemainingVoters = (peers: readonly Peer[], keepsRunning: (peer: Peer) => boolean) =>
     countQuorumWithout(myid, voters, ignoreStops(peers, keepsRunning));
   const hasPendingHold = (peer: Peer) => peer.pendingStop === 'hold';
 
-  const quorum = countRemaining(isServing ? input.peers : afterElection, () => false);
+  const quorum = countRemainingVoters(isServing ? input.peers : peersAfterElection, () => false);
   const isOnlyVoter = voters.length === 1 && voters.includes(myid);
   const isQuorumLostAnyway =
-    !isServing && (!voters.includes(myid) || countRemaining(afterElection, hasPendingHold).margin < -1);
+    !isServing &&
+    (!voters.includes(myid) || countRemainingVoters(peersAfterElection, hasPendingHold).margin < -1);
   if (quorum.margin >= 0 || isOnlyVoter || isQuorumLostAnyway) return { kind: 'hold', quorum };
-  const expectedQuorum = countRemaining(
-    afterElection,
+  const expectedQuorum = countRemainingVoters(
+    peersAfterElection,
     (peer) => hasPendingHold(peer) && !stopsBefore(peer, input),
   );
   return { kind: expectedQuorum.margin >= 0 ? 'wait' : 'refuse', quorum };

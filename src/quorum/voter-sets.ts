@@ -11,14 +11,15 @@ export function sameVoters(first: VoterSet, second: VoterSet): boolean {
  * Checks whether every majority of one voter set overlaps every majority of the other. If so, the two sets
  * cannot elect two leaders at the same time.
  *
- * The worst case is that each majority uses all the voters that only its own set has. The majorities must
- * overlap if they then still need more shared voters than exist.
+ * To avoid an overlap, each majority would first take the voters that only its own set contains. It would
+ * take the rest from the shared voters. An overlap is unavoidable if the two majorities together need more
+ * shared voters than exist.
  */
 export function majoritiesOverlap(first: VoterSet, second: VoterSet): boolean {
   const sharedCount = first.filter((id) => second.includes(id)).length;
-  const sharedVotersNeeded = (list: VoterSet) =>
-    Math.max(0, quorumSize(list.length) - (list.length - sharedCount));
-  return sharedVotersNeeded(first) + sharedVotersNeeded(second) > sharedCount;
+  const countSharedVotersNeeded = (voterSet: VoterSet) =>
+    Math.max(0, quorumSize(voterSet.length) - (voterSet.length - sharedCount));
+  return countSharedVotersNeeded(first) + countSharedVotersNeeded(second) > sharedCount;
 }
 
 /** Checks whether one voter set is the other plus exactly one voter. */
@@ -27,19 +28,21 @@ export function differByOneVoter(first: VoterSet, second: VoterSet): boolean {
   return larger.length === smaller.length + 1 && smaller.every((id) => larger.includes(id));
 }
 
-export function uniqueVoterSets(lists: readonly VoterSet[]): VoterSet[] {
-  return lists.filter((list, index) => lists.findIndex((candidate) => sameVoters(candidate, list)) === index);
+export function uniqueVoterSets(voterSets: readonly VoterSet[]): VoterSet[] {
+  return voterSets.filter(
+    (voterSet, index) => voterSets.findIndex((candidate) => sameVoters(candidate, voterSet)) === index,
+  );
 }
 
 /**
- * Returns the next voter set in a one-voter-at-a-time change from `from` to `to`. Voters are added first,
- * lowest id first, and then removed, highest id first.
+ * Returns the voter set after the next step of a change from `from` to `to`. Each step adds or removes one
+ * voter. Additions come first, lowest id first. Removals follow, highest id first.
  */
 export function getNextVoterSet(from: VoterSet, to: VoterSet): VoterSet {
-  const toAdd = to.filter((id) => !from.includes(id));
-  if (toAdd.length > 0) return [...from, Math.min(...toAdd)];
-  const toRemove = Math.max(...from.filter((id) => !to.includes(id)));
-  return from.filter((id) => id !== toRemove);
+  const idsToAdd = to.filter((id) => !from.includes(id));
+  if (idsToAdd.length > 0) return [...from, Math.min(...idsToAdd)];
+  const idToRemove = Math.max(...from.filter((id) => !to.includes(id)));
+  return from.filter((id) => id !== idToRemove);
 }
 
 export function formatVoterIds(ids: VoterSet): string {
@@ -47,11 +50,12 @@ export function formatVoterIds(ids: VoterSet): string {
 }
 
 /**
- * Chooses the voters that may vote with an empty volume. They are the lowest ids among the voters that have
- * never had data, and only as many as are needed to complete a quorum (QuorumMaj: more than half).
+ * Chooses which voters may vote with an empty volume so that the first quorum can form. Only voters that have
+ * never had data are chosen, lowest id first. Only as many are chosen as are needed to reach a majority
+ * (QuorumMaj).
  *
- * If any voter has data, the chosen empty voters are too few to form a quorum among themselves. The remaining
- * empty voters join once a quorum is serving.
+ * If any voter has data, the chosen voters are too few to form a quorum among themselves. The other empty
+ * voters join once a quorum is serving.
  */
 export function chooseBootstrapVoters(voters: VoterSet, previousVoters: ReadonlySet<number>): number[] {
   const newVoters = voters.filter((id) => !previousVoters.has(id)).toSorted((a, b) => a - b);
@@ -62,14 +66,14 @@ export function chooseBootstrapVoters(voters: VoterSet, previousVoters: Readonly
 /**
  * Classifies whether changing from `previousVoters` to `voters` can lose acknowledged writes.
  * - `safe`: every new quorum overlaps every old quorum, so it has all writes.
- * - `after-serving`: the remaining voters are an old quorum. They have all writes only if they served
- * together with the old voter set before the change, as they do when a StatefulSet is scaled down.
+ * - `after-serving`: the remaining voters are a majority of the old voters. They have all writes only if they
+ *   were serving together before the change. That is the case when a StatefulSet is scaled down.
  * - `unsafe`: too few of the old voters remain to form an old quorum.
  */
 export function classifyVoterChange(voters: VoterSet, previousVoters: ReadonlySet<number>) {
   if (previousVoters.size === 0) return 'safe';
   const remainingCount = voters.filter((id) => previousVoters.has(id)).length;
-  const neededForOverlap = previousVoters.size - quorumSize(previousVoters.size) + 1;
-  if (Math.min(quorumSize(voters.length), remainingCount) >= neededForOverlap) return 'safe';
+  const minVotersForOverlap = previousVoters.size - quorumSize(previousVoters.size) + 1;
+  if (Math.min(quorumSize(voters.length), remainingCount) >= minVotersForOverlap) return 'safe';
   return remainingCount >= quorumSize(previousVoters.size) ? 'after-serving' : 'unsafe';
 }

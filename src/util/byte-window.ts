@@ -6,24 +6,27 @@ export class ByteWindow {
   #start = 0;
   #end = 0;
 
-  /** The unread bytes. They stay valid until the next `append`. */
+  /**
+   * The bytes that have not been consumed yet. The next call of `append` may overwrite the returned array.
+   */
   get bytes(): Uint8Array {
     return this.#buffer.subarray(this.#start, this.#end);
   }
 
   append(chunk: Uint8Array): void {
-    const unread = this.bytes;
+    const unreadBytes = this.bytes;
     if (this.#end + chunk.length > this.#buffer.length) {
-      const needed = unread.length + chunk.length;
-      if (needed > this.#buffer.length) this.#buffer = new Uint8Array(2 * needed);
-      this.#buffer.set(unread);
+      const requiredBytes = unreadBytes.length + chunk.length;
+      if (requiredBytes > this.#buffer.length) this.#buffer = new Uint8Array(2 * requiredBytes);
+      this.#buffer.set(unreadBytes);
       this.#start = 0;
-      this.#end = unread.length;
+      this.#end = unreadBytes.length;
     }
     this.#buffer.set(chunk, this.#end);
     this.#end += chunk.length;
   }
 
+  /** Marks the first `length` unread bytes as read. */
   consume(length: number): void {
     this.#start += length;
   }

@@ -1,14 +1,17 @@
 /**
- * Matches characters that are invisible or that change how a terminal or log viewer displays text: control
- * characters including line breaks and ESC (Cc), format characters including bidirectional and zero-width
- * ones (Cf), line and paragraph separators (Zl, Zp), lone surrogates (Cs), and default ignorable code points.
+ * Matches characters that are invisible or that change how a terminal or log viewer displays text:
+ * - control characters, including line breaks and ESC (Unicode category Cc)
+ * - format characters, including bidirectional and zero-width characters (Cf)
+ * - line and paragraph separators (Zl, Zp)
+ * - lone surrogates (Cs) and default ignorable code points
+ *
  * See Unicode Technical Report 36 and https://trojansource.codes/.
  */
 const INVISIBLE_CHARACTERS = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/gu;
 
 /**
- * The maximum length of an output line. Every message of this program fits, but huge external input is
- * truncated.
+ * Output lines longer than this are truncated. The limit is high enough that only a line that quotes huge
+ * external input reaches it.
  */
 const MAX_LINE_LENGTH = 16_384;
 
@@ -22,7 +25,8 @@ export function hasControlChars(text: string): boolean {
  * `\u{202e}`), and text longer than `maxLength` is truncated with an ellipsis.
  */
 export function escapeControlChars(text: string, maxLength = MAX_LINE_LENGTH): string {
-  // Truncate before escaping to bound the work, and again afterwards, because escapes make the text longer.
+  // The text is truncated twice. Truncating before escaping avoids processing a huge input. Truncating
+  // afterwards is needed because escape sequences make the text longer.
   const prefix = text.slice(0, maxLength + 1);
   const escaped = prefix.replace(INVISIBLE_CHARACTERS, escapeCharacter);
   return escaped.length > maxLength ? `${truncateAtCodePoint(escaped, maxLength - 1)}…` : escaped;
@@ -43,32 +47,35 @@ export function stringifyEscapedJson(value: unknown, indent = 2): string {
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
 function escapeCharacter(character: string): string {
-  const code = character.codePointAt(0) ?? 0;
-  const digits = code.toString(16);
-  return SHORT_ESCAPES[character] ?? (code < 0x100 ? `\\x${digits.padStart(2, '0')}` : `\\u{${digits}}`);
+  const codePoint = character.codePointAt(0) ?? 0;
+  const hexDigits = codePoint.toString(16);
+  return (
+    SHORT_ESCAPES[character] ?? (codePoint < 0x100 ? `\\x${hexDigits.padStart(2, '0')}` : `\\u{${hexDigits}}`)
+  );
 }
 
 /** Returns the JSON escape of one UTF-16 code unit, such as `\u2028`. */
-export function unicodeEscape(unit: string): string {
-  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+export function unicodeEscape(codeUnit: string): string {
+  return `\\u${codeUnit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
 /** Truncates a string without splitting a surrogate pair. */
 function truncateAtCodePoint(text: string, end: number): string {
-  const last = text.charCodeAt(end - 1);
-  return text.slice(0, last >= 0xd800 && last <= 0xdbff ? end - 1 : end);
+  const lastCodeUnit = text.charCodeAt(end - 1);
+  return text.slice(0, lastCodeUnit >= 0xd800 && lastCodeUnit <= 0xdbff ? end - 1 : end);
 }
 
 const MAX_LISTED_ITEMS = 5;
 const MAX_ITEM_LENGTH = 60;
 
 /**
- * Lists the first few items for a message, each truncated, so that large invalid input is not echoed in full.
+ * Formats the first few items as a comma-separated list, and truncates long items. This keeps an error
+ * message short when it quotes a large invalid input.
  */
 export function formatShortList(items: readonly string[]): string {
-  const unique = [...new Set(items)];
-  const listed = unique.slice(0, MAX_LISTED_ITEMS).map(truncateForMessage);
-  return unique.length > MAX_LISTED_ITEMS ? `${listed.join(', ')}, …` : listed.join(', ');
+  const uniqueItems = [...new Set(items)];
+  const shownItems = uniqueItems.slice(0, MAX_LISTED_ITEMS).map(truncateForMessage);
+  return uniqueItems.length > MAX_LISTED_ITEMS ? `${shownItems.join(', ')}, …` : shownItems.join(', ');
 }
 
 /** Escapes and truncates a single untrusted value for use in a message. */
@@ -76,13 +83,16 @@ export function truncateForMessage(item: string): string {
   return escapeControlChars(item, MAX_ITEM_LENGTH);
 }
 
-/** Formats rows as aligned columns. A cell wider than `maxWidth` shifts only the rest of its own line. */
+/**
+ * Formats rows as aligned columns. No column is padded beyond `maxWidth`. A longer cell pushes the following
+ * cells of its row to the right, and does not affect other rows.
+ */
 export function formatColumns(
   rows: readonly (readonly string[])[],
   maxWidth = Number.POSITIVE_INFINITY,
 ): string[] {
-  const columns = Math.max(0, ...rows.map((row) => row.length));
-  const widths = Array.from({ length: columns }, (_, column) =>
+  const columnCount = Math.max(0, ...rows.map((row) => row.length));
+  const columnWidths = Array.from({ length: columnCount }, (_, column) =>
     Math.min(
       maxWidth,
       Math.max(...rows.map((row) => (column < row.length - 1 ? (row[column]?.length ?? 0) : 0))),
@@ -90,13 +100,13 @@ export function formatColumns(
   );
   return rows.map((row) =>
     row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .map((cell, column) => cell.padEnd(columnWidths[column] ?? 0))
       .join('  ')
       .trimEnd(),
   );
 }
 
-/** The decoded text of a file, or the problem with it, such as "contains a NUL byte". */
+/** The decoded text of a file, or the reason why it cannot be decoded, such as "contains a NUL byte". */
 export type DecodedText =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly problem: string };

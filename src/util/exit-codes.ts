@@ -28,7 +28,7 @@ export const ExitCode = {
 /** An expected error that ends a command with an exit code and a one-line message, without a stack trace. */
 export class CliError extends Error {
   override readonly name = 'Refusal';
-  /** The exit code, one of the constants above. */
+  /** The exit code of the process. It is one of the values of `ExitCode`. */
   readonly exitCode: number;
   constructor(exitCode: number, message: string) {
     super(message);
@@ -40,7 +40,10 @@ export class CliError extends Error {
 export function invalidFlagError(
   flag: string,
   value: string,
-  wrong: { problem: string; remedy: string },
+  explanation: { problem: string; remedy: string },
 ): CliError {
-  return new CliError(ExitCode.wrongFlags, `${flag} "${value}" ${wrong.problem}; ${wrong.remedy}`);
+  return new CliError(
+    ExitCode.wrongFlags,
+    `${flag} "${value}" ${explanation.problem}; ${explanation.remedy}`,
+  );
 }

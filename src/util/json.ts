@@ -26,7 +26,9 @@ export function getAtPath(value: unknown, ...path: readonly string[]): unknown {
 
 /** Returns the name of the first field that fails its validator, if any. */
 export function findInvalidField<T>(json: Readonly<Record<string, unknown>>, fields: FieldValidators<T>) {
-  return Object.entries<JsonValidator | undefined>(fields).find(([name, check]) => !check?.(json[name]))?.[0];
+  return Object.entries<JsonValidator | undefined>(fields).find(
+    ([name, validate]) => !validate?.(json[name]),
+  )?.[0];
 }
 
 /** Creates a type guard for objects whose fields pass these validators. */
@@ -34,17 +36,22 @@ export function objectValidator<T>(fields: FieldValidators<T>) {
   return (value: unknown): value is T => isObject(value) && findInvalidField(value, fields) === undefined;
 }
 
-export function optional(check: JsonValidator): JsonValidator {
-  return (value) => value === undefined || check(value);
+/** Creates a validator that also accepts a missing value. */
+export function optional(validate: JsonValidator): JsonValidator {
+  return (value) => value === undefined || validate(value);
 }
 
-export function orNull(check: JsonValidator): JsonValidator {
-  return (value) => value === null || check(value);
+/** Creates a validator that also accepts null. */
+export function orNull(validate: JsonValidator): JsonValidator {
+  return (value) => value === null || validate(value);
 }
 
-/** Creates a validator for arrays. The length limit keeps another program from exhausting our memory. */
-export function arrayValidator(check: JsonValidator, maxLength = Number.POSITIVE_INFINITY): JsonValidator {
-  return (value) => Array.isArray(value) && value.length <= maxLength && value.every(check);
+/**
+ * Creates a validator for arrays of at most `maxLength` items. The limit keeps a huge array from another
+ * program from exhausting the memory of this process.
+ */
+export function arrayValidator(validate: JsonValidator, maxLength = Number.POSITIVE_INFINITY): JsonValidator {
+  return (value) => Array.isArray(value) && value.length <= maxLength && value.every(validate);
 }
 
 export function isString(value: unknown): value is string {
@@ -66,6 +73,6 @@ export function isNonNegativeInteger(value: unknown): value is number {
 }
 
 /** Returns the value if it passes the type guard, otherwise undefined. */
-export function validOrUndefined<T>(value: unknown, check: (value: unknown) => value is T): T | undefined {
-  return check(value) ? value : undefined;
+export function validOrUndefined<T>(value: unknown, validate: (value: unknown) => value is T): T | undefined {
+  return validate(value) ? value : undefined;
 }

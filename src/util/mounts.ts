@@ -1,10 +1,10 @@
-const OVERLAY_FILE_SYSTEMS = /^(overlay|aufs|fuse\.fuse-overlayfs|fuse-overlayfs)$/;
+const OVERLAY_FILE_SYSTEM_PATTERN = /^(overlay|aufs|fuse\.fuse-overlayfs|fuse-overlayfs)$/;
 
 /** One line of /proc/self/mountinfo (proc_pid_mountinfo(5)). */
 export interface Mount {
   /**
-   * The mounted directory within its file system. In a pod, this path reveals the type of the volume, such as
-   * emptyDir.
+   * The directory of the source file system that is mounted (the "root" field of mountinfo). In a pod, this
+   * path reveals the type of the volume, such as emptyDir.
    */
   readonly root: string;
   /** The mount point. */
@@ -32,17 +32,20 @@ export function parseMountInfo(mountinfo: string): Mount[] {
  */
 export function classifyPlatform(mounts: readonly Mount[], kubernetesHost: string | undefined): Platform {
   if (kubernetesHost !== undefined && kubernetesHost !== '') return 'kubernetes';
-  const root = mounts.findLast(({ point }) => point === '/');
-  return root !== undefined && OVERLAY_FILE_SYSTEMS.test(root.type) ? 'container' : 'machine';
+  const rootMount = mounts.findLast(({ point }) => point === '/');
+  return rootMount !== undefined && OVERLAY_FILE_SYSTEM_PATTERN.test(rootMount.type)
+    ? 'container'
+    : 'machine';
 }
 
 /**
- * Finds the mount that contains a resolved path: the longest matching mount point, and the last one if
- * several are stacked.
+ * Finds the mount that contains `path`, which must have no symbolic links. That is the mount with the longest
+ * matching mount point. If several mounts share that mount point, the last one hides the others and is
+ * returned.
  */
 export function findMountForPath(mounts: readonly Mount[], path: string): Mount | undefined {
-  const candidates = mounts.filter(({ point }) => point === '/' || `${path}/`.startsWith(`${point}/`));
-  return candidates.toSorted((a, b) => a.point.length - b.point.length).at(-1);
+  const containingMounts = mounts.filter(({ point }) => point === '/' || `${path}/`.startsWith(`${point}/`));
+  return containingMounts.toSorted((a, b) => a.point.length - b.point.length).at(-1);
 }
 
 /** Decodes the octal escapes that mountinfo uses for spaces and other special characters. */

@@ -1,16 +1,16 @@
 let isDocker = false;
 
 /**
- * Selects whether remedies refer to Docker or Kubernetes. It is called when the settings are resolved, and
- * affects only text.
+ * Selects whether the advice in error messages is written for Docker or for Kubernetes. This function is
+ * called when the settings are resolved. It changes only the wording of messages.
  */
-export function adviseForDocker(value: boolean): void {
-  isDocker = value;
+export function adviseForDocker(shouldUseDockerAdvice: boolean): void {
+  isDocker = shouldUseDockerAdvice;
 }
 
 /**
- * Returns the Docker advice in a Docker or Podman container or for a Compose file, and otherwise the
- * Kubernetes advice.
+ * Picks the advice that fits the platform. The Docker text is used in a Docker or Podman container, and when
+ * a Compose file is checked. The Kubernetes text is used everywhere else.
  */
 export function advise(advice: { readonly kubernetes: string; readonly docker: string }): string {
   return isDocker ? advice.docker : advice.kubernetes;
@@ -25,7 +25,7 @@ export function adviseSecretMode(): string {
   });
 }
 
-/** Returns the name of the setting for the container's memory limit on this platform. */
+/** Returns the Kubernetes or Compose field that sets the container's memory limit, for use in messages. */
 export function memoryLimitName(): string {
   return advise({ kubernetes: 'resources.limits.memory', docker: 'mem_limit' });
 }

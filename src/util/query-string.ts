@@ -1,7 +1,8 @@
 /**
- * Parses the query string of a request URL. The parameters `verbose` and `still` (no automatic page refresh)
- * are switched on by their presence, whatever their value, as in the Kubernetes API server. The `nonce`
- * parameter is included in the data that a signed response covers.
+ * Parses the query string of a request to the health endpoint. Callers read these parameters:
+ * - `verbose` adds details to the response, and `still` turns off the automatic refresh of the status page.
+ *   Both are enabled by their presence, whatever their value, as in the Kubernetes API server.
+ * - `nonce` is a random value from the client, which the server includes in the signature of its response.
  */
 export function parseQueryString(url: string): URLSearchParams {
   return new URLSearchParams(url.split('?', 2)[1]);

@@ -5,11 +5,11 @@ export interface RenderedFile {
   readonly content: string;
   /** Set for a binary file, in which each character of `content` is one byte. */
   readonly encoding?: 'latin1';
-  /** True for myid, which is written once and never overwritten. */
+  /** If true, an existing file is not overwritten. This is set for the myid file. */
   readonly onlyIfAbsent: boolean;
   /**
-   * Set for a file that is regenerated at every startup. It need not survive a power failure, so it is not
-   * synced. The name is part of `render --output json`.
+   * True for a file that is regenerated at every startup. Such a file is written without fsync, because it
+   * need not survive a power failure. Do not rename this field: `render --output json` prints it.
    */
   readonly remade?: boolean;
 }

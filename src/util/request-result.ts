@@ -11,7 +11,10 @@ export type RequestOutcome =
   | { readonly kind: 'unreachable'; readonly code: string }
   /** This machine has run out of sockets or local ports: EMFILE, ENFILE, EADDRNOTAVAIL or ENOBUFS. */
   | { readonly kind: 'no-socket'; readonly code: string }
-  /** The request timed out while connecting or reading. `received` is the partial response. */
+  /**
+   * The request timed out while connecting or reading. `received` is the part of the response that had
+   * arrived.
+   */
   | {
       readonly kind: 'timeout';
       readonly stage: 'connect' | 'answer';
@@ -22,7 +25,10 @@ export type RequestOutcome =
   | { readonly kind: 'reset'; readonly received: string }
   /** The server closed the connection without sending anything. */
   | { readonly kind: 'empty' }
-  /** The response exceeded the limit of `bytes`. `received` is its beginning. */
+  /**
+   * The response was larger than the size limit, which is given in `bytes`. `received` is the start of the
+   * response.
+   */
   | { readonly kind: 'too-long'; readonly bytes: number; readonly received: string };
 
 /** The outcome of a TCP request with its duration. */

@@ -1,12 +1,16 @@
 /** The memory that is available to the container. */
 export interface MemoryLimits {
   /**
-   * The memory limit of the container in bytes, or the assumed size if there is none (config/heap-size.ts).
+   * The memory limit of the container in bytes. If the container has no limit, this is the amount of memory
+   * that is assumed to be available (see config/heap-size.ts).
    */
   readonly memoryBytes: number;
   /** Whether `memoryBytes` is a container limit or the memory of the machine. */
   readonly memorySource: 'limit' | 'machine';
-  /** The throttling threshold (memory.high). It is omitted unless it is below the limit. */
+  /**
+   * The memory usage above which the kernel throttles the container (memory.high). It is set only if it is
+   * below the memory limit.
+   */
   readonly highBytes?: number;
 }
 
@@ -16,12 +20,17 @@ export type CpuStats = OptionalNumbers<
 >;
 
 /**
- * The node's OOM kill count at the time a container started. An OOM kill ends all processes of a container at
- * once (memory.oom.group), so the supervisor cannot record the exit, and the cgroup counters are lost. The
- * next container infers the OOM kill by comparing the node's current count with this baseline.
+ * The number of OOM kills on the node when a container started. The next container uses it to find out
+ * whether its predecessor was OOM-killed, by comparing it with the node's current count.
+ *
+ * An OOM kill leaves no direct record. The kernel kills all processes of the container at once
+ * (memory.oom.group), including the supervisor, and the counters of the cgroup are lost.
  */
 export interface OomKillBaseline {
-  /** The boot id of the node, because the counter restarts at every boot. */
+  /**
+   * The boot id of the node. The OOM kill count restarts at every boot, so only counts with the same boot id
+   * can be compared.
+   */
   readonly boot: string;
   readonly oomKills: number;
   readonly limitBytes?: number | undefined;

@@ -1,7 +1,9 @@
 /**
- * Describes file system errors (errno(3)). Each entry has a description that follows the path in a message, a
- * remedy for a failed write, and the strerror(3) text with which the JVM reports it. The strerror text is
- * always English, because the supervisor sets the JVM's locale.
+ * The texts for file system errors, by errno name (errno(3)). Each entry has up to three parts:
+ * 1. A description that follows the path in a message, as in "/data does not exist".
+ * 2. What the user can do if the error occurs during a write.
+ * 3. The strerror(3) text with which the JVM reports the error. That text is always English, because the
+ *    supervisor sets the JVM's locale.
  */
 export const systemErrors: Readonly<
   Record<string, readonly [description: string, remedy?: string, strerror?: string]>
@@ -11,7 +13,7 @@ export const systemErrors: Readonly<
   EPERM: ['may not be changed by this user'],
   EISDIR: ['is a directory', 'choose another path, or move that directory away'],
   ENOTDIR: [
-    'is below something that is not a directory',
+    'has a parent path that is not a directory',
     'remove the file that is in the way, or choose another path',
   ],
   ELOOP: ['is a loop of symbolic links', 'correct the link, or choose another path'],

@@ -18,12 +18,15 @@ const SIZE_UNITS = [
 
 /** Formats a byte count in the largest unit that fits: `2 GiB`, `1.5 MiB`, `384 MiB`, `0 bytes`. */
 export function formatSize(bytes: number): string {
-  const [unit, size] = SIZE_UNITS.find(([, unitBytes]) => bytes >= unitBytes) ?? ['bytes', 1];
-  const count = bytes / size;
+  const [unit, bytesPerUnit] = SIZE_UNITS.find(([, unitBytes]) => bytes >= unitBytes) ?? ['bytes', 1];
+  const count = bytes / bytesPerUnit;
   return `${count.toFixed(count >= 10 || Number.isInteger(count) ? 0 : 1)} ${unit}`;
 }
 
-/** Formats milliseconds, with one decimal for fractions below 10: `0.4`, `2`, `13`. */
+/**
+ * Formats a number of milliseconds without a unit. A fractional value below 10 keeps one decimal place:
+ * `0.4`, `2`, `13`.
+ */
 export function formatMilliseconds(ms: number): string {
   return ms >= 10 || Number.isInteger(ms) ? String(Math.round(ms)) : ms.toFixed(1);
 }
@@ -38,13 +41,15 @@ const TIME_UNITS = [
 /** Formats a duration with its two largest units: `850 ms`, `12 s`, `5 min 3 s`, `3 h 12 min`, `2 d 4 h`. */
 export function formatTimeSpan(ms: number): string {
   if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ms`;
-  let seconds = Math.floor(ms / 1_000);
-  const counts = TIME_UNITS.map(([unit, length]) => {
-    const count = Math.floor(seconds / length);
-    seconds %= length;
+  let remainingSeconds = Math.floor(ms / 1_000);
+  const countsByUnit = TIME_UNITS.map(([unit, unitSeconds]) => {
+    const count = Math.floor(remainingSeconds / unitSeconds);
+    remainingSeconds %= unitSeconds;
     return { unit, count };
   });
-  const first = counts.findIndex(({ count }) => count > 0);
-  const largest = counts.slice(first, first + 2).filter(({ count }) => count > 0);
-  return largest.map(({ unit, count }) => `${count} ${unit}`).join(' ');
+  const largestUnitIndex = countsByUnit.findIndex(({ count }) => count > 0);
+  const shownCounts = countsByUnit
+    .slice(largestUnitIndex, largestUnitIndex + 2)
+    .filter(({ count }) => count > 0);
+  return shownCounts.map(({ unit, count }) => `${count} ${unit}`).join(' ');
 }

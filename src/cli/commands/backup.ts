@@ -23,11 +23,14 @@ import { queryLocalSupervisor } from '../local-supervisor.ts';
 import { printLines, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
 
-/** Writes or verifies an archive. Exits with code 69 if the data could not be restored, and 73 if the archive cannot be written. */
+/**
+ * Runs `zk-entrypoint backup`, which writes or verifies an archive. Exits with code 69 if the archive would
+ * not be restorable, and with code 73 if it cannot be written.
+ */
 export async function backup({ to, since, verify, list, ...flags }: FlagsOf<'backup'>): Promise<number> {
-  const path = verify ?? list;
-  if (path !== undefined) {
-    await readRestoreInput(path, undefined, async ({ chunks, caveats }) => {
+  const pathToVerify = verify ?? list;
+  if (pathToVerify !== undefined) {
+    await readRestoreInput(pathToVerify, undefined, async ({ chunks, caveats }) => {
       const archive = await verifyArchive(chunks);
       const lines = list === undefined ? [formatArchiveSummary(archive)] : formatArchiveDetails(archive);
       if (caveats.length > 0)
@@ -44,7 +47,9 @@ export async function backup({ to, since, verify, list, ...flags }: FlagsOf<'bac
     );
   const sinceMs = since === undefined ? undefined : readTimeFlag('--since', since, { allowDate: true });
   const config = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
-  printToStderr(formatArchiveSummary(await writeArchive(config, to, () => openVolume(config, sinceMs))));
+  printToStderr(
+    formatArchiveSummary(await writeArchive(config, to, () => openVolumeForBackup(config, sinceMs))),
+  );
   return 0;
 }
 
@@ -74,7 +79,7 @@ export async function writeArchive(
   }
 }
 
-function openVolume(config: ResolvedConfig, sinceMs: number | undefined): Promise<BackupSource> {
+function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined): Promise<BackupSource> {
   const { settings, distribution } = config;
   return openBackupSource({
     listFiles: () => listVolume(settings, distribution.version),
@@ -86,7 +91,8 @@ function openVolume(config: ResolvedConfig, sinceMs: number | undefined): Promis
     sinceMs,
     async queryCommittedZxid() {
       const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
-      // A read-only server is cut off from the quorum, and has also applied proposals that were never committed.
+      // The zxid of a server in read-only mode is not used. Such a server is cut off from the quorum, and may
+      // have applied proposals that were never committed.
       const isInQuorum = srvr.serving && srvr.mode !== 'read-only';
       return isInQuorum && srvr.zxid !== undefined ? BigInt(srvr.zxid) : undefined;
     },
@@ -113,12 +119,15 @@ function writeAndVerify(
       yield chunk;
     }
   }
-  // The archive is verified while it is written, because a file can change during the backup: a newly elected leader
-  // rewrites its latest snapshot in place (ZooKeeperServer.loadData).
+  // Verify the archive while it is being written, because a data file can change during the backup. For
+  // example, a newly elected leader rewrites its latest snapshot in place (ZooKeeperServer.loadData).
   return verifyArchive(showProgress(writeChunks(), 'written')).finally(source.close);
 }
 
-/** Updates the last-backup metric of the member in this container, if the archive belongs to its ensemble. */
+/**
+ * Records the time of a verified backup, which the member in this container exports as a metric. Does nothing
+ * if the archive is from another ensemble, or if no supervisor is running here.
+ */
 async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Promise<void> {
   const { settings, config } = (await loadLocalConfig(flags)).resolution;
   if (
@@ -131,11 +140,11 @@ async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Pro
 }
 
 function formatArchiveSummary({ manifest: { member, last, files, isCommitted } }: VerifiedArchive): string {
-  const size = formatSize(files.reduce((sum, file) => sum + file.bytes, 0));
-  const caveat = isCommitted
+  const formattedSize = formatSize(files.reduce((sum, file) => sum + file.bytes, 0));
+  const notServingNote = isCommitted
     ? ''
     : ' (the member was not serving, so it may be behind, and its last transactions may be uncommitted)';
-  return `verified: the backup of ${member} up to ${last.time} (zxid ${last.zxid}), ${size}, is complete and can be restored${caveat}`;
+  return `verified: the backup of ${member} up to ${last.time} (zxid ${last.zxid}), ${formattedSize}, is complete and can be restored${notServingNote}`;
 }
 
 function formatArchiveDetails(archive: VerifiedArchive): string[] {

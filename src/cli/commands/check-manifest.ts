@@ -30,9 +30,10 @@ interface ManifestOptions {
 }
 
 /**
- * Checks Kubernetes manifests and Compose files. Exits with code 78 if a finding is an error. With `failUnchecked`, it
- * also exits with code 78 unless every ZooKeeper server was checked completely. Exits with code 64 if the files contain
- * nothing to check.
+ * Runs `check --manifest`, which checks Kubernetes manifests and Compose files.
+ *
+ * Exits with code 78 if it finds an error. With --fail-unchecked, it also exits with code 78 unless every
+ * ZooKeeper server was checked completely. Exits with code 64 if the files contain nothing to check.
  */
 export async function checkManifest(
   paths: readonly string[],
@@ -46,11 +47,12 @@ export async function checkManifest(
     const read = (relativePath: string) => readTextWithReason(resolve(directory, relativePath));
     // The ownership of bind-mounted directories is checked only on Linux. On other systems, Docker Desktop lets every
     // user of a container write to such a directory.
-    const host = process.platform === 'linux' && {
+    const ownershipReader = process.platform === 'linux' && {
       readOwnership: (relativePath: string) => readOwnership(resolve(directory, relativePath)),
     };
     for (const document of await readDocuments(path)) {
-      if (isCompose(document)) composeFiles.push({ name: basename(path), document, images, read, ...host });
+      if (isCompose(document))
+        composeFiles.push({ name: basename(path), document, images, read, ...ownershipReader });
       else documents.push(document);
     }
   }
@@ -72,11 +74,11 @@ export async function checkManifest(
       ...(hasKubernetesResults ? [SCHEMA_VALIDATION_HINT] : []),
     ]);
   if (results.some(({ findings }) => hasErrors(findings))) return ExitCode.refused;
-  const servers = results.filter(({ ours }) => ours);
-  const unchecked = servers.filter(({ checked }) => !checked).map(({ title }) => title);
-  if (!failUnchecked || (servers.length > 0 && unchecked.length === 0)) return 0;
+  const serverResults = results.filter(({ ours }) => ours);
+  const uncheckedTitles = serverResults.filter(({ checked }) => !checked).map(({ title }) => title);
+  if (!failUnchecked || (serverResults.length > 0 && uncheckedTitles.length === 0)) return 0;
   printToStderr(
-    `--fail-unchecked: ${servers.length === 0 ? 'no ZooKeeper server was checked' : `not checked completely: ${escapeControlChars(unchecked.join(', '))}`}`,
+    `--fail-unchecked: ${serverResults.length === 0 ? 'no ZooKeeper server was checked' : `not checked completely: ${escapeControlChars(uncheckedTitles.join(', '))}`}`,
   );
   return ExitCode.refused;
 }
@@ -101,9 +103,9 @@ async function readDocuments(path: string): Promise<readonly YamlValue[]> {
   const text = await readFlagFile(`--manifest ${path}`, file, 'a YAML file, or - for standard input');
   const parsed = parseManifest(text);
   const remedy = 'correct it, or render the template first (helm template, kubectl kustomize, oc process)';
-  const isValid = parsed.ok && explainUnsupportedDocuments(parsed.documents).length === 0;
-  const pasteProblem = isValid ? undefined : explainPastedText(text);
-  if (pasteProblem !== undefined) throw createManifestError(path, `is not YAML: ${pasteProblem}`);
+  const isSupportedYaml = parsed.ok && explainUnsupportedDocuments(parsed.documents).length === 0;
+  const pastedTextProblem = isSupportedYaml ? undefined : explainPastedText(text);
+  if (pastedTextProblem !== undefined) throw createManifestError(path, `is not YAML: ${pastedTextProblem}`);
   if (!parsed.ok) throw createManifestError(path, `is not YAML: ${parsed.problem}; ${remedy}`);
   const problems = explainUnsupportedDocuments(parsed.documents);
   if (problems.length > 0)

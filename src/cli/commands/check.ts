@@ -32,12 +32,18 @@ interface CheckSummary {
   readonly errors: number;
   readonly warnings: number;
   readonly notes: number;
-  /** The number of findings that ZK_IGNORE_FINDINGS suppresses. */
+  /** The number of problems that are not shown because ZK_IGNORE_FINDINGS lists their codes. */
   readonly silenced: number;
   readonly wouldStart: boolean;
-  /** The reason why the server would fail to start although there is no error finding, for example because Java is missing. */
+  /**
+   * Why the server would exit at startup even though the check found no error, for example because Java is
+   * missing.
+   */
   readonly wouldEnd: string | undefined;
-  /** The pid of the running supervisor whose settings were checked. It is absent if the command used its own environment. */
+  /**
+   * The pid of the running supervisor whose environment variables were checked. Undefined if the `check`
+   * command checked its own environment variables.
+   */
   readonly startedAs: number | undefined;
 }
 
@@ -59,27 +65,27 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
 
   // With --hostname, the command checks the settings of another pod. The users, the Java installation and the volume of
   // this machine are then irrelevant.
-  const isLocal = flags.hostname === undefined;
+  const checksThisMachine = flags.hostname === undefined;
   const wasRoot = isRoot();
   const { resolution, startedAs: supervisorPid } = await loadLocalConfig(
     flags,
-    isLocal ? DROP_PRIVILEGES : {},
+    checksThisMachine ? DROP_PRIVILEGES : {},
   );
   const findingStore = resolution.findingStore;
   findingStore.report(checkVulnerabilities(resolution.validationInput));
-  const environment = {
+  const processState = {
     isSupervisorRunning: supervisorPid !== undefined,
     hasDroppedRoot: wasRoot && !isRoot(),
   };
-  const javaFailure = isLocal ? await checkLocalMachine(resolution, environment) : undefined;
+  const javaFailure = checksThisMachine ? await checkLocalMachine(resolution, processState) : undefined;
 
   const { findings } = findingStore;
-  const count = (severity: Finding['severity']) =>
+  const countWithSeverity = (severity: Finding['severity']) =>
     findings.filter((finding) => finding.severity === severity).length;
   const summary: CheckSummary = {
-    errors: count('error'),
-    warnings: count('warning'),
-    notes: count('note'),
+    errors: countWithSeverity('error'),
+    warnings: countWithSeverity('warning'),
+    notes: countWithSeverity('note'),
     silenced: findingStore.ignoredCount,
     wouldStart: !findingStore.refusesStartup && javaFailure === undefined,
     wouldEnd: javaFailure && formatExitReason(javaFailure),
@@ -95,14 +101,14 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
 }
 
 function formatSummary(summary: CheckSummary, config: ResolvedConfig | undefined): string {
-  const server = config === undefined ? '' : `${describeLocalServer(config.ensemble)}: `;
+  const serverPrefix = config === undefined ? '' : `${describeLocalServer(config.ensemble)}: `;
   const counts = [pluralize(summary.errors, 'error'), pluralize(summary.warnings, 'warning')];
   if (summary.silenced > 0) counts.push(`${summary.silenced} silenced by ZK_IGNORE_FINDINGS`);
-  const source =
+  const settingsSourceNote =
     summary.startedAs === undefined
       ? ''
       : `; checked with the settings of the running supervisor, pid ${summary.startedAs}`;
-  return `${server}${formatVerdict(summary)} (${counts.join(', ')})${source}`;
+  return `${serverPrefix}${formatVerdict(summary)} (${counts.join(', ')})${settingsSourceNote}`;
 }
 
 function formatVerdict({ errors, wouldEnd }: CheckSummary): string {
@@ -110,7 +116,10 @@ function formatVerdict({ errors, wouldEnd }: CheckSummary): string {
   return wouldEnd === undefined ? 'would start' : `would exit: ${wouldEnd}`;
 }
 
-/** Checks the JVM flags, and runs the same preflight as `start`. Returns the exit reason if Java cannot be executed. */
+/**
+ * Checks the JVM flags, and runs the same startup checks as the `start` command. If Java cannot be executed,
+ * returns the reason with which `start` would exit.
+ */
 async function checkLocalMachine(
   resolution: ConfigResolution,
   { isSupervisorRunning, hasDroppedRoot }: { isSupervisorRunning: boolean; hasDroppedRoot: boolean },
@@ -121,12 +130,12 @@ async function checkLocalMachine(
   // Java is not tested if a supervisor is running, because its JVM has already started with these flags.
   const shouldCheckJava = !isSupervisorRunning && !config.distribution.assumed;
   if (shouldCheckJava) await checkJvmFlags(config, resolution);
-  const initial = readInitialObservation(config, randomHexDigits(16));
-  const state = new MemberState(initial.observation);
+  const initialState = readInitialObservation(config, randomHexDigits(16));
+  const state = new MemberState(initialState.observation);
   const repairableCorruption = await runPreflight(state, resolution, {
-    configuredEnsemble: initial.configuredEnsemble,
+    configuredEnsemble: initialState.configuredEnsemble,
     queryPeers: (peers, timeoutMs) => queryPeers(peers, settings, timeoutMs),
-    getConsentState: (volume) => collectConsentState(initial.observation.member, volume),
+    getConsentState: (volume) => collectConsentState(initialState.observation.member, volume),
     reportsLoadFailure: true,
     appliesToStart: (finding) => !(hasDroppedRoot && isFixedByChown(finding, settings)),
   });
@@ -135,19 +144,22 @@ async function checkLocalMachine(
   return shouldCheckJava ? checkJavaExecutable(config.input.java) : undefined;
 }
 
-/** Checks whether a permission error would disappear when `start` runs as root and chowns the directories, which `check` does not do. */
+/**
+ * Checks whether a reported permission error would not occur during a real startup. When run as root, the
+ * `start` command chowns the data directories first, but the `check` command does not.
+ */
 function isFixedByChown(
   { code, subject }: Finding,
   { dataDir, dataLogDir }: ResolvedConfig['settings'],
 ): boolean {
   if (code !== 'ZK-VOLUME-003' || getAccessError(subject, constants.W_OK) !== 'EACCES') return false;
   const directories = [dataDir, dataLogDir].filter((directory) => `${subject}/`.startsWith(`${directory}/`));
-  const hasOtherOwner = (path: string) =>
+  const isOwnedByAnotherUser = (path: string) =>
     statSync(path, { throwIfNoEntry: false })?.uid !== process.geteuid?.();
-  return directories.every(hasOtherOwner);
+  return directories.every(isOwnedByAnotherUser);
 }
 
-/** Reports the flags with which the JVM on this machine would not start. */
+/** Reports JVM flags that would prevent the JVM on this machine from starting. */
 async function checkJvmFlags({ input, plan }: ResolvedConfig, resolution: ConfigResolution): Promise<void> {
   const findingStore = resolution.findingStore;
   const plannedPaths = [...plan.directories, ...plan.files.map(({ path }) => path)];
@@ -163,8 +175,8 @@ async function checkJvmFlags({ input, plan }: ResolvedConfig, resolution: Config
   const hasJvmError = findingStore.findings.some(
     ({ code, severity }) => severity === 'error' && /^ZK-(JVM|MEMORY)-/.test(code),
   );
-  // Java is started once with all flags as a trial. That is skipped if a JVM or memory error is already known, because
-  // the trial would report the same error again.
+  // Start Java once with all flags to see whether it accepts them. Skip this trial run if a JVM or memory
+  // error has already been found, because the trial run would report that error again.
   if (!hasJvmError)
     findingStore.report(
       await findTrialRunFailure(resolution.validationInput, (args) => getJavaStartupError(input.java, args)),

@@ -17,11 +17,11 @@ import type { FlagsOf } from '../definitions.ts';
 import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { print, printToStderr } from '../output.ts';
 
-const TIMEOUT_MS = 3_000;
+const QUERY_TIMEOUT_MS = 3_000;
 
 /**
- * Puts this member on hold: ZooKeeper stops, and stays stopped until the release command is run. Exits with code 69 if
- * the other voters have no quorum without this member.
+ * Runs `zk-entrypoint hold`, which stops ZooKeeper for maintenance and keeps it stopped until the `release`
+ * command is run. Exits with code 69 if the other voters would have no quorum without this member.
  */
 export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'hold'>): Promise<number> {
   const config = requireValidConfig(
@@ -33,9 +33,9 @@ export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'h
     print('this member is already on hold; run zk-entrypoint release to let it start');
     return 0;
   }
-  // The hold is announced to the peers first, so that two members do not stop at the same time. The announcement is
-  // withdrawn only on failure. After a success it must stay visible until the supervisor itself reports that it is
-  // stopping.
+  // Tell the peers that this member is about to stop, so that two members do not stop at the same time.
+  // Withdraw this announcement only if the command fails. If the command succeeds, the peers must keep seeing
+  // the announcement until the supervisor itself reports that it is stopping.
   try {
     if (withoutQuorum === true) announceHold(confDir);
     else await requireQuorumWithoutMember(config);
@@ -45,7 +45,7 @@ export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'h
     throw error;
   }
   const afterStopHint = advise({
-    kubernetes: 'the container restarts without it',
+    kubernetes: 'the container restarts but does not start ZooKeeper',
     docker:
       'the container exits; unless its restart policy is always or unless-stopped, run docker start to continue',
   });
@@ -56,7 +56,8 @@ export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'h
 }
 
 /**
- * Takes this member off hold, so that ZooKeeper can start again. Exits with code 0 even if the member was not on hold.
+ * Runs `zk-entrypoint release`, which lets ZooKeeper start again after the `hold` command has stopped it.
+ * Exits with code 0 even if the member was not on hold.
  */
 export async function release(flags: FlagsOf<'release'>): Promise<number> {
   const { dataDir, confDir } = requireValidConfig(
@@ -77,7 +78,7 @@ export async function release(flags: FlagsOf<'release'>): Promise<number> {
  * @throws CliError if the quorum would be lost
  */
 async function requireQuorumWithoutMember(config: ResolvedConfig): Promise<void> {
-  const response = await queryLocalServer(config.settings, 'srvr', TIMEOUT_MS);
+  const response = await queryLocalServer(config.settings, 'srvr', QUERY_TIMEOUT_MS);
   const srvr = readSrvr(response);
   const mode = srvr.serving ? srvr.mode : undefined;
   const hasNoVote = response.kind === 'refused' || mode === 'observer' || mode === 'standalone';
@@ -85,33 +86,34 @@ async function requireQuorumWithoutMember(config: ResolvedConfig): Promise<void>
 
   const { member } = readInitialObservation(config, '').observation;
   const { settings, ensemble } = member.config;
-  const self = {
+  const thisMember = {
     myid: ensemble.myid,
     isLeader: mode === 'leader',
-    serves: isVoting(mode),
+    isServing: isVoting(mode),
     voters: member.voters,
   };
-  // A peer may have announced a hold of its own, and its hold command may have been killed since. The deadline is long
-  // enough for such an announcement to expire.
-  const deadlineMs = monotonicMs() + HOLD_REQUEST_TTL_MS + TIMEOUT_MS;
+  // A `hold` command on a peer may have been killed after it announced that the peer would stop. The deadline
+  // is long enough for such a stale announcement to expire.
+  const deadlineMs = monotonicMs() + HOLD_REQUEST_TTL_MS + QUERY_TIMEOUT_MS;
   for (;;) {
     const isAnnounced = announceHold(settings.confDir);
-    // The supervisor caches its /status response, so the announcement reaches the peers with a delay. They are queried
-    // only after that delay, so that of two concurrent hold commands at least one sees the other.
+    // Wait until the peers can see the announcement, because the supervisor caches its /status response.
+    // Querying the peers only afterwards ensures that, of two concurrent `hold` commands, at least one sees
+    // the other.
     await sleep(2 * RESPONSE_CACHE_MS);
-    const peers = await queryEnsembleMembers(member, member.peers, settings, TIMEOUT_MS);
-    const { kind, quorum } = decideHold({ ...self, peers });
+    const peers = await queryEnsembleMembers(member, member.peers, settings, QUERY_TIMEOUT_MS);
+    const { kind, quorum } = decideHold({ ...thisMember, peers });
     if (kind === 'hold') {
       if (!isAnnounced)
         printToStderr(
-          `warning: cannot write to ${settings.confDir}, so a concurrent hold in another member may not have seen this one`,
+          `warning: cannot write to ${settings.confDir}, so the other members were not told that this member is stopping; if you are stopping another member at the same time, check the quorum with zk-entrypoint status`,
         );
       return;
     }
     if (kind === 'refuse' || monotonicMs() > deadlineMs)
       throw new CliError(
         ExitCode.noAnswer,
-        `the ensemble would have no quorum without this member (${formatQuorum(quorum)}); bring the other members back first (zk-entrypoint status), or hold it anyway with --without-quorum`,
+        `the ensemble would have no quorum without this member (${formatQuorum(quorum)}); bring the other members back first (zk-entrypoint status), or stop this member anyway with --without-quorum`,
       );
   }
 }

@@ -14,9 +14,12 @@ import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { printLines } from '../output.ts';
 import { readFlagFile } from '../read-flag-file.ts';
 
-const TIMEOUT_MS = 3_000;
+const QUERY_TIMEOUT_MS = 3_000;
 
-/** Reads the pod listing of `kubectl zk restart` from standard input, and prints its next step as one line. It changes nothing. */
+/**
+ * Runs `zk-entrypoint plan-restart`, which chooses the next step of a rolling restart and prints it as one
+ * line. It reads the list of pods that `kubectl zk restart` sends on standard input. It changes nothing.
+ */
 export async function printRestartStep(flags: FlagsOf<'plan-restart'>): Promise<number> {
   const listing = parsePodListing(await readFlagFile('standard input', '/dev/stdin', 'a pod listing'));
   if (listing === undefined)
@@ -43,52 +46,55 @@ export async function printRestartStep(flags: FlagsOf<'plan-restart'>): Promise<
 }
 
 /**
- * Queries every listed pod, and every voter that runs elsewhere. Pods are queried by IP address, because resolving a pod's name just
- * before the pod is replaced would leave its old address in the cluster's DNS cache.
+ * Queries every listed pod, and every voter that runs outside the listed StatefulSets.
+ *
+ * Pods are queried by IP address, not by name. Resolving the name of a pod just before it is replaced would
+ * leave its old address in the cluster's DNS cache.
  */
 async function queryMembers(localMember: MemberDescription, { pods, statefulSets }: PodListing) {
   const { settings, ensemble } = localMember.config;
-  const results = await Promise.all(pods.map((pod) => queryPod(localMember, pod)));
-  const local = results.filter((peer) => typeof peer === 'object');
-  const podNames = statefulSets.flatMap((set) =>
+  const podResults = await Promise.all(pods.map((pod) => queryPod(localMember, pod)));
+  const peersWithPod = podResults.filter((peer) => typeof peer === 'object');
+  const expectedPods = statefulSets.flatMap((set) =>
     set.podNames.map((name) => ({ name, serviceName: set.serviceName })),
   );
-  const remainingVoters = ensemble.members.filter(
-    ({ id, role }) => role === 'participant' && !local.some(({ member }) => member.id === id),
+  const unmatchedVoters = ensemble.members.filter(
+    ({ id, role }) => role === 'participant' && !peersWithPod.some(({ member }) => member.id === id),
   );
-  const hasPodInListing = (member: Member) => podNames.some((pod) => isPodOf(member, pod));
-  const missing = remainingVoters
+  const hasPodInListing = (member: Member) => expectedPods.some((pod) => isPodOf(member, pod));
+  const votersWithMissingPod = unmatchedVoters
     .filter(hasPodInListing)
     .map((member): Peer => ({ member, noStatusReason: 'has no pod' }));
-  const remote = await queryEnsembleMembers(
+  const externalVoters = await queryEnsembleMembers(
     localMember,
-    remainingVoters.filter((member) => !hasPodInListing(member)),
+    unmatchedVoters.filter((member) => !hasPodInListing(member)),
     settings,
-    TIMEOUT_MS,
+    QUERY_TIMEOUT_MS,
   );
-  const foreignPods = pods.filter((_, index) => results[index] === 'foreign').map(({ name }) => name);
-  return { peers: [...local, ...missing, ...remote], foreignPods };
+  const foreignPods = pods.filter((_, index) => podResults[index] === 'foreign').map(({ name }) => name);
+  return { peers: [...peersWithPod, ...votersWithMissingPod, ...externalVoters], foreignPods };
 }
 
 /**
- * Queries a pod and identifies its member, by the pod's name in the server list or else by the id that it reports. Returns `foreign`
- * for a member of another ensemble.
+ * Queries a pod and finds out which member runs in it. The pod's name is looked up in the server list. If it
+ * is not listed, the server id that the pod reports is used. Returns `foreign` for a member of another
+ * ensemble, and `unknown` for an unlisted pod that reports no status.
  */
 async function queryPod(
   localMember: MemberDescription,
   pod: ListedPod,
 ): Promise<Peer | 'foreign' | 'unknown'> {
   const { settings, ensemble } = localMember.config;
-  const listed = ensemble.members.find((member) => isPodOf(member, pod));
+  const configuredMember = ensemble.members.find((member) => isPodOf(member, pod));
   const host = pod.name === ensemble.name ? localProbeAddress(settings.healthAddress) : pod.ip;
-  const address = { ...(listed ?? { ...ensemble.self, id: -1 }), host };
-  const [peer = { member: address, noStatusReason: 'has no IP address' }] =
-    host === '' ? [] : await queryPeers([address], settings, TIMEOUT_MS);
+  const queryTarget = { ...(configuredMember ?? { ...ensemble.self, id: -1 }), host };
+  const [peer = { member: queryTarget, noStatusReason: 'has no IP address' }] =
+    host === '' ? [] : await queryPeers([queryTarget], settings, QUERY_TIMEOUT_MS);
   const { status } = peer;
   if (status !== undefined && isOtherEnsemble(getReportedEnsembleName(status), localMember.ensembleName))
     return 'foreign';
 
-  let member = listed;
+  let member = configuredMember;
   if (member === undefined) {
     if (status === undefined) return 'unknown';
     const hasMemberInCommon = ensemble.members.some(({ id, host }) =>
@@ -96,7 +102,7 @@ async function queryPod(
     );
     if (!hasMemberInCommon) return 'foreign';
     const isVoter = status.voters.includes(status.id) || status.joinsAs === 'participant';
-    member = { ...address, id: status.id, role: isVoter ? 'participant' : 'observer' };
+    member = { ...queryTarget, id: status.id, role: isVoter ? 'participant' : 'observer' };
   }
   // A pod that is being deleted counts as stopping even if it does not report that, because it may not have received
   // SIGTERM yet.

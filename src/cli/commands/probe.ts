@@ -48,13 +48,16 @@ async function probeSupervisor(name: ProbeName, timeoutMs: number): Promise<Prob
     path: name === 'live' ? '/livez' : '/readyz',
     timeoutMs,
   });
-  // Only the HTTP statuses 200 and 503 are probe results. Any other status may come from a supervisor of another
-  // version, so the caller then probes ZooKeeper directly.
+  // Only the HTTP status codes 200 and 503 are probe results. A supervisor of another version may send a
+  // different code. In that case, return undefined so that the caller probes ZooKeeper directly.
   if (response.kind !== 'answer' || (response.status !== 200 && response.status !== 503)) return undefined;
   return { ok: response.status === 200, message: response.body.trim().replaceAll('\n', '; ') };
 }
 
-/** Probes ZooKeeper directly: with srvr for readiness if ZK_READINESS=serving, and with ruok otherwise. */
+/**
+ * Probes ZooKeeper directly. A readiness probe with ZK_READINESS=serving sends `srvr`. Every other probe
+ * sends `ruok`.
+ */
 async function probeZooKeeper(name: ProbeName, timeoutMs: number): Promise<ProbeResult> {
   const requiresServing =
     name === 'ready' && readSetting(probeSettingDefinitions.readiness, 'ruok') === 'serving';
@@ -71,12 +74,18 @@ async function probeZooKeeper(name: ProbeName, timeoutMs: number): Promise<Probe
     const mode = srvr.serving ? srvr.mode : '';
     return { ok: problem === undefined, message: problem ?? `ZooKeeper serves as ${mode}` };
   }
-  const verdict = evaluateRuok(response);
-  if (verdict.ok) return { ok: true, message: 'imok' };
-  return { ok: isAlive(verdict), message: verdict.alive ? formatAliveNote(verdict) : verdict.message };
+  const ruokResult = evaluateRuok(response);
+  if (ruokResult.ok) return { ok: true, message: 'imok' };
+  return {
+    ok: isAlive(ruokResult),
+    message: ruokResult.alive ? formatAliveNote(ruokResult) : ruokResult.message,
+  };
 }
 
-/** Reads one setting. An invalid value falls back to the default, because a probe checks only the server and not its configuration. */
+/**
+ * Reads one setting from the environment. An invalid value is replaced with the default, because a probe
+ * should report the health of the server and not configuration errors.
+ */
 function readSetting<T>(definition: SettingDefinition<T>, defaultValue: T): T {
   const sources = { variables: process.env };
   const path = lookUpVariable(sources, `${definition.variable}_FILE`)?.text;

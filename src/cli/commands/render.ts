@@ -17,15 +17,16 @@ import { loadLocalConfig } from '../load-config.ts';
 import { print, printJson, printLines, printToStderr } from '../output.ts';
 
 /**
- * Prints or writes the files and the java command that `start` would use. Exits with code 73 if a write fails, or 78 for an invalid
- * configuration.
+ * Runs `zk-entrypoint render`, which prints or writes the files and the java command that the `start` command
+ * would use. Exits with code 73 if a write fails, and with code 78 if the configuration is invalid.
  */
 export async function render(flags: FlagsOf<'render'>): Promise<number> {
-  // With --write, drop privileges as `start` does, so that the files get the same owner.
-  const resolved = await loadLocalConfig(flags, flags.write ? CHOWN_AND_DROP_PRIVILEGES : {});
-  const mayPreview = !flags.write && flags.out === undefined && resolved.startedAs === undefined;
+  // With --write, switch from root to ZooKeeper's user as the `start` command does, so that the files get the
+  // same owner.
+  const localConfig = await loadLocalConfig(flags, flags.write ? CHOWN_AND_DROP_PRIVILEGES : {});
+  const mayUseExamplePod = !flags.write && flags.out === undefined && localConfig.startedAs === undefined;
   const resolution =
-    (mayPreview && (await previewExamplePod(resolved.resolution, flags))) || resolved.resolution;
+    (mayUseExamplePod && (await previewExamplePod(localConfig.resolution, flags))) || localConfig.resolution;
   const { config, findingStore } = resolution;
   findingStore.subscribe((finding) => printToStderr(formatFindingLine(finding)));
   if (flags.explain) {
@@ -45,8 +46,8 @@ export async function render(flags: FlagsOf<'render'>): Promise<number> {
 }
 
 /**
- * Writes the files to their real paths. It first runs the volume checks of the start command, so that a myid file with
- * another id is not overwritten.
+ * Writes the files to their real paths. It first runs the volume checks of the `start` command, so that it
+ * does not overwrite a myid file that contains another server id.
  */
 function writeInPlace(config: ResolvedConfig, findings: FindingStore): number {
   const { plan, settings, distribution } = config;
@@ -60,15 +61,22 @@ function writeFiles(plan: Pick<Plan, 'directories' | 'files'>): number {
 }
 
 /**
- * Changes the paths of the planned files so that they lie under `root`. That directory is not a data volume, so an
- * existing myid file in it is overwritten too.
+ * Prefixes the paths of the generated files with `outputDir`, for `render --out`. Unlike on a data volume, an
+ * existing myid file is overwritten there.
  */
-function relocateFiles({ files }: Plan, root: string): Pick<Plan, 'directories' | 'files'> {
-  if (resolve(root) === '/')
+function relocateFiles({ files }: Plan, outputDir: string): Pick<Plan, 'directories' | 'files'> {
+  if (resolve(outputDir) === '/')
     throw new CliError(
       ExitCode.wrongFlags,
       '--out / would overwrite the real files; use --write, which protects an existing myid file',
     );
-  const moved = files.map((file) => ({ ...file, path: join(root, file.path), onlyIfAbsent: false }));
-  return { directories: [...new Set(moved.map(({ path }) => join(path, '..')))], files: moved };
+  const relocatedFiles = files.map((file) => ({
+    ...file,
+    path: join(outputDir, file.path),
+    onlyIfAbsent: false,
+  }));
+  return {
+    directories: [...new Set(relocatedFiles.map(({ path }) => join(path, '..')))],
+    files: relocatedFiles,
+  };
 }

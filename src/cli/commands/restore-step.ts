@@ -1,6 +1,7 @@
 /**
- * The steps of `kubectl zk restore`, which runs each of them in a pod. Lines on standard output are for the script and have the form
- * `KEY VALUE`. Lines on standard error are for the operator.
+ * Implements the steps of a restore. The `kubectl zk restore` script runs each step in a pod. The script
+ * parses standard output, whose lines have the form `KEY VALUE`. Standard error has the messages for the
+ * operator.
  */
 import { rmSync } from 'node:fs';
 import { setPriority } from 'node:os';
@@ -47,8 +48,8 @@ import { waitUntilRestored } from '../wait-for-restore.ts';
 import { writeArchive } from './backup.ts';
 import { assertUploadWanted, upload } from './restore-upload.ts';
 
-type Flags = FlagsOf<'restore-step'>;
-type Step = (local: LocalMember, flags: Flags) => Promise<void>;
+type StepFlags = FlagsOf<'restore-step'>;
+type StepHandler = (localMember: LocalMember, flags: StepFlags) => Promise<void>;
 
 const PEER_TIMEOUT_MS = 3_000;
 
@@ -57,79 +58,87 @@ const STEPS = {
   'choose-undo': printUndoSource,
   export: exportQuarantine,
   plan: printPlan,
-  stage,
+  stage: stageArchive,
   confirm: async ({ config }, flags) => assertStaged(config.settings.dataDir, readPlan(flags)),
-  abort,
+  abort: abortRestore,
   switch: switchToStagedData,
-  verify: (local, flags) => waitUntilRestored(local, readPlan(flags), flags.timeout),
+  verify: (localMember, flags) => waitUntilRestored(localMember, readPlan(flags), flags.timeout),
   finish: async ({ config }) =>
     rmSync(join(config.settings.dataDir, UNFINISHED_RESTORE_FILE), { force: true }),
   'wants-upload': assertUploadWanted,
   upload,
-} satisfies Record<string, Step>;
+} satisfies Record<string, StepHandler>;
 
-export async function restoreStep(step: keyof typeof STEPS, flags: Flags): Promise<number> {
+export async function restoreStep(step: keyof typeof STEPS, flags: StepFlags): Promise<number> {
   await STEPS[step](await loadLocalMember({}), flags);
   return 0;
 }
 
 async function printReport(
-  local: LocalMember,
-  { undo, pod = local.config.ensemble.name }: Flags,
+  localMember: LocalMember,
+  { undo, pod = localMember.config.ensemble.name }: StepFlags,
 ): Promise<void> {
   const quarantine = undo
-    ? await reportNewestQuarantine(local.config.settings, local.members.length === 1)
+    ? await reportNewestQuarantine(localMember.config.settings, localMember.members.length === 1)
     : undefined;
-  const report: MemberReport = { ...readMemberReport(local), pod, quarantine };
-  print(`report ${encode(report)}`);
+  const report: MemberReport = { ...readMemberReport(localMember), pod, quarantine };
+  print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
-  for (const member of local.members) print(`member ${member.id}:${podNameOf(member)}`);
+  for (const member of localMember.members) print(`member ${member.id}:${podNameOf(member)}`);
 }
 
-async function printUndoSource(_local: LocalMember, flags: Flags): Promise<void> {
-  const choice = chooseUndoSource(readReports(flags), Date.now());
-  if ('problem' in choice) throw new CliError(ExitCode.noAnswer, choice.problem);
-  print(`source ${choice.source}`);
+async function printUndoSource(_local: LocalMember, flags: StepFlags): Promise<void> {
+  const undoChoice = chooseUndoSource(readReports(flags), Date.now());
+  if ('problem' in undoChoice) throw new CliError(ExitCode.noAnswer, undoChoice.problem);
+  print(`source ${undoChoice.source}`);
 }
 
-async function exportQuarantine({ config, members }: LocalMember, { source = '' }: Flags): Promise<void> {
-  const name = source.slice(source.lastIndexOf('/') + 1);
-  await writeArchive(config, '-', () => openQuarantine(config.settings, name, members.length === 1));
+/**
+ * Writes the data that an earlier restore replaced to standard output as an archive, for `restore --undo`.
+ */
+async function exportQuarantine({ config, members }: LocalMember, { source = '' }: StepFlags): Promise<void> {
+  const quarantineName = source.slice(source.lastIndexOf('/') + 1);
+  await writeArchive(config, '-', () =>
+    openQuarantine(config.settings, quarantineName, members.length === 1),
+  );
 }
 
-/** Validates the restore, cheapest checks first, and prints the plan. It changes nothing. */
-async function printPlan(local: LocalMember, flags: Flags): Promise<void> {
+/**
+ * Checks that the restore is possible, and prints what it would do. The fast checks run before the archive is
+ * read. No data is changed.
+ */
+async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<void> {
   const atMs = flags.at === undefined ? undefined : readTimeFlag('--at', flags.at);
-  const without = (flags.without ?? []).flatMap((names) => names.split(','));
+  const excludedPods = (flags.without ?? []).flatMap((names) => names.split(','));
   const reports = readReports(flags);
-  assertNoRestoreProblems(checkParticipants(reports, without));
-  await assertExcludedAreDown(local, selectParticipants(reports, without));
-  await lockStaging(local.config.settings);
+  assertNoRestoreProblems(checkParticipants(reports, excludedPods));
+  await assertExcludedAreDown(localMember, selectParticipants(reports, excludedPods));
+  await lockStaging(localMember.config.settings);
   setPriority(19);
-  await readRestoreInput('-', local, async ({ chunks, caveats }) => {
+  await readRestoreInput('-', localMember, async ({ chunks, caveats }) => {
     const archive = await verifyArchive(chunks, { atMs });
-    const planned = planRestore({
+    const planResult = planRestore({
       archive,
       reports,
-      without,
+      without: excludedPods,
       of: flags.of,
       atMs,
       source: flags.source,
       nowMs: Date.now(),
     });
-    assertNoRestoreProblems(planned.problems);
-    for (const line of [...describePlan(planned, archive, reports), ...formatCaveats(caveats)])
+    assertNoRestoreProblems(planResult.problems);
+    for (const line of [...describePlan(planResult, archive, reports), ...formatCaveats(caveats)])
       printToStderr(line);
-    print(`plan ${encode(planned.plan)}`);
-    if (planned.isResumed) print('resumed true');
-    for (const { pod } of planned.plan.pods) print(`pod ${pod}`);
-    for (const pod of planned.pending) print(`stage ${pod}`);
+    print(`plan ${encodeStepData(planResult.plan)}`);
+    if (planResult.isResumed) print('resumed true');
+    for (const { pod } of planResult.plan.pods) print(`pod ${pod}`);
+    for (const pod of planResult.pending) print(`stage ${pod}`);
   });
 }
 
 /**
- * Checks that the members that are excluded from the restore (--without) are down. A running one would sync from the
- * new leader, which would overwrite its data before a copy is kept in a quarantine directory.
+ * Checks that the members that --without excludes from the restore are down. A running member would sync from
+ * the new leader, and would lose its old data without a copy being kept.
  */
 async function assertExcludedAreDown(
   { config }: LocalMember,
@@ -144,7 +153,7 @@ async function assertExcludedAreDown(
       .filter(({ mode, isElecting }) => mode !== undefined || isElecting)
       .map(
         ({ member }) =>
-          `${podNameOf(member)} is excluded, but its ZooKeeper is running; remove it from --without, or put it on hold`,
+          `${podNameOf(member)} is excluded, but its ZooKeeper is running; remove it from --without, or stop it with kubectl zk hold`,
       ),
   );
 }
@@ -155,7 +164,7 @@ function describePlan(
   reports: readonly MemberReport[],
 ): string[] {
   const { files, member } = archive.manifest;
-  const size = formatSize(files.reduce((sum, { bytes }) => sum + bytes, 0));
+  const formattedSize = formatSize(files.reduce((sum, { bytes }) => sum + bytes, 0));
   const pods = plan.pods.map(({ pod }) => pod);
   const excluded = plan.members.filter(({ id }) => !plan.pods.some((pod) => pod.id === id)).map(podNameOf);
   const podsOnHold = reports
@@ -165,7 +174,7 @@ function describePlan(
     names.length === 0 ? [] : [`  ${label}${names.join(', ')}${note}`];
   return [
     isResumed ? 'Plan: complete an interrupted restore' : 'Plan: replace all data of the ensemble',
-    `  Source:    ${plan.source === undefined ? `backup of ${member}` : `quarantined data ${plan.source}`}, ${size}`,
+    `  Source:    ${plan.source === undefined ? `backup of ${member}` : `quarantined data ${plan.source}`}, ${formattedSize}`,
     `  State:     ${describeRestorePoint(archive, plan.atMs)}`,
     `  Members:   ${pods.join(', ')}`,
     ...formatListIfAny(
@@ -179,39 +188,46 @@ function describePlan(
   ];
 }
 
-async function stage(local: LocalMember, flags: Flags): Promise<void> {
+/** Unpacks the archive on this member's volume without replacing the current data yet. */
+async function stageArchive(localMember: LocalMember, flags: StepFlags): Promise<void> {
   const plan = readPlan(flags);
-  const { settings } = local.config;
+  const { settings } = localMember.config;
   await lockStaging(settings);
   assertNoSwitchPending(settings);
   setPriority(19);
-  await readRestoreInput('-', local, ({ chunks }) =>
-    stageMember(chunks, local, { atMs: plan.atMs, members: plan.members, expected: plan }),
+  await readRestoreInput('-', localMember, ({ chunks }) =>
+    stageMember(chunks, localMember, { atMs: plan.atMs, members: plan.members, expected: plan }),
   );
   replaceFileSync(join(settings.dataDir, STAGED_PLAN_FILE), formatPlanId(plan), 0o600);
 }
 
-async function abort({ config: { settings } }: LocalMember, flags: Flags): Promise<void> {
+/** Deletes the data that the `stage` step has unpacked for this restore. */
+async function abortRestore({ config: { settings } }: LocalMember, flags: StepFlags): Promise<void> {
   if (isStaged(settings.dataDir, readPlan(flags))) discardStagedData(settings);
 }
 
 /**
- * Commits the replacement of this member's data with the data that the stage step has unpacked. The restore cannot be
- * aborted after this. The supervisor then stops the server and swaps the directories, at the latest when it next
- * starts.
+ * Tells the supervisor to replace this member's data with the data that the `stage` step has unpacked. After
+ * this step, the restore cannot be aborted. The supervisor stops the server and swaps the directories. If it
+ * is interrupted, it completes the swap at its next startup.
  */
-async function switchToStagedData(local: LocalMember, flags: Flags): Promise<void> {
+async function switchToStagedData(localMember: LocalMember, flags: StepFlags): Promise<void> {
   const plan = readPlan(flags);
-  const { settings } = local.config;
-  if (readMemberReport(local).epoch < plan.epoch) {
+  const { settings } = localMember.config;
+  if (readMemberReport(localMember).epoch < plan.epoch) {
     await lockStaging(settings);
     assertStaged(settings.dataDir, plan);
-    keepNewestConfiguration(local, plan);
+    keepNewestConfiguration(localMember, plan);
     replaceFileSync(join(settings.dataDir, UNFINISHED_RESTORE_FILE), JSON.stringify(plan), 0o600);
     const { epoch, members, id: restoreId } = plan;
     commitReplacement(
       settings,
-      createRestoredStateFile(local, { epoch, members, restoreId, votersWithData: listVoterIds(members) }),
+      createRestoredStateFile(localMember, {
+        epoch,
+        members,
+        restoreId,
+        votersWithData: listVoterIds(members),
+      }),
     );
   }
   deleteHoldFile(settings.dataDir);
@@ -222,14 +238,14 @@ async function switchToStagedData(local: LocalMember, flags: Flags): Promise<voi
  * volume or missed a reconfig would start with a different server list than the others.
  */
 function keepNewestConfiguration({ config: { settings }, committed }: LocalMember, plan: RestorePlan): void {
-  const newest = plan.configuration && parseReportedConfig(plan.configuration);
+  const newestConfig = plan.configuration && parseReportedConfig(plan.configuration);
   if (
     settings.membership !== 'dynamic' ||
-    newest === undefined ||
-    newest.version <= (committed?.version ?? 0n)
+    newestConfig === undefined ||
+    newestConfig.version <= (committed?.version ?? 0n)
   )
     return;
-  const file = renderCommittedConfig(settings, newest);
+  const file = renderCommittedConfig(settings, newestConfig);
   applyPlan({ directories: [join(file.path, '..')], files: [file] });
 }
 
@@ -237,7 +253,7 @@ function assertStaged(dataDir: string, plan: RestorePlan): void {
   if (!isStaged(dataDir, plan))
     throw new CliError(
       ExitCode.noAnswer,
-      'the staged data is gone, probably because this member restarted; try again',
+      'the staged data is gone, probably because this member restarted after it unpacked the archive; try again',
     );
 }
 
@@ -249,12 +265,12 @@ function formatPlanId({ id, epoch }: RestorePlan): string {
   return JSON.stringify({ id, epoch });
 }
 
-function readReports({ report = [] }: Flags): MemberReport[] {
-  return report.map((token) => decode<MemberReport>('--report', token));
+function readReports({ report = [] }: StepFlags): MemberReport[] {
+  return report.map((token) => decodeStepData<MemberReport>('--report', token));
 }
 
-function readPlan({ plan }: Flags): RestorePlan {
-  return decode<RestorePlan>('--plan', plan);
+function readPlan({ plan }: StepFlags): RestorePlan {
+  return decodeStepData<RestorePlan>('--plan', plan);
 }
 
 /**
@@ -263,11 +279,11 @@ function readPlan({ plan }: Flags): RestorePlan {
  */
 const PROTOCOL_VERSION = 1;
 
-function encode(value: MemberReport | RestorePlan): string {
+function encodeStepData(value: MemberReport | RestorePlan): string {
   return Buffer.from(JSON.stringify({ protocol: PROTOCOL_VERSION, value })).toString('base64url');
 }
 
-function decode<T>(flag: string, token = ''): T {
+function decodeStepData<T>(flag: string, token = ''): T {
   const { protocol, value } = (parseJson(Buffer.from(token, 'base64url').toString()) ?? {}) as {
     protocol?: number;
     value?: T;

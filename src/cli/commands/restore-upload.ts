@@ -1,4 +1,7 @@
-/** The steps with which the restore job delivers the archive to a new member (ZK_RESTORE_FROM=upload). */
+/**
+ * The `restore-step` subcommands with which the restore Job sends an archive to a new member that has
+ * ZK_RESTORE_FROM=upload.
+ */
 import type { Socket } from 'node:net';
 import { connectForUpload, sendUpload } from '../../backup/io/upload.ts';
 import type { LocalMember } from '../../backup/local-member.ts';
@@ -9,16 +12,16 @@ import { printToStderr } from '../output.ts';
  * Checks that this member is waiting for an archive, so that the restore job downloads one only when it is needed.
  * @throws CliError if the member is not waiting
  */
-export async function assertUploadWanted(local: LocalMember): Promise<void> {
-  (await connectToSupervisor(local)).end();
+export async function assertUploadWanted(localMember: LocalMember): Promise<void> {
+  (await connectToSupervisor(localMember)).end();
 }
 
 /**
  * Sends the archive on standard input to the supervisor, and waits until the archive is restored.
  * @throws CliError if the restore fails
  */
-export async function upload(local: LocalMember): Promise<void> {
-  const result = await sendUpload(await connectToSupervisor(local), process.stdin);
+export async function upload(localMember: LocalMember): Promise<void> {
+  const result = await sendUpload(await connectToSupervisor(localMember), process.stdin);
   if (result?.isRestored) printToStderr(result.message);
   else
     throw new CliError(

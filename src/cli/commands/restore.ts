@@ -1,4 +1,7 @@
-/** The manual restore, one member at a time. `kubectl zk restore` uses restore-step.ts instead. */
+/**
+ * Implements `zk-entrypoint restore`, which an operator runs on one member at a time. The automated `kubectl
+ * zk restore` uses restore-step.ts instead.
+ */
 import { setPriority } from 'node:os';
 import type { Manifest } from '../../backup/archive.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
@@ -33,10 +36,10 @@ import { readTimeFlag } from '../time-flag.ts';
 
 const PEER_TIMEOUT_MS = 3_000;
 /**
- * How long to wait for the supervisor to replace the data. A supervisor that has not started ZooKeeper looks for such a
- * request every few seconds.
+ * How long to wait for the supervisor to replace the data. While ZooKeeper is stopped, the supervisor checks
+ * every few seconds whether a replacement has been requested.
  */
-const REQUEST_TIMEOUT_MS = 20_000;
+const DATA_REPLACEMENT_TIMEOUT_MS = 20_000;
 
 interface ArchiveOptions {
   readonly atMs: number | undefined;
@@ -56,22 +59,22 @@ export async function restore(file: string | undefined, flags: FlagsOf<'restore'
   if ([file, join, shouldDeleteQuarantine].filter((mode) => mode !== undefined).length !== 1)
     throw new CliError(
       ExitCode.wrongFlags,
-      'specify exactly one of an archive, --join and --delete-quarantine',
+      'specify exactly one of these: an archive file, --join or --delete-quarantine',
     );
   const atMs = at === undefined ? undefined : readTimeFlag('--at', at);
-  const local = await loadLocalMember(configFlags);
-  const { settings, ensemble } = local.config;
+  const localMember = await loadLocalMember(configFlags);
+  const { settings, ensemble } = localMember.config;
   const options = {
     atMs,
     checkManifest: (manifest: Manifest) =>
       checkEnsemble(manifest, deriveEnsembleName(settings, ensemble), of),
   };
   if (file === undefined)
-    await (shouldDeleteQuarantine ? deleteQuarantinedData(local) : joinRestoredMember(local));
-  else if (dryRun) await checkArchive(local, file, options);
+    await (shouldDeleteQuarantine ? deleteQuarantinedData(localMember) : joinRestoredMember(localMember));
+  else if (dryRun) await checkArchive(localMember, file, options);
   else
     await restoreArchive(
-      local,
+      localMember,
       file,
       options,
       without.flatMap((names) => names.split(',')),
@@ -80,39 +83,39 @@ export async function restore(file: string | undefined, flags: FlagsOf<'restore'
 }
 
 async function checkArchive(
-  local: LocalMember,
+  localMember: LocalMember,
   file: string,
   { atMs, checkManifest }: ArchiveOptions,
 ): Promise<void> {
-  await lockStaging(local.config.settings);
+  await lockStaging(localMember.config.settings);
   setPriority(19);
-  await readRestoreInput(file, local, async ({ chunks, caveats }) => {
+  await readRestoreInput(file, localMember, async ({ chunks, caveats }) => {
     const archive = await verifyArchive(chunks, { atMs });
     assertNoRestoreProblems([
       ...checkManifest(archive.manifest),
-      ...checkMember(archive.manifest, archive.contents, readMemberReport(local)),
+      ...checkMember(archive.manifest, archive.contents, readMemberReport(localMember)),
     ]);
-    const result = `this member can restore the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
-    printLines([result, ...formatCaveats(caveats)]);
+    const successMessage = `this member can restore the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
+    printLines([successMessage, ...formatCaveats(caveats)]);
   });
 }
 
 async function restoreArchive(
-  local: LocalMember,
+  localMember: LocalMember,
   file: string,
   options: ArchiveOptions,
   without: readonly string[],
 ): Promise<void> {
-  const { members, config } = local;
-  await assertNotRunning(local);
-  await assertPeersOnHold(local, without);
-  await prepareStaging(local);
+  const { members, config } = localMember;
+  await assertNotRunning(localMember);
+  await assertPeersOnHold(localMember, without);
+  await prepareStaging(localMember);
   setPriority(19);
-  await readRestoreInput(file, local, async ({ chunks, caveats }) => {
-    const { archive, epoch } = await stageMember(chunks, local, { ...options, members });
+  await readRestoreInput(file, localMember, async ({ chunks, caveats }) => {
+    const { archive, epoch } = await stageMember(chunks, localMember, { ...options, members });
     const quarantinePaths = await replaceData(
-      local,
-      createRestoredStateFile(local, { epoch, members, votersWithData: [config.ensemble.myid] }),
+      localMember,
+      createRestoredStateFile(localMember, { epoch, members, votersWithData: [config.ensemble.myid] }),
     );
     const joinInstruction =
       members.length > 1 ? 'zk-entrypoint restore --join in every other member, then ' : '';
@@ -125,16 +128,16 @@ async function restoreArchive(
   });
 }
 
-async function joinRestoredMember(local: LocalMember): Promise<void> {
-  const { members, config } = local;
-  await assertNotRunning(local);
-  await assertPeerHasData(local);
-  await prepareStaging(local);
+async function joinRestoredMember(localMember: LocalMember): Promise<void> {
+  const { members, config } = localMember;
+  await assertNotRunning(localMember);
+  await assertPeerHasData(localMember);
+  await prepareStaging(localMember);
   stageEmptyData(config.settings);
   const isOnHold = readHoldFile(config.settings.dataDir) !== undefined;
   const quarantinePaths = await replaceData(
-    local,
-    createRestoredStateFile(local, { epoch: 0, members, votersWithData: [] }),
+    localMember,
+    createRestoredStateFile(localMember, { epoch: 0, members, votersWithData: [] }),
   );
   printLines([
     'this member now has no data and will sync from the others',
@@ -145,6 +148,7 @@ async function joinRestoredMember(local: LocalMember): Promise<void> {
   ]);
 }
 
+/** Deletes the old data that earlier restores moved aside. It refuses unless this member is serving. */
 async function deleteQuarantinedData({ config: { settings } }: LocalMember): Promise<void> {
   const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
   if (!srvr.serving || srvr.mode === 'read-only')
@@ -152,17 +156,17 @@ async function deleteQuarantinedData({ config: { settings } }: LocalMember): Pro
       ExitCode.noAnswer,
       'this member is not serving, so its quarantined data may still be needed; nothing was deleted',
     );
-  const deleted = deleteQuarantine(settings);
+  const deletedPaths = deleteQuarantine(settings);
   printLines(
-    deleted.length === 0
+    deletedPaths.length === 0
       ? ['this member has no data in quarantine from a restore']
-      : deleted.map((path) => `deleted ${path}`),
+      : deletedPaths.map((path) => `deleted ${path}`),
   );
 }
 
 function describeQuarantine(paths: readonly string[]): string[] {
   return paths.map(
-    (path) => `its old data is in ${path} until you run zk-entrypoint restore --delete-quarantine`,
+    (path) => `this member's old data is in ${path} until you run zk-entrypoint restore --delete-quarantine`,
   );
 }
 
@@ -172,13 +176,13 @@ async function prepareStaging({ config: { settings } }: LocalMember): Promise<vo
   assertNoSwitchPending(settings);
 }
 
-async function replaceData(local: LocalMember, stateData: StateFileData): Promise<string[]> {
-  const { settings } = local.config;
+async function replaceData(localMember: LocalMember, stateData: StateFileData): Promise<string[]> {
+  const { settings } = localMember.config;
   try {
-    // Check again that ZooKeeper is stopped. Unpacking the archive takes long, and the member may have been taken off
-    // hold in the meantime.
-    await assertNotRunning(local);
-    const quarantinePaths = await requestReplacement(settings, stateData, REQUEST_TIMEOUT_MS);
+    // Check again that ZooKeeper is stopped. Unpacking the archive can take a long time, and someone may have
+    // run the `release` command in the meantime.
+    await assertNotRunning(localMember);
+    const quarantinePaths = await requestReplacement(settings, stateData, DATA_REPLACEMENT_TIMEOUT_MS);
     if (quarantinePaths === undefined) throw createVolumeInUseError();
     return quarantinePaths;
   } catch (error) {
@@ -196,14 +200,15 @@ function createVolumeInUseError(): CliError {
 }
 
 /**
- * Fails if ZooKeeper is running, so that the user finds out before the archive is unpacked. This is only a convenience:
- * it is the volume lock that prevents the data from being replaced under a running server.
+ * Fails if ZooKeeper is running, so that the user finds out before the archive is unpacked. Data safety does
+ * not depend on this check. The lock on the volume prevents the data of a running server from being replaced.
  */
 async function assertNotRunning({ config: { settings } }: LocalMember): Promise<void> {
   const isRunning = (await queryLocalServer(settings, 'ruok')).kind !== 'refused';
   const { waiting } = (await queryLocalSupervisor(settings)) ?? {};
   if (!isRunning && waiting?.kind === 'lock') throw createVolumeInUseError();
-  // A supervisor that is waiting to start runs no JVM, just like one on hold.
+  // The restore may proceed if the `hold` command has stopped ZooKeeper, or if the supervisor is still
+  // waiting to start it. No JVM runs in either case.
   if (!isRunning && (waiting !== undefined || readHoldFile(settings.dataDir) !== undefined)) return;
   throw new CliError(
     ExitCode.noAnswer,
@@ -223,10 +228,13 @@ async function queryPeer(
   return (await findSupervisor(peer, options, settings)).report;
 }
 
-/** Checks that every peer is on hold or empty. Otherwise a majority with the old data could form a quorum and serve that data again. */
-async function assertPeersOnHold(local: LocalMember, without: readonly string[]): Promise<void> {
-  const peers = listPeers(local).filter((peer) => !without.includes(podNameOf(peer)));
-  const reports = await Promise.all(peers.map((peer) => queryPeer(local, peer)));
+/**
+ * Checks that every peer has been stopped with the `hold` command or has an empty volume. Otherwise a
+ * majority with the old data could form a quorum and serve that data again.
+ */
+async function assertPeersOnHold(localMember: LocalMember, without: readonly string[]): Promise<void> {
+  const peers = listPeers(localMember).filter((peer) => !without.includes(podNameOf(peer)));
+  const reports = await Promise.all(peers.map((peer) => queryPeer(localMember, peer)));
   const problems = peers.flatMap((peer, index) => {
     const report = reports[index];
     if (report === undefined) return [`${podNameOf(peer)} is unreachable`];
@@ -237,37 +245,37 @@ async function assertPeersOnHold(local: LocalMember, without: readonly string[])
   if (problems.length > 0)
     throw new CliError(
       ExitCode.noAnswer,
-      `the old data could come back, because ${problems.join(', ')}: run zk-entrypoint hold --without-quorum in every member, and list members that are down with --without`,
+      `the other members could bring the old data back, because ${problems.join(', ')}: run zk-entrypoint hold --without-quorum in every member, and list members that are down with --without`,
     );
 }
 
 /**
- * Checks that another member has data. `restore --join` moves the data of this member to a quarantine directory, so it
+ * Checks that another member has data. `restore --join` moves the data of this member aside, so this member
  * needs a peer to sync from.
  */
-async function assertPeerHasData(local: LocalMember): Promise<void> {
-  const { settings, ensemble } = local.config;
-  const peers = listPeers(local);
-  const { members = [] } = local.stateData ?? {};
+async function assertPeerHasData(localMember: LocalMember): Promise<void> {
+  const { settings, ensemble } = localMember.config;
+  const peers = listPeers(localMember);
+  const { members = [] } = localMember.stateData ?? {};
   const isOnlyCopy = members.length === 1 && members[0] === ensemble.myid;
   if (peers.length === 0 || (isOnlyCopy && readHoldFile(settings.dataDir) !== undefined))
     throw new CliError(
       ExitCode.refused,
-      'only this member has the data of the ensemble: run restore --join in the others',
+      'only this member has the data of the ensemble: run restore --join in the other members instead',
     );
   // If the health port is disabled, the peers cannot be queried and the check is skipped. That is safe, because a
   // member that has run `restore --join` waits for data and never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;
-  if (!(await Promise.all(peers.map((peer) => queryPeer(local, peer)))).some(mayHaveData))
+  if (!(await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).some(mayHaveData))
     throw new CliError(
       ExitCode.refused,
-      'no other reachable member has data, so this member keeps its own: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
+      'no other reachable member has data, so the data of this member was not removed: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
     );
 }
 
 function mayHaveData(report: PeerStatus | undefined): boolean {
-  // Earlier versions of zk-entrypoint do not report whether a member on hold has data, so a missing value counts as
-  // having data.
+  // Older versions of zk-entrypoint do not report `hasData` for a member that the `hold` command has stopped.
+  // If the field is missing, assume that the member has data.
   if (report?.waiting?.kind === 'held') return report.waiting.hasData !== false;
   return report?.mode !== undefined || report?.member?.volume === 'data';
 }

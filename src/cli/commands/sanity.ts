@@ -15,11 +15,16 @@ import type { FlagsOf } from '../definitions.ts';
 import { type ConfigFlags, loadClientConfig } from '../load-config.ts';
 import { printJson, printLines } from '../output.ts';
 
-/** Writes a znode through one member and reads it through all others. Exits with code 69 if a member fails. */
+/**
+ * Runs `zk-entrypoint sanity`, which writes a znode through one member and reads it through all others. Exits
+ * with code 69 if the write or a read fails.
+ */
 export async function sanity(flags: FlagsOf<'sanity'>): Promise<number> {
   const { path, connect, timeout: timeoutMs, output, ...configFlags } = flags;
   const { members, credentials }: { members: readonly NamedClientAddress[]; credentials: ClientCredentials } =
-    connect === undefined ? await loadTargets(configFlags, timeoutMs) : { members: connect, credentials: {} };
+    connect === undefined
+      ? await loadMembersAndCredentials(configFlags, timeoutMs)
+      : { members: connect, credentials: {} };
   const report = await runSanityCheck({
     members,
     path,
@@ -35,13 +40,13 @@ export async function sanity(flags: FlagsOf<'sanity'>): Promise<number> {
   return report.ok ? 0 : ExitCode.noAnswer;
 }
 
-async function loadTargets(configFlags: ConfigFlags, timeoutMs: number) {
+async function loadMembersAndCredentials(configFlags: ConfigFlags, timeoutMs: number) {
   const config = await loadClientConfig(configFlags);
   const { members, committed } = await listCurrentMembers(config, timeoutMs);
   if (usesClientKeyStores(config.settings) && members.some(({ securePort }) => securePort !== undefined))
     throw new CliError(
       ExitCode.refused,
-      `the other members accept only TLS clients, and sanity cannot use Java key stores; run it in each pod with --connect 127.0.0.1:${config.settings.clientPort}`,
+      `the other members accept only TLS clients, and the sanity command cannot use Java key stores; run it in each pod with --connect 127.0.0.1:${config.settings.clientPort}`,
     );
   return {
     members: members.filter((member) => committed === undefined || isCommittedMember(committed, member)),
@@ -53,7 +58,7 @@ async function loadCredentials(settings: Settings): Promise<ClientCredentials> {
   if (getClientAuthMethod(settings) === 'kerberos' && getClientAuthMode(settings) === 'require')
     throw new CliError(
       ExitCode.refused,
-      'clients must authenticate with Kerberos, which sanity does not support; use zkCli.sh with the Client section of the JAAS file that zk-entrypoint render shows',
+      'clients must authenticate with Kerberos, which the sanity command does not support; use zkCli.sh with the Client section of the JAAS file that zk-entrypoint render shows',
     );
   const credentials = await loadClientCredentials(settings);
   if (!('code' in credentials)) return credentials;

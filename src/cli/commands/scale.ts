@@ -13,7 +13,11 @@ import { print } from '../output.ts';
 const STATIC_LIST_TIMEOUT_MESSAGE =
   'timed out waiting for the members to switch from their static server list to dynamic membership; check with zk-entrypoint status that every member is serving, with this version or later and ZK_MEMBERSHIP=dynamic, and try again';
 
-/** Asks the supervisor in this container to remove members, prints its progress, and exits with the code that it reports. */
+/**
+ * Runs `zk-entrypoint scale`, which asks the supervisor in this container to remove members from the
+ * ensemble. It prints the supervisor's progress messages, and returns the exit code that the supervisor
+ * sends.
+ */
 export async function scale(
   replicas: number,
   { timeout, ...configFlags }: FlagsOf<'scale'>,
@@ -22,21 +26,24 @@ export async function scale(
   if (settings.membership !== 'dynamic')
     throw new CliError(
       ExitCode.refused,
-      'scale requires ZK_MEMBERSHIP=dynamic, but ZK_MEMBERSHIP is static; change ZK_REPLICAS as described in docs/operations.md, or switch to dynamic membership',
+      'the scale command requires ZK_MEMBERSHIP=dynamic, but ZK_MEMBERSHIP is static; change ZK_REPLICAS as described in docs/operations.md, or switch to dynamic membership',
     );
-  const path = join(settings.confDir, CONTROL_SOCKET);
+  const socketPath = join(settings.confDir, CONTROL_SOCKET);
   const deadlineMs = monotonicMs() + timeout;
-  let lastLine = '';
+  let lastPrintedLine = '';
   const printProgress = (line: string) => {
-    if (line !== lastLine) print(escapeControlChars(line));
-    lastLine = line;
+    if (line !== lastPrintedLine) print(escapeControlChars(line));
+    lastPrintedLine = line;
   };
-  /** True once the supervisor has announced that it restarts to carry out this request. Its socket may then be missing for a moment. */
+  /**
+   * True once the supervisor has replied that it must restart before it can remove members. Its control
+   * socket is briefly unavailable during that restart.
+   */
   let isRestarting = false;
   for (;;) {
     const remainingMs = Math.max(0, Math.round(deadlineMs - monotonicMs()));
     const response = await sendControlRequest(
-      path,
+      socketPath,
       { scale: replicas, timeoutMs: remainingMs },
       printProgress,
     );
@@ -52,7 +59,7 @@ export async function scale(
     )
       throw new CliError(
         ExitCode.noAnswer,
-        `cannot connect to the supervisor at ${path} (${response.code}); run this command in a member that is serving: ${advise({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint scale ${replicas}`,
+        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${advise({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint scale ${replicas}`,
       );
     if (!isRestarting) printProgress('waiting for this member to start serving');
     await sleep(250);

@@ -11,7 +11,10 @@ import { suggestSimilar } from '../../util/suggest.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { print, printJson, printWrappedLines } from '../output.ts';
 
-/** The zoo.cfg keys whose values depend on several settings, listed under the setting that a user should read about first. */
+/**
+ * Lets `zk-entrypoint settings NAME` look up zoo.cfg keys that are computed from several settings. Each key
+ * is listed under the setting that is most relevant to it.
+ */
 const DERIVED_ZOO_CFG_KEYS: Partial<Record<SettingKey, readonly string[]>> = {
   replicas: ['server.N'],
   membership: ['dynamicConfigFile', 'reconfigEnabled', 'standaloneEnabled'],
@@ -29,14 +32,14 @@ const DERIVED_ZOO_CFG_KEYS: Partial<Record<SettingKey, readonly string[]>> = {
 
 /** Prints the reference for all settings, or for the one with the given name. An unknown name exits with code 64. */
 export async function settings(name: string | undefined, { output }: FlagsOf<'settings'>): Promise<number> {
-  const all = buildSettingsReference();
-  const selected = name === undefined ? all : [findSetting(name, all)];
-  if (output === 'json') printJson(selected);
+  const allSettings = buildSettingsReference();
+  const selectedSettings = name === undefined ? allSettings : [findSetting(name, allSettings)];
+  if (output === 'json') printJson(selectedSettings);
   else if (output === 'markdown')
-    print(name === undefined ? renderSettingsPage().trimEnd() : renderSettingsTable(selected));
+    print(name === undefined ? renderSettingsPage().trimEnd() : renderSettingsTable(selectedSettings));
   else
     printWrappedLines(
-      selected.flatMap(({ variable, type, fallback, meaning }) => [
+      selectedSettings.flatMap(({ variable, type, fallback, meaning }) => [
         variable,
         `    ${meaning}`,
         `    ${type}; default: ${fallback}`,
@@ -53,19 +56,19 @@ function normalizeName(name: string): string {
 }
 
 /** Finds a setting by its variable or by a zoo.cfg key that it controls. */
-function findSetting(name: string, all: readonly SettingReference[]): SettingReference {
+function findSetting(name: string, allSettings: readonly SettingReference[]): SettingReference {
   const matchesName = (candidate: string) => normalizeName(candidate) === normalizeName(name);
   const [, settingForZooCfgKey] =
     settingEntries.find(([key, { zooCfg = {} }]) =>
       [...Object.keys(zooCfg), ...(DERIVED_ZOO_CFG_KEYS[key] ?? [])].some(matchesName),
     ) ?? [];
   const setting =
-    all.find(({ variable }) => matchesName(variable)) ??
-    all.find(({ variable }) => variable === settingForZooCfgKey?.variable);
+    allSettings.find(({ variable }) => matchesName(variable)) ??
+    allSettings.find(({ variable }) => variable === settingForZooCfgKey?.variable);
   if (setting !== undefined) return setting;
   const suggestion = suggestSimilar(
     name.toUpperCase(),
-    all.map(({ variable }) => variable),
+    allSettings.map(({ variable }) => variable),
   );
   const remedy =
     suggestion === undefined

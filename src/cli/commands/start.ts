@@ -6,7 +6,10 @@ import type { FlagsOf } from '../definitions.ts';
 import { buildResolveOptions } from '../load-config.ts';
 import { createLocalMachine } from '../machine.ts';
 
-/** Runs `zk-entrypoint start`, and returns the exit code of the container. `initWarning` describes a problem with PID 1, if any. */
+/**
+ * Runs `zk-entrypoint start`, and returns the exit code of the container. `initWarning` is a warning to log
+ * if there is a problem with the container's init process (PID 1).
+ */
 export function start(flags: FlagsOf<'start'>, initWarning: string | undefined): Promise<number> {
   // If Node exits early because its event loop is empty, the exit code must not be 0.
   process.exitCode = ExitCode.bug;

@@ -25,8 +25,8 @@ const DEFAULT_ROWS = 24;
  * unhealthy, and 69 if there is no quorum. With --watch, it runs until it is interrupted and then exits with 0.
  */
 export async function status(flags: FlagsOf<'status'>): Promise<number> {
-  // libuv uses at most half of its thread pool for DNS lookups. With a larger pool, a lookup that hangs does not delay
-  // the others.
+  // Enlarge the libuv thread pool, so that a hanging DNS lookup of one member does not delay the lookups of
+  // the others. libuv uses at most half of the pool for DNS lookups.
   process.env['UV_THREADPOOL_SIZE'] ??= '64';
   const { connect, timeout: timeoutMs, output, watch: shouldWatch, ...configFlags } = flags;
   adviseForDocker(detectPlatform() === 'container');
@@ -41,7 +41,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
       queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
     );
   };
-  if (shouldWatch) return watch(fetchStatus, output);
+  if (shouldWatch) return watchStatus(fetchStatus, output);
   const ensembleStatus = await fetchStatus();
   if (output === 'json') printJson(ensembleStatus);
   else print(formatStatus(ensembleStatus, output));
@@ -50,9 +50,11 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
 }
 
 /**
- * Converts the addresses from --connect to members, which have no id and are assumed to be voters. A member's
- * supervisor is queried on the default health port. That is skipped if several members share a host, because the port
- * could belong to any of them.
+ * Converts the addresses from --connect to members to query. Their server ids are unknown, and they are
+ * assumed to be voters.
+ *
+ * Each member's supervisor is queried on the default health port. If several members share a host, their
+ * supervisors are not queried, because that port could belong to any of them.
  */
 function toQueryTargets(members: FlagsOf<'status'>['connect'] = []): MemberTarget[] {
   const hosts = members.map(({ host }) => host);
@@ -68,15 +70,21 @@ function toQueryTargets(members: FlagsOf<'status'>['connect'] = []): MemberTarge
 }
 
 const WATCH_INTERVAL_MS = 2_000;
-/** How often an unchanged status is written to a pipe or file. Only a failed write reveals that the reader is gone. */
-const PIPE_INTERVAL_MS = 60_000;
+/**
+ * How often --watch prints an unchanged status to a pipe or file. The command has to keep writing, because
+ * only a failed write tells it that the reader has exited.
+ */
+const PIPE_REPRINT_INTERVAL_MS = 60_000;
 const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 /**
- * Refreshes the status until a signal arrives. A terminal is redrawn on every refresh. A pipe gets the status when the
- * number of serving voters changes, and at least once a minute.
+ * Refreshes the status until the command is interrupted. On a terminal, every refresh redraws the screen. In
+ * a pipe, the status is printed when the number of serving voters changes, and at least once a minute.
  */
-async function watch(fetchStatus: () => Promise<EnsembleStatus>, output: OutputFormat): Promise<number> {
+async function watchStatus(
+  fetchStatus: () => Promise<EnsembleStatus>,
+  output: OutputFormat,
+): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(0));
   let isStdoutOpen = true;
   process.stdout.once('error', () => {
@@ -91,7 +99,7 @@ async function watch(fetchStatus: () => Promise<EnsembleStatus>, output: OutputF
     else if (process.stdout.isTTY) print(CLEAR_SCREEN + truncateToScreen(text));
     else if (
       ensembleStatus.quorum.serving !== lastServingCount ||
-      performance.now() - lastPrintMs >= PIPE_INTERVAL_MS
+      performance.now() - lastPrintMs >= PIPE_REPRINT_INTERVAL_MS
     ) {
       lastServingCount = ensembleStatus.quorum.serving;
       lastPrintMs = performance.now();
@@ -102,30 +110,34 @@ async function watch(fetchStatus: () => Promise<EnsembleStatus>, output: OutputF
   return 0;
 }
 
-/** Truncates the text to the height of the terminal, so that the verdict at the top does not scroll away. */
+/**
+ * Truncates the text to the height of the terminal, so that the quorum summary at the top does not scroll
+ * away.
+ */
 function truncateToScreen(text: string): string {
   const { columns, rows } = process.stdout;
   let remainingRows = (rows || DEFAULT_ROWS) - 1;
-  const fits = (line: string) => {
+  const fitsOnScreen = (line: string) => {
     remainingRows -= Math.max(
       1,
       Math.ceil(stripVTControlCharacters(line).length / (columns || DEFAULT_COLUMNS)),
     );
     return remainingRows >= 0;
   };
-  return text.split('\n').filter(fits).join('\n');
+  return text.split('\n').filter(fitsOnScreen).join('\n');
 }
 
 function formatStatus(ensembleStatus: EnsembleStatus, output: OutputFormat): string {
   const view = buildStatusView(ensembleStatus, Date.now());
   if (output === 'wide') return formatWideStatus(view, colorize);
-  // The output is wrapped for pipes too, because `kubectl exec` without -t connects a pipe to the user's terminal.
+  // Wrap the output even if stdout is a pipe. With `kubectl exec` without -t, stdout is a pipe although the
+  // user reads it in a terminal.
   const width = Math.min(process.stdout.columns || DEFAULT_COLUMNS, DEFAULT_COLUMNS);
   return formatCompactStatus(view, colorize, width);
 }
 
-const STYLES = { good: 'green', warn: 'yellow', bad: 'red', faint: 'dim' } as const;
+const STYLE_BY_TONE = { good: 'green', warn: 'yellow', bad: 'red', faint: 'dim' } as const;
 
 /** Applies colors if stdout is a terminal that supports them and NO_COLOR is not set (https://no-color.org). */
 const colorize: Colorize = (text, tone) =>
-  tone === 'plain' ? text : styleText(STYLES[tone], text, { stream: process.stdout });
+  tone === 'plain' ? text : styleText(STYLE_BY_TONE[tone], text, { stream: process.stdout });

@@ -2,8 +2,8 @@ import { exitImmediately } from '../../platform/process/exit.ts';
 import { ignoreEarlySignals } from '../../supervisor/signals.ts';
 
 /**
- * The entry point of the single executable, which replaces bin/zk-entrypoint. Like that launcher, it tries the fast
- * paths first and initializes the full CLI only if they do not apply.
+ * The entry point of the single-executable build, in which it replaces the bin/zk-entrypoint script. Like
+ * that script, it runs `start`, `live` and `ready` without loading the full CLI where possible.
  */
 async function runBinary(args: readonly string[]): Promise<void> {
   const [command] = args;
@@ -13,6 +13,9 @@ async function runBinary(args: readonly string[]): Promise<void> {
   await import('./main.ts');
 }
 
+/**
+ * Runs `start`, `live` or `ready` without the full CLI. Returns undefined if the arguments need the full CLI.
+ */
 async function runFastPath(args: readonly string[]): Promise<number | undefined> {
   const [command] = args;
   if (command === 'start') return (await import('./start.ts')).run(args);

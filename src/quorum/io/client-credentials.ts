@@ -6,8 +6,8 @@ import type { Finding } from '../../findings/finding.ts';
 import type { ClientCredentials } from '../../zookeeper/io/session.ts';
 
 /**
- * Returns the SASL user and the TLS files with which zk-entrypoint connects to ZooKeeper as a client, or a
- * finding if the TLS files are unusable.
+ * Returns the SASL user and the TLS files with which zk-entrypoint connects to ZooKeeper as a client. If the
+ * TLS files are unusable, it returns the error that describes the problem instead.
  */
 export async function loadClientCredentials(settings: Settings): Promise<ClientCredentials | Finding> {
   const [user] = getClientAuthMethod(settings) === 'password' ? (settings.clientUsers ?? []) : [];

@@ -8,8 +8,8 @@ import type { Log } from '../../platform/logging/logger.ts';
 import { parseJson } from '../../util/json.ts';
 
 /**
- * The name of the Unix socket in ZK_CONF_DIR through which commands reach the supervisor in the same
- * container.
+ * The file name of the Unix socket in ZK_CONF_DIR. CLI commands use this socket to send requests to the
+ * supervisor in the same container.
  */
 export const CONTROL_SOCKET = 'zk-entrypoint.sock';
 
@@ -17,7 +17,7 @@ export const CONTROL_SOCKET = 'zk-entrypoint.sock';
 export interface ControlResponseLine {
   /** A progress message for the command to print. */
   readonly say: string;
-  /** The exit code of the command. Only the last line has one. */
+  /** The exit code for the CLI command. Only the last line of a response has this field. */
   readonly status?: number;
   /**
    * True if the command should retry, because the supervisor has to restart before it can handle the request.
@@ -63,8 +63,8 @@ export function listenOnControlSocket(
       `cannot listen on ${path} (${errorCode(error)}), so zk-entrypoint scale will not work in this container`,
     ),
   );
-  // bind(2) applies the umask when it creates the socket file, so the socket is never accessible to other
-  // users.
+  // Set the umask instead of calling chmod afterwards, so that other users cannot access the socket even
+  // briefly. bind(2) applies the umask when it creates the socket file.
   const previousUmask = process.umask(0o177);
   try {
     server.listen({ path, signal });
@@ -74,8 +74,10 @@ export function listenOnControlSocket(
 }
 
 /**
- * Sends one request and passes each progress message to `onLine`. Resolves with the exit code, a request to
- * retry, or the errno code of a failed connection.
+ * Sends one request to the supervisor, and passes each progress message to `onLine`. The result is one of:
+ * - `status`: the request has finished with this exit code.
+ * - `again`: the caller should send the request again.
+ * - `failed`: the connection failed with this errno code.
  */
 export async function sendControlRequest(path: string, request: unknown, onLine: (line: string) => void) {
   const socket = connect(path);

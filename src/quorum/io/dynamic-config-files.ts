@@ -25,26 +25,26 @@ export type StoredDynamicConfig =
     };
 
 /**
- * Matches the files with a versioned configuration. ZooKeeper writes `zoo.cfg.dynamic.VERSION`
- * (QuorumPeer.makeDynamicConfigFilename). A joining member stores the configuration from its peers as
- * `heard.VERSION`.
+ * Matches the names of the files that contain one version of the dynamic configuration. ZooKeeper writes
+ * `zoo.cfg.dynamic.VERSION` (QuorumPeer.makeDynamicConfigFilename). zk-entrypoint writes `heard.VERSION` for
+ * a configuration that a joining member has received from its peers.
  */
 const VERSIONED_FILE_PATTERN = /^(?:zoo\.cfg\.dynamic|heard)\.([0-9a-f]{1,16})$/;
 /** The file in which ZooKeeper stores a configuration that was proposed but is not committed yet. */
-const PROPOSAL_FILE = 'zoo.cfg.dynamic.next';
+const PROPOSED_CONFIG_FILE = 'zoo.cfg.dynamic.next';
 
 /**
  * Reads the newest committed configuration on the volume. ZooKeeper writes the versioned file before it
  * updates the reference in zoo.cfg, so the newest file is never older than the one that zoo.cfg refers to.
  */
 export function readStoredDynamicConfig({ dataDir }: Pick<DataDirs, 'dataDir'>): StoredDynamicConfig {
-  const dir = getDynamicConfigDir(dataDir);
-  let path = dir;
+  const dynamicConfigDir = getDynamicConfigDir(dataDir);
+  let path = dynamicConfigDir;
   try {
-    const [newest] = listVersionedFiles(dir);
-    if (newest === undefined) return { kind: 'none' };
-    path = newest.path;
-    return parseConfigFile(newest, readText(path));
+    const [newestFile] = listVersionedFiles(dynamicConfigDir);
+    if (newestFile === undefined) return { kind: 'none' };
+    path = newestFile.path;
+    return parseConfigFile(newestFile, readText(path));
   } catch (error) {
     const accessFinding = errorCode(error) === 'EACCES' ? createAccessFinding(path, 'EACCES') : undefined;
     return { problem: describeErrno(error), ...accessFinding, kind: 'invalid', path };
@@ -56,11 +56,15 @@ export function readStoredDynamicConfig({ dataDir }: Pick<DataDirs, 'dataDir'>):
  * is the version of a reconfig that the server has seen but not applied yet.
  */
 export function readStoredDynamicConfigAsync({ dataDir }: Pick<DataDirs, 'dataDir'>) {
-  const dir = getDynamicConfigDir(dataDir);
+  const dynamicConfigDir = getDynamicConfigDir(dataDir);
   return enqueueVolumeTask('read', async () => {
-    const [newest] = listVersionedFiles(dir, await listNamesAsync(dir));
-    const committed = newest && parseConfigFile(newest, await readTextAsync(newest.path)).configuration;
-    return { committed, proposed: parseProposedVersion(await readTextAsync(join(dir, PROPOSAL_FILE))) };
+    const [newestFile] = listVersionedFiles(dynamicConfigDir, await listNamesAsync(dynamicConfigDir));
+    const committed =
+      newestFile && parseConfigFile(newestFile, await readTextAsync(newestFile.path)).configuration;
+    return {
+      committed,
+      proposed: parseProposedVersion(await readTextAsync(join(dynamicConfigDir, PROPOSED_CONFIG_FILE))),
+    };
   });
 }
 
@@ -77,23 +81,30 @@ type VersionedFile = ReturnType<typeof listVersionedFiles>[number];
  * Lists the versioned configuration files, newest first. Version 0 is skipped, because it is only the initial
  * server list.
  */
-function listVersionedFiles(dir: string, names = listDirectory(dir).map(({ name }) => name)) {
+function listVersionedFiles(
+  dynamicConfigDir: string,
+  names = listDirectory(dynamicConfigDir).map(({ name }) => name),
+) {
   return names
     .map((name) => {
       const version = BigInt(`0x${VERSIONED_FILE_PATTERN.exec(name)?.[1] ?? 0}`);
-      return { name, path: join(dir, name), version, isOnVolume: name.startsWith('zoo.cfg') };
+      return { name, path: join(dynamicConfigDir, name), version, isOnVolume: name.startsWith('zoo.cfg') };
     })
     .filter(({ version }) => version > 0n)
     .sort((a, b) => Number(b.version - a.version) || (a.isOnVolume ? -1 : 1));
 }
 
-/** ZooKeeper never deletes old configuration files. The newest few are kept for troubleshooting. */
+/**
+ * How many dynamic configuration files are kept for troubleshooting. zk-entrypoint deletes the older files,
+ * because ZooKeeper never does.
+ */
 const VERSIONS_TO_KEEP = 5;
 
 /**
- * Deletes old configuration versions and the temporary files of an earlier join. It also deletes the file
- * with a proposed configuration if that is not newer than `committed`. ZooKeeper would otherwise require a
- * quorum of that outdated configuration too.
+ * Deletes old versions of the dynamic configuration, and the temporary files left from joining the ensemble.
+ *
+ * It also deletes zoo.cfg.dynamic.next unless that proposed configuration is newer than `committed`.
+ * ZooKeeper would otherwise also require a quorum of the voters in the outdated proposal.
  *
  * @throws WriteFailure
  */
@@ -101,15 +112,15 @@ export function pruneDynamicConfigFiles(
   { dataDir }: DataDirs,
   committed: CommittedConfiguration | undefined,
 ): void {
-  const dir = getDynamicConfigDir(dataDir);
-  const proposed = parseProposedVersion(tryReadText(join(dir, PROPOSAL_FILE)));
+  const dynamicConfigDir = getDynamicConfigDir(dataDir);
+  const proposedVersion = parseProposedVersion(tryReadText(join(dynamicConfigDir, PROPOSED_CONFIG_FILE)));
   const isProposalObsolete =
-    committed !== undefined && proposed !== undefined && proposed <= committed.version;
-  const joinFiles = listDirectory(dir, (name) => name.startsWith('joining.'));
-  removeFiles(dir, [
-    ...listVersionedFiles(dir).slice(VERSIONS_TO_KEEP),
+    committed !== undefined && proposedVersion !== undefined && proposedVersion <= committed.version;
+  const joinFiles = listDirectory(dynamicConfigDir, (name) => name.startsWith('joining.'));
+  removeFiles(dynamicConfigDir, [
+    ...listVersionedFiles(dynamicConfigDir).slice(VERSIONS_TO_KEEP),
     ...joinFiles,
-    ...(isProposalObsolete ? [{ name: PROPOSAL_FILE }] : []),
+    ...(isProposalObsolete ? [{ name: PROPOSED_CONFIG_FILE }] : []),
   ]);
 }
 
@@ -119,15 +130,18 @@ export function pruneDynamicConfigFiles(
  * @throws WriteFailure
  */
 export function deleteDynamicConfigFiles({ dataDir }: LockedVolume): void {
-  const dir = getDynamicConfigDir(dataDir);
+  const dynamicConfigDir = getDynamicConfigDir(dataDir);
   removeFiles(
-    dir,
-    listDirectory(dir, (name) => VERSIONED_FILE_PATTERN.test(name) || name === PROPOSAL_FILE),
+    dynamicConfigDir,
+    listDirectory(
+      dynamicConfigDir,
+      (name) => VERSIONED_FILE_PATTERN.test(name) || name === PROPOSED_CONFIG_FILE,
+    ),
   );
 }
 
-function removeFiles(dir: string, files: readonly { readonly name: string }[]): void {
-  for (const path of files.map(({ name }) => join(dir, name)))
+function removeFiles(dynamicConfigDir: string, files: readonly { readonly name: string }[]): void {
+  for (const path of files.map(({ name }) => join(dynamicConfigDir, name)))
     wrapWriteErrors(path, () => rmSync(path, { force: true }));
 }
 

@@ -11,9 +11,11 @@ import {
 type MemberAddress = Pick<Member, 'id' | 'host' | 'electionPort'>;
 
 /**
- * Queries the supervisor of a member, and returns its response with the port that responded. If the default
- * health port is closed or belongs to another program, the member's fallback port is tried too. Never
- * rejects.
+ * Queries the supervisor of a member, and returns the response together with the port that it came from.
+ * Never rejects.
+ *
+ * If the default health port is closed or belongs to another program, the fallback port is tried too. The
+ * fallback port is derived from the member's server id.
  */
 export async function findSupervisor(
   member: MemberAddress,
@@ -59,8 +61,8 @@ export function isResponseFrom({ id }: Pick<Member, 'id'>, { report }: StatusRes
 }
 
 /**
- * Checks whether a response comes from a different server on this host. That server may have the same id in
- * another ensemble, but it cannot have the same election port.
+ * Checks whether a response comes from a server on this host other than the expected member. The election
+ * ports are compared, because a server of another ensemble can have the same id but not the same port.
  */
 async function isFromOtherLocalServer(
   { host, electionPort }: MemberAddress,
@@ -68,8 +70,8 @@ async function isFromOtherLocalServer(
 ): Promise<boolean> {
   if (report?.member === undefined) return false;
   const { id, servers } = report.member;
-  const ownEntry = servers.find((line) => line.startsWith(`${id}=`)) ?? '';
+  const responderServerEntry = servers.find((line) => line.startsWith(`${id}=`)) ?? '';
   const hasSameElectionPort =
-    servers.length > 1 && ownEntry.replace(/:observer$/, '').endsWith(`:${electionPort}`);
+    servers.length > 1 && responderServerEntry.replace(/:observer$/, '').endsWith(`:${electionPort}`);
   return !hasSameElectionPort && isThisHost(host);
 }

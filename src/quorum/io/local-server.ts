@@ -7,22 +7,24 @@ import type { FourLetterCommand } from '../../zookeeper/four-letter/query-result
 import { evaluateRuok, isAlive } from '../../zookeeper/four-letter/responses.ts';
 import { fetchMntr, sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 
-const TIMEOUT_MS = 1_000;
+const DEFAULT_TIMEOUT_MS = 1_000;
 /**
- * The size limit for a response. It is well above the size of the `conf` response of 255 members, which is
- * about 20 kB.
+ * The size limit for the response to a four-letter command. For comparison, the response to `conf` is about
+ * 20 kB in an ensemble of 255 members.
  */
-const MAX_BYTES = 262_144;
+const MAX_RESPONSE_BYTES = 262_144;
 
 /** Sends a four-letter command to the ZooKeeper server in this container. */
 export function queryLocalServer(
   settings: Pick<Settings, 'clientPort'> & Parameters<typeof getPlaintextAddress>[0],
   command: FourLetterCommand | 'conf',
-  timeoutMs = TIMEOUT_MS,
+  timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<RequestResult> {
   const host = localProbeAddress(getPlaintextAddress(settings));
-  const server = { host, port: settings.clientPort, timeoutMs, maxBytes: MAX_BYTES };
-  return command === 'mntr' ? fetchMntr(server) : sendFourLetterCommand({ ...server, command: command });
+  const requestOptions = { host, port: settings.clientPort, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
+  return command === 'mntr'
+    ? fetchMntr(requestOptions)
+    : sendFourLetterCommand({ ...requestOptions, command: command });
 }
 
 /**

@@ -39,16 +39,16 @@ export function queryPeers(
  * Queries members of this ensemble, and discards responses with the wrong server id or from another ensemble.
  */
 export async function queryEnsembleMembers(
-  self: Parameters<typeof verifyPeerIdentity>[1],
+  thisMember: Parameters<typeof verifyPeerIdentity>[1],
   ...query: Parameters<typeof queryPeers>
 ): Promise<Peer[]> {
-  return (await queryPeers(...query)).map((peer) => verifyPeerIdentity(peer, self));
+  return (await queryPeers(...query)).map((peer) => verifyPeerIdentity(peer, thisMember));
 }
 
 /**
- * Queries a peer's supervisor. It also sends `srvr` to the peer's ZooKeeper server, so that a member without
- * zk-entrypoint can still show that a quorum is serving. `srvr` is skipped if signatures are required,
- * because ZooKeeper cannot sign its response.
+ * Queries a peer's supervisor, and also sends `srvr` to the peer's ZooKeeper server. `srvr` shows whether a
+ * quorum is serving even if the peer runs without zk-entrypoint. It is skipped if responses must be signed
+ * (ZK_PEER_KEY), because ZooKeeper cannot sign its response.
  */
 async function queryPeer(
   member: Member,
@@ -62,10 +62,10 @@ async function queryPeer(
   const request: StatusRequestOptions = { host, port, timeoutMs, requestsReconfig };
   const [healthPortResult, { mode, hasTimedOut, hasNoQuorum, isSupervisor }] = await Promise.all([
     port === 0 ? undefined : findSupervisor(member, request, settings),
-    requiresSignature ? NO_SERVER : queryServerState(member, settings, timeoutMs),
+    requiresSignature ? UNKNOWN_SERVER_STATE : queryServerState(member, settings, timeoutMs),
   ]);
-  // Until it starts ZooKeeper, a supervisor also serves /status on the client port. That port is tried if the
-  // health port gave no response, because some hosts publish only ZooKeeper's own ports.
+  // If the health port gave no response, request /status on the client port, because some hosts publish only
+  // ZooKeeper's own ports. A supervisor serves /status on the client port until it starts ZooKeeper.
   const clientPortResult =
     isSupervisor && !(healthPortResult !== undefined && isResponseFrom(member, healthPortResult))
       ? await fetchSignedStatus({ ...request, port: member.clientPort ?? settings.clientPort }, settings)
@@ -76,11 +76,12 @@ async function queryPeer(
   const signatureProblem: Partial<Peer> =
     signature === undefined || signature === 'right' ? {} : { signature };
   if (report !== undefined) {
-    // A signed response that was relayed from a different member proves nothing about this member's server.
+    // A valid signature shows only that some member sent the response. If the response has a different server
+    // id, it says nothing about the queried member, so its mode is ignored.
     const isFromOtherMember =
       requiresSignature && member.id >= 0 && (report.member?.id ?? report.myid ?? member.id) !== member.id;
-    // If `srvr` reports "no quorum", that overrides the mode in /status, which the supervisor caches briefly
-    // and which may be outdated.
+    // If `srvr` reports that there is no quorum, ignore the mode in /status. The supervisor caches /status
+    // briefly, so that mode may be outdated.
     const currentMode = isFromOtherMember || hasNoQuorum ? undefined : (report.mode ?? mode);
     const isElecting =
       currentMode === undefined && (hasNoQuorum || report.server?.withoutQuorumSeconds !== undefined);
@@ -101,8 +102,8 @@ async function queryPeer(
 }
 
 /**
- * Converts a /status response to a peer. Older versions, and supervisors that refused to start ZooKeeper,
- * report no member status.
+ * Converts a /status response to a `Peer`. The response has no member status if the supervisor is an older
+ * version, or if it has refused to start ZooKeeper.
  */
 function toPeer(member: Member, report: PeerStatus): Peer {
   const { member: status, waiting, isStopping, pendingStop, server } = report;
@@ -113,7 +114,7 @@ function toPeer(member: Member, report: PeerStatus): Peer {
     member,
     status,
     noStatusReason: status === undefined ? `does not report the data on its volume: ${reason}` : '',
-    // Version 0 is the initial server list, which no reconfig has committed.
+    // Version 0 does not count as a committed configuration, because it is only the initial server list.
     committed: committed && committed.version !== '0' ? parseReportedConfig(committed) : undefined,
     isStopping,
     ...(pendingStop && { pendingStop }),
@@ -132,7 +133,7 @@ interface ServerState {
   readonly isSupervisor: boolean;
 }
 
-const NO_SERVER: ServerState = {
+const UNKNOWN_SERVER_STATE: ServerState = {
   mode: undefined,
   hasTimedOut: false,
   hasNoQuorum: false,
@@ -146,7 +147,8 @@ async function queryServerState(
 ): Promise<ServerState> {
   const port = clientPort ?? settings.clientPort;
   const result = await sendFourLetterCommand({ host, port, command: 'srvr', timeoutMs, maxBytes: 65_536 });
-  if (result.kind === 'answer' && (await isLocalClientPort({ host, port }, settings))) return NO_SERVER;
+  if (result.kind === 'answer' && (await isLocalClientPort({ host, port }, settings)))
+    return UNKNOWN_SERVER_STATE;
   const srvr = readSrvr(result);
   return {
     mode: srvr.serving ? srvr.mode : undefined,
@@ -177,16 +179,20 @@ function explainMissingStatus(
 }
 
 /**
- * Discovers peers by querying every address of this member's domain. A headless Service resolves to all of
- * its pods (Kubernetes, "DNS for Services and Pods"), including pods that are in no server list. A pod that
- * does not report its id gets a negative placeholder id. Never rejects.
+ * Discovers peers by resolving this member's domain and querying every address. Never rejects.
+ *
+ * The domain is that of the headless Service, which resolves to all of its pods (Kubernetes, "DNS for
+ * Services and Pods"). This finds even pods that are in no server list. A pod that does not report its server
+ * id gets a negative placeholder id.
  */
-export async function discoverPeersByDns(self: Member, settings: PeerQuerySettings, timeoutMs: number) {
-  const domain = isIP(self.host) === 0 ? self.host.slice(self.host.indexOf('.') + 1) : '';
-  if (domain === '' || domain === self.host) return [];
-  const lookup = lookUpAddresses(domain).catch(() => []);
-  const addresses = (await withTimeout(timeoutMs, lookup, [])).filter((address) => !hasLocalAddress(address));
-  const members = addresses.map((host, index): Member => ({ ...self, host, id: -1 - index }));
+export async function discoverPeersByDns(thisMember: Member, settings: PeerQuerySettings, timeoutMs: number) {
+  const domain = isIP(thisMember.host) === 0 ? thisMember.host.slice(thisMember.host.indexOf('.') + 1) : '';
+  if (domain === '' || domain === thisMember.host) return [];
+  const addressLookup = lookUpAddresses(domain).catch(() => []);
+  const addresses = (await withTimeout(timeoutMs, addressLookup, [])).filter(
+    (address) => !hasLocalAddress(address),
+  );
+  const members = addresses.map((host, index): Member => ({ ...thisMember, host, id: -1 - index }));
   const peers = await queryPeers(members, settings, timeoutMs);
   return peers.map((peer) => {
     const id = peer.status?.id;

@@ -23,19 +23,20 @@ const CONFIG_ZNODE = '/zookeeper/config';
 const RECONFIG_OPCODE = 16;
 
 /**
- * Reads the committed configuration. It sends a sync first, so that the server has applied every earlier
- * reconfig. With the superuser password, the read succeeds regardless of the ACL on the znode.
+ * Reads the committed configuration from /zookeeper/config. It first sends a `sync` request, so that the
+ * server has applied every earlier reconfig. If the superuser password is given, the read succeeds regardless
+ * of the ACL on that znode.
  */
 export function fetchCommittedConfig(
   options: SessionOptions & { readonly password?: string },
 ): Promise<ReconfigResult> {
   return runConfigRequest(options, async (session) => {
-    const synced = await session.request(
+    const syncReply = await session.request(
       jute.OP_CODES.SYNC,
       buildJuteRecord(['ustring', CONFIG_ZNODE]),
       () => '',
     );
-    if (synced.kind === 'failed') return synced;
+    if (syncReply.kind === 'failed') return syncReply;
     return session.request(
       jute.OP_CODES.GET_DATA,
       new jute.protocol.GetDataRequest(CONFIG_ZNODE),
@@ -52,7 +53,8 @@ export function sendReconfig(
   options: SessionOptions & { readonly change: ReconfigRequest; readonly password: string },
 ): Promise<ReconfigResult> {
   const { members, ifVersion } = options.change;
-  // The fields of ReconfigRequest are joiningServers, leavingServers, newMembers and curConfigId.
+  // The four values are the fields of ZooKeeper's ReconfigRequest record: joiningServers, leavingServers,
+  // newMembers and curConfigId.
   const request = buildJuteRecord(
     ['ustring', undefined],
     ['ustring', undefined],

@@ -5,14 +5,14 @@ import type { RequestResult } from '../../util/request-result.ts';
 import { parsePeerStatus } from '../peer-status.ts';
 
 /**
- * The first line of every HMAC input, so that no other use of the key yields a valid signature. Never change
- * it: it is part of the peer protocol, and members that run other versions compute the same HMAC.
+ * A fixed prefix of all signed data. It ensures that an HMAC computed with the same key for another purpose
+ * is not a valid signature. Never change it, because members that run other versions use the same prefix.
  */
 const SIGNATURE_CONTEXT = 'zk-entrypoint status 1';
 
 /**
- * The payload that a member signs to request a membership change. Never change it: it reads like a message,
- * but it is part of the peer protocol, and members that run other versions would ignore the request.
+ * The text that a member signs to request a membership change. It is a protocol constant, not a message for
+ * users. Never change it, because members that run other versions would then ignore the request.
  */
 const RECONFIG_REQUEST_PAYLOAD = 'the members are to change';
 
@@ -41,10 +41,10 @@ type SupervisorResponse =
   | Exclude<RequestResult, { kind: 'answer' }>;
 
 /**
- * The size limit for a response. It is generous because older versions of zk-entrypoint include all of their
- * findings in the response.
+ * The size limit for a supervisor's response. The limit is high because older versions of zk-entrypoint
+ * include all of their errors and warnings in /status.
  */
-const MAX_BYTES = 512 * 1024;
+const MAX_RESPONSE_BYTES = 512 * 1024;
 
 /**
  * Sends a GET request to a supervisor's health endpoint. It uses a plain socket, because loading node:http
@@ -55,7 +55,13 @@ export async function querySupervisor(
 ): Promise<SupervisorResponse> {
   const { host = '127.0.0.1', port, path, timeoutMs } = request;
   const requestText = `GET ${path} HTTP/1.0\r\n\r\n`;
-  const result = await sendTcpRequest({ host, port, payload: requestText, timeoutMs, maxBytes: MAX_BYTES });
+  const result = await sendTcpRequest({
+    host,
+    port,
+    payload: requestText,
+    timeoutMs,
+    maxBytes: MAX_RESPONSE_BYTES,
+  });
   return result.kind === 'answer' ? parseSupervisorResponse(result.text) : result;
 }
 
@@ -64,9 +70,9 @@ export function parseSupervisorResponse(text: string): SupervisorResponse {
   const headerEnd = text.indexOf('\r\n\r\n');
   const headers = text.slice(0, Math.max(0, headerEnd + 2));
   const statusCode = /^HTTP\/1\.[01] (\d{3}) /.exec(headers)?.[1];
-  const length = /\r\ncontent-length: (\d{1,9})\r\n/i.exec(headers)?.[1];
+  const contentLength = /\r\ncontent-length: (\d{1,9})\r\n/i.exec(headers)?.[1];
   const body = text.slice(headerEnd + 4);
-  const isComplete = Number(length) === Buffer.byteLength(body);
+  const isComplete = Number(contentLength) === Buffer.byteLength(body);
   if (statusCode === undefined || !isComplete || !/\r\nserver: zk-entrypoint\r\n/i.test(headers))
     return { kind: 'invalid' };
   const signatures = /\r\nzk-entrypoint-marks: ([0-9a-f,]{1,200})\r\n/i.exec(headers)?.[1] ?? '';
@@ -74,22 +80,22 @@ export function parseSupervisorResponse(text: string): SupervisorResponse {
 }
 
 /**
- * The settings for signing and verifying. They are omitted for the local supervisor, and by commands that
- * have no settings.
+ * The settings for signing /status responses and verifying their signatures. Callers leave them out when they
+ * query the supervisor in their own container, or when they have not loaded any settings.
  */
 export type PeerKeySettings = Partial<Pick<Settings, 'peerKey' | 'peerAuth'>>;
 
 /**
- * The result of verifying a signature: `right` is valid, `wrong` uses an unknown key, and `none` is unsigned.
- * Undefined if ZK_PEER_KEY is not set.
+ * The result of verifying the signature of a response. `right`: it is valid. `wrong`: it was made with an
+ * unknown key. `none`: the response is not signed. Undefined if ZK_PEER_KEY is not set.
  */
 type SignatureCheck = 'right' | 'wrong' | 'none' | undefined;
 
 export type StatusResult = Awaited<ReturnType<typeof fetchSignedStatus>>;
 
 /**
- * Requests /status. If ZK_PEER_KEY is set, the body is trusted only with a valid signature, unless
- * ZK_PEER_AUTH is `want`. Never rejects.
+ * Requests /status from a supervisor. Never rejects. If ZK_PEER_KEY is set, a response without a valid
+ * signature is discarded. With ZK_PEER_AUTH=want, such a response is used anyway.
  */
 export async function fetchSignedStatus(
   request: StatusRequestOptions,
@@ -104,7 +110,7 @@ export async function fetchSignedStatus(
       change: peerKey ? signWithPeerKeys(peerKey, nonce, RECONFIG_REQUEST_PAYLOAD) : '',
     }),
   });
-  // Older versions do not decode percent-encoded commas.
+  // Send commas unencoded, because older versions of zk-entrypoint do not decode %2C.
   const path = `/status?${query}`.replaceAll('%2C', ',');
   const response = await querySupervisor({ ...request, path });
   if (response.kind !== 'answer' || response.status !== 200)
@@ -120,8 +126,8 @@ export async function fetchVerboseStatus(request: StatusRequestOptions, settings
 }
 
 /**
- * Signs a nonce and a body with HMAC-SHA256 (RFC 2104). Returns one signature per key, separated by commas,
- * so that during a key rotation members with only the old or only the new key can verify it.
+ * Signs a nonce and a body with HMAC-SHA256 (RFC 2104). Returns one signature per key, separated by commas.
+ * During a key rotation, a member can then verify the response whether it has the old key or the new key.
  */
 export function signWithPeerKeys(keys: readonly string[], nonce: string, body: string): string {
   const { createHmac } = process.getBuiltinModule('node:crypto');
@@ -154,13 +160,13 @@ export function verifySignatures(
 ): SignatureCheck {
   if (response.signatures === '') return 'none';
   const { timingSafeEqual } = process.getBuiltinModule('node:crypto');
-  const [received = [], expected = []] = [
+  const [receivedSignatures = [], expectedSignatures = []] = [
     response.signatures,
     signWithPeerKeys(keys, response.nonce, response.body),
   ].map((signatures) => signatures.split(',').map((signature) => Buffer.from(signature)));
   const isExpected = (signature: Buffer) =>
-    expected.some(
+    expectedSignatures.some(
       (candidate) => candidate.length === signature.length && timingSafeEqual(candidate, signature),
     );
-  return received.some(isExpected) ? 'right' : 'wrong';
+  return receivedSignatures.some(isExpected) ? 'right' : 'wrong';
 }

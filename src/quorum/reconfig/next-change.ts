@@ -22,7 +22,9 @@ export interface ReconfigRequest {
 export interface ReconfigFailure {
   /** True if the caller should read the configuration again and retry. If the response was lost, the reconfig may have succeeded. */
   readonly isRetryable: boolean;
-  /** Completes a sentence that starts with "the server". */
+  /**
+   * What went wrong. Messages print this text after "the server", as in "the server rejected the reconfig".
+   */
   readonly message: string;
   /** True if too few of the new voters are synced with the leader. */
   readonly lacksQuorum?: boolean;
@@ -32,8 +34,8 @@ export type RemovalStep =
   | { readonly kind: 'change'; readonly change: ReconfigRequest }
   | { readonly kind: 'done' }
   /**
-   * The reason completes a sentence that starts with "the removal", such as `must wait: member 1 is the last
-   * voter`.
+   * No member can be removed now. Messages print `reason` after "the removal", as in "the removal must wait:
+   * member 1 is the last voter".
    */
   | { readonly kind: 'wait'; readonly reason: string };
 
@@ -46,20 +48,23 @@ export type RemovalStep =
  * succeed, and the others retry.
  */
 export function planPromotion(committed: CommittedConfiguration, self: Member): ReconfigRequest | undefined {
-  const current = committed.members.find(({ id }) => id === self.id);
-  if (current !== undefined && (current.role === self.role || current.role === 'participant'))
+  const committedEntry = committed.members.find(({ id }) => id === self.id);
+  if (
+    committedEntry !== undefined &&
+    (committedEntry.role === self.role || committedEntry.role === 'participant')
+  )
     return undefined;
   return buildReconfig([...committed.members.filter(({ id }) => id !== self.id), self], committed);
 }
 
 /**
- * Returns a reconfig that keeps the membership as it is. It is needed before a second member can join a
- * single server.
+ * Returns a reconfig that does not change the membership. Such a reconfig is needed before a second member
+ * can join a single server.
  *
  * The leader adds the second voter only if it counts that member as synced. A joining member starts as an
- * observer, and the leader does not count observers (Leader.isQuorumSynced). Committing a configuration
- * without the joining member turns it into a non-voting follower (QuorumPeer.updateLearnerType), which the
- * leader does count.
+ * observer, and the leader does not count observers (Leader.isQuorumSynced). When a configuration without the
+ * joining member is committed, that member becomes a non-voting follower (QuorumPeer.updateLearnerType). The
+ * leader then counts it.
  */
 export function buildNoOpReconfig(committed: CommittedConfiguration): ReconfigRequest {
   return buildReconfig(committed.members, committed);
@@ -81,17 +86,17 @@ export function planNextRemoval(
   peers: readonly QuorumPeer[],
   shouldStay: (id: number) => boolean,
 ): RemovalStep {
-  const leaving = committed.members.map(({ id }) => id).findLast((id) => !shouldStay(id));
-  if (leaving === undefined) return { kind: 'done' };
-  const remainingVoters = listConfigVoterIds(committed).filter((id) => id !== leaving);
+  const leavingId = committed.members.map(({ id }) => id).findLast((id) => !shouldStay(id));
+  if (leavingId === undefined) return { kind: 'done' };
+  const remainingVoters = listConfigVoterIds(committed).filter((id) => id !== leavingId);
   if (remainingVoters.length === 0)
-    return { kind: 'wait', reason: `must wait: member ${leaving} is the last voter` };
+    return { kind: 'wait', reason: `must wait: member ${leavingId} is the last voter` };
   const quorum = countQuorum(remainingVoters, peers);
   if (quorum.margin < 0) {
-    const reason = `must wait until more voters are synced (without member ${leaving}: ${formatQuorum(quorum)})`;
+    const reason = `must wait until more voters are synced (without member ${leavingId}: ${formatQuorum(quorum)})`;
     return { kind: 'wait', reason };
   }
-  const remainingMembers = committed.members.filter(({ id }) => id !== leaving);
+  const remainingMembers = committed.members.filter(({ id }) => id !== leavingId);
   return { kind: 'change', change: buildReconfig(remainingMembers, committed) };
 }
 
@@ -108,7 +113,7 @@ const ErrorCode = {
 
 /**
  * Messages for the codes with which a leader rejects a reconfig (PrepRequestProcessor,
- * LeaderZooKeeperServer). Each message completes a sentence that starts with "the server".
+ * LeaderZooKeeperServer). Each text is printed after the words "the server".
  */
 const REJECTION_MESSAGES: Readonly<Record<number, string>> = {
   [ErrorCode.unimplemented]:

@@ -20,13 +20,13 @@ export function remainsAfterScaling(
 }
 
 /**
- * Keeps all observers and the voters with the lowest ids. This is the fallback for host names without an
- * ordinal.
+ * Returns a predicate that accepts all observers and the `replicas` voters with the lowest ids. It decides
+ * which members remain after a scale-down if the host names have no StatefulSet ordinal.
  */
 function keepLowestIds(replicas: number, members: readonly Member[]): (id: number) => boolean {
   const voterIds = members.filter(({ role }) => role === 'participant').map(({ id }) => id);
-  const removed = new Set(voterIds.toSorted((a, b) => a - b).slice(replicas));
-  return (id) => !removed.has(id);
+  const removedIds = new Set(voterIds.toSorted((a, b) => a - b).slice(replicas));
+  return (id) => !removedIds.has(id);
 }
 
 /** A `zk-entrypoint scale` command that a member reports in its status. */
@@ -44,16 +44,19 @@ interface JoinInput {
   /** The members of the committed configuration. */
   readonly members: readonly Member[];
   readonly ordinalsStart: number;
-  /** The uptime of this container when the peers were queried. */
+  /** How long this container had been running when the peers were queried. */
   readonly upMs: number;
+  /** The last `scale` command of each member that reports one. */
   readonly scales: readonly ReportedScale[];
 }
 
 /**
- * Decides whether this member may join the ensemble. This prevents a pod that is about to be deleted from
- * adding itself as a voter. A pod that the scale command excludes must wait while that command runs
- * (`later`). Afterwards it must stay out (`no`) if it was already running when the command ended, even if it
- * had never joined. A pod that started later may join.
+ * Decides whether this member may join the ensemble, given the `scale` commands that its peers report. A pod
+ * that a scale-down is about to delete must not add itself as a voter.
+ * - `later`: a `scale` command that would remove this member is still running.
+ * - `no`: the latest `scale` command would remove this member, and ended after this container started. This
+ *   applies even if the member has never joined.
+ * - `yes`: all other cases, including a container that started after the command ended.
  */
 export function decideJoinAfterScaling({
   self,
@@ -68,8 +71,10 @@ export function decideJoinAfterScaling({
   if (scales.some((reported) => reported.scale.endedMsAgo === null && excludesThisMember(reported)))
     return 'later';
   const getAgeMs = ({ scale }: ReportedScale) => scale.endedMsAgo ?? 0;
-  const [latest] = scales.toSorted((a, b) => getAgeMs(a) - getAgeMs(b));
-  return latest !== undefined && getAgeMs(latest) < uptimeMs && excludesThisMember(latest) ? 'no' : 'yes';
+  const [latestScale] = scales.toSorted((a, b) => getAgeMs(a) - getAgeMs(b));
+  return latestScale !== undefined && getAgeMs(latestScale) < uptimeMs && excludesThisMember(latestScale)
+    ? 'no'
+    : 'yes';
 }
 
 /**

@@ -23,15 +23,16 @@ export function getEnsembleForStartMode(mode: StartMode, desired: Ensemble): Ens
   if (mode.kind === 'static-list') return mode.ensemble;
   const targetRole = desired.targetRole ?? desired.self.role;
   const { members } = mode.configuration;
-  const entry = members.find(({ id }) => id === desired.myid);
-  if (mode.kind === 'resume' && entry !== undefined) return { ...desired, targetRole, self: entry, members };
+  const committedEntry = members.find(({ id }) => id === desired.myid);
+  if (mode.kind === 'resume' && committedEntry !== undefined)
+    return { ...desired, targetRole, self: committedEntry, members };
   const self: Member = { ...desired.self, role: 'observer' };
-  const others = members.filter(({ id }) => id !== desired.myid);
+  const otherMembers = members.filter(({ id }) => id !== desired.myid);
   return {
     ...desired,
     targetRole,
     self,
-    members: [...others, self].toSorted((a, b) => a.id - b.id),
+    members: [...otherMembers, self].toSorted((a, b) => a.id - b.id),
   };
 }
 
@@ -46,6 +47,7 @@ export interface StartModeInput {
   readonly localConfig: CommittedConfiguration | undefined;
   /** True if this member's volume has never served clients. */
   readonly isFresh: boolean;
+  /** The newest epoch of the data on this member's volume. */
   readonly epoch: number;
   /**
    * All peers that were queried: those in the settings, those in the local configuration, and those
@@ -58,23 +60,24 @@ export type StartModeDecision =
   | Exclude<StartMode, { kind: 'static-list' }>
   | { readonly kind: 'wait'; readonly reason: WaitReason };
 
-/** Why a member must wait. The values are the keys of the message table at the end of this file. */
+/** Why a member must wait before it starts. `WAIT_MESSAGES` has the message for each reason. */
 type WaitReason = keyof typeof WAIT_MESSAGES;
 
 /**
  * Decides which configuration a member with ZK_MEMBERSHIP=dynamic starts with. The goal is to prevent a
- * second quorum with an outdated membership. It could form from the server list in the settings, or from
- * removed members that come back together.
+ * second quorum with an outdated membership. Such a quorum could form from the server list in the settings,
+ * or from removed members that come back together.
  *
- * 1. The member uses the newest known configuration: its local one, or one that a majority of that
- *    configuration's voters are serving with. The settings apply only if nothing was ever committed.
- * 2. A member that is in its local configuration starts even if its peers are unreachable, as in any restart.
- *    The election then brings it up to date (FastLeaderElection).
- * 3. A member that is not in the configuration joins without a vote, and only while a quorum is serving.
+ * 1. The member uses the newer of two configurations: the one on its volume, and the one that a quorum is
+ *    serving with. The settings apply only if no configuration was ever committed.
+ * 2. A member that is listed in the configuration on its volume starts even if its peers are unreachable. The
+ *    leader election then brings it up to date (FastLeaderElection).
+ * 3. A member that is not listed in the configuration joins without a vote, and only while a quorum is
+ *    serving.
  *
- * Rule 3 has one exception. If a member was killed, or its disk was full, before it stored the last reconfig,
- * a voter may be waiting for this member. This member then starts without a vote, so that the two servers can
- * exchange the newer configuration.
+ * Rule 3 has one exception. A crash or a full disk may have kept a member from storing the last reconfig, and
+ * a voter may then be waiting for this member. This member then starts without a vote, so that the two
+ * servers can exchange the newer configuration.
  */
 export function decideStartMode(input: StartModeInput): StartModeDecision {
   const { myid, peers } = input;
@@ -114,77 +117,79 @@ function isNeededByVoter(localConfig: CommittedConfiguration, { myid, peers }: S
 }
 
 /**
- * Returns the local configuration, with a newer version number if this member is its only voter and a peer
- * reports the same members at that version.
+ * Brings the version number of the local configuration up to date if this member is the only voter. A newer
+ * version is taken from a peer that reports exactly the same members, so the voters never change.
  *
- * The local version can be behind if the disk was full when ZooKeeper tried to store the newer one. The only
- * voter becomes leader without an election, so it would never learn the version, and would reject every
- * learner that has it (LearnerHandler). A peer's report never changes the voters. A version from an epoch
- * after the local data is ignored, because it would make every future reconfig look outdated.
+ * The local version can be behind if the disk was full when ZooKeeper tried to store the newer one. A sole
+ * voter becomes leader without an election, so it would never learn the newer version. It would then reject
+ * every learner that has that version (LearnerHandler).
+ *
+ * A version whose epoch is later than that of the local data is ignored. Adopting it would make every future
+ * reconfig look outdated.
  */
 function adoptNewerVersion(
   localConfig: CommittedConfiguration,
   { myid, epoch, peers }: StartModeInput,
 ): CommittedConfiguration {
   if (listConfigVoterIds(localConfig).some((id) => id !== myid)) return localConfig;
-  const lines = formatServerLines(localConfig).join();
+  const localServerLines = formatServerLines(localConfig).join();
   return peers
     .flatMap(({ committed }) => committed ?? [])
     .filter(
-      (reported) => formatServerLines(reported).join() === lines && reported.version >> 32n <= BigInt(epoch),
+      (reported) =>
+        formatServerLines(reported).join() === localServerLines && reported.version >> 32n <= BigInt(epoch),
     )
     .reduce((a, b) => (b.version > a.version ? b : a), localConfig);
 }
 
 /**
- * Returns the newest configuration that a majority of its own voters report to be serving with. One peer's
- * report is not enough, because it may be false.
+ * Returns the newest configuration that a quorum is serving with. A majority of the voters in that
+ * configuration must report it, because the report of a single peer may be false.
  */
 export function findServingConfig(peers: readonly Peer[]): CommittedConfiguration | undefined {
-  const serving = peers.filter(({ mode }) => isInQuorum(mode));
-  return serving
+  const servingPeers = peers.filter(({ mode }) => isInQuorum(mode));
+  return servingPeers
     .flatMap(({ committed }) => committed ?? [])
     .filter((configuration) => {
       const voters = listConfigVoterIds(configuration);
-      const reporters = serving.filter(
+      const confirmingVoters = servingPeers.filter(
         ({ member, committed }) =>
           committed && voters.includes(member.id) && isSameConfiguration(committed, configuration),
       );
-      return reporters.length >= quorumSize(voters.length);
+      return confirmingVoters.length >= quorumSize(voters.length);
     })
     .reduce<CommittedConfiguration | undefined>(pickNewerConfig, undefined);
 }
 
 /**
- * Decides whether to start with the server list from the settings, when no committed configuration is known
- * to be serving.
- *
- * A member with data from a static list starts with that list again. A member with an empty volume waits
- * until all peers respond, because it could otherwise bootstrap a second ensemble next to an unreachable one.
- * If a peer reports a committed configuration, the member waits for that quorum, unless the configuration has
- * the same members as the settings. That is the case while the members switch from a static list one at a
- * time.
+ * Decides whether to start with the server list from the settings. This applies if the volume has no
+ * committed configuration, and no quorum is serving with one.
+ * - A member that has data from a static server list starts with that list again.
+ * - A member with an empty volume waits until all peers respond. It could otherwise bootstrap a second
+ *   ensemble while the first is unreachable.
+ * - If a peer reports a committed configuration with other members than the settings, this member waits for a
+ *   quorum. A configuration with the same members is expected while the members switch from a static list one
+ *   at a time.
  */
-function decideInitialStart({
-  myid,
-  initialIds: desired,
-  isFresh,
-  peers,
-}: StartModeInput): StartModeDecision {
-  const hasOtherMembers = ({ committed }: Peer) =>
-    committed !== undefined && !hasExactMembers(committed, desired);
-  if (peers.some(hasOtherMembers)) return { kind: 'wait', reason: 'no-quorum' };
-  if (!desired.includes(myid)) return { kind: 'wait', reason: 'not-bootstrapped' };
+function decideInitialStart({ myid, initialIds, isFresh, peers }: StartModeInput): StartModeDecision {
+  const reportsDifferentMembers = ({ committed }: Peer) =>
+    committed !== undefined && !hasExactMembers(committed, initialIds);
+  if (peers.some(reportsDifferentMembers)) return { kind: 'wait', reason: 'no-quorum' };
+  if (!initialIds.includes(myid)) return { kind: 'wait', reason: 'not-bootstrapped' };
   return isFresh && peers.some(({ status }) => status === undefined)
     ? { kind: 'wait', reason: 'peer-unreachable' }
     : { kind: 'bootstrap' };
 }
 
-/** Creates the finding that explains why this member cannot start yet and which peers are unreachable. */
+/**
+ * Creates the log entry (finding) that explains why this member cannot start yet, and lists the unreachable
+ * peers.
+ */
 export function createMembershipWaitFinding(reason: WaitReason, peers: readonly Peer[]): Finding {
-  const unreachable = peers.filter((peer) => peer.status === undefined).map(describeMissingStatus);
+  const unreachableReasons = peers.filter((peer) => peer.status === undefined).map(describeMissingStatus);
   const { problem, remedy } = WAIT_MESSAGES[reason];
-  const fullProblem = unreachable.length === 0 ? problem : `${problem}: ${unreachable.join(', ')}`;
+  const fullProblem =
+    unreachableReasons.length === 0 ? problem : `${problem}: ${unreachableReasons.join(', ')}`;
   return createFinding('ZK-MEMBERSHIP-007', { subject: 'ZK_MEMBERSHIP', problem: fullProblem, remedy });
 }
 
@@ -200,13 +205,14 @@ const WAIT_MESSAGES = {
     remedy: 'start all initial members (ZK_REPLICAS or ZK_ENSEMBLE)',
   },
   'not-bootstrapped': {
-    problem: 'this member is not an initial member, and waits until those are serving so that it can join',
+    problem:
+      'this member is not an initial member, and waits until the initial members are serving so that it can join',
     remedy: 'start the initial members (ZK_REPLICAS or ZK_ENSEMBLE)',
   },
   'static-list': {
     problem:
       'this member waits to join until the other members have switched, one at a time, from their static server list to dynamic membership',
     remedy:
-      'run all other members with this zk-entrypoint version or later and ZK_MEMBERSHIP=dynamic, and if the rollout is stuck on this pod, delete the other pods one at a time',
+      'run all other members with this zk-entrypoint version or later and ZK_MEMBERSHIP=dynamic; if the rollout is stuck on this pod, delete the other pods one at a time',
   },
 };

@@ -22,15 +22,19 @@ export interface RestartInput {
 }
 
 /**
- * The next action of `kubectl zk restart`. After `wait`, the plugin polls until its timeout. After `blocked`,
- * it polls for a few seconds, which is enough for a leader election, and then gives up.
+ * The next action of `kubectl zk restart`. After `wait`, the kubectl plugin keeps asking for the next step
+ * until its timeout. After `blocked`, it asks again only for a few seconds, which is enough for a leader
+ * election, and then gives up.
  */
 export type RestartStep =
   | { readonly kind: 'restart'; readonly pod: string; readonly remaining: number; readonly message: string }
   | { readonly kind: 'wait' | 'blocked' | 'refuse' | 'done'; readonly message: string };
 
-/** A pod that a StatefulSet has or should have, with the status of its member. */
-interface Target {
+/**
+ * A pod to consider for the restart, with the status of its member. `pod` is undefined if the StatefulSet has
+ * not created it yet.
+ */
+interface RestartTarget {
   readonly name: string;
   readonly set: ListedStatefulSet;
   readonly pod: ListedPod | undefined;
@@ -45,71 +49,75 @@ interface Target {
  */
 export function planRestart(input: RestartInput): RestartStep {
   const allTargets = findTargets(input);
-  const refusal = validateSelection(input, allTargets);
-  if (refusal !== undefined) return { kind: 'refuse', message: refusal };
+  const selectionError = validateSelection(input, allTargets);
+  if (selectionError !== undefined) return { kind: 'refuse', message: selectionError };
   const unobservedTarget = allTargets.find(({ set }) => !set.isObserved);
   if (unobservedTarget !== undefined)
     return {
       kind: 'wait',
-      message: `the controller has not seen the last change of ${unobservedTarget.set.name}`,
+      message: `the StatefulSet controller has not seen the last change of ${unobservedTarget.set.name}`,
     };
 
   const { onlyPod, without, listing, voters, peers } = input;
   const targets = allTargets.filter(({ name }) => (onlyPod ?? name) === name && !without.includes(name));
-  const pending = sortForRestart(
+  const pendingTargets = sortForRestart(
     targets.filter((target) => needsRestart(target, input)),
     voters,
   );
-  const memberRefusal = pending.map((target) => explainRefusal(target, input)).find(Boolean);
+  const memberRefusal = pendingTargets.map((target) => explainRefusal(target, input)).find(Boolean);
   if (memberRefusal !== undefined) return { kind: 'refuse', message: memberRefusal };
 
-  const notRejoined = targets
-    .filter((target) => !pending.includes(target))
+  const podsNotRejoined = targets
+    .filter((target) => !pendingTargets.includes(target))
     .flatMap((target) => {
       const reason = explainNotRejoined(target, input);
       return reason === undefined ? [] : [{ name: target.name, message: `${target.name} ${reason}` }];
     });
-  const [next] = pending;
-  const createRestartStep = ({ name }: Target, message: string): RestartStep => ({
+  const [nextTarget] = pendingTargets;
+  const createRestartStep = ({ name }: RestartTarget, message: string): RestartStep => ({
     kind: 'restart',
     pod: name,
-    remaining: pending.length - 1,
+    remaining: pendingTargets.length - 1,
     message,
   });
 
-  // A pod that runs no ZooKeeper server can be restarted without a quorum check, because it does not vote. It
-  // normally still waits for the previously restarted pod to rejoin. If no member is serving, it does not
-  // wait, because the previous pod may be unable to rejoin without it.
-  const hasPreviousRejoined = !notRejoined.some(({ name }) => listing.deletedPodNames.includes(name));
-  if (next !== undefined && hasNoServer(next) && (hasPreviousRejoined || !peers.some(isPeerServing)))
-    return createRestartStep(next, describeRole(next, voters));
-  if (notRejoined[0] !== undefined) return { kind: 'wait', message: notRejoined[0].message };
-  if (next === undefined) return { kind: 'done', message: summarizeRestart(input) };
+  // A pod that runs no ZooKeeper server does not vote, so it can be restarted without a quorum check. Its
+  // restart normally still waits until the previously restarted pod has rejoined. That wait is skipped if no
+  // member is serving, because the previous pod may need this pod to form a quorum.
+  const hasPreviousRejoined = !podsNotRejoined.some(({ name }) => listing.deletedPodNames.includes(name));
+  if (
+    nextTarget !== undefined &&
+    hasNoServer(nextTarget) &&
+    (hasPreviousRejoined || !peers.some(isPeerServing))
+  )
+    return createRestartStep(nextTarget, describeRole(nextTarget, voters));
+  if (podsNotRejoined[0] !== undefined) return { kind: 'wait', message: podsNotRejoined[0].message };
+  if (nextTarget === undefined) return { kind: 'done', message: summarizeRestart(input) };
 
-  const role = describeRole(next, voters);
-  if (input.withoutQuorum) return createRestartStep(next, role);
-  const id = next.peer?.member.id;
+  const roleDescription = describeRole(nextTarget, voters);
+  if (input.withoutQuorum) return createRestartStep(nextTarget, roleDescription);
+  const id = nextTarget.peer?.member.id;
   if (id === undefined)
     return {
       kind: 'blocked',
-      message: `cannot tell which member ${next.name} is: it does not report its id; see kubectl logs ${next.name}`,
+      message: `cannot tell which member ${nextTarget.name} is: it does not report its id; see kubectl logs ${nextTarget.name}`,
     };
   if (voters.length === 1 && voters.includes(id))
-    return createRestartStep(next, 'the only voter; clients are not served until it is back');
+    return createRestartStep(nextTarget, 'the only voter; clients are not served until it is back');
   const quorum = countQuorumWithout(id, voters, peers);
-  if (quorum.margin >= 0) return createRestartStep(next, role);
+  if (quorum.margin >= 0) return createRestartStep(nextTarget, roleDescription);
   const remedy =
     quorum.unavailable.length === 0
-      ? 'this ensemble is too small to restart without an outage; add --without-quorum to accept one'
+      ? 'this ensemble is too small to restart without an outage; add --without-quorum to accept the outage'
       : 'bring the other members back first (kubectl zk status), or accept an outage with --without-quorum';
   return {
     kind: 'blocked',
-    message: `the ensemble would have no quorum without ${next.name} (${formatQuorum(quorum)}); ${remedy}`,
+    message: `the ensemble would have no quorum without ${nextTarget.name} (${formatQuorum(quorum)}); ${remedy}`,
   };
 }
 
 /** Returns the pods of the selected StatefulSets, and of the StatefulSets of their observers. */
-function findTargets({ listing, statefulSets, peers, foreignPods }: RestartInput): Target[] {
+function findTargets({ listing, statefulSets, peers, foreignPods }: RestartInput): RestartTarget[] {
   const targets = listing.statefulSets.flatMap((set) => {
     const pods = listing.pods.filter(({ statefulSet }) => statefulSet === set.name);
     return [...new Set([...set.podNames, ...pods.map(({ name }) => name)])].map((name) => ({
@@ -119,43 +127,44 @@ function findTargets({ listing, statefulSets, peers, foreignPods }: RestartInput
       peer: peers.find(({ member }) => member.host === name),
     }));
   });
-  // An observer that is down cannot report its role, and voters with a static server list do not list their
-  // observers. A pod therefore also counts as an observer if its StatefulSet has the name that the Helm chart
-  // uses for observers, or if this restart has already deleted the pod.
-  const isObserver = ({ name, set, peer }: Target) =>
+  // The reported role is not enough to recognize observers. An observer that is down reports nothing, and
+  // voters with a static server list do not list their observers. A pod therefore also counts as an observer
+  // if its StatefulSet is named `NAME-observer`, as in the Helm chart. So does a pod that this restart has
+  // already deleted.
+  const isObserver = ({ name, set, peer }: RestartTarget) =>
     !foreignPods.includes(name) &&
     (peer?.member.role === 'observer' ||
       listing.deletedPodNames.includes(name) ||
       statefulSets.some((voterSet) => set.name === `${voterSet}-observer`));
-  const observerSets = targets.filter(isObserver).map(({ set }) => set.name);
-  return targets.filter(({ set }) => [...statefulSets, ...observerSets].includes(set.name));
+  const observerSetNames = targets.filter(isObserver).map(({ set }) => set.name);
+  return targets.filter(({ set }) => [...statefulSets, ...observerSetNames].includes(set.name));
 }
 
 /**
  * Returns an error message if the selected pods cannot be restarted, for example because a name is unknown.
  */
-function validateSelection(input: RestartInput, targets: readonly Target[]): string | undefined {
+function validateSelection(input: RestartInput, targets: readonly RestartTarget[]): string | undefined {
   const { statefulSets, listing, without, onlyPod, foreignPods } = input;
   const unknownSet = statefulSets.find((name) => !listing.statefulSets.some((set) => set.name === name));
   if (unknownSet !== undefined) return `there is no StatefulSet ${unknownSet}`;
-  const names = targets.map(({ name }) => name);
-  const unknownPod = [...without, ...(onlyPod ? [onlyPod] : [])].find((name) => !names.includes(name));
-  if (unknownPod !== undefined) return `${unknownPod} is not a pod of this ensemble (${names.join(', ')})`;
-  const foreign = names.find((name) => foreignPods.includes(name) && !without.includes(name));
-  if (foreign !== undefined)
-    return `${foreign} belongs to another ensemble; name the StatefulSet to restart, or skip the pod with --without ${foreign}`;
-  const rolling = targets.find(
+  const podNames = targets.map(({ name }) => name);
+  const unknownPod = [...without, ...(onlyPod ? [onlyPod] : [])].find((name) => !podNames.includes(name));
+  if (unknownPod !== undefined) return `${unknownPod} is not a pod of this ensemble (${podNames.join(', ')})`;
+  const foreignPodName = podNames.find((name) => foreignPods.includes(name) && !without.includes(name));
+  if (foreignPodName !== undefined)
+    return `${foreignPodName} belongs to another ensemble; name the StatefulSet to restart, or skip the pod with --without ${foreignPodName}`;
+  const targetInRollingUpdate = targets.find(
     (target) => target.set.isObserved && target.set.isRollingUpdate && isOutdated(target),
   );
-  if (rolling === undefined) return undefined;
-  return `Kubernetes is rolling out an update of ${rolling.set.name} and deletes pods automatically; wait for kubectl rollout status statefulset/${rolling.set.name}, or set updateStrategy.type to OnDelete and run this command again`;
+  if (targetInRollingUpdate === undefined) return undefined;
+  return `Kubernetes is rolling out an update of ${targetInRollingUpdate.set.name} and deletes pods automatically; wait for kubectl rollout status statefulset/${targetInRollingUpdate.set.name}, or set updateStrategy.type to OnDelete and run this command again`;
 }
 
-function isOutdated({ name, set, pod }: Target): boolean {
+function isOutdated({ name, set, pod }: RestartTarget): boolean {
   return pod !== undefined && set.updatedPodNames.includes(name) && pod.revision !== set.updateRevision;
 }
 
-function needsRestart(target: Target, { listing, outdatedOnly }: RestartInput): boolean {
+function needsRestart(target: RestartTarget, { listing, outdatedOnly }: RestartInput): boolean {
   const { name, set, pod } = target;
   if (pod === undefined || pod.isTerminating || !set.podNames.includes(name)) return false;
   return listing.initialUids.has(pod.uid) && (!outdatedOnly || isOutdated(target));
@@ -165,27 +174,30 @@ function needsRestart(target: Target, { listing, outdatedOnly }: RestartInput): 
  * Sorts pods into restart order: pods that run no ZooKeeper server, other members that are down, observers,
  * followers, and finally the leader.
  */
-function sortForRestart(targets: readonly Target[], voters: readonly number[]): Target[] {
-  const rank = (target: Target) => {
+function sortForRestart(targets: readonly RestartTarget[], voters: readonly number[]): RestartTarget[] {
+  const getRestartRank = (target: RestartTarget) => {
     if (hasNoServer(target)) return 0;
-    if (explainDown(target, voters) !== undefined) return 1;
+    if (explainWhyDown(target, voters) !== undefined) return 1;
     return ['observer', 'follower', 'leader', 'standalone'].indexOf(target.peer?.mode ?? '') + 2;
   };
   // Pods of equal rank stay in ascending ordinal order, because with podManagementPolicy OrderedReady a pod
   // is recreated only after all lower ordinals are Ready.
-  return targets.toSorted((a, b) => rank(a) - rank(b));
+  return targets.toSorted((a, b) => getRestartRank(a) - getRestartRank(b));
 }
 
 /**
- * Checks whether the pod certainly runs no server. A pod that is merely unreachable from here may still vote.
+ * Checks whether it is certain that the pod runs no ZooKeeper server. Being unreachable is not enough,
+ * because an unreachable server may still vote.
  */
-function hasNoServer({ pod, peer }: Target): boolean {
+function hasNoServer({ pod, peer }: RestartTarget): boolean {
   if (peer?.mode !== undefined || peer?.isElecting) return false;
   return peer?.status === undefined ? pod?.notRunningReason !== '' : peer.status.waiting;
 }
 
-/** Explains why a member does not fill its role in the ensemble, or returns undefined if it does. */
-function explainDown({ pod, peer }: Target, voters: readonly number[]): string | undefined {
+/**
+ * Explains why a member is not working as a voter or observer. Returns undefined if the member is working.
+ */
+function explainWhyDown({ pod, peer }: RestartTarget, voters: readonly number[]): string | undefined {
   if (peer?.mode === undefined && pod?.notRunningReason) return `is not running (${pod.notRunningReason})`;
   if (peer === undefined) return 'does not answer';
   if (peer.mode === 'standalone' && voters.length === 1 && !peer.isStopping) return undefined;
@@ -194,11 +206,11 @@ function explainDown({ pod, peer }: Target, voters: readonly number[]): string |
 }
 
 /** Explains why a pod has not fully rejoined the ensemble yet, or returns undefined if it has. */
-function explainNotRejoined(target: Target, { voters, nowMs }: RestartInput): string | undefined {
+function explainNotRejoined(target: RestartTarget, { voters, nowMs }: RestartInput): string | undefined {
   const { name, set, pod } = target;
   if (pod === undefined) return 'has not been created yet';
   if (pod.isTerminating || !set.podNames.includes(name)) return 'is terminating';
-  const downReason = explainDown(target, voters);
+  const downReason = explainWhyDown(target, voters);
   if (downReason !== undefined) return downReason;
   if (pod.readySinceMs === undefined) return 'is not Ready';
   const isWithinMinReady = set.minReadyMs > 0 && nowMs - pod.readySinceMs < set.minReadyMs;
@@ -206,10 +218,10 @@ function explainNotRejoined(target: Target, { voters, nowMs }: RestartInput): st
 }
 
 /**
- * Explains why a member must not be restarted: it was removed or put on hold on purpose. Returns undefined
- * otherwise.
+ * Returns an error message if a member must not be restarted, because an operator has removed it or stopped
+ * it with the `hold` command. Returns undefined otherwise.
  */
-function explainRefusal({ name, peer }: Target, { voters, peers }: RestartInput): string | undefined {
+function explainRefusal({ name, peer }: RestartTarget, { voters, peers }: RestartInput): string | undefined {
   const skipAdvice = `skip it with --without ${name}`;
   if (peer?.status?.isRemoved)
     return `${name} was removed from the ensemble, and a restart would add it again; scale the StatefulSet down first, or ${skipAdvice}`;
@@ -221,13 +233,13 @@ function explainRefusal({ name, peer }: Target, { voters, peers }: RestartInput)
     : `the ensemble would have no quorum while another voter restarts (${formatQuorum(quorum)}); ${releaseAdvice}`;
 }
 
-function describeRole(target: Target, voters: readonly number[]): string {
-  const downReason = explainDown(target, voters);
+function describeRole(target: RestartTarget, voters: readonly number[]): string {
+  const downReason = explainWhyDown(target, voters);
   return downReason === undefined ? (target.peer?.mode ?? '') : `already down: it ${downReason}`;
 }
 
 function summarizeRestart({ listing: { deletedPodNames }, without }: RestartInput): string {
-  const skipped = without.length === 0 ? '' : `; skipped ${without.join(', ')}`;
-  if (deletedPodNames.length === 0) return `no pod needed a restart${skipped}`;
-  return `${pluralize(deletedPodNames.length, 'pod')} restarted and rejoined: ${deletedPodNames.join(', ')}${skipped}`;
+  const skippedNote = without.length === 0 ? '' : `; skipped ${without.join(', ')}`;
+  if (deletedPodNames.length === 0) return `no pod needed a restart${skippedNote}`;
+  return `${pluralize(deletedPodNames.length, 'pod')} restarted and rejoined: ${deletedPodNames.join(', ')}${skippedNote}`;
 }

@@ -4,13 +4,17 @@ export interface ListedStatefulSet {
   readonly serviceName: string;
   /** The names of the pods that the StatefulSet should have. */
   readonly podNames: readonly string[];
-  /** The pods that are meant to run `updateRevision`: all of them, unless a partition is set. */
+  /**
+   * The names of the pods that should run `updateRevision`. These are all pods, unless the update strategy
+   * sets a partition.
+   */
   readonly updatedPodNames: readonly string[];
   readonly updateRevision: string;
   readonly isRollingUpdate: boolean;
   readonly minReadyMs: number;
   /**
-   * False until the controller has observed the latest generation. Until then, `updateRevision` may be stale.
+   * True if the StatefulSet controller has processed the latest spec (observedGeneration equals generation).
+   * Until then, `updateRevision` may be outdated.
    */
   readonly isObserved: boolean;
 }
@@ -27,7 +31,10 @@ export interface ListedPod {
   readonly isTerminating: boolean;
   /** When the pod became Ready, in epoch milliseconds, or undefined if it is not Ready. */
   readonly readySinceMs: number | undefined;
-  /** Why a container is not running, such as `CrashLoopBackOff` or `Pending`; empty if all run. */
+  /**
+   * Why a container of the pod is not running, such as `CrashLoopBackOff` or `Pending`. Empty if all
+   * containers are running.
+   */
   readonly notRunningReason: string;
 }
 
@@ -41,13 +48,16 @@ export interface PodListing {
 }
 
 /**
- * Parses what bin/kubectl-zk sends: one record per line, with fields separated by `|`. The plugin and the image can have
- * different versions, so new fields go at the end, and unknown records are ignored. Returns undefined if the input is truncated.
+ * Parses the list of StatefulSets and pods that the bin/kubectl-zk plugin sends. It has one record per line,
+ * with fields separated by `|`. Returns undefined if the input is truncated.
+ *
+ * The plugin and the image can have different versions. Unknown records are therefore ignored, and new fields
+ * must be added at the end of a record.
  */
 export function parsePodListing(text: string): PodListing | undefined {
   const records = text.split('\n').map((line) => line.split('|'));
   const recordsOfKind = (kind: string) =>
-    records.filter(([first]) => first === kind).map((fields) => fields.slice(1));
+    records.filter(([recordKind]) => recordKind === kind).map((fields) => fields.slice(1));
   const valuesOfKind = (kind: string) =>
     recordsOfKind(kind).flatMap(([list = '']) => list.split(' ').filter(Boolean));
   if (recordsOfKind('end').length === 0) return undefined;
@@ -97,12 +107,12 @@ function parsePod(fields: readonly string[]): ListedPod {
     _app,
     phase = '',
     deletedAt = '',
-    ready,
+    readyStatus,
     uid = '',
     ip = '',
     revision = '',
     readySince = '',
-    reasons = '',
+    containerReasons = '',
   ] = fields;
   return {
     name,
@@ -112,7 +122,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     ip,
     revision,
     isTerminating: deletedAt !== '',
-    readySinceMs: ready === 'True' ? Date.parse(readySince) || 0 : undefined,
-    notRunningReason: reasons.trim() || (phase === 'Running' ? '' : phase),
+    readySinceMs: readyStatus === 'True' ? Date.parse(readySince) || 0 : undefined,
+    notRunningReason: containerReasons.trim() || (phase === 'Running' ? '' : phase),
   };
 }

@@ -4,14 +4,20 @@ import { chooseBootstrapVoters, sameVoters, type VoterSet } from '../voter-sets.
 import type { VoterChangeInput } from './static-list-change.ts';
 
 export interface BootstrapInput extends Pick<VoterChangeInput, 'myid' | 'voters' | 'peers'> {
-  /** The voters that this member last served with. The state file keeps them even if the data is lost. */
+  /**
+   * The server ids of the voters at the time this member last served clients. They come from the state file,
+   * so they are known even if ZooKeeper's data files are lost.
+   */
   readonly lastServedVoters: VoterSet;
   /**
    * True if ZooKeeper itself would not count this server's vote, because its data directory is completely
    * empty (db.autocreate, since 3.6). Such a member can start without waiting for a quorum.
    */
   readonly hasNoVote?: boolean;
-  /** True if a member took part in a restore. The ensemble then had data, even if no volume has any now. */
+  /**
+   * True if any member took part in a restore. This shows that the ensemble is not new, even if all volumes
+   * are empty now.
+   */
   readonly isRestoring?: boolean;
 }
 
@@ -23,16 +29,21 @@ export type BootstrapDecision =
   /** Do not start yet. `hasLostData` is true if the state file shows that this member had data before. */
   | { readonly kind: 'wait'; readonly hasLostData: boolean; readonly message: string };
 
-const NO_RESTORED_MEMBER =
-  'this member waits for restored data, but no member has any: put all members on hold and run zk-entrypoint restore with an archive in one of them';
+const NO_RESTORED_DATA_MESSAGE =
+  'this member waits for restored data, but no member has any: stop all members with zk-entrypoint hold, and run zk-entrypoint restore with an archive in one of them';
 
 /**
  * Decides whether a member without data may start. The goal is to prevent a majority of empty members from
- * electing a leader and erasing the data of the rest (Leader.waitForEpochAck; db.autocreate, ZOOKEEPER-261).
+ * electing a leader and erasing the data of the other members (Leader.waitForEpochAck; db.autocreate,
+ * ZOOKEEPER-261).
  *
- * The member joins if a quorum is serving. Otherwise it may vote only if every voter has responded, no volume
- * shows that it had data before, and the first quorum needs it. The result depends only on the volumes, not
- * on the startup order.
+ * If a quorum is serving, the member joins it. Otherwise the member may start and vote only if all of these
+ * hold:
+ * - Every voter has responded.
+ * - No volume shows that this member had data before.
+ * - The first quorum cannot form without this member.
+ *
+ * The result depends only on the contents of the volumes, not on the order in which the members start.
  */
 export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   const { myid, voters, peers, hasNoVote = false } = input;
@@ -44,44 +55,50 @@ export function decideBootstrap(input: BootstrapInput): BootstrapDecision {
   // any peer.
   const reportedVoters = peers.flatMap((peer) => peer.status?.known ?? []);
   const votersWithData = new Set([...input.lastServedVoters, ...reportedVoters]);
-  const unconfirmed = describeUnconfirmedVoters(input);
-  const allConfirmed = unconfirmed.length === 0;
+  const unconfirmedReasons = describeUnconfirmedVoters(input);
+  const areAllVotersConfirmed = unconfirmedReasons.length === 0;
   const hasLostData = input.lastServedVoters.includes(myid);
   const anyPeerHasData = peers.some((peer) => peer.status?.volume === 'data');
-  if (input.isRestoring && allConfirmed && !anyPeerHasData)
-    return { kind: 'wait', hasLostData, message: NO_RESTORED_MEMBER };
-  const bootstrapVoters = allConfirmed ? chooseBootstrapVoters(voters, votersWithData) : [];
+  if (input.isRestoring && areAllVotersConfirmed && !anyPeerHasData)
+    return { kind: 'wait', hasLostData, message: NO_RESTORED_DATA_MESSAGE };
+  const bootstrapVoters = areAllVotersConfirmed ? chooseBootstrapVoters(voters, votersWithData) : [];
   if (bootstrapVoters.includes(myid)) return { kind: 'create' };
-  if (hasNoVote && allConfirmed && !votersWithData.has(myid))
+  if (hasNoVote && areAllVotersConfirmed && !votersWithData.has(myid))
     return { kind: 'join', reason: 'the other members form the quorum' };
-  const hosts = peers
+  const bootstrapHosts = peers
     .filter(({ member }) => bootstrapVoters.includes(member.id))
     .map(({ member }) => member.host);
-  const state = hasLostData ? 'this member has lost its data' : 'this member has no data';
-  const message = `${state} and waits until ${describeWaitCondition(hosts, unconfirmed)}`;
+  const dataDescription = hasLostData ? 'this member has lost its data' : 'this member has no data';
+  const message = `${dataDescription} and waits until ${describeWaitCondition(bootstrapHosts, unconfirmedReasons)}`;
   return { kind: 'wait', hasLostData, message };
 }
 
-function describeWaitCondition(bootstrapHosts: readonly string[], unconfirmed: readonly string[]): string {
-  if (unconfirmed.length > 0)
-    return `a quorum is serving or all members have responded: ${unconfirmed.join(', ')}`;
+function describeWaitCondition(
+  bootstrapHosts: readonly string[],
+  unconfirmedReasons: readonly string[],
+): string {
+  if (unconfirmedReasons.length > 0)
+    return `a quorum is serving or all members have responded: ${unconfirmedReasons.join(', ')}`;
   if (bootstrapHosts.length === 0) return 'a quorum is serving';
   return `the ensemble is bootstrapped by ${bootstrapHosts.join(' and ')}`;
 }
 
 /**
- * Returns the host name of a voter that is serving in a quorum, if at least half of the voters (rounded up)
- * report a quorum. One peer is not enough: a false report could block the bootstrap forever, and before
- * ZooKeeper 3.6 it would let a member without data vote.
+ * Returns the host name of a voter that is serving in a quorum. Returns undefined unless at least half of the
+ * voters, rounded up, report a quorum.
+ *
+ * The report of a single peer is not trusted. If it were false, it could block the bootstrap forever. Before
+ * ZooKeeper 3.6, it would also let a member without data vote.
  */
 function findServingVoter({ voters, peers }: BootstrapInput): string | undefined {
-  const serving = peers.filter(({ member, mode }) => voters.includes(member.id) && isInQuorum(mode));
-  return serving.length >= Math.ceil(voters.length / 2) ? serving[0]?.member.host : undefined;
+  const servingVoters = peers.filter(({ member, mode }) => voters.includes(member.id) && isInQuorum(mode));
+  return servingVoters.length >= Math.ceil(voters.length / 2) ? servingVoters[0]?.member.host : undefined;
 }
 
 /**
- * Describes each voter that has not confirmed its state. That includes an empty voter with a different voter
- * set, because it would choose different members to bootstrap the ensemble.
+ * Returns a reason for each voter that blocks the bootstrap. A voter blocks it if it has not reported its
+ * status. An empty voter with a different voter list also blocks it, because that voter would choose
+ * different members to form the first quorum.
  */
 function describeUnconfirmedVoters({ myid, voters, peers }: BootstrapInput): string[] {
   return voters.flatMap((id) => {

@@ -17,13 +17,16 @@ export function describeSignatureProblem(signature: 'wrong' | 'none'): string {
 }
 
 /**
- * Warns about responses without a valid signature. They come from a member that does not have the key yet, or
- * from another program.
+ * Returns a warning for each peer whose response has no valid signature. Such a response comes from a member
+ * that does not have ZK_PEER_KEY yet, or from another program.
  */
-export function findSignatureProblems(peers: readonly Peer[], auth: 'want' | 'need' | undefined): Finding[] {
-  const consequence = auth === 'want' ? 'is trusted anyway because ZK_PEER_AUTH is want' : 'is ignored';
+export function findSignatureProblems(
+  peers: readonly Peer[],
+  peerAuth: 'want' | 'need' | undefined,
+): Finding[] {
+  const consequence = peerAuth === 'want' ? 'is trusted anyway because ZK_PEER_AUTH is want' : 'is ignored';
   const remedy =
-    'set the same ZK_PEER_KEY on all members (both keys during a rotation), or if they already have it, find out which program responds at this address';
+    'set the same ZK_PEER_KEY on all members (both keys during a rotation); if they already have it, find out which program responds at this address';
   return peers.flatMap(({ member, signature }) => {
     const problem = signature && `the peer ${describeSignatureProblem(signature)} and ${consequence}`;
     return problem === undefined
@@ -34,30 +37,32 @@ export function findSignatureProblems(peers: readonly Peer[], auth: 'want' | 'ne
 
 /**
  * Reports conflicts between the status of the peers and the status of this member. An unreachable peer is not
- * a finding.
+ * reported.
  *
- * Any program can respond at a stale address, so a single peer can cause only a warning. Startup is refused
- * only if a majority of the voters belong to another ensemble. With `hasWildcard`, each member lists itself
- * as 0.0.0.0 and reports its own host name instead, so those entries are not compared.
+ * A conflict with a single peer is only a warning, because any program can respond at a stale address.
+ * Startup is refused only if a majority of the voters belong to another ensemble.
+ *
+ * @param hasWildcardAddress True if each member lists itself as 0.0.0.0. Each member then reports its own
+ * host name for its entry, so those entries are not compared.
  */
 export function* findPeerConflicts(
   peers: readonly Peer[],
   self: MemberStatus,
-  hasWildcard = false,
+  hasWildcardAddress = false,
 ): Generator<Finding> {
   for (const { member, status } of peers)
     if (status !== undefined && status.instance !== self.instance)
-      yield* findConflicts(member.host, status, self, hasWildcard);
-  const isForeign = ({ status }: Peer) =>
+      yield* findConflicts(member.host, status, self, hasWildcardAddress);
+  const isInOtherEnsemble = ({ status }: Peer) =>
     status && isOtherEnsemble(getReportedEnsembleName(status), getReportedEnsembleName(self));
   const voterPeers = peers.filter(({ member }) => self.voters.includes(member.id));
-  const foreignHosts = voterPeers.filter(isForeign).map(({ member }) => member.host);
+  const otherEnsembleHosts = voterPeers.filter(isInOtherEnsemble).map(({ member }) => member.host);
   // If a majority of the voters belong to another ensemble, the server list or the domain is wrong. Joining
   // that ensemble would overwrite the data of this member.
-  if (foreignHosts.length >= quorumSize(self.voters.length))
+  if (otherEnsembleHosts.length >= quorumSize(self.voters.length))
     yield createFinding('ZK-PEER-010', {
-      subject: foreignHosts.join(', '),
-      problem: `${foreignHosts.length} of ${pluralize(self.voters.length, 'voter')} ${foreignHosts.length === 1 ? 'is a member' : 'are members'} of another ensemble, but this server belongs to ${formatReportedEnsemble(self)}`,
+      subject: otherEnsembleHosts.join(', '),
+      problem: `${otherEnsembleHosts.length} of ${pluralize(self.voters.length, 'voter')} ${otherEnsembleHosts.length === 1 ? 'is a member' : 'are members'} of another ensemble, but this server belongs to ${formatReportedEnsemble(self)}`,
       remedy: 'correct ZK_ENSEMBLE, ZK_DOMAIN or ZK_CLUSTER_NAME',
     });
 }
@@ -66,7 +71,7 @@ function* findConflicts(
   subject: string,
   status: MemberStatus,
   self: MemberStatus,
-  hasWildcard: boolean,
+  hasWildcardAddress: boolean,
 ): Generator<Finding> {
   if (isOtherEnsemble(getReportedEnsembleName(status), getReportedEnsembleName(self)))
     return yield createUnverifiedFinding('ZK-PEER-002', {
@@ -80,28 +85,28 @@ function* findConflicts(
       problem: `the peer has the same server id as this member (${status.id})`,
       remedy: 'assign a unique server id to each member',
     });
-  // With a committed configuration, a different server list only means that this member has not received a
-  // reconfig yet.
+  // Do not compare the server lists if either member has a committed dynamic configuration. A difference then
+  // only means that one of them has not received the latest reconfig yet.
   if (status.committed || self.committed) return;
   const bothHaveData = self.volume === 'data' && status.volume === 'data' && status.known.length > 0;
-  // This member has data, but the peer last served without it. It may be a removed member that came back with
-  // its old volume, and it would then vote with stale data.
+  // Warn if this member has data but was not a voter when the peer last served. This member may have been
+  // removed and have come back with its old volume. It would then vote with stale data.
   if (bothHaveData && self.voters.includes(self.id) && !status.known.includes(self.id))
     yield createUnverifiedFinding('ZK-PEER-007', {
       subject,
       problem: `the peer last served with the voters ${status.known.join(', ')}, which do not include this member, but this member has data`,
       remedy:
-        'wait if members are being added, or if a scale-down removed this member, stop it and empty its volume so that it syncs from the leader',
+        'if members are being added, wait; if a scale-down removed this member, stop it and empty its volume so that it syncs from the leader',
     });
   const isEntryOfEitherMember = (line: string) =>
     [self.id, status.id].some((id) => line.startsWith(`${id}=`));
   const normalizeServers = ({ servers }: MemberStatus) =>
     servers
-      .filter((line) => !(hasWildcard && isEntryOfEitherMember(line)))
+      .filter((line) => !(hasWildcardAddress && isEntryOfEitherMember(line)))
       .sort()
       .join();
-  const sameServers = normalizeServers(status) === normalizeServers(self);
-  if (!sameServers || !sameVoters(status.voters, self.voters))
+  const hasSameServers = normalizeServers(status) === normalizeServers(self);
+  if (!hasSameServers || !sameVoters(status.voters, self.voters))
     yield createUnverifiedFinding('ZK-PEER-003', {
       subject,
       problem: `the peer was started with ${escapeControlChars(status.servers.join(' '), MAX_SERVER_LIST_LENGTH) || 'no server list'}, but this server with ${self.servers.join(' ')}`,

@@ -31,7 +31,10 @@ export interface VoterChangeInput {
   readonly peers: readonly Peer[];
 }
 
-/** The finding explains why startup waits or is refused. */
+/**
+ * Whether this member may start with its configured voters. If it may not, `finding` is the message that
+ * explains why.
+ */
 export type VoterChangeDecision =
   | { readonly kind: 'start' }
   | { readonly kind: 'wait' | 'refuse'; readonly finding: Finding };
@@ -41,24 +44,28 @@ export type VoterChangeDecision =
  * a changed static server list is rolled out: each server counts votes by its own list (QuorumMaj,
  * FastLeaderElection), so two lists whose majorities do not overlap can elect two leaders.
  *
- * 1. Startup is refused if a quorum is already serving with another list, and that list and ours could each
- *    form a majority without a common member.
- * 2. Otherwise, an unchanged list may always start.
- * 3. A list that differs by one voter from an odd-sized list may start even if peers are unreachable, because
- *    the majorities of all such lists overlap.
- * 4. Any other change waits for all voters, because unreachable voters may form a majority of another list.
+ * 1. Startup is refused if a quorum is already serving with another list, and the majorities of the two lists
+ *    might not overlap.
+ * 2. Otherwise, a member whose list is unchanged may always start.
+ * 3. If one voter was added to or removed from an odd-sized list, the member may start even if peers are
+ *    unreachable. The majorities of all such lists overlap.
+ * 4. After any other change, the member waits until all voters respond. The unreachable voters might form a
+ *    majority of another list.
  */
 export function decideVoterChange(input: VoterChangeInput): VoterChangeDecision {
   const { myid, voters } = input;
   if (!voters.includes(myid)) return { kind: 'start' };
   const secondQuorumFinding = detectSecondQuorum(input);
   if (secondQuorumFinding !== undefined) return { kind: 'refuse', finding: secondQuorumFinding };
-  const otherSets = collectOtherVoterSets(input);
-  if (isVoterSetUnchanged(input) || isSafeWithoutResponses(input, otherSets)) return { kind: 'start' };
-  const reasons = [...describeMissingVoters(input, otherSets), ...describeConflictingPeers(input, otherSets)];
+  const otherVoterSets = collectOtherVoterSets(input);
+  if (isVoterSetUnchanged(input) || isSafeWithoutResponses(input, otherVoterSets)) return { kind: 'start' };
+  const reasons = [
+    ...describeMissingVoters(input, otherVoterSets),
+    ...describeConflictingPeers(input, otherVoterSets),
+  ];
   return reasons.length === 0
     ? { kind: 'start' }
-    : { kind: 'wait', finding: createWaitFinding(input, otherSets, reasons) };
+    : { kind: 'wait', finding: createWaitFinding(input, otherVoterSets, reasons) };
 }
 
 /**
@@ -86,19 +93,20 @@ function getRespondingVoters({ peers }: VoterChangeInput) {
 }
 
 /**
- * Returns a finding if a quorum is serving with a voter set whose majorities need not overlap ours.
+ * Returns an error if starting this member could cause split brain. That is the case if a quorum is serving
+ * with other voters, and its majority might not overlap a majority of the configured voters.
  *
- * A minority with false reports must not be able to lock out a member that has data. The other voter set is
- * therefore trusted only if a majority of our own voters report it, or if our own state file has it too. A
- * member without data has nothing to lose, so for it two reports are enough.
+ * False reports from a minority must not be able to block a member that has data. The other voter set is
+ * therefore trusted only if a majority of the configured voters report it, or if this member's state file
+ * records it. A member without data has nothing to lose, so two reports are enough in that case.
  */
 function detectSecondQuorum(input: VoterChangeInput): Finding | undefined {
   const { voters, lastStartVoters, lastServedVoters } = input;
   const hasNoData = lastStartVoters === undefined && lastServedVoters.length === 0;
   const requiredReports = hasNoData ? 2 : Math.max(2, quorumSize(voters.length));
-  const serving = getRespondingVoters(input).filter((peer) => peer.isServing);
-  for (const otherVoters of uniqueVoterSets(serving.map((peer) => peer.voters))) {
-    const reporters = serving.filter((peer) => sameVoters(peer.voters, otherVoters));
+  const servingVoters = getRespondingVoters(input).filter((peer) => peer.isServing);
+  for (const otherVoters of uniqueVoterSets(servingVoters.map((peer) => peer.voters))) {
+    const reporters = servingVoters.filter((peer) => sameVoters(peer.voters, otherVoters));
     const isCredible =
       reporters.length >= requiredReports ||
       getRecordedVoterSets(input).some((recorded) => sameVoters(recorded, otherVoters));
@@ -112,17 +120,17 @@ function detectSecondQuorum(input: VoterChangeInput): Finding | undefined {
   return undefined;
 }
 
-const SUBJECT = 'ZK_REPLICAS or ZK_ENSEMBLE';
+const SERVER_LIST_SETTINGS = 'ZK_REPLICAS or ZK_ENSEMBLE';
 
-/** Creates the finding for a member that could form a second quorum next to the one that is serving. */
+/** Creates the error for a member that could form a second quorum while another quorum is serving. */
 export function createSecondQuorumFinding(
   voters: VoterSet,
   otherVoters: VoterSet,
-  serving: readonly { readonly host: string }[],
+  servingVoters: readonly { readonly host: string }[],
 ): Finding {
-  const hosts = serving.map(({ host }) => host).join(', ');
+  const hosts = servingVoters.map(({ host }) => host).join(', ');
   return createFinding('ZK-PEER-008', {
-    subject: SUBJECT,
+    subject: SERVER_LIST_SETTINGS,
     problem: `the configured voters are ${formatVoterIds(voters)}, but a quorum (${hosts}) is serving with the voters ${formatVoterIds(otherVoters)}, so there could be two quorums`,
     remedy: describeSafeChange(otherVoters, voters),
   });
@@ -137,33 +145,33 @@ function getRecordedVoterSets({
 }
 
 /**
- * Checks whether a voter set can be ignored because it is a single server and this member has never served. A
- * standalone server accepts no followers, and `decideBootstrap` does not let new members form a quorum
- * without it, so no second quorum can form.
+ * Checks whether a voter set can be ignored because it has only one server and this member has never served.
+ * No second quorum can form in that case. A standalone server accepts no followers, and `decideBootstrap`
+ * does not let new members form a quorum without that server.
  */
-function isCoveredByBootstrapRule({ lastServedVoters }: VoterChangeInput, voterSet: VoterSet): boolean {
+function isIgnorableSingleServer({ lastServedVoters }: VoterChangeInput, voterSet: VoterSet): boolean {
   return lastServedVoters.length === 0 && voterSet.length === 1;
 }
 
 /** Returns the voter sets, other than the configured one, that this member has used or that a peer uses. */
 function collectOtherVoterSets(input: VoterChangeInput): VoterSet[] {
-  const others = getRespondingVoters(input).map(({ voters }) => voters);
-  return uniqueVoterSets([...getRecordedVoterSets(input), ...others]).filter(
-    (voterSet) => !sameVoters(voterSet, input.voters) && !isCoveredByBootstrapRule(input, voterSet),
+  const peerVoterSets = getRespondingVoters(input).map(({ voters }) => voters);
+  return uniqueVoterSets([...getRecordedVoterSets(input), ...peerVoterSets]).filter(
+    (voterSet) => !sameVoters(voterSet, input.voters) && !isIgnorableSingleServer(input, voterSet),
   );
 }
 
 /**
- * Checks whether the change is safe no matter which list the unreachable voters have. All lists that differ
- * by one voter from the same odd-sized list have overlapping majorities. That is not true for an even-sized
- * list.
+ * Checks whether the change of voters is safe no matter which list the unreachable voters have. All lists
+ * that differ by one voter from the same odd-sized list have overlapping majorities. That is not true for an
+ * even-sized list.
  *
- * Data without a state file is assumed to belong to the configured voters, so that a member that has just
- * been migrated to zk-entrypoint does not have to wait.
+ * If the volume has data but no state file, the voters are assumed to be unchanged. A member that has just
+ * been migrated to zk-entrypoint therefore does not have to wait.
  */
 function isSafeWithoutResponses(
   { voters, lastStartVoters, announcedVoterSets, lastServedVoters }: VoterChangeInput,
-  otherSets: readonly VoterSet[],
+  otherVoterSets: readonly VoterSet[],
 ): boolean {
   const isOneStepFromOddSet = (voterSet: VoterSet) =>
     voterSet.length % 2 === 1 && differByOneVoter(voterSet, voters);
@@ -171,53 +179,55 @@ function isSafeWithoutResponses(
   const isSmallChange =
     lastStartVoters === undefined ? lastServedVoters.length > 0 : isOneStepFromOddSet(lastStartVoters);
   if (announcedOnlyTheseVoters && isSmallChange)
-    return otherSets.every((voterSet) => majoritiesOverlap(voterSet, voters));
-  return otherSets.every(isOneStepFromOddSet);
+    return otherVoterSets.every((voterSet) => majoritiesOverlap(voterSet, voters));
+  return otherVoterSets.every(isOneStepFromOddSet);
 }
 
 /**
- * Describes each voter whose response is required but missing. All configured voters must respond. Removed
- * voters may be unreachable, as long as a majority of their voter set has responded.
+ * Returns a reason for each voter that must respond before this member starts, but has not. All configured
+ * voters must respond. A removed voter may stay unreachable if a majority of its old voter set has responded.
  */
-function describeMissingVoters(input: VoterChangeInput, otherSets: readonly VoterSet[]): string[] {
+function describeMissingVoters(input: VoterChangeInput, otherVoterSets: readonly VoterSet[]): string[] {
   const { myid, peers, voters, lastStartVoters, announcedVoterSets } = input;
   const findPeer = (id: number) => peers.find(({ member }) => member.id === id);
-  const findMissing = (voterSet: VoterSet) =>
+  const findUnresponsiveIds = (voterSet: VoterSet) =>
     voterSet.filter((id) => id !== myid && findPeer(id)?.status === undefined);
-  const setsWithoutMajority = otherSets.filter(
-    (voterSet) => voterSet.length - findMissing(voterSet).length < quorumSize(voterSet.length),
+  const setsWithoutMajority = otherVoterSets.filter(
+    (voterSet) => voterSet.length - findUnresponsiveIds(voterSet).length < quorumSize(voterSet.length),
   );
-  // In a rollback, this member returns to its previous voters after it reported a new voter set but never
-  // started with it. Only the voters in the reported sets can have acted on that report, so only they must
-  // respond.
+  // In a rollback, this member has reported a new voter set to its peers, but returns to its previous voters
+  // without having used the new set. Only the voters in the reported sets must respond then, because no other
+  // voter can have acted on the report.
   const isRollback = lastStartVoters !== undefined && sameVoters(lastStartVoters, voters);
   const requiredVoters = isRollback
     ? voters.filter((id) => announcedVoterSets.some((voterSet) => voterSet.includes(id)))
     : voters;
-  return [...new Set([requiredVoters, ...setsWithoutMajority].flatMap(findMissing))].map((id) => {
+  return [...new Set([requiredVoters, ...setsWithoutMajority].flatMap(findUnresponsiveIds))].map((id) => {
     const peer = findPeer(id);
     return peer === undefined ? `member ${id} was not queried` : describeMissingStatus(peer);
   });
 }
 
 /**
- * Describes each peer that still depends on a voter set whose majorities need not overlap ours. No member may
- * use such a set anymore, and all members with data must have last served with the same set. Otherwise some
- * of them may lack writes that others have acknowledged.
+ * Returns a reason for each peer that blocks a change between voter sets whose majorities might not overlap.
+ * Such a change has two requirements. No member may still use a conflicting voter set. All members with data
+ * must have last served with the same voters, because some of them could otherwise lack acknowledged writes.
  */
-function describeConflictingPeers(input: VoterChangeInput, otherSets: readonly VoterSet[]): string[] {
-  const responding = getRespondingVoters(input);
+function describeConflictingPeers(input: VoterChangeInput, otherVoterSets: readonly VoterSet[]): string[] {
+  const respondingVoters = getRespondingVoters(input);
   const mayNotOverlap = (voterSet: VoterSet) => !majoritiesOverlap(voterSet, input.voters);
-  const servedSets = uniqueVoterSets([
+  const lastServedVoterSets = uniqueVoterSets([
     input.lastServedVoters,
-    ...responding.map(({ known }) => known),
-  ]).filter((voterSet) => voterSet.length > 0 && !isCoveredByBootstrapRule(input, voterSet));
-  if (![...otherSets, ...servedSets].some(mayNotOverlap)) return [];
-  const conflicting = responding.filter(({ voters }) => mayNotOverlap(voters));
-  if (conflicting.length > 0)
-    return conflicting.map(({ host, voters }) => `${host} still has the voters ${formatVoterIds(voters)}`);
-  if (servedSets.length < 2) return [];
-  return responding
+    ...respondingVoters.map(({ known }) => known),
+  ]).filter((voterSet) => voterSet.length > 0 && !isIgnorableSingleServer(input, voterSet));
+  if (![...otherVoterSets, ...lastServedVoterSets].some(mayNotOverlap)) return [];
+  const conflictingPeers = respondingVoters.filter(({ voters }) => mayNotOverlap(voters));
+  if (conflictingPeers.length > 0)
+    return conflictingPeers.map(
+      ({ host, voters }) => `${host} still has the voters ${formatVoterIds(voters)}`,
+    );
+  if (lastServedVoterSets.length < 2) return [];
+  return respondingVoters
     .filter(({ known }) => known.length > 0)
     .map(
       ({ host, known }) =>
@@ -227,16 +237,17 @@ function describeConflictingPeers(input: VoterChangeInput, otherSets: readonly V
 
 function createWaitFinding(
   { voters }: VoterChangeInput,
-  otherSets: readonly VoterSet[],
+  otherVoterSets: readonly VoterSet[],
   reasons: readonly string[],
 ): Finding {
-  const from = otherSets.find((voterSet) => !majoritiesOverlap(voterSet, voters)) ?? otherSets[0] ?? [];
+  const previousVoters =
+    otherVoterSets.find((voterSet) => !majoritiesOverlap(voterSet, voters)) ?? otherVoterSets[0] ?? [];
   return createFinding('ZK-PEER-009', {
-    subject: SUBJECT,
-    problem: `the voters changed from ${formatVoterIds(from)} to ${formatVoterIds(voters)}, so this member waits until the old server list cannot form a second quorum: ${reasons.join(', and ')}`,
-    remedy: majoritiesOverlap(from, voters)
-      ? `start the unreachable members and finish the rollout of the voters ${formatVoterIds(from)} first, or roll this member back to that server list`
-      : describeSafeChange(from, voters),
+    subject: SERVER_LIST_SETTINGS,
+    problem: `the voters changed from ${formatVoterIds(previousVoters)} to ${formatVoterIds(voters)}, so this member waits until the old server list cannot form a second quorum: ${reasons.join(', and ')}`,
+    remedy: majoritiesOverlap(previousVoters, voters)
+      ? `start the unreachable members and finish the rollout of the voters ${formatVoterIds(previousVoters)} first, or roll this member back to that server list`
+      : describeSafeChange(previousVoters, voters),
   });
 }
 

@@ -17,11 +17,11 @@ import {
 } from '../../storage/state-file.ts';
 import { classifyVoterChange, formatVoterIds } from '../voter-sets.ts';
 
-/** The remedy for users who really want to start with the data of another ensemble. */
+/** The advice in error messages for users who do intend to use the data of another ensemble. */
 export const COPY_ENSEMBLE_REMEDY =
   'copy the data to this ensemble by running zk-entrypoint backup on this volume and restoring the archive on empty volumes with restore --of or ZK_RESTORE_FROM';
 
-/** The state file on a volume, and the member that is about to start on that volume. */
+/** The input for checking that a volume belongs to the member that is about to start on it. */
 export interface VolumeIdentityInput extends VolumeHistory {
   readonly path: string;
   readonly stateFileResult: StateFileReadResult;
@@ -38,16 +38,20 @@ export interface VolumeIdentityInput extends VolumeHistory {
    * host name.
    */
   readonly formerHost?: string | undefined;
-  /** False for a standalone server. */
+  /** True for a member of an ensemble, and false for a standalone server. */
   readonly hasPeers: boolean;
+  /** Checks the one-time tokens in ZK_CONSENT, with which an operator overrides an error. */
   readonly consents: ConsentChecker;
 }
 
 /**
  * Validates that the volume belongs to this member and this ensemble, and that the configured voters still
- * have its writes. This prevents a start on the wrong PVC, a scale-down that loses acknowledged writes, and a
- * standalone server that silently starts empty after it lost its data. The operator can override some of
- * these errors with a one-time token in ZK_CONSENT.
+ * have all acknowledged writes. This prevents three mistakes:
+ * - starting on the wrong PVC
+ * - a scale-down that loses acknowledged writes
+ * - a standalone server that silently starts empty after it has lost its data
+ *
+ * The operator can override some of these errors with a one-time token in ZK_CONSENT.
  */
 export function validateVolumeIdentity(input: VolumeIdentityInput): OverrideResult {
   const { path: subject, stateFileResult, voters, ensemble, consents } = input;
@@ -56,13 +60,14 @@ export function validateVolumeIdentity(input: VolumeIdentityInput): OverrideResu
     return { findings: [createFinding(fatalError.code, { subject, ...fatalError })], usedConsents: [] };
   const stateData = stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
   const lastServedVoters = findLastServedVoters(stateData, input, voters);
-  const change = input.isCommitted === true ? 'safe' : classifyVoterChange(voters, new Set(lastServedVoters));
+  const voterChangeSafety =
+    input.isCommitted === true ? 'safe' : classifyVoterChange(voters, new Set(lastServedVoters));
   const voterChangeText = `this volume last served with the voters ${formatVoterIds(lastServedVoters)}, but the configured voters are ${formatVoterIds(voters)}`;
   const overridableErrors: OverridableError[] = [];
-  const isForeignVolume = stateData !== undefined && isOtherEnsemble(stateData.ensemble, ensemble);
+  const belongsToOtherEnsemble = stateData !== undefined && isOtherEnsemble(stateData.ensemble, ensemble);
   // The operator cannot override this error with ZK_CONSENT, because the members would still connect to the
   // old host names in the committed configuration on the volume.
-  if (isForeignVolume && input.formerHost !== undefined) {
+  if (belongsToOtherEnsemble && input.formerHost !== undefined) {
     const problem = `the volume belongs to the ensemble ${formatEnsembleName(stateData.ensemble)}, whose configuration lists this member as ${input.formerHost}, but this server belongs to ${formatEnsembleName(ensemble)}`;
     return {
       findings: [
@@ -75,7 +80,7 @@ export function validateVolumeIdentity(input: VolumeIdentityInput): OverrideResu
       usedConsents: [],
     };
   }
-  if (isForeignVolume)
+  if (belongsToOtherEnsemble)
     overridableErrors.push({
       kind: 'other-ensemble',
       code: 'ZK-VOLUME-021',
@@ -83,9 +88,9 @@ export function validateVolumeIdentity(input: VolumeIdentityInput): OverrideResu
       problem: `the volume belongs to the ensemble ${formatEnsembleName(stateData.ensemble)}, but this server belongs to ${formatEnsembleName(ensemble)}`,
       remedy: `attach the right volume, or set ZK_CLUSTER_NAME to the name in the state file, or ${COPY_ENSEMBLE_REMEDY}`,
     });
-  // Changing ZK_REPLICAS from 3 to 1 by mistake would start a standalone server that may lack the latest
-  // writes.
-  if (change === 'unsafe')
+  // Refuse a change that removes too many voters at once. For example, changing ZK_REPLICAS from 3 to 1 by
+  // mistake would start a standalone server that may lack the latest writes.
+  if (voterChangeSafety === 'unsafe')
     overridableErrors.push({
       kind: 'shrink',
       code: 'ZK-VOLUME-025',
@@ -105,8 +110,8 @@ export function validateVolumeIdentity(input: VolumeIdentityInput): OverrideResu
       remedy: 'check ZK_DATA_DIR, ZK_DATA_LOG_DIR and the volume mounts, or restore the data from a backup',
     });
   const { findings, usedConsents } = applyConsents(overridableErrors, consents);
-  // An epoch above 0 shows that the data was written in quorum mode, although this server is standalone. That
-  // is only a warning, because some ZooKeeper images run a single server in quorum mode.
+  // Warn if a standalone server has data that was written in quorum mode, which an epoch above 0 shows. This
+  // is not an error, because some ZooKeeper images run a single server in quorum mode.
   if (stateData === undefined && input.epoch > 0 && !input.hasPeers && input.isCommitted !== true) {
     const standaloneWarning = createFinding('ZK-VOLUME-026', {
       subject,
@@ -116,10 +121,10 @@ export function validateVolumeIdentity(input: VolumeIdentityInput): OverrideResu
     });
     return { findings: [...findings, { ...standaloneWarning, exemptFromStrict: true }], usedConsents };
   }
-  if (change !== 'after-serving') return { findings, usedConsents };
+  if (voterChangeSafety !== 'after-serving') return { findings, usedConsents };
   const scaleDownWarning = createFinding('ZK-VOLUME-026', {
     subject,
-    problem: `${voterChangeText}, and a quorum of them may lack the latest writes`,
+    problem: `${voterChangeText}, and a quorum of the configured voters may lack the latest writes`,
     remedy: `run the members ${formatVoterIds(voters)} together with the old server list before you change it, as happens when a StatefulSet is scaled down`,
   });
   return { findings: [...findings, scaleDownWarning], usedConsents };

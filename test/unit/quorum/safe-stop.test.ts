@@ -34,7 +34,7 @@ function input(
     const [id, state = ''] = description.split(' ');
     return createPeer(Number(id), { voters }, STATES[state]);
   });
-  return { myid, isLeader, serves, voters, peers };
+  return { myid, isLeader, isServing: serves, voters, peers };
 }
 
 const FIVE = [1, 2, 3, 4, 5];
@@ -158,7 +158,7 @@ describe('the hold command, which stops a server for maintenance', () => {
             peers.push(createPeer(id, { voters: FIVE }, { ...STATES[states.get(id) ?? ''], mode }));
           }
           yield;
-          ({ kind } = decideHold({ myid, isLeader: myid === leader, serves: true, voters: FIVE, peers }));
+          ({ kind } = decideHold({ myid, isLeader: myid === leader, isServing: true, voters: FIVE, peers }));
           if (kind !== 'wait') states.set(myid, kind === 'hold' ? 'stops' : 'serves');
         }
       }
