@@ -9,71 +9,85 @@ export function readRecordedKeys(): Map<string, readonly string[]> {
   const lines = readFileSync(RECORDED_KEYS_FILE, 'utf8').trimEnd().split('\n');
   return new Map(
     lines.map((line) => {
-      const [name = '', releases = ''] = line.split(': ');
-      return [name, releases.split(' ')];
+      const [name = '', versionList = ''] = line.split(': ');
+      return [name, versionList.split(' ')];
     }),
   );
 }
 
 /**
- * Extracts the configuration keys that the jars of a ZooKeeper distribution read. The prefix `parsed` marks a key of
- * zoo.cfg (QuorumPeerConfig), `property` a system property `zookeeper.<name>`, and `bare` any other system property.
+ * Scans the jars of a ZooKeeper distribution for the configuration keys that ZooKeeper reads. Each key has a prefix:
+ * - `parsed` for a key of zoo.cfg (QuorumPeerConfig)
+ * - `property` for a system property named `zookeeper.<name>`
+ * - `bare` for any other system property
+ *
  * To record the keys of a version, run:
  *
  * node scripts/zookeeper-keys.ts /opt/zookeeper 3.9.6
  */
-export function extractConfigKeys(home: string): string[] {
-  return [...new Set(readDistributionClasses(home).flatMap(extractClassKeys))].sort();
+export function extractConfigKeys(zkHome: string): string[] {
+  return [...new Set(readDistributionClasses(zkHome).flatMap(extractClassKeys))].sort();
 }
 
 /** Returns the string constants of the matching ZooKeeper classes, such as the names of an enum. */
-export function extractClassStrings(home: string, className: RegExp): readonly string[] {
-  return readDistributionClasses(home)
-    .filter(({ name }) => className.test(name))
-    .flatMap(({ code }) => parseConstantPool(code).strings);
+export function extractClassStrings(zkHome: string, classNamePattern: RegExp): readonly string[] {
+  return readDistributionClasses(zkHome)
+    .filter(({ name }) => classNamePattern.test(name))
+    .flatMap(({ bytecode }) => parseConstantPool(bytecode).strings);
 }
 
-function readDistributionClasses(home: string): ClassFile[] {
-  const jars = readdirSync(join(home, 'lib')).filter((name) => /^zookeeper(-jute)?-\d[^/]*\.jar$/.test(name));
-  return jars.flatMap((name) => readJarClasses(readFileSync(join(home, 'lib', name))));
+function readDistributionClasses(zkHome: string): ClassFile[] {
+  const jars = readdirSync(join(zkHome, 'lib')).filter((name) =>
+    /^zookeeper(-jute)?-\d[^/]*\.jar$/.test(name),
+  );
+  return jars.flatMap((name) => readJarClasses(readFileSync(join(zkHome, 'lib', name))));
 }
 
 interface ClassFile {
   readonly name: string;
-  readonly code: Buffer;
+  readonly bytecode: Buffer;
 }
 
 /** Reads the classes of a jar through its central directory (PKWARE's APPNOTE, 4.3.12). */
 function readJarClasses(zip: Buffer): ClassFile[] {
-  const end = zip.lastIndexOf('PK\x05\x06');
+  const endRecordOffset = zip.lastIndexOf('PK\x05\x06');
   const classes: ClassFile[] = [];
-  let position = zip.readUInt32LE(end + 16);
-  for (let remaining = zip.readUInt16LE(end + 10); remaining > 0; remaining--) {
+  let position = zip.readUInt32LE(endRecordOffset + 16);
+  for (
+    let remainingEntries = zip.readUInt16LE(endRecordOffset + 10);
+    remainingEntries > 0;
+    remainingEntries--
+  ) {
     const [nameBytes, extraBytes, commentBytes] = [28, 30, 32].map((offset) =>
       zip.readUInt16LE(position + offset),
     ) as [number, number, number];
     const name = zip.toString('latin1', position + 46, position + 46 + nameBytes);
-    if (name.endsWith('.class')) classes.push({ name: name.slice(0, -6), code: readZipEntry(zip, position) });
+    if (name.endsWith('.class'))
+      classes.push({ name: name.slice(0, -6), bytecode: readZipEntry(zip, position) });
     position += 46 + nameBytes + extraBytes + commentBytes;
   }
   return classes;
 }
 
 function readZipEntry(zip: Buffer, position: number): Buffer {
-  const header = zip.readUInt32LE(position + 42);
-  const from = header + 30 + zip.readUInt16LE(header + 26) + zip.readUInt16LE(header + 28);
-  const bytes = zip.subarray(from, from + zip.readUInt32LE(position + 20));
-  return zip.readUInt16LE(position + 10) === 8 ? inflateRawSync(bytes) : bytes;
+  const localHeaderOffset = zip.readUInt32LE(position + 42);
+  const dataOffset =
+    localHeaderOffset +
+    30 +
+    zip.readUInt16LE(localHeaderOffset + 26) +
+    zip.readUInt16LE(localHeaderOffset + 28);
+  const storedBytes = zip.subarray(dataOffset, dataOffset + zip.readUInt32LE(position + 20));
+  return zip.readUInt16LE(position + 10) === 8 ? inflateRawSync(storedBytes) : storedBytes;
 }
 
 /**
  * Parses the string literals and names in the constant pool of a class (The Java Virtual Machine Specification, 4.4).
  */
-function parseConstantPool(code: Buffer): {
+function parseConstantPool(classBytes: Buffer): {
   readonly strings: readonly string[];
   readonly names: ReadonlySet<string>;
 } {
-  const texts = new Map<number, string>();
+  const utf8TextsByIndex = new Map<number, string>();
   const stringIndexes: number[] = [];
   const ENTRY_BYTES_BY_TAG: Readonly<Record<number, number>> = {
     7: 3,
@@ -86,60 +100,68 @@ function parseConstantPool(code: Buffer): {
     6: 9,
   };
   let position = 10;
-  for (let index = 1; index < code.readUInt16BE(8); index++) {
-    const tag = code.readUInt8(position);
-    if (tag === 1)
-      texts.set(index, code.toString('utf8', position + 3, position + 3 + code.readUInt16BE(position + 1)));
-    if (tag === 8) stringIndexes.push(code.readUInt16BE(position + 1));
-    position += tag === 1 ? 3 + code.readUInt16BE(position + 1) : (ENTRY_BYTES_BY_TAG[tag] ?? 5);
+  for (let index = 1; index < classBytes.readUInt16BE(8); index++) {
+    const entryTag = classBytes.readUInt8(position);
+    if (entryTag === 1)
+      utf8TextsByIndex.set(
+        index,
+        classBytes.toString('utf8', position + 3, position + 3 + classBytes.readUInt16BE(position + 1)),
+      );
+    if (entryTag === 8) stringIndexes.push(classBytes.readUInt16BE(position + 1));
+    position +=
+      entryTag === 1 ? 3 + classBytes.readUInt16BE(position + 1) : (ENTRY_BYTES_BY_TAG[entryTag] ?? 5);
     // A long or double occupies two entries of the constant pool.
-    if (tag === 5 || tag === 6) index++;
+    if (entryTag === 5 || entryTag === 6) index++;
   }
   return {
-    strings: stringIndexes.flatMap((poolIndex) => texts.get(poolIndex) ?? []),
-    names: new Set(texts.values()),
+    strings: stringIndexes.flatMap((poolIndex) => utf8TextsByIndex.get(poolIndex) ?? []),
+    names: new Set(utf8TextsByIndex.values()),
   };
 }
 
-const GETTERS = ['getProperty', 'getInteger', 'getLong', 'getBoolean'];
+const PROPERTY_GETTER_NAMES = ['getProperty', 'getInteger', 'getLong', 'getBoolean'];
 /** Matches the system properties of Java itself, which are not ZooKeeper settings. */
-const JAVA_PROPERTY = /^(java|javax|jdk|sun|com|org|os|user|line|host|path|file)\./;
+const JAVA_PROPERTY_PATTERN = /^(java|javax|jdk|sun|com|org|os|user|line|host|path|file)\./;
 
-function extractClassKeys({ name, code }: ClassFile): string[] {
-  const { strings, names } = parseConstantPool(code);
-  const readsProperties = GETTERS.some((getter) => names.has(getter));
+function extractClassKeys({ name, bytecode }: ClassFile): string[] {
+  const { strings, names } = parseConstantPool(bytecode);
+  const readsSystemProperties = PROPERTY_GETTER_NAMES.some((getter) => names.has(getter));
   return strings.flatMap((text) => {
     if (/^zookeeper\.[\w.-]*\w$/.test(text)) return `property ${text.slice('zookeeper.'.length)}`;
     if (/\/QuorumPeerConfig$/.test(name)) return /^[a-z][\w.-]*\w$/.test(text) ? `parsed ${text}` : [];
     if (/\/(Quorum|Client)?X509Util$/.test(name)) return expandTlsKeys(name, text);
-    return readsProperties && /^[a-z]+(\.[\w-]+)+$/.test(text) && !JAVA_PROPERTY.test(text)
+    return readsSystemProperties && /^[a-z]+(\.[\w-]+)+$/.test(text) && !JAVA_PROPERTY_PATTERN.test(text)
       ? `bare ${text}`
       : [];
   });
 }
 
-/** Adds the prefixes `ssl.` and `ssl.quorum.` as X509Util does. The keys of ClientX509Util have no quorum variant. */
+/**
+ * Expands a string constant of ZooKeeper's X509Util into the system properties `ssl.<text>` and
+ * `ssl.quorum.<text>`. The constants of ClientX509Util have only the `ssl.` form.
+ */
 function expandTlsKeys(name: string, text: string): string[] {
-  if (!/^[a-z]\w*(\.[a-z]\w*)*$/i.test(text) || JAVA_PROPERTY.test(text) || !/^[a-z]/.test(text)) return [];
-  const both = [`property ssl.${text}`, `property ssl.quorum.${text}`];
-  return name.endsWith('ClientX509Util') ? both.slice(0, 1) : both;
+  if (!/^[a-z]\w*(\.[a-z]\w*)*$/i.test(text) || JAVA_PROPERTY_PATTERN.test(text) || !/^[a-z]/.test(text))
+    return [];
+  const clientAndQuorumKeys = [`property ssl.${text}`, `property ssl.quorum.${text}`];
+  return name.endsWith('ClientX509Util') ? clientAndQuorumKeys.slice(0, 1) : clientAndQuorumKeys;
 }
 
-function recordVersion(home: string, release: string): void {
-  const recorded = readRecordedKeys();
-  const keys = extractConfigKeys(home);
-  const lines = [...new Set([...recorded.keys(), ...keys])].sort().flatMap((name) => {
-    const others = (recorded.get(name) ?? []).filter((other) => other !== release);
-    const releases = keys.includes(name) ? [...others, release] : others;
-    return releases.length === 0 ? [] : `${name}: ${releases.join(' ')}\n`;
+function recordVersion(zkHome: string, release: string): void {
+  const recordedKeys = readRecordedKeys();
+  const extractedKeys = extractConfigKeys(zkHome);
+  const lines = [...new Set([...recordedKeys.keys(), ...extractedKeys])].sort().flatMap((name) => {
+    const otherVersions = (recordedKeys.get(name) ?? []).filter((other) => other !== release);
+    const versions = extractedKeys.includes(name) ? [...otherVersions, release] : otherVersions;
+    return versions.length === 0 ? [] : `${name}: ${versions.join(' ')}\n`;
   });
   writeFileSync(RECORDED_KEYS_FILE, lines.join(''));
 }
 
 if (import.meta.main) {
-  const [home, release] = process.argv.slice(2);
-  if (home === undefined || release === undefined) {
+  const [zkHome, release] = process.argv.slice(2);
+  if (zkHome === undefined || release === undefined) {
     console.error('usage: node scripts/zookeeper-keys.ts ZK_HOME RELEASE');
     process.exitCode = 64;
-  } else recordVersion(home, release);
+  } else recordVersion(zkHome, release);
 }

@@ -1,32 +1,34 @@
-const SOURCE = 'image/monitoring/zookeeper-rules.yaml';
-const HEADER = `# Written by npm run docs from ${SOURCE}; docs/runbook.md says what to do.`;
+const RULES_SOURCE_PATH = 'image/monitoring/zookeeper-rules.yaml';
+const GENERATED_FILE_HEADER = `# Written by npm run docs from ${RULES_SOURCE_PATH}; docs/runbook.md says what to do.`;
 
 /**
- * Generates the copies of the alert rules, by path: a PrometheusRule for the Prometheus operator, and a file for the
- * chart, which replaces MEMBERS with the selector of its release.
+ * Generates the two files that are derived from the alert rules, keyed by path. One is a PrometheusRule for
+ * the Prometheus operator. The other is for the Helm chart, which replaces the placeholder MEMBERS with the
+ * label selector of the release.
  */
-export function generateRuleCopies(rules: string): Readonly<Record<string, string>> {
-  const groups = rules.slice(rules.indexOf('groups:\n'));
-  const alerts = groups.slice(groups.indexOf('      - alert:')).replaceAll(/^ {6}/gm, '');
+export function generateRuleCopies(rulesYaml: string): Readonly<Record<string, string>> {
+  const groupsYaml = rulesYaml.slice(rulesYaml.indexOf('groups:\n'));
+  const alertsYaml = groupsYaml.slice(groupsYaml.indexOf('      - alert:')).replaceAll(/^ {6}/gm, '');
   return {
     'image/monitoring/prometheus-rule.yaml': [
-      HEADER,
+      GENERATED_FILE_HEADER,
       'apiVersion: monitoring.coreos.com/v1',
       'kind: PrometheusRule',
       'metadata:',
       '  name: zookeeper',
       'spec:',
-      groups.replaceAll(/^(?=.)/gm, '  '),
+      groupsYaml.replaceAll(/^(?=.)/gm, '  '),
     ].join('\n'),
-    'chart/files/alerts.yaml': `${HEADER}\n${addMembersPlaceholder(alerts)}`,
+    'chart/files/alerts.yaml': `${GENERATED_FILE_HEADER}\n${addMembersPlaceholder(alertsYaml)}`,
   };
 }
 
 /**
- * Adds the MEMBERS placeholder to each selector. This relies on every selector having braces, even if they are empty.
+ * Adds the placeholder MEMBERS to each PromQL label selector. Every metric in the rules must therefore have
+ * braces, even empty ones.
  */
-function addMembersPlaceholder(rules: string): string {
-  return rules
+function addMembersPlaceholder(rulesYaml: string): string {
+  return rulesYaml
     .replaceAll('{job="zookeeper"}', '{}')
     .replaceAll('"}', '",MEMBERS}')
     .replaceAll('{}', '{MEMBERS}');

@@ -14,7 +14,8 @@ export interface ChartValue {
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-interface Line {
+/** A line of values.yaml that defines a key, with the comment lines above it. */
+interface KeyLine {
   readonly section: string;
   readonly comment: readonly string[];
   readonly path: string;
@@ -23,10 +24,13 @@ interface Line {
 /** Parses the values in values.yaml, in file order. Throws if a value has no description. */
 export function parseChartValues(text: string): ChartValue[] {
   const defaults: unknown = parse(text);
-  const lines = parseKeyLines(text);
-  const declaredSchemas = parseSchemas(lines);
-  const withSchema = lines.map((line, index) => ({ ...line, schema: declaredSchemas[index] as JsonSchema }));
-  const leaves = withSchema.filter(({ path, schema }) => isLeaf(getValueAt(defaults, path), schema));
+  const keyLines = parseKeyLines(text);
+  const declaredSchemas = parseSchemas(keyLines);
+  const linesWithSchema = keyLines.map((line, index) => ({
+    ...line,
+    schema: declaredSchemas[index] as JsonSchema,
+  }));
+  const leaves = linesWithSchema.filter(({ path, schema }) => isLeaf(getValueAt(defaults, path), schema));
   // Skip keys that are nested inside a single value, such as the keys of `resources`. They are not chart
   // values of their own.
   const outermostLeaves = leaves.filter(
@@ -34,7 +38,7 @@ export function parseChartValues(text: string): ChartValue[] {
   );
   return outermostLeaves.map(({ path, section, comment, schema }) => {
     const defaultValue = getValueAt(defaults, path);
-    const description = comment.filter((line) => !line.startsWith(SCHEMA_PREFIX)).join(' ');
+    const description = comment.filter((line) => !line.startsWith(SCHEMA_COMMENT_PREFIX)).join(' ');
     if (description === '') throw new Error(`${path} has no description above it in values.yaml`);
     return {
       path,
@@ -46,49 +50,59 @@ export function parseChartValues(text: string): ChartValue[] {
   });
 }
 
-const SCHEMA_PREFIX = 'schema:';
+const SCHEMA_COMMENT_PREFIX = 'schema:';
 
 /** Returns each key with the comments directly above it. Keys inside lists and flow mappings are ignored. */
-function parseKeyLines(text: string): Line[] {
-  const found: Line[] = [];
+function parseKeyLines(text: string): KeyLine[] {
+  const keyLines: KeyLine[] = [];
   const parents: { indent: number; key: string }[] = [];
   let section = '';
   let comment: string[] = [];
   for (const line of text.split('\n')) {
     const [, heading] = /^## (.+)$/.exec(line) ?? [];
-    const [, remark] = /^\s*# (.+)$/.exec(line) ?? [];
+    const [, commentText] = /^\s*# (.+)$/.exec(line) ?? [];
     const [, indent = '', key] = /^( *)([A-Za-z]\w*):/.exec(line) ?? [];
     if (heading !== undefined) section = heading;
-    else if (remark !== undefined) comment.push(remark);
+    else if (commentText !== undefined) comment.push(commentText);
     else {
       if (key !== undefined) {
         while ((parents.at(-1)?.indent ?? -1) >= indent.length) parents.pop();
         parents.push({ indent: indent.length, key });
-        found.push({ section, comment, path: parents.map((parent) => parent.key).join('.') });
+        keyLines.push({ section, comment, path: parents.map((parent) => parent.key).join('.') });
       }
       comment = [];
     }
   }
-  return found;
+  return keyLines;
 }
 
-/** Parses all schemas as one YAML document, so that they can share anchors (`&probe`, `*probe`). */
-function parseSchemas(lines: readonly Line[]): JsonSchema[] {
-  const texts = lines.map(({ comment }) => comment.find((line) => line.startsWith(SCHEMA_PREFIX)));
-  const list = texts.map((text) => `- ${text?.slice(SCHEMA_PREFIX.length) ?? '{}'}`);
-  return parse(list.join('\n')) as JsonSchema[];
+/**
+ * Parses the `# schema:` comment of each key. The comments are joined into one YAML document, so that they
+ * can share anchors (`&probe`, `*probe`).
+ */
+function parseSchemas(keyLines: readonly KeyLine[]): JsonSchema[] {
+  const schemaComments = keyLines.map(({ comment }) =>
+    comment.find((line) => line.startsWith(SCHEMA_COMMENT_PREFIX)),
+  );
+  const yamlListItems = schemaComments.map(
+    (text) => `- ${text?.slice(SCHEMA_COMMENT_PREFIX.length) ?? '{}'}`,
+  );
+  return parse(yamlListItems.join('\n')) as JsonSchema[];
 }
 
 function getValueAt(tree: unknown, path: string): unknown {
   return path
     .split('.')
-    .reduce<unknown>((at, key) => (at as Record<string, unknown> | undefined)?.[key], tree);
+    .reduce<unknown>((parent, key) => (parent as Record<string, unknown> | undefined)?.[key], tree);
 }
 
 const isMapping = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Checks whether a node is a single value. A mapping counts as one only if its schema declares that. */
+/**
+ * Checks whether a key in values.yaml is one chart value, and not a group of values. A mapping is one value
+ * only if its schema declares the type `object`.
+ */
 function isLeaf(value: unknown, schema: JsonSchema): boolean {
   return !isMapping(value) || [schema['type']].flat().includes('object');
 }
@@ -99,25 +113,35 @@ function inferType(defaultValue: unknown, schema: JsonSchema): JsonSchema {
   return { type: typeof defaultValue === 'number' ? 'integer' : typeof defaultValue };
 }
 
-interface Node {
+interface ObjectSchema {
   readonly type: 'object';
   readonly additionalProperties: false;
-  readonly properties: Record<string, Node | JsonSchema>;
+  readonly properties: Record<string, ObjectSchema | JsonSchema>;
 }
 
-const node = (): Node => ({ type: 'object', additionalProperties: false, properties: {} });
+const createObjectSchema = (): ObjectSchema => ({
+  type: 'object',
+  additionalProperties: false,
+  properties: {},
+});
 
-/** A value of another chart, and its equivalent in this chart (chart/files/other-names.yaml). */
+/**
+ * A value that another ZooKeeper Helm chart has, and what to set in this chart instead
+ * (chart/files/other-names.yaml).
+ */
 export interface OtherName {
   readonly path: string;
   /**
-   * If the value is a mapping, the one key in it that the chart checks. The other keys of the mapping depend
-   * on that key.
+   * If the value is a mapping, the only key in the mapping that this chart checks. The mapping's other keys
+   * depend on the checked key.
    */
   readonly key?: string;
-  /** The other chart's default, which is accepted because it has no effect. `any` accepts every value. */
+  /**
+   * The default in the other chart. This chart accepts that default, because it has no effect. `any` means
+   * that every value is accepted.
+   */
   readonly was?: unknown;
-  /** The value in this chart that has the same meaning. */
+  /** The dotted path of the equivalent value in this chart. */
   readonly is?: string;
   /** Advice on what to set instead. */
   readonly use?: string;
@@ -128,45 +152,51 @@ export const parseOtherNames = (text: string): readonly OtherName[] => parse(tex
 const describeReplacement = ({ is, use = `\`${is}\`` }: OtherName) => use;
 
 /**
- * Matches keys that belong to a parent chart. A parent chart often keeps its own settings for enabling or
- * locating ZooKeeper, such as `url`, among the values of this subchart. chart/templates/_guards.tpl has the
- * same pattern, and rejects these keys if there is no parent chart.
+ * Matches keys that a parent chart may add when it uses this chart as a subchart. Parent charts often put
+ * their own settings, such as `url`, among the subchart's values. chart/templates/_guards.tpl has the same
+ * pattern, and rejects these keys if there is no parent chart.
  */
-const PARENT_CHART_KEYS =
+const PARENT_CHART_KEY_PATTERN =
   '^(client|node|zk)?([Uu]r[il]|[Pp]ort|[Aa]ddress|[Ee]ndpoint|[Pp]ath|[Cc]hroot|[Qq]uorum|([Hh]ost(s|[Nn]ame)?|[Ll]ist)$)|^(external|connect|deploy|install|create|(server|name|namespace|serviceName)$)';
 
 /**
- * Generates values.schema.json. It rejects unknown keys, but leaves the keys of other charts for the templates to
- * check.
+ * Generates values.schema.json. The schema rejects unknown keys. It accepts the keys of other ZooKeeper
+ * charts, because the chart's templates check those keys.
  */
-export function generateChartSchema(values: readonly ChartValue[], others: readonly OtherName[]): string {
-  const root = node();
-  const described = [
+export function generateChartSchema(
+  values: readonly ChartValue[],
+  otherChartValues: readonly OtherName[],
+): string {
+  const rootSchema = createObjectSchema();
+  const schemaEntries = [
     ...values.map(({ path, description, schema }) => ({
       path,
       schema: { description, ...schema },
     })),
-    ...others.map((other) => ({
+    ...otherChartValues.map((other) => ({
       path: other.path,
       schema: {
         description: `This value belongs to another chart. In this chart: ${describeReplacement(other)}`,
       },
     })),
   ];
-  for (const { path, schema } of described) {
+  for (const { path, schema } of schemaEntries) {
     const keys = path.split('.');
-    const last = keys.pop() as string;
-    let parent = root;
+    const lastKey = keys.pop() as string;
+    let parent = rootSchema;
     for (const key of keys) {
-      parent.properties[key] ??= node();
-      parent = parent.properties[key] as Node;
+      parent.properties[key] ??= createObjectSchema();
+      parent = parent.properties[key] as ObjectSchema;
     }
     // Copy the schema, because the probes share one schema object.
-    parent.properties[last] = structuredClone(schema);
+    parent.properties[lastKey] = structuredClone(schema);
   }
-  const head = { $schema: 'http://json-schema.org/draft-07/schema#', title: 'Values of the chart zookeeper' };
-  const patternProperties = { [PARENT_CHART_KEYS]: { description: 'Read by a parent chart' } };
-  return `${JSON.stringify({ ...head, ...root, patternProperties }, null, 2)}\n`;
+  const schemaHeader = {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    title: 'Values of the chart zookeeper',
+  };
+  const patternProperties = { [PARENT_CHART_KEY_PATTERN]: { description: 'Read by a parent chart' } };
+  return `${JSON.stringify({ ...schemaHeader, ...rootSchema, patternProperties }, null, 2)}\n`;
 }
 
 /** Formats the tables of the chart's README, one for each section. */
@@ -178,26 +208,26 @@ function formatValueTables(values: readonly ChartValue[]): string {
         .filter((value) => value.section === section)
         .map(
           ({ path, description, defaultValue }) =>
-            `| \`${path}\` | ${cell(description)} | ${formatDefault(defaultValue)} |`,
+            `| \`${path}\` | ${escapeTableCell(description)} | ${formatDefault(defaultValue)} |`,
         );
       return `### ${section}\n\n| value | meaning | default |\n| --- | --- | --- |\n${rows.join('\n')}\n`;
     })
     .join('\n');
 }
 
-const cell = (text: string) => text.replaceAll('|', '\\|');
+const escapeTableCell = (text: string) => text.replaceAll('|', '\\|');
 
 function formatDefault(defaultValue: unknown): string {
   if (defaultValue === '' || defaultValue === null) return '';
-  return `\`${cell(typeof defaultValue === 'string' ? defaultValue : JSON.stringify(defaultValue))}\``;
+  return `\`${escapeTableCell(typeof defaultValue === 'string' ? defaultValue : JSON.stringify(defaultValue))}\``;
 }
 
 /** Formats the table of values that Bitnami's chart names differently. Values with the same advice share a row. */
-function formatOtherNamesTable(others: readonly OtherName[]): string {
-  const names = Map.groupBy(others, describeReplacement);
-  const rows = [...names].map(([here, otherValues]) => {
-    const there = otherValues.map(({ path, key }) => `\`${path}${key ? `.${key}` : ''}\``);
-    return `| ${there.join(', ')} | ${cell(here)} |`;
+function formatOtherNamesTable(otherChartValues: readonly OtherName[]): string {
+  const valuesByAdvice = Map.groupBy(otherChartValues, describeReplacement);
+  const rows = [...valuesByAdvice].map(([advice, otherValues]) => {
+    const formattedPaths = otherValues.map(({ path, key }) => `\`${path}${key ? `.${key}` : ''}\``);
+    return `| ${formattedPaths.join(', ')} | ${escapeTableCell(advice)} |`;
   });
   return `| Value in the other chart | Equivalent in this chart |\n| --- | --- |\n${rows.join('\n')}\n`;
 }
@@ -206,13 +236,16 @@ function formatOtherNamesTable(others: readonly OtherName[]): string {
 export function updateChartReadme(
   readme: string,
   values: readonly ChartValue[],
-  others: readonly OtherName[],
+  otherChartValues: readonly OtherName[],
 ): string {
-  const tables = { values: formatValueTables(values), 'other names': formatOtherNamesTable(others) };
+  const tables = {
+    values: formatValueTables(values),
+    'other names': formatOtherNamesTable(otherChartValues),
+  };
   return Object.entries(tables).reduce((text, [name, table]) => {
-    const [begin, end] = [`<!-- ${name}: written by npm run docs -->`, `<!-- end of ${name} -->`];
-    const [before = '', rest = ''] = text.split(begin);
-    const [, after = ''] = rest.split(end);
-    return `${before}${begin}\n\n${table}\n${end}${after}`;
+    const [beginMarker, endMarker] = [`<!-- ${name}: written by npm run docs -->`, `<!-- end of ${name} -->`];
+    const [textBeforeTable = '', textFromTable = ''] = text.split(beginMarker);
+    const [, textAfterTable = ''] = textFromTable.split(endMarker);
+    return `${textBeforeTable}${beginMarker}\n\n${table}\n${endMarker}${textAfterTable}`;
   }, readme);
 }

@@ -1,5 +1,6 @@
-// Fills in what only the release knows: the image that it pushes, and the public URL of the runbook. Edits the files below the
-// current directory in place, before the chart and the npm package are packed.
+// Prepares a release. It writes the name of the released image and the public URL of the runbook into the
+// chart and the alert rules. It edits the files in the current directory in place, so run it before packing
+// the chart and the npm package.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { generateRuleCopies } from './alert-rules.ts';
@@ -12,15 +13,18 @@ import {
 
 const USAGE =
   'Usage: node scripts/generate/prepare-release.ts --image REGISTRY/NAME:TAG --runbook-url https://HOST/docs/runbook.md';
-const RULES = 'image/monitoring/zookeeper-rules.yaml';
+const ALERT_RULES_PATH = 'image/monitoring/zookeeper-rules.yaml';
 
-const read = (path: string) => readFileSync(path, 'utf8');
+const readText = (path: string) => readFileSync(path, 'utf8');
 
-/** Replaces text that must be there, so that a renamed value fails the release instead of being published with its default. */
-function replace(text: string, from: string, to: string): string {
-  if (!text.includes(from))
-    throw new Error(`cannot find "${from.trim()}"; run this once, in a clean checkout`);
-  return text.replaceAll(from, () => to);
+/**
+ * Replaces text, and throws if the text is not found. Otherwise, renaming a chart value would silently
+ * publish that value with its default.
+ */
+function replaceRequiredText(text: string, searchText: string, replacement: string): string {
+  if (!text.includes(searchText))
+    throw new Error(`cannot find "${searchText.trim()}"; run this once, in a clean checkout`);
+  return text.replaceAll(searchText, () => replacement);
 }
 
 const { values: flags } = parseArgs({
@@ -34,22 +38,38 @@ if (tag === undefined || !/^https?:\/\/[^\s#{}"]+$/.test(runbookUrl)) {
   process.exit(64);
 }
 
-let values = read('chart/values.yaml');
-values = replace(values, '\n  registry: ""\n', `\n  registry: "${registry}"\n`);
-values = replace(values, '\n  repository: zk-entrypoint\n', `\n  repository: "${repository}"\n`);
-values = replace(values, '\n  tag: ""\n', `\n  tag: "${tag}"\n`);
-values = replace(values, ' runbookUrl: docs/runbook.md\n', ` runbookUrl: "${runbookUrl}"\n`);
-const rules = replace(read(RULES), 'runbook_url: docs/runbook.md#', `runbook_url: ${runbookUrl}#`);
-const reference = [parseChartValues(values), parseOtherNames(read('chart/files/other-names.yaml'))] as const;
+let valuesYaml = readText('chart/values.yaml');
+valuesYaml = replaceRequiredText(valuesYaml, '\n  registry: ""\n', `\n  registry: "${registry}"\n`);
+valuesYaml = replaceRequiredText(
+  valuesYaml,
+  '\n  repository: zk-entrypoint\n',
+  `\n  repository: "${repository}"\n`,
+);
+valuesYaml = replaceRequiredText(valuesYaml, '\n  tag: ""\n', `\n  tag: "${tag}"\n`);
+valuesYaml = replaceRequiredText(
+  valuesYaml,
+  ' runbookUrl: docs/runbook.md\n',
+  ` runbookUrl: "${runbookUrl}"\n`,
+);
+const rulesYaml = replaceRequiredText(
+  readText(ALERT_RULES_PATH),
+  'runbook_url: docs/runbook.md#',
+  `runbook_url: ${runbookUrl}#`,
+);
+const chartReferenceInputs = [
+  parseChartValues(valuesYaml),
+  parseOtherNames(readText('chart/files/other-names.yaml')),
+] as const;
 
-// chart/files/alerts.yaml keeps the relative URL, which the template replaces with the value.
-const files = {
-  'chart/values.yaml': values,
-  'chart/values.schema.json': generateChartSchema(...reference),
-  'chart/README.md': updateChartReadme(read('chart/README.md'), ...reference),
-  [RULES]: rules,
-  'image/monitoring/prometheus-rule.yaml': generateRuleCopies(rules)[
+// Do not regenerate chart/files/alerts.yaml. It keeps the relative runbook URL, which the chart's template
+// replaces with the `runbookUrl` value.
+const contentByPath = {
+  'chart/values.yaml': valuesYaml,
+  'chart/values.schema.json': generateChartSchema(...chartReferenceInputs),
+  'chart/README.md': updateChartReadme(readText('chart/README.md'), ...chartReferenceInputs),
+  [ALERT_RULES_PATH]: rulesYaml,
+  'image/monitoring/prometheus-rule.yaml': generateRuleCopies(rulesYaml)[
     'image/monitoring/prometheus-rule.yaml'
   ] as string,
 };
-for (const [path, text] of Object.entries(files)) writeFileSync(path, text);
+for (const [path, text] of Object.entries(contentByPath)) writeFileSync(path, text);

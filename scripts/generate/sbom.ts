@@ -3,19 +3,20 @@ import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
 
-/** A component of the image, in CycloneDX format. */
+/** One entry of the image's software bill of materials (SBOM), in CycloneDX format. */
 interface Component {
   readonly type: 'library' | 'application' | 'operating-system';
   readonly group?: string;
   readonly name: string;
   readonly version: string;
+  /** The package URL, which identifies the package to vulnerability scanners. */
   readonly purl?: string;
   readonly hashes?: readonly { readonly alg: 'SHA-256'; readonly content: string }[];
 }
 
 /** Lists the installed packages in dpkg's status file. */
-export function listDebianPackages(status: string, distribution: string): Component[] {
-  return status.split('\n\n').flatMap((paragraph) => {
+export function listDebianPackages(dpkgStatus: string, distribution: string): Component[] {
+  return dpkgStatus.split('\n\n').flatMap((paragraph) => {
     const readField = (name: string) => new RegExp(`^${name}: (.*)$`, 'm').exec(paragraph)?.[1];
     const [name, version, arch] = [readField('Package'), readField('Version'), readField('Architecture')];
     if (name === undefined || version === undefined || readField('Status') !== 'install ok installed')
@@ -49,48 +50,59 @@ export function listBundledPackages(
 
 /** Reads the pom.properties files that Maven stores in a jar. The format is in PKWARE's APPNOTE.TXT, section 4.3. */
 function readMavenProperties(zip: Buffer): string[] {
-  const texts: string[] = [];
-  let entry = zip.readUInt32LE(zip.lastIndexOf('PK\x05\x06') + 16);
-  while (zip.readUInt32LE(entry) === 0x02014b50) {
-    const nameEnd = entry + 46 + zip.readUInt16LE(entry + 28);
-    if (/^META-INF\/maven\/.+\/pom\.properties$/.test(zip.toString('utf8', entry + 46, nameEnd))) {
-      const header = zip.readUInt32LE(entry + 42);
-      const start = header + 30 + zip.readUInt16LE(header + 26) + zip.readUInt16LE(header + 28);
-      const data = zip.subarray(start, start + zip.readUInt32LE(entry + 20));
-      const isDeflated = zip.readUInt16LE(entry + 10) === 8;
-      texts.push((isDeflated ? inflateRawSync(data) : data).toString('latin1').replaceAll('\r', ''));
+  const pomTexts: string[] = [];
+  let entryOffset = zip.readUInt32LE(zip.lastIndexOf('PK\x05\x06') + 16);
+  while (zip.readUInt32LE(entryOffset) === 0x02014b50) {
+    const nameEndOffset = entryOffset + 46 + zip.readUInt16LE(entryOffset + 28);
+    if (
+      /^META-INF\/maven\/.+\/pom\.properties$/.test(zip.toString('utf8', entryOffset + 46, nameEndOffset))
+    ) {
+      const localHeaderOffset = zip.readUInt32LE(entryOffset + 42);
+      const dataOffset =
+        localHeaderOffset +
+        30 +
+        zip.readUInt16LE(localHeaderOffset + 26) +
+        zip.readUInt16LE(localHeaderOffset + 28);
+      const data = zip.subarray(dataOffset, dataOffset + zip.readUInt32LE(entryOffset + 20));
+      const isDeflated = zip.readUInt16LE(entryOffset + 10) === 8;
+      pomTexts.push((isDeflated ? inflateRawSync(data) : data).toString('latin1').replaceAll('\r', ''));
     }
-    entry = nameEnd + zip.readUInt16LE(entry + 30) + zip.readUInt16LE(entry + 32);
+    entryOffset = nameEndOffset + zip.readUInt16LE(entryOffset + 30) + zip.readUInt16LE(entryOffset + 32);
   }
-  return texts;
+  return pomTexts;
 }
 
 /** The Maven groups of jars in ZooKeeper's distributions that may have no pom.properties. */
-const KNOWN_GROUPS: readonly (readonly [RegExp, string])[] = [
+const MAVEN_GROUPS_BY_JAR_NAME: readonly (readonly [RegExp, string])[] = [
   [/^zookeeper/, 'org.apache.zookeeper'],
   [/^snappy-java$/, 'org.xerial.snappy'],
   [/^netty/, 'io.netty'],
   [/^log4j$/, 'log4j'],
 ];
 
-/** Describes a jar by its Maven coordinates, which vulnerability scanners match. A jar of unknown origin gets a generic purl. */
+/**
+ * Describes a jar by its Maven coordinates, which vulnerability scanners look up. If the Maven group is
+ * unknown, the package URL has the type `generic`.
+ */
 export function describeJar(file: string, content: Buffer): Component {
-  const parsed = parseJarName(file);
+  const parsedFileName = parseJarName(file);
   // Debian adds a major version to some names, as in jetty9-http.
-  const baseName = parsed.name.replace(/^([a-z]+)\d+(?=-|$)/, '$1');
-  // Select the pom.properties by artifact name, because a jar also contains those of its shaded dependencies.
-  const pom = readMavenProperties(content).find((text) =>
-    [parsed.name, baseName].some((name) => `.${readField(text, 'artifactId')}`.endsWith(`.${name}`)),
+  const baseName = parsedFileName.name.replace(/^([a-z]+)\d+(?=-|$)/, '$1');
+  // A jar also contains the pom.properties files of the dependencies that are shaded into it. Select the file
+  // whose artifactId matches the name of the jar.
+  const pomProperties = readMavenProperties(content).find((text) =>
+    [parsedFileName.name, baseName].some((name) => `.${readField(text, 'artifactId')}`.endsWith(`.${name}`)),
   );
   const group =
-    pom === undefined
-      ? KNOWN_GROUPS.find(([pattern]) => pattern.test(parsed.name))?.[1]
-      : readField(pom, 'groupId');
-  const name = pom === undefined ? parsed.name : readField(pom, 'artifactId');
-  // Take the version from the file name, because Debian's pom.properties can contain a placeholder instead.
-  // Remove a platform classifier (2.0.66.Final-linux-x86_64) or a leading release series (1.2-1.2.17) from
-  // it.
-  const version = parsed.version.replace(/-(?:linux|osx|windows)-.*$/, '').replace(/^[\d.]+-(?=\d+\.)/, '');
+    pomProperties === undefined
+      ? MAVEN_GROUPS_BY_JAR_NAME.find(([pattern]) => pattern.test(parsedFileName.name))?.[1]
+      : readField(pomProperties, 'groupId');
+  const name = pomProperties === undefined ? parsedFileName.name : readField(pomProperties, 'artifactId');
+  // Take the version from the file name, because Debian's pom.properties can contain a placeholder. Strip a
+  // platform suffix (2.0.66.Final-linux-x86_64) and a leading release series (1.2-1.2.17).
+  const version = parsedFileName.version
+    .replace(/-(?:linux|osx|windows)-.*$/, '')
+    .replace(/^[\d.]+-(?=\d+\.)/, '');
   const purl = `pkg:${group === undefined ? 'generic' : `maven/${group}`}/${name}@${encodeURIComponent(version)}`;
   const hash = createHash('sha256').update(content).digest('hex');
   return {
@@ -114,25 +126,32 @@ function readField(text: string, name: string): string {
 
 /** Builds the SBOM of the image in which this script runs. */
 function buildSbom(): unknown {
-  const read = (path: string) => readFileSync(path, 'utf8');
-  const [os, java] = [read('/etc/os-release'), read(join(process.env['JAVA_HOME'] ?? '', 'release'))];
-  const codename = readField(os, 'VERSION_CODENAME');
-  const packageJson = JSON.parse(read('/usr/local/lib/zk-entrypoint/package.json'));
+  const readText = (path: string) => readFileSync(path, 'utf8');
+  const [osRelease, javaRelease] = [
+    readText('/etc/os-release'),
+    readText(join(process.env['JAVA_HOME'] ?? '', 'release')),
+  ];
+  const debianCodename = readField(osRelease, 'VERSION_CODENAME');
+  const packageJson = JSON.parse(readText('/usr/local/lib/zk-entrypoint/package.json'));
   const metafilePath = join(import.meta.dirname, 'metafile-cjs.json');
   const lockfilePath = join(import.meta.dirname, 'package-lock.json');
-  const application = (name: string, version: string): Component => ({ type: 'application', name, version });
+  const describeApplication = (name: string, version: string): Component => ({
+    type: 'application',
+    name,
+    version,
+  });
   return {
     bomFormat: 'CycloneDX',
     specVersion: '1.6',
     version: 1,
-    metadata: { component: application('zk-entrypoint', packageJson.version) },
+    metadata: { component: describeApplication('zk-entrypoint', packageJson.version) },
     components: [
-      { type: 'operating-system', name: 'debian', version: readField(os, 'VERSION_ID') },
-      application('openjdk', readField(java, 'JAVA_VERSION')),
-      application('node', process.versions.node),
-      ...listBundledPackages(JSON.parse(read(metafilePath)), JSON.parse(read(lockfilePath))),
+      { type: 'operating-system', name: 'debian', version: readField(osRelease, 'VERSION_ID') },
+      describeApplication('openjdk', readField(javaRelease, 'JAVA_VERSION')),
+      describeApplication('node', process.versions.node),
+      ...listBundledPackages(JSON.parse(readText(metafilePath)), JSON.parse(readText(lockfilePath))),
       ...describeJars(join(process.env['ZK_HOME'] ?? '', 'lib')),
-      ...listDebianPackages(read('/var/lib/dpkg/status'), codename),
+      ...listDebianPackages(readText('/var/lib/dpkg/status'), debianCodename),
     ],
   };
 }

@@ -9,22 +9,31 @@ import {
 } from './chart-reference.ts';
 import { renderErrorsPage, renderRetiredCodesPage } from './errors-page.ts';
 
-const resolvePath = (name: string) => new URL(`../../${name}`, import.meta.url);
-const values = parseChartValues(readFileSync(resolvePath('chart/values.yaml'), 'utf8'));
-const aliases = parseOtherNames(readFileSync(resolvePath('chart/files/other-names.yaml'), 'utf8'));
+const resolveInRepository = (name: string) => new URL(`../../${name}`, import.meta.url);
+const chartValues = parseChartValues(readFileSync(resolveInRepository('chart/values.yaml'), 'utf8'));
+const otherChartValues = parseOtherNames(
+  readFileSync(resolveInRepository('chart/files/other-names.yaml'), 'utf8'),
+);
 
 /** The generated files, by path. Tests fail if a committed file differs from its generated content. */
-const documents = {
+const generatedFiles = {
   'docs/settings.md': renderSettingsPage(),
   'docs/errors.md': renderErrorsPage(),
   'docs/retired-codes.md': renderRetiredCodesPage(),
-  'chart/values.schema.json': generateChartSchema(values, aliases),
-  'chart/README.md': updateChartReadme(readFileSync(resolvePath('chart/README.md'), 'utf8'), values, aliases),
-  'chart/files/job.sh': readFileSync(resolvePath('image/kubernetes/components/backup/job.sh'), 'utf8'),
-  ...generateRuleCopies(readFileSync(resolvePath('image/monitoring/zookeeper-rules.yaml'), 'utf8')),
+  'chart/values.schema.json': generateChartSchema(chartValues, otherChartValues),
+  'chart/README.md': updateChartReadme(
+    readFileSync(resolveInRepository('chart/README.md'), 'utf8'),
+    chartValues,
+    otherChartValues,
+  ),
+  'chart/files/job.sh': readFileSync(
+    resolveInRepository('image/kubernetes/components/backup/job.sh'),
+    'utf8',
+  ),
+  ...generateRuleCopies(readFileSync(resolveInRepository('image/monitoring/zookeeper-rules.yaml'), 'utf8')),
 };
 
-for (const [name, text] of Object.entries(documents)) {
-  writeFileSync(resolvePath(name), text);
+for (const [name, text] of Object.entries(generatedFiles)) {
+  writeFileSync(resolveInRepository(name), text);
   console.log(`wrote ${name}`);
 }

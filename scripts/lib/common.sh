@@ -10,6 +10,7 @@ case $cache in /*) ;; *) cache=$PWD/$cache ;; esac
 # shellcheck disable=SC2034
 releases='3.4.13 3.8.0 3.9.3 3.9'
 
+# Prints a message on stderr, prefixed with the name of the script.
 say() { printf '%s: %s\n' "$me" "$*" >&2; }
 fail() { # CODE MESSAGE...
   local code=$1
@@ -26,6 +27,7 @@ help_from_comment() { # ARGUMENTS...
   awk 'NR > 1 { if (!sub(/^# ?/, "")) exit; print }' "$0"
   exit
 }
+# Succeeds if the command is installed.
 have() { command -v "$1" >/dev/null 2>&1; }
 
 # Checks that the cache is writable, and locks it. Sets $work to a directory that survives an interruption, so that the
@@ -52,8 +54,8 @@ write() {
   fail 73 "cannot write to $cache (is the disk full?): $1 failed${reason:+: $reason}"
 }
 
-# Moves a finished directory into place with one rename. An existing directory came from another source and is
-# replaced.
+# Moves a finished directory into the cache with one rename, so that no run sees it half written. If the
+# target already exists, it came from another download source and is replaced.
 publish() { # FROM TO
   if [ -e "$2" ]; then write mv "$2" "$work/old"; fi
   write mv "$1" "$2"

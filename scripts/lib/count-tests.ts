@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
  *
  * Usage: count-tests.ts [--forbid-skips] [--failed-step DESCRIPTION]... REPORT...
  */
-interface TestFile {
+interface TestFileResult {
   readonly name: string;
   readonly status: string;
   readonly startTime: number;
@@ -15,7 +15,7 @@ interface TestFile {
   readonly assertionResults: readonly { readonly status: string; readonly fullName: string }[];
 }
 
-const { values: flags, positionals: reports } = parseArgs({
+const { values: flags, positionals: reportPaths } = parseArgs({
   allowPositionals: true,
   options: {
     'forbid-skips': { type: 'boolean', default: false },
@@ -23,26 +23,27 @@ const { values: flags, positionals: reports } = parseArgs({
   },
 });
 
-const files = reports.flatMap(
-  (path): readonly TestFile[] => JSON.parse(readFileSync(path, 'utf8')).testResults,
+const testFiles = reportPaths.flatMap(
+  (path): readonly TestFileResult[] => JSON.parse(readFileSync(path, 'utf8')).testResults,
 );
-const tests = files.flatMap((file) => file.assertionResults);
-const passed = tests.filter(({ status }) => status === 'passed');
-const failed = tests.filter(({ status }) => status === 'failed');
+const tests = testFiles.flatMap((file) => file.assertionResults);
+const passedTests = tests.filter(({ status }) => status === 'passed');
+const failedTests = tests.filter(({ status }) => status === 'failed');
 // A file that fails to load or to set up contains no failed test, so it is counted separately.
-const brokenFiles = files.filter(
-  (file) => file.status === 'failed' && !file.assertionResults.some((test) => failed.includes(test)),
+const filesThatFailedSetup = testFiles.filter(
+  (file) => file.status === 'failed' && !file.assertionResults.some((test) => failedTests.includes(test)),
 );
-const skipped = tests.filter((test) => !passed.includes(test) && !failed.includes(test));
+const skippedTests = tests.filter((test) => !passedTests.includes(test) && !failedTests.includes(test));
 
 const failedSteps = [...flags['failed-step']];
-if (flags['forbid-skips'] && skipped.length > 0) failedSteps.push('no test may be skipped in CI');
+if (flags['forbid-skips'] && skippedTests.length > 0) failedSteps.push('no test may be skipped in CI');
 
-const seconds = ({ startTime, endTime }: TestFile) => Math.round((endTime - startTime) / 1000);
-for (const file of files.toSorted((a, b) => seconds(b) - seconds(a)).slice(0, 10))
-  console.log(`${String(seconds(file)).padStart(4)} s  ${relative(process.cwd(), file.name)}`);
-for (const { fullName } of skipped) console.log(`SKIPPED ${fullName}`);
+const getDurationSeconds = ({ startTime, endTime }: TestFileResult) =>
+  Math.round((endTime - startTime) / 1000);
+for (const file of testFiles.toSorted((a, b) => getDurationSeconds(b) - getDurationSeconds(a)).slice(0, 10))
+  console.log(`${String(getDurationSeconds(file)).padStart(4)} s  ${relative(process.cwd(), file.name)}`);
+for (const { fullName } of skippedTests) console.log(`SKIPPED ${fullName}`);
 for (const step of failedSteps) console.log(`FAILED ${step}`);
-const failures = failed.length + brokenFiles.length + failedSteps.length;
-console.log(`${passed.length} passed, ${failures} failed, ${skipped.length} skipped`);
-process.exitCode = failures === 0 ? 0 : 1;
+const failureCount = failedTests.length + filesThatFailedSetup.length + failedSteps.length;
+console.log(`${passedTests.length} passed, ${failureCount} failed, ${skippedTests.length} skipped`);
+process.exitCode = failureCount === 0 ? 0 : 1;

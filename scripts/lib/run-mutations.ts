@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { mutationNames, readMutation } from '../../test/support/mutation.ts';
 
 /** The fields of vitest's JSON report that this script reads. */
-interface Report {
+interface VitestReport {
   readonly testResults: readonly {
     readonly name: string;
     readonly message: string;
@@ -16,65 +16,72 @@ interface Report {
   }[];
 }
 
-const repository = join(import.meta.dirname, '../..');
-const copy = mkdtempSync(join(tmpdir(), 'mutations-'));
+const repositoryDir = join(import.meta.dirname, '../..');
+const repositoryCopyDir = mkdtempSync(join(tmpdir(), 'mutations-'));
 // The copy must be world-readable, because some tests run the program as another user.
-chmodSync(copy, 0o755);
-process.on('exit', () => rmSync(copy, { recursive: true, force: true }));
+chmodSync(repositoryCopyDir, 0o755);
+process.on('exit', () => rmSync(repositoryCopyDir, { recursive: true, force: true }));
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
-const SYMLINKED = ['node_modules', '.cache'];
-const NOT_COPIED = [...SYMLINKED, '.git', 'coverage'];
-cpSync(repository, copy, { recursive: true, filter: (path) => !NOT_COPIED.includes(basename(path)) });
-for (const name of SYMLINKED) symlinkSync(join(repository, name), join(copy, name));
+const SYMLINKED_DIRS = ['node_modules', '.cache'];
+const UNCOPIED_DIRS = [...SYMLINKED_DIRS, '.git', 'coverage'];
+cpSync(repositoryDir, repositoryCopyDir, {
+  recursive: true,
+  filter: (path) => !UNCOPIED_DIRS.includes(basename(path)),
+});
+for (const name of SYMLINKED_DIRS) symlinkSync(join(repositoryDir, name), join(repositoryCopyDir, name));
 
-/** Matches the tests that run the built program, and therefore need a rebuild. */
-const RUNS_PROGRAM = /^test\/(integration\/(process|chart)|e2e)\//;
+/**
+ * Matches the paths of tests that run the built zk-entrypoint. Before such a test runs, the mutated source
+ * must be rebuilt.
+ */
+const NEEDS_BUILD_PATTERN = /^test\/(integration\/(process|chart)|e2e)\//;
 
 /** Applies a mutation and runs the tests until one fails. Returns the failure messages, or none if all tests pass. */
-function collectFailures(tests: readonly string[], mutate = () => undefined as unknown): string[] {
+function collectFailures(tests: readonly string[], applyMutation = () => undefined as unknown): string[] {
   try {
-    mutate();
+    applyMutation();
   } catch (error) {
     return [`the patch does not apply: ${error}`];
   }
-  if (tests.some((test) => RUNS_PROGRAM.test(test)) && !runSucceeds('tsup', '--silent'))
+  if (tests.some((test) => NEEDS_BUILD_PATTERN.test(test)) && !tryRunInCopy('tsup', '--silent'))
     return ['the build failed'];
-  const report = join(copy, 'report.json');
-  rmSync(report, { force: true });
-  runSucceeds('vitest', 'run', '--bail=1', '--reporter=json', `--outputFile=${report}`, ...tests);
-  const { testResults }: Report = JSON.parse(readFileSync(report, 'utf8'));
+  const reportPath = join(repositoryCopyDir, 'report.json');
+  rmSync(reportPath, { force: true });
+  tryRunInCopy('vitest', 'run', '--bail=1', '--reporter=json', `--outputFile=${reportPath}`, ...tests);
+  const { testResults }: VitestReport = JSON.parse(readFileSync(reportPath, 'utf8'));
   return testResults.flatMap(({ message, assertionResults }) => [
     ...(message === '' ? [] : [message]),
     ...assertionResults.flatMap(({ failureMessages }) => failureMessages),
   ]);
 }
 
-function runSucceeds(command: string, ...args: string[]): boolean {
-  return spawnSync(command, args, { cwd: copy, stdio: 'ignore' }).status === 0;
+function tryRunInCopy(command: string, ...args: string[]): boolean {
+  return spawnSync(command, args, { cwd: repositoryCopyDir, stdio: 'ignore' }).status === 0;
 }
 
-const names = process.argv.length > 2 ? process.argv.slice(2) : mutationNames();
-const mutations = names.map((name) => readMutation(name));
+const selectedMutationNames = process.argv.length > 2 ? process.argv.slice(2) : mutationNames();
+const mutations = selectedMutationNames.map((name) => readMutation(name));
 
 const [baselineFailure] = collectFailures([...new Set(mutations.flatMap(({ tests }) => tests))]);
 if (baselineFailure !== undefined) {
   console.error(`A test fails without any mutation: ${baselineFailure}`);
   process.exit(1);
 }
-let caught = 0;
+let caughtCount = 0;
 for (const { name, harm, tests, path, change } of mutations) {
-  const file = join(copy, path);
-  const text = readFileSync(file, 'utf8');
-  const failures = collectFailures(tests, () => writeFileSync(file, change(text)));
-  writeFileSync(file, text);
-  // Only a failed assertion counts, because a mutation that does not compile or load would also fail the tests.
+  const mutatedFile = join(repositoryCopyDir, path);
+  const originalText = readFileSync(mutatedFile, 'utf8');
+  const failures = collectFailures(tests, () => writeFileSync(mutatedFile, change(originalText)));
+  writeFileSync(mutatedFile, originalText);
+  // A mutation counts as caught only if an assertion failed. A test run also fails if the mutated code does
+  // not compile or load, but that says nothing about the tests.
   const isCaught = failures.some((failure) =>
     /^AssertionError|^Error: (expected|not seen:|promise resolved|Property failed|Snapshot) /.test(failure),
   );
-  if (isCaught) caught += 1;
-  const [first = 'all tests pass'] = failures;
-  console.log(isCaught ? `caught ${name}` : `MISSED ${name}: ${harm} ${tests.join(' ')}: ${first}`);
+  if (isCaught) caughtCount += 1;
+  const [firstFailure = 'all tests pass'] = failures;
+  console.log(isCaught ? `caught ${name}` : `MISSED ${name}: ${harm} ${tests.join(' ')}: ${firstFailure}`);
 }
-console.log(`${caught} caught, ${mutations.length - caught} missed`);
-process.exitCode = caught === mutations.length ? 0 : 1;
+console.log(`${caughtCount} caught, ${mutations.length - caughtCount} missed`);
+process.exitCode = caughtCount === mutations.length ? 0 : 1;

@@ -3,23 +3,25 @@ import type { ClientConnection, ClientResult } from '../../src/zookeeper/client-
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 
 const CONCURRENT_REQUESTS_PER_SESSION = 50;
-/** ZooKeeper opens its TLS port shortly after the plaintext port, so the first attempts may fail. */
-const CONNECT_ATTEMPTS = 20;
+/** Connecting is retried, because ZooKeeper opens its TLS port shortly after its plaintext port. */
+const MAX_CONNECT_ATTEMPTS = 20;
 
 type ConnectOptions = Parameters<typeof connectToMember>[0];
 
 interface LoadOptions {
   readonly sessionCount: number;
+  /** The total size of all znodes to create. */
   readonly dataBytes: number;
   readonly znodeBytes: number;
   readonly durationMs: number;
+  /** The pause before each read or overwrite. */
   readonly pauseMs: number;
 }
 
 /** Fills a server with znodes, and then reads and overwrites them at random. Throws if a request fails. */
 export async function runLoad(server: ConnectOptions, options: LoadOptions): Promise<void> {
   const { sessionCount, dataBytes, znodeBytes, durationMs, pauseMs } = options;
-  const value = 'x'.repeat(znodeBytes);
+  const znodeValue = 'x'.repeat(znodeBytes);
   const znodeCount = Math.ceil(dataBytes / znodeBytes);
   const sessions: ClientConnection[] = [];
 
@@ -43,18 +45,18 @@ export async function runLoad(server: ConnectOptions, options: LoadOptions): Pro
 
   try {
     while (sessions.length < sessionCount) sessions.push(await connectWithRetries(server));
-    let created = 0;
+    let createdCount = 0;
     await sendWhile(
-      () => created < znodeCount,
-      (session) => session.create({ path: `/load-${created++}`, value, ephemeral: false }),
+      () => createdCount < znodeCount,
+      (session) => session.create({ path: `/load-${createdCount++}`, value: znodeValue, ephemeral: false }),
     );
-    const deadline = performance.now() + durationMs;
+    const deadlineMs = performance.now() + durationMs;
     await sendWhile(
-      () => performance.now() < deadline,
+      () => performance.now() < deadlineMs,
       async (session) => {
         if (pauseMs > 0) await sleep(pauseMs);
         const path = `/load-${Math.floor(Math.random() * znodeCount)}`;
-        return Math.random() < 0.5 ? session.set(path, value) : session.get(path);
+        return Math.random() < 0.5 ? session.set(path, znodeValue) : session.get(path);
       },
     );
   } finally {
@@ -66,7 +68,7 @@ async function connectWithRetries(server: ConnectOptions): Promise<ClientConnect
   for (let attempt = 1; ; attempt += 1) {
     const session = await connectToMember(server);
     if (session.kind === 'connected') return session;
-    if (attempt === CONNECT_ATTEMPTS) throw new Error(`the server ${session.message}`);
+    if (attempt === MAX_CONNECT_ATTEMPTS) throw new Error(`the server ${session.message}`);
     await sleep(500);
   }
 }

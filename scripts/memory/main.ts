@@ -1,4 +1,5 @@
-// Measures a standalone server under memory limits. scripts/memory/start has the usage.
+// Measures the memory usage of a standalone ZooKeeper server under cgroup memory limits. See
+// scripts/memory/start for the flags.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,15 +12,16 @@ import { MemoryCgroup } from './cgroup.ts';
 import { runLoad } from './load.ts';
 
 const MIB = 1024 ** 2;
-const TIMEOUT_MS = 120_000;
+const SESSION_TIMEOUT_MS = 120_000;
 const SAMPLE_INTERVAL_MS = 250;
 /** The exit code of zk-entrypoint after the JVM has thrown an OutOfMemoryError. */
 const EXIT_OUT_OF_MEMORY = 3;
-const REPOSITORY = join(import.meta.dirname, '../..');
+const REPOSITORY_DIR = join(import.meta.dirname, '../..');
 const CLIENT_TYPES = ['nio', 'netty', 'tls'];
 
-interface Measurement {
+interface MemoryMeasurement {
   readonly peakMib: number;
+  /** Whether the `zk-entrypoint check` command accepted the configuration. */
   readonly passedCheck: boolean;
   readonly outcome: string;
 }
@@ -40,7 +42,7 @@ console.log('| --- | ---: | ---: | ---: | --- | --- |');
 for (const clientType of flags.clientTypes) {
   for (const limitMib of flags.limitsMib) {
     for (const dataMib of flags.dataSizesMib) {
-      const { peakMib, passedCheck, outcome } = await measure(clientType, limitMib, dataMib);
+      const { peakMib, passedCheck, outcome } = await measureMemoryUsage(clientType, limitMib, dataMib);
       if (isInterrupted) process.exit(130);
       const cells = [clientType, limitMib, dataMib, peakMib, passedCheck ? 'passed' : 'failed', outcome];
       console.log(`| ${cells.join(' | ')} |`);
@@ -50,22 +52,27 @@ for (const clientType of flags.clientTypes) {
   }
 }
 
-async function measure(clientType: string, limitMib: number, dataMib: number): Promise<Measurement> {
-  const reserved = await reservePortBlock(1);
-  const [securePort = 0] = reserved.ports;
+async function measureMemoryUsage(
+  clientType: string,
+  limitMib: number,
+  dataMib: number,
+): Promise<MemoryMeasurement> {
+  const reservedPorts = await reservePortBlock(1);
+  const [securePort = 0] = reservedPorts.ports;
   const installation = {
     zkHome: flags.zkHome,
     javaHome: flags.javaHome,
-    program: join(REPOSITORY, 'bin/zk-entrypoint'),
+    program: join(REPOSITORY_DIR, 'bin/zk-entrypoint'),
   };
   const env: Record<string, string> = {
     ZK_HEAP_SIZE: flags.heap,
     ZK_TICK_TIME: '2000',
     ZK_EXTRA_CONFIG:
       clientType === 'netty' ? 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory' : '',
-    // A long garbage collection pause must not expire the sessions of the load.
-    ZK_MIN_SESSION_TIMEOUT: String(TIMEOUT_MS),
-    ZK_MAX_SESSION_TIMEOUT: String(TIMEOUT_MS),
+    // Use long session timeouts, so that a long garbage collection pause does not expire the sessions of the
+    // load generator.
+    ZK_MIN_SESSION_TIMEOUT: String(SESSION_TIMEOUT_MS),
+    ZK_MAX_SESSION_TIMEOUT: String(SESSION_TIMEOUT_MS),
   };
   const cgroup = new MemoryCgroup(limitMib * MIB);
   const ensemble = await makeEnsemble({
@@ -74,54 +81,54 @@ async function measure(clientType: string, limitMib: number, dataMib: number): P
   });
   const [member] = ensemble.members;
   let peakBytes = 0;
-  const sampler = setInterval(() => {
+  const samplingTimer = setInterval(() => {
     peakBytes = Math.max(peakBytes, cgroup.readAnonymousBytes());
   }, SAMPLE_INTERVAL_MS);
 
   try {
-    let server: Parameters<typeof runLoad>[0] = {
+    let connectOptions: Parameters<typeof runLoad>[0] = {
       host: member.host,
       port: member.port,
-      timeoutMs: TIMEOUT_MS,
+      timeoutMs: SESSION_TIMEOUT_MS,
     };
     if (clientType === 'tls') {
-      const certificates = join(member.folder, 'certificates');
-      await execa('bash', [join(REPOSITORY, 'image/certificates.sh'), certificates]);
-      env['ZK_CLIENT_TLS_DIR'] = certificates;
+      const certificateDir = join(member.folder, 'certificates');
+      await execa('bash', [join(REPOSITORY_DIR, 'image/certificates.sh'), certificateDir]);
+      env['ZK_CLIENT_TLS_DIR'] = certificateDir;
       env['ZK_TLS_WORK_DIR'] = join(member.folder, 'tls');
       env['ZK_SECURE_CLIENT_PORT'] = String(securePort);
-      const readPem = (name: string) => readFileSync(join(certificates, name), 'utf8');
+      const readPem = (name: string) => readFileSync(join(certificateDir, name), 'utf8');
       const tls = { key: readPem('tls.key'), cert: readPem('tls.crt'), ca: readPem('ca.crt') };
-      server = { ...server, port: securePort, credentials: { tls } };
+      connectOptions = { ...connectOptions, port: securePort, credentials: { tls } };
     }
-    const check = await member.run(['check']);
+    const checkResult = await member.run(['check']);
     member.start();
     killServer = () => void member.kill('SIGKILL');
 
-    const exited = member.exited.then(({ status, signal }) =>
+    const exitOutcome = member.exited.then(({ status, signal }) =>
       status === EXIT_OUT_OF_MEMORY ? 'OutOfMemoryError' : `exited with ${status ?? signal}`,
     );
-    const loadServer = async () => {
+    const waitAndRunLoad = async () => {
       while (member.pid !== undefined && !(await member.srvr()).serving) await sleep(SAMPLE_INTERVAL_MS);
-      await runLoad(server, { ...flags.load, dataBytes: dataMib * MIB });
+      await runLoad(connectOptions, { ...flags.load, dataBytes: dataMib * MIB });
       return 'served the load';
     };
-    // After a failed request, wait before reporting it. The server is usually about to exit, and its exit
-    // code explains the failure better.
-    const loaded = loadServer().catch((error: Error) =>
+    // If a request fails, wait 10 s before reporting the error. The server is usually about to exit, and its
+    // exit code explains the failure better.
+    const loadOutcome = waitAndRunLoad().catch((error: Error) =>
       sleep(10_000, `not measured: ${error.message}`, { ref: false }),
     );
-    const outcome = await Promise.race([exited, loaded]);
+    const outcome = await Promise.race([exitOutcome, loadOutcome]);
     return {
       peakMib: Math.round(peakBytes / MIB),
-      passedCheck: check.exitCode === 0,
+      passedCheck: checkResult.exitCode === 0,
       outcome: cgroup.readOomKills() > 0 ? 'OOM kill' : outcome,
     };
   } finally {
-    clearInterval(sampler);
+    clearInterval(samplingTimer);
     await ensemble.close();
     await cgroup.remove();
-    reserved.release();
+    reservedPorts.release();
   }
 }
 

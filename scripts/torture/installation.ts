@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 export const entrypoint = fileURLToPath(new URL('../../bin/zk-entrypoint', import.meta.url));
 
 /**
- * Returns the paths of Java, both ZooKeeper versions and the previous zk-entrypoint build, which
- * `scripts/torture/start` exports.
+ * Returns the paths of Java, of the two ZooKeeper versions under test and of the previous zk-entrypoint
+ * build. They are read from environment variables that `scripts/torture/start` sets.
  * @throws if the run was not started through that script.
  */
 export function readInstallation(): {

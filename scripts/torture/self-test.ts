@@ -4,22 +4,27 @@ import type { ReportOptions } from './machine/workspace.ts';
 import type { Round } from './plan/plan.ts';
 import { elasticTorture, torture } from './run.ts';
 
-/** A deliberately broken build, with the faults to inject and the violation that the run must report. */
+/**
+ * A wrapper around zk-entrypoint that has a deliberate bug. The torture test must report the expected
+ * violation when it injects the given faults.
+ */
 interface BrokenBuild {
   readonly name: string;
   readonly expectedViolation: Violation['guarantee'];
-  /** The rounds of faults, or undefined for an elastic run. */
+  /** The faults to inject. If undefined, the test scales the ensemble up and down with random faults. */
   readonly rounds?: readonly Round[];
   readonly isHealthy?: true;
 }
 
-const ALL_MEMBERS = [0, 1, 2];
+const ALL_MEMBER_INDEXES = [0, 1, 2];
 
-const builds: readonly BrokenBuild[] = [
+const brokenBuilds: readonly BrokenBuild[] = [
   {
     name: 'loses-writes',
     expectedViolation: 'lost write',
-    rounds: ALL_MEMBERS.map(() => [{ kind: 'all members KILL', members: ALL_MEMBERS, durationMs: 200 }]),
+    rounds: ALL_MEMBER_INDEXES.map(() => [
+      { kind: 'all members KILL', members: ALL_MEMBER_INDEXES, durationMs: 200 },
+    ]),
   },
   {
     name: 'leaks-jvm',
@@ -39,7 +44,7 @@ const builds: readonly BrokenBuild[] = [
   {
     name: 'refuses-restarts',
     expectedViolation: 'refused',
-    rounds: [[{ kind: 'all members TERM', members: ALL_MEMBERS, durationMs: 200 }]],
+    rounds: [[{ kind: 'all members TERM', members: ALL_MEMBER_INDEXES, durationMs: 200 }]],
     isHealthy: true,
   },
   { name: 'joiner-votes', expectedViolation: 'not converged' },
@@ -47,33 +52,38 @@ const builds: readonly BrokenBuild[] = [
 ];
 
 /**
- * The time that members get to agree on the membership. A correct build needs less, even on a busy machine.
+ * The time that members get to agree on the membership after a resize. A build without bugs needs less time,
+ * even on a busy machine.
  */
-const CONVERGE_TIMEOUT_MS = 40_000;
+const MEMBERSHIP_AGREEMENT_TIMEOUT_MS = 40_000;
 
 /**
  * Checks that the torture test detects bugs. Returns exit code 0 if each broken build causes the expected violation.
  */
 export async function selfTest({ seed, print }: { seed: number } & ReportOptions): Promise<number> {
   let missedCount = 0;
-  for (const { name, expectedViolation, rounds, isHealthy = false } of builds) {
+  for (const { name, expectedViolation, rounds, isHealthy = false } of brokenBuilds) {
     print(`testing the broken build ${name}`);
     const program = fileURLToPath(new URL(`broken/${name}`, import.meta.url));
     const options = { seed, program, print, alwaysCleanUp: true } as const;
     const { violations } = await (rounds === undefined
-      ? elasticTorture({ ...options, faults: 12, convergeTimeoutMs: CONVERGE_TIMEOUT_MS })
+      ? elasticTorture({ ...options, faults: 12, convergeTimeoutMs: MEMBERSHIP_AGREEMENT_TIMEOUT_MS })
       : torture({
           ...options,
           members: 3,
           rounds,
           isHealthy,
         }));
-    const caught = violations.find((violation) => violation.guarantee === expectedViolation);
-    print(caught === undefined ? `MISSED: ${name}` : `caught: ${expectedViolation}: ${caught.text}`);
-    for (const { guarantee: other, text } of caught === undefined ? violations : [])
-      print(`  ${other}: ${text}`);
-    if (caught === undefined) missedCount += 1;
+    const matchingViolation = violations.find((violation) => violation.guarantee === expectedViolation);
+    print(
+      matchingViolation === undefined
+        ? `MISSED: ${name}`
+        : `caught: ${expectedViolation}: ${matchingViolation.text}`,
+    );
+    for (const { guarantee: otherGuarantee, text } of matchingViolation === undefined ? violations : [])
+      print(`  ${otherGuarantee}: ${text}`);
+    if (matchingViolation === undefined) missedCount += 1;
   }
-  print(`${builds.length - missedCount} of ${builds.length} broken builds caught`);
+  print(`${brokenBuilds.length - missedCount} of ${brokenBuilds.length} broken builds caught`);
   return missedCount === 0 ? 0 : 1;
 }

@@ -1,6 +1,9 @@
 import { type Manifest, packArchive } from '../../src/backup/archive.ts';
 
-/** Builds an archive of exactly these files, without checking that they can be restored. */
+/**
+ * Builds a backup archive that contains exactly the given files. It does not check that the files can be
+ * restored.
+ */
 export function buildArchive(
   files: Readonly<Record<string, Buffer>>,
   manifest: Pick<Manifest, 'first' | 'last'> & Partial<Manifest>,

@@ -22,10 +22,13 @@ export interface OpenPage {
   readonly browserLogEntries: readonly string[];
 }
 
-/** A headless Chromium that is controlled over `--remote-debugging-pipe`, so it opens no port. */
+/**
+ * A headless Chromium browser. It is controlled through the DevTools protocol over `--remote-debugging-pipe`,
+ * so it opens no port.
+ */
 export class Browser {
   readonly #process: ChildProcess;
-  readonly #profile = mkdtempSync(join(tmpdir(), 'zk-browser-'));
+  readonly #userDataDir = mkdtempSync(join(tmpdir(), 'zk-browser-'));
   readonly #pendingCalls = new Map<number, (message: DevToolsMessage) => void>();
   readonly #listeners = new Set<(message: DevToolsMessage) => void>();
   #lastId = 0;
@@ -35,7 +38,7 @@ export class Browser {
       '--no-sandbox',
       '--disable-gpu',
       '--remote-debugging-pipe',
-      `--user-data-dir=${this.#profile}`,
+      `--user-data-dir=${this.#userDataDir}`,
     ];
     this.#process = spawn(program, flags, { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
     let buffered = '';
@@ -117,7 +120,7 @@ export class Browser {
     const exited = new Promise((resolve) => this.#process.once('exit', resolve));
     this.#process.kill('SIGKILL');
     await exited;
-    rmSync(this.#profile, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(this.#userDataDir, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 

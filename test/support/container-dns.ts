@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { type Answer, decode, encode, type Question } from 'dns-packet';
 
 /**
- * A stand-in for cluster DNS that runs in its own container. Like CoreDNS, it resolves pod names and immediately
- * returns NXDOMAIN for unknown ones (https://coredns.io/plugins/kubernetes/). The engine's built-in server
- * forwards unknown names upstream, where they may time out, and ZooKeeper holds its leader election lock during
- * that lookup.
+ * A DNS server that replaces cluster DNS in the container tests. Like CoreDNS, it resolves pod names and
+ * immediately returns NXDOMAIN for unknown names (https://coredns.io/plugins/kubernetes/). The container
+ * engine's own DNS server forwards unknown names upstream, where the lookup may time out. ZooKeeper holds its
+ * leader election lock during such a lookup.
  */
 const NAMES_FILE = process.env['NAMES'] ?? '/dns/names.json';
 /** The default TTL of pod records in CoreDNS. */

@@ -42,7 +42,10 @@ export function eventually<T>(check: () => Promise<T>): Promise<T> {
   return vi.waitFor(check, { timeout: 300_000, interval: 500 });
 }
 
-/** A container network for one test suite. Containers and volumes prefixed with its name are removed with it. */
+/**
+ * A container network for one test suite. When the network is removed, so are all containers and volumes
+ * whose names start with the network's name.
+ */
 export interface Network {
   readonly name: string;
   /** A temporary directory for files that are mounted into the containers. */
@@ -71,8 +74,8 @@ export function useContainerNetwork(suffix: string): () => Network {
 
 /** Creates the network and starts its DNS server. */
 async function createNetwork(name: string): Promise<Network> {
-  // Only Podman can disable its built-in DNS server. Docker's server forwards unknown names to the test DNS
-  // server.
+  // Disable Podman's built-in DNS server. Docker cannot disable its own, but Docker forwards unknown names to
+  // the test's DNS server.
   await runEngine('network', 'create', ...(engine.endsWith('podman') ? ['--disable-dns'] : []), name);
   const subnet = /\d+\.\d+\.\d+(?=\.0\/)/.exec(await runEngine('network', 'inspect', name))?.[0];
   const folder = resolveNetworkDir(name);
@@ -88,8 +91,8 @@ async function createNetwork(name: string): Promise<Network> {
   return { name, folder, allocateAddress, dnsAddress, addDnsRecord };
 }
 
-function createDnsPublisher(folder: string) {
-  const zoneDir = join(folder, 'dns');
+function createDnsPublisher(directory: string) {
+  const zoneDir = join(directory, 'dns');
   mkdirSync(zoneDir);
   chmodSync(zoneDir, 0o755);
   const names: Record<string, string> = {};

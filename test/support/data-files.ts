@@ -17,8 +17,8 @@ export const START_MS = Date.parse('2026-01-31T03:00:00Z');
 export const makeTestZxid = (epoch: number, counter: number) => (BigInt(epoch) << 32n) + BigInt(counter);
 
 /**
- * Returns the transactions `from` to `to` of an epoch. Transaction n of epoch e happens e minutes and n seconds
- * after START_MS.
+ * Returns the transactions of an epoch whose zxid counters run from `from` to `to`. The timestamp of each is
+ * START_MS plus one minute per epoch and one second per counter value.
  */
 export function buildTxns(epoch: number, from: number, to: number): Txn[] {
   return Array.from({ length: to - from + 1 }, (_, index) => ({
@@ -42,7 +42,7 @@ function encodeLong(value: bigint | number): Buffer {
 const encodeString = (value: string) =>
   Buffer.concat([encodeInt(Buffer.byteLength(value)), Buffer.from(value)]);
 
-/** The last four bytes of the zlib format are the Adler-32 checksum (RFC 1950). */
+/** Computes the Adler-32 checksum with zlib, whose output ends with that checksum (RFC 1950). */
 export function adler32(bytes: Uint8Array): bigint {
   const deflated = deflateSync(bytes, { level: 0 });
   return BigInt(deflated.readUInt32BE(deflated.length - 4));
@@ -76,9 +76,12 @@ export function encodeLog(transactions: readonly Txn[], paddingBytes = 0): Buffe
 }
 
 export interface SnapshotOptions {
-  /** The zxid in the digest section. Without it the snapshot has the format of 3.4. */
+  /**
+   * The zxid to write in the snapshot's digest section. If it is undefined, the section is omitted, as in
+   * ZooKeeper 3.4.
+   */
   readonly lastApplied?: bigint;
-  /** The zxid in the section that 3.9 adds. */
+  /** The last processed zxid, which ZooKeeper 3.9 appends to a snapshot in a section of its own. */
   readonly lastProcessed?: bigint;
   readonly dataBytes?: number;
   /** The ephemeralOwner of every znode. */
@@ -140,7 +143,10 @@ export function compressSnapshot(bytes: Buffer, compression: Compression): Buffe
   return Buffer.concat(parts);
 }
 
-/** Returns the zxids of the transactions in a log, or of those whose znodes are in an uncompressed snapshot. */
+/**
+ * Returns the zxids of the test transactions in a transaction log or an uncompressed snapshot. It finds them
+ * by their znode paths, `/txn-<zxid>`.
+ */
 export function findTxnZxids(bytes: Buffer): bigint[] {
   const view = bytes.toString('latin1');
   return [...view.matchAll(/(.)\/txn-/gs)].map(({ 1: length = '', index }) =>

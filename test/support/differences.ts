@@ -32,8 +32,9 @@ const formatPathSegment = (key: string, path: string) =>
   path === '' || key.startsWith('[') ? key : `.${key}`;
 
 /**
- * Converts a node to a mapping. List items are keyed by `name`, as in Kubernetes, or else by index. The lines of
- * a multi-line string are keyed by line number.
+ * Converts a YAML value to a mapping, so that it can be compared key by key. List items are keyed by their
+ * `name` field, as in Kubernetes, or else by index. The lines of a multi-line string are keyed by line
+ * number.
  */
 function asMapping(tree: unknown): Mapping | undefined {
   if (typeof tree === 'string' && tree.includes('\n')) return keyByIndex(tree.split('\n'), 'line ');

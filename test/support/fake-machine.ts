@@ -4,7 +4,10 @@ import type { Variables } from '../../src/util/input.ts';
 import type { Distribution, LoggingBackend } from '../../src/zookeeper/distribution.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../src/zookeeper/version.ts';
 
-/** Overrides for the fake machine. The defaults describe a pod of a three-member StatefulSet. */
+/**
+ * The environment, files and installed software that a test wants zk-entrypoint to see. The defaults describe
+ * a pod of a three-member StatefulSet.
+ */
 export interface MachineDescription {
   readonly variables?: Variables;
   readonly hostName?: string;
@@ -29,7 +32,10 @@ const MISSING_STORE = {
   problem: { problem: 'does not exist', remedy: 'mount it' },
 };
 
-/** Creates an in-memory machine from a description. */
+/**
+ * Creates an in-memory `Machine`, through which the configuration code reads variables and files without
+ * touching the real system.
+ */
 export function createFakeMachine(description: MachineDescription = {}): Machine {
   const { variables = {}, hostName = 'zk-0', files = {}, stores = {}, memoryMiB = 2_048 } = description;
   return {

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { Document, parse, stringify } from 'yaml';
 
-const root = join(import.meta.dirname, '../..');
-export const CHART_PATH = join(root, 'chart');
+const repositoryDir = join(import.meta.dirname, '../..');
+export const CHART_PATH = join(repositoryDir, 'chart');
 
 /**
- * Returns the path of a tool from scripts/fetch-tool. If it is unavailable, prints a notice and returns '', which
- * skips its tests.
+ * Returns the path of Helm or kubectl, as provided by scripts/fetch-tool. If the tool is unavailable, prints
+ * a notice and returns an empty string. The tests that need the tool are then skipped.
  */
 export function fetchToolOrSkip(name: 'helm' | 'kubectl'): string {
-  const fetched = spawnSync(join(root, 'scripts/fetch-tool'), [name], { encoding: 'utf8' });
+  const fetched = spawnSync(join(repositoryDir, 'scripts/fetch-tool'), [name], { encoding: 'utf8' });
   if (fetched.status === 0) return fetched.stdout.trim();
   process.stderr.write(`SKIPPED: no ${name}, so the chart is not tested with it: ${fetched.stderr}\n`);
   return '';
@@ -54,13 +54,13 @@ export async function tryRenderChart(
   }
 }
 
-const rendered = new Map<string, Promise<string>>();
+const renderCache = new Map<string, Promise<string>>();
 
 /** Renders the chart, and caches the result within a test file. Throws Helm's error if rendering fails. */
 export function renderChartTemplates(values: Values, extraArgs: readonly string[] = []): Promise<string> {
   const key = JSON.stringify([values, extraArgs]);
-  const text = rendered.get(key) ?? render(values, extraArgs);
-  rendered.set(key, text);
+  const text = renderCache.get(key) ?? render(values, extraArgs);
+  renderCache.set(key, text);
   return text;
 }
 
@@ -72,10 +72,14 @@ async function render(values: Values, extraArgs: readonly string[]): Promise<str
 
 const VALUE_SETS_DIR = join(import.meta.dirname, '../fixtures/chart/sets');
 
-/** The value sets, which together cover every value of the chart. */
+/** The sample values files in test/fixtures/chart/sets. Together they set every value of the chart. */
 export const CHART_VALUE_SETS = readdirSync(VALUE_SETS_DIR).map((name) => {
-  const folder = join(VALUE_SETS_DIR, name);
-  return { name, folder: folder, values: parse(readFileSync(join(folder, 'values.yaml'), 'utf8')) as Values };
+  const directory = join(VALUE_SETS_DIR, name);
+  return {
+    name,
+    folder: directory,
+    values: parse(readFileSync(join(directory, 'values.yaml'), 'utf8')) as Values,
+  };
 });
 
 /** Returns a copy of the values without the value at a dotted path. */

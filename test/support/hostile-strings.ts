@@ -15,7 +15,7 @@ export const HOSTILE_STRINGS: readonly (readonly [name: string, text: string])[]
   ['fillers and tags', 'a\u3164b\u115fc\u{e0041}d\u{e0100}'],
 ];
 
-/** The same strings, plus some that only JSON can carry. */
+/** HOSTILE_STRINGS, plus strings that can reach the program only inside JSON, such as a NUL character. */
 export const HOSTILE_JSON_STRINGS = [
   ...HOSTILE_STRINGS,
   ['NUL', 'a\0b'],
@@ -26,7 +26,10 @@ export const HOSTILE_JSON_STRINGS = [
 /** Matches control and invisible characters, which must never appear in output. Newlines are allowed. */
 export const HIDDEN_CHARACTER = /[\p{Cs}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?!\n)\p{Cc}/u;
 
-/** Generates arbitrary text, including lone surrogates. fast-check's `binary` unit takes seconds to initialize. */
+/**
+ * Generates arbitrary Unicode text, including lone surrogates. fast-check's own generator (`unit: 'binary'`)
+ * is not used, because it takes seconds to initialize.
+ */
 export function arbitraryUnicodeText(maxLength = 60): fc.Arbitrary<string> {
   const codePoint = fc.oneof(fc.nat(0xff), fc.nat(0x2fff), fc.nat(0x10ffff));
   return fc.array(codePoint, { maxLength }).map((codePoints) => String.fromCodePoint(...codePoints));

@@ -22,7 +22,7 @@ export class Kdc {
     this.folder = mkdtempSync(join(tmpdir(), 'zk-kdc-'));
     this.#toolsDir = toolsDir;
     this.krb5ConfPath = join(this.folder, 'krb5.conf');
-    const profile = join(this.folder, 'kdc.conf');
+    const kdcConfPath = join(this.folder, 'kdc.conf');
     writeFileSync(
       this.krb5ConfPath,
       `[libdefaults]
@@ -40,7 +40,7 @@ export class Kdc {
 `,
     );
     writeFileSync(
-      profile,
+      kdcConfPath,
       `[realms]
   ${REALM} = {
     database_name = ${join(this.folder, 'principal')}
@@ -55,7 +55,7 @@ export class Kdc {
     this.#env = {
       PATH: process.env['PATH'] ?? '',
       KRB5_CONFIG: this.krb5ConfPath,
-      KRB5_KDC_PROFILE: profile,
+      KRB5_KDC_PROFILE: kdcConfPath,
     };
     this.#run('kdb5_util', 'create', '-s', '-P', 'master-of-the-test', '-r', REALM);
     this.#process = spawn(join(toolsDir, 'krb5kdc'), ['-n', '-r', REALM], {

@@ -5,10 +5,13 @@ import { execa } from 'execa';
 import type { LocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
 import type { Launch } from '../../scripts/lib/local-ensemble/launch.ts';
 
-const PLUGIN = join(import.meta.dirname, '../../bin/kubectl-zk');
+const KUBECTL_ZK_PATH = join(import.meta.dirname, '../../bin/kubectl-zk');
 const shellQuote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** `FAIL_AT` is a shell pattern for "POD ARGUMENTS". A matching exec fails as it does when the connection is lost. */
+/**
+ * A fake kubectl that runs `kubectl exec` commands on local members. A test simulates a lost connection by
+ * setting FAIL_AT to a shell pattern. An exec fails if "POD ARGUMENTS" matches that pattern.
+ */
 const FAKE_KUBECTL_SCRIPT = `
 case "$*" in
   'get pods'*) for pod in $PODS; do echo "zk|$pod|True"; done ;;
@@ -29,11 +32,14 @@ interface KubectlZkOptions {
   readonly stdoutFile?: string;
 }
 
-/** Returns a function that runs `kubectl zk` against the ensemble. Its `failAt` argument sets FAIL_AT. */
+/**
+ * Returns a function that runs `kubectl zk` against the ensemble. The function's `failAt` argument is a shell
+ * pattern that selects the `kubectl exec` calls that must fail.
+ */
 export function createKubectlZk(
   { folder, members, all }: LocalEnsemble,
   launch: Launch,
-  { plugin = PLUGIN, stdoutFile }: KubectlZkOptions = {},
+  { plugin = KUBECTL_ZK_PATH, stdoutFile }: KubectlZkOptions = {},
 ) {
   mkdirSync(join(folder, 'bin'), { recursive: true });
   writeFileSync(join(folder, 'bin/kubectl'), `#!/bin/sh${FAKE_KUBECTL_SCRIPT}\n`, { mode: 0o755 });

@@ -9,7 +9,10 @@ export async function runMemberCommand(member: LocalMember, ...args: readonly st
   return stdout + stderr;
 }
 
-/** Puts the members on hold and restarts them, as an operator does before a manual restore. */
+/**
+ * Runs the `hold` command on each member and restarts its container, which then waits without starting
+ * ZooKeeper. An operator does the same before a manual restore.
+ */
 export async function putMembersOnHold(...members: readonly LocalMember[]): Promise<void> {
   for (const member of members) {
     await runMemberCommand(member, 'hold', '--without-quorum');

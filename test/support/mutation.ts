@@ -2,10 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 const PATCH_DIR = new URL('../fixtures/mutations/', import.meta.url);
 
-/** A small bug that is added on purpose, and the fastest tests that must detect it. */
+/**
+ * A mutation test: a small bug that is added to the source on purpose, and the fastest tests that must detect
+ * the bug.
+ */
 export interface Mutation {
   readonly name: string;
-  /** What breaks, in one line. */
+  /** A one-line description of the damage that the bug would cause. */
   readonly harm: string;
   readonly tests: readonly string[];
   /** The path of the changed file, relative to the repository root. */
@@ -19,7 +22,10 @@ export function mutationNames(): string[] {
   return readdirSync(PATCH_DIR).flatMap((file) => /^(.+)\.patch$/.exec(file)?.[1] ?? []);
 }
 
-/** Reads `NAME.patch`: what breaks, the tests, and a diff of one file as `git diff -U0` writes it. */
+/**
+ * Reads the mutation in `NAME.patch`. The file has a one-line description, a "Caught by:" line that lists the
+ * tests, and a `git diff -U0` diff of one source file.
+ */
 export function readMutation(name: string): Mutation {
   const patch = readFileSync(new URL(`${name}.patch`, PATCH_DIR), 'utf8');
   const [, harm = '', tests = '', path = ''] =
@@ -30,7 +36,10 @@ export function readMutation(name: string): Mutation {
   return { name, harm, tests: tests.split(' '), path, change: (text) => hunks.reduce(applyHunk, text) };
 }
 
-/** Applies one hunk. It is located by content instead of line numbers, so that other changes to the file do not affect it. */
+/**
+ * Applies one hunk of a diff. The hunk is located by its content and not by line numbers, so it still applies
+ * after other parts of the file change.
+ */
 function applyHunk(text: string, hunk: string): string {
   const lines = hunk.split('\n').slice(0, -1);
   const joinLinesWithout = (sign: string) =>

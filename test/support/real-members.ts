@@ -35,7 +35,7 @@ export function getTestJavaHome(): string {
   return runProjectScript('fetch-java', '--print');
 }
 
-/** Creates a launcher that runs ZooKeeper directly, without zk-entrypoint. */
+/** Returns a function that builds the command to start a member as plain ZooKeeper, without zk-entrypoint. */
 export function createPlainZooKeeperLaunch(): Launch {
   return createPlainLauncher({ zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() });
 }
@@ -43,12 +43,18 @@ export function createPlainZooKeeperLaunch(): Launch {
 /** Test JVMs run for only a few seconds, so the C2 compiler and parallel GC threads would only slow their startup. */
 const FAST_STARTUP_FLAGS = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
 
-/** Creates a launcher for the built `bin/zk-entrypoint start`. `env` adds or overrides environment variables. */
+/**
+ * Returns a function that builds the command to start a member with `bin/zk-entrypoint start`. `env` adds or
+ * overrides environment variables.
+ */
 export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {}): Launch {
   return createLauncher(resolveInRepository('bin/zk-entrypoint'), env);
 }
 
-/** Creates a launcher for zk-entrypoint as built from an earlier commit. Throws if the clone lacks that commit. */
+/**
+ * Returns a function that builds the command to start a member with zk-entrypoint from an earlier commit.
+ * Throws if the git clone does not have that commit.
+ */
 export function createEarlierEntrypointLaunch(
   commit: string,
   env: Readonly<Record<string, string>> = {},
@@ -109,7 +115,7 @@ export async function expectNoLostWritesDuring(
   for (const member of members) expect(await findMissingWrites(member, parent, acknowledged)).toEqual([]);
 }
 
-/** Fetches the codes of the findings that a member currently reports on /status. */
+/** Fetches the codes of the problems that a member currently reports on /status, such as ZK-VOLUME-028. */
 export async function fetchMemberFindingCodes({ host, healthPort }: LocalMember): Promise<string[]> {
   const response = await fetch(`http://${host}:${healthPort}/status`);
   const { findings } = (await response.json()) as { readonly findings: readonly { readonly code: string }[] };

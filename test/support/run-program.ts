@@ -4,7 +4,10 @@ import { dirname, join } from 'node:path';
 import { execa, type Options } from 'execa';
 import { onTestFinished } from 'vitest';
 
-/** The path of the launcher in this checkout. `scripts/test` builds the bundles that it loads. */
+/**
+ * The path of bin/zk-entrypoint in this checkout. That script loads the bundles in dist/, which
+ * `scripts/test` builds.
+ */
 export const LAUNCHER_PATH = join(import.meta.dirname, '../../bin/zk-entrypoint');
 
 /** Creates a temporary directory that is removed when the test finishes. */
@@ -21,7 +24,10 @@ export function writeShellScript(path: string, script: string): string {
   return path;
 }
 
-/** Creates a fake ZooKeeper distribution with the jar names that rendering depends on. */
+/**
+ * Creates a fake ZooKeeper distribution of empty jar files. zk-entrypoint needs only their names to generate
+ * the configuration.
+ */
 function createFakeDistribution(directory: string, release = '3.9.6'): string {
   mkdirSync(join(directory, 'home/lib'), { recursive: true });
   for (const jar of [
@@ -41,7 +47,8 @@ export function buildStandaloneEnv(
   overrides: Record<string, string> = {},
 ): Record<string, string> {
   return {
-    // `check` requires a java executable, which the test machine may not have.
+    // The `check` command requires a java executable, which the test machine may not have. Add an empty stub
+    // to the end of PATH.
     PATH: `${process.env['PATH']}:${dirname(writeShellScript(join(directory, 'bin/java'), ''))}`,
     ZK_REPLICAS: '1',
     POD_NAME: 'zk-0',
@@ -59,8 +66,8 @@ export function buildStandaloneEnv(
 }
 
 /**
- * Runs a zk-entrypoint command with only PATH and the given variables in its environment. Without `--`, Node
- * would interpret an --env-file argument of the command as its own option.
+ * Runs a zk-entrypoint command with only PATH and the given variables in its environment. Node.js is started
+ * with `--`, because it would otherwise treat the command's `--env-file` flag as its own option.
  */
 export async function runEntrypoint(
   args: readonly string[],
@@ -83,7 +90,10 @@ export async function runEntrypoint(
 
 const BIN_DIRECTORIES = ['../../image/bin', '../../bin'].map((path) => join(import.meta.dirname, path));
 
-/** Runs one of the image's scripts with the image's PATH, optionally preceded by one more directory. */
+/**
+ * Runs a script from image/bin, with image/bin and bin on PATH as in the image. The directory `pathPrefix` is
+ * searched before them.
+ */
 export async function runImageScript(
   [name = '', ...args]: readonly string[],
   variables: Readonly<Record<string, string>> = {},

@@ -14,17 +14,21 @@ import { createEntrypointLaunch } from './real-members.ts';
 /** Each member uses a different private key format. */
 const KEY_FORMATS: readonly PrivateKeyFormat[] = ['pkcs1', 'ec', 'encrypted'];
 
-/** ZooKeeper 3.8 verifies the source address of a connection against the certificate. Here that is 127.0.0.1. */
+/**
+ * The subject alternative names of the client certificate. They include 127.0.0.1, because ZooKeeper 3.8
+ * checks the client's source address against its certificate.
+ */
 const CLIENT_SANS = 'DNS:client,IP:127.0.0.1';
 
 /**
- * Creates three members that read their certificates and other secrets from files, mounted as in Kubernetes. The
- * members are not started. The value of a variable that ends in _FILE is the name of a file that `mount` writes.
+ * Creates three members, without starting them. They read their certificates and other secrets from files
+ * that are mounted as in Kubernetes. For a variable that ends in _FILE, pass only a file name, and write that
+ * file with the returned `mount` function.
  */
 export async function createSecureMembers(variables: Readonly<Record<string, string>> = {}) {
   const authority = new TestCertificateAuthority();
   const work = join('/dev/shm', `zk-secure-${process.pid}`);
-  const resolveSecretFile = (folder: string, name: string) => join(folder, 'secrets', name);
+  const resolveSecretFile = (memberDirectory: string, name: string) => join(memberDirectory, 'secrets', name);
   const ensemble = await makeEnsemble({
     size: 3,
     launch: (spec) => {
@@ -71,7 +75,10 @@ export async function createSecureMembers(variables: Readonly<Record<string, str
   return {
     authority,
     ensemble,
-    /** The parent of each member's ZK_TLS_WORK_DIR, which holds the files generated from the secrets. */
+    /**
+     * The directory that contains the ZK_TLS_WORK_DIR of each member. zk-entrypoint writes the files that it
+     * generates from the secrets there.
+     */
     work,
     mount,
     certify,

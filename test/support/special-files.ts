@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 
-/** Kinds of special file that can take the place of a regular file, mapped to the expected error message. */
+/**
+ * The expected error message for each kind of unusable file, such as a FIFO where a regular file is expected.
+ */
 export const SPECIAL_FILE_ERRORS = {
   pipe: /is not a regular file/,
   endless: /is not a regular file/,

@@ -4,9 +4,9 @@ import { writeVolume } from './data-files.ts';
 import { buildStandaloneEnv, createTempDirectory, LAUNCHER_PATH, runEntrypoint } from './run-program.ts';
 import { findFreePortString } from './supervised-process.ts';
 
-export const getDataDirectories = (folder: string) => ({
-  dataDir: join(folder, 'data'),
-  dataLogDir: join(folder, 'datalog'),
+export const getDataDirectories = (directory: string) => ({
+  dataDir: join(directory, 'data'),
+  dataLogDir: join(directory, 'datalog'),
 });
 
 /** Creates the volume of a stopped member with these data files, and returns functions that run commands on it. */
@@ -22,7 +22,7 @@ export async function createStoppedMember(
     folder,
     archive: join(folder, 'zk.tar'),
     run: (...args: string[]) => runEntrypoint(args, env),
-    /** Runs a shell command in which $ZK is the program. */
+    /** Runs a shell command. `$ZK` in the command is replaced with the command line of zk-entrypoint. */
     shell: (script: string) =>
       execa('bash', ['--norc', '-o', 'pipefail', '-c', script.replaceAll('$ZK', command)], {
         env,

@@ -40,7 +40,10 @@ export function createFakeJavaHome(directory: string, jvm: FakeJvmOptions | stri
 /** Matches the line that fake-jvm.cjs prints after it has started, and captures its pid. */
 export const FAKE_JVM_STARTED = /^ready (\d+)$/m;
 
-/** The result of a container. `reason` is the termination message, and `output` combines stdout and stderr. */
+/**
+ * How a simulated container exited. `reason` is the termination message, and `output` combines stdout and
+ * stderr.
+ */
 interface ContainerExit {
   readonly exitCode: number | undefined;
   readonly signal: string | undefined;
@@ -61,7 +64,10 @@ export interface Container {
   waitForJvm(): Promise<number>;
   /** Waits until the supervisor logs that ZooKeeper is responding. */
   waitUntilResponding(): Promise<unknown>;
-  /** Waits until /status reports a matching reason for a delayed start, and returns the reason with its remedy. */
+  /**
+   * Waits until /status reports that the startup is waiting for something that matches `pattern`. Returns the
+   * reported reason and the suggested fix.
+   */
   waitUntilBlockedOn(pattern: RegExp): Promise<string>;
   waitForExit(): Promise<ContainerExit>;
   /** Sends a signal to the supervisor, and waits for it to exit. */
@@ -74,9 +80,9 @@ export interface Container {
 
 /** Options that control how the supervisor process is launched. */
 export interface ContainerLaunchOptions {
-  /** A wrapper command, such as `unshare --mount`, that precedes the launcher's command line. */
+  /** A command to put in front of zk-entrypoint's command line, such as `unshare --mount`. */
   readonly wrapper?: readonly string[];
-  /** The command to run instead of the launcher, such as the single executable. */
+  /** The command to run instead of bin/zk-entrypoint, such as the standalone executable. */
   readonly program?: readonly string[];
   readonly uid?: number;
   /** A file descriptor that receives stdout and stderr. If it is set, `output()` stays empty. */
@@ -85,7 +91,10 @@ export interface ContainerLaunchOptions {
   prepare?(directory: string): void;
 }
 
-/** Every start gets new ports below the ephemeral range, because `start` refuses a port that is in use. */
+/**
+ * Every container gets new ports, because the `start` command refuses a port that is in use. The ports are
+ * below the ephemeral range, where outgoing connections cannot take them.
+ */
 let lastPort = 10_000 + ((process.pid * 64) % 20_000);
 function nextPort(): string {
   lastPort += 1;
@@ -154,22 +163,22 @@ export function startContainer(
   };
   return {
     pid,
-    directory: directory,
+    directory,
     variables,
     output,
     waitForOutput,
     waitForJvm: async () => Number((await waitForOutput(FAKE_JVM_STARTED))[1]),
     waitUntilResponding: () => waitForOutput(/ZooKeeper is responding/),
     async waitUntilBlockedOn(pattern) {
-      let last = '';
+      let lastWaitReason = '';
       const check = async () => {
         const { waiting } = JSON.parse((await get('/status')).body).entrypoint;
-        last = waiting === null ? '' : `${waiting.for}; ${waiting.remedy}`;
-        return pattern.test(last) && last;
+        lastWaitReason = waiting === null ? '' : `${waiting.for}; ${waiting.remedy}`;
+        return pattern.test(lastWaitReason) && lastWaitReason;
       };
       return pollUntil(
         check,
-        () => `${pattern} in "${last}" of:\n${output()}`,
+        () => `${pattern} in "${lastWaitReason}" of:\n${output()}`,
         () => hasExited,
       );
     },
@@ -178,7 +187,7 @@ export function startContainer(
       process.kill(pid, signal);
       return waitForExit();
     },
-    // Standard input is closed, because a command such as plan-restart would otherwise wait for it.
+    // Close stdin, because a command such as `plan-restart` would otherwise wait for input.
     run: (...args) => runEntrypoint(args, variables, { stdin: 'ignore' }),
     get,
   };
@@ -221,7 +230,10 @@ export function readProcessFile(pid: number, name: 'status' | 'environ' | 'cmdli
 export const readProcessCommandLine = (pid: number) =>
   readProcessFile(pid, 'cmdline').replaceAll('\n', ' ').trim();
 
-/** Lists the processes whose environment mentions the test's directory, so that unrelated ones are never killed. */
+/**
+ * Lists the processes of one test. They are recognized by the test's directory in their environment, so that
+ * the cleanup never kills an unrelated process.
+ */
 export function listTestProcesses(directory: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -253,12 +265,12 @@ function killAll(directory: string): void {
 export const findFreePortString = async () => String(await findClosedPort());
 
 /** Returns a PATH that has every program of the current PATH except the given one. */
-export function createPathWithout(missing: string): string {
+export function createPathWithout(excludedProgram: string): string {
   const directory = createTempDirectory();
   for (const pathEntry of (process.env['PATH'] ?? '').split(':').filter((entry) => existsSync(entry))) {
     for (const name of readdirSync(pathEntry)) {
       const link = join(directory, name);
-      if (name !== missing && !existsSync(link)) symlinkSync(join(pathEntry, name), link);
+      if (name !== excludedProgram && !existsSync(link)) symlinkSync(join(pathEntry, name), link);
     }
   }
   return directory;

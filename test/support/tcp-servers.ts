@@ -18,8 +18,8 @@ interface ListenAddress {
 const ANY_LOOPBACK_PORT: ListenAddress = { host: '127.0.0.1', port: 0 };
 
 /**
- * A loopback address that is unique to this test process. `status` and `restore` also query port 8090 of a
- * member's address, so no other test may listen there.
+ * A loopback address that only this test process uses. The `status` and `restore` commands also query port
+ * 8090 on each member's address. With a shared address, they could reach a server of another test.
  */
 export const UNIQUE_LOOPBACK_ADDRESS: ListenAddress = {
   host: `127.${200 + (process.pid % 50)}.${(process.pid >> 8) % 256}.9`,
@@ -31,13 +31,13 @@ export async function listenForTest(
   server: Server,
   { host, port }: ListenAddress = ANY_LOOPBACK_PORT,
 ): Promise<TestServer> {
-  const open = new Set<Socket>();
-  let taken = 0;
+  const openSockets = new Set<Socket>();
+  let acceptedCount = 0;
   server.on('connection', (socket: Socket) => {
-    taken += 1;
-    open.add(socket);
+    acceptedCount += 1;
+    openSockets.add(socket);
     socket.on('error', () => undefined);
-    socket.on('close', () => open.delete(socket));
+    socket.on('close', () => openSockets.delete(socket));
   });
   await new Promise<void>((resolve) => server.listen(port, host, resolve));
   const address = server.address();
@@ -45,15 +45,15 @@ export async function listenForTest(
   return {
     port: address.port,
     get acceptedConnections() {
-      return taken;
+      return acceptedCount;
     },
     get openConnections() {
-      return open.size;
+      return openSockets.size;
     },
     [Symbol.asyncDispose]: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        for (const socket of open) socket.destroy();
+        for (const socket of openSockets) socket.destroy();
       }),
   };
 }

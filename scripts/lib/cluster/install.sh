@@ -30,7 +30,8 @@ download_conda_programs() {
     "$work/programs/bin"
 }
 
-# These come from Debian 13 and also run on Debian 12, whose etcd 3.4 is too old for this API server.
+# Downloads etcd, containerd and the CNI plugins from Debian 13. They also run on Debian 12, whose own etcd
+# 3.4 is too old for this API server.
 download_debian_programs() {
   (apt_open trixie && apt_unpack "$work/debian" etcd-server containerd containernetworking-plugins catatonit)
   write mv "$work"/debian/usr/bin/{etcd,containerd,containerd-shim-runc-v2,ctr} "$work/programs/bin"

@@ -10,7 +10,8 @@ sandbox=zk-cluster-$name
 components=$repo/scripts/lib/cluster
 
 cluster_up() {
-  # On two cores, a node can satisfy the CPU requests of four members. Parallel tests need more than twelve.
+  # Start four workers by default. On two cores, a node fits the CPU requests of four members, and parallel
+  # tests run more than twelve members.
   local workers=4 dns_cache=30 index node
   while [ $# -gt 0 ]; do
     case $1 in
@@ -115,7 +116,8 @@ create_network() {
 }
 
 create_bridge() { # NODE INDEX
-  # Without a fixed MAC address, a bridge takes that of a pod and changes it when the pod is deleted.
+  # Without a fixed MAC address, a bridge uses the MAC address of one of its pods. The address would change
+  # when that pod is deleted.
   ip -n "$sandbox" link add "$1" address "02:00:00:00:00:1$2" up type bridge
   ip -n "$sandbox" addr add "10.77.$2.1/24" dev "$1"
 }

@@ -19,45 +19,46 @@ let isAborting = false;
 let onInterrupt = () => abort(EXIT_INTERRUPTED, 'the demo was interrupted');
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => onInterrupt());
-// Exit if stdout is closed, as in `demo | head`. The watchdog of the ensemble then cleans up.
+// Exit if stdout is closed, as in `demo | head`. The watchdog process then kills the members and removes
+// their directory.
 process.stdout.on('error', () => process.exit(141));
 runDemo().catch((error: Error) => abort(1, error.message));
 
 async function runDemo(): Promise<void> {
   printLine(`three members of ${basename(zkHome)} on this machine`, 'demo');
-  const program = join(import.meta.dirname, '../../../bin/zk-entrypoint');
+  const entrypointPath = join(import.meta.dirname, '../../../bin/zk-entrypoint');
   const ensemble = await startEnsemble({
     size: 3,
-    launch: createEntrypointLauncher({ zkHome, javaHome, program }),
+    launch: createEntrypointLauncher({ zkHome, javaHome, program: entrypointPath }),
   });
   runningEnsemble = ensemble;
   printLine('bin/zk-entrypoint start runs once per member, configured by ZK_* variables', 'start');
   printLine(`working directory: ${ensemble.folder}`);
-  const quorumTime = await waitForQuorum(ensemble);
+  const quorumTimeText = await waitForQuorum(ensemble);
 
-  const [first, , third] = ensemble.members;
+  const [firstMember, , thirdMember] = ensemble.members;
   printLine(`bin/zk-entrypoint sanity --connect ${ensemble.connectString}`, 'sanity');
-  const { exitCode, stdout, stderr } = await first.run(['sanity', '--connect', ensemble.connectString]);
+  const { exitCode, stdout, stderr } = await firstMember.run(['sanity', '--connect', ensemble.connectString]);
   printQuoted(stdout + stderr);
   if (exitCode !== 0) throw new Error(`zk-entrypoint sanity exited with code ${exitCode}`);
-  await writeAndPrint(first, '/demo', 'before the crash');
-  await readAndVerify(third, '/demo', 'before the crash');
+  await writeAndPrint(firstMember, '/demo', 'before the crash');
+  await readAndVerify(thirdMember, '/demo', 'before the crash');
 
   const oldLeader = await killLeader(ensemble);
-  const survivors = ensemble.members.filter((member) => member !== oldLeader);
+  const survivingMembers = ensemble.members.filter((member) => member !== oldLeader);
   printLine('the other two members elect a leader and keep serving', 'survive');
-  const electionTime = await waitForQuorum(ensemble, survivors);
-  const meanwhile = `while ${oldLeader.name} was down`;
-  await writeAndPrint(survivors[0] ?? first, '/meanwhile', meanwhile);
+  const electionTimeText = await waitForQuorum(ensemble, survivingMembers);
+  const valueWrittenDuringOutage = `while ${oldLeader.name} was down`;
+  await writeAndPrint(survivingMembers[0] ?? firstMember, '/meanwhile', valueWrittenDuringOutage);
   printLine(`${oldLeader.name} starts again with the same variables and the same volume`, 'restart');
   await oldLeader.restart();
-  const rejoinTime = await waitForQuorum(ensemble);
-  await readAndVerify(oldLeader, '/meanwhile', meanwhile);
+  const rejoinTimeText = await waitForQuorum(ensemble);
+  await readAndVerify(oldLeader, '/meanwhile', valueWrittenDuringOutage);
 
   if (process.argv.includes('--keep')) await keepRunning(ensemble);
   await stopMembers(ensemble);
-  const times = `quorum formed in ${quorumTime}, new leader elected in ${electionTime}, old leader rejoined in ${rejoinTime}`;
-  printLine(colorize(`${times}; ${formatElapsed(startMs)} in total`, 'green'), 'done');
+  const timingSummary = `quorum formed in ${quorumTimeText}, new leader elected in ${electionTimeText}, old leader rejoined in ${rejoinTimeText}`;
+  printLine(colorize(`${timingSummary}; ${formatElapsed(startMs)} in total`, 'green'), 'done');
 }
 
 /** Shows progress until the members serve clients. Returns the elapsed time as text, such as `2.9 s`. */
@@ -66,8 +67,9 @@ async function waitForQuorum(ensemble: LocalEnsemble, members = ensemble.members
   const formatRoles = (roles: Roles) =>
     [...roles].map(([{ name }, mode]) => `${name} ${mode.replace('-', 'waiting').padEnd(8)}`).join('  ');
   const onPoll = (roles: Roles) => {
-    const state = formatRoles(roles);
-    if (state.includes('waiting')) printProgress(`${state}  ${formatElapsed(waitStartMs)}`, state);
+    const rolesText = formatRoles(roles);
+    if (rolesText.includes('waiting'))
+      printProgress(`${rolesText}  ${formatElapsed(waitStartMs)}`, rolesText);
   };
   const roles = await ensemble.waitUntilServing({ timeoutMs: QUORUM_TIMEOUT_MS, members, onPoll });
   printLine(`${formatRoles(roles)}  after ${formatElapsed(waitStartMs)}`);
@@ -80,10 +82,11 @@ async function writeAndPrint(member: LocalMember, path: string, value: string): 
 }
 
 /** Reads a znode and checks that it has the value that was written through another member. */
-async function readAndVerify(member: LocalMember, path: string, written: string): Promise<void> {
+async function readAndVerify(member: LocalMember, path: string, expectedValue: string): Promise<void> {
   const value = await read(member, path);
   printLine(`${path} = "${value}" from ${member.name}`, 'read');
-  if (value !== written) throw new Error(`${member.name} has "${value}" but "${written}" was written`);
+  if (value !== expectedValue)
+    throw new Error(`${member.name} has "${value}" but "${expectedValue}" was written`);
 }
 
 /** Kills the leader's JVM, and shows the exit code and last log line of its supervisor. */
@@ -105,15 +108,18 @@ async function keepRunning({ connectString, members: [first] }: LocalEnsemble): 
   const { promise: interrupted, resolve } = Promise.withResolvers<void>();
   onInterrupt = async () => resolve();
   printLine(`running until Ctrl-C at ${colorize(connectString, 'bold')}`, 'keep');
-  // A Java that scripts/fetch-java has downloaded is not on PATH, so the command needs JAVA_HOME.
-  const java = relative('.', javaHome).startsWith('.cache') ? `JAVA_HOME=${relative('.', javaHome)} ` : '';
-  printLine(`${java}${relative('.', zkHome)}/bin/zkCli.sh -server ${connectString}`);
+  // If scripts/fetch-java downloaded Java into .cache, that Java is not on PATH. The printed zkCli.sh command
+  // must then set JAVA_HOME.
+  const javaHomePrefix = relative('.', javaHome).startsWith('.cache')
+    ? `JAVA_HOME=${relative('.', javaHome)} `
+    : '';
+  printLine(`${javaHomePrefix}${relative('.', zkHome)}/bin/zkCli.sh -server ${connectString}`);
   printLine(`npx zk-entrypoint sanity --connect ${connectString}`);
   printLine(`http://${first?.host}:${first?.healthPort}/ shows all members in a browser`);
-  // A pending promise does not keep the event loop alive.
-  const keepAlive = setInterval(() => {}, 60_000);
+  // Start a timer, because Node.js would exit if it had only a pending promise to wait for.
+  const keepAliveTimer = setInterval(() => {}, 60_000);
   await interrupted;
-  clearInterval(keepAlive);
+  clearInterval(keepAliveTimer);
   onInterrupt = () => abort(EXIT_INTERRUPTED, 'the demo was interrupted');
 }
 
@@ -126,16 +132,16 @@ async function stopMembers(ensemble: LocalEnsemble): Promise<void> {
     printLine(`${member.name} exited with ${colorize(String(status ?? signal), 'bold')}`);
     printQuoted(readLastLogLine(member));
   }
-  const leaked = ensemble.processes().map(({ pid, name }) => `${name} ${pid}`);
-  if (leaked.length > 0) throw new Error(`these processes are still running: ${leaked}`);
+  const leakedProcesses = ensemble.processes().map(({ pid, name }) => `${name} ${pid}`);
+  if (leakedProcesses.length > 0) throw new Error(`these processes are still running: ${leakedProcesses}`);
   await ensemble.close();
   printLine('all processes have exited, and the working directory is removed', 'clean');
 }
 
 /** Returns the member's last log line without the timestamp. */
 function readLastLogLine(member: LocalMember): string {
-  const last = member.log().trimEnd().split('\n').at(-1) ?? '';
-  return last.replace(/^\S+ \S+ (?=\[myid)/, '');
+  const lastLine = member.log().trimEnd().split('\n').at(-1) ?? '';
+  return lastLine.replace(/^\S+ \S+ (?=\[myid)/, '');
 }
 
 /** Aborts the demo: prints the reason, kills all processes and removes the directory. Later calls do nothing. */

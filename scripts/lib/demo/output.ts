@@ -1,17 +1,17 @@
-type Style = 'bold' | 'dim' | 'green' | 'red';
+type TextStyle = 'bold' | 'dim' | 'green' | 'red';
 
-const ANSI_CODES: Readonly<Record<Style, number>> = { bold: 1, dim: 2, red: 31, green: 32 };
+const ANSI_CODES: Readonly<Record<TextStyle, number>> = { bold: 1, dim: 2, red: 31, green: 32 };
 const LABEL_WIDTH = 8;
 
 const isTerminal = process.stdout.isTTY === true;
-const useColor = isTerminal && !process.env['NO_COLOR'] && process.stdout.hasColors();
-/** The last progress state. On a terminal, the next line overwrites the progress line. */
-let lastProgress = '';
+const shouldUseColor = isTerminal && !process.env['NO_COLOR'] && process.stdout.hasColors();
+/** The state that `printProgress` last showed, or an empty string if a normal line has been printed since. */
+let lastProgressState = '';
 let isMuted = false;
 
 /** Adds an ANSI style, unless the output is not a terminal or NO_COLOR is set (no-color.org). */
-export function colorize(text: string, style: Style): string {
-  return useColor ? `\u001b[${ANSI_CODES[style]}m${text}\u001b[0m` : text;
+export function colorize(text: string, style: TextStyle): string {
+  return shouldUseColor ? `\u001b[${ANSI_CODES[style]}m${text}\u001b[0m` : text;
 }
 
 /** Mutes or unmutes the output. An interrupted demo keeps running for a moment and must not print more steps. */
@@ -19,11 +19,13 @@ export function setMuted(muted: boolean): void {
   isMuted = muted;
 }
 
-/** Prints a line. A one-word label marks the beginning of a step. */
+/**
+ * Prints one line of the demo's output. The first line of each step has a one-word label in the left column.
+ */
 export function printLine(text: string, label = ''): void {
   if (isMuted) return;
-  if (isTerminal && lastProgress !== '') process.stdout.write('\r\u001b[K');
-  lastProgress = '';
+  if (isTerminal && lastProgressState !== '') process.stdout.write('\r\u001b[K');
+  lastProgressState = '';
   process.stdout.write(`${colorize(label.padEnd(LABEL_WIDTH), 'bold')} ${text}\n`);
 }
 
@@ -36,8 +38,8 @@ export function printQuoted(text: string): void {
 export function printProgress(text: string, state: string): void {
   if (isMuted) return;
   if (isTerminal) process.stdout.write(`\r\u001b[K${' '.repeat(LABEL_WIDTH)} ${colorize(text, 'dim')}`);
-  else if (state !== lastProgress) printLine(text);
-  lastProgress = state;
+  else if (state !== lastProgressState) printLine(text);
+  lastProgressState = state;
 }
 
 /** Formats the time since a `performance.now()` timestamp, such as `2.9 s`. */

@@ -8,7 +8,10 @@ import { reservePortBlock } from './ports.ts';
 import { cleanUpEnsemble, listOwnedProcesses, type OwnedProcess } from './processes.ts';
 import { startWatchdog } from './start-watchdog.ts';
 
-/** The mode of each member according to `srvr`, or "-" while it is not serving. */
+/**
+ * The mode that each member reports to the `srvr` command, such as `leader`. It is "-" while the member is
+ * not serving clients.
+ */
 export type Roles = ReadonlyMap<LocalMember, string>;
 
 /** The options for waiting until members serve clients. */
@@ -16,11 +19,14 @@ export interface ServingWaitOptions {
   readonly timeoutMs: number;
   /** The members that must serve clients. Default: all members. */
   readonly members?: readonly LocalMember[];
-  /** Called after every poll. */
+  /** Called each time that the members have been asked for their roles. */
   onPoll?(roles: Roles): void;
 }
 
-/** A tuple of `Size` members if the size is a literal, so that destructuring needs no check for undefined. */
+/**
+ * An array of members whose length is known to TypeScript if `Size` is a number literal. A test can then
+ * write `const [first, second] = members` without checking for undefined.
+ */
 type MemberTuple<
   Size extends number,
   Collected extends readonly LocalMember[] = readonly [],
@@ -40,10 +46,12 @@ export interface LocalEnsemble<Members = readonly LocalMember[]> {
   readonly connectString: string;
   roles(): Promise<Roles>;
   /** Waits until the members serve clients. After the timeout, throws with the end of their logs. */
-  waitUntilServing(wait: ServingWaitOptions): Promise<Roles>;
+  waitUntilServing(waitOptions: ServingWaitOptions): Promise<Roles>;
   leader(): Promise<LocalMember>;
   processes(): OwnedProcess[];
-  /** Kills the remaining processes and removes the directory. It is safe to call this twice. */
+  /**
+   * Kills the remaining processes of the ensemble and removes its directory. Calling `close` twice is safe.
+   */
   close(): Promise<void>;
 }
 
@@ -86,7 +94,7 @@ export async function makeEnsemble<Size extends number>({
     all,
     connectString: members.map(({ host, port }) => `${host}:${port}`).join(','),
     roles: () => queryRoles(members),
-    waitUntilServing: (wait) => waitUntilServing(members, wait),
+    waitUntilServing: (waitOptions) => waitUntilServing(members, waitOptions),
     leader: () => findLeader(members),
     processes: () => listOwnedProcesses(folder),
     async close() {
@@ -109,27 +117,27 @@ async function queryRoles(members: readonly LocalMember[]): Promise<Roles> {
 
 /** Waits until the members serve clients. After the timeout, throws with the end of their logs. */
 export async function waitUntilServing(
-  all: readonly LocalMember[],
-  wait: ServingWaitOptions,
+  allMembers: readonly LocalMember[],
+  waitOptions: ServingWaitOptions,
 ): Promise<Roles> {
-  const { timeoutMs, members = all, onPoll } = wait;
-  const deadline = Date.now() + timeoutMs;
+  const { timeoutMs, members = allMembers, onPoll } = waitOptions;
+  const deadlineMs = Date.now() + timeoutMs;
   for (;;) {
     const roles = await queryRoles(members);
     onPoll?.(roles);
     if (![...roles.values()].includes('-')) return roles;
-    if (Date.now() > deadline) throw new Error(formatTimeoutError(roles, timeoutMs));
+    if (Date.now() > deadlineMs) throw new Error(formatTimeoutError(roles, timeoutMs));
     await sleep(POLL_INTERVAL_MS);
   }
 }
 
 function formatTimeoutError(roles: Roles, timeoutMs: number): string {
-  const notServing = [...roles].filter(([, mode]) => mode === '-').map(([member]) => member);
-  const logs = notServing.map(
+  const nonServingMembers = [...roles].filter(([, mode]) => mode === '-').map(([member]) => member);
+  const logTails = nonServingMembers.map(
     (member) => `${member.name}:\n${member.log().trimEnd().split('\n').slice(-LOG_TAIL_LINES).join('\n')}`,
   );
-  const names = notServing.map(({ name }) => name).join(', ');
-  return `these members are not serving after ${timeoutMs / 1_000} s: ${names}\n${logs.join('\n')}`;
+  const memberNames = nonServingMembers.map(({ name }) => name).join(', ');
+  return `these members are not serving after ${timeoutMs / 1_000} s: ${memberNames}\n${logTails.join('\n')}`;
 }
 
 async function findLeader(members: readonly LocalMember[]): Promise<LocalMember> {

@@ -13,7 +13,7 @@ export interface MemberPorts {
   readonly healthPort: number;
 }
 
-/** The information that a launcher needs to start one member. */
+/** The information that is needed to build the command that starts one member. */
 export interface MemberSpec {
   readonly id: number;
   /** The member's directory, which already exists. */
@@ -29,12 +29,12 @@ export interface Command {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Builds the command that starts a member. It is called for every start. */
+/** A function that builds the command to start a member. It is called again for every restart. */
 export type Launch = (spec: MemberSpec) => Command;
 
 /** A short tickTime makes elections fast. The small heap is enough for test data. */
-const TICK_MS = 500;
-const HEAP = '128m';
+const TICK_TIME_MS = 500;
+const HEAP_SIZE = '128m';
 
 /** The values of ZK_HOME and JAVA_HOME. */
 export interface Installation {
@@ -42,7 +42,10 @@ export interface Installation {
   readonly javaHome: string;
 }
 
-/** Returns a launcher that runs `<program> start` as a container does. `env` adds or overrides variables. */
+/**
+ * Returns a function that builds the command `<program> start` for a member, as its container would run it.
+ * `env` adds or overrides environment variables.
+ */
 export function createEntrypointLauncher(
   { zkHome, javaHome, program }: Installation & { program: string },
   env: Readonly<Record<string, string>> = {},
@@ -61,12 +64,12 @@ export function createEntrypointLauncher(
       ZK_DATA_LOG_DIR: join(folder, 'datalog'),
       ZK_LOG_DIR: join(folder, 'log'),
       ZK_CONF_DIR: join(folder, 'conf'),
-      ZK_HEAP_SIZE: HEAP,
-      ZK_TICK_TIME: String(TICK_MS),
+      ZK_HEAP_SIZE: HEAP_SIZE,
+      ZK_TICK_TIME: String(TICK_TIME_MS),
       ZK_USER: userInfo().username,
       ZK_HEALTH_PORT: String(ports.healthPort),
       ZK_HEALTH_ADDRESS: ports.host,
-      // Do not wait for the other members at shutdown, because tests often stop all members at once.
+      // Tests often stop all members at once, so a stopping member must not wait for the other members.
       ZK_STOP_WAIT: '0',
       ZK_TERMINATION_LOG: join(folder, 'termination-log'),
     };
@@ -74,52 +77,55 @@ export function createEntrypointLauncher(
   };
 }
 
-/** Returns a launcher that runs ZooKeeper without zk-entrypoint, for comparison. */
+/**
+ * Returns a function that builds the command to run a member as plain ZooKeeper, without zk-entrypoint. Tests
+ * and benchmarks use it for comparison.
+ */
 export function createPlainLauncher(installation: Installation): Launch {
   return ({ id, folder, all }) => {
-    const data = join(folder, 'data');
-    mkdirSync(data, { recursive: true });
-    writeFileSync(join(data, 'myid'), `${id}\n`);
-    const config = join(folder, 'zoo.cfg');
-    writeFileSync(config, renderZooCfg({ id, data, all }));
-    return buildPlainServerCommand(installation, config);
+    const dataDir = join(folder, 'data');
+    mkdirSync(dataDir, { recursive: true });
+    writeFileSync(join(dataDir, 'myid'), `${id}\n`);
+    const zooCfgPath = join(folder, 'zoo.cfg');
+    writeFileSync(zooCfgPath, renderZooCfg({ id, data: dataDir, all }));
+    return buildPlainServerCommand(installation, zooCfgPath);
   };
 }
 
 /** Returns the command that runs ZooKeeper without zk-entrypoint, with the given zoo.cfg. */
-export function buildPlainServerCommand({ zkHome, javaHome }: Installation, config: string): Command {
+export function buildPlainServerCommand({ zkHome, javaHome }: Installation, zooCfgPath: string): Command {
   const classPath = [join(zkHome, 'conf'), join(zkHome, 'lib', '*')].join(':');
-  const flags = [
-    `-Xmx${HEAP}`,
+  const jvmFlags = [
+    `-Xmx${HEAP_SIZE}`,
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
-    `-Dzookeeper.log.dir=${dirname(config)}`,
+    `-Dzookeeper.log.dir=${dirname(zooCfgPath)}`,
   ];
   const mainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-  const args = [...flags, '-cp', classPath, mainClass, config];
+  const args = [...jvmFlags, '-cp', classPath, mainClass, zooCfgPath];
   return { file: join(javaHome, 'bin', 'java'), args, env: buildMinimalEnv(javaHome) };
 }
 
 function renderZooCfg({ id, data, all }: Pick<MemberSpec, 'id' | 'all'> & { data: string }): string {
-  const servers = all.map(
+  const serverLines = all.map(
     (member) => `server.${member.id}=${member.host}:${member.serverPort}:${member.electionPort}`,
   );
   return [
     `dataDir=${data}`,
     `clientPort=${findMemberPorts(id, all).clientPort}`,
     `clientPortAddress=${findMemberPorts(id, all).host}`,
-    `tickTime=${TICK_MS}`,
+    `tickTime=${TICK_TIME_MS}`,
     'initLimit=20',
     'syncLimit=10',
     'admin.enableServer=false',
     '4lw.commands.whitelist=*',
-    ...(servers.length > 1 ? servers : []),
+    ...(serverLines.length > 1 ? serverLines : []),
     '',
   ].join('\n');
 }
 
-function findMemberPorts(id: number, all: readonly MemberPorts[]): MemberPorts {
-  const ports = all.find((member) => member.id === id);
+function findMemberPorts(id: number, memberAddresses: readonly MemberPorts[]): MemberPorts {
+  const ports = memberAddresses.find((member) => member.id === id);
   if (ports === undefined) throw new RangeError(`there is no member with id ${id}`);
   return ports;
 }

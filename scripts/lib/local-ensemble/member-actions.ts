@@ -22,13 +22,14 @@ export async function cutPower(...members: readonly LocalMember[]): Promise<void
 
 /** Deletes the member's data, which simulates a replaced volume. */
 export function wipeMemberVolume({ folder }: LocalMember): void {
-  for (const name of ['data', 'datalog']) rmSync(join(folder, name), { recursive: true, force: true });
+  for (const directoryName of ['data', 'datalog'])
+    rmSync(join(folder, directoryName), { recursive: true, force: true });
 }
 
 /** Exchanges the volumes of two stopped members. */
 export function swapVolumes(first: LocalMember, second: LocalMember): void {
-  for (const name of ['data', 'datalog']) {
-    const [firstPath, secondPath] = [join(first.folder, name), join(second.folder, name)];
+  for (const directoryName of ['data', 'datalog']) {
+    const [firstPath, secondPath] = [join(first.folder, directoryName), join(second.folder, directoryName)];
     // A server that runs without zk-entrypoint has no separate transaction log directory.
     if (!existsSync(firstPath) && !existsSync(secondPath)) continue;
     const temporaryPath = `${firstPath}.aside`;
@@ -40,10 +41,10 @@ export function swapVolumes(first: LocalMember, second: LocalMember): void {
 
 /** Returns the paths of a member's snapshots. */
 export function listMemberSnapshots({ folder }: LocalMember): string[] {
-  const data = join(folder, 'data/version-2');
-  return readdirSync(data)
+  const snapshotDir = join(folder, 'data/version-2');
+  return readdirSync(snapshotDir)
     .filter((name) => name.startsWith('snapshot.'))
-    .map((name) => join(data, name));
+    .map((name) => join(snapshotDir, name));
 }
 
 /** Reads the member's state file, zk-entrypoint.json. */

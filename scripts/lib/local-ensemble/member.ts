@@ -8,7 +8,7 @@ import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-cli
 import type { Command, Launch, MemberPorts } from './launch.ts';
 import { buildProcessTags, listOwnedProcesses, type OwnedProcess, sendSignal } from './processes.ts';
 
-/** The result of a process. `status` is the exit code, which is null if a signal killed the process. */
+/** How a process ended. `status` is the exit code, or null if a signal killed the process. */
 export interface Exit {
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -22,7 +22,10 @@ interface MemberOptions {
   readonly launch: Launch;
 }
 
-/** Overrides for a single start: the server list, the launcher, or additional variables. */
+/**
+ * Options that apply to one start of a member only: another server list, another start command, or additional
+ * environment variables.
+ */
 export interface StartOverrides extends Partial<Pick<MemberOptions, 'all' | 'launch'>> {
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -41,7 +44,7 @@ export class LocalMember {
   /** The file to which the stdout and stderr of every start are appended. */
   readonly logFile: string;
   readonly #options: MemberOptions;
-  #child: ChildProcess | undefined;
+  #childProcess: ChildProcess | undefined;
   #exited: Promise<Exit> = Promise.resolve({ status: 0, signal: null });
 
   constructor(options: MemberOptions) {
@@ -60,17 +63,18 @@ export class LocalMember {
   /** Starts the member in its own process group, so that Ctrl-C in the terminal does not reach it. */
   start(overrides?: StartOverrides): void {
     const { file, args, env } = this.#buildCommand(overrides);
-    const output = this.openOutput();
+    const outputFd = this.openOutput();
     const child = spawn(file, args, {
       cwd: this.folder,
       detached: true,
       env: { ...env, ...buildProcessTags(this.#options.parent, this.name) },
-      stdio: ['ignore', output, output],
+      stdio: ['ignore', outputFd, outputFd],
     });
-    closeSync(output);
-    this.#child = child;
+    closeSync(outputFd);
+    this.#childProcess = child;
     this.#exited = once(child, 'exit').then(([status, signal]) => ({ status, signal }));
-    // A spawn error is reported to the caller that awaits `exited`. Until then it must not be an unhandled rejection.
+    // If the spawn fails, `exited` rejects. Attach an empty handler, so that Node.js does not report an
+    // unhandled rejection before the caller awaits `exited`.
     this.#exited.catch(() => {});
   }
 
@@ -85,7 +89,8 @@ export class LocalMember {
     const { file, args, env } = this.#buildCommand(overrides);
     const taggedEnv = { ...env, ...buildProcessTags(this.#options.parent) };
     const options = { env: taggedEnv, extendEnv: false, reject: false } as const;
-    // Replace the last argument of the launch command, which is `start`.
+    // The command that starts the member ends with the argument `start`. Replace that argument with
+    // `commandArgs`.
     const { exitCode, stdout, stderr } = await execa(file, [...args.slice(0, -1), ...commandArgs], options);
     return { exitCode, stdout, stderr };
   }
@@ -112,11 +117,11 @@ export class LocalMember {
 
   /** The pid of the started process (zk-entrypoint or java), or undefined after it has exited. */
   get pid(): number | undefined {
-    const hasExited = this.#child?.exitCode !== null || this.#child.signalCode !== null;
-    return hasExited ? undefined : this.#child?.pid;
+    const hasExited = this.#childProcess?.exitCode !== null || this.#childProcess.signalCode !== null;
+    return hasExited ? undefined : this.#childProcess?.pid;
   }
 
-  /** Lists the running processes of this member, including those that were reparented. */
+  /** Lists the running processes of this member, including orphans whose parent process has exited. */
   processes(): OwnedProcess[] {
     return listOwnedProcesses(this.#options.parent, this.name);
   }

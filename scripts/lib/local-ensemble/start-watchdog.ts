@@ -1,23 +1,23 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-const DEFAULT_WATCHDOG = new URL('watchdog.ts', import.meta.url);
+const DEFAULT_WATCHDOG_SCRIPT = new URL('watchdog.ts', import.meta.url);
 
 /**
- * Starts a watchdog process that cleans up a directory if this process dies. `program` and `args` select a custom
- * watchdog. Returns the function to call after a normal cleanup.
+ * Starts a watchdog process. If the current process dies, the watchdog kills the ensemble's processes and
+ * removes `directory`. Returns a function that ends the watchdog, to be called after a normal cleanup.
  */
 export function startWatchdog(
-  folder: string,
-  program = DEFAULT_WATCHDOG,
+  directory: string,
+  watchdogScript = DEFAULT_WATCHDOG_SCRIPT,
   ...args: readonly string[]
 ): () => void {
-  const watchdog = spawn(process.execPath, [fileURLToPath(program), folder, ...args], {
+  const watchdog = spawn(process.execPath, [fileURLToPath(watchdogScript), directory, ...args], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });
   watchdog.unref();
-  // The function may be called twice, because an ensemble may be closed twice.
+  // An ensemble may be closed twice, so the returned function must tolerate a second call.
   return () => {
     if (!watchdog.stdin.writableEnded) watchdog.stdin.end('done');
   };

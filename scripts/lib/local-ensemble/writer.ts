@@ -12,63 +12,69 @@ const CONNECT_TIMEOUT_MS = 3_000;
  */
 export class Writer {
   readonly #members: readonly LocalMember[];
-  readonly #parent: string;
+  readonly #parentPath: string;
   readonly #pauseMs: number;
-  readonly #acknowledged: number[] = [];
+  readonly #acknowledgedNumbers: number[] = [];
   readonly #writeLoop: Promise<void>;
   #isStopped = false;
   #longestGapMs = 0;
   #lastAckMs: number | undefined;
 
-  /** Starts writing below the existing znode `parent`. `pauseMs` keeps the tree small in a long run. */
-  constructor(members: readonly LocalMember[], parent: string, { pauseMs = 0 } = {}) {
+  /**
+   * Starts creating znodes below `parentPath`, which must exist. `pauseMs` is a pause after each write, which
+   * limits the number of znodes in a long test.
+   */
+  constructor(members: readonly LocalMember[], parentPath: string, { pauseMs = 0 } = {}) {
     this.#members = members;
-    this.#parent = parent;
+    this.#parentPath = parentPath;
     this.#pauseMs = pauseMs;
-    this.#writeLoop = this.#write();
+    this.#writeLoop = this.#runWriteLoop();
   }
 
   /** The number of acknowledged writes so far. */
   get count(): number {
-    return this.#acknowledged.length;
+    return this.#acknowledgedNumbers.length;
   }
 
-  /** Returns the longest time without an acknowledgement since the previous call, including the current gap. */
+  /**
+   * Returns the longest time without an acknowledged write since the previous call, and resets that maximum.
+   * The time since the most recent acknowledgement also counts.
+   */
   takeLongestGapMs(): number {
-    const longest = Math.max(this.#longestGapMs, this.#msSinceLastAck());
+    const longestGapMs = Math.max(this.#longestGapMs, this.#msSinceLastAck());
     this.#longestGapMs = 0;
-    return longest;
+    return longestGapMs;
   }
 
   /** Stops writing and returns the numbers of the acknowledged writes. */
   async end(): Promise<{ readonly acknowledged: readonly number[] }> {
     this.#isStopped = true;
     await this.#writeLoop;
-    return { acknowledged: this.#acknowledged };
+    return { acknowledged: this.#acknowledgedNumbers };
   }
 
   #msSinceLastAck(): number {
     return this.#lastAckMs === undefined ? 0 : performance.now() - this.#lastAckMs;
   }
 
-  async #write(): Promise<void> {
+  async #runWriteLoop(): Promise<void> {
     let session: ClientConnection | undefined;
-    let nextNumber = 0;
+    let nextWriteNumber = 0;
     let connectAttempts = 0;
     while (!this.#isStopped) {
       if (session === undefined) {
         const { host, port } = this.#members[connectAttempts++ % this.#members.length] as LocalMember;
-        const opened = await connectToMember({ host, port, timeoutMs: CONNECT_TIMEOUT_MS });
-        if (opened.kind === 'failed') {
+        const newSession = await connectToMember({ host, port, timeoutMs: CONNECT_TIMEOUT_MS });
+        if (newSession.kind === 'failed') {
           await sleep(20);
           continue;
         }
-        session = opened;
+        session = newSession;
       }
-      const number = nextNumber++;
-      const path = formatPath(this.#parent, number);
-      const result = await session.create({ path, value: String(number), ephemeral: false });
-      if (result.kind !== 'failed') this.#acknowledge(number);
+      const writeNumber = nextWriteNumber++;
+      const path = formatZnodePath(this.#parentPath, writeNumber);
+      const result = await session.create({ path, value: String(writeNumber), ephemeral: false });
+      if (result.kind !== 'failed') this.#acknowledge(writeNumber);
       else {
         await session.close();
         session = undefined;
@@ -78,21 +84,25 @@ export class Writer {
     await session?.close();
   }
 
-  #acknowledge(number: number): void {
-    this.#acknowledged.push(number);
+  #acknowledge(writeNumber: number): void {
+    this.#acknowledgedNumbers.push(writeNumber);
     this.#longestGapMs = Math.max(this.#longestGapMs, this.#msSinceLastAck());
     this.#lastAckMs = performance.now();
   }
 }
 
-/** Returns the numbers of the acknowledged writes that a member lacks after a sync. */
+/**
+ * Syncs a member with the leader, and returns the numbers of the acknowledged writes whose znodes the member
+ * does not have.
+ */
 export async function findMissingWrites(
   member: LocalMember,
-  parent: string,
-  acknowledged: readonly number[],
+  parentPath: string,
+  acknowledgedNumbers: readonly number[],
 ): Promise<number[]> {
-  const tree = await readTree(member, [parent]);
-  return acknowledged.filter((number) => !tree.has(formatPath(parent, number)));
+  const tree = await readTree(member, [parentPath]);
+  return acknowledgedNumbers.filter((writeNumber) => !tree.has(formatZnodePath(parentPath, writeNumber)));
 }
 
-const formatPath = (parent: string, number: number) => `${parent}/${String(number).padStart(10, '0')}`;
+const formatZnodePath = (parentPath: string, writeNumber: number) =>
+  `${parentPath}/${String(writeNumber).padStart(10, '0')}`;

@@ -15,25 +15,28 @@ import { readTree } from './read-tree.ts';
 import { digestTree, type Tree } from './tree.ts';
 import type { Violation } from './violation.ts';
 
-/** A restored tree, reduced to what is needed to compare it with the ensemble later. */
-interface RestoredState {
+/**
+ * The last zxid and a hash of the znodes of a restored backup. They are compared with the ensemble's znodes
+ * at the end of the run.
+ */
+interface RestoredBackupSummary {
   readonly description: string;
   readonly zxid: bigint;
   readonly digest: string;
 }
 
 const EXIT_UNAVAILABLE = 69;
-const TIMEOUT_MS = 120_000;
+const SERVING_TIMEOUT_MS = 120_000;
 
 export class BackupCheck {
   readonly counts = { restored: 0, refused: 0 };
-  /** The time spent on these checks, which does not count against the time limit of the run. */
+  /** The time spent on backups and restores. It does not count against the time limit of the torture run. */
   elapsedMs = 0;
   readonly #cluster: TestCluster;
   readonly #history: History;
   readonly #random: Random;
   readonly #startedMs = Date.now();
-  readonly #restored: RestoredState[] = [];
+  readonly #restoredBackups: RestoredBackupSummary[] = [];
 
   constructor(cluster: TestCluster, history: History, random: Random) {
     this.#cluster = cluster;
@@ -42,103 +45,115 @@ export class BackupCheck {
   }
 
   async run(): Promise<Violation[]> {
-    const fromMs = Date.now();
-    // Earlier versions of the program, which a rollout may have installed, have no backup command.
-    const members = this.#cluster.present.filter(
+    const checkStartMs = Date.now();
+    // Skip members that a rollout has switched to an earlier zk-entrypoint version, which has no `backup`
+    // command.
+    const membersWithBackupCommand = this.#cluster.present.filter(
       ({ program }) => program === this.#cluster.environment.program,
     );
-    const archive = join(this.#cluster.environment.folder, 'backup.tar');
+    const archivePath = join(this.#cluster.environment.folder, 'backup.tar');
     try {
-      return members.length === 0 ? [] : await this.#check(pick(this.#random, members), archive);
+      return membersWithBackupCommand.length === 0
+        ? []
+        : await this.#backUpAndVerify(pick(this.#random, membersWithBackupCommand), archivePath);
     } finally {
-      this.elapsedMs += Date.now() - fromMs;
+      this.elapsedMs += Date.now() - checkStartMs;
     }
   }
 
   /**
-   * Checks that each restored tree is an exact prefix of the history. This works because the workload never deletes or
-   * changes any znode except the counter.
+   * Checks that each restored backup had exactly the znodes that the ensemble created up to the backup's
+   * zxid. The final tree shows which znodes those are, because clients never delete or change any znode
+   * except the counter.
    */
   compareWith(finalTree: Tree): Violation[] {
-    return this.#restored
-      .filter(({ zxid, digest }) => digestUpTo(finalTree, zxid) !== digest)
+    return this.#restoredBackups
+      .filter(({ zxid, digest }) => hashTreeUpToZxid(finalTree, zxid) !== digest)
       .map(({ description, zxid }) => ({
         guarantee: 'bad backup',
         text: `${description} differs from the ensemble's history up to zxid 0x${zxid.toString(16)}`,
       }));
   }
 
-  async #check(member: ClusterMember, archive: string): Promise<Violation[]> {
-    const acknowledged = this.#history.writes.filter(({ outcome }) => outcome === 'acknowledged');
-    // After a sync, the member has applied every write that was acknowledged before.
-    const session = await WorkloadSession.open(member, TIMEOUT_MS / 10);
+  async #backUpAndVerify(member: ClusterMember, archivePath: string): Promise<Violation[]> {
+    const acknowledgedWrites = this.#history.writes.filter(({ outcome }) => outcome === 'acknowledged');
+    // Sync the member with the leader, so that the backup must contain every write that has been acknowledged
+    // so far.
+    const session = await WorkloadSession.open(member, SERVING_TIMEOUT_MS / 10);
     const isSynced = await session?.sync();
     await session?.close();
     if (!isSynced) return [];
-    // Choose a random time for `--since`, favoring recent times. The faults leave gaps in a member's
-    // transaction logs, so a backup that reaches far back is usually refused.
+    // Choose a random time for the `--since` flag, favoring recent times. Injected faults leave gaps in a
+    // member's transaction logs, so the `backup` command usually refuses a time that is far back.
     const sinceMs =
       this.#random() < 0.25 ? undefined : Date.now() - this.#random() ** 4 * (Date.now() - this.#startedMs);
-    const since = sinceMs === undefined ? [] : ['--since', new Date(sinceMs).toISOString()];
-    const atMs =
+    const sinceFlags = sinceMs === undefined ? [] : ['--since', new Date(sinceMs).toISOString()];
+    const restorePointMs =
       sinceMs === undefined || this.#random() < 0.5
         ? undefined
         : sinceMs + this.#random() * (Date.now() - sinceMs);
-    const at = atMs === undefined ? [] : ['--at', new Date(atMs).toISOString()];
-    const description = ['the backup of', member.name, ...since, ...at].join(' ');
-    const fail = (text: string): Violation[] => [
+    const atFlags = restorePointMs === undefined ? [] : ['--at', new Date(restorePointMs).toISOString()];
+    const description = ['the backup of', member.name, ...sinceFlags, ...atFlags].join(' ');
+    const reportBadBackup = (text: string): Violation[] => [
       { guarantee: 'bad backup', text: `${description}: ${text}` },
     ];
 
-    rmSync(archive, { force: true });
-    const backup = await member.run(['backup', '--to', archive, ...since]);
-    if (backup.exitCode === EXIT_UNAVAILABLE && sinceMs !== undefined) {
+    rmSync(archivePath, { force: true });
+    const backupResult = await member.run(['backup', '--to', archivePath, ...sinceFlags]);
+    if (backupResult.exitCode === EXIT_UNAVAILABLE && sinceMs !== undefined) {
       this.counts.refused += 1;
       return [];
     }
-    if (backup.exitCode !== 0) return fail(backup.stderr);
-    const restored = await this.#restore(archive, at).catch((error: Error) => error);
-    if (restored instanceof Error) return fail(restored.message);
-    const { tree, zxid } = restored;
-    this.counts.restored += 1;
-    this.#restored.push({ description, zxid, digest: digestUpTo(tree, undefined) });
-    const expected = acknowledged.filter(
-      (write) => atMs === undefined || (write.atMs as number) < Math.floor(atMs),
+    if (backupResult.exitCode !== 0) return reportBadBackup(backupResult.stderr);
+    const restoreResult = await this.#restoreIntoScratchServer(archivePath, atFlags).catch(
+      (error: Error) => error,
     );
-    const increments = expected.filter(({ kind }: Write) => kind === 'increment').length;
-    const counter = Number(tree.get(COUNTER)?.value ?? 0);
-    if (counter < increments)
-      return fail(`the counter is ${counter} after ${increments} acknowledged increments`);
-    return findLostWrites(expected, tree, description).slice(0, 10);
+    if (restoreResult instanceof Error) return reportBadBackup(restoreResult.message);
+    const { tree, zxid } = restoreResult;
+    this.counts.restored += 1;
+    this.#restoredBackups.push({ description, zxid, digest: hashTreeUpToZxid(tree, undefined) });
+    const expectedWrites = acknowledgedWrites.filter(
+      (write) => restorePointMs === undefined || (write.atMs as number) < Math.floor(restorePointMs),
+    );
+    const incrementCount = expectedWrites.filter(({ kind }: Write) => kind === 'increment').length;
+    const counterValue = Number(tree.get(COUNTER)?.value ?? 0);
+    if (counterValue < incrementCount)
+      return reportBadBackup(
+        `the counter is ${counterValue} after ${incrementCount} acknowledged increments`,
+      );
+    return findLostWrites(expectedWrites, tree, description).slice(0, 10);
   }
 
-  async #restore(archive: string, flags: readonly string[]): Promise<{ tree: Tree; zxid: bigint }> {
-    const scratch = await makeEnsemble({
+  async #restoreIntoScratchServer(
+    archivePath: string,
+    restoreFlags: readonly string[],
+  ): Promise<{ tree: Tree; zxid: bigint }> {
+    const scratchEnsemble = await makeEnsemble({
       size: 1,
       launch: createEntrypointLauncher(this.#cluster.environment, { ZK_HEAP_SIZE: '256m' }),
     });
     try {
-      const [server] = scratch.members;
+      const [server] = scratchEnsemble.members;
       let output = '';
-      for (const args of [['hold'], ['restore', archive, ...flags], ['release']]) {
+      for (const args of [['hold'], ['restore', archivePath, ...restoreFlags], ['release']]) {
         const { exitCode, stdout, stderr } = await server.run(args);
         if (exitCode !== 0) throw new Error(`${args[0]} exited with code ${exitCode}: ${stderr}`);
         output += stdout;
       }
       server.start();
-      await scratch.waitUntilServing({ timeoutMs: TIMEOUT_MS });
+      await scratchEnsemble.waitUntilServing({ timeoutMs: SERVING_TIMEOUT_MS });
       return {
         tree: await readTree(server, [ROOT]),
         zxid: BigInt(/zxid (0x[0-9a-f]+)/.exec(output)?.[1] ?? 'none'),
       };
     } finally {
-      await scratch.close();
+      await scratchEnsemble.close();
     }
   }
 }
 
 /** Hashes the znodes that were created up to a zxid, excluding the counter. */
-function digestUpTo(tree: Tree, zxid: bigint | undefined): string {
+function hashTreeUpToZxid(tree: Tree, zxid: bigint | undefined): string {
   const entries = [...tree].filter(
     ([path, { czxid }]) => path !== COUNTER && (zxid === undefined || BigInt(`0x${czxid}`) <= zxid),
   );

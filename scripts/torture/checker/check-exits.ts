@@ -12,65 +12,78 @@ export interface InjectedFault {
   readonly mayExit: boolean;
   /** Whether the fault sends SIGKILL to a supervisor, which then cannot write a termination message. */
   readonly killsSupervisor: boolean;
+  /** The time at which the fault was injected. */
   readonly fromMs: number;
+  /** The time at which the fault was undone. */
   healedMs: number;
-  /** The time from healing the last fault of the round until all members were ready, or undefined after a timeout. */
+  /**
+   * How long all members took to become ready after the last overlapping fault was undone. It is undefined if
+   * they did not become ready in time.
+   */
   readyMs: number | undefined;
-  /** The time at which the round finished. */
+  /** The time at which the test stopped waiting for the members to recover from the fault. */
   toMs: number;
 }
 
 /** Checks that each container exit was caused by a fault, has a termination message, and leaked no process. */
 export function checkExits(exits: readonly ContainerExit[], faults: readonly InjectedFault[]): Violation[] {
   return exits.flatMap((exit) => {
-    const causes = faults.filter(
+    const activeFaults = faults.filter(
       ({ members, fromMs, toMs }) =>
-        members.includes(exit.member) && fromMs <= exit.atMs && exit.atMs <= toMs + EXIT_DELAY_MS,
+        members.includes(exit.member) &&
+        fromMs <= exit.atMs &&
+        exit.atMs <= toMs + EXIT_ATTRIBUTION_WINDOW_MS,
     );
     return [
-      ...checkExitWasCaused(exit, causes),
-      ...checkTerminationMessage(exit, causes),
-      ...checkProcesses(exit),
+      ...checkExitWasCaused(exit, activeFaults),
+      ...checkTerminationMessage(exit, activeFaults),
+      ...checkContainerProcesses(exit),
     ];
   });
 }
 
-/** Reports every refused startup. A healthy run must have none. */
+/**
+ * Reports each container that refused to start (exit code 78). This check is for runs that perform only
+ * normal operations, which must never be refused.
+ */
 export function checkNoRefusals(exits: readonly ContainerExit[]): Violation[] {
-  const refused = exits.filter(({ exitCode }) => exitCode === EXIT_REFUSED);
-  return refused.map((exit) => ({
+  const refusedStartups = exits.filter(({ exitCode }) => exitCode === EXIT_REFUSED);
+  return refusedStartups.map((exit) => ({
     guarantee: 'refused',
     text: `${describeContainer(exit)}: ${exit.reason.trim()}`,
   }));
 }
 
 /**
- * An exit is still attributed to a fault for this long after the fault's round has ended. The exit is
- * recorded only when the last process of the container is gone.
+ * A container exit is still attributed to a fault for this long after the fault's `toMs`. The margin is
+ * needed because an exit is recorded only when the last process of the container is gone.
  */
-const EXIT_DELAY_MS = 1_500;
+const EXIT_ATTRIBUTION_WINDOW_MS = 1_500;
 
 function describeContainer({ member, startNumber }: ContainerExit): string {
   return `${member}, start ${startNumber}`;
 }
 
-function checkExitWasCaused(exit: ContainerExit, causes: readonly InjectedFault[]): Violation[] {
-  if (exit.stopReason === 'deleted' || causes.some(({ mayExit }) => mayExit)) return [];
-  const cause = exit.stopReason ?? (exit.reason || `exit code ${exit.exitCode ?? exit.signal}`);
-  const during = causes.map(({ kind }) => kind).join(', ') || 'a time when it had no fault';
+function checkExitWasCaused(exit: ContainerExit, activeFaults: readonly InjectedFault[]): Violation[] {
+  if (exit.stopReason === 'deleted' || activeFaults.some(({ mayExit }) => mayExit)) return [];
+  const exitCause = exit.stopReason ?? (exit.reason || `exit code ${exit.exitCode ?? exit.signal}`);
+  const faultNames = activeFaults.map(({ kind }) => kind).join(', ') || 'a time when it had no fault';
   return [
-    { guarantee: 'unexpected restart', text: `${describeContainer(exit)} exited during ${during}: ${cause}` },
+    {
+      guarantee: 'unexpected restart',
+      text: `${describeContainer(exit)} exited during ${faultNames}: ${exitCause}`,
+    },
   ];
 }
 
-function checkTerminationMessage(exit: ContainerExit, causes: readonly InjectedFault[]): Violation[] {
+function checkTerminationMessage(exit: ContainerExit, activeFaults: readonly InjectedFault[]): Violation[] {
   const wasKilled =
     exit.signal === 'SIGKILL' &&
-    (exit.killedByKubelet || causes.some(({ killsSupervisor }) => killsSupervisor));
-  // A pod that is deleted before the program has installed its signal handler dies from SIGTERM without a message.
-  // That is harmless, because nothing has been started yet.
-  const deletedBeforeStartup = exit.signal === 'SIGTERM' && exit.stopReason === 'deleted';
-  if (wasKilled || deletedBeforeStartup || exit.reason.trim() !== '') return [];
+    (exit.killedByKubelet || activeFaults.some(({ killsSupervisor }) => killsSupervisor));
+  // If a pod is deleted before zk-entrypoint has installed its signal handler, SIGTERM kills it without a
+  // termination message. That is harmless, because ZooKeeper has not been started yet.
+  const wasDeletedBeforeStartup = exit.signal === 'SIGTERM' && exit.stopReason === 'deleted';
+  if (wasKilled || wasDeletedBeforeStartup || exit.reason.trim() !== '') return [];
   return [
     {
       guarantee: 'missing termination message',
@@ -79,7 +92,7 @@ function checkTerminationMessage(exit: ContainerExit, causes: readonly InjectedF
   ];
 }
 
-function checkProcesses(exit: ContainerExit): Violation[] {
+function checkContainerProcesses(exit: ContainerExit): Violation[] {
   const violations: Violation[] = [];
   if (exit.leakedProcesses.length > 0) {
     violations.push({

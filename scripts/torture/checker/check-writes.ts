@@ -2,17 +2,22 @@ import type { Write } from '../workload/history.ts';
 import { digestTree, type Tree } from './tree.ts';
 import type { Violation } from './violation.ts';
 
-/** The maximum number of differing paths that a violation lists. */
+/** When members have different znodes, the error message lists at most this many paths. */
 const MAX_LISTED_PATHS = 5;
 
-/** The writes below a root path, and the tree that each member has there. */
+/**
+ * The writes that clients sent, and the znodes that were read back from each member, keyed by member name.
+ */
 export interface WriteCheckInput {
   readonly writes: readonly Write[];
   readonly trees: ReadonlyMap<string, Tree>;
   readonly counterPath: string;
 }
 
-/** Checks each member's tree against the history of writes and against the other trees. Returns the violations. */
+/**
+ * Checks that each member's znodes match the recorded writes, and that all members have the same znodes.
+ * Returns the violations.
+ */
 export function checkWrites({ writes, trees, counterPath }: WriteCheckInput): Violation[] {
   const violations = [...trees].flatMap(([member, tree]) => [
     ...findLostWrites(writes, tree, member),
@@ -22,22 +27,22 @@ export function checkWrites({ writes, trees, counterPath }: WriteCheckInput): Vi
   return [...violations, ...compareTrees(trees)];
 }
 
-export function findLostWrites(writes: readonly Write[], tree: Tree, member: string): Violation[] {
+export function findLostWrites(writes: readonly Write[], tree: Tree, memberName: string): Violation[] {
   return writes.flatMap((write): Violation[] => {
     if (write.kind === 'increment') return [];
-    const missing = listCreatedPaths(write).filter((path) => tree.get(path)?.value !== write.id);
-    if (write.outcome === 'acknowledged' && missing.length > 0)
+    const missingPaths = listCreatedPaths(write).filter((path) => tree.get(path)?.value !== write.id);
+    if (write.outcome === 'acknowledged' && missingPaths.length > 0)
       return [
         {
           guarantee: 'lost write',
-          text: `${member} is missing ${missing.join(' and ')} of write ${write.id}, which was acknowledged at ${write.atMs}`,
+          text: `${memberName} is missing ${missingPaths.join(' and ')} of write ${write.id}, which was acknowledged at ${write.atMs}`,
         },
       ];
-    if (write.kind === 'multi' && missing.length === 1)
+    if (write.kind === 'multi' && missingPaths.length === 1)
       return [
         {
           guarantee: 'partial transaction',
-          text: `${member} has applied a transaction without ${missing[0]} for ${write.id}`,
+          text: `${memberName} has applied a transaction without ${missingPaths[0]} for ${write.id}`,
         },
       ];
     return [];
@@ -74,8 +79,8 @@ function findUnexpectedZnodes(
 function couldHaveCreated({ kind, createdPath, paths }: Write, path: string): boolean {
   if (kind !== 'sequential') return paths.includes(path);
   if (createdPath !== undefined) return path === createdPath;
-  const [prefix = ''] = paths;
-  return path.startsWith(prefix) && /^\d{10}$/.test(path.slice(prefix.length));
+  const [sequentialPrefix = ''] = paths;
+  return path.startsWith(sequentialPrefix) && /^\d{10}$/.test(path.slice(sequentialPrefix.length));
 }
 
 function checkCounter(
@@ -83,17 +88,23 @@ function checkCounter(
   tree: Tree,
   { member, counterPath }: MemberContext,
 ): Violation[] {
-  const increments = writes.filter(({ kind }) => kind === 'increment');
-  const node = tree.get(counterPath);
-  const count = (outcomes: readonly string[]) =>
-    increments.filter(({ outcome }) => outcomes.includes(outcome)).length;
-  const minimum = count(['acknowledged']);
-  const maximum = minimum + count(['unknown', 'pending']);
-  if (node === undefined && maximum === 0) return [];
-  if (node === undefined) return [{ guarantee: 'wrong counter', text: `${member} has no ${counterPath}` }];
-  const value = Number(node.value);
-  if (value >= minimum && value <= maximum && value === node.version) return [];
-  const text = `${member} has the counter value ${node.value} at version ${node.version}, expected a value from ${minimum} to ${maximum}`;
+  const incrementWrites = writes.filter(({ kind }) => kind === 'increment');
+  const counterZnode = tree.get(counterPath);
+  const countIncrements = (outcomes: readonly string[]) =>
+    incrementWrites.filter(({ outcome }) => outcomes.includes(outcome)).length;
+  const minCounterValue = countIncrements(['acknowledged']);
+  const maxCounterValue = minCounterValue + countIncrements(['unknown', 'pending']);
+  if (counterZnode === undefined && maxCounterValue === 0) return [];
+  if (counterZnode === undefined)
+    return [{ guarantee: 'wrong counter', text: `${member} has no ${counterPath}` }];
+  const counterValue = Number(counterZnode.value);
+  if (
+    counterValue >= minCounterValue &&
+    counterValue <= maxCounterValue &&
+    counterValue === counterZnode.version
+  )
+    return [];
+  const text = `${member} has the counter value ${counterZnode.value} at version ${counterZnode.version}, expected a value from ${minCounterValue} to ${maxCounterValue}`;
   return [{ guarantee: 'wrong counter', text }];
 }
 
@@ -106,14 +117,14 @@ function compareTrees(trees: ReadonlyMap<string, Tree>): Violation[] {
 
 /** Describes the first few paths that are missing or different on some members. */
 function describeDifferences(trees: ReadonlyMap<string, Tree>): string {
-  const paths = new Set([...trees.values()].flatMap((tree) => [...tree.keys()]));
-  const different = [...paths].filter((path) => {
-    const [first, ...others] = [...trees.values()].map((tree) => JSON.stringify(tree.get(path)));
-    return others.some((other) => other !== first);
+  const allPaths = new Set([...trees.values()].flatMap((tree) => [...tree.keys()]));
+  const differingPaths = [...allPaths].filter((path) => {
+    const [firstCopy, ...otherCopies] = [...trees.values()].map((tree) => JSON.stringify(tree.get(path)));
+    return otherCopies.some((other) => other !== firstCopy);
   });
-  const shown = different.slice(0, MAX_LISTED_PATHS).map((path) => {
+  const listedDifferences = differingPaths.slice(0, MAX_LISTED_PATHS).map((path) => {
     const czxids = [...trees].map(([member, tree]) => `${member} ${tree.get(path)?.czxid ?? 'missing'}`);
     return `${path} (czxid: ${czxids.join(', ')})`;
   });
-  return `${different.length} paths differ: ${shown.join('; ')}`;
+  return `${differingPaths.length} paths differ: ${listedDifferences.join('; ')}`;
 }

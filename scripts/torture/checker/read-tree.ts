@@ -4,18 +4,18 @@ import type { Tree, Znode } from './tree.ts';
 
 const REQUEST_TIMEOUT_MS = 20_000;
 const CONCURRENT_READS = 100;
-const ATTEMPTS = 5;
+const MAX_READ_ATTEMPTS = 5;
 
 /**
  * Reads the subtrees at the given paths from one member, after a sync.
  * @throws if every attempt fails.
  */
-export async function readTree(address: ClientAddress, roots: readonly string[]): Promise<Tree> {
+export async function readTree(address: ClientAddress, rootPaths: readonly string[]): Promise<Tree> {
   let lastError: unknown;
-  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt += 1) {
     const session = await WorkloadSession.open(address, REQUEST_TIMEOUT_MS);
     try {
-      return await readOnce(session, roots);
+      return await syncAndReadTree(session, rootPaths);
     } catch (error) {
       lastError = error;
     } finally {
@@ -25,21 +25,26 @@ export async function readTree(address: ClientAddress, roots: readonly string[])
   throw lastError;
 }
 
-async function readOnce(session: WorkloadSession | undefined, roots: readonly string[]): Promise<Tree> {
+async function syncAndReadTree(
+  session: WorkloadSession | undefined,
+  rootPaths: readonly string[],
+): Promise<Tree> {
   if (session === undefined || !(await session.sync()))
     throw new Error('could not open and sync a session to read the tree of a member');
   const tree = new Map<string, Znode>();
-  let level = [...roots];
-  while (level.length > 0) {
-    const nextLevel: string[] = [];
-    for (let offset = 0; offset < level.length; offset += CONCURRENT_READS) {
-      const read = level.slice(offset, offset + CONCURRENT_READS).map((path) => readNode(session, path));
-      for (const entry of (await Promise.all(read)).filter((result) => result !== undefined)) {
+  let currentLevelPaths = [...rootPaths];
+  while (currentLevelPaths.length > 0) {
+    const nextLevelPaths: string[] = [];
+    for (let offset = 0; offset < currentLevelPaths.length; offset += CONCURRENT_READS) {
+      const pendingReads = currentLevelPaths
+        .slice(offset, offset + CONCURRENT_READS)
+        .map((path) => readZnode(session, path));
+      for (const entry of (await Promise.all(pendingReads)).filter((result) => result !== undefined)) {
         tree.set(entry.path, entry.node);
-        nextLevel.push(...entry.children);
+        nextLevelPaths.push(...entry.children);
       }
     }
-    level = nextLevel;
+    currentLevelPaths = nextLevelPaths;
   }
   return tree;
 }
@@ -50,15 +55,15 @@ interface ZnodeEntry {
   readonly children: readonly string[];
 }
 
-/** Reads one znode. Returns undefined if it does not exist, and leaves it to the caller whether that is an error. */
-async function readNode(session: WorkloadSession, path: string): Promise<ZnodeEntry | undefined> {
-  const data = await session.get(path);
-  if (data.kind === 'failed' && data.reason === 'no-node') return undefined;
-  if (data.kind !== 'done') throw new Error(`${path} could not be read: the member ${data.message}`);
-  const { value, stat } = data.value;
+/** Reads one znode and the paths of its children. Returns undefined if the znode does not exist. */
+async function readZnode(session: WorkloadSession, path: string): Promise<ZnodeEntry | undefined> {
+  const reply = await session.get(path);
+  if (reply.kind === 'failed' && reply.reason === 'no-node') return undefined;
+  if (reply.kind !== 'done') throw new Error(`${path} could not be read: the member ${reply.message}`);
+  const { value, stat } = reply.value;
   const node: Znode = { value, version: stat.version, czxid: toHex(stat.czxid), mzxid: toHex(stat.mzxid) };
-  const children = stat.numChildren === 0 ? [] : await listChildren(session, path);
-  return { path, node, children };
+  const childPaths = stat.numChildren === 0 ? [] : await listChildren(session, path);
+  return { path, node, children: childPaths };
 }
 
 async function listChildren(session: WorkloadSession, path: string): Promise<string[]> {

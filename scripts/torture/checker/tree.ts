@@ -9,7 +9,7 @@ export interface Znode {
   readonly mzxid: string;
 }
 
-/** The znodes that one member has below the root of the run, by path. */
+/** The znodes of the test workload as read from one member, keyed by path. */
 export type Tree = ReadonlyMap<string, Znode>;
 
 /** Hashes a tree. The result does not depend on the order in which the znodes were read. */

@@ -1,5 +1,6 @@
-/** A violated guarantee, with a description of what was observed. */
+/** A failure that the torture test detected, such as a lost write. */
 export interface Violation {
+  /** The kind of failure. */
   readonly guarantee:
     | 'lost write'
     | 'unexpected znode'
@@ -20,5 +21,6 @@ export interface Violation {
     | 'time limit exceeded'
     | 'two leaders'
     | 'not converged';
+  /** A description of what was observed. */
   readonly text: string;
 }

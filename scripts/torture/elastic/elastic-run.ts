@@ -10,9 +10,9 @@ import type { History } from '../workload/history.ts';
 import { ROOT, type Workload } from '../workload/workload.ts';
 import { watchLeaders } from './watch-leaders.ts';
 
-/** The sequence of ensemble sizes, which the run repeats. */
-const SIZES = [3, 5, 3, 1, 3];
-const FAULTS_PER_CHANGE = 3;
+/** The run scales the ensemble to each of these sizes in turn, and then repeats the sequence. */
+const ENSEMBLE_SIZE_SEQUENCE = [3, 5, 3, 1, 3];
+const FAULTS_PER_RESIZE = 3;
 /** The faults that are injected while members join or leave. */
 const FAULT_KINDS = [
   'jvm KILL',
@@ -26,12 +26,14 @@ const FAULT_KINDS = [
   'network cut outwards',
   'volume full',
 ];
-const CONVERGE_TIMEOUT_MS = 150_000;
-const CHANGES_PER_PHASE = 3;
-/** The partition lasts longer than a new member would need to elect itself. */
-const PARTITION_MS = 12_000;
+const MEMBERSHIP_AGREEMENT_TIMEOUT_MS = 150_000;
+const RESIZES_PER_WRITE_CHECK = 3;
+/**
+ * The network partition lasts long enough for a joining member to elect itself leader, if a bug allowed that.
+ */
+const PARTITION_DURATION_MS = 12_000;
 
-interface ElasticOptions {
+interface ElasticRunOptions {
   readonly cluster: TestCluster;
   readonly workload: Workload;
   readonly history: History;
@@ -39,12 +41,16 @@ interface ElasticOptions {
   readonly seed: number;
   /** The time that the members may take to agree on the membership. */
   readonly convergeTimeoutMs?: number;
+  /** The kinds of fault that this machine cannot inject, each with the reason. */
   readonly unsupported: ReadonlyMap<string, string>;
   print(line: string): void;
 }
 
-/** The result of an elastic run. */
-interface ElasticOutcome {
+/**
+ * The result of a torture run that scales the ensemble: the numbers of faults, resizes and acknowledged
+ * writes, and the violations.
+ */
+interface ElasticRunResult {
   readonly faults: number;
   readonly changes: number;
   readonly acknowledged: number;
@@ -61,63 +67,63 @@ export function createElasticCluster(environment: Omit<RunEnvironment, 'onExit'>
 
 /** Scales an ensemble up and down while clients write, and injects faults during every change. */
 export class ElasticRun {
-  readonly #options: ElasticOptions;
+  readonly #options: ElasticRunOptions;
   readonly #violations: Violation[];
   readonly #random: Random;
   readonly #convergeTimeoutMs: number;
   #faultCount = 0;
-  #changeCount = 0;
+  #resizeCount = 0;
 
-  constructor(options: ElasticOptions) {
+  constructor(options: ElasticRunOptions) {
     this.#options = options;
     this.#violations = options.cluster.violations;
     this.#random = createSeededRandom(options.seed);
-    this.#convergeTimeoutMs = options.convergeTimeoutMs ?? CONVERGE_TIMEOUT_MS;
+    this.#convergeTimeoutMs = options.convergeTimeoutMs ?? MEMBERSHIP_AGREEMENT_TIMEOUT_MS;
   }
 
-  async execute(): Promise<ElasticOutcome> {
+  async execute(): Promise<ElasticRunResult> {
     const { cluster, history } = this.#options;
-    const controller = new AbortController();
-    const leaderWatch = watchLeaders(cluster, controller.signal);
-    await this.#runChanges();
-    controller.abort();
-    this.#violations.push(...(await leaderWatch));
+    const abortController = new AbortController();
+    const twoLeaderViolations = watchLeaders(cluster, abortController.signal);
+    await this.#runResizes();
+    abortController.abort();
+    this.#violations.push(...(await twoLeaderViolations));
     await cluster.shutDown();
     const { acknowledged } = history;
     return {
       faults: this.#faultCount,
-      changes: this.#changeCount,
+      changes: this.#resizeCount,
       acknowledged,
       violations: this.#violations,
     };
   }
 
-  async #runChanges(): Promise<void> {
+  async #runResizes(): Promise<void> {
     const { cluster, history, workload, faults } = this.#options;
-    const [first] = cluster.members as [ClusterMember];
+    const [firstMember] = cluster.members as [ClusterMember];
     // The first member bootstraps the ensemble, so its server list contains only itself.
-    const { extraEnv } = first;
-    first.extraEnv = { ...extraEnv, ZK_ENSEMBLE: first.formatServerList(1) };
-    first.scaleUp();
+    const { extraEnv } = firstMember;
+    firstMember.extraEnv = { ...extraEnv, ZK_ENSEMBLE: firstMember.formatServerList(1) };
+    firstMember.scaleUp();
     await this.#waitForVoters(1);
-    // Restore the full server list for later startups, so that the first member asks its peers if it ever
-    // loses its volume.
-    first.extraEnv = extraEnv;
+    // Use the full server list for later startups. If the first member ever loses its volume, it must contact
+    // its peers and not bootstrap a new ensemble.
+    firstMember.extraEnv = extraEnv;
     if (this.#violations.length > 0) return;
     await workload.startPhase();
     await cluster.expectProgress(history);
     await this.#testJoinDuringPartition();
     for (let step = 0; this.#faultCount < faults && this.#violations.length === 0; step += 1) {
-      await this.#resize(SIZES[step % SIZES.length] as number);
-      if (this.#changeCount % CHANGES_PER_PHASE === 0) await this.#verifyWrites({ isLast: false });
+      await this.#resize(ENSEMBLE_SIZE_SEQUENCE[step % ENSEMBLE_SIZE_SEQUENCE.length] as number);
+      if (this.#resizeCount % RESIZES_PER_WRITE_CHECK === 0) await this.#verifyWrites({ isLast: false });
     }
     await this.#verifyWrites({ isLast: true });
   }
 
   /**
    * Checks that joining members never elect a leader among themselves. The only voter is partitioned while
-   * two members join. An empty server cannot vote anyway, so the scenario is repeated with the harder case:
-   * the two members are removed and then return with their old data.
+   * two members join. The scenario runs twice. First the two members are empty, and so cannot vote anyway.
+   * Then they are removed and join again with their old data.
    */
   async #testJoinDuringPartition(): Promise<void> {
     const { cluster, unsupported, print } = this.#options;
@@ -126,9 +132,9 @@ export class ElasticRun {
     await this.#joinWhilePartitioned();
     await this.#waitForVoters(3);
     if (this.#violations.length > 0) return;
-    const [, ...others] = cluster.present;
+    const [, ...otherMembers] = cluster.present;
     await this.#shrink(1, new AbortController().signal);
-    for (const member of others) await member.scaleDown();
+    for (const member of otherMembers) await member.scaleDown();
     await this.#joinWhilePartitioned();
     if (this.#violations.length === 0) print('joining during a partition: no new member became the leader');
     await this.#waitForVoters(3);
@@ -136,15 +142,22 @@ export class ElasticRun {
 
   async #joinWhilePartitioned(): Promise<void> {
     const { cluster } = this.#options;
-    const [voter, ...joiners] = cluster.members.slice(0, 3) as [ClusterMember, ClusterMember, ClusterMember];
-    for (const member of joiners) member.scaleUp();
-    await waitUntil(() => joiners.every((member) => member.jvmPid() !== undefined), this.#convergeTimeoutMs);
+    const [voter, ...joiningMembers] = cluster.members.slice(0, 3) as [
+      ClusterMember,
+      ClusterMember,
+      ClusterMember,
+    ];
+    for (const member of joiningMembers) member.scaleUp();
+    await waitUntil(
+      () => joiningMembers.every((member) => member.jvmPid() !== undefined),
+      this.#convergeTimeoutMs,
+    );
     cluster.environment.network.disrupt(voter.id, 'both');
-    const deadline = Date.now() + PARTITION_MS;
-    while (Date.now() < deadline && this.#violations.length === 0) {
-      for (const member of joiners) {
-        const srvr = await member.srvr();
-        if (srvr.serving && srvr.mode === 'leader')
+    const deadlineMs = Date.now() + PARTITION_DURATION_MS;
+    while (Date.now() < deadlineMs && this.#violations.length === 0) {
+      for (const member of joiningMembers) {
+        const srvrResponse = await member.srvr();
+        if (srvrResponse.serving && srvrResponse.mode === 'leader')
           this.#violations.push({
             guarantee: 'two leaders',
             text: `${member.name} became the leader while zk-0 was partitioned`,
@@ -157,42 +170,46 @@ export class ElasticRun {
 
   async #resize(size: number): Promise<void> {
     const { cluster, print, history } = this.#options;
-    const from = cluster.present.length;
-    const acknowledged = history.acknowledged;
+    const previousSize = cluster.present.length;
+    const acknowledgedCountBefore = history.acknowledged;
     const startedMs = Date.now();
-    const controller = new AbortController();
-    for (const member of cluster.members.slice(from, size)) member.scaleUp();
-    const scaleDownInProgress = size < from ? this.#shrink(size, controller.signal) : undefined;
-    const injected: string[] = [];
-    for (let count = 0; count < FAULTS_PER_CHANGE; count += 1) {
+    const abortController = new AbortController();
+    for (const member of cluster.members.slice(previousSize, size)) member.scaleUp();
+    const scaleDownInProgress = size < previousSize ? this.#shrink(size, abortController.signal) : undefined;
+    const injectedFaultNames: string[] = [];
+    for (let count = 0; count < FAULTS_PER_RESIZE; count += 1) {
       await sleep(this.#random() * 1_500);
-      injected.push(await this.#injectRandomFault());
+      injectedFaultNames.push(await this.#injectRandomFault());
     }
     await Promise.race([scaleDownInProgress, sleep(this.#convergeTimeoutMs)]);
-    controller.abort();
+    abortController.abort();
     await this.#waitForVoters(size);
     await cluster.expectProgress(history);
-    this.#changeCount += 1;
-    const seconds = ((Date.now() - startedMs) / 1_000).toFixed(1);
+    this.#resizeCount += 1;
+    const elapsedSecondsText = ((Date.now() - startedMs) / 1_000).toFixed(1);
     print(
-      `${String(this.#faultCount).padStart(4)} ${from} to ${size} in ${seconds} s, ${history.acknowledged - acknowledged} writes: ${injected.join(', ')}`,
+      `${String(this.#faultCount).padStart(4)} ${previousSize} to ${size} in ${elapsedSecondsText} s, ${history.acknowledged - acknowledgedCountBefore} writes: ${injectedFaultNames.join(', ')}`,
     );
   }
 
-  /** Scales down as an administrator would: retries `scale` on any member until it succeeds, then deletes the pods. */
+  /**
+   * Scales down as an administrator would. It retries the `scale` command on random members until the command
+   * succeeds, and then deletes the surplus pods.
+   */
   async #shrink(size: number, signal: AbortSignal): Promise<void> {
     const { cluster } = this.#options;
-    const surplus = cluster.present.filter(({ id }) => id > size);
-    // Sometimes a pod is deleted before it has been removed from the membership.
-    const last = surplus.at(-1);
-    if (last !== undefined && this.#random() < 0.3) await last.scaleDown();
+    const surplusMembers = cluster.present.filter(({ id }) => id > size);
+    // In 30% of cases, delete one surplus pod too early, while its member is still in the ensemble's
+    // configuration.
+    const lastSurplusMember = surplusMembers.at(-1);
+    if (lastSurplusMember !== undefined && this.#random() < 0.3) await lastSurplusMember.scaleDown();
     while (!signal.aborted) {
       const member = pick(this.#random, cluster.present);
       const { exitCode } = await member.run(['scale', String(size), '--timeout', '20s']);
       if (exitCode === 0) break;
       await sleep(500);
     }
-    await Promise.all(surplus.map((member) => member.scaleDown()));
+    await Promise.all(surplusMembers.map((member) => member.scaleDown()));
   }
 
   async #injectRandomFault(): Promise<string> {
@@ -202,26 +219,32 @@ export class ElasticRun {
       FAULT_KINDS.filter((name) => !unsupported.has(name)),
     );
     const fault = getFault(kind);
-    const isOnLeader = this.#random() < 0.5;
-    const target = isOnLeader ? await cluster.leader() : pick(this.#random, cluster.present);
-    const members = fault.scope === 'all' ? cluster.present : [target];
-    const heal = await fault.inject(cluster, members);
+    const shouldTargetLeader = this.#random() < 0.5;
+    const target = shouldTargetLeader ? await cluster.leader() : pick(this.#random, cluster.present);
+    const affectedMembers = fault.scope === 'all' ? cluster.present : [target];
+    const undoFault = await fault.inject(cluster, affectedMembers);
     await sleep(Math.min(3_500, pick(this.#random, fault.durationsMs)));
-    await heal();
+    await undoFault();
     this.#faultCount += 1;
-    return `${kind} ${members.map(({ name }) => name).join(' ')}`;
+    return `${kind} ${affectedMembers.map(({ name }) => name).join(' ')}`;
   }
 
-  /** Waits until all running members are ready and have committed exactly the voters 1 to `size`. */
+  /**
+   * Waits until all running members are ready and report the same committed configuration. Its voters must be
+   * exactly the server ids 1 to `size`.
+   */
   async #waitForVoters(size: number): Promise<void> {
     const { cluster } = this.#options;
-    const expected = Array.from({ length: size }, (_, index) => index + 1).join();
-    const deadline = Date.now() + this.#convergeTimeoutMs;
+    const expectedVoterIds = Array.from({ length: size }, (_, index) => index + 1).join();
+    const deadlineMs = Date.now() + this.#convergeTimeoutMs;
     let reportedVoters: string[] = [];
-    while (Date.now() < deadline) {
+    while (Date.now() < deadlineMs) {
       reportedVoters = await Promise.all(cluster.present.map(queryVoters));
-      const versions = new Set(reportedVoters.map((voters) => voters.split(' ')[0]));
-      if (versions.size === 1 && reportedVoters.every((voters) => voters.endsWith(` ${expected}`))) {
+      const configVersions = new Set(reportedVoters.map((voters) => voters.split(' ')[0]));
+      if (
+        configVersions.size === 1 &&
+        reportedVoters.every((voters) => voters.endsWith(` ${expectedVoterIds}`))
+      ) {
         await cluster.waitUntilAllReady(Date.now());
         return;
       }
@@ -230,11 +253,14 @@ export class ElasticRun {
     const text = cluster.present.map(({ name }, index) => `${name}: ${reportedVoters[index]}`).join('; ');
     this.#violations.push({
       guarantee: 'not converged',
-      text: `expected the voters ${expected}, but found ${text}`,
+      text: `expected the voters ${expectedVoterIds}, but found ${text}`,
     });
   }
 
-  /** Verifies the writes of the current phase, or all writes if this is the last check. */
+  /**
+   * Checks that every member has the writes made since the previous check. The last check of the run covers
+   * all writes.
+   */
   async #verifyWrites({ isLast }: { isLast: boolean }): Promise<void> {
     const { cluster, workload, history } = this.#options;
     const { phasePath } = workload;
@@ -251,10 +277,10 @@ export class ElasticRun {
 /** Returns the configuration that a member has committed, formatted as "VERSION VOTER_IDS". */
 async function queryVoters({ host, healthPort: port }: ClusterMember): Promise<string> {
   const status = await fetchVerboseStatus({ host, port, timeoutMs: 2_000 });
-  const committed = status?.member?.committed;
-  if (!committed) return 'unknown';
-  const ids = committed.servers
+  const committedConfig = status?.member?.committed;
+  if (!committedConfig) return 'unknown';
+  const voterIds = committedConfig.servers
     .filter((line) => line.includes(':participant'))
     .map((line) => /^server\.(\d+)/.exec(line)?.[1]);
-  return `${committed.version} ${ids.join()}`;
+  return `${committedConfig.version} ${voterIds.join()}`;
 }

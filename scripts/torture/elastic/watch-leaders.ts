@@ -5,28 +5,33 @@ import type { TestCluster } from '../runner/cluster.ts';
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Polls the members for two leaders that both commit transactions, until the signal is aborted. A partitioned leader
- * reports its role for a while, which is harmless as long as its zxid does not advance.
+ * Watches for split brain until `signal` is aborted: two leaders whose zxids both advance between two polls.
+ * The role alone proves nothing, because a partitioned leader still reports itself as leader for a while.
  */
 export async function watchLeaders(cluster: TestCluster, signal: AbortSignal): Promise<Violation[]> {
   const violations: Violation[] = [];
-  let previousZxids = new Map<string, bigint>();
+  let previousLeaderZxids = new Map<string, bigint>();
   while (!signal.aborted) {
     const leaderZxids = new Map<string, bigint>();
     await Promise.all(
       cluster.present.map(async (member) => {
-        const srvr = await member.srvr();
-        if (srvr.serving && srvr.mode === 'leader') leaderZxids.set(member.name, BigInt(srvr.zxid ?? '0x0'));
+        const srvrResponse = await member.srvr();
+        if (srvrResponse.serving && srvrResponse.mode === 'leader')
+          leaderZxids.set(member.name, BigInt(srvrResponse.zxid ?? '0x0'));
       }),
     );
-    const committing = [...leaderZxids].filter(([name, zxid]) => zxid > (previousZxids.get(name) ?? zxid));
-    const text = committing.map(([name, zxid]) => `${name} at 0x${zxid.toString(16)}`).join(' and ');
-    if (committing.length > 1)
+    const committingLeaders = [...leaderZxids].filter(
+      ([name, zxid]) => zxid > (previousLeaderZxids.get(name) ?? zxid),
+    );
+    const leadersText = committingLeaders
+      .map(([name, zxid]) => `${name} at 0x${zxid.toString(16)}`)
+      .join(' and ');
+    if (committingLeaders.length > 1)
       violations.push({
         guarantee: 'two leaders',
-        text: `two leaders committed transactions at the same time: ${text}`,
+        text: `two leaders committed transactions at the same time: ${leadersText}`,
       });
-    previousZxids = leaderZxids;
+    previousLeaderZxids = leaderZxids;
     await sleep(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
   }
   return violations;

@@ -8,7 +8,7 @@ import { restoreFault } from './restore.ts';
 import { rolloutFaults } from './rollouts.ts';
 import { volumeFaults } from './volumes.ts';
 
-/** The kinds of fault that random runs draw from, in the order of the report. */
+/** The kinds of fault that a random torture run chooses from, in the order in which the report lists them. */
 export const randomFaults: readonly Fault[] = [
   ...processFaults,
   ...leaderFaults,
@@ -18,7 +18,7 @@ export const randomFaults: readonly Fault[] = [
   restoreFault,
 ];
 
-/** All kinds of fault, including those that only scripted runs use. */
+/** All kinds of fault, including those that are used only by runs with a fixed sequence of faults. */
 export const knownFaults: readonly Fault[] = [...randomFaults, ...membershipFaults];
 
 /** Returns the fault with the given name. */
@@ -29,10 +29,12 @@ export function getFault(kind: string): Fault {
 }
 
 /** Returns the kinds of fault that this machine cannot inject, each with the reason. */
-export function findUnsupportedFaults(missing: MissingCapabilities): Map<string, string> {
+export function findUnsupportedFaults(missingCapabilities: MissingCapabilities): Map<string, string> {
   const entries = knownFaults.flatMap(({ name, requires }) => {
-    const [capability] = requires.filter((required) => missing.has(required));
-    return capability === undefined ? [] : [[name, missing.get(capability) ?? ''] as const];
+    const [missingCapability] = requires.filter((required) => missingCapabilities.has(required));
+    return missingCapability === undefined
+      ? []
+      : [[name, missingCapabilities.get(missingCapability) ?? ''] as const];
   });
   return new Map(entries);
 }

@@ -8,7 +8,10 @@ export type Heal = () => Promise<void> | void;
 
 /** A kind of fault, with the code that injects it. */
 export interface Fault extends FaultKind {
-  /** The capabilities that the machine needs. If one is missing, the fault is skipped. */
+  /**
+   * What the test machine must support to inject this fault, such as network namespaces. If anything is
+   * missing, the fault is skipped.
+   */
   readonly requires: readonly Capability[];
   /** Whether the containers of the affected members are allowed to exit. */
   readonly mayExit: boolean;
@@ -16,18 +19,22 @@ export interface Fault extends FaultKind {
   readonly killsSupervisor?: true;
   /** The time that this fault adds to the time limit of the run. */
   readonly extraTimeMs?: number;
-  /** Chooses the affected members, in place of the random choice of the plan. */
+  /** Chooses the members to inject the fault into. Without this method, the members are chosen at random. */
   chooseTargets?(cluster: TestCluster): Promise<readonly ClusterMember[]>;
   /** Injects the fault into the given members and returns the function that undoes it. */
   inject(cluster: TestCluster, targets: readonly ClusterMember[]): Promise<Heal> | Heal;
 }
 
 /**
- * The heal function for faults that need no undoing, because the simulated kubelet restarts the container.
+ * The undo function for faults that need no undoing, such as killing a process. The simulated kubelet
+ * restarts the container.
  */
 export const nothingToHeal: Heal = () => {};
 
-/** The defaults for multi-step operations that an administrator performs on the whole ensemble. */
+/**
+ * The default properties of faults that are administrative operations on the whole ensemble, such as a
+ * restore or a resize.
+ */
 export const ENSEMBLE_FAULT_DEFAULTS = {
   requires: [],
   mayExit: true,

@@ -1,25 +1,32 @@
 import { connect, type Socket } from 'node:net';
 import { HEALTH_PORT } from '../kubelet/pod.ts';
 
-const ACTIVE_CONNECTIONS = 40;
-const IDLE_CONNECTIONS = 20;
-const REQUEST = 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n';
+const ACTIVE_CONNECTION_COUNT = 40;
+const IDLE_CONNECTION_COUNT = 20;
+const METRICS_REQUEST = 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n';
 
 /** More pipelined requests than fit in a socket buffer. The responses are never read. */
-const PIPELINED = 'GET /livez HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(14_000);
+const PIPELINED_REQUESTS = 'GET /livez HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(14_000);
 
 /**
- * Starts clients that pipeline requests, never read, and reconnect when dropped. Returns a function that stops them.
+ * Starts clients that send many pipelined requests to a member's health port and never read the responses.
+ * Each client reconnects when its connection is closed. Returns a function that stops the clients.
  */
 export function startPipeliningClients(host: string): () => void {
-  return startClients(host, { payloads: Array.from({ length: 10 }, () => PIPELINED), readsResponses: false });
+  return startClients(host, {
+    payloads: Array.from({ length: 10 }, () => PIPELINED_REQUESTS),
+    readsResponses: false,
+  });
 }
 
-/** Starts many clients that repeat a request, and some that stay idle. Returns a function that stops them. */
+/**
+ * Floods a member's health port with clients that repeatedly request /metrics, plus some idle connections.
+ * Returns a function that stops the clients.
+ */
 export function startFloodingClients(host: string): () => void {
-  const idle = Array.from({ length: IDLE_CONNECTIONS }, () => '');
+  const emptyPayloads = Array.from({ length: IDLE_CONNECTION_COUNT }, () => '');
   return startClients(host, {
-    payloads: [...Array.from({ length: ACTIVE_CONNECTIONS }, () => REQUEST), ...idle],
+    payloads: [...Array.from({ length: ACTIVE_CONNECTION_COUNT }, () => METRICS_REQUEST), ...emptyPayloads],
     readsResponses: true,
   });
 }

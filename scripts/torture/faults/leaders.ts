@@ -3,20 +3,20 @@ import { type Fault, nothingToHeal } from './fault.ts';
 import { signalJvm } from './processes.ts';
 
 /** The CPU load lasts long enough for a leader election and for the old leader to rejoin. */
-const CPU_LOAD_MS = 8_000;
+const CPU_LOAD_DURATION_MS = 8_000;
 
-const DEFAULTS = { requires: [], mayExit: true, scope: 'all', canOverlap: false } as const;
+const LEADER_FAULT_DEFAULTS = { requires: [], mayExit: true, scope: 'all', canOverlap: false } as const;
 
-const leaderChanges: readonly Fault[] = [
+const leaderChangeFaults: readonly Fault[] = [
   {
-    ...DEFAULTS,
+    ...LEADER_FAULT_DEFAULTS,
     name: 'leader KILL',
     durationsMs: [200],
     chooseTargets: async (cluster) => [await cluster.leader()],
     inject: (_, [leader]) => signalJvm(leader, 'SIGKILL'),
   },
   {
-    ...DEFAULTS,
+    ...LEADER_FAULT_DEFAULTS,
     name: 'rolling restart',
     durationsMs: [200],
     extraTimeMs: 60_000,
@@ -31,21 +31,27 @@ const leaderChanges: readonly Fault[] = [
   },
 ];
 
-/** Faults that force a leader election, each on an idle machine and with every core busy. */
-export const leaderFaults: readonly Fault[] = leaderChanges.flatMap((fault) => [fault, addCpuLoad(fault)]);
+/**
+ * Faults that force a leader election. Each fault has two variants: on an idle machine, and with every CPU
+ * core busy.
+ */
+export const leaderFaults: readonly Fault[] = leaderChangeFaults.flatMap((fault) => [
+  fault,
+  addCpuLoad(fault),
+]);
 
 function addCpuLoad(fault: Fault): Fault {
   return {
     ...fault,
     name: `${fault.name} under load`,
-    durationsMs: [CPU_LOAD_MS],
+    durationsMs: [CPU_LOAD_DURATION_MS],
     extraTimeMs: 2 * (fault.extraTimeMs ?? 10_000),
     inject: async (cluster, members) => {
-      const stop = saturateCpus(cluster.environment.folder);
-      const heal = await fault.inject(cluster, members);
+      const stopCpuLoad = saturateCpus(cluster.environment.folder);
+      const undoFault = await fault.inject(cluster, members);
       return async () => {
-        await heal();
-        stop();
+        await undoFault();
+        stopCpuLoad();
       };
     },
   };

@@ -3,17 +3,17 @@ import type { Fault } from './fault.ts';
 import { startFloodingClients, startPipeliningClients } from './flood.ts';
 
 /**
- * Some of these durations are shorter, and some longer, than the timeout after which a leader drops an
- * unresponsive follower.
+ * A leader drops an unresponsive follower after a timeout. The partitions test both cases: some are shorter
+ * than that timeout, and some are longer.
  */
 const PARTITION_DURATIONS_MS = [1_000, 3_500, 6_000];
 
 /** A network fault must not make a container exit. The member has to wait for its peers. */
-const DEFAULTS = { mayExit: false, scope: 'one', canOverlap: true } as const;
+const NETWORK_FAULT_DEFAULTS = { mayExit: false, scope: 'one', canOverlap: true } as const;
 
 function createNetworkFault(name: string, effect: NetworkFault): Fault {
   return {
-    ...DEFAULTS,
+    ...NETWORK_FAULT_DEFAULTS,
     name,
     requires: [effect === 'slow' ? 'slow network' : 'network'],
     durationsMs: PARTITION_DURATIONS_MS,
@@ -33,14 +33,14 @@ export const networkFaults: readonly Fault[] = [
   createNetworkFault('network cut outwards', 'out'),
   createNetworkFault('network slow', 'slow'),
   {
-    ...DEFAULTS,
+    ...NETWORK_FAULT_DEFAULTS,
     name: 'health port flooded',
     requires: [],
     durationsMs: [2_000, 4_000],
     inject: (_, [target]) => startFloodingClients(target?.host ?? ''),
   },
   {
-    ...DEFAULTS,
+    ...NETWORK_FAULT_DEFAULTS,
     name: 'health port pipelined',
     requires: [],
     durationsMs: [2_000, 4_000],

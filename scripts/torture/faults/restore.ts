@@ -9,50 +9,53 @@ import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToHeal } from './fault.ts';
 const HOLD_TIMEOUT_MS = 30_000;
 
 /**
- * Puts all members on hold (ZooKeeper is stopped while the containers keep running), backs each one up, and
- * restores the newest backup. No client can write after the backups, so every acknowledged write must
- * survive.
+ * Tests a full restore. It runs the `hold` command on all members, which stops ZooKeeper but keeps the
+ * containers running. It then backs up each member and restores the newest backup. Every acknowledged write
+ * must survive, because no client can write after the backups.
  */
 export const restoreFault: Fault = {
   ...ENSEMBLE_FAULT_DEFAULTS,
   name: 'restored from a backup',
   inject: async ({ members, random }) => {
-    for (const member of members) await run(member, 'hold', '--without-quorum');
+    for (const member of members) await runCommandOrThrow(member, 'hold', '--without-quorum');
     for (const member of members) await waitUntilOnHold(member);
     const backups = [];
     for (const member of members) {
       const archive = join(member.folder, 'backup.tar');
-      const output = await run(member, 'backup', '--to', archive);
+      const output = await runCommandOrThrow(member, 'backup', '--to', archive);
       const [, zxid] = /zxid (?:0x)?([0-9a-f]+)/.exec(output) ?? [];
       if (zxid === undefined) throw new Error(`${member.name}: backup did not report a zxid: ${output}`);
       backups.push({ archive, zxid: BigInt(`0x${zxid}`) });
     }
-    const newest = backups.reduce((best, backup) => (backup.zxid > best.zxid ? backup : best));
-    const first = pick(random, members);
-    await run(first, 'restore', newest.archive);
-    for (const member of members) if (member !== first) await run(member, 'restore', '--join');
+    const newestBackup = backups.reduce((newestSoFar, backup) =>
+      backup.zxid > newestSoFar.zxid ? backup : newestSoFar,
+    );
+    const memberToRestore = pick(random, members);
+    await runCommandOrThrow(memberToRestore, 'restore', newestBackup.archive);
+    for (const member of members)
+      if (member !== memberToRestore) await runCommandOrThrow(member, 'restore', '--join');
     for (const member of members) {
-      for (const name of ['data', 'log'])
-        rmSync(join(member.volume.path, name, QUARANTINE_DIR), { recursive: true, force: true });
-      await run(member, 'release');
+      for (const directoryName of ['data', 'log'])
+        rmSync(join(member.volume.path, directoryName, QUARANTINE_DIR), { recursive: true, force: true });
+      await runCommandOrThrow(member, 'release');
     }
     for (const { archive } of backups) rmSync(archive);
     return nothingToHeal;
   },
 };
 
-async function run(member: ClusterMember, ...args: readonly string[]): Promise<string> {
+async function runCommandOrThrow(member: ClusterMember, ...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await member.run(args);
   if (exitCode !== 0) throw new Error(`${member.name}: ${args.join(' ')} failed: ${stderr}`);
   return stdout + stderr;
 }
 
 async function waitUntilOnHold(member: ClusterMember): Promise<void> {
-  const deadline = Date.now() + HOLD_TIMEOUT_MS;
+  const deadlineMs = Date.now() + HOLD_TIMEOUT_MS;
   for (;;) {
     const { message } = await member.pod.probe('/readyz');
     if (message.includes('held')) return;
-    if (Date.now() > deadline) throw new Error(`${member.name} is not on hold: ${message}`);
+    if (Date.now() > deadlineMs) throw new Error(`${member.name} is not on hold: ${message}`);
     await sleep(100);
   }
 }

@@ -12,8 +12,8 @@ export const rolloutFaults: readonly Fault[] = [
     canOverlap: true,
     durationsMs: [200],
     inject: (_, [target]) => {
-      const folder = join(target?.folder ?? '', 'conf');
-      for (const entry of readdirSync(folder)) rmSync(join(folder, entry), { recursive: true });
+      const confDir = join(target?.folder ?? '', 'conf');
+      for (const entry of readdirSync(confDir)) rmSync(join(confDir, entry), { recursive: true });
       return () => target?.pod.restart();
     },
   },
@@ -39,8 +39,8 @@ export const rolloutFaults: readonly Fault[] = [
     requires: [],
     mayExit: true,
     scope: 'one',
-    // No other fault may overlap, because the member can detect that its server list differs only while the
-    // others have quorum with the old list.
+    // Do not inject another fault at the same time. The member can detect that its server list is wrong only
+    // while the other members have quorum with the old list.
     canOverlap: false,
     durationsMs: [1_000],
     inject: async (cluster, [target]) => {
@@ -60,7 +60,8 @@ export const rolloutFaults: readonly Fault[] = [
     scope: 'all',
     canOverlap: false,
     durationsMs: [1_000],
-    // Roll back afterwards, because the other version may lose writes under later faults (ZOOKEEPER-4712).
+    // Switch all members to a second ZooKeeper version, and roll back afterwards. The second version may lose
+    // writes under later faults (ZOOKEEPER-4712).
     inject: async (cluster) => {
       const { zkHome, otherZkHome = zkHome } = cluster.environment;
       await cluster.rollOutVersion(otherZkHome);
@@ -72,8 +73,8 @@ export const rolloutFaults: readonly Fault[] = [
     requires: ['earlier build'],
     mayExit: true,
     scope: 'one',
-    // Allow other faults to overlap, so that they hit a mixed ensemble in which this member runs the previous
-    // zk-entrypoint version.
+    // Other faults may be injected at the same time. They then test an ensemble in which one member runs the
+    // previous zk-entrypoint version.
     canOverlap: true,
     durationsMs: [5_000, 15_000],
     inject: async ({ environment: { program, previousProgram = program } }, [target]) => {

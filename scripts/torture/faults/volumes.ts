@@ -8,12 +8,12 @@ import type { Fault } from './fault.ts';
 
 const SCRAPE_INTERVAL_MS = 500;
 
-const DEFAULTS = { mayExit: true, scope: 'one', canOverlap: true } as const;
+const VOLUME_FAULT_DEFAULTS = { mayExit: true, scope: 'one', canOverlap: true } as const;
 
 /** Faults that affect the persistent volume of a member. */
 export const volumeFaults: readonly Fault[] = [
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'volume full',
     requires: ['volume'],
     durationsMs: [3_000, 8_000],
@@ -23,7 +23,7 @@ export const volumeFaults: readonly Fault[] = [
     },
   },
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'volume read-only',
     requires: ['volume'],
     durationsMs: [3_000, 8_000],
@@ -33,7 +33,7 @@ export const volumeFaults: readonly Fault[] = [
     },
   },
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'disk hung',
     requires: ['frozen volume'],
     durationsMs: [1_500, 4_000],
@@ -48,30 +48,32 @@ export const volumeFaults: readonly Fault[] = [
     mayExit: true,
     scope: 'one',
     canOverlap: true,
-    // The longer duration exceeds the interval at which the supervisor checks free disk space.
+    // The supervisor checks free disk space periodically. The 12 s hang is longer than that period, so one of
+    // the checks hits the hung volume.
     durationsMs: [3_000, 12_000],
     inject: (cluster, [target]) => {
       if (target === undefined) return () => {};
-      const heal = target.hangVolume();
-      const scraping = new AbortController();
-      const scrapes = (async () => {
-        while (!scraping.signal.aborted) {
+      const unblockVolume = target.hangVolume();
+      const scrapeController = new AbortController();
+      const scrapeLoop = (async () => {
+        while (!scrapeController.signal.aborted) {
           await cluster.expectHealthResponses(target, ['/metrics', '/livez', '/status']);
           await sleep(SCRAPE_INTERVAL_MS);
         }
       })();
       return async () => {
-        scraping.abort();
-        await scrapes;
-        heal();
+        scrapeController.abort();
+        await scrapeLoop;
+        unblockVolume();
       };
     },
   },
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'volume lost',
     requires: [],
-    // An overlapping fault could destroy two of the three copies, which no software can recover from.
+    // Do not inject another fault at the same time. Two faults could destroy the data of two of the three
+    // members, and then losing writes would be unavoidable.
     canOverlap: false,
     durationsMs: [200],
     inject: async (_, [target]) => {
@@ -80,19 +82,20 @@ export const volumeFaults: readonly Fault[] = [
     },
   },
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'data damaged',
     requires: [],
-    // No other fault may overlap, because the damaged member resynchronizes from the others, which must have
-    // quorum without it.
+    // Do not inject another fault at the same time. The damaged member resynchronizes from the other members,
+    // so those members must keep their quorum.
     canOverlap: false,
     durationsMs: [200],
     inject: async (cluster, [target]) => {
       if (target === undefined) return () => {};
       await withPodsDeleted([target], () => {
         const directories = ['data', 'log'].map((name) => join(target.volume.path, name));
-        // Delete the damaged data that an earlier automatic repair moved to the quarantine directory, as an
-        // administrator would. While that data exists, the next repair is blocked for an hour.
+        // An earlier automatic repair may have moved damaged files to the quarantine directory. While those
+        // files exist, zk-entrypoint refuses another repair for an hour. Delete them, as an administrator
+        // would.
         for (const directory of directories)
           rmSync(join(directory, QUARANTINE_DIR), { recursive: true, force: true });
         corruptRandomFile(directories, cluster.random);
@@ -101,9 +104,9 @@ export const volumeFaults: readonly Fault[] = [
     },
   },
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'second server on the volume',
-    // The second server must not disturb the running member.
+    // The running member must not exit when a second server tries to use its volume.
     mayExit: false,
     canOverlap: false,
     requires: [],
@@ -114,7 +117,7 @@ export const volumeFaults: readonly Fault[] = [
     },
   },
   {
-    ...DEFAULTS,
+    ...VOLUME_FAULT_DEFAULTS,
     name: 'volumes swapped',
     scope: 'two',
     canOverlap: false,
@@ -147,18 +150,18 @@ async function withPodsDeleted(
 /** Truncates a random data file, or flips one bit in it. */
 function corruptRandomFile(directories: readonly string[], random: Random): void {
   const files = directories.flatMap((directory) => {
-    const path = join(directory, 'version-2');
-    // Never corrupt the acceptedEpoch file. It could end up with a higher number, which cannot be told apart
-    // from an epoch that the member really accepted.
-    const names = readdirSync(path).filter((name) => name !== 'acceptedEpoch');
-    return names.map((name) => join(path, name));
+    const versionDir = join(directory, 'version-2');
+    // Never corrupt the acceptedEpoch file. A flipped bit could produce a higher epoch number, which looks
+    // exactly like an epoch that the member really accepted.
+    const fileNames = readdirSync(versionDir).filter((name) => name !== 'acceptedEpoch');
+    return fileNames.map((name) => join(versionDir, name));
   });
   const file = pick(random, files);
   const content = readFileSync(file);
   // Transaction logs are preallocated with zeros, so corrupt only the part that has been written.
   const writtenBytes = content.findLastIndex((byte) => byte !== 0) + 1;
-  const offset = Math.floor(random() * writtenBytes);
-  if (random() < 0.5) return truncateSync(file, offset);
-  content[offset] = (content[offset] ?? 0) ^ (1 << Math.floor(random() * 8));
+  const corruptionOffset = Math.floor(random() * writtenBytes);
+  if (random() < 0.5) return truncateSync(file, corruptionOffset);
+  content[corruptionOffset] = (content[corruptionOffset] ?? 0) ^ (1 << Math.floor(random() * 8));
   writeFileSync(file, content);
 }

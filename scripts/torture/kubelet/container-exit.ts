@@ -1,8 +1,12 @@
 /** The record of a container exit, similar to the last state in `kubectl describe pod`. */
 export interface ContainerExit {
   readonly member: string;
-  /** The number of this start of the member, counted from 1. */
+  /**
+   * Which start of the member's container this was: 1 for the first start, 2 for the first restart, and so
+   * on.
+   */
   readonly startNumber: number;
+  /** The time of the exit, in milliseconds since the Unix epoch. */
   readonly atMs: number;
   readonly uptimeMs: number;
   readonly exitCode: number | null;

@@ -7,8 +7,11 @@ import type { PipedMember } from './piped-member.ts';
 
 /** The terminationGracePeriodSeconds of the pod. It is longer than ZK_STOP_TIMEOUT of the members. */
 const GRACE_PERIOD_MS = 6_000;
-/** The time that the kernel gets to remove processes that were killed together with their supervisor. */
-const KILL_DELAY_MS = 1_000;
+/**
+ * After the supervisor has exited, its child processes get this long to disappear. Any process that remains
+ * is reported as leaked.
+ */
+const PROCESS_EXIT_WAIT_MS = 1_000;
 const POLL_INTERVAL_MS = 50;
 
 /** One run of a member's container, from its start until its last process has exited. */
@@ -17,7 +20,7 @@ export class Container {
   readonly #startedAtMs = Date.now();
   readonly #jvmPids = new Set<number>();
   #stopReason: string | undefined;
-  #killed = false;
+  #wasKilledByKubelet = false;
   #hasExited = false;
 
   constructor(member: PipedMember) {
@@ -37,12 +40,15 @@ export class Container {
     this.#member.kill('SIGTERM');
     await Promise.race([this.#member.exited, sleep(GRACE_PERIOD_MS, undefined, { ref: false })]);
     if (!this.isRunning) return;
-    this.#killed = true;
+    this.#wasKilledByKubelet = true;
     this.#killAll();
     await this.#member.exited;
   }
 
-  /** Records the pid of the current JVM. The pod calls this after every probe to detect a second JVM. */
+  /**
+   * Records the pid of the current JVM. The simulated kubelet calls this method after every startup or
+   * liveness probe, to detect a container that runs more than one JVM in its lifetime.
+   */
   recordJvm(): void {
     const pid = this.#member.jvmPid();
     if (pid !== undefined) this.#jvmPids.add(pid);
@@ -65,7 +71,7 @@ export class Container {
       signal: exit.signal,
       reason: readFileSync(join(folder, 'termination-log'), 'utf8'),
       stopReason: this.#stopReason,
-      killedByKubelet: this.#killed,
+      killedByKubelet: this.#wasKilledByKubelet,
       leakedProcesses,
       jvmCount: this.#jvmPids.size,
     };
@@ -73,14 +79,14 @@ export class Container {
 
   /** Kills the processes that outlive the supervisor, and returns their names. */
   async #killLeakedProcesses(): Promise<string[]> {
-    const deadline = Date.now() + KILL_DELAY_MS;
-    while (this.#member.processes().length > 0 && Date.now() < deadline) await sleep(POLL_INTERVAL_MS);
-    const leaked = this.#member.processes().filter(({ pid }) => !isWaitingForDisk(pid));
+    const deadlineMs = Date.now() + PROCESS_EXIT_WAIT_MS;
+    while (this.#member.processes().length > 0 && Date.now() < deadlineMs) await sleep(POLL_INTERVAL_MS);
+    const leakedProcesses = this.#member.processes().filter(({ pid }) => !isGoneOrWaitingForDisk(pid));
     while (this.#member.processes().length > 0) {
       this.#killAll();
       await sleep(POLL_INTERVAL_MS);
     }
-    return leaked.map(({ pid, name }) => `${name} (${pid})`);
+    return leakedProcesses.map(({ pid, name }) => `${name} (${pid})`);
   }
 
   #killAll(): void {
@@ -89,10 +95,10 @@ export class Container {
 }
 
 /**
- * Checks whether a process is gone or in uninterruptible sleep. A killed process in that state exits as soon
- * as its disk responds, so it has not leaked.
+ * Checks whether a process has exited or is in uninterruptible sleep (state D). A killed process in state D
+ * exits as soon as the disk responds, so it is not reported as leaked.
  */
-function isWaitingForDisk(pid: number): boolean {
+function isGoneOrWaitingForDisk(pid: number): boolean {
   try {
     return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.startsWith('D') === true;
   } catch {

@@ -5,31 +5,36 @@ import { join } from 'node:path';
 import { LocalMember } from '../../lib/local-ensemble/member.ts';
 import { buildProcessTags, sendSignal } from '../../lib/local-ensemble/processes.ts';
 
-/** A member whose output goes through a pipe to a process that copies it to the log, as under a container runtime. */
+/**
+ * A member whose stdout and stderr go to a pipe, as they do under a container runtime. A separate reader
+ * process copies the output from the pipe to the log file.
+ */
 export class PipedMember extends LocalMember {
-  #reader: ChildProcess | undefined;
+  #logReader: ChildProcess | undefined;
   #readWriteFd = -1;
 
   protected override openOutput(): number {
-    const pipe = join(this.folder, 'output.pipe');
-    if (!existsSync(pipe)) execFileSync('mkfifo', [pipe]);
-    // Opening a FIFO blocks until its other end is open. Holding it open for both reading and writing prevents that.
-    this.#readWriteFd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
-    const output = openSync(pipe, constants.O_WRONLY);
-    const [input, file] = [openSync(pipe, constants.O_RDONLY), super.openOutput()];
-    // The environment of the reader marks it as part of the test run but not of this member. It outlives the
-    // member's processes and must not be reported as a leak.
+    const fifoPath = join(this.folder, 'output.pipe');
+    if (!existsSync(fifoPath)) execFileSync('mkfifo', [fifoPath]);
+    // Opening one end of a FIFO blocks until the other end is open. Open the FIFO for both reading and
+    // writing first, so that the following calls do not block.
+    this.#readWriteFd = openSync(fifoPath, constants.O_RDWR | constants.O_NONBLOCK);
+    const pipeWriteFd = openSync(fifoPath, constants.O_WRONLY);
+    const [pipeReadFd, logFileFd] = [openSync(fifoPath, constants.O_RDONLY), super.openOutput()];
+    // Tag the reader process as part of the test run, but not as part of this member. The reader outlives the
+    // member's processes, so it would otherwise be reported as a leaked process.
     const env = { ...process.env, ...buildProcessTags(join(this.folder, '..')) };
-    this.#reader = spawn('cat', [], { detached: true, env, stdio: [input, file, 'ignore'] });
-    for (const descriptor of [input, file]) closeSync(descriptor);
-    return output;
+    this.#logReader = spawn('cat', [], { detached: true, env, stdio: [pipeReadFd, logFileFd, 'ignore'] });
+    for (const descriptor of [pipeReadFd, logFileFd]) closeSync(descriptor);
+    return pipeWriteFd;
   }
 
   /**
-   * Pauses the reader and fills the pipe, so that the next write blocks. Returns a function that resumes the reader.
+   * Simulates a container runtime that stops reading logs. It pauses the reader process and fills the pipe,
+   * so that the member's next write blocks. Returns a function that resumes the reader.
    */
   stopReading(): () => void {
-    const reader = this.#reader;
+    const reader = this.#logReader;
     signalReader(reader, 'SIGSTOP');
     try {
       for (;;) writeSync(this.#readWriteFd, `${'.'.repeat(4_095)}\n`);
@@ -39,9 +44,12 @@ export class PipedMember extends LocalMember {
     return () => signalReader(reader, 'SIGCONT');
   }
 
-  /** Waits until the reader has copied all output. All processes of the member must have exited. */
+  /**
+   * Waits until the reader process has copied all output to the log file. Call this method only after all
+   * processes of the member have exited.
+   */
   async closeOutput(): Promise<void> {
-    const reader = this.#reader as ChildProcess;
+    const reader = this.#logReader as ChildProcess;
     signalReader(reader, 'SIGCONT');
     const readerExited = once(reader, 'exit');
     closeSync(this.#readWriteFd);
@@ -49,6 +57,6 @@ export class PipedMember extends LocalMember {
   }
 }
 
-function signalReader(reader: ChildProcess | undefined, name: NodeJS.Signals): void {
-  if (reader?.pid !== undefined && reader.exitCode === null) sendSignal(reader.pid, name);
+function signalReader(reader: ChildProcess | undefined, signal: NodeJS.Signals): void {
+  if (reader?.pid !== undefined && reader.exitCode === null) sendSignal(reader.pid, signal);
 }

@@ -18,9 +18,9 @@ export const HEALTH_PORT = 8090;
 const PROBE_PERIOD_MS = 500;
 /** The probe timeout is longer than the two seconds that the supervisor waits for ZooKeeper. */
 const PROBE_TIMEOUT_MS = 3_000;
-const FAILURE_THRESHOLDS = { startup: 120, liveness: 3 };
-const BACK_OFF_MS = { initial: 250, max: 2_000, resetAfter: 5_000 };
-const DELETED = 'deleted';
+const PROBE_FAILURE_THRESHOLDS = { startup: 120, liveness: 3 };
+const RESTART_BACK_OFF_MS = { initial: 250, max: 2_000, resetAfter: 5_000 };
+const STOP_REASON_DELETED = 'deleted';
 
 /**
  * Simulates the kubelet for one pod. It starts the container, restarts it with a back-off, and runs the three probes.
@@ -28,15 +28,18 @@ const DELETED = 'deleted';
  * https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/
  */
 export class Pod {
-  /** The result of the last readiness probe, the time it was sent, and the time since which the pod has been ready. */
+  /**
+   * The state of the readiness probe. `probedAtMs` is when the last probe was sent, and `sinceMs` is when the
+   * pod last became ready.
+   */
   readiness = { isReady: false, probedAtMs: 0, sinceMs: 0 };
   readonly #options: PodOptions;
   #container: Container | undefined;
   #shouldRun: boolean;
   #isShutDown = false;
   #startCount = 0;
-  #wake = () => {};
-  #idle: Promise<void> = Promise.resolve();
+  #wakeRestartLoop = () => {};
+  #containerExited: Promise<void> = Promise.resolve();
   readonly #restartLoop: Promise<void>;
 
   constructor(options: PodOptions) {
@@ -48,21 +51,21 @@ export class Pod {
   /** Stops the container and starts it again without a back-off, as a rolling update does. */
   async restart(): Promise<void> {
     const container = this.#container;
-    await container?.stop(DELETED);
+    await container?.stop(STOP_REASON_DELETED);
     while (container !== undefined && this.#container === container) await sleep(20);
   }
 
-  /** Deletes the pod and waits until its processes have exited. `create` brings it back. */
+  /** Deletes the pod and waits until its processes have exited. Call `create` to start the pod again. */
   async delete(): Promise<void> {
     this.#shouldRun = false;
-    this.#wake();
-    await this.#container?.stop(DELETED);
-    await this.#idle;
+    this.#wakeRestartLoop();
+    await this.#container?.stop(STOP_REASON_DELETED);
+    await this.#containerExited;
   }
 
   create(): void {
     this.#shouldRun = true;
-    this.#wake();
+    this.#wakeRestartLoop();
   }
 
   async shutDown(): Promise<void> {
@@ -72,22 +75,22 @@ export class Pod {
   }
 
   async #runRestartLoop(): Promise<void> {
-    let backOffMs = BACK_OFF_MS.initial;
+    let backOffMs = RESTART_BACK_OFF_MS.initial;
     while (!this.#isShutDown) {
       if (!this.#shouldRun) {
         await this.#sleepUntilWoken(60_000);
         continue;
       }
-      const run = this.#runOnce();
-      this.#idle = run.then(() => {});
-      const exit = await run;
-      if (exit.uptimeMs > BACK_OFF_MS.resetAfter) backOffMs = BACK_OFF_MS.initial;
-      if (exit.stopReason !== DELETED) await this.#sleepUntilWoken(backOffMs);
-      backOffMs = Math.min(2 * backOffMs, BACK_OFF_MS.max);
+      const containerRun = this.#runContainerOnce();
+      this.#containerExited = containerRun.then(() => {});
+      const exit = await containerRun;
+      if (exit.uptimeMs > RESTART_BACK_OFF_MS.resetAfter) backOffMs = RESTART_BACK_OFF_MS.initial;
+      if (exit.stopReason !== STOP_REASON_DELETED) await this.#sleepUntilWoken(backOffMs);
+      backOffMs = Math.min(2 * backOffMs, RESTART_BACK_OFF_MS.max);
     }
   }
 
-  async #runOnce(): Promise<ContainerExit> {
+  async #runContainerOnce(): Promise<ContainerExit> {
     this.#startCount += 1;
     const container = new Container(this.#options.member);
     this.#container = container;
@@ -101,15 +104,15 @@ export class Pod {
   async #runProbes(container: Container): Promise<void> {
     await this.#runProbeLoop(container, {
       path: '/startupz',
-      failureThreshold: FAILURE_THRESHOLDS.startup,
+      failureThreshold: PROBE_FAILURE_THRESHOLDS.startup,
       stopOnSuccess: true,
     });
-    const liveness = this.#runProbeLoop(container, {
+    const livenessProbeLoop = this.#runProbeLoop(container, {
       path: '/livez',
-      failureThreshold: FAILURE_THRESHOLDS.liveness,
+      failureThreshold: PROBE_FAILURE_THRESHOLDS.liveness,
       stopOnSuccess: false,
     });
-    await Promise.all([liveness, this.#watchReadiness(container)]);
+    await Promise.all([livenessProbeLoop, this.#watchReadiness(container)]);
   }
 
   async #runProbeLoop(
@@ -120,14 +123,14 @@ export class Pod {
       stopOnSuccess,
     }: { path: string; failureThreshold: number; stopOnSuccess: boolean },
   ): Promise<void> {
-    let failed = 0;
+    let consecutiveFailures = 0;
     while (container.isRunning) {
       const result = await this.probe(path);
       container.recordJvm();
       if (result.ok && stopOnSuccess) return;
-      failed = result.ok ? 0 : failed + 1;
-      if (failed >= failureThreshold)
-        return container.stop(`${path} failed ${failed} times: ${result.message}`);
+      consecutiveFailures = result.ok ? 0 : consecutiveFailures + 1;
+      if (consecutiveFailures >= failureThreshold)
+        return container.stop(`${path} failed ${consecutiveFailures} times: ${result.message}`);
       await this.#waitForNextProbe(container);
     }
   }
@@ -143,8 +146,8 @@ export class Pod {
   }
 
   #recordReadiness(isReady: boolean, probedAtMs = this.readiness.probedAtMs): void {
-    const sinceMs = isReady && !this.readiness.isReady ? Date.now() : this.readiness.sinceMs;
-    this.readiness = { isReady, probedAtMs, sinceMs };
+    const readySinceMs = isReady && !this.readiness.isReady ? Date.now() : this.readiness.sinceMs;
+    this.readiness = { isReady, probedAtMs, sinceMs: readySinceMs };
   }
 
   /** Sends one probe to the health endpoint. */
@@ -160,13 +163,13 @@ export class Pod {
   }
 
   async #waitForNextProbe(container: Container): Promise<void> {
-    for (let waited = 0; waited < PROBE_PERIOD_MS && container.isRunning; waited += 50) await sleep(50);
+    for (let waitedMs = 0; waitedMs < PROBE_PERIOD_MS && container.isRunning; waitedMs += 50) await sleep(50);
   }
 
   #sleepUntilWoken(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
+      this.#wakeRestartLoop = () => {
         clearTimeout(timer);
         resolve();
       };

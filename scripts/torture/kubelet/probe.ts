@@ -3,7 +3,7 @@ import { get } from 'node:http';
 /** The result of a probe. As in the kubelet, any HTTP status from 200 to 399 is a success. */
 export interface ProbeResult {
   readonly ok: boolean;
-  /** The first line of the body, or the error. */
+  /** The first line of the response body, or the error message if the request failed. */
   readonly message: string;
 }
 
@@ -11,7 +11,10 @@ interface ProbeRequest {
   readonly host: string;
   readonly port: number;
   readonly path: string;
-  /** The source address, which is the kubelet's. Network partitions do not separate a kubelet from its pods. */
+  /**
+   * The IP address that the probe is sent from. It belongs to the simulated kubelet, whose packets are exempt
+   * from network partitions.
+   */
   readonly sourceAddress: string | undefined;
   readonly timeoutMs: number;
 }
@@ -26,7 +29,7 @@ export function probe({ host, port, path, sourceAddress, timeoutMs }: ProbeReque
       agent: false,
       ...(sourceAddress === undefined ? {} : { localAddress: sourceAddress }),
     };
-    const fail = (message: string) => resolve({ ok: false, message });
+    const resolveAsFailure = (message: string) => resolve({ ok: false, message });
     const request = get(options, (response) => {
       let body = '';
       response.setEncoding('utf8').on('data', (chunk: string) => {
@@ -36,13 +39,13 @@ export function probe({ host, port, path, sourceAddress, timeoutMs }: ProbeReque
         const { statusCode = 0 } = response;
         resolve({ ok: statusCode >= 200 && statusCode < 400, message: body.split('\n')[0] ?? '' });
       });
-      response.on('error', (error) => fail(error.message));
+      response.on('error', (error) => resolveAsFailure(error.message));
     });
-    request.on('error', (error) => fail(error.message));
-    const timer = setTimeout(() => {
-      fail(`no response within ${timeoutMs} ms`);
+    request.on('error', (error) => resolveAsFailure(error.message));
+    const timeoutTimer = setTimeout(() => {
+      resolveAsFailure(`no response within ${timeoutMs} ms`);
       request.destroy();
     }, timeoutMs);
-    request.on('close', () => clearTimeout(timer));
+    request.on('close', () => clearTimeout(timeoutTimer));
   });
 }

@@ -5,7 +5,7 @@ import { tryRun } from './command.ts';
 import { createNamespaceNetwork, removeNetwork } from './network.ts';
 import { Volume } from './volume.ts';
 
-/** A capability of the machine that a fault may require. */
+/** Something that the test machine must support or have installed before certain faults can be injected. */
 export type Capability =
   | 'network'
   | 'slow network'
@@ -15,48 +15,50 @@ export type Capability =
   | 'other release'
   | 'earlier build';
 
-/** The reason for each missing capability. Available capabilities have no entry. */
+/** The capabilities that the test machine lacks, each with the reason. */
 export type MissingCapabilities = Map<Capability, string>;
 
 /**
- * Detects missing capabilities by trying each one and cleaning up. Only the compiled library that simulates a
- * hung volume is kept, because the run needs it.
+ * Detects which faults this machine cannot inject, by trying network namespaces, loop mounts and the C
+ * compiler. Everything is cleaned up afterwards, except the compiled library that simulates a hung volume.
  */
 export function findMissingCapabilities({
   folder,
-  run: id,
+  run: runId,
 }: {
   folder: string;
   run: number;
 }): MissingCapabilities {
-  const missing: MissingCapabilities = new Map();
-  const attempt = (requires: readonly Capability[], trial: () => void) => {
+  const missingCapabilities: MissingCapabilities = new Map();
+  const tryCapabilities = (capabilities: readonly Capability[], useCapabilities: () => void) => {
     try {
-      trial();
+      useCapabilities();
     } catch (error) {
-      for (const capability of requires) missing.set(capability, (error as Error).message);
+      for (const capability of capabilities) missingCapabilities.set(capability, (error as Error).message);
     }
   };
-  attempt(['network', 'slow network'], () => {
-    const network = createNamespaceNetwork(id, 1);
+  tryCapabilities(['network', 'slow network'], () => {
+    const network = createNamespaceNetwork(runId, 1);
     network.disrupt(1, 'both');
-    attempt(['slow network'], () => network.disrupt(1, 'slow'));
+    tryCapabilities(['slow network'], () => network.disrupt(1, 'slow'));
     network.heal(1);
   });
-  removeNetwork(id);
-  const name = 'trial';
-  attempt(['volume', 'frozen volume'], () => {
-    const volume = new Volume({ folder, name, mounted: true });
-    attempt(['frozen volume'], () => {
+  removeNetwork(runId);
+  const trialVolumeName = 'trial';
+  tryCapabilities(['volume', 'frozen volume'], () => {
+    const volume = new Volume({ folder, name: trialVolumeName, mounted: true });
+    tryCapabilities(['frozen volume'], () => {
       volume.freeze();
       volume.thaw();
     });
     volume.makeReadOnly();
     volume.repair();
   });
-  tryRun('umount', '-l', join(folder, name, 'volume'));
-  for (const entry of [name, `${name}.ext4`]) rmSync(join(folder, entry), { recursive: true, force: true });
-  const library = buildHangingVolumeLibrary(folder);
-  if ('problem' in library) missing.set('hanging volume', library.problem);
-  return missing;
+  tryRun('umount', '-l', join(folder, trialVolumeName, 'volume'));
+  for (const entry of [trialVolumeName, `${trialVolumeName}.ext4`])
+    rmSync(join(folder, entry), { recursive: true, force: true });
+  const hangingVolumeLibrary = buildHangingVolumeLibrary(folder);
+  if ('problem' in hangingVolumeLibrary)
+    missingCapabilities.set('hanging volume', hangingVolumeLibrary.problem);
+  return missingCapabilities;
 }

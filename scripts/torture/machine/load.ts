@@ -3,11 +3,11 @@ import { availableParallelism } from 'node:os';
 import { buildProcessTags } from '../../lib/local-ensemble/processes.ts';
 
 /**
- * Starts a busy loop on every core. Each process is tagged with the directory of the run, so that the cleanup
- * finds it. Returns a function that stops the loops.
+ * Starts one busy-looping process per CPU core, and returns a function that kills them. Their environment
+ * contains `runDirectory`, so that the cleanup of the torture run can find them.
  */
-export function saturateCpus(folder: string): () => void {
-  const env = { ...process.env, ...buildProcessTags(folder) };
+export function saturateCpus(runDirectory: string): () => void {
+  const env = { ...process.env, ...buildProcessTags(runDirectory) };
   const busyProcesses = Array.from({ length: availableParallelism() }, () =>
     spawn(process.execPath, ['-e', 'for (;;);'], { env, stdio: 'ignore' }),
   );

@@ -4,31 +4,34 @@ import { parseListeningPorts } from './listening-ports.ts';
 /** A network fault of one member: dropped packets in one or both directions, or limited bandwidth. */
 export type NetworkFault = 'both' | 'in' | 'out' | 'slow';
 
-/** The network of a run. */
+/** The network that connects the members of a torture run, and that can inject network faults. */
 export interface Network {
   /** Returns the IP address of a member. */
   addressOf(id: number): string;
   /**
-   * The source address of the kubelet's probes. Partitions do not affect it, because it represents the pod's own node.
+   * The IP address that the kubelet's probes are sent from. Network partitions let its packets through,
+   * because a real kubelet runs on the pod's own node.
    */
   readonly kubelet: string | undefined;
   /** Returns a command line that runs the given command in the member's network namespace. */
   wrapCommand(id: number, command: readonly string[]): string[];
+  /** Injects a network fault into the member with the given id. */
   disrupt(id: number, fault: NetworkFault): void;
+  /** Removes all network faults from the member with the given id. */
   heal(id: number): void;
   /** Returns the listening ports in the member's network namespace, or none if the members share a namespace. */
   listListeningPorts(id: number): number[];
 }
 
-const DEVICE = 'eth0';
+const MEMBER_INTERFACE = 'eth0';
 
 /** Gives each member its own loopback address. This network does not support network faults. */
-export function createLoopbackNetwork(run: number): Network {
+export function createLoopbackNetwork(runId: number): Network {
   const throwUnsupported = (): never => {
     throw new Error('network faults need network namespaces');
   };
   return {
-    addressOf: (id) => `127.${100 + (run % 100)}.${(run >> 8) % 250}.${10 + id}`,
+    addressOf: (id) => `127.${100 + (runId % 100)}.${(runId >> 8) % 250}.${10 + id}`,
     kubelet: undefined,
     wrapCommand: (_, command) => [...command],
     disrupt: throwUnsupported,
@@ -38,73 +41,84 @@ export function createLoopbackNetwork(run: number): Network {
 }
 
 /** Returns the prefix of the run's interfaces and namespaces. Interface names are limited to 15 characters. */
-function formatNetworkName(run: number): string {
-  return `zkt-${run.toString(16).padStart(4, '0')}`;
+function formatNetworkName(runId: number): string {
+  return `zkt-${runId.toString(16).padStart(4, '0')}`;
 }
 
 /** Creates a network namespace for each member, connected by a bridge. `removeNetwork` deletes them. */
-export function createNamespaceNetwork(id: number, members: number): Network {
-  const name = formatNetworkName(id);
-  const subnet = `10.${128 + ((id >> 8) % 100)}.${id & 0xff}`;
-  const kubelet = `${subnet}.2`;
-  createBridge(name, subnet, kubelet);
-  for (let member = 1; member <= members; member += 1) attachMember({ name, subnet, member });
-  const buildNsenterArgs = (member: number) => ['nsenter', `--net=/run/netns/${name}-${member}`];
-  const runInNamespace = (member: number, command: string) =>
-    run('nsenter', ...buildNsenterArgs(member).slice(1), ...command.split(' '));
+export function createNamespaceNetwork(runId: number, memberCount: number): Network {
+  const networkName = formatNetworkName(runId);
+  const subnetPrefix = `10.${128 + ((runId >> 8) % 100)}.${runId & 0xff}`;
+  const kubeletAddress = `${subnetPrefix}.2`;
+  createBridge(networkName, subnetPrefix, kubeletAddress);
+  for (let memberId = 1; memberId <= memberCount; memberId += 1)
+    attachMember({ name: networkName, subnet: subnetPrefix, memberId });
+  const buildNsenterArgs = (memberId: number) => ['nsenter', `--net=/run/netns/${networkName}-${memberId}`];
+  const runInNamespace = (memberId: number, command: string) =>
+    run('nsenter', ...buildNsenterArgs(memberId).slice(1), ...command.split(' '));
   return {
-    addressOf: (member) => `${subnet}.${10 + member}`,
-    kubelet,
-    wrapCommand: (member, command) => [...buildNsenterArgs(member), ...command],
-    disrupt(member, fault) {
-      for (const command of buildFaultCommands(fault, kubelet)) runInNamespace(member, command);
+    addressOf: (memberId) => `${subnetPrefix}.${10 + memberId}`,
+    kubelet: kubeletAddress,
+    wrapCommand: (memberId, command) => [...buildNsenterArgs(memberId), ...command],
+    disrupt(memberId, fault) {
+      for (const command of buildFaultCommands(fault, kubeletAddress)) runInNamespace(memberId, command);
     },
-    heal(member) {
-      runInNamespace(member, 'iptables -w -F');
-      tryRun('nsenter', ...buildNsenterArgs(member).slice(1), 'tc', 'qdisc', 'del', 'dev', DEVICE, 'root');
+    heal(memberId) {
+      runInNamespace(memberId, 'iptables -w -F');
+      tryRun(
+        'nsenter',
+        ...buildNsenterArgs(memberId).slice(1),
+        'tc',
+        'qdisc',
+        'del',
+        'dev',
+        MEMBER_INTERFACE,
+        'root',
+      );
     },
-    listListeningPorts: (member) =>
-      parseListeningPorts(runInNamespace(member, 'cat /proc/net/tcp /proc/net/tcp6')),
+    listListeningPorts: (memberId) =>
+      parseListeningPorts(runInNamespace(memberId, 'cat /proc/net/tcp /proc/net/tcp6')),
   };
 }
 
-function buildFaultCommands(fault: NetworkFault, kubelet: string): string[] {
-  if (fault === 'slow') return [`tc qdisc add dev ${DEVICE} root tbf rate 256kbit burst 8k latency 400ms`];
-  const incoming = [
-    `iptables -w -A INPUT -i ${DEVICE} -s ${kubelet} -j ACCEPT`,
-    `iptables -w -A INPUT -i ${DEVICE} -j DROP`,
+function buildFaultCommands(fault: NetworkFault, kubeletAddress: string): string[] {
+  if (fault === 'slow')
+    return [`tc qdisc add dev ${MEMBER_INTERFACE} root tbf rate 256kbit burst 8k latency 400ms`];
+  const incomingRules = [
+    `iptables -w -A INPUT -i ${MEMBER_INTERFACE} -s ${kubeletAddress} -j ACCEPT`,
+    `iptables -w -A INPUT -i ${MEMBER_INTERFACE} -j DROP`,
   ];
-  const outgoing = [
-    `iptables -w -A OUTPUT -o ${DEVICE} -d ${kubelet} -j ACCEPT`,
-    `iptables -w -A OUTPUT -o ${DEVICE} -j DROP`,
+  const outgoingRules = [
+    `iptables -w -A OUTPUT -o ${MEMBER_INTERFACE} -d ${kubeletAddress} -j ACCEPT`,
+    `iptables -w -A OUTPUT -o ${MEMBER_INTERFACE} -j DROP`,
   ];
-  return [...(fault === 'out' ? [] : incoming), ...(fault === 'in' ? [] : outgoing)];
+  return [...(fault === 'out' ? [] : incomingRules), ...(fault === 'in' ? [] : outgoingRules)];
 }
 
-function createBridge(name: string, subnet: string, kubelet: string): void {
-  run('ip', 'link', 'add', name, 'type', 'bridge');
-  // The bridge's first address is the source address of the clients.
-  run('ip', 'address', 'add', `${subnet}.1/24`, 'dev', name);
-  run('ip', 'address', 'add', `${kubelet}/24`, 'dev', name);
-  run('ip', 'link', 'set', name, 'up');
+function createBridge(networkName: string, subnetPrefix: string, kubeletAddress: string): void {
+  run('ip', 'link', 'add', networkName, 'type', 'bridge');
+  // The test clients connect from the first address of the bridge, and the probes are sent from the second.
+  run('ip', 'address', 'add', `${subnetPrefix}.1/24`, 'dev', networkName);
+  run('ip', 'address', 'add', `${kubeletAddress}/24`, 'dev', networkName);
+  run('ip', 'link', 'set', networkName, 'up');
 }
 
-function attachMember({ name, subnet, member }: { name: string; subnet: string; member: number }): void {
-  const namespace = `${name}-${member}`;
+function attachMember({ name, subnet, memberId }: { name: string; subnet: string; memberId: number }): void {
+  const namespace = `${name}-${memberId}`;
   run('ip', 'netns', 'add', namespace);
-  run('ip', 'link', 'add', namespace, 'type', 'veth', 'peer', 'name', DEVICE, 'netns', namespace);
+  run('ip', 'link', 'add', namespace, 'type', 'veth', 'peer', 'name', MEMBER_INTERFACE, 'netns', namespace);
   run('ip', 'link', 'set', namespace, 'master', name, 'up');
-  run('ip', '-n', namespace, 'address', 'add', `${subnet}.${10 + member}/24`, 'dev', DEVICE);
+  run('ip', '-n', namespace, 'address', 'add', `${subnet}.${10 + memberId}/24`, 'dev', MEMBER_INTERFACE);
   run('ip', '-n', namespace, 'link', 'set', 'lo', 'up');
-  run('ip', '-n', namespace, 'link', 'set', DEVICE, 'up');
+  run('ip', '-n', namespace, 'link', 'set', MEMBER_INTERFACE, 'up');
 }
 
 /** Deletes the namespaces and the bridge of a run, if they exist. */
-export function removeNetwork(id: number): void {
-  const name = formatNetworkName(id);
-  for (let member = 1; member <= 9; member += 1) {
-    tryRun('ip', 'link', 'del', `${name}-${member}`);
-    tryRun('ip', 'netns', 'del', `${name}-${member}`);
+export function removeNetwork(runId: number): void {
+  const networkName = formatNetworkName(runId);
+  for (let memberId = 1; memberId <= 9; memberId += 1) {
+    tryRun('ip', 'link', 'del', `${networkName}-${memberId}`);
+    tryRun('ip', 'netns', 'del', `${networkName}-${memberId}`);
   }
-  tryRun('ip', 'link', 'del', name);
+  tryRun('ip', 'link', 'del', networkName);
 }

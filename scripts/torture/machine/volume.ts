@@ -2,8 +2,10 @@ import { closeSync, ftruncateSync, mkdirSync, openSync, readdirSync, rmSync } fr
 import { join } from 'node:path';
 import { run, tryRun } from './command.ts';
 
-/** The image is a sparse file, so only written blocks use disk space. */
-const SIZE_BYTES = 4 * 1024 ** 3;
+/**
+ * The size of each volume's ext4 image. The image is a sparse file, so only written blocks use disk space.
+ */
+const VOLUME_SIZE_BYTES = 4 * 1024 ** 3;
 const FILLER_FILE = 'filler';
 
 /**
@@ -15,22 +17,22 @@ export class Volume {
   readonly mounted: boolean;
   /** True once the volume has been filled. ZooKeeper may then have left a partial record in its transaction log. */
   hasBeenFull = false;
-  #image: string;
+  #imagePath: string;
 
   constructor({ folder, name, mounted }: { folder: string; name: string; mounted: boolean }) {
     this.path = join(folder, name, 'volume');
     this.mounted = mounted;
-    this.#image = join(folder, `${name}.ext4`);
+    this.#imagePath = join(folder, `${name}.ext4`);
     mkdirSync(this.path, { recursive: true });
     if (!mounted) return;
-    createImage(this.#image);
+    createImage(this.#imagePath);
     this.#mount();
   }
 
   fill(): void {
     this.hasBeenFull = true;
-    // fallocate is expected to fail after it has allocated all free space.
-    tryRun('fallocate', '-l', String(SIZE_BYTES), join(this.path, FILLER_FILE));
+    // Ask for more space than is free. fallocate fails, but only after it has filled the volume.
+    tryRun('fallocate', '-l', String(VOLUME_SIZE_BYTES), join(this.path, FILLER_FILE));
   }
 
   freeSpace(): void {
@@ -38,8 +40,9 @@ export class Volume {
   }
 
   /**
-   * Makes the file system read-only, as ext4 does after a device error (`errors=remount-ro`). It syncs first, because
-   * ZooKeeper does not fsync its startup snapshot and refuses to start from transaction logs alone.
+   * Makes the file system read-only, as ext4 does after a device error (`errors=remount-ro`). Pending writes
+   * are flushed first, because ZooKeeper does not fsync the snapshot that it writes at startup. Without that
+   * snapshot, ZooKeeper would refuse to start again.
    */
   makeReadOnly(): void {
     run('sync', '-f', this.path);
@@ -58,7 +61,7 @@ export class Volume {
   repair(): void {
     run('umount', this.path);
     // fsck.ext4 exits with code 1 when it has corrected errors.
-    tryRun('fsck.ext4', '-p', this.#image);
+    tryRun('fsck.ext4', '-p', this.#imagePath);
     this.#mount();
   }
 
@@ -70,20 +73,30 @@ export class Volume {
   /** Exchanges the contents of two volumes. Neither may be in use. */
   swapWith(other: Volume): void {
     for (const { path } of [this, other]) run('umount', path);
-    const image = this.#image;
-    this.#image = other.#image;
-    other.#image = image;
+    const imagePath = this.#imagePath;
+    this.#imagePath = other.#imagePath;
+    other.#imagePath = imagePath;
     for (const volume of [this, other]) volume.#mount();
   }
 
   #mount(): void {
-    run('mount', '-o', 'loop', this.#image, this.path);
+    run('mount', '-o', 'loop', this.#imagePath, this.path);
   }
 }
 
-function createImage(image: string): void {
-  const descriptor = openSync(image, 'w');
-  ftruncateSync(descriptor, SIZE_BYTES);
+function createImage(imagePath: string): void {
+  const descriptor = openSync(imagePath, 'w');
+  ftruncateSync(descriptor, VOLUME_SIZE_BYTES);
   closeSync(descriptor);
-  run('mkfs.ext4', '-q', '-m', '0', '-J', 'size=8', '-E', 'lazy_itable_init=1,lazy_journal_init=1', image);
+  run(
+    'mkfs.ext4',
+    '-q',
+    '-m',
+    '0',
+    '-J',
+    'size=8',
+    '-E',
+    'lazy_itable_init=1,lazy_journal_init=1',
+    imagePath,
+  );
 }

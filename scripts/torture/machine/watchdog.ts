@@ -1,14 +1,15 @@
 import { cleanUpWorkspace } from './workspace.ts';
 
-// The watchdog cleans up after a run that could not do so itself. Its stdin is a pipe from the run, which closes
-// however the run exits, even on SIGKILL. A run that has cleaned up writes to the pipe first.
-const [folder, run] = process.argv.slice(2);
+// This watchdog cleans up after a torture run that was killed. Stdin is a pipe from the run's process, and
+// closes whenever that process exits, even on SIGKILL. A run that has cleaned up by itself writes to the pipe
+// first, and the watchdog then does nothing.
+const [directory, runId] = process.argv.slice(2);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
-let runHasCleanedUp = false;
+let hasRunCleanedUp = false;
 process.stdin.on('data', () => {
-  runHasCleanedUp = true;
+  hasRunCleanedUp = true;
 });
 process.stdin.once('close', () => {
-  if (folder !== undefined && !runHasCleanedUp)
-    void cleanUpWorkspace({ folder, run: Number(run) }, { keep: false });
+  if (directory !== undefined && !hasRunCleanedUp)
+    void cleanUpWorkspace({ folder: directory, run: Number(runId) }, { keep: false });
 });

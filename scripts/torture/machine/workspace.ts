@@ -6,7 +6,10 @@ import { startWatchdog } from '../../lib/local-ensemble/start-watchdog.ts';
 import { tryRun } from './command.ts';
 import { removeNetwork } from './network.ts';
 
-/** The temporary directory of a run, and the number from which its network names are derived. */
+/**
+ * The resources of one torture run: its temporary directory, and a numeric id that makes its network names
+ * unique.
+ */
 export interface Workspace {
   readonly folder: string;
   readonly run: number;
@@ -14,14 +17,17 @@ export interface Workspace {
 
 /** The options for the output and the cleanup of a run. */
 export interface ReportOptions {
-  /** Removes the directory of the run even after a violation. */
+  /**
+   * If true, the directory of the run is removed even if the run failed. By default, it is kept for
+   * debugging.
+   */
   readonly alwaysCleanUp?: true;
   print(line: string): void;
 }
 
 /**
- * Runs a function in a new workspace and always cleans up afterwards. After a violation the directory is kept, and its
- * path is returned with the outcome.
+ * Runs `action` with a new temporary directory, and then removes the processes, mounts and network of the
+ * run. If the run found a violation, the directory is kept for debugging, and the result includes its path.
  */
 export async function withWorkspace<Outcome extends { readonly violations: readonly unknown[] }>(
   { alwaysCleanUp, print }: ReportOptions,
@@ -34,13 +40,13 @@ export async function withWorkspace<Outcome extends { readonly violations: reado
     String(workspace.run),
   );
   print(`working directory: ${workspace.folder}`);
-  let keep = !alwaysCleanUp;
+  let shouldKeepDirectory = !alwaysCleanUp;
   try {
     const outcome = await action(workspace);
-    keep &&= outcome.violations.length > 0;
-    return { ...outcome, folder: keep ? workspace.folder : undefined };
+    shouldKeepDirectory &&= outcome.violations.length > 0;
+    return { ...outcome, folder: shouldKeepDirectory ? workspace.folder : undefined };
   } finally {
-    await cleanUpWorkspace(workspace, { keep });
+    await cleanUpWorkspace(workspace, { keep: shouldKeepDirectory });
     stopWatchdog();
   }
 }
@@ -50,18 +56,19 @@ export async function cleanUpWorkspace(
   { folder, run }: Workspace,
   { keep }: { keep: boolean },
 ): Promise<void> {
-  const mounts = listMountsBelow(folder);
-  // Thaw first, because a process that waits for a frozen file system cannot be killed.
-  for (const path of mounts) tryRun('fsfreeze', '-u', path);
+  const mountPoints = listMountsBelow(folder);
+  // Unfreeze the file systems first, because a process that is blocked on a frozen file system cannot be
+  // killed.
+  for (const path of mountPoints) tryRun('fsfreeze', '-u', path);
   await killAll(folder);
-  for (const path of mounts) tryRun('umount', path) || tryRun('umount', '-l', path);
+  for (const path of mountPoints) tryRun('umount', path) || tryRun('umount', '-l', path);
   removeNetwork(run);
   if (!keep) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
-function listMountsBelow(folder: string): string[] {
+function listMountsBelow(directory: string): string[] {
   const paths = readFileSync('/proc/mounts', 'utf8')
     .split('\n')
     .map((line) => line.split(' ')[1] ?? '');
-  return paths.filter((path) => path.startsWith(`${folder}/`)).reverse();
+  return paths.filter((path) => path.startsWith(`${directory}/`)).reverse();
 }

@@ -1,20 +1,26 @@
 import type { ScriptedRun } from '../run.ts';
 
-/** Builds one round per fault. A fault affects all members, unless it is given as [kind, member index]. */
-function buildSequence(...kinds: readonly (string | readonly [string, number])[]): ScriptedRun['rounds'] {
-  return kinds.map((step) => {
-    const [kind, ...members] = typeof step === 'string' ? [step, 0, 1, 2, 3, 4] : step;
-    return [{ kind, members, durationMs: 200 }];
+/**
+ * Builds a sequence in which faults are injected one at a time. A step is either the name of a fault that
+ * affects all members, or a pair of the name and one member's index.
+ */
+function buildRounds(...steps: readonly (string | readonly [string, number])[]): ScriptedRun['rounds'] {
+  return steps.map((step) => {
+    const [kind, ...memberIndexes] = typeof step === 'string' ? [step, 0, 1, 2, 3, 4] : step;
+    return [{ kind, members: memberIndexes, durationMs: 200 }];
   });
 }
 
-const plan = { members: 5, present: 1, isHealthy: true } as const;
+const HEALTHY_PLAN_DEFAULTS = { members: 5, present: 1, isHealthy: true } as const;
 
-/** The normal operations in the life of an ensemble, starting from a single member. */
+/**
+ * Sequences of normal operations, such as scaling, restarts and upgrades, during which no member may refuse
+ * to start. Each sequence begins with a single member.
+ */
 export const healthyPlans: readonly ScriptedRun[] = [
   {
-    ...plan,
-    rounds: buildSequence(
+    ...HEALTHY_PLAN_DEFAULTS,
+    rounds: buildRounds(
       'all stopped, then 3 members',
       'all members TERM',
       'all members KILL',
@@ -27,7 +33,7 @@ export const healthyPlans: readonly ScriptedRun[] = [
     ),
   },
   {
-    ...plan,
-    rounds: buildSequence(...[2, 3, 4, 5, 4, 3].map((size) => `rolled to ${size} members`)),
+    ...HEALTHY_PLAN_DEFAULTS,
+    rounds: buildRounds(...[2, 3, 4, 5, 4, 3].map((size) => `rolled to ${size} members`)),
   },
 ];

@@ -3,13 +3,16 @@ import { createSeededRandom, pick, type Random, shuffle } from './random.ts';
 /** The number of members that a kind of fault affects. */
 type FaultScope = 'one' | 'two' | 'all';
 
-/** The properties of a kind of fault that the planner needs. */
+/** The properties of a kind of fault that are needed to plan a random sequence of faults. */
 export interface FaultKind {
   readonly name: string;
   readonly scope: FaultScope;
   /** Whether the fault may be injected while another member has a fault. */
   readonly canOverlap: boolean;
-  /** The possible times between injecting and healing the fault. The planner picks one. */
+  /**
+   * How long the fault may last before it is undone. Each injection uses one of these durations, chosen at
+   * random.
+   */
   readonly durationsMs: readonly number[];
 }
 
@@ -20,7 +23,10 @@ export interface PlannedFault {
   readonly durationMs: number;
 }
 
-/** One fault, or two faults that overlap in time. */
+/**
+ * One step of a torture run: one fault, or two faults that are active at the same time. All members must
+ * recover before the next round.
+ */
 export type Round = readonly PlannedFault[];
 
 interface PlanOptions {
@@ -33,44 +39,58 @@ interface PlanOptions {
 
 const OVERLAP_PROBABILITY = 0.4;
 
-/** Plans a run from the seed. All kinds are equally frequent, because each is drawn once before any is repeated. */
+/**
+ * Generates the random sequence of faults for a seed. All kinds of fault are equally frequent, because every
+ * kind is used once before any kind is repeated.
+ */
 export function makePlan({ seed, faults, members, kinds }: PlanOptions): Round[] {
   if (kinds.length === 0) throw new RangeError('none of the selected faults is supported on this machine');
   const random = createSeededRandom(seed);
-  const draw = createKindDrawer(random, kinds);
+  const drawFaultKinds = createFaultKindPicker(random, kinds);
   const rounds: Round[] = [];
-  let planned = 0;
-  while (planned < faults) {
-    const wantsPair = random() < OVERLAP_PROBABILITY && faults - planned > 1;
-    const round = assignMembers(random, draw(wantsPair), members);
+  let plannedFaultCount = 0;
+  while (plannedFaultCount < faults) {
+    const shouldOverlap = random() < OVERLAP_PROBABILITY && faults - plannedFaultCount > 1;
+    const round = assignMembers(random, drawFaultKinds(shouldOverlap), members);
     rounds.push(round);
-    planned += round.length;
+    plannedFaultCount += round.length;
   }
   return rounds;
 }
 
-/** Returns a function that draws one or two kinds without replacement, and reshuffles when all have been drawn. */
-function createKindDrawer(random: Random, kinds: readonly FaultKind[]): (pair: boolean) => FaultKind[] {
-  let remaining: FaultKind[] = [];
-  const next = (matches: (kind: FaultKind) => boolean): FaultKind | undefined => {
-    if (remaining.length === 0) remaining = shuffle(random, kinds);
-    const index = remaining.findIndex(matches);
-    return index < 0 ? undefined : remaining.splice(index, 1)[0];
+/**
+ * Returns a function that picks one or two kinds of fault at random. No kind is picked again until all kinds
+ * have been picked.
+ */
+function createFaultKindPicker(
+  random: Random,
+  kinds: readonly FaultKind[],
+): (shouldDrawTwo: boolean) => FaultKind[] {
+  let undrawnKinds: FaultKind[] = [];
+  const drawMatchingKind = (matches: (kind: FaultKind) => boolean): FaultKind | undefined => {
+    if (undrawnKinds.length === 0) undrawnKinds = shuffle(random, kinds);
+    const index = undrawnKinds.findIndex(matches);
+    return index < 0 ? undefined : undrawnKinds.splice(index, 1)[0];
   };
-  return (pair) => {
-    const first = next(() => true);
-    const second = pair && first?.canOverlap ? next(({ canOverlap }) => canOverlap) : undefined;
-    return [first, second].filter((kind) => kind !== undefined);
+  return (shouldDrawTwo) => {
+    const firstKind = drawMatchingKind(() => true);
+    const secondKind =
+      shouldDrawTwo && firstKind?.canOverlap ? drawMatchingKind(({ canOverlap }) => canOverlap) : undefined;
+    return [firstKind, secondKind].filter((kind) => kind !== undefined);
   };
 }
 
-function assignMembers(random: Random, kinds: readonly FaultKind[], members: number): PlannedFault[] {
-  const order = shuffle(
+function assignMembers(random: Random, kinds: readonly FaultKind[], memberCount: number): PlannedFault[] {
+  const shuffledMemberIndexes = shuffle(
     random,
-    Array.from({ length: members }, (_, index) => index),
+    Array.from({ length: memberCount }, (_, index) => index),
   );
   return kinds.map(({ name, scope, durationsMs }) => {
-    const count = { one: 1, two: 2, all: members }[scope];
-    return { kind: name, members: order.splice(0, count).sort(), durationMs: pick(random, durationsMs) };
+    const affectedCount = { one: 1, two: 2, all: memberCount }[scope];
+    return {
+      kind: name,
+      members: shuffledMemberIndexes.splice(0, affectedCount).sort(),
+      durationMs: pick(random, durationsMs),
+    };
   });
 }

@@ -6,23 +6,24 @@ export function createSeededRandom(seed: number): Random {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
+    let mixedBits = Math.imul(state ^ (state >>> 15), state | 1);
+    mixedBits ^= mixedBits + Math.imul(mixedBits ^ (mixedBits >>> 7), mixedBits | 61);
+    return ((mixedBits ^ (mixedBits >>> 14)) >>> 0) / 2 ** 32;
   };
 }
 
 /** Returns a random item of a non-empty array. */
 export function pick<T>(random: Random, items: readonly T[]): T {
-  const picked = items[Math.floor(random() * items.length)];
-  if (picked === undefined) throw new RangeError('cannot pick from an empty array');
-  return picked;
+  const pickedItem = items[Math.floor(random() * items.length)];
+  if (pickedItem === undefined) throw new RangeError('cannot pick from an empty array');
+  return pickedItem;
 }
 
 /** Returns the items in random order (Fisher-Yates shuffle). */
 export function shuffle<T>(random: Random, items: readonly T[]): T[] {
-  const remaining = [...items];
-  const drawn: T[] = [];
-  while (remaining.length > 0) drawn.push(...remaining.splice(Math.floor(random() * remaining.length), 1));
-  return drawn;
+  const remainingItems = [...items];
+  const shuffledItems: T[] = [];
+  while (remainingItems.length > 0)
+    shuffledItems.push(...remainingItems.splice(Math.floor(random() * remainingItems.length), 1));
+  return shuffledItems;
 }

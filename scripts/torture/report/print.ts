@@ -54,7 +54,10 @@ export function printViolations(
   return 1;
 }
 
-/** Reports that the test harness itself failed, so the run shows nothing about the product. Returns the exit code. */
+/**
+ * Reports an error in the torture test's own code. Such a run neither passes nor fails zk-entrypoint. Returns
+ * the exit code.
+ */
 export function printHarnessError(error: unknown, flags: PrintOptions): number {
   const { print } = flags;
   print(`\nINCONCLUSIVE: the test harness failed: ${error instanceof Error ? error.stack : error}`);
@@ -64,11 +67,11 @@ export function printHarnessError(error: unknown, flags: PrintOptions): number {
 
 /** Formats the command that repeats a run. */
 function formatRepeatCommand({ mode, faults, seed, members, release, only }: Flags): string {
-  const count = faults === 'each kind' ? '--each-kind' : `--faults ${faults}`;
-  const kinds = only.length === 0 ? '' : ` --only ${JSON.stringify(only.join(','))}`;
+  const faultCountFlag = faults === 'each kind' ? '--each-kind' : `--faults ${faults}`;
+  const onlyFlag = only.length === 0 ? '' : ` --only ${JSON.stringify(only.join(','))}`;
   const modeFlags = {
-    random: `${count} --members ${members}${kinds}`,
-    elastic: `--elastic ${count}`,
+    random: `${faultCountFlag} --members ${members}${onlyFlag}`,
+    elastic: `--elastic ${faultCountFlag}`,
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
@@ -86,11 +89,11 @@ function describeDefects({ wipedVolumes }: Outcome): string {
 
 function formatSummary(outcome: Outcome, { seed, members }: Flags): string {
   const { writes, faults, exits, fromMs, toMs, violations } = outcome;
-  const minutes = ((toMs - fromMs) / 60_000).toFixed(1);
-  const count = (value: number) => value.toLocaleString('en');
+  const minutesText = ((toMs - fromMs) / 60_000).toFixed(1);
+  const formatCount = (value: number) => value.toLocaleString('en');
   return [
-    `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}: ${faults.length} faults in ${minutes} minutes,`,
-    `${count(exits.length)} container exits, ${count(writes.acknowledged)} acknowledged writes, ${count(writes.unknown)} writes without a response.`,
+    `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}: ${faults.length} faults in ${minutesText} minutes,`,
+    `${formatCount(exits.length)} container exits, ${formatCount(writes.acknowledged)} acknowledged writes, ${formatCount(writes.unknown)} writes without a response.`,
     `Violations: ${violations.length}.${describeDefects(outcome)}`,
   ].join('\n');
 }

@@ -4,7 +4,7 @@ import { EXIT_REFUSED, type InjectedFault } from '../checker/check-exits.ts';
 import { knownFaults } from '../faults/all.ts';
 import type { Outcome } from './outcome.ts';
 
-const HEADERS = [
+const COLUMN_HEADERS = [
   'fault',
   'count',
   'recovery: median',
@@ -16,13 +16,13 @@ const HEADERS = [
 
 /** Formats a Markdown table with one row for each kind of fault that was injected. */
 export function formatFaultTable({ faults, exits, acknowledgedAtMs }: Outcome): string {
-  const times = acknowledgedAtMs.toSorted((a, b) => a - b);
+  const sortedAckTimesMs = acknowledgedAtMs.toSorted((a, b) => a - b);
   const rows = knownFaults.flatMap(({ name }) => {
     const faultsOfKind = faults.filter(({ kind }) => kind === name);
     if (faultsOfKind.length === 0) return [];
     const recoveryTimesMs = faultsOfKind.map(({ readyMs }) => readyMs ?? Number.POSITIVE_INFINITY);
-    const outagesMs = faultsOfKind.map((fault) => findLongestOutage(times, fault));
-    const refused = exits.filter(
+    const outagesMs = faultsOfKind.map((fault) => findLongestOutageMs(sortedAckTimesMs, fault));
+    const refusedStartups = exits.filter(
       ({ exitCode, member, atMs }) =>
         exitCode === EXIT_REFUSED &&
         faultsOfKind.some(
@@ -35,18 +35,22 @@ export function formatFaultTable({ faults, exits, acknowledgedAtMs }: Outcome): 
       median(outagesMs),
       Math.max(...outagesMs),
     ];
-    const cells = durationsMs.map((ms) => `${(ms / 1_000).toFixed(1)} s`);
-    return [[name, String(faultsOfKind.length), ...cells, String(refused.length)]];
+    const durationCells = durationsMs.map((ms) => `${(ms / 1_000).toFixed(1)} s`);
+    return [[name, String(faultsOfKind.length), ...durationCells, String(refusedStartups.length)]];
   });
-  return formatMarkdownTable([HEADERS, ...rows], { numbersFrom: 1 });
+  return formatMarkdownTable([COLUMN_HEADERS, ...rows], { numbersFrom: 1 });
 }
 
 /**
- * Returns the longest interval without an acknowledged write, from the last write before the fault until all members
- * were ready again. `times` must be sorted.
+ * Returns the longest time without an acknowledged write. The period examined starts at the last write before
+ * the fault, and ends when all members were ready again.
  */
-function findLongestOutage(times: readonly number[], { fromMs, toMs }: InjectedFault): number {
-  const before = times.findLast((time) => time < fromMs) ?? fromMs;
-  const during = times.filter((time) => time >= fromMs && time <= toMs);
-  return Math.max(...[...during, toMs].map((time, index) => time - (during[index - 1] ?? before)));
+function findLongestOutageMs(sortedAckTimesMs: readonly number[], { fromMs, toMs }: InjectedFault): number {
+  const lastAckBeforeFaultMs = sortedAckTimesMs.findLast((time) => time < fromMs) ?? fromMs;
+  const ackTimesDuringFaultMs = sortedAckTimesMs.filter((time) => time >= fromMs && time <= toMs);
+  return Math.max(
+    ...[...ackTimesDuringFaultMs, toMs].map(
+      (time, index) => time - (ackTimesDuringFaultMs[index - 1] ?? lastAckBeforeFaultMs),
+    ),
+  );
 }

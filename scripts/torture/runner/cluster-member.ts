@@ -12,25 +12,29 @@ import { HEALTH_PORT, Pod } from '../kubelet/pod.ts';
 import type { Network } from '../machine/network.ts';
 import { Volume } from '../machine/volume.ts';
 
-/** What all members of a run share. */
+/** The resources and programs that all members of a torture run share. */
 export interface RunEnvironment {
   readonly folder: string;
   readonly network: Network;
+  /** The maximum number of members. */
   readonly members: number;
+  /** Whether the volumes are loop-mounted ext4 images. Otherwise they are plain directories. */
   readonly mounted: boolean;
+  /** The path of the zk-entrypoint executable under test. */
   readonly program: string;
   readonly javaHome: string;
   readonly zkHome: string;
+  /** A second ZooKeeper version, for upgrade tests. */
   readonly otherZkHome: string | undefined;
   /** The previous version of zk-entrypoint, for upgrade tests. */
   readonly previousProgram?: string | undefined;
   onExit(exit: ContainerExit): void;
 }
 
-const PORTS = { clientPort: 2181, serverPort: 2888, electionPort: 3888, healthPort: HEALTH_PORT };
+const MEMBER_PORTS = { clientPort: 2181, serverPort: 2888, electionPort: 3888, healthPort: HEALTH_PORT };
 
 /** Short timeouts make elections fast. A small preAllocSize makes ZooKeeper notice a full volume immediately. */
-const SETTINGS = {
+const MEMBER_ENV = {
   ZK_READINESS: 'serving',
   ZK_INIT_LIMIT: '20',
   ZK_SYNC_LIMIT: '6',
@@ -42,7 +46,10 @@ const SETTINGS = {
   JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
 };
 
-/** A member with its pod and volume. Changes to its variables, program or version apply from its next startup. */
+/**
+ * A member of the simulated cluster, with its pod and volume. Changes to `extraEnv`, `program` or `zkHome`
+ * take effect at the member's next startup.
+ */
 export class ClusterMember extends PipedMember {
   readonly volume: Volume;
   readonly pod: Pod;
@@ -53,10 +60,13 @@ export class ClusterMember extends PipedMember {
   hasChangedVersion = false;
   /** True while the StatefulSet has too few replicas to include this member. */
   isScaledDown: boolean;
-  /** Counts the pods, because a recreated pod has a new UID while a restarted container keeps it. */
-  #podCount = 1;
+  /**
+   * The number of times that the pod has been created. It is part of POD_UID, because a recreated pod gets a
+   * new UID while a restarted container keeps the old UID.
+   */
+  #podGeneration = 1;
   readonly #environment: RunEnvironment;
-  readonly #all: readonly MemberPorts[];
+  readonly #memberAddresses: readonly MemberPorts[];
 
   constructor(
     id: number,
@@ -64,9 +74,16 @@ export class ClusterMember extends PipedMember {
     { isScaledDown, extraEnv }: { isScaledDown: boolean; extraEnv: ClusterMember['extraEnv'] },
   ) {
     const { folder, network, mounted, onExit } = environment;
-    const all = Array.from({ length: environment.members }, (_, index) => getMemberPorts(network, index + 1));
-    super({ ports: getMemberPorts(network, id), all, parent: folder, launch: () => this.#buildCommand() });
-    this.#all = all;
+    const memberAddresses = Array.from({ length: environment.members }, (_, index) =>
+      getMemberPorts(network, index + 1),
+    );
+    super({
+      ports: getMemberPorts(network, id),
+      all: memberAddresses,
+      parent: folder,
+      launch: () => this.#buildCommand(),
+    });
+    this.#memberAddresses = memberAddresses;
     this.#environment = environment;
     this.extraEnv = extraEnv;
     this.program = environment.program;
@@ -78,7 +95,7 @@ export class ClusterMember extends PipedMember {
 
   /** Creates the pod, as scaling up the StatefulSet does. */
   scaleUp(): void {
-    if (this.isScaledDown) this.#podCount += 1;
+    if (this.isScaledDown) this.#podGeneration += 1;
     this.isScaledDown = false;
     this.pod.create();
   }
@@ -100,49 +117,52 @@ export class ClusterMember extends PipedMember {
     return { volume: this.volume.path, sign: join(this.folder, 'hangs') };
   }
 
-  /** Returns ZK_ENSEMBLE for the given number of members, which may be more than exist. */
-  formatServerList(members: number): string {
-    return formatServerList(this.#environment.network, members);
+  /**
+   * Returns the value of ZK_ENSEMBLE for an ensemble of the given size. The size may exceed the number of
+   * members that exist.
+   */
+  formatServerList(memberCount: number): string {
+    return formatServerList(this.#environment.network, memberCount);
   }
 
-  /** Returns the serverId that the server reports in response to `conf`. */
+  /** Returns the server id that the member reports to the four-letter command `conf`. */
   async queryServerId(): Promise<number | undefined> {
     const { host, port } = this;
-    const answer = await sendFourLetterCommand({
+    const confResponse = await sendFourLetterCommand({
       host,
       port,
       command: 'conf',
       timeoutMs: 2_000,
       maxBytes: 65_536,
     });
-    const [, id] = answer.kind === 'answer' ? (/^serverId=(\d+)$/m.exec(answer.text) ?? []) : [];
+    const [, id] = confResponse.kind === 'answer' ? (/^serverId=(\d+)$/m.exec(confResponse.text) ?? []) : [];
     return id === undefined ? undefined : Number(id);
   }
 
   /** Starts a second server on this member's volume, and returns its exit code and termination message. */
   async startSecondServer(): Promise<{ readonly exitCode: number | null; readonly reason: string }> {
-    const folder = join(this.folder, 'second');
-    const reason = join(folder, 'termination-log');
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(reason, '');
+    const secondServerDir = join(this.folder, 'second');
+    const terminationLogPath = join(secondServerDir, 'termination-log');
+    mkdirSync(secondServerDir, { recursive: true });
+    writeFileSync(terminationLogPath, '');
     const { file, args, env } = this.#buildCommand();
-    // The second server belongs to no pod, so its environment marks it as part of the test run but not of a
-    // member.
-    const overrides = {
+    // Tag the second server as part of the test run, but not as part of this member, because it does not run
+    // in the member's pod.
+    const envOverrides = {
       ...buildProcessTags(this.#environment.folder),
-      ZK_CONF_DIR: join(folder, 'conf'),
-      ZK_TERMINATION_LOG: reason,
+      ZK_CONF_DIR: join(secondServerDir, 'conf'),
+      ZK_TERMINATION_LOG: terminationLogPath,
     };
-    const child = spawn(file, args, { env: { ...env, ...overrides }, stdio: 'ignore', detached: true });
+    const child = spawn(file, args, { env: { ...env, ...envOverrides }, stdio: 'ignore', detached: true });
     const [exitCode] = await once(child, 'exit');
-    return { exitCode, reason: readFileSync(reason, 'utf8') };
+    return { exitCode, reason: readFileSync(terminationLogPath, 'utf8') };
   }
 
   #buildCommand(): Command {
     const { zkHome, program, id, folder } = this;
     const { network, javaHome } = this.#environment;
     const launch = createEntrypointLauncher({ zkHome, javaHome, program }, this.#buildEnv());
-    const command = launch({ id, folder, all: this.#all });
+    const command = launch({ id, folder, all: this.#memberAddresses });
     const [file = '', ...args] = network.wrapCommand(id, [command.file, ...command.args]);
     return { ...command, file, args };
   }
@@ -151,12 +171,14 @@ export class ClusterMember extends PipedMember {
     const { network, folder, members } = this.#environment;
     // Members that share the loopback interface must each bind to their own address.
     const bindAddress = network.kubelet === undefined ? this.host : '';
-    const library = join(folder, 'hangs.so');
+    const hangingVolumeLibraryPath = join(folder, 'hangs.so');
     return {
-      ...SETTINGS,
-      ...(existsSync(library) ? buildHangingVolumeEnv(library, this.#getHangPaths()) : {}),
+      ...MEMBER_ENV,
+      ...(existsSync(hangingVolumeLibraryPath)
+        ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
+        : {}),
       POD_NAME: this.name,
-      POD_UID: `${this.name} ${this.#podCount}`,
+      POD_UID: `${this.name} ${this.#podGeneration}`,
       ZK_CLIENT_ADDRESS: bindAddress,
       ZK_HEALTH_ADDRESS: bindAddress,
       ZK_ENSEMBLE: this.formatServerList(members),
@@ -168,11 +190,13 @@ export class ClusterMember extends PipedMember {
 }
 
 /** Returns ZK_ENSEMBLE for the members with the ids 1 to `members`. */
-export function formatServerList(network: Network, members: number): string {
-  const ids = Array.from({ length: members }, (_, index) => index + 1);
-  return ids.map((id) => `${network.addressOf(id)}:${PORTS.serverPort}:${PORTS.electionPort}`).join(';');
+export function formatServerList(network: Network, memberCount: number): string {
+  const memberIds = Array.from({ length: memberCount }, (_, index) => index + 1);
+  return memberIds
+    .map((id) => `${network.addressOf(id)}:${MEMBER_PORTS.serverPort}:${MEMBER_PORTS.electionPort}`)
+    .join(';');
 }
 
 function getMemberPorts(network: Network, id: number): MemberPorts {
-  return { id, host: network.addressOf(id), ...PORTS };
+  return { id, host: network.addressOf(id), ...MEMBER_PORTS };
 }

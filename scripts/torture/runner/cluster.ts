@@ -17,15 +17,24 @@ import {
 } from './defects.ts';
 
 /** These timeouts assume an otherwise idle machine with two cores. */
-const REFUSAL_TIMEOUT_MS = 15_000;
+const STARTUP_REFUSAL_TIMEOUT_MS = 15_000;
 const READY_TIMEOUT_MS = 60_000;
-const PROGRESS_TIMEOUT_MS = 30_000;
+const WRITE_PROGRESS_TIMEOUT_MS = 30_000;
 /**
- * Readiness probes are ignored for this long after a fault is healed, because a member may notice the fault
- * only then.
+ * Readiness probes are ignored for this long after a fault is undone. A member may notice a short fault late,
+ * so an earlier probe could pass just before the member becomes unready.
  */
 const SETTLE_DELAY_MS = 600;
 const POLL_INTERVAL_MS = 50;
+
+interface TestClusterOptions {
+  /** The number of members that get a pod immediately. The other members start scaled down. */
+  readonly present?: number;
+  /** Additional environment variables for all members. */
+  readonly extraEnv?: ClusterMember['extraEnv'];
+  readonly seed?: number;
+  readonly timeoutFactor?: number;
+}
 
 /** The simulated Kubernetes cluster: the members, their network, and the violations that were observed. */
 export class TestCluster {
@@ -34,38 +43,34 @@ export class TestCluster {
   readonly exits: ContainerExit[] = [];
   readonly violations: Violation[] = [];
   readonly wipedVolumes: WipedVolume[] = [];
-  /** The random generator that faults use during injection. It is independent of the plan's generator. */
+  /**
+   * The random generator for choices that a fault makes while it is injected, such as which file to corrupt.
+   * It is separate from the generator that plans the sequence of faults.
+   */
   readonly random: Random;
   /** The factor by which all timeouts are multiplied. */
   readonly timeoutFactor: number;
   readonly #dirtySnapshots = new DirtySnapshotDetector();
   #examinedExitCount = 0;
 
-  /**
-   * `present` is the number of members that start with a pod, and `extraEnv` has additional variables for all members.
-   */
   constructor(
     environment: Omit<RunEnvironment, 'onExit'>,
-    {
-      present = environment.members,
-      extraEnv = {},
-      seed = 0,
-      timeoutFactor = 1,
-    }: { present?: number; extraEnv?: ClusterMember['extraEnv']; seed?: number; timeoutFactor?: number } = {},
+    { present = environment.members, extraEnv = {}, seed = 0, timeoutFactor = 1 }: TestClusterOptions = {},
   ) {
     this.random = createSeededRandom(seed);
     this.timeoutFactor = timeoutFactor;
     this.environment = environment;
     const onExit = (exit: ContainerExit) => void this.exits.push(exit);
     // The initial server list contains only the members that start with a pod.
-    const serverList = present === 0 ? {} : { ZK_ENSEMBLE: formatServerList(environment.network, present) };
+    const serverListEnv =
+      present === 0 ? {} : { ZK_ENSEMBLE: formatServerList(environment.network, present) };
     this.members = Array.from(
       { length: environment.members },
       (_, index) =>
         new ClusterMember(
           index + 1,
           { ...environment, onExit },
-          { isScaledDown: index >= present, extraEnv: { ...extraEnv, ...serverList } },
+          { isScaledDown: index >= present, extraEnv: { ...extraEnv, ...serverListEnv } },
         ),
     );
   }
@@ -82,8 +87,8 @@ export class TestCluster {
   /** The current leader, or the first member if there is none. */
   async leader(): Promise<ClusterMember> {
     const responses = await Promise.all(this.present.map((member) => member.srvr()));
-    const index = responses.findIndex((response) => response.serving && response.mode === 'leader');
-    const leader = this.present[Math.max(0, index)];
+    const leaderIndex = responses.findIndex((response) => response.serving && response.mode === 'leader');
+    const leader = this.present[Math.max(0, leaderIndex)];
     if (leader === undefined) throw new Error('the cluster has no running member');
     return leader;
   }
@@ -94,31 +99,40 @@ export class TestCluster {
    */
   async waitUntilAllReady(sinceMs: number): Promise<number | undefined> {
     const settledAtMs = sinceMs + SETTLE_DELAY_MS;
-    const ready = () =>
+    const areAllReady = () =>
       this.present.every(({ pod: { readiness } }) => readiness.isReady && readiness.probedAtMs > settledAtMs);
-    let defective: { member: ClusterMember; defect: ZooKeeperDefect } | undefined;
+    let memberWithDefect: { member: ClusterMember; defect: ZooKeeperDefect } | undefined;
     const isReadyOrDefective = () => {
-      defective = this.#findExitDueToDefect();
-      return defective !== undefined || ready();
+      memberWithDefect = this.#findExitDueToDefect();
+      return memberWithDefect !== undefined || areAllReady();
     };
     if (await waitUntil(isReadyOrDefective, READY_TIMEOUT_MS * this.timeoutFactor)) {
-      if (defective !== undefined) return this.#replaceVolume(defective.member, defective.defect);
-      // Replace the volume of a member whose log shows a snapshot with uncommitted writes (a known ZooKeeper
-      // bug). Only one volume is replaced at a time, and the other members are checked once that member is
-      // ready again.
-      const dirty = this.present.find((member) => this.#dirtySnapshots.hasLoggedDirtySnapshot(member));
-      if (dirty !== undefined) return this.#replaceVolume(dirty, 'dirty snapshot');
+      if (memberWithDefect !== undefined)
+        return this.#replaceVolume(memberWithDefect.member, memberWithDefect.defect);
+      // A known ZooKeeper bug can leave uncommitted writes in a snapshot. If a member's log shows that bug,
+      // replace its volume. Replace only one volume at a time, and check the other members when that member
+      // is ready again.
+      const memberWithDirtySnapshot = this.present.find((member) =>
+        this.#dirtySnapshots.hasLoggedDirtySnapshot(member),
+      );
+      if (memberWithDirtySnapshot !== undefined)
+        return this.#replaceVolume(memberWithDirtySnapshot, 'dirty snapshot');
       return Math.max(sinceMs, ...this.present.map(({ pod }) => pod.readiness.sinceMs));
     }
-    const names = this.present.filter(({ pod }) => !pod.readiness.isReady).map(({ name }) => name);
+    const unreadyMemberNames = this.present
+      .filter(({ pod }) => !pod.readiness.isReady)
+      .map(({ name }) => name);
     this.violations.push({
       guarantee: 'not ready',
-      text: `${names.join(', ')} did not become ready within ${(READY_TIMEOUT_MS * this.timeoutFactor) / 1_000} s`,
+      text: `${unreadyMemberNames.join(', ')} did not become ready within ${(READY_TIMEOUT_MS * this.timeoutFactor) / 1_000} s`,
     });
     return undefined;
   }
 
-  /** Returns the next member that exited because of a known ZooKeeper bug. Each exit is examined once. */
+  /**
+   * Looks through the container exits that have not been examined yet. Returns the first member that exited
+   * because of a known ZooKeeper bug.
+   */
   #findExitDueToDefect(): { member: ClusterMember; defect: ZooKeeperDefect } | undefined {
     while (this.#examinedExitCount < this.exits.length) {
       const exit = this.exits[this.#examinedExitCount++];
@@ -155,18 +169,27 @@ export class TestCluster {
     return this.waitUntilAllReady(Date.now());
   }
 
-  /** Records a violation unless the member's container soon exits with code 78. */
-  async expectRefusal(member: ClusterMember, mistake: string): Promise<void> {
-    const since = Date.now();
-    const refused = () =>
+  /**
+   * Checks that a misconfigured member refuses to start. Records a violation unless its container soon exits
+   * with code 78.
+   */
+  async expectRefusal(member: ClusterMember, misconfiguration: string): Promise<void> {
+    const sinceMs = Date.now();
+    const hasRefusedToStart = () =>
       this.exits.some(
-        (exit) => exit.member === member.name && exit.exitCode === EXIT_REFUSED && exit.atMs >= since,
+        (exit) => exit.member === member.name && exit.exitCode === EXIT_REFUSED && exit.atMs >= sinceMs,
       );
-    if (await waitUntil(refused, REFUSAL_TIMEOUT_MS * this.timeoutFactor)) return;
-    this.violations.push({ guarantee: 'not refused', text: `${member.name} did not refuse ${mistake}` });
+    if (await waitUntil(hasRefusedToStart, STARTUP_REFUSAL_TIMEOUT_MS * this.timeoutFactor)) return;
+    this.violations.push({
+      guarantee: 'not refused',
+      text: `${member.name} did not refuse ${misconfiguration}`,
+    });
   }
 
-  /** Records a violation unless a second server on the member's volume exits with code 78 and reports the lock. */
+  /**
+   * Starts a second server on the member's volume. Records a violation unless that server exits with code 78
+   * and reports that the volume is locked.
+   */
   async expectVolumeLocked(member: ClusterMember): Promise<void> {
     const { exitCode, reason } = await member.startSecondServer();
     if (exitCode === EXIT_REFUSED && reason.includes('ZK-VOLUME-031')) return;
@@ -185,7 +208,10 @@ export class TestCluster {
         });
   }
 
-  /** Records a violation unless all members serve clients. By default, a member can be ready without having quorum. */
+  /**
+   * Records a violation unless all members serve clients. Readiness does not prove that, because by default a
+   * member can be ready without quorum.
+   */
   async expectServing(): Promise<void> {
     const recordViolation = (error: Error) =>
       this.violations.push({ guarantee: 'not ready', text: error.message });
@@ -194,12 +220,12 @@ export class TestCluster {
     );
   }
 
-  /** Records a violation unless the clients get the given number of new acknowledgements in time. */
-  async expectProgress(history: History, writes = 1): Promise<void> {
-    const expected = history.acknowledged + writes;
-    const limitMs = PROGRESS_TIMEOUT_MS * this.timeoutFactor;
-    if (await waitUntil(() => history.acknowledged >= expected, limitMs)) return;
-    const text = `all members are ready, but fewer than ${writes} writes were acknowledged in ${limitMs / 1_000} s`;
+  /** Records a violation unless `writeCount` more writes are acknowledged before the timeout. */
+  async expectProgress(history: History, writeCount = 1): Promise<void> {
+    const targetAcknowledgedCount = history.acknowledged + writeCount;
+    const timeoutMs = WRITE_PROGRESS_TIMEOUT_MS * this.timeoutFactor;
+    if (await waitUntil(() => history.acknowledged >= targetAcknowledgedCount, timeoutMs)) return;
+    const text = `all members are ready, but fewer than ${writeCount} writes were acknowledged in ${timeoutMs / 1_000} s`;
     this.violations.push({ guarantee: 'no progress', text });
   }
 
@@ -218,9 +244,9 @@ export class TestCluster {
 
 /** Polls until the condition is true. Returns false after the timeout. */
 export async function waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-  const deadline = Date.now() + timeoutMs;
+  const deadlineMs = Date.now() + timeoutMs;
   while (!condition()) {
-    if (Date.now() > deadline) return false;
+    if (Date.now() > deadlineMs) return false;
     await sleep(POLL_INTERVAL_MS);
   }
   return true;

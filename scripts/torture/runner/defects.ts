@@ -18,31 +18,32 @@ export interface WipedVolume {
 const LOG_TAIL_CHARS = 20_000;
 
 /**
- * Checks whether the transaction log of a stopped member skips transactions. Before 3.9.3, a follower can skip some
- * when its leader disappears or its disk is full (ZOOKEEPER-4712), and later starts from that log without an error.
+ * Checks whether transactions are missing from the transaction log of a stopped member. Before ZooKeeper
+ * 3.9.3, a follower can skip transactions when its leader disappears or its disk is full (ZOOKEEPER-4712).
+ * The follower later starts from that log without an error.
  */
 export function hasLogGap({ volume }: ClusterMember): boolean {
-  const listFiles = (folder: string, kind: string) => {
-    const path = join(volume.path, folder, 'version-2');
-    const names = readdirSync(path).filter((name) => name.startsWith(`${kind}.`));
+  const listFilesByZxid = (subdirectory: string, filePrefix: string) => {
+    const path = join(volume.path, subdirectory, 'version-2');
+    const names = readdirSync(path).filter((name) => name.startsWith(`${filePrefix}.`));
     const files = names.map((name) => ({ path: join(path, name), zxid: BigInt(`0x${name.split('.')[1]}`) }));
     return files.toSorted((a, b) => (a.zxid < b.zxid ? -1 : 1));
   };
-  let lastZxid = listFiles('data', 'snapshot').at(-1)?.zxid ?? -1n;
-  let isGap = false;
-  for (const { path } of listFiles('log', 'log'))
+  let lastZxid = listFilesByZxid('data', 'snapshot').at(-1)?.zxid ?? -1n;
+  let hasGap = false;
+  for (const { path } of listFilesByZxid('log', 'log'))
     readTxnLog(path, ({ zxid }) => {
       // Within one epoch, zxids are consecutive.
-      isGap ||= epochOfZxid(zxid) === epochOfZxid(lastZxid) && zxid > lastZxid + 1n;
+      hasGap ||= epochOfZxid(zxid) === epochOfZxid(lastZxid) && zxid > lastZxid + 1n;
       if (zxid > lastZxid) lastZxid = zxid;
     });
-  return isGap;
+  return hasGap;
 }
 
 /**
- * Checks whether a startup failed because of a gap in the transaction log. Versions before 3.9.3 can create
- * one (ZOOKEEPER-4712), and versions from 3.9.4 refuse to start from it. The failure is tolerated only for a
- * member that has run another ZooKeeper version. For any other member, a gap is a violation.
+ * Checks whether a startup failed because of a gap in the transaction log. ZooKeeper before 3.9.3 can create
+ * such a gap (ZOOKEEPER-4712), and 3.9.4 or later refuses to start from it. Returns true only for a member
+ * that has run another ZooKeeper version. For any other member, a gap fails the test.
  */
 export function exitedDueToLogGap(member: ClusterMember, { exitCode }: ContainerExit): boolean {
   if (exitCode !== 1 || !member.hasChangedVersion) return false;
@@ -50,9 +51,9 @@ export function exitedDueToLogGap(member: ClusterMember, { exitCode }: Container
 }
 
 /**
- * Checks whether a startup failed because a full disk corrupted the transaction log. A follower that cannot
- * write keeps running, rejoins, and appends after a partial record, so the next record starts at the wrong
- * offset (seen on 3.9.6). The failure is tolerated only if the test has filled the member's volume.
+ * Checks whether a startup failed because a full disk corrupted the transaction log. When the disk is full, a
+ * follower can write half a record and keep running. After it rejoins, it appends the next record at the
+ * wrong offset (seen on 3.9.6). Returns true only if the test has filled the member's volume.
  */
 export function exitedDueToCorruptLog(member: ClusterMember, { exitCode }: ContainerExit): boolean {
   if (exitCode !== 1 || !member.volume.hasBeenFull) return false;
@@ -70,9 +71,9 @@ export function reportsLogGap(output: string): boolean {
 }
 
 /**
- * Detects a dirty snapshot in the server logs (ZOOKEEPER-1549). A leader without quorum writes a snapshot with
- * uncommitted proposals. When it rejoins, it truncates its transaction log but reloads that snapshot, so its tree
- * differs from those of the other members.
+ * Detects in the server logs that a member has loaded a snapshot with uncommitted writes (ZOOKEEPER-1549). A
+ * leader that has lost quorum can write such a snapshot. When that server rejoins, it truncates its
+ * transaction log but reloads the snapshot. Its znodes then differ from those of the other members.
  */
 export class DirtySnapshotDetector {
   #readOffsets = new Map<string, number>();
@@ -80,20 +81,22 @@ export class DirtySnapshotDetector {
   /** Checks the output that the member has written since the previous call. */
   hasLoggedDirtySnapshot({ name, folder }: Pick<ClusterMember, 'name' | 'folder'>): boolean {
     const output = readFileSync(join(folder, 'output.log'));
-    const from = this.#readOffsets.get(name) ?? 0;
+    const readOffset = this.#readOffsets.get(name) ?? 0;
     this.#readOffsets.set(name, output.length);
-    return reportsDirtySnapshot(output.subarray(from).toString('latin1'));
+    return reportsDirtySnapshot(output.subarray(readOffset).toString('latin1'));
   }
 }
 
 /**
- * Checks whether `ZKDatabase.loadDataBase` loaded a zxid beyond the one that `Learner.syncWithLeader` truncated to.
+ * Checks whether a server log shows that uncommitted writes were reloaded. The sign is that
+ * `ZKDatabase.loadDataBase` loaded a higher zxid than `Learner.syncWithLeader` had just truncated the
+ * transaction log to.
  */
 export function reportsDirtySnapshot(output: string): boolean {
   const truncations = output.matchAll(
     /Truncating log to get in sync with the leader 0x([0-9a-f]+)$.*?highest zxid is 0x([0-9a-f]+)/gms,
   );
   return [...truncations].some(
-    ([, truncatedTo, loaded]) => BigInt(`0x${loaded}`) > BigInt(`0x${truncatedTo}`),
+    ([, truncatedToZxid, loadedZxid]) => BigInt(`0x${loadedZxid}`) > BigInt(`0x${truncatedToZxid}`),
   );
 }

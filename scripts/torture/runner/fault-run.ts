@@ -23,22 +23,28 @@ interface FaultRunOptions {
   readonly history: History;
   readonly workload: Workload;
   readonly plan: readonly Round[];
-  /** True if a refused startup counts as a violation. */
+  /** True if the run performs only normal operations. A member that refuses to start then fails the test. */
   readonly isHealthy: boolean;
   readonly workspace: Workspace;
   readonly seed: number;
   print(line: string): void;
 }
 
-const FAULTS_PER_PHASE = 25;
+const FAULTS_PER_WRITE_CHECK = 25;
 const ROUNDS_PER_BACKUP = 4;
 /** The number of writes before the first fault, so that there is data to corrupt. */
-const INITIAL_WRITES = 50;
-/** The time limit of a run. A fault takes six seconds on average, and `base` covers startup and the final checks. */
+const INITIAL_WRITE_COUNT = 50;
+/**
+ * The time limit of a run is `base` for startup and the final checks, plus `perFault` for each fault. A fault
+ * takes six seconds on average.
+ */
 const TIME_LIMIT_MS = { base: 180_000, perFault: 12_000 };
 
-/** Matches the temporary files of the supervisor, which always removes or renames them unless it is killed. */
-const TEMPORARY_FILE = /\.\d+\.tmp$/;
+/**
+ * Matches the names of zk-entrypoint's temporary files. Such a file remains only if zk-entrypoint is killed
+ * while writing it.
+ */
+const TEMPORARY_FILE_PATTERN = /\.\d+\.tmp$/;
 /**
  * The number of temporary files that a member may leave behind, because SIGKILL can arrive between writing
  * and renaming a file.
@@ -46,20 +52,21 @@ const TEMPORARY_FILE = /\.\d+\.tmp$/;
 const MAX_TEMPORARY_FILES = 1;
 
 /**
- * Runs the rounds of a plan. It verifies the data after each phase of the workload, and all of it again at the end.
+ * Injects a planned sequence of faults while clients write. It checks the recent writes after every 25 or so
+ * faults, and checks all writes again at the end.
  */
 export class FaultRun {
   readonly #options: FaultRunOptions;
-  readonly #injected: InjectedFault[] = [];
+  readonly #injectedFaults: InjectedFault[] = [];
   readonly #violations: Violation[];
-  readonly #fromMs = Date.now();
-  readonly #backups: BackupCheck;
-  #faultsInPhase = 0;
+  readonly #startedAtMs = Date.now();
+  readonly #backupCheck: BackupCheck;
+  #faultCountInPhase = 0;
 
   constructor(options: FaultRunOptions) {
     this.#options = options;
     this.#violations = options.cluster.violations;
-    this.#backups = new BackupCheck(options.cluster, options.history, createSeededRandom(options.seed));
+    this.#backupCheck = new BackupCheck(options.cluster, options.history, createSeededRandom(options.seed));
   }
 
   /** Executes the plan. Stops at the first violation, because later faults could hide its cause. */
@@ -68,11 +75,11 @@ export class FaultRun {
     if ((await cluster.waitUntilAllReady(Date.now())) !== undefined) {
       print(`${cluster.present.length} members are ready; starting ${plan.length} rounds of faults`);
       await workload.startPhase();
-      await cluster.expectProgress(history, INITIAL_WRITES);
+      await cluster.expectProgress(history, INITIAL_WRITE_COUNT);
       for (const [index, round] of plan.entries()) {
         await this.#runAndCheckRound(round);
         const isBackupDue = (index + 1) % ROUNDS_PER_BACKUP === 0 && this.#violations.length === 0;
-        if (isBackupDue) this.#violations.push(...(await this.#backups.run()));
+        if (isBackupDue) this.#violations.push(...(await this.#backupCheck.run()));
         if (this.#violations.length > 0) break;
       }
       await this.#verifyPhase([ROOT]);
@@ -84,18 +91,18 @@ export class FaultRun {
 
   async #runAndCheckRound(round: Round): Promise<void> {
     const { cluster, history, isHealthy, print } = this.#options;
-    const before = history.acknowledged;
-    const injected = await runRound(cluster, round);
-    this.#injected.push(...injected);
-    this.#faultsInPhase += injected.length;
+    const acknowledgedCountBefore = history.acknowledged;
+    const injectedFaults = await runRound(cluster, round);
+    this.#injectedFaults.push(...injectedFaults);
+    this.#faultCountInPhase += injectedFaults.length;
     if (isHealthy) await cluster.expectServing();
     await cluster.expectProgress(history);
-    this.#violations.push(...checkExits(cluster.exits, this.#injected).slice(0, 10));
+    this.#violations.push(...checkExits(cluster.exits, this.#injectedFaults).slice(0, 10));
     if (isHealthy) this.#violations.push(...checkNoRefusals(cluster.exits));
     this.#checkTimeLimit();
-    const progressText = `${String(this.#injected.length).padStart(4)}/${this.#plannedFaultCount}`;
-    print(`${progressText}  ${formatRound(injected, history.acknowledged - before)}`);
-    if (this.#faultsInPhase >= FAULTS_PER_PHASE && this.#violations.length === 0)
+    const progressText = `${String(this.#injectedFaults.length).padStart(4)}/${this.#plannedFaultCount}`;
+    print(`${progressText}  ${formatRound(injectedFaults, history.acknowledged - acknowledgedCountBefore)}`);
+    if (this.#faultCountInPhase >= FAULTS_PER_WRITE_CHECK && this.#violations.length === 0)
       await this.#startNextPhase();
   }
 
@@ -113,29 +120,32 @@ export class FaultRun {
         TIME_LIMIT_MS.base,
       );
     const limitMs = baseLimitMs * cluster.timeoutFactor;
-    if (Date.now() - this.#fromMs - this.#backups.elapsedMs < limitMs) return;
-    const text = `only ${this.#injected.length} of ${this.#plannedFaultCount} faults were injected within ${limitMs / 60_000} min`;
+    if (Date.now() - this.#startedAtMs - this.#backupCheck.elapsedMs < limitMs) return;
+    const text = `only ${this.#injectedFaults.length} of ${this.#plannedFaultCount} faults were injected within ${limitMs / 60_000} min`;
     this.#violations.push({ guarantee: 'time limit exceeded', text });
   }
 
   async #startNextPhase(): Promise<void> {
     const { workload } = this.#options;
     await this.#verifyPhase([workload.phasePath, COUNTER]);
-    this.#faultsInPhase = 0;
+    this.#faultCountInPhase = 0;
     if (this.#violations.length === 0) await workload.startPhase();
   }
 
-  /** Stops the clients and verifies the given subtrees. Passing the root verifies the writes of all phases. */
-  async #verifyPhase(roots: readonly string[]): Promise<void> {
+  /**
+   * Stops the clients and checks the znodes below `rootPaths` on every member. If the paths include the
+   * workload's root znode, all writes of the run are checked.
+   */
+  async #verifyPhase(rootPaths: readonly string[]): Promise<void> {
     const { cluster, history, workload, print } = this.#options;
     const phaseWrites = await workload.finishPhase();
-    const writes = roots.includes(ROOT) ? history.writes : phaseWrites;
+    const writes = rootPaths.includes(ROOT) ? history.writes : phaseWrites;
     try {
-      const violations = await verifyMembers(cluster, { roots, writes });
+      const violations = await verifyMembers(cluster, { roots: rootPaths, writes });
       this.#violations.push(...violations);
-      const verdict =
+      const resultText =
         violations.length === 0 ? 'present on every member, and the trees are identical' : 'VIOLATIONS FOUND';
-      print(`         checked ${writes.length.toLocaleString('en')} writes: ${verdict}`);
+      print(`         checked ${writes.length.toLocaleString('en')} writes: ${resultText}`);
     } catch (error) {
       this.#violations.push({ guarantee: 'not ready', text: (error as Error).message });
     }
@@ -143,9 +153,9 @@ export class FaultRun {
 
   async #compareBackups(): Promise<void> {
     const { cluster, print } = this.#options;
-    const violations = this.#backups.compareWith(await readTree(await cluster.leader(), [ROOT]));
+    const violations = this.#backupCheck.compareWith(await readTree(await cluster.leader(), [ROOT]));
     this.#violations.push(...violations);
-    const { restored, refused } = this.#backups.counts;
+    const { restored, refused } = this.#backupCheck.counts;
     print(
       `         backups: ${restored} restored, ${violations.length} of them not a prefix of the history; ${refused} with --since refused`,
     );
@@ -155,11 +165,15 @@ export class FaultRun {
     const { cluster, workspace } = this.#options;
     await cluster.shutDown();
     const reportedTexts = new Set(this.#violations.map(({ text }) => text));
-    const exits = checkExits(cluster.exits, this.#injected).filter(({ text }) => !reportedTexts.has(text));
-    this.#violations.push(...exits);
-    const leaked = listOwnedProcesses(workspace.folder).map(({ pid, name }) => `process ${name} (${pid})`);
+    const newExitViolations = checkExits(cluster.exits, this.#injectedFaults).filter(
+      ({ text }) => !reportedTexts.has(text),
+    );
+    this.#violations.push(...newExitViolations);
+    const leakedProcesses = listOwnedProcesses(workspace.folder).map(
+      ({ pid, name }) => `process ${name} (${pid})`,
+    );
     for (const description of [
-      ...leaked,
+      ...leakedProcesses,
       ...cluster.describeOpenPorts(),
       ...findLeakedFiles(cluster.members),
     ]) {
@@ -169,39 +183,44 @@ export class FaultRun {
 
   #buildOutcome(): Omit<Outcome, 'folder'> {
     const { cluster, history } = this.#options;
-    const count = (outcome: string) => history.writes.filter((write) => write.outcome === outcome).length;
-    const acknowledged = history.writes.filter(({ outcome }) => outcome === 'acknowledged');
+    const countWrites = (outcome: string) =>
+      history.writes.filter((write) => write.outcome === outcome).length;
+    const acknowledgedWrites = history.writes.filter(({ outcome }) => outcome === 'acknowledged');
     return {
       violations: this.#violations,
-      faults: this.#injected,
+      faults: this.#injectedFaults,
       exits: cluster.exits,
       wipedVolumes: cluster.wipedVolumes,
-      fromMs: this.#fromMs,
+      fromMs: this.#startedAtMs,
       toMs: Date.now(),
       writes: {
-        acknowledged: acknowledged.length,
-        refused: count('refused'),
-        unknown: count('unknown') + count('pending'),
+        acknowledged: acknowledgedWrites.length,
+        refused: countWrites('refused'),
+        unknown: countWrites('unknown') + countWrites('pending'),
       },
-      acknowledgedAtMs: acknowledged.map(({ atMs = 0 }) => atMs),
+      acknowledgedAtMs: acknowledgedWrites.map(({ atMs = 0 }) => atMs),
     };
   }
 }
 
 /** Formats the progress line for a finished round. */
-function formatRound(injected: readonly InjectedFault[], acknowledged: number): string {
-  const description = injected.map(({ kind, members }) => `${kind} (${members.join(', ')})`).join(' + ');
-  const [{ readyMs } = { readyMs: undefined }] = injected;
-  const ready = readyMs === undefined ? 'NOT READY' : `ready after ${(readyMs / 1_000).toFixed(1)} s`;
-  return `${description.padEnd(56)} ${ready}, ${acknowledged} writes acknowledged`;
+function formatRound(injectedFaults: readonly InjectedFault[], acknowledgedCount: number): string {
+  const description = injectedFaults
+    .map(({ kind, members }) => `${kind} (${members.join(', ')})`)
+    .join(' + ');
+  const [{ readyMs } = { readyMs: undefined }] = injectedFaults;
+  const readinessText = readyMs === undefined ? 'NOT READY' : `ready after ${(readyMs / 1_000).toFixed(1)} s`;
+  return `${description.padEnd(56)} ${readinessText}, ${acknowledgedCount} writes acknowledged`;
 }
 
 /** Returns a message for each member that has leaked temporary files. */
 function findLeakedFiles(members: readonly ClusterMember[]): string[] {
   return members.flatMap(({ name, folder }) => {
-    const files = readdirSync(folder, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && TEMPORARY_FILE.test(entry.name))
+    const temporaryFiles = readdirSync(folder, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile() && TEMPORARY_FILE_PATTERN.test(entry.name))
       .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
-    return files.length > MAX_TEMPORARY_FILES ? [`${name} has temporary files: ${files.join(', ')}`] : [];
+    return temporaryFiles.length > MAX_TEMPORARY_FILES
+      ? [`${name} has temporary files: ${temporaryFiles.join(', ')}`]
+      : [];
   });
 }

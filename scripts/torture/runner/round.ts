@@ -4,27 +4,30 @@ import { getFault } from '../faults/all.ts';
 import type { PlannedFault, Round } from '../plan/plan.ts';
 import type { TestCluster } from './cluster.ts';
 
-/** The delay before the second fault of a round, so that it starts while the first is active. */
+/** When two faults overlap, the second is injected this long after the first. */
 const OVERLAP_DELAY_MS = 400;
 
-/** Injects the faults of one round, heals them, and waits until every member is ready again. */
+/** Injects one fault or two overlapping faults, undoes them, and waits until every member is ready again. */
 export async function runRound(cluster: TestCluster, round: Round): Promise<InjectedFault[]> {
-  const records = await Promise.all(
-    round.map(async (planned, index) => {
+  const injectedFaults = await Promise.all(
+    round.map(async (plannedFault, index) => {
       await sleep(index * OVERLAP_DELAY_MS);
-      return injectAndHeal(cluster, planned);
+      return injectAndUndoFault(cluster, plannedFault);
     }),
   );
-  const healedMs = Math.max(Date.now() - 1, ...records.map((record) => record.healedMs));
-  const readyAtMs = await cluster.waitUntilAllReady(healedMs);
-  for (const record of records) {
-    record.readyMs = readyAtMs === undefined ? undefined : readyAtMs - healedMs;
-    record.toMs = Date.now();
+  const healedAtMs = Math.max(
+    Date.now() - 1,
+    ...injectedFaults.map((injectedFault) => injectedFault.healedMs),
+  );
+  const readyAtMs = await cluster.waitUntilAllReady(healedAtMs);
+  for (const injectedFault of injectedFaults) {
+    injectedFault.readyMs = readyAtMs === undefined ? undefined : readyAtMs - healedAtMs;
+    injectedFault.toMs = Date.now();
   }
-  return records;
+  return injectedFaults;
 }
 
-async function injectAndHeal(
+async function injectAndUndoFault(
   cluster: TestCluster,
   { kind, members, durationMs }: PlannedFault,
 ): Promise<InjectedFault> {
@@ -33,7 +36,7 @@ async function injectAndHeal(
     .map((index) => cluster.members[index])
     .filter((member) => member !== undefined);
   const targets = (await fault.chooseTargets?.(cluster)) ?? plannedTargets;
-  const record: InjectedFault = {
+  const injectedFault: InjectedFault = {
     kind,
     members: targets.map(({ name }) => name),
     mayExit: fault.mayExit,
@@ -43,9 +46,9 @@ async function injectAndHeal(
     toMs: Number.POSITIVE_INFINITY,
     readyMs: undefined,
   };
-  const heal = await fault.inject(cluster, targets);
+  const undoFault = await fault.inject(cluster, targets);
   await sleep(durationMs);
-  await heal();
-  record.healedMs = Date.now();
-  return record;
+  await undoFault();
+  injectedFault.healedMs = Date.now();
+  return injectedFault;
 }

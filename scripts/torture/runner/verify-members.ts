@@ -11,10 +11,10 @@ export async function verifyMembers(
   cluster: TestCluster,
   { roots, writes }: { roots: readonly string[]; writes: readonly Write[] },
 ): Promise<Violation[]> {
-  const trees = new Map<string, Tree>();
+  const treesByMember = new Map<string, Tree>();
   const violations: Violation[] = [];
   for (const member of cluster.present) {
-    trees.set(member.name, await readTree(member, roots));
+    treesByMember.set(member.name, await readTree(member, roots));
     const serverId = await member.queryServerId();
     if (serverId !== member.id)
       violations.push({
@@ -22,5 +22,5 @@ export async function verifyMembers(
         text: `${member.name} should have the server id ${member.id}, but has ${serverId}`,
       });
   }
-  return [...violations, ...checkWrites({ writes, trees, counterPath: COUNTER })];
+  return [...violations, ...checkWrites({ writes, trees: treesByMember, counterPath: COUNTER })];
 }

@@ -12,6 +12,7 @@ const WRITE_PAUSE_MS = 40;
 const WRITE_KINDS: readonly WriteKind[] = ['plain', 'plain', 'sequential', 'multi', 'increment'];
 
 interface ClientOptions {
+  /** The index of the client, which is part of the id of each of its writes. */
   readonly number: number;
   readonly addresses: readonly ClientAddress[];
   readonly history: History;
@@ -22,8 +23,8 @@ interface ClientOptions {
 export class WritingClient {
   readonly #options: ClientOptions;
   #session: WorkloadSession | undefined;
-  #stopped = false;
-  #count = 0;
+  #isStopped = false;
+  #writeCount = 0;
   #parentPath = '';
 
   constructor(options: ClientOptions) {
@@ -31,16 +32,17 @@ export class WritingClient {
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
   }
 
   /**
-   * Writes below an existing znode until `stop` is called. Resolves when the outcome of the last write is recorded.
+   * Sends writes below `parentPath`, which must exist, until `stop` is called. Resolves when the outcome of
+   * the last write has been recorded.
    */
   async write(parentPath: string): Promise<void> {
-    this.#stopped = false;
+    this.#isStopped = false;
     this.#parentPath = parentPath;
-    while (!this.#stopped) {
+    while (!this.#isStopped) {
       const session = await this.#getSession();
       if (session !== undefined) await this.#writeOne(session);
       await new Promise((resolve) => setTimeout(resolve, WRITE_PAUSE_MS));
@@ -58,31 +60,40 @@ export class WritingClient {
 
   async #writeOne(session: WorkloadSession): Promise<void> {
     const kind = pick(this.#options.random, WRITE_KINDS);
-    const id = `c${this.#options.number}-${this.#count++}`;
-    const reply = await this.#send(session, kind, id);
+    const writeId = `c${this.#options.number}-${this.#writeCount++}`;
+    const reply = await this.#send(session, kind, writeId);
     if (reply === undefined || classifyReply(reply) !== 'unknown') return;
     await session.close();
     this.#session = undefined;
   }
 
-  async #send(session: WorkloadSession, kind: WriteKind, id: string): Promise<Reply<unknown> | undefined> {
-    const path = `${this.#parentPath}/${id}`;
-    if (kind === 'increment') return this.#increment(session, id);
+  async #send(
+    session: WorkloadSession,
+    kind: WriteKind,
+    writeId: string,
+  ): Promise<Reply<unknown> | undefined> {
+    const path = `${this.#parentPath}/${writeId}`;
+    if (kind === 'increment') return this.#increment(session, writeId);
     const paths = kind === 'multi' ? [`${path}-a`, `${path}-b`] : [path];
-    const write = this.#options.history.recordSent({ id, kind, paths });
-    if (kind === 'multi') return this.#recordReply(write, await session.createAll(toZnodes(paths, id)));
-    const reply = await session.create({ path, value: id }, kind === 'sequential');
-    return this.#recordReply(write, reply, reply.kind === 'done' ? reply.value : undefined);
+    const recordedWrite = this.#options.history.recordSent({ id: writeId, kind, paths });
+    if (kind === 'multi')
+      return this.#recordReply(recordedWrite, await session.createAll(toZnodes(paths, writeId)));
+    const reply = await session.create({ path, value: writeId }, kind === 'sequential');
+    return this.#recordReply(recordedWrite, reply, reply.kind === 'done' ? reply.value : undefined);
   }
 
-  async #increment(session: WorkloadSession, id: string): Promise<Reply<unknown>> {
-    const current = await session.get(COUNTER);
-    if (current.kind !== 'done') return current;
-    const write = this.#options.history.recordSent({ id, kind: 'increment', paths: [COUNTER] });
-    const next = String(Number(current.value.value) + 1);
+  async #increment(session: WorkloadSession, writeId: string): Promise<Reply<unknown>> {
+    const counterReply = await session.get(COUNTER);
+    if (counterReply.kind !== 'done') return counterReply;
+    const recordedWrite = this.#options.history.recordSent({
+      id: writeId,
+      kind: 'increment',
+      paths: [COUNTER],
+    });
+    const nextCounterValue = String(Number(counterReply.value.value) + 1);
     return this.#recordReply(
-      write,
-      await session.set({ path: COUNTER, value: next }, current.value.stat.version),
+      recordedWrite,
+      await session.set({ path: COUNTER, value: nextCounterValue }, counterReply.value.stat.version),
     );
   }
 
@@ -92,7 +103,10 @@ export class WritingClient {
   }
 }
 
-/** Classifies a reply. An error code from the server, other than connection loss, means that nothing was written. */
+/**
+ * Decides from the reply whether a write was applied. An error code from the server means that nothing was
+ * written. After a lost connection or no response, the outcome is unknown.
+ */
 function classifyReply(reply: Reply<unknown>): Exclude<Outcome, 'pending'> {
   if (reply.kind === 'done') return 'acknowledged';
   return reply.code === undefined || reply.reason === 'lost' ? 'unknown' : 'refused';
@@ -110,7 +124,8 @@ interface ParentZnodeOptions {
 }
 
 /**
- * Creates the parent znodes of the clients and records them in the history. Retries until the ensemble has quorum.
+ * Creates the znodes below which the clients write, and records them in the history of writes. Retries until
+ * the ensemble has quorum.
  * @throws after the timeout.
  */
 export async function createParentZnodes({
@@ -119,19 +134,19 @@ export async function createParentZnodes({
   paths,
   timeoutMs,
 }: ParentZnodeOptions): Promise<void> {
-  const deadline = Date.now() + timeoutMs;
+  const deadlineMs = Date.now() + timeoutMs;
   const writes = paths
     .filter((path) => path !== COUNTER)
     .map((path) => history.recordSent({ id: path, kind: 'plain', paths: [path] }));
-  for (let attempt = 0; Date.now() < deadline; attempt += 1) {
+  for (let attempt = 0; Date.now() < deadlineMs; attempt += 1) {
     const session = await WorkloadSession.open(
       addresses[attempt % addresses.length] as ClientAddress,
       REQUEST_TIMEOUT_MS,
     );
-    const created = session !== undefined && (await createAllIfMissing(session, paths));
+    const wereAllCreated = session !== undefined && (await createAllIfMissing(session, paths));
     await session?.close();
-    if (created) {
-      for (const write of writes) history.recordOutcome(write, 'acknowledged');
+    if (wereAllCreated) {
+      for (const recordedWrite of writes) history.recordOutcome(recordedWrite, 'acknowledged');
       return;
     }
     await new Promise((resolve) => setTimeout(resolve, WRITE_PAUSE_MS));

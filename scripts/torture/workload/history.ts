@@ -5,11 +5,17 @@ export type Outcome = 'pending' | 'acknowledged' | 'refused' | 'unknown';
 
 export type WriteKind = 'plain' | 'sequential' | 'multi' | 'increment';
 
-/** One write of a client. The id is also the value that is written. */
+/**
+ * One write that a client sent. Its `id` is also stored as the znode's value, so that each znode can be
+ * traced to its write.
+ */
 export interface Write {
   readonly id: string;
   readonly kind: WriteKind;
-  /** The requested paths. For a sequential znode this is the prefix, and for an increment it is the counter. */
+  /**
+   * The znode paths in the request. For a sequential znode, the path is the prefix. For an increment, it is
+   * the path of the counter.
+   */
   readonly paths: readonly string[];
   outcome: Outcome;
   /** The path that the server assigned to a sequential znode. */
@@ -18,26 +24,32 @@ export interface Write {
   atMs?: number;
 }
 
-/** Records all writes of a run, in memory and in a JSON Lines file that no fault affects. */
+/**
+ * Records all writes of a torture run, in memory and in a JSON Lines file. The file is not on a member's
+ * volume, so injected faults do not affect it.
+ */
 export class History {
-  readonly #file: string;
+  readonly #filePath: string;
   readonly #writes: Write[] = [];
   acknowledged = 0;
 
-  constructor(file: string) {
-    this.#file = file;
+  constructor(filePath: string) {
+    this.#filePath = filePath;
   }
 
   get writes(): readonly Write[] {
     return this.#writes;
   }
 
-  /** Records a write. Call this before sending it, so that the tree never contains a write that the history lacks. */
+  /**
+   * Records a write as pending. Call this method before sending the write, so that ZooKeeper never has a
+   * znode that the history does not explain.
+   */
   recordSent(write: Pick<Write, 'id' | 'kind' | 'paths'>): Write {
-    const recorded: Write = { ...write, outcome: 'pending' };
-    this.#writes.push(recorded);
+    const recordedWrite: Write = { ...write, outcome: 'pending' };
+    this.#writes.push(recordedWrite);
     this.#append({ sent: write });
-    return recorded;
+    return recordedWrite;
   }
 
   /** Records the outcome of a write. Call this before the client's next write. */
@@ -50,6 +62,6 @@ export class History {
   }
 
   #append(entry: object): void {
-    appendFileSync(this.#file, `${JSON.stringify(entry)}\n`);
+    appendFileSync(this.#filePath, `${JSON.stringify(entry)}\n`);
   }
 }

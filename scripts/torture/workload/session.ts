@@ -32,32 +32,33 @@ export class WorkloadSession {
   }
 
   /** Creates a znode and returns the path that the server assigned. */
-  create({ path, value }: NewZnode, sequential = false): Promise<Reply<string>> {
-    const mode = sequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
-    const node = new protocol.CreateRequest(path, Buffer.from(value), OPEN_ACL_UNSAFE, mode);
-    return this.#session.request(OP_CODES.CREATE, node, readJuteString);
+  create({ path, value }: NewZnode, isSequential = false): Promise<Reply<string>> {
+    const mode = isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
+    const createRequest = new protocol.CreateRequest(path, Buffer.from(value), OPEN_ACL_UNSAFE, mode);
+    return this.#session.request(OP_CODES.CREATE, createRequest, readJuteString);
   }
 
   /** Creates several znodes in one atomic transaction. */
-  createAll(nodes: readonly NewZnode[]): Promise<Reply<void>> {
-    const acls = OPEN_ACL_UNSAFE.map((row) => ({ toRecord: () => row }));
-    const creates = nodes.map(({ path, value }) => ({
+  createAll(znodes: readonly NewZnode[]): Promise<Reply<void>> {
+    const acls = OPEN_ACL_UNSAFE.map((acl) => ({ toRecord: () => acl }));
+    const createOperations = znodes.map(({ path, value }) => ({
       type: OP_CODES.CREATE,
       path,
       data: Buffer.from(value),
       acls,
       mode: CreateMode.PERSISTENT,
     }));
-    return this.#session.request(OP_CODES.MULTI, new jute.TransactionRequest(creates), (body) => {
-      // The MultiHeader starts with the operation code, or -1 for an error.
+    return this.#session.request(OP_CODES.MULTI, new jute.TransactionRequest(createOperations), (body) => {
+      // The response starts with a MultiHeader. Its first field is the operation code on success, or -1 if
+      // the transaction failed.
       if (body.readInt32BE(0) !== OP_CODES.CREATE)
         throw new RangeError('the multi request did not create all znodes');
     });
   }
 
   set({ path, value }: NewZnode, version: number): Promise<Reply<void>> {
-    const change = new protocol.SetDataRequest(path, Buffer.from(value), version);
-    return this.#session.request(OP_CODES.SET_DATA, change, () => undefined);
+    const setDataRequest = new protocol.SetDataRequest(path, Buffer.from(value), version);
+    return this.#session.request(OP_CODES.SET_DATA, setDataRequest, () => undefined);
   }
 
   get(path: string): Promise<Reply<{ value: string; stat: Stat }>> {
@@ -77,7 +78,10 @@ export class WorkloadSession {
     });
   }
 
-  /** Syncs with the leader. If this returns true, later reads include everything that was committed before. */
+  /**
+   * Makes the member catch up with the leader. If the result is true, later reads see every write that was
+   * committed before the call.
+   */
   async sync(): Promise<boolean> {
     return (await sync(this.#session, '/')).kind === 'done';
   }

@@ -10,42 +10,51 @@ export const ROOT = '/torture';
 
 interface WorkloadOptions {
   readonly addresses: readonly ClientAddress[];
+  /** The number of clients. */
   readonly clients: number;
   readonly history: History;
   readonly seed: number;
 }
 
-/** Runs all clients. They write in phases, each below its own znode, so that each phase can be verified separately. */
+/**
+ * Runs the clients that write during a test. The run is divided into phases. Each phase writes below its own
+ * parent znode, so that its writes can be checked without reading the earlier phases.
+ */
 export class Workload {
   readonly #options: WorkloadOptions;
   readonly #clients: readonly WritingClient[];
-  #phase = -1;
-  #writing: Promise<unknown> = Promise.resolve();
+  #phaseIndex = -1;
+  #clientsFinished: Promise<unknown> = Promise.resolve();
 
   constructor(options: WorkloadOptions) {
     this.#options = options;
     const { addresses, clients, history, seed } = options;
     this.#clients = Array.from(
       { length: clients },
-      (_, number) =>
-        new WritingClient({ number, addresses, history, random: createSeededRandom(seed + number + 1) }),
+      (_, clientIndex) =>
+        new WritingClient({
+          number: clientIndex,
+          addresses,
+          history,
+          random: createSeededRandom(seed + clientIndex + 1),
+        }),
     );
   }
 
   /** The parent znode of the current phase. */
   get phasePath(): string {
-    return `${ROOT}/phase-${this.#phase}`;
+    return `${ROOT}/phase-${this.#phaseIndex}`;
   }
 
   async startPhase(): Promise<void> {
-    this.#phase += 1;
-    const clientPaths = this.#clients.map((_, number) => `${this.phasePath}/c${number}`);
+    this.#phaseIndex += 1;
+    const clientPaths = this.#clients.map((_, clientIndex) => `${this.phasePath}/c${clientIndex}`);
     const { addresses, history } = this.#options;
-    const root = this.#phase === 0 ? [ROOT, COUNTER] : [];
-    const paths = [...root, this.phasePath, ...clientPaths];
+    const firstPhasePaths = this.#phaseIndex === 0 ? [ROOT, COUNTER] : [];
+    const paths = [...firstPhasePaths, this.phasePath, ...clientPaths];
     await createParentZnodes({ addresses, history, paths, timeoutMs: CREATE_PARENTS_TIMEOUT_MS });
-    this.#writing = Promise.all(
-      this.#clients.map((client, number) => client.write(clientPaths[number] ?? '')),
+    this.#clientsFinished = Promise.all(
+      this.#clients.map((client, clientIndex) => client.write(clientPaths[clientIndex] ?? '')),
     );
   }
 
@@ -54,7 +63,7 @@ export class Workload {
    */
   async finishPhase(): Promise<Write[]> {
     for (const client of this.#clients) client.stop();
-    await this.#writing;
+    await this.#clientsFinished;
     const { phasePath } = this;
     return this.#options.history.writes.filter(
       ({ kind, paths: [path] }) =>

@@ -3,7 +3,10 @@ import type { Namespace } from './namespace.ts';
 
 const openssl = createOpensslWorkspace();
 
-/** Writes the files that the documented commands put into the Secret, and returns them for a client. */
+/**
+ * Creates a CA and a server certificate. It writes ca.crt, tls.crt and tls.key to the test's working
+ * directory, where the documented commands expect them. Returns their contents, for use by a client.
+ */
 export function issueCertificate(namespace: Namespace) {
   const names = `DNS:*.zk-headless.${namespace.name}.svc.cluster.local,DNS:zk-client`;
   openssl.issue('ca', { extensions: [CA_EXTENSION] });

@@ -4,16 +4,16 @@ import { execa } from 'execa';
 
 export const REPOSITORY = join(import.meta.dirname, '../../..');
 
-/** The image under test, by the name that every node knows it (scripts/lib/cluster/suite.sh). */
+/** The name under which scripts/lib/cluster/suite.sh loads the image under test on every node. */
 export const IMAGE = { registry: 'registry.example', repository: 'zk-entrypoint', tag: '3.9' } as const;
 export const IMAGE_NAME = `${IMAGE.registry}/${IMAGE.repository}:${IMAGE.tag}`;
 
-/** How long any one step may take. It is generous because a busy machine is not a fault of the product. */
+/** The timeout for one step of a cluster test. It is long, so that a busy machine does not fail the test. */
 export const STEP_TIMEOUT_MS = 480_000;
 
 /**
- * Returns the cluster that `scripts/cluster exec` selected. KUBECONFIG is deliberately ignored, so that running vitest by
- * hand can never touch the user's own cluster.
+ * Returns the name and kubeconfig of the test cluster, which `scripts/cluster exec` puts in the environment.
+ * KUBECONFIG is ignored, so that running vitest by hand can never touch the user's own cluster.
  */
 export function selectedCluster(): { readonly name: string; readonly kubeconfig: string } {
   const { ZK_ENTRYPOINT_CLUSTER: name, ZK_ENTRYPOINT_CLUSTER_KUBECONFIG: kubeconfig } = process.env;
@@ -21,19 +21,25 @@ export function selectedCluster(): { readonly name: string; readonly kubeconfig:
   return { name, kubeconfig };
 }
 
-/** Cuts the power of a node or boots it again. Only tests in `test/e2e/cluster/exclusive` may do this. */
+/**
+ * Cuts the power of a node or boots it again. Only tests in `test/e2e/cluster/exclusive` may call this
+ * function, because it affects every pod on the node.
+ */
 export async function powerNode(node: string, state: 'on' | 'off'): Promise<void> {
   await execa(join(REPOSITORY, 'scripts/cluster'), ['--name', selectedCluster().name, 'node', state, node]);
 }
 
-/** Repeats `check` until it no longer throws, and returns its result. Throws its last error after the step timeout. */
+/**
+ * Retries `check` until it no longer throws, and returns its result. After STEP_TIMEOUT_MS, throws the last
+ * error.
+ */
 export async function eventually<T>(check: () => T | Promise<T>, intervalMs = 1_000): Promise<T> {
-  const deadline = performance.now() + STEP_TIMEOUT_MS;
+  const deadlineMs = performance.now() + STEP_TIMEOUT_MS;
   for (;;) {
     try {
       return await check();
     } catch (error) {
-      if (performance.now() > deadline) throw error;
+      if (performance.now() > deadlineMs) throw error;
       await sleep(intervalMs);
     }
   }

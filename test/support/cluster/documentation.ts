@@ -13,9 +13,10 @@ export function documentedCommands(page: string, heading: string): string {
 }
 
 /**
- * Replaces the two documented commands that need a registry, `scripts/build-image --tag NAME` and `docker push NAME`. The
- * nodes already have the image. The stand-ins fail unless the documentation pushes the name that it built, and the pods
- * start only if that is a name that the nodes know.
+ * Installs stubs for the two documented commands that need a registry: `scripts/build-image --tag NAME` and
+ * `docker push NAME`. The nodes already have the image, so nothing is built or pushed. The `docker` stub
+ * fails unless both commands use the same NAME. The pods start only if the nodes have the image under that
+ * NAME.
  */
 export function stubRegistry(namespace: Namespace): void {
   const writeScript = (path: string, body: string) =>

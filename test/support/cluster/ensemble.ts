@@ -74,7 +74,10 @@ export class Ensemble {
       }));
   }
 
-  /** Runs `zk-entrypoint status` in a pod. Its exit code is ignored, so this also works on a degraded ensemble. */
+  /**
+   * Runs `zk-entrypoint status` in a pod and returns the parsed output. The exit code is ignored, so that
+   * tests can also inspect a degraded ensemble.
+   */
   async status(pod = `${this.name}-0`): Promise<EnsembleStatus> {
     const command = ['zk-entrypoint', 'status', '--output', 'json'];
     const { stdout, stderr } = await this.namespace.tryRun('kubectl', 'exec', pod, '--', ...command);
@@ -105,7 +108,10 @@ export class Ensemble {
     });
   }
 
-  /** Waits until the pods are ready and `status` reports that all of them are serving voters. */
+  /**
+   * Waits until the pods are ready and the `status` command reports that every member is a voter and serves
+   * clients.
+   */
   async waitUntilHealthy(replicas = 3): Promise<void> {
     await this.waitUntilReady(replicas);
     await eventually(async () => {

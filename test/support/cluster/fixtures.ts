@@ -3,7 +3,10 @@ import type { Ensemble } from './ensemble.ts';
 import { Namespace, type NamespaceOptions } from './namespace.ts';
 import { Writer, type WriterOptions } from './writer.ts';
 
-/** Creates a namespace that is deleted after the current test. If the test failed, its pods and logs are printed first. */
+/**
+ * Creates a namespace that is deleted after the current test. If the test failed, the namespace's pods,
+ * events and logs are printed first.
+ */
 export async function useNamespace(prefix: string, options?: NamespaceOptions): Promise<Namespace> {
   const namespace = await Namespace.create(prefix, options);
   onTestFinished(async ({ task }) => {
@@ -13,7 +16,10 @@ export async function useNamespace(prefix: string, options?: NamespaceOptions): 
   return namespace;
 }
 
-/** Starts a writer that is closed after the current test. End the test with `await writer.verifyNoWriteLost()`. */
+/**
+ * Starts clients that write continuously until the current test ends. End the test with `await
+ * writer.verifyNoWriteLost()`.
+ */
 export async function useWriter(ensemble: Ensemble, options?: WriterOptions): Promise<Writer> {
   const writer = await Writer.start(ensemble, options);
   onTestFinished(() => writer.close());

@@ -1,20 +1,29 @@
 import type { AcknowledgedWrite } from './writer-protocol.ts';
 
 export interface Gaps {
-  /** The longest time in which no member acknowledged a write to anyone. */
+  /** The longest time in which no member acknowledged any write. */
   readonly quorumMs: number;
-  /** The longest time that any one client of the Service waited for an acknowledgement. */
+  /**
+   * The longest time that a single client waited for an acknowledgement, among the clients that connect
+   * through the Service.
+   */
   readonly clientMs: number;
 }
 
-/** Finds the longest gaps between two instants, in milliseconds since the epoch. A gap at either end counts too. */
-export function measureGaps(writes: readonly AcknowledgedWrite[], from: number, to: number): Gaps {
-  const longestGap = (some: readonly AcknowledgedWrite[]) => {
-    const times = some.map(({ time }) => time).filter((time) => time > from && time < to);
-    const edges = [from, ...times, to];
-    return edges.reduce((longest, time, index) => Math.max(longest, time - (edges[index - 1] ?? time)), 0);
+/**
+ * Measures the longest periods without an acknowledged write between `fromMs` and `toMs` (milliseconds since
+ * the epoch). The periods before the first write and after the last write also count.
+ */
+export function measureGaps(writes: readonly AcknowledgedWrite[], fromMs: number, toMs: number): Gaps {
+  const findLongestGapMs = (selectedWrites: readonly AcknowledgedWrite[]) => {
+    const times = selectedWrites.map(({ time }) => time).filter((time) => time > fromMs && time < toMs);
+    const boundaryTimesMs = [fromMs, ...times, toMs];
+    return boundaryTimesMs.reduce(
+      (longest, time, index) => Math.max(longest, time - (boundaryTimesMs[index - 1] ?? time)),
+      0,
+    );
   };
   const serviceWrites = writes.filter(({ client }) => client.startsWith('service-'));
-  const byClient = [...Map.groupBy(serviceWrites, ({ client }) => client).values()];
-  return { quorumMs: longestGap(writes), clientMs: Math.max(...byClient.map(longestGap)) };
+  const writesByClient = [...Map.groupBy(serviceWrites, ({ client }) => client).values()];
+  return { quorumMs: findLongestGapMs(writes), clientMs: Math.max(...writesByClient.map(findLongestGapMs)) };
 }

@@ -17,7 +17,7 @@ export interface NamespaceOptions {
   readonly podSecurity?: 'restricted' | 'baseline';
 }
 
-/** What an overlay adds to `image/kubernetes/base`. */
+/** The changes that a kustomize overlay makes to `image/kubernetes/base`. */
 export interface Overlay {
   /** Names of directories in `image/kubernetes/components`. */
   readonly components?: readonly string[];
@@ -28,14 +28,14 @@ export interface Overlay {
 }
 
 /**
- * A Kubernetes namespace for one test, and a user's working directory for it. The directory has copies of `chart` and
- * `image/kubernetes`, the kubeconfig defaults to the namespace, and `kubectl zk` is on PATH, so commands from the
- * documentation run as printed.
+ * A Kubernetes namespace for one test, with a working directory in which commands from the documentation run
+ * unchanged. The directory has copies of `chart` and `image/kubernetes`. The kubeconfig defaults to the
+ * namespace, and the `kubectl zk` plugin is on PATH.
  */
 export class Namespace {
   readonly name: string;
   readonly directory = mkdtempSync(join(tmpdir(), 'zk-cluster-test-'));
-  /** Options for execa that run a program in this namespace. */
+  /** The working directory and environment that make kubectl and Helm use this namespace. */
   readonly processOptions: { readonly cwd: string; readonly env: Record<string, string> };
 
   static async create(
@@ -52,7 +52,8 @@ export class Namespace {
     await namespace.kubectl('config', 'set-context', '--current', `--namespace=${name}`);
     const labels = { 'pod-security.kubernetes.io/enforce': podSecurity };
     await namespace.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
-    // Pods are rejected until the controller manager has created this account.
+    // The API server rejects pods until the controller manager has created the namespace's default
+    // ServiceAccount.
     await eventually(() => namespace.kubectl('get', 'serviceaccount', 'default'), 200);
     return namespace;
   }
@@ -80,9 +81,10 @@ export class Namespace {
 
   /** Runs a Bash script and returns its standard output. Throws if any command in it fails. */
   shell(script: string): Promise<string> {
-    // `set -e` alone ignores a failure on the left of `&&`, so the exit code of every line is checked as well.
-    const checked = script.replace(/^(.*&&.*?)(\s+#.*)?$/gm, '{ $1; } || exit');
-    return this.#run('bash', ['-e', '-o', 'pipefail', '-c', checked]);
+    // `set -e` ignores a command that fails on the left of `&&`. Add an explicit `|| exit` to every line that
+    // contains `&&`.
+    const checkedScript = script.replace(/^(.*&&.*?)(\s+#.*)?$/gm, '{ $1; } || exit');
+    return this.#run('bash', ['-e', '-o', 'pipefail', '-c', checkedScript]);
   }
 
   /** Runs a command in a pod and returns its standard output. Throws if it fails. */
@@ -112,7 +114,10 @@ export class Namespace {
     await this.#run('kubectl', ['apply', '--server-side', '--filename=-'], { input });
   }
 
-  /** Writes an overlay of the unmodified base that uses the image under test, and returns its directory. */
+  /**
+   * Writes a kustomize overlay that applies the image under test to `image/kubernetes/base`. Returns the
+   * directory of the overlay.
+   */
   writeOverlay({ components = [], settings, patches = [] }: Overlay = {}, name = 'test'): string {
     const configMap = {
       apiVersion: 'v1',
@@ -133,7 +138,10 @@ export class Namespace {
     return directory;
   }
 
-  /** Writes a file in the working directory. Programs in `bin` come first on PATH. */
+  /**
+   * Writes a file in the test's working directory. A script that is written to `bin/` overrides the installed
+   * program of the same name.
+   */
   writeFile(path: string, content: string, mode = 0o644): void {
     mkdirSync(join(this.directory, path, '..'), { recursive: true });
     writeFileSync(join(this.directory, path), content, { mode });

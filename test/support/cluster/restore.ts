@@ -7,34 +7,48 @@ import type { Namespace } from './namespace.ts';
 import type { Writer } from './writer.ts';
 import type { AcknowledgedWrite } from './writer-protocol.ts';
 
-/** What a restore to one moment must bring back, and what it must not. */
+/**
+ * The writes around a backup. Restoring the backup must bring back the `kept` writes, which came before it.
+ * The `undone` writes came after the backup and must disappear.
+ */
 export interface Checkpoint {
   readonly kept: readonly AcknowledgedWrite[];
   readonly undone: readonly AcknowledgedWrite[];
 }
 
-/** Returns writes that were all sent after this call, and acknowledged before it returns. */
+/**
+ * Waits for new writes and returns them. Each was sent after this function was called, and acknowledged
+ * before it returns.
+ */
 export async function collectWrites(writer: Writer): Promise<AcknowledgedWrite[]> {
-  // The first write of each client may already have been under way.
+  // Skip the next write of each client, because it may have been sent before this function was called.
   await writer.waitForWrites();
-  const start = writer.writes.length;
+  const firstWriteIndex = writer.writes.length;
   await writer.waitForWrites();
-  return writer.writes.slice(start);
+  return writer.writes.slice(firstWriteIndex);
 }
 
-/** Runs a backup under the writer. */
+/**
+ * Runs `backUp` while clients write, and returns some writes from before the backup and some from after it.
+ */
 export async function checkpoint(writer: Writer, backUp: () => Promise<unknown>): Promise<Checkpoint> {
   const kept = await collectWrites(writer);
   await backUp();
   return { kept, undone: await collectWrites(writer) };
 }
 
-/** Writes zk.tar in the working directory of the namespace. */
+/**
+ * Runs `kubectl zk backup` while clients write. The archive is saved as zk.tar in the test's working
+ * directory.
+ */
 export function takeBackup({ namespace }: Ensemble, writer: Writer): Promise<Checkpoint> {
   return checkpoint(writer, () => namespace.shell('kubectl zk backup > zk.tar'));
 }
 
-/** Proves that clients can write, and that every member has exactly the state of the checkpoint plus the new writes. */
+/**
+ * Checks the ensemble after a restore. Every member must have the writes from before the backup, and none
+ * from between the backup and the restore. New writes must succeed and reach every member.
+ */
 export async function expectState(writer: Writer, { kept, undone }: Checkpoint): Promise<void> {
   const missing = await writer.findMissing([...kept, ...undone, ...(await collectWrites(writer))]);
   expect(Object.keys(missing)).not.toEqual([]);
@@ -49,7 +63,10 @@ export async function restore(namespace: Namespace, ...args: readonly string[]):
   return stderr;
 }
 
-/** Equal before and after an operation only if no ZooKeeper server was restarted. */
+/**
+ * Returns the pod UID, pid and start time of each member's JVM. Tests compare two results to prove that no
+ * ZooKeeper server was restarted.
+ */
 export async function listJvms(ensemble: Ensemble): Promise<string[]> {
   const describeJvm = async ({ name, uid }: { name: string; uid: string }) =>
     `${uid} ${await ensemble.namespace.exec(name, 'ps', '-o', 'pid=,lstart=', '-C', 'java')}`;
@@ -63,34 +80,40 @@ export async function corruptMembers(ensemble: Ensemble, ...pods: readonly strin
   for (const pod of pods) await namespace.exec(pod, 'sh', '-c', `truncate -s 10 ${files}`);
   await namespace.kubectl('delete', 'pod', ...pods, '--grace-period=1');
   await eventually(async () => {
-    const crashing = (await ensemble.pods()).filter(({ restarts, isReady }) => restarts > 1 && !isReady);
-    expect(crashing.map(({ name }) => name)).toEqual(pods);
+    const crashingPods = (await ensemble.pods()).filter(({ restarts, isReady }) => restarts > 1 && !isReady);
+    expect(crashingPods.map(({ name }) => name)).toEqual(pods);
   });
 }
 
-/** How each step is interrupted: the arguments of the kubectl call, and what replaces that call. */
-const INTERRUPTIONS = {
+/**
+ * How to interrupt each step of `kubectl zk restore`. Each entry has a shell pattern that matches the step's
+ * kubectl arguments, and the shell command to run in place of that kubectl call.
+ */
+const INTERRUPTIONS_BY_STEP = {
   report: ['*zk-1*restore-step?report*', 'interrupt'],
-  // The pod has received only a part of the archive.
+  // Interrupt when the pod has received only the first 2000 bytes of the archive.
   plan: ['*restore-step?plan*', '{ head -c 2000; sleep 2; interrupt; } | kubectl "$@"'],
   stage: ['*zk-1*restore-step?stage*', '{ head -c 2000; sleep 2; interrupt; } | kubectl "$@"'],
-  // Only zk-0 switches, so the others still serve the old data.
+  // Interrupt when only zk-0 has switched to the restored data. The other members still serve the old data.
   'switch of a minority': ['*zk-[12]*restore-step?switch*', 'wait_for_switches 1; interrupt'],
   'switch of a majority': ['*zk-2*restore-step?switch*', 'wait_for_switches 2; interrupt'],
   verify: ['*restore-step?verify*', '{ sleep 1; interrupt; } & kubectl "$@"; wait'],
   finish: ['*zk-1*restore-step?finish*', 'interrupt'],
 } as const;
 
-export type RestoreStep = keyof typeof INTERRUPTIONS;
+export type RestoreStep = keyof typeof INTERRUPTIONS_BY_STEP;
 
-/** Runs `kubectl zk restore`, and signals its whole process group at one step, as a terminal does. Returns what it printed. */
+/**
+ * Runs `kubectl zk restore` and interrupts it at the given step. The signal goes to the whole process group,
+ * as Ctrl-C in a terminal does. Returns the command's stderr.
+ */
 export async function interruptRestore(
   namespace: Namespace,
   step: RestoreStep,
   signal: 'INT' | 'KILL',
   ...args: readonly string[]
 ): Promise<string> {
-  const [pattern, action] = INTERRUPTIONS[step];
+  const [pattern, action] = INTERRUPTIONS_BY_STEP[step];
   namespace.writeFile('interrupt/switched', '');
   namespace.writeFile(
     'interrupt/kubectl',
@@ -109,7 +132,8 @@ esac
   const { cwd, env } = namespace.processOptions;
   const result = await execa(`${REPOSITORY}/bin/kubectl-zk`, ['restore', ...args], {
     cwd,
-    // A killed script cannot delete its temporary file.
+    // Point TMPDIR at the test's directory, because kubectl-zk cannot delete its temporary file after
+    // SIGKILL.
     env: { ...env, PATH: `${cwd}/interrupt:${env['PATH']}`, TMPDIR: cwd },
     detached: true,
     reject: false,
@@ -120,7 +144,10 @@ esac
   return result.stderr;
 }
 
-/** Runs `kubectl zk restore`, and runs a shell command after the last member has completed a step. */
+/**
+ * Runs `kubectl zk restore`, and pauses it to run a shell command once zk-2, the last member, has completed
+ * the given step.
+ */
 export function restoreWithPause(
   namespace: Namespace,
   step: 'stage' | 'confirm',

@@ -5,16 +5,16 @@ import { useNamespace } from './fixtures.ts';
 import type { Namespace } from './namespace.ts';
 
 const [KEY_ID, SECRET_KEY] = ['test-key', 'test-secret'];
-const DIRECTORY = '/data/buckets/zk-backups/zk';
+const ARCHIVE_DIRECTORY = '/data/buckets/zk-backups/zk';
 
 /** Starts `rclone serve s3` with the bucket zk-backups, in a namespace of its own that is deleted after the current test. */
 export async function useS3Server() {
   const namespace = await useNamespace('s3');
-  const serve = `/data/rclone serve s3 --addr :9000 --dir-cache-time 0 --auth-key ${KEY_ID},${SECRET_KEY} /data/buckets`;
+  const serveCommand = `/data/rclone serve s3 --addr :9000 --dir-cache-time 0 --auth-key ${KEY_ID},${SECRET_KEY} /data/buckets`;
   const container = {
     name: 's3',
     image: IMAGE_NAME,
-    args: ['sh', '-c', `until [ -d ${DIRECTORY} ]; do sleep 0.2; done; exec ${serve}`],
+    args: ['sh', '-c', `until [ -d ${ARCHIVE_DIRECTORY} ]; do sleep 0.2; done; exec ${serveCommand}`],
     readinessProbe: { tcpSocket: { port: 9000 }, periodSeconds: 1 },
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     volumeMounts: [{ name: 'data', mountPath: '/data' }],
@@ -25,21 +25,21 @@ export async function useS3Server() {
     volumes: [{ name: 'data', emptyDir: {} }],
   };
   await namespace.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 's3' }, spec });
-  // The rclone in the job's image is too old to serve S3.
+  // Copy a recent rclone into the pod, because the rclone in the backup job's image is too old to serve S3.
   const rclone = execaSync(`${REPOSITORY}/scripts/fetch-tool`, ['rclone']).stdout;
   await eventually(() => namespace.kubectl('cp', rclone, 's3:/data/rclone'));
-  await namespace.exec('s3', 'mkdir', '-p', DIRECTORY);
+  await namespace.exec('s3', 'mkdir', '-p', ARCHIVE_DIRECTORY);
   await namespace.kubectl('wait', '--for=condition=Ready', 'pod/s3', '--timeout=5m');
   const address = await namespace.kubectl('get', 'pod/s3', '--output=jsonpath={.status.podIP}');
   return {
-    /** Creates the Secret as the documentation says. */
+    /** Creates the Secret with the S3 credentials, by running the commands from docs/backup-restore.md. */
     storeCredentials: (target: Namespace) =>
       target.shell(
         `S3_ENDPOINT=http://${address}:9000 S3_ACCESS_KEY_ID=${KEY_ID} S3_SECRET_ACCESS_KEY=${SECRET_KEY}
         ${documentedCommands('docs/backup-restore.md', '2. Store the credentials')}`,
       ),
     /** Runs a shell command in the directory of the archives. */
-    shell: (command: string) => namespace.exec('s3', 'sh', '-c', `cd ${DIRECTORY} && ${command}`),
+    shell: (command: string) => namespace.exec('s3', 'sh', '-c', `cd ${ARCHIVE_DIRECTORY} && ${command}`),
     stop: () => namespace.kubectl('delete', 'pod', 's3', '--now'),
   };
 }

@@ -7,11 +7,11 @@ import type { Namespace } from './namespace.ts';
 /** The arguments of kubectl that start the writer program in its pod. */
 export const WRITER_COMMAND = ['exec', '--stdin', 'writer', '--', 'node', '/program/writer.mjs'];
 
-const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
+const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 
 /**
- * Creates the pod from which clients connect, unless it exists. It uses the image under test for its Node.js. It runs on the
- * control plane node, which no test drains or turns off.
+ * Creates the pod in which the test clients run, unless it already exists. The pod uses the image under test,
+ * because that image contains Node.js. It runs on the control plane node, which no test drains or turns off.
  */
 export async function createWriterPod(namespace: Namespace): Promise<void> {
   const metadata = { name: 'writer' };
@@ -21,13 +21,13 @@ export async function createWriterPod(namespace: Namespace): Promise<void> {
     image: IMAGE_NAME,
     args: ['sleep', 'infinity'],
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-    // Without a request, a busy node would starve the clients and distort what they measure.
+    // Request CPU, so that a busy node does not starve the clients and inflate the outages that they measure.
     resources: { requests: { cpu: '250m' } },
     volumeMounts: [{ name: 'program', mountPath: '/program' }],
   };
   const spec = {
-    nodeSelector: { [CONTROL_PLANE]: '' },
-    tolerations: [{ key: CONTROL_PLANE, operator: 'Exists' }],
+    nodeSelector: { [CONTROL_PLANE_LABEL]: '' },
+    tolerations: [{ key: CONTROL_PLANE_LABEL, operator: 'Exists' }],
     securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [container],
     volumes: [{ name: 'program', configMap: metadata }],
@@ -49,7 +49,8 @@ async function bundleProgram(outDir: string): Promise<string> {
     target: 'node22',
     noExternal: [/./],
     outExtension: () => ({ js: '.mjs' }),
-    // The bundled CommonJS package requires built-in modules and reads its protocol description.
+    // Define `require`, because node-zookeeper-client is a CommonJS package and calls it even when bundled as
+    // an ES module.
     banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
   });
   return readFileSync(join(outDir, 'writer.mjs'), 'utf8');

@@ -5,15 +5,24 @@ import type { ClientConnection, RequestFailure } from '../../../src/zookeeper/cl
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import type { ConnectionOptions, Message, Request } from './writer-protocol.ts';
 
-/** The program in the writer pod. `Writer` bundles it, and controls it through standard input and output. */
+/**
+ * This program runs the ZooKeeper clients of a cluster test inside a pod. The `Writer` class in writer.ts
+ * controls it through stdin and stdout.
+ */
 
-/** Like a real client, a client of the Service waits for seconds before it gives up on a connection. */
+/**
+ * Clients that connect through the Service wait several seconds before they give up on a connection, as real
+ * clients do.
+ */
 const SERVICE_TIMEOUT_MS = 6_000;
-/** A client of one member measures the quorum, so it must not keep waiting for a pod that is gone. */
+/**
+ * Clients that connect directly to one member measure how long the ensemble has no quorum. They use a short
+ * timeout, so that waiting for a deleted pod does not inflate the result.
+ */
 const MEMBER_TIMEOUT_MS = 1_000;
 const VERIFY_TIMEOUT_MS = 30_000;
 const PAUSE_MS = 50;
-const READS_AT_ONCE = 200;
+const CONCURRENT_READS = 200;
 
 let connection: ConnectionOptions;
 let isWriting = false;
@@ -29,24 +38,32 @@ function connect(
   options = connection,
 ): Promise<ClientConnection | RequestFailure> {
   const { service, port, tls, user } = options;
-  // Members are reached by IP address, which their certificate does not contain.
-  const namedTls = tls && { ...tls, servername: service };
-  return connectToMember({ host, port, timeoutMs, credentials: { tls: namedTls, user } });
+  // Verify the certificate against the Service name. Clients may connect by pod IP address, which is not in
+  // the certificate.
+  const tlsWithServerName = tls && { ...tls, servername: service };
+  return connectToMember({ host, port, timeoutMs, credentials: { tls: tlsWithServerName, user } });
 }
 
-/** Creates one znode after another until it is stopped. A write without an answer is neither repeated nor reported. */
-async function write(client: string, currentHost: () => string, timeoutMs: number): Promise<void> {
+/**
+ * Creates one znode after another until a `stop` request arrives. A write that fails or gets no response is
+ * reported as a client error and is not retried.
+ */
+async function writeUntilStopped(
+  client: string,
+  getCurrentHost: () => string,
+  timeoutMs: number,
+): Promise<void> {
   const prefix = `/writer-${randomBytes(4).toString('hex')}`;
   let session: ClientConnection | RequestFailure | undefined;
   for (let count = 0; isWriting; count += 1) {
-    session ??= await connect(currentHost(), timeoutMs);
+    session ??= await connect(getCurrentHost(), timeoutMs);
     const path = `${prefix}-${count}`;
-    const answer =
+    const reply =
       session.kind === 'failed' ? session : await session.create({ path, value: path, ephemeral: false });
     const time = Date.now();
-    if (answer.kind === 'done') send({ type: 'acknowledged', client, time, path });
+    if (reply.kind === 'done') send({ type: 'acknowledged', client, time, path });
     else {
-      send({ type: 'client-error', client, time, error: answer.message });
+      send({ type: 'client-error', client, time, error: reply.message });
       if (session.kind === 'connected') void session.close();
       session = undefined;
     }
@@ -55,7 +72,10 @@ async function write(client: string, currentHost: () => string, timeoutMs: numbe
   if (session?.kind === 'connected') await session.close();
 }
 
-/** Returns the paths that one member lacks or holds with a wrong value, after it has caught up with the leader. */
+/**
+ * Syncs one member with the leader, and returns the paths that are missing on that member or have the wrong
+ * value.
+ */
 async function findMissing(address: string, paths: readonly string[]): Promise<string[]> {
   const session = await connect(address, VERIFY_TIMEOUT_MS);
   if (session.kind === 'failed') throw new Error(session.message);
@@ -64,46 +84,50 @@ async function findMissing(address: string, paths: readonly string[]): Promise<s
     if (synced.kind === 'failed') throw new Error(synced.message);
     const missing: string[] = [];
     const check = async (path: string) => {
-      const answer = await session.get(path);
-      if (answer.kind === 'failed' && answer.reason !== 'no-node') throw new Error(answer.message);
-      if (answer.kind === 'failed' || answer.value !== path) missing.push(path);
+      const reply = await session.get(path);
+      if (reply.kind === 'failed' && reply.reason !== 'no-node') throw new Error(reply.message);
+      if (reply.kind === 'failed' || reply.value !== path) missing.push(path);
     };
-    for (let start = 0; start < paths.length; start += READS_AT_ONCE)
-      await Promise.all(paths.slice(start, start + READS_AT_ONCE).map(check));
+    for (let start = 0; start < paths.length; start += CONCURRENT_READS)
+      await Promise.all(paths.slice(start, start + CONCURRENT_READS).map(check));
     return missing;
   } finally {
     await session.close();
   }
 }
 
-/** Creates an ephemeral znode with other connection options. Throws if that fails. */
+/**
+ * Tests whether a client with the given port and credentials can write, by creating an ephemeral znode.
+ * Throws if the write fails.
+ */
 async function tryWrite(address: string, options: ConnectionOptions): Promise<void> {
   const session = await connect(address, VERIFY_TIMEOUT_MS, options);
   if (session.kind === 'failed') throw new Error(session.message);
-  const answer = await session.create({
+  const reply = await session.create({
     path: `/try-${randomBytes(4).toString('hex')}`,
     value: '',
     ephemeral: true,
   });
   await session.close();
-  if (answer.kind === 'failed') throw new Error(answer.message);
+  if (reply.kind === 'failed') throw new Error(reply.message);
 }
 
 const clients: Promise<void>[] = [];
 
-async function handle(request: Request): Promise<void> {
+async function handleRequest(request: Request): Promise<void> {
   switch (request.type) {
     case 'start':
       ({ connection } = request);
       isWriting = true;
       for (let index = 0; index < request.serviceClients; index += 1)
-        clients.push(write(`service-${index}`, () => connection.service, SERVICE_TIMEOUT_MS));
+        clients.push(writeUntilStopped(`service-${index}`, () => connection.service, SERVICE_TIMEOUT_MS));
       return;
     case 'member-address': {
       const { pod, address } = request;
       const isNew = !memberAddresses.has(pod);
       memberAddresses.set(pod, address);
-      if (isNew) clients.push(write(pod, () => memberAddresses.get(pod) ?? address, MEMBER_TIMEOUT_MS));
+      if (isNew)
+        clients.push(writeUntilStopped(pod, () => memberAddresses.get(pod) ?? address, MEMBER_TIMEOUT_MS));
       return;
     }
     case 'stop':
@@ -119,5 +143,5 @@ async function handle(request: Request): Promise<void> {
 }
 
 for await (const line of createInterface({ input: process.stdin }))
-  await handle(JSON.parse(line)).catch((error) => send({ type: 'reply', error: String(error) }));
+  await handleRequest(JSON.parse(line)).catch((error) => send({ type: 'reply', error: String(error) }));
 process.exit(0);

@@ -1,13 +1,19 @@
 import type { ClientCredentials } from '../../../src/zookeeper/io/session.ts';
 
-/** The messages between `Writer` and the program in the writer pod. Each is one line of JSON. */
+/**
+ * The messages between the `Writer` class in the test and writer-program.ts in the pod. Each message is one
+ * line of JSON.
+ */
 
 /** A write that ZooKeeper acknowledged. The value of the znode is its own path. */
 export interface AcknowledgedWrite {
   readonly path: string;
-  /** `service-N` for a client of the Service, or the name of the pod that the client was connected to. */
+  /**
+   * The client that sent the write. It is `service-N` if the client connects through the Service, or a pod
+   * name if it connects directly to that pod.
+   */
   readonly client: string;
-  /** Milliseconds since the epoch. */
+  /** The time of the acknowledgement, in milliseconds since the epoch. */
   readonly time: number;
 }
 
@@ -28,7 +34,7 @@ export type Message =
   | { readonly type: 'client-error'; readonly client: string; readonly time: number; readonly error: string }
   | Reply;
 
-/** The answer to `stop`, `try-write` or `verify`. */
+/** The reply to a `stop`, `try-write` or `verify` request. */
 export interface Reply {
   readonly type: 'reply';
   readonly missing?: readonly string[];

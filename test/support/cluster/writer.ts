@@ -7,24 +7,27 @@ import { createWriterPod, WRITER_COMMAND } from './writer-pod.ts';
 import type { AcknowledgedWrite, ConnectionOptions, Message, Reply, Request } from './writer-protocol.ts';
 
 export interface WriterOptions extends Partial<Omit<ConnectionOptions, 'service'>> {
-  /** Also keeps one client connected to each member's IP address, which `measureGaps` needs for the quorum gap. */
+  /**
+   * If true, one additional client connects directly to each member. `measureGaps` needs those clients to
+   * measure the time without quorum.
+   */
   readonly measureQuorum?: boolean;
 }
 
-const SERVICE_CLIENTS = 3;
+const SERVICE_CLIENT_COUNT = 3;
 const ADDRESS_TEMPLATE = '{.metadata.ownerReferences[0].name} {.metadata.name} {.status.podIP}{"\\n"}';
 
 /** Clients inside the cluster that write continuously through the client Service and record every acknowledged write. */
 export class Writer {
-  /** In the order of their acknowledgement. */
+  /** The acknowledged writes, in the order in which they were acknowledged. */
   readonly writes: AcknowledgedWrite[] = [];
   readonly errors: Extract<Message, { type: 'client-error' }>[] = [];
   readonly #ensemble: Ensemble;
   readonly #children: ChildProcessWithoutNullStreams[] = [];
   readonly #program: ChildProcessWithoutNullStreams;
   #onReply: (reply: Reply) => void = () => {};
-  /** Why the program is no longer running. */
-  #failure: string | undefined;
+  /** The exit code and stderr of a kubectl process that has exited, or undefined while all are running. */
+  #exitMessage: string | undefined;
 
   /** Starts the clients and waits for the first write of each. The caller must call `close`. */
   static async start(ensemble: Ensemble, options: WriterOptions = {}): Promise<Writer> {
@@ -41,30 +44,35 @@ export class Writer {
     this.#ensemble = ensemble;
     this.#program = this.#spawnKubectl(WRITER_COMMAND, (line) => this.#receive(JSON.parse(line)));
     const connection = { service: ensemble.service, port, tls, user };
-    this.#send({ type: 'start', connection, serviceClients: SERVICE_CLIENTS });
+    this.#send({ type: 'start', connection, serviceClients: SERVICE_CLIENT_COUNT });
     if (measureQuorum) this.#followMemberAddresses();
   }
 
   /** Waits until every client of the Service has had a write acknowledged since this call. */
   async waitForWrites(): Promise<void> {
-    const since = Date.now();
+    const sinceMs = Date.now();
     await eventually(() => {
-      assert.ifError(this.#failure);
-      const recent = this.writes.filter(({ time, client }) => time > since && client.startsWith('service-'));
-      const clients = new Set(recent.map(({ client }) => client));
-      assert(clients.size === SERVICE_CLIENTS, `clients cannot write: ${this.errors.at(-1)?.error}`);
+      assert.ifError(this.#exitMessage);
+      const recentWrites = this.writes.filter(
+        ({ time, client }) => time > sinceMs && client.startsWith('service-'),
+      );
+      const clients = new Set(recentWrites.map(({ client }) => client));
+      assert(clients.size === SERVICE_CLIENT_COUNT, `clients cannot write: ${this.errors.at(-1)?.error}`);
     }, 100);
   }
 
   /** Stops writing. Writes can still be verified afterwards. */
   async stop(): Promise<void> {
-    assert.ifError((await this.#ask({ type: 'stop' })).error);
+    assert.ifError((await this.#sendAndAwaitReply({ type: 'stop' })).error);
   }
 
-  /** Writes once to one member as another client would. Returns the error, or undefined if the write succeeded. */
+  /**
+   * Tries a single write on one member with the given port and credentials. Returns the error, or undefined
+   * if the write succeeded.
+   */
   async tryWrite(address: string, options: Omit<ConnectionOptions, 'service'>): Promise<string | undefined> {
     const connection = { ...options, service: this.#ensemble.service };
-    return (await this.#ask({ type: 'try-write', address, connection })).error;
+    return (await this.#sendAndAwaitReply({ type: 'try-write', address, connection })).error;
   }
 
   /** Reads the writes from every member separately, and returns the paths that each pod lacks. */
@@ -78,7 +86,10 @@ export class Writer {
     return missingByPod;
   }
 
-  /** Proves that clients can still write, stops them, and proves that every member has every acknowledged write. */
+  /**
+   * Waits until the clients have written again, and stops them. Then asserts that every member has every
+   * acknowledged write.
+   */
   async verifyNoWriteLost(): Promise<void> {
     await this.waitForWrites();
     await this.stop();
@@ -97,12 +108,15 @@ export class Writer {
   }
 
   async #verify(address: string, paths: readonly string[]): Promise<readonly string[]> {
-    const { missing, error } = await this.#ask({ type: 'verify', address, paths });
+    const { missing, error } = await this.#sendAndAwaitReply({ type: 'verify', address, paths });
     assert(missing, `cannot read from ${address}: ${error}`);
     return missing;
   }
 
-  /** Takes the addresses from the API server, because a lookup would fill the DNS cache and return stale addresses. */
+  /**
+   * Watches the pods and sends each member's IP address to the clients. DNS is not used, because a lookup
+   * would fill the DNS cache and could return a stale address.
+   */
   #followMemberAddresses(): void {
     this.#spawnKubectl(['get', 'pods', '--watch', `--output=jsonpath=${ADDRESS_TEMPLATE}`], (line) => {
       const [owner, pod, address] = line.split(' ');
@@ -118,19 +132,20 @@ export class Writer {
     child.stderr.on('data', (chunk) => {
       stderr += chunk;
     });
-    // A write to a program that has exited is reported by the `close` handler.
+    // Ignore errors from writing to the stdin of a kubectl process that has exited. The `close` handler below
+    // reports the exit.
     child.stdin.on('error', () => {});
     child.on('close', (code) => {
-      this.#failure = `kubectl ${args.join(' ')} exited with code ${code}: ${stderr}`;
-      this.#onReply({ type: 'reply', error: this.#failure });
+      this.#exitMessage = `kubectl ${args.join(' ')} exited with code ${code}: ${stderr}`;
+      this.#onReply({ type: 'reply', error: this.#exitMessage });
     });
     createInterface({ input: child.stdout }).on('line', onLine);
     this.#children.push(child);
     return child;
   }
 
-  #ask(request: Request): Promise<Reply> {
-    assert.ifError(this.#failure);
+  #sendAndAwaitReply(request: Request): Promise<Reply> {
+    assert.ifError(this.#exitMessage);
     return new Promise((resolve) => {
       this.#onReply = resolve;
       this.#send(request);

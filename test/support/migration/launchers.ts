@@ -10,7 +10,7 @@ import {
 } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { SourceImage, SourceMember } from './source-images.ts';
 
-/** The programs that a migration runs. */
+/** The paths of Java, zk-entrypoint and the two ZooKeeper distributions that a migration test uses. */
 export interface Installations {
   readonly javaHome: string;
   readonly program: string;
@@ -40,14 +40,17 @@ export const VOLUME_DIRECTORIES = ['volume', 'logs'];
 
 const RUN_WITH_MOUNTS = fileURLToPath(new URL('run-with-mounts', import.meta.url));
 
-/** Simulates the source image: plain ZooKeeper with the zoo.cfg and the directory layout of that image. */
+/**
+ * Simulates the image that the ensemble migrates from. It runs plain ZooKeeper with that image's zoo.cfg and
+ * directory layout.
+ */
 export function launchSourceImage(
   source: SourceImage,
   { javaHome, sourceZkHome: zkHome }: Installations,
 ): Launch {
   return (spec) => {
-    const config = prepareDirectories(source, spec);
-    return wrapWithMounts(source, spec, buildPlainServerCommand({ javaHome, zkHome }, config));
+    const zooCfgPath = prepareDirectories(source, spec);
+    return wrapWithMounts(source, spec, buildPlainServerCommand({ javaHome, zkHome }, zooCfgPath));
   };
 }
 
@@ -89,13 +92,16 @@ export function launchInNewStatefulSet(
   };
 }
 
-/** Builds the zk-entrypoint command, and adds the paths and ports that keep members on one machine separate. */
+/**
+ * Builds the zk-entrypoint command for a member. Each member gets its own directories and health address,
+ * because all members run on one machine.
+ */
 function buildEntrypointCommand(
   { id, folder, all }: MemberSpec,
   { javaHome, program, targetZkHome: zkHome }: Installations,
   variables: Readonly<Record<string, string>>,
 ): Command {
-  const own = all.find((ports) => ports.id === id);
+  const ownAddress = all.find((ports) => ports.id === id);
   const env = {
     ...buildMinimalEnv(javaHome),
     ...variables,
@@ -104,8 +110,8 @@ function buildEntrypointCommand(
     ZK_CONF_DIR: join(folder, 'conf'),
     ZK_LOG_DIR: join(folder, 'log'),
     ZK_TERMINATION_LOG: join(folder, 'termination-log'),
-    ZK_HEALTH_PORT: String(own?.healthPort),
-    ZK_HEALTH_ADDRESS: own?.host ?? '',
+    ZK_HEALTH_PORT: String(ownAddress?.healthPort),
+    ZK_HEALTH_ADDRESS: ownAddress?.host ?? '',
     ZK_STOP_WAIT: '0',
   };
   return { file: program, args: ['start'], env };
@@ -113,34 +119,35 @@ function buildEntrypointCommand(
 
 /** Describes a member with the ids of the source image and the host names of the old StatefulSet. */
 function describeSourceMember({ id, all }: MemberSpec, { firstId }: SourceImage): SourceMember {
-  const withIds = all.map((ports) => ({
+  const membersWithSourceIds = all.map((ports) => ({
     id: ports.id - 1 + firstId,
     ports: { ...ports, host: formatHostname(OLD_NAMING, ports.id) },
   }));
-  const own = withIds.find(({ ports }) => ports.id === id);
-  if (own === undefined) throw new RangeError(`there is no member ${id}`);
-  return { id: own.id, own: own.ports, all: withIds };
+  const ownEntry = membersWithSourceIds.find(({ ports }) => ports.id === id);
+  if (ownEntry === undefined) throw new RangeError(`there is no member ${id}`);
+  return { id: ownEntry.id, own: ownEntry.ports, all: membersWithSourceIds };
 }
 
 /** Creates the volumes, myid, zoo.cfg and a hosts file that replaces cluster DNS. Returns the path of zoo.cfg. */
 function prepareDirectories(source: SourceImage, spec: MemberSpec): string {
   const { folder, all } = spec;
   for (const name of [...VOLUME_DIRECTORIES, 'root']) mkdirSync(join(folder, name), { recursive: true });
-  const names = all.map(
+  const hostsLines = all.map(
     ({ id, host }) => `${host} ${formatHostname(OLD_NAMING, id)} ${formatHostname(NEW_NAMING, id)}`,
   );
-  writeFileSync(join(folder, 'hosts'), ['127.0.0.1 localhost', ...names, ''].join('\n'));
+  writeFileSync(join(folder, 'hosts'), ['127.0.0.1 localhost', ...hostsLines, ''].join('\n'));
   const member = describeSourceMember(spec, source);
   const [volume = '', mount = ''] =
     Object.entries(source.mounts).find(([, mountPath]) => source.dataDir.startsWith(mountPath)) ?? [];
-  const data = join(folder, volume, source.dataDir.slice(mount.length));
-  mkdirSync(data, { recursive: true });
-  // Neither image overwrites an existing myid file.
-  const myid = join(data, 'myid');
+  const dataDir = join(folder, volume, source.dataDir.slice(mount.length));
+  mkdirSync(dataDir, { recursive: true });
+  // Write myid only if it is missing. Neither the source image nor zk-entrypoint overwrites an existing myid
+  // file.
+  const myid = join(dataDir, 'myid');
   if (!existsSync(myid)) writeFileSync(myid, `${member.id}\n`);
-  const config = join(folder, 'zoo.cfg');
-  writeFileSync(config, `${source.zooCfg(member).join('\n')}\n`);
-  return config;
+  const zooCfgPath = join(folder, 'zoo.cfg');
+  writeFileSync(zooCfgPath, `${source.zooCfg(member).join('\n')}\n`);
+  return zooCfgPath;
 }
 
 function wrapWithMounts(
@@ -153,6 +160,8 @@ function wrapWithMounts(
     hosts: '/etc/hosts',
     ...(config === undefined ? {} : { 'zoo.cfg': config }),
   };
-  const mounted = Object.entries(mountPaths).map(([name, mountPath]) => `${join(folder, name)}=${mountPath}`);
-  return { file: RUN_WITH_MOUNTS, args: [join(folder, 'root'), ...mounted, '--', file, ...args], env };
+  const mountArgs = Object.entries(mountPaths).map(
+    ([name, mountPath]) => `${join(folder, name)}=${mountPath}`,
+  );
+  return { file: RUN_WITH_MOUNTS, args: [join(folder, 'root'), ...mountArgs, '--', file, ...args], env };
 }

@@ -20,12 +20,18 @@ import {
 } from './launchers.ts';
 import type { SourceImage } from './source-images.ts';
 
-/** Whether zk-entrypoint replaces the image in the old StatefulSet, or runs in a new StatefulSet that takes over the PVCs. */
+/**
+ * How the ensemble is migrated. Either zk-entrypoint replaces the image in the old StatefulSet, or it runs in
+ * a new StatefulSet that takes over the PVCs.
+ */
 export type MigrationMethod = 'in place' | 'in place and back' | 'to a new StatefulSet';
 
 export interface MigrationResult {
   readonly acknowledged: number;
-  /** The violated guarantees. Empty if the migration was correct. */
+  /**
+   * A description of each problem found, such as a lost write or a replaced data file. It is empty if the
+   * migration was correct.
+   */
   readonly problems: readonly string[];
 }
 
@@ -36,8 +42,9 @@ const SEED = 16;
 const WRITES_PER_STEP = 50;
 
 /**
- * Migrates an ensemble from another image, one member at a time, while clients write. With a new StatefulSet, old and new members
- * run side by side. If both sides had a quorum at once, the final check would find an acknowledged write missing.
+ * Migrates an ensemble from another image, one member at a time, while clients write. With a new StatefulSet,
+ * old and new members run at the same time. If both StatefulSets ever had a quorum at once, the final check
+ * would find that an acknowledged write is missing.
  */
 export async function migrate(
   source: SourceImage,
@@ -59,17 +66,18 @@ export async function migrate(
     const problems: string[] = [];
     const replaceMember = async (id: number, launch?: Launch) => {
       await waitForWrites(history);
-      const [from, to] = [getMember(oldEnsemble, id), getMember(newEnsemble, id)];
-      await stop(from);
-      const before = identifyDataFiles(from);
+      const [oldMember, newMember] = [getMember(oldEnsemble, id), getMember(newEnsemble, id)];
+      await stop(oldMember);
+      const previousFiles = identifyDataFiles(oldMember);
       if (isNewStatefulSet)
-        for (const name of VOLUME_DIRECTORIES) renameSync(join(from.folder, name), join(to.folder, name));
-      to.start(launch && { launch });
-      // The old members have the quorum until the second PVC has moved.
-      const side = isNewStatefulSet && id === 3 ? oldEnsemble : newEnsemble;
-      const members = side.members.filter((member) => member.pid !== undefined);
-      await side.waitUntilServing({ ...SERVING_TIMEOUT, members });
-      problems.push(...describeChangedFiles(to, before));
+        for (const name of VOLUME_DIRECTORIES)
+          renameSync(join(oldMember.folder, name), join(newMember.folder, name));
+      newMember.start(launch && { launch });
+      // Member 3 is moved first. Until the second member is moved, the old StatefulSet still has the quorum.
+      const ensembleWithQuorum = isNewStatefulSet && id === 3 ? oldEnsemble : newEnsemble;
+      const members = ensembleWithQuorum.members.filter((member) => member.pid !== undefined);
+      await ensembleWithQuorum.waitUntilServing({ ...SERVING_TIMEOUT, members });
+      problems.push(...describeChangedFiles(newMember, previousFiles));
     };
     const inPlaceLaunch = isNewStatefulSet ? undefined : launchInPlace(source, installations);
     for (const id of [3, 2, 1]) await replaceMember(id, inPlaceLaunch);
@@ -80,8 +88,8 @@ export async function migrate(
     const trees = new Map<string, Tree>();
     for (const member of newEnsemble.members)
       trees.set(member.name, await readTree(member, [workload.phasePath, COUNTER]));
-    const lost = checkWrites({ writes, trees, counterPath: COUNTER });
-    problems.push(...lost.map(({ guarantee, text }) => `${guarantee}: ${text}`));
+    const violations = checkWrites({ writes, trees, counterPath: COUNTER });
+    problems.push(...violations.map(({ guarantee, text }) => `${guarantee}: ${text}`));
     return { acknowledged: history.acknowledged, problems };
   } finally {
     await Promise.all([oldEnsemble.close(), newEnsemble.close()]);
@@ -103,7 +111,11 @@ function getMember({ members }: { readonly members: readonly LocalMember[] }, id
   return member;
 }
 
-/** Maps the path of each snapshot, transaction log and myid file to its inode, which reveals a copy, and to the id in myid. */
+/**
+ * Returns a fingerprint of each snapshot, transaction log and myid file, keyed by path. The fingerprint is
+ * the inode number, which changes if the file is replaced by a copy. For myid, it also includes the server
+ * id.
+ */
 function identifyDataFiles({ folder }: LocalMember): Map<string, string> {
   const paths = VOLUME_DIRECTORIES.flatMap((name) =>
     readdirSync(join(folder, name), { recursive: true, encoding: 'utf8' }).map((path) => join(name, path)),
@@ -118,10 +130,10 @@ function identifyDataFiles({ folder }: LocalMember): Map<string, string> {
   );
 }
 
-/** Describes each file that was deleted or replaced since `before` was recorded. */
-function describeChangedFiles(member: LocalMember, before: ReadonlyMap<string, string>): string[] {
-  const now = identifyDataFiles(member);
-  return [...before]
-    .filter(([path, file]) => now.get(path) !== file)
-    .map(([path, file]) => `${member.name}: ${path} was ${file} and is ${now.get(path)}`);
+/** Describes each data file that has been deleted or replaced since `previousFiles` was recorded. */
+function describeChangedFiles(member: LocalMember, previousFiles: ReadonlyMap<string, string>): string[] {
+  const currentFiles = identifyDataFiles(member);
+  return [...previousFiles]
+    .filter(([path, file]) => currentFiles.get(path) !== file)
+    .map(([path, file]) => `${member.name}: ${path} was ${file} and is ${currentFiles.get(path)}`);
 }

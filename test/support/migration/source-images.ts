@@ -27,32 +27,32 @@ export interface SourceImage {
 const TIMING_LINES = ['tickTime=500', 'initLimit=20', 'syncLimit=10'];
 const formatAddress = ({ host, serverPort, electionPort }: MemberPorts) =>
   `${host}:${serverPort}:${electionPort}`;
-const serverLines = ({ all }: SourceMember, suffix: (ports: MemberPorts) => string = () => '') =>
+const formatServerLines = ({ all }: SourceMember, suffix: (ports: MemberPorts) => string = () => '') =>
   all.map(({ id, ports }) => `server.${id}=${formatAddress(ports)}${suffix(ports)}`);
-const clientPortLines = ({ own }: SourceMember) => [
+const formatClientPortLines = ({ own }: SourceMember) => [
   `clientPort=${own.clientPort}`,
   `clientPortAddress=${own.host}`,
 ];
 
-function bitnami(firstId: 0 | 1): SourceImage {
-  const data = '/bitnami/zookeeper/data';
+function describeBitnamiImage(firstId: 0 | 1): SourceImage {
+  const dataDir = '/bitnami/zookeeper/data';
   return {
     name: `Bitnami, ids from ${firstId}`,
     firstId,
     mounts: { volume: '/bitnami/zookeeper' },
-    dataDir: data,
-    dataLogDir: data,
+    dataDir,
+    dataLogDir: dataDir,
     zooCfg: (member) => [
       ...TIMING_LINES,
-      `dataDir=${data}`,
-      `dataLogDir=${data}`,
-      ...clientPortLines(member),
+      `dataDir=${dataDir}`,
+      `dataLogDir=${dataDir}`,
+      ...formatClientPortLines(member),
       'maxClientCnxns=60',
       'autopurge.purgeInterval=0',
       '4lw.commands.whitelist=srvr, mntr, ruok',
       'maxSessionTimeout=40000',
       'admin.enableServer=false',
-      ...serverLines(member),
+      ...formatServerLines(member),
     ],
     variables: (member) => ({
       ALLOW_ANONYMOUS_LOGIN: 'yes',
@@ -69,7 +69,7 @@ function bitnami(firstId: 0 | 1): SourceImage {
   };
 }
 
-function dockerLibrary(firstId: 0 | 1): SourceImage {
+function describeDockerOfficialImage(firstId: 0 | 1): SourceImage {
   const suffix = ({ host, clientPort }: MemberPorts) => `;${host}:${clientPort}`;
   return {
     name: `docker-library, ids from ${firstId}`,
@@ -87,12 +87,13 @@ function dockerLibrary(firstId: 0 | 1): SourceImage {
       'standaloneEnabled=true',
       'admin.enableServer=false',
       '4lw.commands.whitelist=*',
-      ...serverLines(member, suffix),
+      ...formatServerLines(member, suffix),
     ],
     variables: (member) => ({
       ZOO_MY_ID: String(member.id),
-      ZOO_SERVERS: serverLines(member, suffix).join(' '),
-      // Many manifests set the data directory to its default. The transaction logs must then stay in /datalog.
+      ZOO_SERVERS: formatServerLines(member, suffix).join(' '),
+      // Many manifests set ZOO_DATA_DIR to its default value. That must not move the transaction logs out of
+      // /datalog.
       ...(firstId === 0 ? { ZOO_DATA_DIR: '/data' } : {}),
       ZOO_TICK_TIME: '500',
       ZOO_INIT_LIMIT: '20',
@@ -114,9 +115,9 @@ const confluent: SourceImage = {
     ...TIMING_LINES,
     'dataDir=/var/lib/zookeeper/data',
     'dataLogDir=/var/lib/zookeeper/log',
-    ...clientPortLines(member),
+    ...formatClientPortLines(member),
     'admin.enableServer=false',
-    ...serverLines(member),
+    ...formatServerLines(member),
   ],
   variables: (member) => ({
     ZOOKEEPER_SERVER_ID: String(member.id),
@@ -142,13 +143,13 @@ const cloudPirates: SourceImage = {
   zooCfg: (member) => [
     ...TIMING_LINES,
     'dataDir=/data',
-    ...clientPortLines(member),
+    ...formatClientPortLines(member),
     'maxClientCnxns=60',
     '4lw.commands.whitelist=srvr',
     'autopurge.purgeInterval=24',
     'autopurge.snapRetainCount=3',
     'admin.enableServer=false',
-    ...serverLines(member),
+    ...formatServerLines(member),
   ],
   // The chart's startup script sets the id.
   variables: (member) => ({ ZOO_MY_ID: String(member.id), JVMFLAGS: '-Xmx128m' }),
@@ -166,11 +167,11 @@ const kubeBlocks: SourceImage = {
     ...TIMING_LINES,
     'dataDir=/bitnami/zookeeper/data',
     'dataLogDir=/bitnami/zookeeper/log',
-    ...clientPortLines(member),
+    ...formatClientPortLines(member),
     'maxClientCnxns=500',
     '4lw.commands.whitelist=srvr, mntr, ruok, conf',
     'admin.enableServer=false',
-    ...serverLines(member, () => ':participant'),
+    ...formatServerLines(member, () => ':participant'),
   ],
   variables: (member) => ({
     ZOO_SERVER_ID: String(member.id),
@@ -179,12 +180,12 @@ const kubeBlocks: SourceImage = {
   }),
 };
 
-/** Every layout in docs/migration.md. */
+/** Every image and chart that docs/migration.md describes a migration from. */
 export const SOURCE_IMAGES: readonly SourceImage[] = [
-  bitnami(1),
-  bitnami(0),
-  dockerLibrary(1),
-  dockerLibrary(0),
+  describeBitnamiImage(1),
+  describeBitnamiImage(0),
+  describeDockerOfficialImage(1),
+  describeDockerOfficialImage(0),
   confluent,
   cloudPirates,
   kubeBlocks,
