@@ -14,10 +14,10 @@ const MAX_CONNECTIONS = 256;
 const REQUEST_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 1_000;
 /**
- * How long the stand-in stays open for peers that have not started yet. The wait is limited, because a peer may in turn
- * be waiting for a quorum that needs this member.
+ * How long the temporary listener on the client port stays open for peers that are still waiting to start. The time is
+ * limited, because such a peer may itself be waiting for a quorum that needs this member.
  */
-const MAX_HANDOVER_MS = 20_000;
+const MAX_WAIT_FOR_PEERS_MS = 20_000;
 
 type RequestHandler = ConnectionOptions['handleRequest'];
 
@@ -28,8 +28,9 @@ export interface StandIn {
 }
 
 /**
- * Responds on the client port while a member without data waits for its peers. Docker health checks that send `ruok` then pass, and
- * peers that cannot reach the health port can read /status here, which they need for their own bootstrap decision.
+ * Opens a temporary listener on the client port while a member without data waits for its peers. The listener answers
+ * `ruok`, so that Docker health checks pass. It also serves /status, because a peer that cannot reach the health port
+ * needs that status to decide whether to bootstrap.
  */
 export async function startStandIn(
   { state, signal }: Pick<MemberContext, 'state' | 'signal'>,
@@ -45,11 +46,11 @@ export async function startStandIn(
   };
   // /status is not served on the client port if the user has disabled the health endpoint or restricted it to one
   // address.
-  const servesStatus = settings.healthPort > 0 && settings.healthAddress === undefined;
-  const listener = await listen(
+  const shouldServeStatus = settings.healthPort > 0 && settings.healthAddress === undefined;
+  const listener = await listenOnClientPort(
     getPlaintextAddress(settings),
     settings.clientPort,
-    servesStatus ? handleStatusRequest : undefined,
+    shouldServeStatus ? handleStatusRequest : undefined,
   );
   if (listener === undefined) return undefined;
   return {
@@ -62,9 +63,12 @@ export async function startStandIn(
   };
 }
 
-/** Waits until no peer is waiting to start. Once the JVM has the client port, the peers can no longer read /status there. */
+/**
+ * Delays closing the temporary listener until every peer has decided how to start. The peers read /status from that
+ * listener, which is no longer possible once the JVM has the client port.
+ */
 async function waitForPeersToDecide(member: MemberDescription, signal: AbortSignal): Promise<void> {
-  const deadlineMs = monotonicMs() + MAX_HANDOVER_MS;
+  const deadlineMs = monotonicMs() + MAX_WAIT_FOR_PEERS_MS;
   let pollsWithoutWaitingPeer = 0;
   // Two polls in a row must find no waiting peer, because a peer that has just started does not report that it is
   // waiting yet.
@@ -76,10 +80,11 @@ async function waitForPeersToDecide(member: MemberDescription, signal: AbortSign
 }
 
 /**
- * Opens the client port. Like a ZooKeeper server without quorum, the listener responds to `ruok` with `imok` and disconnects clients.
- * With `handleRequest`, it also serves HTTP. Returns undefined if the port cannot be opened; ZooKeeper reports the cause later.
+ * Opens the client port. Like a ZooKeeper server without quorum, the listener responds to `ruok` with `imok` and
+ * disconnects clients. If `handleRequest` is given, the listener also serves HTTP. Returns undefined if the port cannot
+ * be opened; ZooKeeper reports the cause later.
  */
-async function listen(
+async function listenOnClientPort(
   address: string | undefined,
   port: number,
   handleRequest: RequestHandler | undefined,
@@ -87,11 +92,11 @@ async function listen(
   const sockets = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
-    const timeout = setTimeout(() => socket.destroy(), REQUEST_TIMEOUT_MS);
+    const requestTimer = setTimeout(() => socket.destroy(), REQUEST_TIMEOUT_MS);
     socket.on('error', () => undefined);
     socket.on('close', () => {
       sockets.delete(socket);
-      clearTimeout(timeout);
+      clearTimeout(requestTimer);
     });
     const closeWithoutResponse = () => socket.end();
     socket.on('end', closeWithoutResponse);

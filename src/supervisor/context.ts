@@ -4,7 +4,10 @@ import type { MembershipTracker } from './membership-tracker.ts';
 import type { SupervisorScope } from './scope.ts';
 import type { StateFileWriter } from './state-file-writer.ts';
 
-/** The objects that manage the local member once it has locked its volume and passed the preflight checks. */
+/**
+ * The shared objects that manage the local member. They are created after the member has locked its volume and passed
+ * the first startup checks.
+ */
 export interface MemberContext extends SupervisorScope {
   readonly lockedVolume: LockedVolume;
   /** The password of the ZooKeeper super user, which authorizes reconfig requests. It is empty with static membership. */

@@ -37,13 +37,17 @@ import type { WaitReporter } from './startup/waiting.ts';
 import type { BackgroundTasks } from './tasks/background-tasks.ts';
 import type { WebPageHandler } from './web-page-handler.ts';
 
-/** Responses from ZooKeeper are cached for this long, so that it receives each four-letter command at most twice per second. */
+/**
+ * How long a response from ZooKeeper is cached. The cache ensures that ZooKeeper receives each four-letter command at
+ * most twice per second.
+ */
 const CACHE_TTL_MS = 500;
 const QUERY_TIMEOUT_MS = 2_000;
 
 type RequestHandler = ReturnType<typeof createHealthHandler>;
 
-interface Listener {
+/** An HTTP port to open, with its request handler and the environment variable that configures the port. */
+interface HttpListener {
   readonly port: number;
   readonly handleRequest: HealthServerOptions['handleRequest'];
   readonly variable: 'ZK_HEALTH_PORT' | 'ZK_METRICS_PORTS';
@@ -64,17 +68,22 @@ interface StatusSources {
   isWaitingToStop(): boolean;
 }
 
-/** Serves all routes on ZK_HEALTH_PORT, and only /metrics on ZK_METRICS_PORTS. During startup it reports what is known so far. */
+/**
+ * The HTTP server of the supervisor. It serves all routes on ZK_HEALTH_PORT, and only /metrics on ZK_METRICS_PORTS.
+ * During startup, its responses contain only the state that is known so far.
+ */
 export class HealthEndpoint {
+  /** True if at least one health or metrics port is enabled. */
   readonly hasPorts: boolean;
   readonly #resolution: ConfigResolution;
   readonly #sources: StatusSources;
   readonly #counters = new RequestCounters();
   readonly #handleRequest: RequestHandler;
-  #unopenedListeners: readonly Listener[];
-  #member: MemberContext | undefined;
+  #unopenedListeners: readonly HttpListener[];
+  #memberContext: MemberContext | undefined;
   #noQuorumSinceMs: number | undefined;
   #configFingerprint: string | undefined;
+  /** The temporary listener that answers on the client port until the JVM starts. */
   #standIn: StandIn | undefined;
   #mayStartStandIn = true;
   #webPageHandler: WebPageHandler | undefined;
@@ -85,10 +94,10 @@ export class HealthEndpoint {
     this.#handleRequest = this.#createRequestHandler();
     const { healthPort, metricsPorts } = resolution.settings;
     const handleMetricsRequest = restrictToMetrics(this.#handleRequest);
-    const listeners: Listener[] = [
+    const listeners: HttpListener[] = [
       { port: healthPort, handleRequest: this.#handleRequest, variable: 'ZK_HEALTH_PORT' },
       ...metricsPorts.map(
-        (port): Listener => ({ port, handleRequest: handleMetricsRequest, variable: 'ZK_METRICS_PORTS' }),
+        (port): HttpListener => ({ port, handleRequest: handleMetricsRequest, variable: 'ZK_METRICS_PORTS' }),
       ),
     ];
     this.#unopenedListeners = listeners.filter(({ port }) => port > 0);
@@ -99,10 +108,13 @@ export class HealthEndpoint {
    * Adds the member's state to /status. From this moment on, peers may use that state to decide whether they can start.
    */
   publishMember(member: MemberContext): void {
-    this.#member = member;
+    this.#memberContext = member;
   }
 
-  /** Opens every port that is not open yet, and returns a finding for each port that cannot be opened. */
+  /**
+   * Opens every health and metrics port that is not open yet. Returns a finding (a problem report) for each port that
+   * cannot be opened.
+   */
   async open(): Promise<readonly Finding[]> {
     const attempts = await Promise.all(
       this.#unopenedListeners.map(async (listener) => ({
@@ -113,7 +125,7 @@ export class HealthEndpoint {
     this.#unopenedListeners = attempts
       .filter(({ findings }) => findings.length > 0)
       .map(({ listener }) => listener);
-    const member = this.#member;
+    const member = this.#memberContext;
     if (this.#mayStartStandIn && member !== undefined) {
       this.#mayStartStandIn = false;
       const { state } = member;
@@ -125,10 +137,7 @@ export class HealthEndpoint {
     return attempts.flatMap(({ findings }) => findings);
   }
 
-  /**
-   * Closes the temporary listener on the client port (the stand-in), if there is one, so that the JVM can bind that
-   * port.
-   */
+  /** Frees the client port for the JVM, by closing the temporary listener (the stand-in) if one is open. */
   async releaseClientPort(): Promise<void> {
     this.#mayStartStandIn = false;
     await this.#standIn?.close();
@@ -136,23 +145,23 @@ export class HealthEndpoint {
   }
 
   /** Opens one port. If the default health port is in use, the endpoint falls back to a port that is derived from the server id. */
-  async #listenWithFallback(listener: Listener): Promise<Finding[]> {
+  async #listenWithFallback(listener: HttpListener): Promise<Finding[]> {
     const { settings } = this.#resolution;
     const config = this.#resolution.unvalidatedConfig;
-    const findings = await listen(settings.healthAddress, listener);
+    const findings = await startHttpListener(settings.healthAddress, listener);
     const isHealthPort = listener.variable === 'ZK_HEALTH_PORT';
     if (!isHealthPort || !mayUseFallbackHealthPort(settings.healthPort) || config === undefined)
       return findings;
-    const portFile = getHealthPortFilePath(settings.confDir);
+    const portFilePath = getHealthPortFilePath(settings.confDir);
     if (findings.length === 0) {
-      tryOrUndefined(() => rmSync(portFile, { force: true }));
+      tryOrUndefined(() => rmSync(portFilePath, { force: true }));
       return findings;
     }
     // Do not fall back to another port before this process has the volume lock. Until then, the default port may belong
     // to the previous supervisor of this member, which is about to release it.
     if (this.#sources.lock.volume === undefined) return findings;
     const fallbackPort = getFallbackHealthPort(config.ensemble.myid);
-    if ((await listen(settings.healthAddress, { ...listener, port: fallbackPort })).length > 0)
+    if ((await startHttpListener(settings.healthAddress, { ...listener, port: fallbackPort })).length > 0)
       return findings;
     this.#sources.log.write(
       'info',
@@ -160,7 +169,7 @@ export class HealthEndpoint {
     );
     tryOrUndefined(() => {
       mkdirSync(settings.confDir, { recursive: true });
-      replaceFileSync(portFile, `${fallbackPort}\n`, 0o644);
+      replaceFileSync(portFilePath, `${fallbackPort}\n`, 0o644);
     });
     return [];
   }
@@ -169,7 +178,7 @@ export class HealthEndpoint {
     const { settings } = this.#resolution;
     const { peerKey } = settings;
     const logFailure = throttleLog((problem) => this.#sources.log.write('warn', problem));
-    const route = createHealthHandler({
+    const routeRequest = createHealthHandler({
       getSupervisorState: () => this.#getSupervisorStatus(),
       queryZooKeeper: cacheWithTtl(
         (command: FourLetterCommand) => this.#queryServer(command),
@@ -185,26 +194,30 @@ export class HealthEndpoint {
     });
     return async (request) => {
       try {
-        if (isReconfigRequest(request.url, settings)) this.#member?.membership.requestReconfig();
-        return await route(request);
+        if (isReconfigRequest(request.url, settings)) this.#memberContext?.membership.requestReconfig();
+        return await routeRequest(request);
       } catch (error) {
-        logFailure(`the request for ${request.url} failed: ${getErrorMessage(error)}`);
+        logFailure(
+          `the health endpoint could not handle a request for ${request.url}: ${getErrorMessage(error)}`,
+        );
         throw error;
       }
     };
   }
 
   async #renderWebPage(localStatus: string, disablesRefresh: boolean): Promise<HealthResponse> {
-    // If the import fails, for example for lack of memory, the next request tries again.
+    // The code of the status page is loaded on demand. If the import fails, for example for lack of memory, the next
+    // request tries again.
     const { createWebPageHandler } = await import('./web-page-handler.ts');
-    // The handler gets the members from the settings, and applies the committed configuration itself.
+    // The page handler needs only the members from the settings, because it looks up the committed dynamic
+    // configuration itself.
     this.#webPageHandler ??= createWebPageHandler(this.#resolution.unvalidatedConfig);
     return this.#webPageHandler(localStatus, disablesRefresh);
   }
 
   async #queryServer(command: FourLetterCommand): Promise<RequestResult> {
-    // While the temporary listener (the stand-in) has the client port, ZooKeeper is not running. The query is reported
-    // as refused, because the listener would answer in ZooKeeper's place.
+    // ZooKeeper is not running while the temporary listener (the stand-in) has the client port. Report the connection
+    // as refused, because a real query would be answered by that listener instead of ZooKeeper.
     if (this.#standIn !== undefined) return { kind: 'refused', tookMs: 0 };
     const result = await queryLocalServer(this.#resolution.settings, command, QUERY_TIMEOUT_MS);
     incrementCounter(this.#counters.commands, { word: command, ending: result.kind }, result.tookMs);
@@ -227,11 +240,11 @@ export class HealthEndpoint {
     const config = this.#resolution.config;
     const { startedAtMs, lifecycle, monitors } = this.#sources;
     const { phase, jvm, startedInMs } = lifecycle;
-    const member = this.#member;
+    const member = this.#memberContext;
     const waiting = this.#sources.waiting.current;
     const pid = phase === 'stopped' ? undefined : jvm?.pid;
-    // The fingerprint is computed on the first request, so that it does not delay the startup. It leaves out the
-    // snapshot size, which differs between members with the same configuration.
+    // The hash of the configuration is computed on the first request, so that it does not delay the startup. The
+    // snapshot size is left out of the hash, because it differs between members that have the same configuration.
     if (config !== undefined)
       this.#configFingerprint ??= computeConfigFingerprint(
         buildMaskedPlan({ ...config.input, snapshotBytes: undefined }),
@@ -240,7 +253,8 @@ export class HealthEndpoint {
       phase,
       jvmRunning: pid !== undefined,
       hasSeenImok: startedInMs !== undefined,
-      // A member that is resyncing must not be ready before it serves, or a rolling update would stop the next member too early.
+      // A member that is fetching all its data from the leader is reported as ready only once it serves clients.
+      // Otherwise a rolling update would stop the next member too early.
       readiness: member?.state.isResyncing ? 'serving' : settings.readiness,
       metricNames: settings.metricNames,
       zone: settings.zone,
@@ -271,8 +285,11 @@ export class HealthEndpoint {
   }
 }
 
-/** Starts an HTTP server, and returns a finding if its port cannot be opened. */
-async function listen(address: string | undefined, listener: Listener): Promise<Finding[]> {
+/**
+ * Starts an HTTP server on one port. Returns no findings on success, or one finding that explains why the port cannot
+ * be opened.
+ */
+async function startHttpListener(address: string | undefined, listener: HttpListener): Promise<Finding[]> {
   try {
     await startHealthServer({ address, port: listener.port, handleRequest: listener.handleRequest });
     return [];
@@ -286,36 +303,37 @@ async function listen(address: string | undefined, listener: Listener): Promise<
 /** Creates the finding for a port that cannot be opened. `code` is the system error code, such as EADDRINUSE. */
 export function createPortFinding(
   code: string,
-  { port, variable }: Pick<Listener, 'port' | 'variable'>,
+  { port, variable }: Pick<HttpListener, 'port' | 'variable'>,
   address: string | undefined,
 ): Finding {
   const isHealthPort = variable === 'ZK_HEALTH_PORT';
-  const alternative = isHealthPort
+  const alternativeRemedy = isHealthPort
     ? 'or 0 to disable the health endpoint'
     : 'or remove this port from the list';
-  const create = (problem: string, remedy = `set another port, ${alternative}`) =>
+  const createFindingForPort = (problem: string, remedy = `set another port, ${alternativeRemedy}`) =>
     createFinding(isHealthPort ? 'ZK-NETWORK-002' : 'ZK-NETWORK-003', { subject: variable, problem, remedy });
   switch (code) {
     case 'EADDRINUSE':
-      return create(`port ${port} is in use by another process`);
+      return createFindingForPort(`port ${port} is in use by another process`);
     case 'EACCES':
-      return create(
+      return createFindingForPort(
         `this user is not permitted to open port ${port}`,
-        `set a port of 1024 or higher, ${alternative}`,
+        `set a port of 1024 or higher, ${alternativeRemedy}`,
       );
     case 'EADDRNOTAVAIL':
-      return create(
+      return createFindingForPort(
         `port ${port} cannot be opened on ZK_HEALTH_ADDRESS ${address}, because this host has no such address`,
         'correct ZK_HEALTH_ADDRESS, or unset it to listen on all addresses',
       );
     default:
-      return create(`port ${port} cannot be opened (${code})`);
+      return createFindingForPort(`port ${port} cannot be opened (${code})`);
   }
 }
 
 /**
- * Returns the time since which the server has had no quorum, or undefined if it has quorum. A response that says nothing about the
- * quorum leaves the time unchanged, because a paused JVM has not necessarily lost it.
+ * Returns the time at which the server lost its quorum, or undefined if it has a quorum. If the `srvr` result says
+ * nothing about the quorum, the previous time (`sinceMs`) is returned. For example, a paused JVM does not respond but
+ * may still have its quorum.
  */
 export function updateNoQuorumSince(
   sinceMs: number | undefined,

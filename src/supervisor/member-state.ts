@@ -1,25 +1,23 @@
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { MemberDescription, Observation, VolumeState } from './startup/observation.ts';
 
-/**
- * What the startup gates (the conditions that must be met before the JVM starts) have decided about this run of the
- * server.
- */
+/** How the server is to be started, as decided by the checks that run before the JVM starts (the startup gates). */
 export interface StartupDecision {
   /** True if the server starts with an empty database and may vote, instead of syncing from a leader first. */
   readonly isBootstrapping: boolean;
   /** True if the committed configuration already included this member during the lifetime of this pod. */
   readonly wasMember: boolean;
   /**
-   * When this member can take part in a reconfig, as reported to its peers. If it is undefined, the value is derived
-   * from how the member started (see member-status.ts).
+   * When this member can take part in a reconfig (now, soon or later), as reported to its peers in /status. If this
+   * field is undefined, member-status.ts derives the value from how the member started.
    */
   readonly reconfigAvailability: ReconfigReadiness | undefined;
 }
 
 /**
- * Holds the latest observation of the local member, and the decision of the startup gates. The health endpoint reports both to the
- * peers. Every update replaces the value, so a value that a caller has read never changes.
+ * Stores what is currently known about the local member, its volume and its peers, and how the server is to be started.
+ * The health endpoint reports this state to the peers. An update creates a new object, so an object that a caller has
+ * already read never changes.
  */
 export class MemberState {
   #observation: Observation;
@@ -47,8 +45,8 @@ export class MemberState {
   }
 
   /**
-   * True while the server fetches a snapshot from the leader, after a repair or a restore has moved its own data to a
-   * quarantine directory.
+   * True while the server fetches all its data from the leader, because a repair or a restore has moved the local data
+   * aside.
    */
   get isResyncing(): boolean {
     return this.#isResyncing;

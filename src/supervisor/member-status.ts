@@ -13,8 +13,8 @@ import type { MembershipStatus, ScaleOperation } from './membership-tracker.ts';
 import { getLastServedVoters, getRestoreEpoch, isFresh, type Observation } from './startup/observation.ts';
 
 /**
- * Builds the `member` object of /status, which the peers use for their own startup decisions. It is based on the latest observation,
- * so a request never reads the volume.
+ * Builds the `member` object of /status, from which the peers decide how they can start. The object is built from state
+ * that is already in memory, so a request for /status never reads the volume.
  */
 export function buildMemberStatus(
   observation: Observation,
@@ -61,9 +61,9 @@ function describeScale(scale: ScaleOperation | undefined): Pick<MemberStatus, 's
 function describeRestore(observation: Observation): Pick<MemberStatus, 'restoreId' | 'isRestorePending'> {
   const { stateData, epoch } = observation.volume;
   if (stateData?.restoreId === undefined) return {};
-  const isPending =
+  const isRestorePending =
     epoch === stateData.restored && getLastServedVoters(observation).every((id) => id === stateData.id);
-  return { restoreId: stateData.restoreId, ...(isPending && { isRestorePending: true }) };
+  return { restoreId: stateData.restoreId, ...(isRestorePending && { isRestorePending }) };
 }
 
 function describeMembership(

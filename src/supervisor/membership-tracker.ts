@@ -9,18 +9,19 @@ import { getStartModeFromVolume, type MemberResolver } from './startup/start-mod
 /** How long `refresh` waits for the volume, so that a volume that hangs does not block its callers. */
 const REFRESH_TIMEOUT_MS = 1_000;
 
-/** A `zk-entrypoint scale` command that this member runs or has completed. */
+/** A `zk-entrypoint scale` command that is running on this member, or that has completed on it. */
 export interface ScaleOperation {
   readonly replicas: number;
   /** The time of completion on the monotonic clock. Undefined while the command runs. */
   readonly completedAtMs: number | undefined;
 }
 
-/** What this member tells its peers about its part in dynamic reconfiguration. */
+/** The state of dynamic reconfiguration on this member, as reported to its peers in /status. */
 export interface MembershipStatus {
   /**
-   * True if the committed configuration has included this member during the lifetime of this pod. If the member is missing from a
-   * later configuration, it was removed on purpose, and only a new pod may join again.
+   * True if the committed configuration has included this member at any time during the lifetime of this pod. If such a
+   * member is missing from a later configuration, it was removed on purpose. It may then rejoin only after its pod is
+   * recreated.
    */
   readonly wasMember: boolean;
   readonly reconfigAvailability: ReconfigReadiness | undefined;
@@ -31,7 +32,10 @@ interface TrackerOptions {
   readonly log: Log;
   /** Called each time the committed configuration has been read. */
   onCommitted(configuration: CommittedConfiguration): void;
-  /** Undefined with static membership, where the configuration cannot change while the server runs. */
+  /**
+   * Rebuilds the description of the local member after a reconfig. It is undefined with static membership, where the
+   * configuration cannot change while the server runs.
+   */
   readonly resolveMember: MemberResolver | undefined;
 }
 
@@ -74,12 +78,18 @@ export class MembershipTracker implements MembershipStatus {
     this.#hasJoined = true;
   }
 
-  /** Enables `requestReconfig`. Only a member that serves with a static server list has to act on such a request. */
+  /**
+   * Makes `requestReconfig` take effect; until this call, requests are ignored. Only a member that serves with a static
+   * server list calls this method, because other members are already able to reconfigure.
+   */
   acceptReconfigRequests(): void {
     this.#acceptsReconfigRequests = true;
   }
 
-  /** Records that a peer or a command needs a reconfig, for which this member must first leave its static server list. */
+  /**
+   * Records that a peer or a command wants to change the membership. Before that is possible, this member must switch
+   * from its static server list to dynamic configuration.
+   */
   requestReconfig(): void {
     if (!this.#acceptsReconfigRequests || this.#isReconfigRequested) return;
     this.#options.log.write(
@@ -93,7 +103,10 @@ export class MembershipTracker implements MembershipStatus {
     this.#runningScale = { replicas, completedAtMs: undefined };
   }
 
-  /** Ends the running scale command. After a failure, the peers see the previous successful command again. */
+  /**
+   * Records that the running `scale` command has ended. A failed command is forgotten, so /status again reports the
+   * last successful one.
+   */
   endScale(hasSucceeded: boolean): void {
     if (hasSucceeded && this.#runningScale !== undefined)
       this.#completedScale = { ...this.#runningScale, completedAtMs: monotonicMs() };
@@ -115,8 +128,9 @@ export class MembershipTracker implements MembershipStatus {
     state.updateVolume({ membership: { kind: 'committed', configuration: committed } });
     this.#options.onCommitted(committed);
     if (committed.version === state.member.committed?.version) return;
-    // Remember that this member was in the configuration as soon as the volume shows it. The join task may never learn
-    // that: the response to its reconfig can be lost, and the member can be removed again before the task retries.
+    // Mark this member as joined as soon as the configuration on the volume includes it. The background task that joins
+    // the ensemble may miss the join. The response to its reconfig request can be lost, and the member can be removed
+    // again before the task retries.
     if (includesMember(committed, ensemble.myid)) this.markAsMember();
     state.updateObservation({ member: resolveMember(getStartModeFromVolume(state.volume, ensemble.myid)) });
   }

@@ -28,8 +28,8 @@ import { BackgroundTasks } from './tasks/background-tasks.ts';
 import { FatalErrorMonitor } from './tasks/fatal-errors.ts';
 
 /**
- * A function that resolves the configuration. If a volume does not respond in the meantime, it reports the delay
- * through `waiting`.
+ * A function that loads and validates the configuration. If a volume hangs during loading, the function reports the
+ * delay through `waiting`.
  */
 export type ConfigLoader = (waiting: WaitReporter) => Promise<ConfigResolution>;
 
@@ -44,42 +44,48 @@ interface StartedMember {
 }
 
 /**
- * Starts ZooKeeper, supervises it until it exits, and returns the exit code of the container. `initWarning` describes a problem with
- * PID 1, if there is one.
+ * Starts ZooKeeper, supervises it until it exits, and returns the exit code of the container. `initWarning` is an
+ * optional warning about the init process (PID 1), which is logged first.
  */
 export function runSupervisor(loadConfig: ConfigLoader, initWarning: string | undefined): Promise<number> {
   return new Supervisor(loadConfig).run(initWarning);
 }
 
-/** Connects the `Lifecycle` state machine, which decides what happens when, to the code that performs each step. */
+/**
+ * Runs one ZooKeeper server. The `Lifecycle` state machine decides when to prepare, start and stop the server, and this
+ * class supplies the code for each of those steps.
+ */
 class Supervisor {
   readonly #abortController = new AbortController();
   readonly #startedAtMs = Date.now();
   readonly #oomKillsAtStart = countOomKills();
-  readonly #lock = new VolumeLock();
+  readonly #volumeLock = new VolumeLock();
   readonly #outputForwarder = new OutputForwarder();
   readonly #logContext: LogContext = { myid: () => this.#resolution?.config?.ensemble.myid, role: undefined };
   readonly #scope: SupervisorScope;
-  readonly #waiting: WaitReporter;
+  readonly #waitReporter: WaitReporter;
   readonly #lifecycle: Lifecycle;
   /** Set once the configuration is resolved. */
   #resolution: ConfigResolution | undefined;
   /** Set once all startup checks have passed and the JVM may start. */
-  #started: StartedMember | undefined;
-  /** True during the first phase of a shutdown, while this member waits until the others can do without it. */
+  #startedMember: StartedMember | undefined;
+  /**
+   * True during the first phase of a shutdown, while this member waits until its peers and clients no longer depend on
+   * it.
+   */
   #isWaitingToStop = false;
 
   constructor(loadConfig: ConfigLoader) {
     // Until the settings are parsed, the log format comes straight from the environment variable.
-    const initialFormat = /^json$/i.test(process.env[settingDefinitions.logFormat.variable]?.trim() ?? '')
+    const initialLogFormat = /^json$/i.test(process.env[settingDefinitions.logFormat.variable]?.trim() ?? '')
       ? 'json'
       : 'text';
     const log = createLogger({
       context: this.#logContext,
-      format: () => this.#resolution?.settings.logFormat ?? initialFormat,
+      format: () => this.#resolution?.settings.logFormat ?? initialLogFormat,
     });
     this.#scope = { log, signal: this.#abortController.signal };
-    this.#waiting = new WaitReporter(this.#scope);
+    this.#waitReporter = new WaitReporter(this.#scope);
     this.#lifecycle = new Lifecycle({
       nowMs: monotonicMs,
       sleep,
@@ -96,27 +102,30 @@ class Supervisor {
     forwardNodeWarnings((warning) => log.write('warn', warning));
     if (initWarning !== undefined) log.write('warn', initWarning);
 
-    const termination = await this.#lifecycle.run();
+    const lifecycleResult = await this.#lifecycle.run();
     this.#abortController.abort();
     const exitContext = {
       log,
       lifecycle: this.#lifecycle,
-      lock: this.#lock,
+      lock: this.#volumeLock,
       outputForwarder: this.#outputForwarder,
       oomKillsAtStart: this.#oomKillsAtStart,
       resolution: this.#resolution,
-      member: this.#started?.member,
-      fatalErrors: this.#started?.fatalErrors,
+      member: this.#startedMember?.member,
+      fatalErrors: this.#startedMember?.fatalErrors,
     };
     // The container must exit even if the cleanup fails.
-    return exitContainer(exitContext, termination).catch(() => termination.reason.exitCode);
+    return exitContainer(exitContext, lifecycleResult).catch(() => lifecycleResult.reason.exitCode);
   }
 
-  /** Runs everything that precedes the start of the JVM. Once the startup is canceled, it writes nothing more. */
+  /**
+   * Runs all startup steps that come before the JVM is started. Returns the shutdown timeouts on success, or the exit
+   * reason if the startup is refused. After the startup is canceled, no more files are written.
+   */
   async #prepare(loadConfig: ConfigLoader): Promise<StopTimeouts | ExitReason> {
     const { log, signal } = this.#scope;
     const lifecycle = this.#lifecycle;
-    const resolution = await loadConfig(this.#waiting);
+    const resolution = await loadConfig(this.#waitReporter);
     this.#resolution = resolution;
     const { settings } = resolution;
     const findingStore = resolution.findingStore;
@@ -128,38 +137,38 @@ class Supervisor {
     );
 
     const tasks = new BackgroundTasks(resolution, this.#scope);
-    const endpoint = new HealthEndpoint(resolution, {
+    const healthEndpoint = new HealthEndpoint(resolution, {
       log,
       lifecycle,
-      waiting: this.#waiting,
-      lock: this.#lock,
+      waiting: this.#waitReporter,
+      lock: this.#volumeLock,
       startedAtMs: this.#startedAtMs,
       monitors: tasks,
       isWaitingToStop: () => this.#isWaitingToStop,
     });
     const member = await runStartup(resolution, {
       ...this.#scope,
-      waiting: this.#waiting,
-      lock: this.#lock,
+      waiting: this.#waitReporter,
+      lock: this.#volumeLock,
       openHealthEndpoint: () => {
         // Start monitoring the TLS certificates now, because the health endpoint reports when they expire.
-        if (endpoint.hasPorts) tasks.startCertificateCheck();
-        return endpoint.open();
+        if (healthEndpoint.hasPorts) tasks.startCertificateCheck();
+        return healthEndpoint.open();
       },
-      publishMember: (context) => endpoint.publishMember(context),
-      startFindingRechecks: (isStarting) => tasks.startFindingRechecks(this.#waiting, isStarting),
+      publishMember: (context) => healthEndpoint.publishMember(context),
+      startFindingRechecks: (isStarting) => tasks.startFindingRechecks(this.#waitReporter, isStarting),
       watchRequests: () => this.#watchRequests(settings.dataDir),
       restartForRestore: () => lifecycle.stop('restore'),
     });
     if (member === undefined) return describeRefusal(findingStore.findings);
-    this.#started = {
+    this.#startedMember = {
       member,
-      resolution: resolution,
+      resolution,
       tasks,
       fatalErrors: new FatalErrorMonitor(member, lifecycle),
     };
 
-    await endpoint.releaseClientPort();
+    await healthEndpoint.releaseClientPort();
     await writeStartupFiles(member, findingStore, tasks);
     if (findingStore.refusesStartup) return describeRefusal(findingStore.findings);
     await handlePendingSignals();
@@ -168,42 +177,43 @@ class Supervisor {
     return isSingleMember ? { ...settings, stopWaitMs: 0 } : settings;
   }
 
-  /** Stops the server when a command creates the marker file for a hold or a restore. */
+  /** Stops the server when the `hold` or `restore` command requests it by creating a file in the data directory. */
   #watchRequests(dataDir: string): void {
     const { log, signal } = this.#scope;
     watchRequests(dataDir, {
       signal,
-      // The hold command makes the container exit. When it restarts, it waits for the release command instead of
-      // starting ZooKeeper.
+      // The `hold` command makes the container exit. The restarted container waits for the `release` command before it
+      // starts ZooKeeper.
       onHold: () => this.#lifecycle.stop('hold'),
       onRestore: () => this.#lifecycle.stop('restore'),
       onError: (problem) =>
         log.write(
           'warn',
-          `${dataDir} ${problem}; a hold or a restore takes effect only when the container restarts`,
+          `${dataDir} ${problem}; the hold and restore commands take effect only when the container restarts`,
         ),
     });
   }
 
   #spawn(): Jvm {
     try {
-      const started = this.#requireStarted();
-      const { member, resolution, fatalErrors } = started;
+      const startedMember = this.#requireStartedMember();
+      const { member, resolution, fatalErrors } = startedMember;
       const jvm = launchJvm(member, {
         variables: resolution.validationInput.jvm.variables,
-        lock: this.#lock,
+        lock: this.#volumeLock,
         outputForwarder: this.#outputForwarder,
         jsonConverter:
           resolution.settings.logFormat === 'json' ? new JsonLogConverter(this.#logContext) : undefined,
         fatalErrors,
       });
       if (jvm.pid !== undefined) {
-        started.tasks.startSyncMonitor(member, jvm.pid);
-        void this.#startTasksOnceResponding(started);
+        startedMember.tasks.startSyncMonitor(member, jvm.pid);
+        void this.#startTasksOnceResponding(startedMember);
       }
       return jvm;
     } catch (error) {
-      // Without a JVM whose exit it can wait for, the lifecycle would never finish.
+      // Return a placeholder JVM that has already exited. The lifecycle waits for a JVM exit, and would otherwise never
+      // finish.
       return createFailedJvm(internalErrorExitReason(getErrorMessage(error)));
     }
   }
@@ -215,14 +225,17 @@ class Supervisor {
     tuneV8ForLowMemory();
   }
 
-  /** Runs the first phase of a shutdown. The shutdown continues even if this phase fails. */
+  /**
+   * Runs the first phase of a shutdown, which waits until the peers and clients no longer depend on this member. The
+   * shutdown continues even if this phase fails.
+   */
   async #prepareShutdown(timeoutMs: number, cause: StopCause): Promise<void> {
     const isCausedBySignal = cause !== 'hold' && cause !== 'members';
     this.#isWaitingToStop = true;
-    const preparation = import('./shutdown/prepare-shutdown.ts').then(({ prepareShutdown }) =>
-      prepareShutdown(this.#requireStarted().member, timeoutMs, isCausedBySignal),
+    const shutdownPreparation = import('./shutdown/prepare-shutdown.ts').then(({ prepareShutdown }) =>
+      prepareShutdown(this.#requireStartedMember().member, timeoutMs, isCausedBySignal),
     );
-    await withTimeout(timeoutMs, preparation, undefined).catch((error) =>
+    await withTimeout(timeoutMs, shutdownPreparation, undefined).catch((error) =>
       this.#scope.log.write(
         'warn',
         `stopping without waiting for the other members: ${getErrorMessage(error)}`,
@@ -231,8 +244,9 @@ class Supervisor {
     this.#isWaitingToStop = false;
   }
 
-  #requireStarted(): StartedMember {
-    if (this.#started === undefined) throw new Error('the startup has not completed');
-    return this.#started;
+  #requireStartedMember(): StartedMember {
+    if (this.#startedMember === undefined)
+      throw new Error('the member state was accessed before the startup had completed');
+    return this.#startedMember;
   }
 }

@@ -8,8 +8,9 @@ import { caughtSignals } from './lifecycle/signals.ts';
 const supportedSignals = caughtSignals.filter((signal) => signal in constants.signals);
 
 /**
- * Passes signals and uncaught errors to the lifecycle. Call this before the first event loop iteration, so that it also receives the
- * signals that arrived while the launcher loaded the program. Handling SIGUSR1 also prevents Node from starting its debugger.
+ * Passes signals and uncaught errors to the lifecycle state machine. Call this function before the first event loop
+ * iteration, so that signals that arrived while the program was loading are handled too. Handling SIGUSR1 also prevents
+ * Node from starting its debugger.
  */
 export function installSignalHandlers(
   lifecycle: Pick<Lifecycle, 'handleSignal' | 'handleInternalError'>,
@@ -28,7 +29,7 @@ export function forwardNodeWarnings(logWarning: (warning: string) => void): void
 
 /**
  * Keeps signals from terminating the process before the supervisor has installed its handlers. Only the
- * single-executable build needs this; in the npm package, the launcher script does the same.
+ * single-executable build calls this function. In the npm package, the launcher script ignores early signals instead.
  */
 export function ignoreEarlySignals(): void {
   for (const signal of supportedSignals) process.on(signal, () => undefined);

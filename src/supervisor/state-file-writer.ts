@@ -25,9 +25,12 @@ import {
   readVolumeState,
 } from './startup/observation.ts';
 
-const FILE_MODE = 0o644;
+const FILE_PERMISSIONS = 0o644;
 
-/** Performs every write of the supervisor to the state file (zk-entrypoint.json), and keeps the copy in `MemberState` current. */
+/**
+ * Writes the state file (zk-entrypoint.json) on behalf of the whole supervisor, and keeps the in-memory copy in
+ * `MemberState` up to date.
+ */
 export class StateFileWriter {
   readonly #state: MemberState;
   readonly #lockedVolume: LockedVolume;
@@ -41,18 +44,18 @@ export class StateFileWriter {
   }
 
   /**
-   * Records a changed voter set. This must happen before the peers can read the set from /status, because they may start servers
-   * that rely on it.
+   * Saves the set of voting members in the state file, if the set has changed since the previous start. Call this
+   * method before /status shows the new set, because a peer may start its server based on what /status shows.
    * @throws WriteFailure
    */
   recordAnnouncedVoters(): void {
     const { observation, member, volume } = this.#state;
     const voterSets = getVoterSets(observation);
-    const recordedSets = [voterSets.lastStartVoters ?? [], ...voterSets.announcedVoterSets];
-    const isRecorded = recordedSets.some((voterSet) => sameVoters(voterSet, member.voters));
+    const recordedVoterSets = [voterSets.lastStartVoters ?? [], ...voterSets.announcedVoterSets];
+    const isRecorded = recordedVoterSets.some((voterSet) => sameVoters(voterSet, member.voters));
     if (isRecorded || !hasVoterSetChanged(observation)) return;
-    const previous = volume.stateData ?? createInitialRecord(member);
-    this.#writeSync({ ...previous, promised: [...voterSets.announcedVoterSets, member.voters] });
+    const previousState = volume.stateData ?? createInitialRecord(member);
+    this.#writeSync({ ...previousState, promised: [...voterSets.announcedVoterSets, member.voters] });
     this.#state.updateObservation({ volume: readVolumeState(member) });
   }
 
@@ -63,21 +66,22 @@ export class StateFileWriter {
   recordStart(): void {
     const { observation, member, volume, decision } = this.#state;
     const { settings, distribution, ensemble } = member.config;
-    const initializeMarker = join(settings.dataLogDir, 'initialize');
-    wrapWriteErrors(initializeMarker, () => rmSync(initializeMarker, { force: true }));
+    const initializeFilePath = join(settings.dataLogDir, 'initialize');
+    wrapWriteErrors(initializeFilePath, () => rmSync(initializeFilePath, { force: true }));
     const stateData = createStartRecord(observation, decision);
     const txnLogDir = volume.contents.listing.log.path;
-    // Create the transaction log directory now instead of leaving that to ZooKeeper. If it is missing at a later start,
-    // that proves that the transaction log volume was replaced.
+    // Create the transaction log directory now, instead of leaving its creation to ZooKeeper. If a later start finds
+    // the directory missing, the transaction log volume must have been replaced.
     wrapWriteErrors(txnLogDir, () => makeDirectory(txnLogDir));
     this.#writeSync(stateData);
-    this.#state.updateVolume({ stateData: stateData });
+    this.#state.updateVolume({ stateData });
 
-    const startsEmpty = decision.isBootstrapping || stateData.isUnwritten === true;
-    if (!startsEmpty || ensemble.members.length < 2) return;
+    const isStartingEmpty = decision.isBootstrapping || stateData.isUnwritten === true;
+    if (!isStartingEmpty || ensemble.members.length < 2) return;
     deletePlaceholderEpochs(this.#lockedVolume);
-    // After version 3.4, a server with an empty database votes only if the marker file exists.
-    if (hasFeature(distribution.version, 'autocreate')) replaceFileSync(initializeMarker, '', FILE_MODE);
+    // After ZooKeeper 3.4, a server with an empty database votes only if the `initialize` file exists.
+    if (hasFeature(distribution.version, 'autocreate'))
+      replaceFileSync(initializeFilePath, '', FILE_PERMISSIONS);
   }
 
   /** Updates the state file while the server runs. Never rejects: a failure is logged, and the server keeps running. */
@@ -86,11 +90,16 @@ export class StateFileWriter {
       const { stateData } = this.#state.volume;
       if (stateData === undefined) return;
       try {
-        const updated = { ...stateData, ...changes };
-        await replaceFileAsync(this.#state.member.stateFilePath, formatStateFile(updated), FILE_MODE);
-        this.#state.updateVolume({ stateData: updated });
+        const updatedState = { ...stateData, ...changes };
+        await replaceFileAsync(
+          this.#state.member.stateFilePath,
+          formatStateFile(updatedState),
+          FILE_PERMISSIONS,
+        );
+        this.#state.updateVolume({ stateData: updatedState });
       } catch (error) {
-        // When the supervisor exits, the exit reason must remain the last line of the log.
+        // The failure is not logged while the supervisor exits, because the exit reason must be the last line of the
+        // log.
         if (!this.#scope.signal.aborted)
           this.#scope.log.write(
             'warn',
@@ -100,7 +109,10 @@ export class StateFileWriter {
     });
   }
 
-  /** Remembers that ZooKeeper could not load its data. `recordExit` writes it, so that the next start can repair the data. */
+  /**
+   * Remembers that ZooKeeper could not load its data. `recordExit` later saves the failure in the state file, so that
+   * the next start can repair the data.
+   */
   setLoadFailure(failure: SavedLoadError): void {
     this.#loadFailure = failure;
   }
@@ -115,7 +127,7 @@ export class StateFileWriter {
   }
 
   #writeSync(stateData: StateFileData): void {
-    replaceFileSync(this.#state.member.stateFilePath, formatStateFile(stateData), FILE_MODE);
+    replaceFileSync(this.#state.member.stateFilePath, formatStateFile(stateData), FILE_PERMISSIONS);
   }
 }
 
@@ -124,22 +136,24 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
   const { ensembleName, self } = member;
   const { settings, distribution, ensemble, input } = member.config;
   const restoreEpoch = getRestoreEpoch(observation);
-  const previous = volume.stateData ?? createInitialRecord(member);
-  const domain = ensembleName.domain ?? (usedConsents.length > 0 ? null : previous.ensemble.domain);
+  const previousState = volume.stateData ?? createInitialRecord(member);
+  const domain = ensembleName.domain ?? (usedConsents.length > 0 ? null : previousState.ensemble.domain);
   const timestamp = new Date().toISOString();
-  // The voters of the previous run are discarded after a bootstrap, and when an operator has confirmed a start with
-  // fewer voters or with an empty volume.
-  const discardsVoters =
+  // The state file lists the voters with which this member last served. That list is cleared when the member bootstraps
+  // an empty database. It is also cleared when an operator has confirmed a start with fewer voters or with an empty
+  // volume.
+  const shouldDiscardVoters =
     decision.isBootstrapping || usedConsents.some(({ kind }) => kind === 'shrink' || kind === 'empty-volume');
-  const hosts = Object.fromEntries(listVotingMembers(ensemble).map(({ id, host }) => [id, host]));
+  const hostsByVoterId = Object.fromEntries(listVotingMembers(ensemble).map(({ id, host }) => [id, host]));
   return {
-    ...previous,
+    ...previousState,
     // If the ensemble name cannot be determined at this start, the previous name is kept.
-    ensemble: ensembleName.name === null ? previous.ensemble : { name: ensembleName.name, domain },
+    ensemble: ensembleName.name === null ? previousState.ensemble : { name: ensembleName.name, domain },
     role: self.role,
-    // The voters are stored explicitly, so that the next start does not infer them from a server list that has grown.
-    members: discardsVoters ? [] : getLastServedVoters(observation),
-    begun: { voters: member.voters, epoch: volume.epoch, hosts },
+    // Always store the voters with which this member last served. Otherwise the next start would infer them from the
+    // server list, which may have grown by then.
+    members: shouldDiscardVoters ? [] : getLastServedVoters(observation),
+    begun: { voters: member.voters, epoch: volume.epoch, hosts: hostsByVoterId },
     promised: [],
     running: readOomKillBaseline(),
     ...(decision.wasMember ? { memberIn: settings.podUid } : {}),
@@ -148,7 +162,7 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     dataLogDir: settings.dataLogDir,
     ...readSecuritySteps(buildZooCfgEntries(input)),
     consents: [
-      ...previous.consents,
+      ...previousState.consents,
       ...usedConsents.map(({ kind, token }) => ({ kind, token, at: timestamp })),
     ],
   };

@@ -17,9 +17,15 @@ import type { HealthResponse } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { parsePeerStatus } from '../quorum/peer-status.ts';
 
-/** The page is cached for this long, so that even a flood of requests queries each peer only once per period. */
+/**
+ * How long the status page is cached. Even under a flood of page requests, each peer is queried only once in this
+ * period.
+ */
 const CACHE_TTL_MS = 2_000;
-/** This is well below the response timeout of the health endpoint. */
+/**
+ * How long the status page waits for the response of a peer. The value is well below the response timeout of the health
+ * endpoint.
+ */
 const PEER_TIMEOUT_MS = 1_500;
 const AUTO_REFRESH_SECONDS = 5;
 
@@ -33,13 +39,15 @@ const CONTENT_SECURITY_POLICY = [
   "frame-ancestors 'none'",
 ].join('; ');
 
-const HEADERS = {
+const SECURITY_HEADERS = {
   'Content-Security-Policy': CONTENT_SECURITY_POLICY,
   'Referrer-Policy': 'no-referrer',
   'X-Content-Type-Options': 'nosniff',
 };
 
-/** Represents the local member when the settings are too invalid to identify it. */
+/**
+ * A placeholder that the status page shows for the local member when invalid settings leave its name and id unknown.
+ */
 const UNIDENTIFIED_MEMBER: MemberTarget = {
   name: 'this member',
   id: undefined,
@@ -75,7 +83,7 @@ export function createWebPageHandler(
   return async (localStatus, disablesRefresh) => {
     latestLocalStatus = localStatus;
     const body = await getCachedPage(disablesRefresh);
-    return { status: 200, contentType: 'text/html; charset=utf-8', body, headers: HEADERS };
+    return { status: 200, contentType: 'text/html; charset=utf-8', body, headers: SECURITY_HEADERS };
   };
 }
 
@@ -84,16 +92,17 @@ async function queryEnsembleForPage(
   config: LocalEnsembleConfig | undefined,
   queryMember: MemberQuery,
 ): Promise<EnsembleStatus> {
-  const report = parsePeerStatus(localStatus);
+  const localReport = parsePeerStatus(localStatus);
   const localResponses: MemberResponses = {
     address: undefined,
-    report,
+    report: localReport,
     details: parseMemberDetails(localStatus),
   };
   if (config === undefined)
     return collectEnsembleStatus({ members: [UNIDENTIFIED_MEMBER] }, async () => localResponses);
-  // Only the configuration on the local volume is trusted. Otherwise a peer could direct this member's requests to other hosts.
-  const committed = report?.member?.committed ?? undefined;
+  // The list of members to query is never taken from the response of a peer. Only the local configuration is trusted,
+  // because otherwise a peer could make this member send requests to arbitrary hosts.
+  const committed = localReport?.member?.committed ?? undefined;
   const { myid } = config.ensemble;
   const memberList = listMemberTargets(config, findNewestConfiguration(committed ? [committed] : []));
   const members = await locateMembers(memberList.members, config, PEER_TIMEOUT_MS);

@@ -7,42 +7,44 @@ import { findKnownRemedy } from './remedies.ts';
 import { explainKillDecision } from './zookeeper-errors.ts';
 
 /** The cause of a JVM exit, and what to do about it. */
-interface Explanation {
+interface ExitExplanation {
   readonly explanation: string;
   readonly remedy: string;
 }
 
 const SIGNAL_EXIT_BASE = 128;
-const MAX_SIGNAL = 64;
+const MAX_SIGNAL_NUMBER = 64;
 const SIGNAL_NAMES: Readonly<Record<number, string>> = {
   1: 'SIGHUP',
   2: 'SIGINT',
   3: 'SIGQUIT',
   15: 'SIGTERM',
 };
-const MAX_QUOTE_LENGTH = 300;
+const MAX_QUOTED_ERROR_LENGTH = 300;
 
 /**
- * Explains a JVM exit that was not requested. It quotes the error of ZooKeeper or Java, unless the exit code
- * is more informative. An exit code above 128 means a signal that zk-entrypoint did not send.
+ * Explains a JVM exit that zk-entrypoint did not request. The explanation is based on the exit code if that code has a
+ * specific meaning. Otherwise it quotes the error that ZooKeeper or Java reported. An exit code above 128 means that
+ * the JVM was ended by a signal that zk-entrypoint did not send.
  */
-export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Explanation {
+export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): ExitExplanation {
   const { reportedError, hasResponded = false } = context;
   if (exitCode === 137) return explainSigkill(context);
-  // -XX:+ExitOnOutOfMemoryError exits with code 3 and logs no error. ZooKeeper uses the same code for
-  // UNABLE_TO_ACCESS_DATADIR, but logs one.
+  // Exit code 3 has two causes. With -XX:+ExitOnOutOfMemoryError, the JVM exits with it and logs no error. ZooKeeper
+  // also uses it for UNABLE_TO_ACCESS_DATADIR, but logs an error in that case.
   if (exitCode === 3 && (hasResponded || reportedError === undefined)) return explainOutOfMemory(context);
   if (exitCode === 0 && !hasResponded && reportedError === undefined)
     return {
-      explanation: 'java exited without starting the server, because a flag told it to do something else',
+      explanation:
+        'java exited without starting the server, because a flag made it do something else, such as print its version',
       remedy: 'remove flags such as -version, --help and --dry-run from JVMFLAGS and SERVER_JVMFLAGS',
     };
   const knownExit = KNOWN_EXIT_CODES[exitCode];
   if (knownExit !== undefined) return { explanation: knownExit[0], remedy: knownExit[1] };
-  const signal = exitCode - SIGNAL_EXIT_BASE;
-  if (signal > 0 && signal <= MAX_SIGNAL)
+  const signalNumber = exitCode - SIGNAL_EXIT_BASE;
+  if (signalNumber > 0 && signalNumber <= MAX_SIGNAL_NUMBER)
     return {
-      explanation: `${SIGNAL_NAMES[signal] ?? `signal ${signal}`} was sent directly to the JVM instead of zk-entrypoint`,
+      explanation: `${SIGNAL_NAMES[signalNumber] ?? `signal ${signalNumber}`} was sent directly to the JVM instead of zk-entrypoint`,
       remedy: advise({
         kubernetes:
           'to stop the container, delete the pod or signal zk-entrypoint; look for kill in preStop hooks and exec sessions',
@@ -53,19 +55,22 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exp
     explanation:
       reportedError === undefined
         ? 'the ZooKeeper log has the reason'
-        : `it failed with "${escapeControlChars(reportedError, MAX_QUOTE_LENGTH)}"`,
+        : `the server failed with "${escapeControlChars(reportedError, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
       findKnownRemedy(reportedError) ??
       `read the last ERROR in the log (${advise({ kubernetes: 'kubectl logs --previous', docker: 'docker logs' })})`,
   };
 }
 
-const NATIVE_CRASH = [
+const NATIVE_CRASH_EXPLANATION = [
   'native code in the JVM crashed, for example because of a corrupt library, faulty memory or a mapped file on a full disk',
   'update the JRE, check the free space on the volumes, and check that the image was built for this CPU architecture',
 ] as const;
 
-/** The explanations of the exit codes that say more about the cause than the error in ZooKeeper's log does. */
+/**
+ * The meaning and the remedy of specific JVM exit codes. For these codes, the exit code says more about the cause than
+ * the error in the ZooKeeper log does.
+ */
 const KNOWN_EXIT_CODES: Readonly<Record<number, readonly [meaning: string, remedy: string]>> = {
   12: [
     'the leader committed a transaction that this follower did not expect next',
@@ -89,14 +94,14 @@ const KNOWN_EXIT_CODES: Readonly<Record<number, readonly [meaning: string, remed
     'java exists, but a library or program that it needs is missing; see the line above',
     'install the missing dependency in the image, or point JAVA_HOME to a complete JRE',
   ],
-  132: NATIVE_CRASH,
+  132: NATIVE_CRASH_EXPLANATION,
   134: [
     'the JVM itself crashed; hs_err_pid*.log in its working directory or on stdout shows where',
     'update the JRE and remove native agents from JVMFLAGS; if -XX:+CrashOnOutOfMemoryError is set, raise ZK_HEAP_SIZE',
   ],
-  135: NATIVE_CRASH,
-  136: NATIVE_CRASH,
-  139: NATIVE_CRASH,
+  135: NATIVE_CRASH_EXPLANATION,
+  136: NATIVE_CRASH_EXPLANATION,
+  139: NATIVE_CRASH_EXPLANATION,
   159: [
     'a seccomp profile forbids a system call of the JVM',
     'use seccompProfile: RuntimeDefault, or allow the call that the node’s audit log names',
@@ -107,52 +112,52 @@ const KNOWN_EXIT_CODES: Readonly<Record<number, readonly [meaning: string, remed
  * Explains why the JVM received SIGKILL. Both the OOM killer and the kubelet send this signal, so the cgroup's OOM kill
  * counter is used to tell them apart.
  */
-function explainSigkill(context: JvmExitContext): Explanation {
+function explainSigkill(context: JvmExitContext): ExitExplanation {
   const { oomKilled, memoryLimitBytes, heapBytes } = context;
-  const limit = memoryLimitBytes === undefined ? '' : `, limit ${formatSize(memoryLimitBytes)}`;
-  const sizes = `${limit}${heapBytes === undefined ? '' : `, heap ${formatSize(heapBytes)}`}`;
+  const limitText = memoryLimitBytes === undefined ? '' : `, limit ${formatSize(memoryLimitBytes)}`;
+  const memorySizesText = `${limitText}${heapBytes === undefined ? '' : `, heap ${formatSize(heapBytes)}`}`;
   if (oomKilled === false)
     return {
-      explanation: `it was killed from outside, because the container has had no OOM kill${sizes}`,
+      explanation: `the JVM was killed from outside, since the container has had no OOM kill${memorySizesText}`,
       remedy:
         'look for kill -9 in hooks and exec sessions and for -XX:OnOutOfMemoryError in JVMFLAGS, and check the log of the node',
     };
   const cause = oomKilled
-    ? 'the kernel killed it because the container ran out of memory'
-    : 'it was killed, most likely because the container ran out of memory';
-  return { explanation: `${cause}${sizes}`, remedy: adviseAfterOomKill(context) };
+    ? 'the kernel killed the JVM because the container ran out of memory'
+    : 'the JVM was killed, most likely because the container ran out of memory';
+  return { explanation: `${cause}${memorySizesText}`, remedy: adviseAfterOomKill(context) };
 }
 
-const METASPACE_LIMIT = /-XX:(?:MaxMetaspaceSize|CompressedClassSpaceSize)=\S+/g;
+const METASPACE_LIMIT_FLAG_PATTERN = /-XX:(?:MaxMetaspaceSize|CompressedClassSpaceSize)=\S+/g;
 
 /**
  * Explains an exit by -XX:+ExitOnOutOfMemoryError. The JVM names the exhausted memory area on stdout, which the
  * supervisor does not read. The heap is therefore assumed, and Metaspace is mentioned only if a flag limits its size.
  */
-function explainOutOfMemory(context: JvmExitContext): Explanation {
+function explainOutOfMemory(context: JvmExitContext): ExitExplanation {
   const { heapBytes, jvmFlags = [] } = context;
-  const heap = heapBytes === undefined ? '' : ` of ${formatSize(heapBytes)}`;
-  const metaspaceLimits = jvmFlags.join(' ').match(METASPACE_LIMIT)?.join(' and ');
+  const heapSizeText = heapBytes === undefined ? '' : ` of ${formatSize(heapBytes)}`;
+  const metaspaceLimits = jvmFlags.join(' ').match(METASPACE_LIMIT_FLAG_PATTERN)?.join(' and ');
   if (metaspaceLimits !== undefined)
     return {
-      explanation: `the JVM ran out of Metaspace (limited by ${metaspaceLimits}) or of its heap${heap}; the log line "Terminating due to java.lang.OutOfMemoryError" says which`,
+      explanation: `the JVM ran out of Metaspace (limited by ${metaspaceLimits}) or of its heap${heapSizeText}; the log line "Terminating due to java.lang.OutOfMemoryError" says which`,
       remedy: `for Metaspace or class space, raise or remove that limit; for the heap, ${adviseAfterHeapExhaustion(context)}`,
     };
   return {
-    explanation: `the JVM's heap${heap} is exhausted (java.lang.OutOfMemoryError)`,
+    explanation: `the JVM's heap${heapSizeText} is exhausted (java.lang.OutOfMemoryError)`,
     remedy: `${adviseAfterHeapExhaustion(context)}, or find out what has grown (znodes, watches or large requests)`,
   };
 }
 
 /**
- * Explains why zk-entrypoint killed the JVM after a critical thread failed. `line` is the error that reported
- * the failure.
+ * Explains why zk-entrypoint killed the JVM after a critical ZooKeeper thread failed. `errorLine` is the log line that
+ * reported the failure.
  */
-export function explainCriticalThreadFailure(line: string): Explanation {
+export function explainCriticalThreadFailure(errorLine: string): ExitExplanation {
   return {
-    explanation: `zk-entrypoint killed it, because ${explainKillDecision(line)}; the error was "${escapeControlChars(line, MAX_QUOTE_LENGTH)}"`,
+    explanation: `zk-entrypoint killed the JVM, because ${explainKillDecision(errorLine)}; the error was "${escapeControlChars(errorLine, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
-      findKnownRemedy(line) ??
+      findKnownRemedy(errorLine) ??
       'see the first ERROR above for the cause; most often the volume is full, so free space or expand it',
   };
 }

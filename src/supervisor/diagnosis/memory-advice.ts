@@ -7,7 +7,7 @@ export interface JvmExitContext {
   /** The memory limit of the container. It is undefined if there is no limit. */
   readonly memoryLimitBytes?: number | undefined;
   readonly heapBytes?: number | undefined;
-  /** Whether Netty serves the clients, which needs more non-heap memory. */
+  /** Whether the server uses Netty for client connections. Netty needs more memory outside the heap. */
   readonly usesNetty?: boolean | undefined;
   /** The flags of the JVM, including those from variables such as JAVA_TOOL_OPTIONS. */
   readonly jvmFlags?: readonly string[] | undefined;
@@ -24,14 +24,17 @@ export interface JvmExitContext {
   readonly hasResponded?: boolean | undefined;
 }
 
-/** Recommended sizes are rounded up to a multiple of this. */
+/** The heap sizes and memory limits in the advice are rounded up to a multiple of this size. */
 const ROUNDING_STEP_BYTES = 64 * MIB;
 /**
  * The heap size that the data needs, as a multiple of the snapshot size. The data tree takes about three times the
  * snapshot size, and sending a snapshot to a follower takes one more copy.
  */
 const HEAP_TO_SNAPSHOT_RATIO = 4;
-/** The factor by which the advice raises a heap size or memory limit when the missing amount is unknown. */
+/**
+ * When it is unknown how much memory is missing, the advice is to multiply the heap size or the memory limit by this
+ * factor.
+ */
 const GROWTH_FACTOR = 1.5;
 
 /**
@@ -41,15 +44,16 @@ export function adviseAfterOomKill(context: JvmExitContext): string {
   const { memoryLimitBytes: limitBytes, heapBytes, usesNetty = false, snapshotBytes = 0 } = context;
   if (limitBytes === undefined || heapBytes === undefined)
     return `raise ${memoryLimitName()}: threads, buffers and TLS need memory in addition to the heap`;
-  const requiredLimit = minMemoryLimitForHeap(heapBytes, { usesNetty });
-  const maxHeap = maxHeapForMemoryLimit(limitBytes, { usesNetty });
-  // A smaller heap does not help a member whose data fills the heap.
-  const dataFitsMaxHeap = maxHeap >= Math.max(ROUNDING_STEP_BYTES, HEAP_TO_SNAPSHOT_RATIO * snapshotBytes);
-  if (requiredLimit <= limitBytes)
+  const requiredLimitBytes = minMemoryLimitForHeap(heapBytes, { usesNetty });
+  const maxHeapBytes = maxHeapForMemoryLimit(limitBytes, { usesNetty });
+  // Lowering the heap size is advised only if the data would still fit in the smaller heap.
+  const doesDataFitMaxHeap =
+    maxHeapBytes >= Math.max(ROUNDING_STEP_BYTES, HEAP_TO_SNAPSHOT_RATIO * snapshotBytes);
+  if (requiredLimitBytes <= limitBytes)
     return `raise ${memoryLimitName()} to ${roundUpToStep(limitBytes * GROWTH_FACTOR) / MIB}Mi: the heap would fit, so look for what else uses memory (exec sessions, agents, files in ${advise({ kubernetes: 'an emptyDir in memory', docker: 'a tmpfs' })})`;
-  const advice = `raise ${memoryLimitName()} to ${roundUpToStep(requiredLimit) / MIB}Mi`;
-  return dataFitsMaxHeap && heapBytes > maxHeap
-    ? `lower ZK_HEAP_SIZE to at most ${maxHeap / MIB}m, or ${advice}`
+  const advice = `raise ${memoryLimitName()} to ${roundUpToStep(requiredLimitBytes) / MIB}Mi`;
+  return doesDataFitMaxHeap && heapBytes > maxHeapBytes
+    ? `lower ZK_HEAP_SIZE to at most ${maxHeapBytes / MIB}m, or ${advice}`
     : advice;
 }
 
@@ -57,11 +61,13 @@ export function adviseAfterOomKill(context: JvmExitContext): string {
 export function adviseAfterHeapExhaustion(context: JvmExitContext): string {
   const { memoryLimitBytes: limitBytes, heapBytes, usesNetty = false, snapshotBytes = 0 } = context;
   if (heapBytes === undefined) return 'raise ZK_HEAP_SIZE and the memory limit with it';
-  const heap = roundUpToStep(Math.max(GROWTH_FACTOR * heapBytes, HEAP_TO_SNAPSHOT_RATIO * snapshotBytes));
-  const limit = roundUpToStep(minMemoryLimitForHeap(heap, { usesNetty }));
-  const advice = `raise ZK_HEAP_SIZE to ${heap / MIB}m`;
-  return limitBytes !== undefined && limit > limitBytes
-    ? `${advice} and ${memoryLimitName()} to ${limit / MIB}Mi`
+  const advisedHeapBytes = roundUpToStep(
+    Math.max(GROWTH_FACTOR * heapBytes, HEAP_TO_SNAPSHOT_RATIO * snapshotBytes),
+  );
+  const advisedLimitBytes = roundUpToStep(minMemoryLimitForHeap(advisedHeapBytes, { usesNetty }));
+  const advice = `raise ZK_HEAP_SIZE to ${advisedHeapBytes / MIB}m`;
+  return limitBytes !== undefined && advisedLimitBytes > limitBytes
+    ? `${advice} and ${memoryLimitName()} to ${advisedLimitBytes / MIB}Mi`
     : advice;
 }
 

@@ -2,10 +2,10 @@ import { findSystemErrorRemedy } from '../../storage/write-errors.ts';
 import { advise } from '../../util/platform-advice.ts';
 
 /** Returns patterns for errors of Java and ZooKeeper, each with its remedy. The first match applies. */
-const knownRemedies = (): readonly (readonly [pattern: RegExp, remedy: string])[] => [
+const listKnownRemedies = (): readonly (readonly [pattern: RegExp, remedy: string])[] => [
   [
     /(?:Bind|Socket)Exception: Permission denied/,
-    'use ports from 1024 up, because this user may not bind lower ones',
+    'use ports from 1024 up, because this user is not permitted to bind lower ports',
   ],
   [
     /Permission denied/,
@@ -23,7 +23,10 @@ const knownRemedies = (): readonly (readonly [pattern: RegExp, remedy: string])[
     /Unsupported ?address ?type|Protocol family unavailable/i,
     'remove -Djava.net.preferIPv4Stack=true from JVMFLAGS, or use IPv4 addresses',
   ],
-  [/Address already in use/, 'another process uses that port; configure another port for one of them'],
+  [
+    /Address already in use/,
+    'another process uses that port; configure another port for ZooKeeper or for that process',
+  ],
   [
     /Could not find or load main class|ClassNotFoundException|NoClassDefFoundError/,
     'put the missing jar in the lib directory of ZK_HOME, whose path must not contain a colon (the CLASSPATH variable is not used)',
@@ -50,5 +53,7 @@ const knownRemedies = (): readonly (readonly [pattern: RegExp, remedy: string])[
  * known.
  */
 export function findKnownRemedy(message = ''): string | undefined {
-  return knownRemedies().find(([pattern]) => pattern.test(message))?.[1] ?? findSystemErrorRemedy(message);
+  return (
+    listKnownRemedies().find(([pattern]) => pattern.test(message))?.[1] ?? findSystemErrorRemedy(message)
+  );
 }

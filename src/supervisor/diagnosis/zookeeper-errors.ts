@@ -1,18 +1,19 @@
 /**
- * Matches the multi-line error of DataTree.reportDigestMismatch, which by itself never makes the server exit.
+ * Matches the multi-line error that DataTree.reportDigestMismatch logs. That error alone never makes the server exit,
+ * so it is ignored when looking for the cause of an exit.
  */
-const DIGEST_MISMATCH = /^First digest mismatch on txn.*?actual digest is [^\n]*$/ms;
+const DIGEST_MISMATCH_PATTERN = /^First digest mismatch on txn.*?actual digest is [^\n]*$/ms;
 
 /**
  * Returns the root cause of the last error in severe.log (config/render/logging.ts): the innermost exception
  * with its class name, or the message if there is no exception. Returns undefined if the log has no error.
  */
-export function findLastRootCause(text: string): string | undefined {
-  const fatalErrors = text.replace(DIGEST_MISMATCH, '');
+export function findLastRootCause(errorLog: string): string | undefined {
+  const logWithoutDigestError = errorLog.replace(DIGEST_MISMATCH_PATTERN, '');
   // Stack frames are indented, and each exception is followed by its cause, so the last unindented line is
   // the root cause.
-  const reason = fatalErrors.split(/\r?\n/).findLast((line) => /^\S/.test(line));
-  return reason?.replace(/^Caused by: /, '').trim();
+  const rootCauseLine = logWithoutDigestError.split(/\r?\n/).findLast((line) => /^\S/.test(line));
+  return rootCauseLine?.replace(/^Caused by: /, '').trim();
 }
 
 /**
@@ -25,27 +26,30 @@ const DEAD_THREAD_PATTERNS = [
 ];
 
 /**
- * Finds an error that killed an essential thread while the process may keep running: the main thread, or any
- * thread that died of an OutOfMemoryError. -XX:+ExitOnOutOfMemoryError does not cover native threads and
- * direct buffers.
+ * Finds a logged error that killed an essential thread but may have left the JVM running. That is the death of the main
+ * thread, or an OutOfMemoryError in any thread. -XX:+ExitOnOutOfMemoryError does not make the JVM exit if it runs out
+ * of native threads or direct buffers.
  */
-export function findDeadThreadError(text: string): string | undefined {
+export function findDeadThreadError(errorLog: string): string | undefined {
   for (const pattern of DEAD_THREAD_PATTERNS) {
-    const [, thread, error] = pattern.exec(text) ?? [];
-    if (thread !== undefined) return `${thread}: ${error}`;
+    const [, threadMessage, error] = pattern.exec(errorLog) ?? [];
+    if (threadMessage !== undefined) return `${threadMessage}: ${error}`;
   }
   return undefined;
 }
 
-/** Returns why the server must be killed after it has logged this error, as a clause for a message. */
-export function explainKillDecision(line: string): string {
-  return line.includes('SyncThread')
-    ? 'it would acknowledge writes after a torn record in its transaction log, which would be lost at the next startup'
+/**
+ * Returns why the server must be killed after it has logged `errorLine`. The text follows the word "because" in a
+ * message.
+ */
+export function explainKillDecision(errorLine: string): string {
+  return errorLine.includes('SyncThread')
+    ? 'its transaction log has a torn record, and any writes that it acknowledged after that record would be lost at the next startup'
     : 'its process would keep running without serving clients';
 }
 
 /**
- * Matches the death of the main thread, after which other threads can keep the process alive. Java writes the
- * line in two parts, so the pattern requires the final newline.
+ * Matches the line that Java prints when the main thread dies. Other threads can keep the process alive after that. The
+ * pattern requires the final newline, because Java writes the line in two parts.
  */
 export const MAIN_THREAD_DIED = /^Exception in thread "main" .+(?=\n)/m;

@@ -3,38 +3,46 @@ import { randomHexDigits } from '../../platform/crypto.ts';
 import type { LogContext } from '../../platform/logging/logger.ts';
 import { unicodeEscape } from '../../util/escape.ts';
 
-/** An unterminated event that grows beyond this size is written as plain lines. */
+/**
+ * The size limit for a log event whose end has not arrived yet. Beyond this size, the buffered text is written as plain
+ * lines.
+ */
 const MAX_EVENT_BYTES = 1024 * 1024;
 
 /** Maps the messages that QuorumPeer.run logs on a state change to the new role of the member. */
-const ROLES: Readonly<Record<string, string>> = {
+const ROLE_BY_LOG_MESSAGE: Readonly<Record<string, string>> = {
   LOOKING: 'looking',
   FOLLOWING: 'follower',
   LEADING: 'leader',
   OBSERVING: 'observer',
 };
 
-/** The marker that delimits events is random, so that logged client input cannot forge an event. */
+/**
+ * The length of the random string (the marker) that delimits log events in the output of the JVM. The string is random,
+ * so that client input that ZooKeeper logs cannot forge an event.
+ */
 const MARKER_DIGITS = 24;
 
 /** Converts the output of the JVM to one JSON object per log event, without dropping any output. */
 export class JsonLogConverter {
-  /** The JVM flag that passes the marker to the logging pattern. */
+  /** The JVM flag that passes the random event delimiter (the marker) to ZooKeeper's logging pattern. */
   readonly flag: string;
   readonly #context: LogContext;
-  readonly #eventStart: RegExp;
+  readonly #eventStartPattern: RegExp;
   readonly #eventPattern: RegExp;
 
   constructor(context: LogContext, marker = randomHexDigits(MARKER_DIGITS)) {
     this.#context = context;
     this.flag = `-D${FRAME_PROPERTY}=${marker}`;
-    const [first = '', ...otherDelimiters] = [...FRAME_PARTS, 'end'].map((_, index) =>
+    const [firstDelimiter = '', ...otherDelimiters] = [...FRAME_PARTS, 'end'].map((_, index) =>
       formatFrameDelimiter(marker, index).replaceAll('|', '\\|'),
     );
-    // An event starts with the marker followed by a timestamp. The marker alone is not enough, because Logback prints
-    // the logging pattern itself, including the marker, if it cannot parse the pattern.
-    this.#eventStart = new RegExp(`${first}(?=\\d)`);
-    this.#eventPattern = new RegExp(`${this.#eventStart.source}([^]*?)${otherDelimiters.join('([^]*?)')}\\n`);
+    // A log event starts with the random marker string followed by a timestamp. The timestamp is required, because the
+    // marker also appears when Logback cannot parse the logging pattern and prints the pattern itself.
+    this.#eventStartPattern = new RegExp(`${firstDelimiter}(?=\\d)`);
+    this.#eventPattern = new RegExp(
+      `${this.#eventStartPattern.source}([^]*?)${otherDelimiters.join('([^]*?)')}\\n`,
+    );
   }
 
   /**
@@ -43,39 +51,42 @@ export class JsonLogConverter {
    */
   createTransform(stream: 'stdout' | 'stderr'): (chunk: Buffer | undefined) => string {
     // Buffer the input as latin1, because a chunk may end in the middle of a UTF-8 character.
-    let pending = '';
+    let bufferedText = '';
     /**
-     * Converts the output up to `end` that did not go through the logger, such as JVM warnings. Each line
-     * becomes an event.
+     * Converts the buffered text before `endIndex` to one JSON event per line, and removes it from the buffer. It is
+     * used for output that did not go through the logger, such as JVM warnings.
      */
-    const flushPlainOutput = (end: number) => {
-      const text = decodeUtf8(pending.slice(0, end)).replace(/\r?\n$/, '');
-      pending = pending.slice(end);
+    const flushPlainOutput = (endIndex: number) => {
+      const text = decodeUtf8(bufferedText.slice(0, endIndex)).replace(/\r?\n$/, '');
+      bufferedText = bufferedText.slice(endIndex);
       const fields = { level: stream === 'stderr' ? 'ERROR' : 'INFO', logger: `java.${stream}`, thread: '' };
       const time = new Date().toISOString();
-      const lines = end === 0 ? [] : text.split(/\r?\n/);
+      const lines = endIndex === 0 ? [] : text.split(/\r?\n/);
       return lines.map((message) => this.#formatLine({ ...fields, time, message })).join('');
     };
     return (chunk) => {
-      if (chunk === undefined) return flushPlainOutput(pending.length);
-      pending += chunk.toString('latin1');
+      if (chunk === undefined) return flushPlainOutput(bufferedText.length);
+      bufferedText += chunk.toString('latin1');
       let lines = '';
       for (
-        let event = this.#eventPattern.exec(pending);
+        let event = this.#eventPattern.exec(bufferedText);
         event !== null;
-        event = this.#eventPattern.exec(pending)
+        event = this.#eventPattern.exec(bufferedText)
       ) {
         lines += flushPlainOutput(event.index);
-        pending = pending.slice(event[0].length);
+        bufferedText = bufferedText.slice(event[0].length);
         const [time = '', level = '', logger = '', thread = '', message = '', stack = ''] = event
           .slice(1)
           .map(decodeUtf8);
-        if (logger.endsWith('.QuorumPeer')) this.#context.role = ROLES[message] ?? this.#context.role;
+        if (logger.endsWith('.QuorumPeer'))
+          this.#context.role = ROLE_BY_LOG_MESSAGE[message] ?? this.#context.role;
         lines += this.#formatLine({ time, level, logger, thread, message, stack: stack.trimEnd() });
       }
-      const partialEventStart = pending.search(this.#eventStart);
-      lines += flushPlainOutput(partialEventStart < 0 ? pending.lastIndexOf('\n') + 1 : partialEventStart);
-      return pending.length > MAX_EVENT_BYTES ? lines + flushPlainOutput(pending.length) : lines;
+      const partialEventStart = bufferedText.search(this.#eventStartPattern);
+      lines += flushPlainOutput(
+        partialEventStart < 0 ? bufferedText.lastIndexOf('\n') + 1 : partialEventStart,
+      );
+      return bufferedText.length > MAX_EVENT_BYTES ? lines + flushPlainOutput(bufferedText.length) : lines;
     };
   }
 
@@ -89,7 +100,7 @@ export class JsonLogConverter {
     thread,
     message,
     stack,
-  }: Readonly<Partial<Record<Part, string>>>): string {
+  }: Readonly<Partial<Record<LogEventField, string>>>): string {
     const { myid, role } = this.#context;
     const event = { level, time, logger, thread, myid: myid(), role, message, stack: stack || undefined };
     // Unicode's line separators are escaped. JSON allows them, but many log readers treat them as the end of a line.
@@ -97,8 +108,8 @@ export class JsonLogConverter {
   }
 }
 
-type Part = (typeof FRAME_PARTS)[number];
+type LogEventField = (typeof FRAME_PARTS)[number];
 
-function decodeUtf8(bytes: string): string {
-  return Buffer.from(bytes, 'latin1').toString();
+function decodeUtf8(latin1Text: string): string {
+  return Buffer.from(latin1Text, 'latin1').toString();
 }

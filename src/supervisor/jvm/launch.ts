@@ -30,8 +30,8 @@ import type { JsonLogConverter } from './json-log-converter.ts';
 import { startJvm } from './spawn.ts';
 
 /**
- * Writes all files that the server needs, and the state file last. It writes nothing if the startup was canceled, or if a certificate
- * is unusable, which it reports as a finding.
+ * Writes all files that the server needs, ending with the state file. Nothing is written if the startup was canceled.
+ * If a TLS certificate is unusable, the error is reported and nothing is written either.
  * @throws WriteFailure
  */
 export async function writeStartupFiles(
@@ -72,13 +72,14 @@ function cleanUpDataFiles({ log, lockedVolume, state }: MemberContext): void {
     replaceFileSync(`${directories.data.path}/currentEpoch`, loggedEpoch, 0o644);
     log.write(
       'info',
-      `the previous server exited during a sync, so currentEpoch is now ${loggedEpoch} to match the transaction log`,
+      `the previous server exited during a sync, so its epoch was not saved; the file currentEpoch is now set to ${loggedEpoch}, to match the transaction log`,
     );
   }
-  const emptyLog = wrapWriteErrors(directories.log.path, () =>
+  const deletedLogPath = wrapWriteErrors(directories.log.path, () =>
     deleteHeaderlessLog(lockedVolume, directories.log),
   );
-  if (emptyLog !== undefined) log.write('info', `deleted ${emptyLog}, which contained no transactions`);
+  if (deletedLogPath !== undefined)
+    log.write('info', `deleted ${deletedLogPath}, which contained no transactions`);
 }
 
 function cleanUpDynamicConfig({ lockedVolume, state }: MemberContext): void {
@@ -87,45 +88,54 @@ function cleanUpDynamicConfig({ lockedVolume, state }: MemberContext): void {
   if (settings.membership === 'dynamic') {
     pruneDynamicConfigFiles(settings, member.committed);
   } else if (areAllPeersStatic(responses) && volume.membership.kind === 'committed') {
-    // The static server list may change from now on, and an old dynamic configuration on the volume would contradict it.
+    // All members now use static membership, so the server list in the settings may change at any time. Delete the old
+    // dynamic configuration, which would contradict a changed list.
     deleteDynamicConfigFiles(lockedVolume);
   }
 }
 
 /**
- * Returns the files to write before the JVM starts. They are rendered again if the size of the data has changed, if the
- * member resyncs after a repair or a restore, or if an operator has confirmed that empty snapshots are to be trusted.
+ * Returns the files to write before the JVM starts. The files that were rendered earlier are reused, except in these
+ * cases:
+ * - The snapshot size has changed.
+ * - The member must sync from the leader after a repair or a restore.
+ * - The member is a single server that was restored from a backup.
+ * - An operator has allowed ZooKeeper to start without a snapshot (snapshot.trust.empty).
  */
 function planStartupFiles({ observation, isResyncing }: MemberState): ResolvedConfig['plan'] {
   const { member, volume, usedConsents } = observation;
   const { plan, input, settings } = member.config;
   const currentInput = refreshSnapshotBytes(input);
-  const hasDataChanged = currentInput.snapshotBytes !== input.snapshotBytes;
-  const trustsEmptySnapshots = usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots');
+  const hasSnapshotSizeChanged = currentInput.snapshotBytes !== input.snapshotBytes;
+  const shouldTrustEmptySnapshots = usedConsents.some(({ kind }) => kind === 'trust-empty-snapshots');
   const isRestoredSingleMember = volume.stateData?.restored !== undefined && member.peers.length === 0;
-  if (!trustsEmptySnapshots && !isResyncing && !isRestoredSingleMember && !hasDataChanged) return plan;
+  if (!shouldTrustEmptySnapshots && !isResyncing && !isRestoredSingleMember && !hasSnapshotSizeChanged)
+    return plan;
   return makePlan({
     ...currentInput,
     settings: isRestoredSingleMember ? disableStandaloneMode(settings) : settings,
     isResyncing,
-    ...(trustsEmptySnapshots ? { trustEmptySnapshots: true } : {}),
+    ...(shouldTrustEmptySnapshots ? { trustEmptySnapshots: true } : {}),
   });
 }
 
 /**
- * Makes a restored single server run as a quorum of one. A standalone server would continue from the last zxid of the backup, although
- * clients have already seen later zxids. A leader election starts a new epoch instead.
+ * Makes a restored single server run as a quorum of one, so that its leader election starts a new epoch. A standalone
+ * server would continue from the last zxid of the backup, although clients have already seen later zxids.
  */
 function disableStandaloneMode(settings: Settings): Settings {
   return { ...settings, extraConfig: [...settings.extraConfig, ['standaloneEnabled', 'false']] };
 }
 
 interface LaunchOptions {
-  /** The environment against which the JVM flags were validated. It includes the variables of --env-file. */
+  /**
+   * The environment variables for the JVM, including those from --env-file. The JVM flags were validated with these
+   * same variables.
+   */
   readonly variables: Variables;
   readonly lock: VolumeLock;
   readonly outputForwarder: OutputForwarder;
-  /** Set with ZK_LOG_FORMAT=json. */
+  /** Converts the JVM's output to JSON. It is defined only with ZK_LOG_FORMAT=json. */
   readonly jsonConverter: JsonLogConverter | undefined;
   readonly fatalErrors: FatalErrorMonitor;
 }
@@ -153,8 +163,8 @@ export function formatStartMessage({ ensemble, distribution, settings, heapBytes
     ? 'a quorum of one'
     : 'standalone';
   const mode = ensemble.members.length === 1 ? singleMemberMode : ensemble.self.role;
-  const locations = `client port ${settings.clientPort}, data ${settings.dataDir}, log ${settings.dataLogDir}`;
-  return `starting ZooKeeper ${formatZooKeeperVersion(distribution.version)} as ${describeLocalServer(ensemble)}, ${mode}: ${locations}, heap ${formatBytes(heapBytes)}, ${java}`;
+  const portAndDirectories = `client port ${settings.clientPort}, data ${settings.dataDir}, log ${settings.dataLogDir}`;
+  return `starting ZooKeeper ${formatZooKeeperVersion(distribution.version)} as ${describeLocalServer(ensemble)}, ${mode}: ${portAndDirectories}, heap ${formatBytes(heapBytes)}, ${java}`;
 }
 
 /**
@@ -166,8 +176,8 @@ export function formatStartMessage({ ensemble, distribution, settings, heapBytes
  */
 export function buildJvmEnvironment(variables: Variables): Record<string, string | undefined> {
   const secretNames = new Set(listSecretVariables());
-  const safeEntries = Object.entries(variables).filter(
+  const nonSecretEntries = Object.entries(variables).filter(
     ([name]) => !secretNames.has(name) && !isForeignSecret(name),
   );
-  return { ...Object.fromEntries(safeEntries), LC_ALL: 'C.UTF-8' };
+  return { ...Object.fromEntries(nonSecretEntries), LC_ALL: 'C.UTF-8' };
 }

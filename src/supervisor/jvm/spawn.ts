@@ -17,15 +17,18 @@ export interface JvmSpawnOptions {
   readonly command: JavaCommand;
   readonly env: Readonly<Record<string, string | undefined>>;
   /**
-   * File descriptors that the JVM inherits as 3, 4 and so on, so that it holds the volume locks while it
-   * runs.
+   * The file descriptors of the volume locks. The JVM inherits them as descriptors 3, 4 and so on, so that the volumes
+   * stay locked as long as the JVM runs.
    */
   readonly inheritedDescriptors: readonly number[];
-  /** Forwards the JVM's stderr, and also its stdout if `output` is set. */
+  /** Forwards the JVM's stderr. It also forwards the JVM's stdout if the output is converted to JSON. */
   readonly copies: OutputForwarder;
   /** Converts the JVM's output to JSON. Without it, the JVM writes directly to the supervisor's stdout. */
   readonly output?: JsonLogConverter | undefined;
-  /** Receives the JVM's stderr. ZooKeeper logs to stdout, so these are messages of Java itself. */
+  /**
+   * Receives the text that the JVM writes to stderr. That text comes from the Java runtime itself, because ZooKeeper
+   * logs to stdout.
+   */
   onError(text: string): void;
 }
 
@@ -35,18 +38,18 @@ export interface JvmSpawnOptions {
  */
 export function startJvm(options: JvmSpawnOptions): Jvm {
   const { command, env, inheritedDescriptors, output } = options;
-  // Check the java executable before spawning. When it is started through setpriv, the error code of a failed exec is
-  // not visible.
+  // Check the java executable before spawning it. The JVM may be started through the setpriv program, which hides the
+  // error code of a failed exec.
   const path = command.file;
   const javaProblem = checkJavaExecutable(path);
   if (javaProblem !== undefined) return createFailedJvm(javaProblem);
   // The java executable is known to exist, so ENOENT from the spawn means that its dynamic loader or interpreter is
   // missing.
-  const execErrorCode = (error: unknown) => (errorCode(error) === 'ENOENT' ? 'ENOEXEC' : errorCode(error));
+  const getExecErrorCode = (error: unknown) => (errorCode(error) === 'ENOENT' ? 'ENOEXEC' : errorCode(error));
   const explainFailure = (error: unknown) =>
-    explainSpawnFailure({ path, code: execErrorCode(error) ?? 'UNKNOWN' });
+    explainSpawnFailure({ path, code: getExecErrorCode(error) ?? 'UNKNOWN' });
   const logFlags = output === undefined ? [] : [output.flag];
-  const [file = '', ...args] = [...buildParentDeathWrapper(env), command.file, ...logFlags, ...command.args];
+  const [file = '', ...args] = [...buildSetprivPrefix(env), command.file, ...logFlags, ...command.args];
   const subprocess = execa(file, args, {
     ...baseOptions(),
     env,
@@ -64,8 +67,8 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
   const { pid, nodeChildProcess } = subprocess;
   if (pid === undefined) return createFailedJvm(subprocess.then(explainFailure));
   forwardOutput(nodeChildProcess, options);
-  // The exit event is used instead of execa's promise. That promise also waits for the output pipes to close, which a
-  // surviving child of the JVM can delay forever.
+  // Wait for the exit event of the process instead of execa's promise. That promise also waits for the output pipes to
+  // close, and a surviving child process of the JVM could keep them open forever.
   const exited = new Promise<JvmExit>((resolve) =>
     nodeChildProcess.once('exit', (exitCode, signal) => resolve(toJvmExit(exitCode, signal ?? 'SIGKILL'))),
   );
@@ -73,10 +76,10 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     pid,
     startedAtMs: Date.now(),
     exited,
-    // subprocess.kill() is not used: the lifecycle decides when to escalate, and it kills the group after the
-    // JVM has exited.
-    send: (signal) => send(pid, signal),
-    killGroup: () => send(-pid, 'SIGKILL'),
+    // Signals are sent directly instead of with execa's subprocess.kill(). The lifecycle decides for itself when to
+    // follow SIGTERM with SIGKILL, and it must be able to kill the process group after the JVM has exited.
+    send: (signal) => sendSignal(pid, signal),
+    killGroup: () => sendSignal(-pid, 'SIGKILL'),
   };
 }
 
@@ -91,12 +94,11 @@ export function createFailedJvm(reason: ExitReason | Promise<ExitReason>): Jvm {
   return { exited: Promise.resolve(reason), send: () => undefined, killGroup: () => undefined };
 }
 
+/** As in a shell, a process that signal n has killed gets the exit code 128 + n. */
 const SIGNAL_BASE = 128;
 
 function toJvmExit(exitCode: number | null, signal: NodeJS.Signals): JvmExit {
-  return exitCode === null
-    ? { exitCode: SIGNAL_BASE + constants.signals[signal], signal }
-    : { exitCode: exitCode };
+  return exitCode === null ? { exitCode: SIGNAL_BASE + constants.signals[signal], signal } : { exitCode };
 }
 
 function forwardOutput({ stdout, stderr }: ChildProcess, { copies, output, onError }: JvmSpawnOptions): void {
@@ -110,38 +112,38 @@ function forwardOutput({ stdout, stderr }: ChildProcess, { copies, output, onErr
 }
 
 /**
- * Checks whether an ELF file was built for another CPU architecture (e_machine at byte 18, elf(5)). The
- * kernel rejects such a file, and execvp(3) then runs its bytes as a shell script. Files with another word
- * size are not compared, because a 64-bit CPU may run 32-bit programs.
+ * Checks whether an ELF file was built for another CPU architecture than this process (e_machine at byte 18, see
+ * elf(5)). The kernel rejects such a file, and execvp(3) would then run its bytes as a shell script. The result is
+ * false if the word sizes differ, because a 64-bit CPU may run 32-bit programs.
  */
 function isForOtherArchitecture(path: string): boolean {
-  const [supervisor, candidate] = [process.execPath, path].map((file) =>
+  const [ownElfHeader, otherElfHeader] = [process.execPath, path].map((file) =>
     tryOrUndefined(() => readHeadAndTail(realpathSync(file), { head: 20 }).head),
   );
   if (
-    supervisor === undefined ||
-    candidate === undefined ||
-    supervisor[0] !== candidate[0] ||
-    supervisor[4] !== candidate[4]
+    ownElfHeader === undefined ||
+    otherElfHeader === undefined ||
+    ownElfHeader[0] !== otherElfHeader[0] ||
+    ownElfHeader[4] !== otherElfHeader[4]
   )
     return false;
-  return supervisor[18] !== candidate[18] || supervisor[19] !== candidate[19];
+  return ownElfHeader[18] !== otherElfHeader[18] || ownElfHeader[19] !== otherElfHeader[19];
 }
 
 /**
  * Returns the setpriv command prefix that makes the kernel kill the JVM when the supervisor dies. The prefix is empty
  * if setpriv is missing or is BusyBox's version, which has no --pdeathsig flag.
  */
-function buildParentDeathWrapper(env: JvmSpawnOptions['env']): string[] {
-  const setpriv = listPathCandidates('setpriv', env['PATH'] ?? '').find(
+function buildSetprivPrefix(env: JvmSpawnOptions['env']): string[] {
+  const setprivPath = listPathCandidates('setpriv', env['PATH'] ?? '').find(
     (path) => getExecError(path) === undefined,
   );
-  if (setpriv === undefined || realpathSync(setpriv).endsWith('busybox')) return [];
-  return [setpriv, '--pdeathsig', 'KILL', '--'];
+  if (setprivPath === undefined || realpathSync(setprivPath).endsWith('busybox')) return [];
+  return [setprivPath, '--pdeathsig', 'KILL', '--'];
 }
 
 /** Sends a signal, ignoring a process that has just exited. */
-function send(pid: number, signal: NodeJS.Signals): void {
+function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch (error) {

@@ -20,7 +20,8 @@ export interface ExitReason {
 }
 
 /**
- * How the JVM exited. If signal n killed it, `status` is 128 + n, as in a shell, and `signal` is its name.
+ * How the JVM exited. If signal number n killed the JVM, `exitCode` is 128 + n, as in a shell, and `signal` is the name
+ * of the signal.
  */
 export interface JvmExit {
   readonly exitCode: number;
@@ -28,14 +29,14 @@ export interface JvmExit {
 }
 
 /**
- * What requested the shutdown: a signal, the hold command, the switch from a static server list to dynamic membership
- * (`members`), or a restore.
+ * What requested the shutdown: a signal, the `hold` command, or a restore. The value `members` means the switch from a
+ * static server list to dynamic membership.
  */
 export type StopCause = StopSignal | 'hold' | 'members' | 'restore';
 
 /**
- * Checks whether the supervisor restarts in the same process after a stop with this cause. It avoids exiting, because
- * the kubelet's restart back-off would add up to five minutes of downtime.
+ * Checks whether, after a stop with this cause, the supervisor restarts in the same process instead of exiting. If the
+ * container exited, the restart back-off of the kubelet could add up to five minutes of downtime.
  */
 export function restartsInPlace(cause: StopCause): boolean {
   return cause === 'members' || cause === 'restore';
@@ -54,12 +55,15 @@ interface ExitContext {
   readonly servingMs: number | undefined;
 }
 
-/** A JVM that is stopped by signal n exits with 128 + n, whether or not it has installed its handler yet. */
+/**
+ * The exit codes of a JVM that stopped normally: 0, or 128 plus the number of SIGINT or SIGTERM. A signal produces the
+ * same code whether or not the JVM has installed its signal handler yet.
+ */
 const CLEAN_STOP_EXIT_CODES = [0, 128 + 2, 128 + 15];
 
 /**
- * Turns a JVM exit into the exit reason of the container. The exit code is passed through, except in the
- * cases listed in docs/operations.md. The caller diagnoses a failure that has no `meaning` yet.
+ * Turns a JVM exit into the exit reason of the container. The container uses the JVM's exit code, except in the cases
+ * listed in docs/operations.md. If a failure is returned without an `explanation`, the caller determines its cause.
  */
 export function classifyJvmExit(exit: JvmExit, { stop, stopTimeoutMs, servingMs }: ExitContext): ExitReason {
   const reason =
@@ -85,7 +89,7 @@ function classifyRequestedExit(
     return {
       summary: `ZooKeeper did not stop within ${formatTimeSpan(stopTimeoutMs)} of SIGTERM and was killed`,
       exitCode,
-      explanation: 'its shutdown hung or the machine is too slow; no acknowledged write is lost',
+      explanation: 'the shutdown of ZooKeeper hung or the machine is too slow; no acknowledged write is lost',
       remedy:
         'send SIGQUIT during shutdown to get a thread dump, or raise ZK_STOP_TIMEOUT and keep terminationGracePeriodSeconds above it',
     };
@@ -115,12 +119,12 @@ export function describeStopCause(cause: StopCause): string {
 }
 
 /**
- * Returns the exit reason after `zk-entrypoint hold`. The container exits, and when it restarts it waits without
- * starting ZooKeeper.
+ * Returns the exit reason after `zk-entrypoint hold`, which stops a member for maintenance. The container exits. After
+ * its restart, it waits for `zk-entrypoint release` before it starts ZooKeeper.
  */
 export function onHoldExitReason(summary: string): ExitReason {
   return {
-    summary: summary,
+    summary,
     exitCode: ExitCode.stopped,
     remedy: advise({
       kubernetes:
@@ -142,15 +146,15 @@ export function internalErrorExitReason(message: string): ExitReason {
 }
 
 /**
- * The kubelet reads at most this much of a termination message (Kubernetes, "Determine the Reason for Pod
- * Failure").
+ * The kubelet reads at most this many bytes of a termination message (see "Determine the Reason for Pod Failure" in the
+ * Kubernetes documentation).
  */
 const TERMINATION_MESSAGE_BYTES = 4_096;
 
 /**
- * The length to which the cause is shortened, so that the remedy after it survives truncation. The containers of a pod
- * share 12 KiB of termination messages (Kubernetes, "Determine the Reason for Pod Failure"), so each may get only a few
- * hundred bytes. The full cause is repeated after the remedy.
+ * The cause in a termination message is shortened to this length, so that the remedy after it is not cut off. The full
+ * cause is repeated after the remedy. All containers of a pod share 12 KiB of termination messages, so each may get
+ * only a few hundred bytes (Kubernetes, "Determine the Reason for Pod Failure").
  */
 const MAX_SHORT_CAUSE_LENGTH = 300;
 

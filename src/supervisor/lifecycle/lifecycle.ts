@@ -51,21 +51,22 @@ export interface LifecycleDeps {
   /** Runs all startup steps before the JVM is spawned. Returns an exit reason if startup is refused. */
   prepare(): Promise<StopTimeouts | ExitReason>;
   spawn(): Jvm;
-  /** Waits up to `ms` until the other members and the clients no longer depend on this member. */
-  waitForPeers(ms: number, cause: StopCause): Promise<unknown>;
+  /** Waits up to `timeoutMs` until the other members and the clients no longer depend on this member. */
+  waitForPeers(timeoutMs: number, cause: StopCause): Promise<unknown>;
 }
 
-/** The outcome of a run. `exit` is set if a JVM was started. */
+/** Why the supervisor is exiting. `exit` describes the exit of the JVM, and is set only if a JVM was started. */
 export interface LifecycleResult {
   readonly reason: ExitReason;
   readonly exit?: JvmExit;
 }
 
+/** How long the JVM may take to exit after SIGKILL before an error is logged. */
 const KILL_WAIT_MS = 2_000;
 
 /**
- * The state machine of the container: it starts at most one JVM, stops it at most once, and returns an exit
- * reason.
+ * The state machine of the container. It starts at most one JVM, stops that JVM at most once, and returns the reason
+ * why the container exits.
  */
 export class Lifecycle {
   readonly #deps: LifecycleDeps;
@@ -77,7 +78,10 @@ export class Lifecycle {
   #firstResponseAtMs: number | undefined;
   #timeouts: StopTimeouts = { stopWaitMs: 0, stopDelayMs: 0, stopTimeoutMs: 0 };
   #stop: StopState | undefined;
-  /** True once a signal has asked for a stop, in any phase. The program must then not restart in place. */
+  /**
+   * True once a stop signal has been received, in any phase. The supervisor must then exit, even if it was about to
+   * restart in the same process.
+   */
   isSignaled = false;
   readonly #abortedStartup = Promise.withResolvers<ExitReason>();
 
@@ -90,7 +94,8 @@ export class Lifecycle {
   async run(): Promise<LifecycleResult> {
     try {
       const startupResult = await Promise.race([this.#abortedStartup.promise, this.#deps.prepare()]);
-      // A stop request can arrive in the same event loop turn in which the preparation finishes.
+      // A stop request takes precedence, even if it arrived in the same event loop iteration in which the startup steps
+      // finished.
       if (this.phase === 'stopped') return { reason: await this.#abortedStartup.promise };
       if ('summary' in startupResult) return { reason: startupResult };
       this.#timeouts = startupResult;
@@ -101,8 +106,9 @@ export class Lifecycle {
       const exit = await jvm.exited;
       if ('summary' in exit) return { reason: exit };
       jvm.killGroup();
-      const upSinceMs = this.#firstResponseAtMs;
-      const servingMs = upSinceMs === undefined ? undefined : Math.round(this.#deps.nowMs() - upSinceMs);
+      const firstResponseAtMs = this.#firstResponseAtMs;
+      const servingMs =
+        firstResponseAtMs === undefined ? undefined : Math.round(this.#deps.nowMs() - firstResponseAtMs);
       return { reason: classifyJvmExit(exit, { stop: this.#stop, servingMs, ...startupResult }), exit };
     } finally {
       this.phase = 'stopped';
@@ -132,55 +138,55 @@ export class Lifecycle {
       this.#deps.log('info', `${causeDescription}: aborting startup`);
       const onHoldReason = onHoldExitReason('startup was aborted because this member is on hold');
       // A requested stop is not a failure, so the exit code is 0.
-      const stopped = {
+      const stoppedReason = {
         summary: `stopped by ${causeDescription} before the JVM was started`,
         exitCode: ExitCode.stopped,
       };
-      if (cause === 'restore') this.#abortStartup({ ...stopped, startsAgain: true });
-      else this.#abortStartup(cause === 'hold' ? onHoldReason : stopped);
+      if (cause === 'restore') this.#abortStartup({ ...stoppedReason, startsAgain: true });
+      else this.#abortStartup(cause === 'hold' ? onHoldReason : stoppedReason);
     } else if (this.#stop === undefined) {
       this.#enterPhase('stopping');
       this.#deps.log('info', `stopping: ${causeDescription}`);
       this.#stop = { cause, progress: 'SIGTERM not sent yet' };
       void this.#stopJvm(this.jvm, this.#stop);
     } else if (cause !== 'hold' && !restartsInPlace(cause)) {
-      // If the shutdown in progress was to be followed by a restart in the same process, the stop signal cancels that
-      // restart.
+      // A stop signal has arrived during a shutdown. If that shutdown was going to restart the supervisor in the same
+      // process, cancel the restart, so that the container exits.
       if (restartsInPlace(this.#stop.cause)) this.#stop.cause = cause;
       this.#deps.log('info', `${cause}: shutdown is already in progress`);
     }
   }
 
   /**
-   * Stops the JVM: waits for the peers, delays for the clients, sends SIGTERM, and sends SIGKILL after the
-   * timeout.
+   * Stops the JVM. It first waits until the peers no longer need this member, and then for ZK_STOP_DELAY. It then sends
+   * SIGTERM, followed by SIGKILL if the JVM has not exited after ZK_STOP_TIMEOUT.
    */
   async #stopJvm(jvm: Jvm, stop: StopState): Promise<void> {
     const { stopWaitMs, stopDelayMs, stopTimeoutMs } = this.#timeouts;
     const hasExited = () => this.phase === 'stopped';
-    // A restore stops all members at once, so there is nothing to wait for. A member that never responded
-    // does not wait for its peers either.
+    // A restore skips all waiting, because it stops all members at once. The wait for the peers is also skipped if the
+    // server has never responded.
     const isGraceful = stop.cause !== 'restore';
     if (isGraceful && stopWaitMs > 0 && this.#firstResponseAtMs !== undefined)
       await this.#deps.waitForPeers(stopWaitMs, stop.cause);
     if (isGraceful && stopDelayMs > 0 && !hasExited()) await this.#deps.sleep(stopDelayMs);
     if (hasExited()) return;
-    const durationText = formatTimeSpan(stopTimeoutMs);
+    const timeoutText = formatTimeSpan(stopTimeoutMs);
     jvm.send('SIGTERM');
     stop.progress = 'SIGTERM sent';
-    this.#deps.log('info', `SIGTERM sent to the JVM, which has ${durationText} to stop`);
+    this.#deps.log('info', `SIGTERM sent to the JVM, which has ${timeoutText} to stop`);
     await this.#deps.sleep(stopTimeoutMs);
     if (hasExited()) return;
     jvm.killGroup();
     stop.progress = 'SIGKILL sent';
     this.#deps.log(
       'warn',
-      `the JVM did not stop within ${durationText}, so SIGKILL was sent to its process group`,
+      `the JVM did not stop within ${timeoutText}, so SIGKILL was sent to its process group`,
     );
     await this.#deps.sleep(KILL_WAIT_MS);
     if (hasExited()) return;
-    const advice = 'it is probably blocked on disk I/O, so check its volumes and the node';
-    this.#deps.log('error', `the JVM has not exited after SIGKILL: ${advice}`);
+    const causeAndRemedy = 'it is probably blocked on disk I/O, so check its volumes and the node';
+    this.#deps.log('error', `the JVM has not exited after SIGKILL: ${causeAndRemedy}`);
   }
 
   /** Handles a signal to the supervisor. Only stop signals change the state. */
@@ -198,8 +204,8 @@ export class Lifecycle {
   }
 
   /**
-   * Handles an uncaught error. It aborts startup, but never stops a running server, because the same bug
-   * could stop all members at about the same time.
+   * Handles an uncaught error in zk-entrypoint. During startup, the error aborts the startup. A running server is never
+   * stopped, because the same bug could then stop all members at about the same time.
    */
   handleInternalError(message: string): void {
     if (this.phase === 'stopped') return;
@@ -209,10 +215,10 @@ export class Lifecycle {
 
   /** Describes the state for the log, for example `serving for 3 h 12 min, JVM pid 17`. */
   #describeState(): string {
-    const durationText = `${this.phase} for ${formatTimeSpan(this.#deps.nowMs() - this.#phaseStartMs)}`;
-    if (this.jvm === undefined) return `${durationText}, no JVM yet`;
+    const phaseDescription = `${this.phase} for ${formatTimeSpan(this.#deps.nowMs() - this.#phaseStartMs)}`;
+    if (this.jvm === undefined) return `${phaseDescription}, no JVM yet`;
     const { cause, progress } = this.#stop ?? {};
-    return `${durationText}, JVM pid ${this.jvm.pid}${cause ? `, requested by ${describeStopCause(cause)}, ${progress}` : ''}`;
+    return `${phaseDescription}, JVM pid ${this.jvm.pid}${cause ? `, requested by ${describeStopCause(cause)}, ${progress}` : ''}`;
   }
 
   #enterPhase(phase: Phase): void {

@@ -3,9 +3,9 @@ const stopSignals = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 export type StopSignal = (typeof stopSignals)[number];
 
 /**
- * The signals that are caught and ignored, because by default they would terminate or stop the process
- * (signal(7)). The list omits SIGKILL and SIGSTOP, the signals of a crash, and real-time signals, for which
- * Node has no names.
+ * The signals that the supervisor catches and ignores, because by default they would terminate or stop the process
+ * (signal(7)). SIGKILL and SIGSTOP cannot be caught. Signals that indicate a crash are left out, and so are real-time
+ * signals, for which Node has no names.
  */
 export const ignoredSignals = [
   'SIGUSR2',

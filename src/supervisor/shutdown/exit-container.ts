@@ -13,8 +13,8 @@ import { addClientPorts } from '../tasks/reconfig/save-config.ts';
 import { diagnoseJvmExit, type ExitEvidence } from './explain-exit.ts';
 
 /**
- * The time limit for diagnosing an exit of the JVM. It is generous, because Java may be run several times to find a
- * rejected flag.
+ * The time limit for finding out why the JVM exited. The limit is generous, because Java may have to be run several
+ * times to find out which flag it rejects.
  */
 const DIAGNOSIS_TIMEOUT_MS = 15_000;
 /**
@@ -27,17 +27,17 @@ const OUTPUT_IDLE_TIMEOUT_MS = 1_000;
  * anyway when this process exits.
  */
 const VOLUME_RELEASE_TIMEOUT_MS = 1_000;
-/** How long flushing the log may take. A busy machine can need half of this time. */
+/** The time limit for flushing the log before the exit. A busy machine can need half of this time. */
 const LOG_FLUSH_TIMEOUT_MS = 1_000;
 
 /**
- * The inputs of the exit diagnosis. Each may be undefined, because the supervisor can exit before the startup has
- * created it.
+ * The sources from which the cause of a JVM exit is determined. Each may be undefined, because the supervisor can exit
+ * before the startup has created it.
  */
-type PartialEvidence = { readonly [Key in keyof ExitEvidence]: ExitEvidence[Key] | undefined };
+type PartialExitEvidence = { readonly [Key in keyof ExitEvidence]: ExitEvidence[Key] | undefined };
 
 /** The state of the supervisor when it exits. */
-export interface ExitContext extends PartialEvidence {
+export interface ExitContext extends PartialExitEvidence {
   readonly log: Log;
   readonly lifecycle: Lifecycle;
   readonly lock: VolumeLock;
@@ -45,9 +45,9 @@ export interface ExitContext extends PartialEvidence {
 }
 
 /** Reports the exit reason, releases the volume, and returns the exit code of the container. Every step has a timeout. */
-export async function exitContainer(context: ExitContext, termination: LifecycleResult): Promise<number> {
+export async function exitContainer(context: ExitContext, lifecycleResult: LifecycleResult): Promise<number> {
   await context.outputForwarder.waitForDrain(OUTPUT_IDLE_TIMEOUT_MS);
-  const reason = await reportExitReason(context, termination);
+  const reason = await reportExitReason(context, lifecycleResult);
   const releaseAttempt = releaseVolume(context, reason).then(
     () => true,
     () => true,
@@ -62,23 +62,25 @@ export async function exitContainer(context: ExitContext, termination: Lifecycle
 /** Writes the exit reason to the termination log and to the log, and returns it with its diagnosis. */
 export async function reportExitReason(
   context: ExitContext,
-  termination: LifecycleResult,
+  lifecycleResult: LifecycleResult,
 ): Promise<ExitReason> {
   const { log } = context;
-  // If the settings are invalid, the path comes straight from the environment. The fallback is the kubelet's default.
+  // If the settings are invalid, the path of the termination log is read directly from the environment variable. If no
+  // path is set, the default path of the kubelet is used.
   const configuredPath =
     context.resolution?.config?.settings.terminationLog ??
     process.env[settingDefinitions.terminationLog.variable]?.trim();
-  const path = configuredPath || '/dev/termination-log';
-  // The diagnosis can be slow or never finish, so the undiagnosed reason is written first.
-  writeTerminationLog(path, formatTerminationMessage(termination.reason));
+  const terminationLogPath = configuredPath || '/dev/termination-log';
+  // Write the basic exit reason first, because finding the detailed cause can be slow or may never finish.
+  writeTerminationLog(terminationLogPath, formatTerminationMessage(lifecycleResult.reason));
   const reason = await withTimeout(
     DIAGNOSIS_TIMEOUT_MS,
-    diagnoseIfUnexplained(context, termination),
-    termination.reason,
+    diagnoseIfUnexplained(context, lifecycleResult),
+    lifecycleResult.reason,
   );
-  const problem = writeTerminationLog(path, formatTerminationMessage(reason));
-  if (problem !== undefined) log.write('warn', `${path} ${problem}; the exit reason is not written there`);
+  const writeProblem = writeTerminationLog(terminationLogPath, formatTerminationMessage(reason));
+  if (writeProblem !== undefined)
+    log.write('warn', `${terminationLogPath} ${writeProblem}; the exit reason is not written there`);
   log.write(reason.exitCode === 0 ? 'info' : 'error', formatExitReason(reason));
   return reason;
 }
@@ -99,7 +101,10 @@ async function diagnoseIfUnexplained(
   }
 }
 
-/** Records the exit in the state file and releases the lock. This comes last, because the volume may be the cause of the exit. */
+/**
+ * Records the exit in the state file, and releases the volume lock. Call this function after the exit reason is
+ * reported, because a faulty volume may have caused the exit and may block these writes.
+ */
 async function releaseVolume({ member, lifecycle, lock }: ExitContext, reason: ExitReason): Promise<void> {
   if (member !== undefined && lifecycle.jvm?.pid !== undefined) {
     await member.stateFile.recordExit({ isClean: reason.exitCode === 0 });

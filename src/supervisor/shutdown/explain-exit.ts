@@ -36,7 +36,7 @@ import { type FatalErrorMonitor, readErrorLog } from '../tasks/fatal-errors.ts';
 const GENERIC_FAILURE_EXIT_CODE = 1;
 const VOLUME_TIMEOUT_MS = 500;
 /** Matches the messages with which Java rejects a command-line flag. */
-const REJECTED_FLAG_MESSAGE = /option|allowed range|^Invalid/i;
+const REJECTED_FLAG_PATTERN = /option|allowed range|^Invalid/i;
 
 /** The sources from which the cause of a JVM exit is determined. */
 export interface ExitEvidence {
@@ -69,7 +69,7 @@ export async function diagnoseJvmExit(
   const dataFindings =
     mayBeStartupFailure && isVolumeResponsive ? await checkForLoadFailure(member, errorLog) : [];
   resolution.findingStore.report(dataFindings);
-  if (dataFindings[0] !== undefined) return withFinding(reason, dataFindings[0]);
+  if (dataFindings[0] !== undefined) return addFindingToExitReason(reason, dataFindings[0]);
 
   const hasResponded = reason.servingMs !== undefined;
   let errorMessage = findLastRootCause(errorLog);
@@ -77,17 +77,17 @@ export async function diagnoseJvmExit(
     errorMessage =
       extractJvmError(fatalErrors.stderrTail) ??
       (mayBeStartupFailure ? await reproduceJvmError(config) : undefined);
-    const isFlagError = mayBeStartupFailure && REJECTED_FLAG_MESSAGE.test(errorMessage ?? '');
+    const isFlagError = mayBeStartupFailure && REJECTED_FLAG_PATTERN.test(errorMessage ?? '');
     const flagFinding = isFlagError ? await findRejectedFlag(config, resolution) : undefined;
-    if (flagFinding !== undefined) return withFinding(reason, flagFinding);
+    if (flagFinding !== undefined) return addFindingToExitReason(reason, flagFinding);
   }
   if (/Address already in use/.test(errorMessage ?? ''))
     errorMessage = [errorMessage, ...(await findPortsInUse(config))].join(', ');
 
   const memory = readMemory();
-  const oomKills = countOomKills();
+  const oomKillCount = countOomKills();
   const oomKilled =
-    oomKills === undefined || oomKillsAtStart === undefined ? undefined : oomKills > oomKillsAtStart;
+    oomKillCount === undefined || oomKillsAtStart === undefined ? undefined : oomKillCount > oomKillsAtStart;
   const limitBytes = memory.memorySource === 'limit' ? memory.memoryBytes : undefined;
   const memoryDetails = collectMemoryDetails(config, limitBytes, isVolumeResponsive);
   const jvmFlags = listJvmArguments(resolution.validationInput).map(({ argument }) => argument);
@@ -103,8 +103,11 @@ export async function diagnoseJvmExit(
   };
 }
 
-/** Reports a startup failure of Java or ZooKeeper in the same way as if the preflight had found the error. */
-function withFinding(reason: ExitReason, cause: Finding): ExitReason {
+/**
+ * Builds the exit reason for a diagnosed startup failure of Java or ZooKeeper. The exit code and the cause are the same
+ * as if the startup checks had found the error before the JVM started.
+ */
+function addFindingToExitReason(reason: ExitReason, cause: Finding): ExitReason {
   return {
     ...reason,
     exitCode: ExitCode.refused,
@@ -113,7 +116,10 @@ function withFinding(reason: ExitReason, cause: Finding): ExitReason {
   };
 }
 
-/** Returns a finding if ZooKeeper could not load its data, followed by a note on whether ZK_REPAIR would help. */
+/**
+ * Returns the error that explains why ZooKeeper could not load its data, if that is what happened. If the data is
+ * corrupt and ZK_REPAIR is off, a note on whether a repair would help follows the error.
+ */
 async function checkForLoadFailure(
   { state, stateFile }: MemberContext,
   errorLog: string,
@@ -129,7 +135,10 @@ async function checkForLoadFailure(
   return [failure, ...suggestRepair(observation)];
 }
 
-/** Returns the finding for the first flag that Java rejects, and logs the findings for any others. */
+/**
+ * Runs Java to find out which JVM flags it rejects. Returns the error for the first rejected flag, and logs the errors
+ * for any others.
+ */
 async function findRejectedFlag(
   config: ResolvedConfig,
   resolution: ConfigResolution,
@@ -140,7 +149,10 @@ async function findRejectedFlag(
   return firstFinding;
 }
 
-/** Runs Java again with the same flags but without the server. Java prints some startup errors to stdout, which is not captured. */
+/**
+ * Runs Java again with the same flags but without ZooKeeper, and returns the error that Java prints. This is needed
+ * because Java prints some startup errors to stdout, which the supervisor did not capture in the real run.
+ */
 async function reproduceJvmError({ input, plan }: ResolvedConfig): Promise<string | undefined> {
   const { file, args } = plan.java;
   // The last two arguments are the main class and the path of zoo.cfg (see config/render/java-command.ts).
@@ -154,11 +166,16 @@ async function findPortsInUse({ input, settings }: ResolvedConfig): Promise<stri
   const portEntries = buildZooCfgEntries(input).filter(
     ({ key, value }) => /port$/i.test(key) && Number(value) > 0,
   );
-  const isInUse = await Promise.all(portEntries.map(({ value }) => isListening(host, Number(value))));
-  return portEntries.filter((_, index) => isInUse[index]).map((entry) => `${entry.variable} ${entry.value}`);
+  const inUseByEntry = await Promise.all(portEntries.map(({ value }) => isListening(host, Number(value))));
+  return portEntries
+    .filter((_, index) => inUseByEntry[index])
+    .map((entry) => `${entry.variable} ${entry.value}`);
 }
 
-/** Creates the finding for an OOM kill of the previous container. That container could not report it, because all its processes died. */
+/**
+ * Creates the report that the previous container was probably OOM-killed. That container could not report the kill
+ * itself, because all its processes died.
+ */
 export function createOomKillFinding(config: ResolvedConfig, { limitBytes = 0 }: OomKillBaseline): Finding {
   return createFinding('ZK-MEMORY-008', {
     subject: 'memory limit',
@@ -178,7 +195,7 @@ function collectMemoryDetails(
 
 function readNewestSnapshotSize(dataDir: string): number {
   const { path, snapshots } = listDataDir(dataDir);
-  const [newest] = snapshots;
-  if (newest === undefined) return 0;
-  return tryOrUndefined(() => statSync(join(path, newest.name)).size) ?? 0;
+  const [newestSnapshot] = snapshots;
+  if (newestSnapshot === undefined) return 0;
+  return tryOrUndefined(() => statSync(join(path, newestSnapshot.name)).size) ?? 0;
 }

@@ -10,19 +10,23 @@ import { removeMembers } from '../tasks/reconfig/commit-change.ts';
 
 const PEER_TIMEOUT_MS = 1_000;
 const POLL_INTERVAL_MS = 300;
-/** The share of the timeout that the request to the Kubernetes API may use. The rest is reserved for the reconfig. */
-const API_TIMEOUT_SHARE = 0.6;
-
 /**
- * How long kube-proxy may keep sending new connections to a deleted pod. kube-proxy updates its rules at most once a
- * second (--iptables-min-sync-period). In a rolling update it has just done so for the previous pod, which delays the
- * update for this one.
+ * The fraction of the shutdown wait that the request to the Kubernetes API may use. The remaining time is reserved for
+ * the reconfig that removes this member.
  */
-const ENDPOINT_REMOVAL_MS = 2_000;
+const KUBERNETES_API_TIMEOUT_FRACTION = 0.6;
 
 /**
- * Runs the first phase of a shutdown. A member that is removed by a scale-down leaves the ensemble, and any other member waits until
- * its peers form a quorum without it. After a signal, both also wait until Services no longer route to this pod.
+ * How long kube-proxy may keep sending new connections to a deleted pod. kube-proxy updates its iptables rules at most
+ * once a second (--iptables-min-sync-period). In a rolling update, it has just updated them for the previous pod, which
+ * delays the update for this pod.
+ */
+const ENDPOINT_REMOVAL_DELAY_MS = 2_000;
+
+/**
+ * Runs the first phase of a shutdown, while ZooKeeper is still serving. A member that a scale-down removes leaves the
+ * ensemble. Any other member waits until its peers form a quorum without it. If a signal caused the shutdown, the
+ * member also waits until Services no longer route to its pod.
  */
 export async function prepareShutdown(
   context: MemberContext,
@@ -31,22 +35,25 @@ export async function prepareShutdown(
 ): Promise<void> {
   const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]);
   const endpointRemoval = isCausedBySignal ? waitForEndpointRemoval(context, signal) : undefined;
-  const isDynamic = context.state.member.config.settings.membership !== 'static';
-  const isScaledDown = isDynamic && (await isRemovedByScaleDown(context, timeoutMs * API_TIMEOUT_SHARE));
+  const isDynamicMembership = context.state.member.config.settings.membership !== 'static';
+  const isScaledDown =
+    isDynamicMembership && (await isRemovedByScaleDown(context, timeoutMs * KUBERNETES_API_TIMEOUT_FRACTION));
   if (isScaledDown) await leaveEnsemble(context, signal);
   await endpointRemoval;
-  // The quorum is checked last, so that the result is still true when the server stops.
+  // The quorum of the peers is checked last, so that as little time as possible passes between the check and the stop
+  // of the server.
   if (!isScaledDown) await waitForQuorumOfPeers(context, signal);
 }
 
 /**
- * Keeps the server running while Services may still route to it. Otherwise its clients would reconnect at once, some would be routed to
- * this pod just as its network is removed, and those would hang until their connect timeout expires.
+ * Keeps the server running while Services may still route connections to this pod. If the server stopped at once, its
+ * clients would reconnect, and some would be routed back to this pod just as its network is removed. Those clients
+ * would hang until their connect timeout expires.
  */
 async function waitForEndpointRemoval({ state, log }: MemberContext, signal: AbortSignal): Promise<void> {
   const { member } = state;
   // ZK_STOP_DELAY is subtracted, because the server keeps running for that long after this wait anyway.
-  const delayMs = ENDPOINT_REMOVAL_MS - member.config.settings.stopDelayMs;
+  const delayMs = ENDPOINT_REMOVAL_DELAY_MS - member.config.settings.stopDelayMs;
   if (!process.env['KUBERNETES_SERVICE_HOST'] || member.peers.length === 0 || delayMs <= 0) return;
   log.write(
     'info',
@@ -75,9 +82,9 @@ async function leaveEnsemble(context: MemberContext, signal: AbortSignal): Promi
 /** Asks the Kubernetes API whether the StatefulSet has been scaled down so that this pod will not be recreated. */
 async function isRemovedByScaleDown({ state, log }: MemberContext, timeoutMs: number): Promise<boolean> {
   const { self } = state.member;
-  const name = getStatefulSetName(self);
-  if (name === undefined) return false;
-  const statefulSet = await readStatefulSetSize(name, process.env, timeoutMs);
+  const statefulSetName = getStatefulSetName(self);
+  if (statefulSetName === undefined) return false;
+  const statefulSet = await readStatefulSetSize(statefulSetName, process.env, timeoutMs);
   if (statefulSet === undefined) return false;
   if ('problem' in statefulSet) {
     log.write(

@@ -1,4 +1,7 @@
-/** The individual checks of the preflight. Each returns findings and writes nothing. */
+/**
+ * The individual checks that run before the server starts. Each check returns the problems that it finds, and writes no
+ * files.
+ */
 
 import { constants, statSync } from 'node:fs';
 import {
@@ -37,8 +40,9 @@ import { formatMemberIds } from './start-mode.ts';
 import { areAllPeersStatic, findPreviousConfiguration } from './static-list.ts';
 
 /**
- * Checks the directories, the myid file and the data files. `render --write` omits `lastStart` (from the state file)
- * and `consents` (the operator's overrides of safety checks).
+ * Checks the directories, the myid file and the data files. `lastStart` describes the previous start, as saved in the
+ * state file. `consents` checks whether an operator has overridden a safety check. The `render --write` command passes
+ * neither argument.
  */
 export function checkVolumeFiles(
   { plan, settings, ensemble, distribution }: ResolvedConfig,
@@ -64,8 +68,8 @@ function checkDirectories(directories: readonly string[]): Finding[] {
   return directories.flatMap((directory) => {
     const path = nearestExistingPath(directory);
     const isDirectory = statSync(path).isDirectory();
-    const code = isDirectory ? getAccessError(path, constants.W_OK | constants.X_OK) : 'ENOTDIR';
-    return code === undefined ? [] : [createAccessFinding(path, code)];
+    const errorCode = isDirectory ? getAccessError(path, constants.W_OK | constants.X_OK) : 'ENOTDIR';
+    return errorCode === undefined ? [] : [createAccessFinding(path, errorCode)];
   });
 }
 
@@ -80,8 +84,8 @@ function readMyid(path: string): MyidFileContent {
 }
 
 /**
- * Checks the files on the volume, and that the volume belongs to this member. Also returns the consents (an operator's
- * confirmations in ZK_CONSENT) that were used to override an error.
+ * Checks the files on the volume, and that the volume belongs to this member. An operator can override some errors with
+ * a token in ZK_CONSENT; `usedConsents` lists the tokens that did so.
  */
 export function checkVolume(
   observation: Observation,
@@ -103,16 +107,16 @@ export function checkVolume(
     hasPeers: member.peers.length > 0,
     consents,
   });
-  const usedKinds = new Set([...fileCheck.usedConsents, ...identityCheck.usedConsents]);
+  const usedConsentKinds = new Set([...fileCheck.usedConsents, ...identityCheck.usedConsents]);
   return {
     findings: [...fileCheck.findings, ...identityCheck.findings],
-    usedConsents: [...usedKinds].map((kind) => deriveConsent(kind, consentState)),
+    usedConsents: [...usedConsentKinds].map((kind) => deriveConsent(kind, consentState)),
   };
 }
 
 /**
- * Returns the host name that the committed configuration has for this member, if the settings now name a different
- * host. A short name and its fully qualified form count as the same host.
+ * Returns this member's host name from the committed dynamic configuration, if it differs from the host name in the
+ * settings. Otherwise it returns undefined. A short name and its fully qualified form count as the same host.
  */
 function findFormerHost({ member, volume, desiredEnsemble }: Observation): string | undefined {
   const { myid, self } = desiredEnsemble ?? member.config.ensemble;
@@ -141,14 +145,18 @@ export function* checkPeers(observation: Observation, configuredEnsemble: Ensemb
   );
   yield* checkMembership(observation, configuredEnsemble);
   yield* findPeerConflicts(responses, buildMemberStatus(observation), member.self.wildcard !== undefined);
-  // The voters are checked here only for static membership. With dynamic membership, the voters in the settings matter
-  // only if no configuration is committed, which is determined later in the startup.
+  // The set of voters is checked here only with static membership. With dynamic membership, the voters in the settings
+  // apply only if the ensemble has no committed configuration. Whether it has one is not known until later in the
+  // startup.
   if (settings.membership !== 'static') return;
   const voterCheck = checkVoterSet(observation);
   if (voterCheck.kind !== 'start') yield voterCheck.finding;
 }
 
-/** Checks that the client port is free. Another server on it would respond in place of the JVM, and this member would appear to serve. */
+/**
+ * Checks that the client port is free. If another server were listening there, it would answer the health checks in
+ * place of this member's JVM, and this member would wrongly appear to be serving.
+ */
 export async function checkClientPort(settings: ResolvedConfig['settings']): Promise<Finding[]> {
   const { clientPort } = settings;
   if (!(await isListening(localProbeAddress(getPlaintextAddress(settings)), clientPort))) return [];
@@ -164,20 +172,21 @@ export async function checkClientPort(settings: ResolvedConfig['settings']): Pro
 /** Reports a ZooKeeper version with published vulnerabilities, whether or not they are exploitable in this deployment. */
 export function checkVulnerabilities({ distribution }: ConfigResolution['validationInput']): Finding[] {
   if (distribution === undefined) return [];
-  const fixedVersions = formatPatchedVersions(distribution.version);
-  if (fixedVersions === undefined) return [];
+  const patchedVersions = formatPatchedVersions(distribution.version);
+  if (patchedVersions === undefined) return [];
   return [
     createFinding('ZK-DISTRIBUTION-010', {
       subject: `ZooKeeper ${formatZooKeeperVersion(distribution.version)}`,
       problem: 'this version has published vulnerabilities that newer versions fix',
-      remedy: `upgrade to ${fixedVersions}, and until then allow only trusted clients to reach the client port`,
+      remedy: `upgrade to ${patchedVersions}, and until then allow only trusted clients to reach the client port`,
     }),
   ];
 }
 
 /**
- * Withdraws the warning about the number of voters in the settings when the running ensemble is scaled to another size. With dynamic
- * membership, ZK_REPLICAS and ZK_ENSEMBLE describe only the initial members.
+ * Removes the warning about the number of voters in the settings (ZK-ENSEMBLE-001) once the running ensemble has a
+ * different number of voters. With dynamic membership, ZK_REPLICAS and ZK_ENSEMBLE describe only the initial members,
+ * so the warning no longer applies.
  */
 export function withdrawVoterCountFinding(
   resolution: ConfigResolution,
@@ -189,8 +198,8 @@ export function withdrawVoterCountFinding(
     listConfigVoterIds(committed).length === listVotingMembers(config.ensemble).length
   )
     return;
-  const outdated = resolution.findingStore.findings.filter(({ code }) => code === 'ZK-ENSEMBLE-001');
-  resolution.findingStore.replace(outdated, []);
+  const outdatedFindings = resolution.findingStore.findings.filter(({ code }) => code === 'ZK-ENSEMBLE-001');
+  resolution.findingStore.replace(outdatedFindings, []);
 }
 
 /** Checks the dynamic configuration on the volume, and whether the settings conflict with the committed configuration. */
@@ -213,18 +222,22 @@ export function* checkMembership(observation: Observation, configuredEnsemble: E
     yield createMembershipWaitFinding(startMode.reason, getValidatedPeers(observation));
   if (startMode.kind !== 'resume') return;
   const { myid, self } = configuredEnsemble;
-  const committedSelf = startMode.configuration.members.find(({ id }) => id === myid);
-  if (committedSelf !== undefined && formatQuorumAddress(committedSelf) !== formatQuorumAddress(self))
+  const committedServerEntry = startMode.configuration.members.find(({ id }) => id === myid);
+  if (
+    committedServerEntry !== undefined &&
+    formatQuorumAddress(committedServerEntry) !== formatQuorumAddress(self)
+  )
     yield createFinding('ZK-MEMBERSHIP-005', {
       subject: `server.${myid}`,
-      problem: `the address is ${formatQuorumAddress(committedSelf)} in the committed configuration, but ${formatQuorumAddress(self)} in the settings`,
-      remedy: 'set the previous address and ports',
+      problem: `the address is ${formatQuorumAddress(committedServerEntry)} in the committed configuration, but ${formatQuorumAddress(self)} in the settings`,
+      remedy: 'change the settings back to the address and ports in the committed configuration',
     });
 }
 
 /**
- * Reports a member with ZK_MEMBERSHIP=static that is missing from the committed dynamic configuration, as long as its
- * peers may still use that configuration.
+ * Returns a finding if this member has ZK_MEMBERSHIP=static and is missing from the dynamic configuration that the
+ * ensemble has committed. The check is skipped once all peers use static membership, because none of them uses that
+ * configuration any more.
  */
 function* checkStaticMemberIsCommitted(observation: Observation, ensemble: Ensemble): Generator<Finding> {
   const committed = areAllPeersStatic(observation.responses)
@@ -234,6 +247,6 @@ function* checkStaticMemberIsCommitted(observation: Observation, ensemble: Ensem
   yield createFinding('ZK-MEMBERSHIP-004', {
     subject: 'ZK_MEMBERSHIP',
     problem: `the static server list has the members ${formatMemberIds(ensemble.members)}, but the ensemble has committed the members ${formatMemberIds(committed.members)}`,
-    remedy: 'set ZK_MEMBERSHIP=dynamic, so that this member joins',
+    remedy: 'set ZK_MEMBERSHIP=dynamic, so that this member joins the ensemble',
   });
 }

@@ -7,19 +7,20 @@ import { advise } from '../../util/platform-advice.ts';
 import type { UserIds } from '../../util/user-ids.ts';
 
 /**
- * The configuration options for the `start` command. It drops privileges, and first chowns the directories to ZK_USER
- * if the configuration is valid.
+ * The options with which the `start` command loads its configuration. They make the process switch from root to
+ * ZK_USER. If the configuration is valid, the directories are first chowned to that user.
  */
 export const CHOWN_AND_DROP_PRIVILEGES = { dropPrivileges: switchToZooKeeperUser };
 
-/** The configuration options for commands that drop privileges but leave the ownership of the directories unchanged. */
+/** The configuration loading options for commands that switch from root to ZK_USER without chowning any directory. */
 export const DROP_PRIVILEGES = {
   dropPrivileges: (settings: Settings) => switchToZooKeeperUser(settings, false),
 };
 
 /**
- * Chowns the directories to ZK_USER and then drops root privileges permanently. This is the only work done as root, so no later file
- * access or network request can be exploited to gain root. It does nothing if the process is not root.
+ * Chowns the directories to ZK_USER if `shouldChown` is true, and then drops root privileges permanently. No other work
+ * is done as root, so no later file access or network request can be exploited to gain root. The function does nothing
+ * if the process is not root.
  */
 function switchToZooKeeperUser(settings: Settings, shouldChown: boolean): Finding[] {
   if (!isRoot()) return [];

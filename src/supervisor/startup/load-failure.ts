@@ -15,16 +15,20 @@ import { isIntact } from '../../storage/txn-log.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { isSoleMember, type Observation } from './observation.ts';
 
+/** Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. */
 export const DIGEST_MISMATCH = /^First digest mismatch/m;
 
-/** Returns a finding if ZooKeeper's error log shows that the server could not load its data. */
+/**
+ * Returns a finding with the cause and a remedy if ZooKeeper's error log shows that the server could not load its data.
+ */
 export async function diagnoseLoadFailure(
   { volume }: Observation,
   errorLog: string,
 ): Promise<Finding | undefined> {
   const dataDir = volume.contents.listing.data;
   const txnLogDir = volume.contents.listing.log;
-  // Verifying a snapshot takes seconds, so it is done only if ZooKeeper has complained about one.
+  // Verifying a snapshot takes seconds, so the newest snapshot is verified only if ZooKeeper has logged that it found
+  // no valid snapshot.
   const newestSnapshot = errorLog.includes(NO_VALID_SNAPSHOT)
     ? findNewestCompleteSnapshot(dataDir)
     : undefined;
@@ -41,32 +45,37 @@ export async function diagnoseLoadFailure(
 
 /** Checks whether a transaction log contains a record of the given length with a valid checksum. */
 function hasIntactRecord(path: string, length: number): boolean {
-  let isFound = false;
+  let isRecordFound = false;
   readTxnLog(path, (record) => {
-    isFound ||= record.bytes.length === length && isIntact(record);
+    isRecordFound ||= record.bytes.length === length && isIntact(record);
   });
-  return isFound;
+  return isRecordFound;
 }
 
 /**
- * Detects that ZooKeeper lost transactions while loading its data: it could not read the newest snapshot and loaded an
- * older one, but the transaction logs do not cover everything since that older snapshot. ZooKeeper does not exit in
- * that case, but it logs a digest mismatch (DataTree.compareDigest) before it votes.
+ * Detects that ZooKeeper lost transactions while loading its data. If the newest snapshot is unreadable, ZooKeeper
+ * falls back to an older one. Transactions are then lost if the transaction logs do not reach back to the older
+ * snapshot. ZooKeeper keeps running in that case, but it logs a digest mismatch (DataTree.compareDigest) before it
+ * votes.
  */
 export async function detectUnsafeFallback(
   { volume, member }: Observation,
   errorLog: string,
 ): Promise<Finding | undefined> {
   const directories = volume.contents.listing;
-  const [newest, older] = directories.data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
-  if (newest === undefined || older === undefined || !DIGEST_MISMATCH.test(errorLog)) return undefined;
-  const gap = findStartupGap(
+  const [newestSnapshot, olderSnapshot] = directories.data.snapshots.filter(
+    ({ name }) => !name.endsWith('.tmp'),
+  );
+  if (newestSnapshot === undefined || olderSnapshot === undefined || !DIGEST_MISMATCH.test(errorLog))
+    return undefined;
+  const transactionGap = findStartupGap(
     directories,
-    older,
+    olderSnapshot,
     isSoleMember(member, volume.stateFileResult, volume.membership),
   );
-  if (gap === undefined || (await verifySnapshot(directories.data, newest)) !== false) return undefined;
-  return createGapFinding(directories, gap);
+  if (transactionGap === undefined || (await verifySnapshot(directories.data, newestSnapshot)) !== false)
+    return undefined;
+  return createGapFinding(directories, transactionGap);
 }
 
 /** Verifies the checksum of a snapshot. The decompressors are imported on demand, because a healthy start never needs them. */
@@ -75,7 +84,7 @@ async function verifySnapshot({ path }: DataDirListing, file: DataFile): Promise
   return isSnapshotIntact(join(path, file.name), file);
 }
 
-/** Converts the finding about a load failure into its entry in the state file. */
+/** Creates the state file entry that tells the next start that ZooKeeper could not load its data, and why. */
 export function createLoadFailureRecord(
   { code, subject, problem, remedy }: Finding,
   config: ResolvedConfig,
@@ -83,7 +92,10 @@ export function createLoadFailureRecord(
   return { code, subject, problem, remedy, state: computeDataFingerprint(config) };
 }
 
-/** Returns the load failure of the previous start, unless the data files, the ZooKeeper version or jute.maxbuffer have changed since. */
+/**
+ * Returns the error with which ZooKeeper failed to load its data at the previous start. Returns nothing if the data
+ * files, the ZooKeeper version or jute.maxbuffer have changed since then, because loading may now succeed.
+ */
 export function getRecordedLoadFailure({ member, volume }: Observation): Finding[] {
   const failure = volume.stateData?.refused;
   const code = resolveFindingCode(failure?.code ?? '');
@@ -93,13 +105,15 @@ export function getRecordedLoadFailure({ member, volume }: Observation): Finding
 }
 
 /**
- * Returns a value that changes with the ZooKeeper version, with jute.maxbuffer, and with every change to a data file. It uses ctime,
- * so it also changes when a file is copied back with its original modification time.
+ * Returns a string that changes whenever a data file, the ZooKeeper version or jute.maxbuffer changes. File changes are
+ * detected by ctime, which changes even if a file is copied back with its original modification time.
  */
 function computeDataFingerprint({ settings, distribution, plan }: ResolvedConfig): string {
   const { data, log } = listVolume(settings, distribution.version);
   const paths = [data, log].flatMap(({ path, names }) => [path, ...names.map((name) => join(path, name))]);
-  const changeTimes = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0);
-  const bufferFlags = plan.java.args.filter((flag) => flag.includes('jute.maxbuffer'));
-  return [Math.max(...changeTimes), formatZooKeeperVersion(distribution.version), ...bufferFlags].join(' ');
+  const changeTimesMs = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0);
+  const maxBufferFlags = plan.java.args.filter((flag) => flag.includes('jute.maxbuffer'));
+  return [Math.max(...changeTimesMs), formatZooKeeperVersion(distribution.version), ...maxBufferFlags].join(
+    ' ',
+  );
 }

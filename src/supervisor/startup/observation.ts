@@ -34,7 +34,10 @@ export interface MemberDescription {
   readonly committed: CommittedConfiguration | undefined;
   /** The path of the state file. */
   readonly stateFilePath: string;
-  /** A random id of this process, by which the member recognizes that it has queried itself instead of a peer. */
+  /**
+   * A random id of this process, which is published in /status. If a response to a peer query contains this id, the
+   * member has queried itself by mistake.
+   */
   readonly instance: string;
 }
 
@@ -50,24 +53,32 @@ export interface VolumeState extends VolumeHistory {
 }
 
 /**
- * An immutable view of the local member, its volume and its peers. Every startup decision is based on such an
- * observation.
+ * Everything that is known about the local member, its volume and its peers at one point in time. All startup decisions
+ * are made from this immutable object.
  */
 export interface Observation {
   readonly member: MemberDescription;
   readonly volume: VolumeState;
-  /** The raw responses of the peers. Use `getValidatedPeers` to ignore those from another ensemble. */
+  /**
+   * The responses of the peers, unchecked. Use `getValidatedPeers` to ignore responses that come from another ensemble.
+   */
   readonly responses: readonly Peer[];
   /**
-   * The consents (an operator's confirmations, from ZK_CONSENT or the consent command) that have overridden a safety
-   * check during this startup.
+   * The tokens with which an operator has overridden a safety check during this startup. They come from ZK_CONSENT or
+   * from the `consent` command.
    */
   readonly usedConsents: readonly Consent[];
-  /** The ensemble that the settings describe. It is set only with dynamic membership, until the start mode is chosen. */
+  /**
+   * The ensemble that the settings describe. This field is set only with dynamic membership, and is cleared once the
+   * member has decided how to start (bootstrap, resume, join or static list).
+   */
   readonly desiredEnsemble?: Ensemble | undefined;
 }
 
-/** Describes the local member as it starts in the given start mode, and renders its configuration for that mode. */
+/**
+ * Builds the description and the configuration files of the local member for one start mode (bootstrap, resume, join or
+ * static list).
+ */
 export function describeMemberInMode(
   config: ResolvedConfig,
   instanceId: string,
@@ -77,8 +88,9 @@ export function describeMemberInMode(
 ): MemberDescription {
   const ensemble = getEnsembleForStartMode(startMode, desiredEnsemble);
   const { settings } = config;
-  const input = { ...config.input, settings, ensemble, membership: { startMode: startMode, superDigest } };
-  // The name comes from the settings, because a cloned volume contains the addresses of the ensemble that it was cloned from.
+  const input = { ...config.input, settings, ensemble, membership: { startMode, superDigest } };
+  // The ensemble name is derived from the settings and not from the configuration on the volume. A cloned volume would
+  // contain the addresses of the ensemble that it was cloned from.
   const ensembleName = deriveEnsembleName(settings, config.ensemble);
   return {
     ...describeConfiguredMember({ ...config, ensemble, input, plan: makePlan(input) }, instanceId),
@@ -115,7 +127,10 @@ export function readVolumeState(member: MemberDescription): VolumeState {
   return buildVolumeState(member, contents, { ...stateFile, membership });
 }
 
-/** Checks that neither the settings nor the volume mention another member. In that case no data on the volume came from a leader. */
+/**
+ * Checks whether this member runs alone: neither the settings nor the files on the volume mention another member. The
+ * volume of such a member contains no data that was received from a leader.
+ */
 export function isSoleMember(
   { peers }: MemberDescription,
   stateFile: StateFileReadResult,
@@ -126,7 +141,10 @@ export function isSoleMember(
   return peers.length === 0 && memberLists.every((list = []) => list.length <= 1);
 }
 
-/** Combines the files that were read from the volume, and classifies its data as empty, newly created or served. */
+/**
+ * Builds the volume state from files that were already read. It classifies the data as `empty` (no data), `created` (a
+ * new database that has not served yet) or `served`.
+ */
 export function buildVolumeState(
   member: MemberDescription,
   contents: VolumeContents,
@@ -135,18 +153,23 @@ export function buildVolumeState(
   const stateData = stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
   const directories = contents.listing;
   const epoch = parseCurrentEpoch(contents.epochs);
-  // An ensemble member with only unreadable snapshots counts as empty, so that it does not vote as if it had the data.
+  // If an ensemble member has no transaction logs and only unreadable snapshots, its volume counts as empty. Otherwise
+  // the member would vote as if it had the data.
   const hasLostData =
     member.peers.length > 0 &&
     directories.log.logs.length === 0 &&
     hasOnlyDiscardableSnapshots(contents, member.config.distribution.version);
-  const dataInFiles = hasLostData ? 'empty' : classifyVolumeData(directories, epoch);
-  // If the state file says that no transaction was ever written, an empty volume has not lost anything.
-  const data = dataInFiles === 'empty' && stateData?.isUnwritten === true ? 'served' : dataInFiles;
-  return { contents, stateFileResult, stateData: stateData, stateFileText: text, membership, data, epoch };
+  const dataStateInFiles = hasLostData ? 'empty' : classifyVolumeData(directories, epoch);
+  // An empty volume counts as intact if the state file shows that no transaction was ever written, because there was no
+  // data to lose.
+  const data = dataStateInFiles === 'empty' && stateData?.isUnwritten === true ? 'served' : dataStateInFiles;
+  return { contents, stateFileResult, stateData, stateFileText: text, membership, data, epoch };
 }
 
-/** Returns the configured voters, the voters of the previous start, and the voter sets announced to the peers since then. */
+/**
+ * Returns the sets of voters that decide whether a changed server list is safe. They are the current voters, the voters
+ * at the previous start, and the sets that this member has published in /status since that start.
+ */
 export function getVoterSets({
   member,
   volume,
@@ -167,7 +190,10 @@ export function getVoterSets({
   };
 }
 
-/** Checks whether the configured voter set may be new to the peers. A volume that was never started has no previous set. */
+/**
+ * Checks whether this member's set of voters has changed since its previous start, so that the peers may not know the
+ * new set yet. Returns false if the member has never started on this volume.
+ */
 export function hasVoterSetChanged(observation: Observation): boolean {
   const { self, committed } = observation.member;
   if (committed !== undefined) return false;
@@ -178,8 +204,8 @@ export function hasVoterSetChanged(observation: Observation): boolean {
 }
 
 /**
- * Checks whether the volume has no data of the ensemble. That includes a server that bootstrapped an empty database but never served,
- * because its server list may have changed since.
+ * Checks whether the volume has no data of the ensemble. An empty database that was bootstrapped but never served also
+ * counts as no data, because the server list may have changed since the bootstrap.
  */
 export function isFresh({ data, stateData }: VolumeState): boolean {
   return data === 'empty' || (data === 'created' && (stateData?.members.length ?? 0) === 0);
@@ -193,21 +219,30 @@ export function getLastServedVoters({ member, volume }: Observation): readonly n
 }
 
 /**
- * Returns the epoch with which the restored data begins, for the latest restore that this volume or a peer has
- * recorded. The result is 0 if these members have only run `restore --join`, and undefined if none of them has recorded
- * a restore.
+ * Returns the epoch at which the data of the latest restore begins, according to this member and its peers. Returns
+ * undefined if none of them has recorded a restore. Returns 0 if they have only run `restore --join`, which restores no
+ * data itself.
  */
 export function getRestoreEpoch({ volume, responses }: Observation): number | undefined {
-  const epochs = [volume.stateData?.restored, ...responses.map((peer) => peer.status?.restored)];
-  return epochs.reduce((newest, epoch) => ((epoch ?? -1) > (newest ?? -1) ? epoch : newest), undefined);
+  const restoreEpochs = [volume.stateData?.restored, ...responses.map((peer) => peer.status?.restored)];
+  return restoreEpochs.reduce(
+    (newest, epoch) => ((epoch ?? -1) > (newest ?? -1) ? epoch : newest),
+    undefined,
+  );
 }
 
-/** Returns the peers, treating those with an unexpected identity as unreachable. */
+/**
+ * Returns the responses of the peers. A peer that identifies itself as another member or ensemble than expected is
+ * treated as unreachable.
+ */
 export function getValidatedPeers({ member, responses }: Observation): readonly Peer[] {
   return responses.map((response) => verifyPeerIdentity(response, member));
 }
 
-/** Removes the responses of former members, which are queried too but are no longer in the server list. */
+/**
+ * Keeps only the responses of members in the current server list. The startup also queries members that were removed
+ * from that list.
+ */
 export function excludeFormerMembers({ peers }: MemberDescription, responses: readonly Peer[]): Peer[] {
   return responses.filter(({ member }) => peers.some(({ id }) => id === member.id));
 }

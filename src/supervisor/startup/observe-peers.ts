@@ -7,12 +7,16 @@ import type { PeerQuery, StartupServices } from './services.ts';
 
 /** The timeout of the first query of the peers. It is short, because every startup waits for this query. */
 const FIRST_QUERY_TIMEOUT_MS = 300;
-/** The timeout of later queries. It is longer, to allow for peers that are up but too busy to respond at once. */
+/**
+ * The timeout of every query of the peers after the first. It is longer than the first timeout, so that a busy peer has
+ * time to respond.
+ */
 const LATER_QUERY_TIMEOUT_MS = 2_000;
 
 /**
- * Returns the members to query. Until the start mode is chosen, these are all members of the settings and of the committed
- * configuration. After that, they are the members of the current server list and the voters of the previous one.
+ * Returns the members to query. While a member with dynamic membership is still deciding how to start, it queries all
+ * members in the settings and in the committed configuration. Otherwise it queries the current server list, and any
+ * voters that were removed from the list since its previous start.
  */
 export function selectPeersToQuery({ member, volume, desiredEnsemble }: Observation): readonly Member[] {
   if (desiredEnsemble === undefined)
@@ -26,8 +30,8 @@ export function selectPeersToQuery({ member, volume, desiredEnsemble }: Observat
 }
 
 /**
- * Queries the peers for the preflight checks. A peer that accepts the connection but responds too slowly is queried once more, so that
- * a busy machine does not hide a conflict. A peer that is down causes no further delay.
+ * Queries the peers for the first startup checks. A peer that times out is queried once more with a longer timeout, so
+ * that a conflict with a busy peer is not missed. A peer that is down is not queried again.
  */
 export async function queryPeersWithRetry(
   peers: readonly Member[],
@@ -36,21 +40,24 @@ export async function queryPeersWithRetry(
   const responses = await queryPeers(peers, FIRST_QUERY_TIMEOUT_MS);
   const slowPeers = responses.filter((response) => response.isTimedOut).map(({ member }) => member);
   if (slowPeers.length === 0) return responses;
-  const retried = await queryPeers(slowPeers, LATER_QUERY_TIMEOUT_MS);
+  const retryResponses = await queryPeers(slowPeers, LATER_QUERY_TIMEOUT_MS);
   return responses.map(
-    (response) => retried.find(({ member }) => member.id === response.member.id) ?? response,
+    (response) => retryResponses.find(({ member }) => member.id === response.member.id) ?? response,
   );
 }
 
-/** Queries the peers again and then reads the volume again, for the next round of the startup gates. */
+/**
+ * Queries the peers again and then reads the volume again, so that the startup checks can be repeated with current
+ * information.
+ */
 export async function refreshObservation(
   state: MemberState,
   services: Pick<StartupServices, 'queryPeers' | 'readVolume' | 'waiting'>,
   requestsReconfig?: boolean,
 ): Promise<void> {
   const { dataDir, dataLogDir } = state.member.config.settings;
-  // Query the peers again whenever a volume was hanging. During the delay, a peer may have received data or a new
-  // server list.
+  // If waiting for a hanging volume caused a delay, query the peers again. During the delay, a peer may have received
+  // data or a new server list.
   do {
     const peers = selectPeersToQuery(state.observation);
     const responses = await services.queryPeers(peers, LATER_QUERY_TIMEOUT_MS, requestsReconfig);

@@ -12,29 +12,41 @@ import type { StartupServices } from './services.ts';
 import { formatMemberIds } from './start-mode.ts';
 import { adoptCommittedConfiguration } from './static-list.ts';
 
-/** The dependencies of the preflight, and the steps in which `start` and `check` differ. */
+/**
+ * The dependencies of the first startup checks (the preflight). The optional fields cover the differences between the
+ * `start` and `check` commands.
+ */
 export interface PreflightOptions extends Pick<StartupServices, 'queryPeers' | 'getConsentState'> {
   readonly configuredEnsemble: Ensemble;
   /**
-   * Whether to report that ZooKeeper failed to load the same data at its previous start. `start` lets ZooKeeper try again, because the
-   * error may have been transient, such as an I/O error of the device.
+   * True to report an error if ZooKeeper failed to load the same data at its previous start. The `start` command leaves
+   * this unset and lets ZooKeeper try again, because the failure may have been transient, such as a disk I/O error.
    */
   readonly reportsLoadFailure?: boolean;
-  /** Lets `start` free disk space after the first volume check. Returns true if it has changed the volume. */
+  /**
+   * Frees disk space after the first volume check, and returns true if it has changed the volume. Only the `start`
+   * command provides this function.
+   */
   freeDiskSpace?(volumeFindings: readonly Finding[]): Promise<boolean>;
-  /** Lets `start` check the client port. For `check`, the port may be in use by the member's own server. */
+  /**
+   * Checks that the client port is free. Only the `start` command provides this function, because the `check` command
+   * may run while ZooKeeper is using the port.
+   */
   checkClientPort?(): Promise<readonly Finding[]>;
-  /** Lets `check` omit volume findings that would not apply to `start`. */
+  /**
+   * Returns false for a volume problem that the `start` command would not encounter. The `check` command uses this
+   * filter to leave such problems out.
+   */
   appliesToStart?(finding: Finding): boolean;
   logInfo?(message: string): void;
 }
 
 /**
- * Checks the volume and the peers, and reports the findings. `start` and `check` both use it, so that `check` predicts `start`. It
- * writes nothing itself.
+ * Checks the volume and the peers, and reports the problems found. The `start` and `check` commands share this
+ * function, so that `check` predicts what `start` will do. The function itself writes no files.
  *
- * Returns the findings about corrupt data that ZK_REPAIR=quorum may resolve. They are not reported yet, because they prevent the start
- * only if the repair proves impossible.
+ * Returns the errors about corrupt data that ZK_REPAIR=quorum may repair. These errors are not reported yet, because
+ * they prevent the start only if the repair proves impossible.
  */
 export async function runPreflight(
   state: MemberState,
@@ -47,12 +59,13 @@ export async function runPreflight(
   const { desiredEnsemble } = state.observation;
 
   const volumeFindings = await collectVolumeFindings(state, options);
-  const corruption = volumeFindings.filter((finding) =>
+  const corruptionFindings = volumeFindings.filter((finding) =>
     isRepairableCorruption(finding, state.volume.stateData),
   );
-  const mayRepair = settings.repair === 'quorum' && resolution.config !== undefined && corruption.length > 0;
+  const mayRepair =
+    settings.repair === 'quorum' && resolution.config !== undefined && corruptionFindings.length > 0;
   const reportedFindings = mayRepair
-    ? volumeFindings.filter((finding) => !corruption.includes(finding))
+    ? volumeFindings.filter((finding) => !corruptionFindings.includes(finding))
     : volumeFindings;
   reportVolumeFindings(state, { findingStore, getConsentState }, reportedFindings);
 
@@ -66,7 +79,7 @@ export async function runPreflight(
   const effectiveIds = formatMemberIds(state.member.config.ensemble.members);
   if (settings.membership === 'static' && configuredIds !== effectiveIds)
     options.logInfo?.(
-      `the settings list the members ${configuredIds}, but this member uses the committed members ${effectiveIds}, because other members still do`,
+      `the settings list the members ${configuredIds}, but this member uses the committed members ${effectiveIds}, because other members still use that list`,
     );
   findingStore.report(portFindings);
   findingStore.recordCheck('peers', [...checkPeers(state.observation, configuredEnsemble)], async () => {
@@ -75,25 +88,26 @@ export async function runPreflight(
     return [...checkPeers({ ...state.observation, responses: latestResponses }, configuredEnsemble)];
   });
 
-  if (corruption.length > 0 && !mayRepair) findingStore.report(suggestRepair(state.observation));
-  // If another error prevents the start, no repair will happen, so the corruption is reported with it.
-  if (mayRepair && findingStore.refusesStartup) findingStore.report(corruption);
-  return mayRepair ? corruption : [];
+  if (corruptionFindings.length > 0 && !mayRepair) findingStore.report(suggestRepair(state.observation));
+  // If an unrelated error prevents the start, the repair will not run. The errors about the corrupt data are then
+  // reported too.
+  if (mayRepair && findingStore.refusesStartup) findingStore.report(corruptionFindings);
+  return mayRepair ? corruptionFindings : [];
 }
 
 async function collectVolumeFindings(
   state: MemberState,
   options: PreflightOptions,
 ): Promise<readonly Finding[]> {
-  const check = () => {
+  const runVolumeCheck = () => {
     const { findings, usedConsents } = checkVolume(state.observation, options.getConsentState(state.volume));
     state.updateObservation({ usedConsents });
     return findings.filter((finding) => options.appliesToStart?.(finding) ?? true);
   };
-  let findings = check();
+  let findings = runVolumeCheck();
   if (await options.freeDiskSpace?.(findings)) {
     state.updateObservation({ volume: readVolumeState(state.member) });
-    findings = check();
+    findings = runVolumeCheck();
   }
   return [...findings, ...selectLoadFailure(state.observation, options)];
 }
@@ -106,7 +120,10 @@ function selectLoadFailure(observation: Observation, { reportsLoadFailure }: Pre
   );
 }
 
-/** Replaces the reported volume findings, and registers the check that withdraws them once their cause is gone. */
+/**
+ * Reports the current problems of the volume, in place of those reported earlier. The volume is checked again later,
+ * and each problem is withdrawn once its cause is gone.
+ */
 export function reportVolumeFindings(
   state: MemberState,
   { findingStore, getConsentState }: Pick<StartupServices, 'findingStore' | 'getConsentState'>,

@@ -5,21 +5,31 @@ import { suggestWriteRemedy } from '../../storage/write-errors.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { type ExitReason, internalErrorExitReason } from '../lifecycle/exit-reason.ts';
 
-/** Returns the exit code for findings that contain an error. */
+/**
+ * Returns the exit code for a startup that is refused because the checks found an error. The first error determines the
+ * code.
+ */
 export function getRefusalExitCode(findings: readonly Finding[]): number {
   const firstError = findings.find(({ severity }) => severity === 'error');
   return firstError?.code === 'ZK-VOLUME-042' ? ExitCode.notPermitted : ExitCode.refused;
 }
 
-/** Builds the exit reason for a startup that findings have refused. It quotes the first error and counts the others. */
+/**
+ * Builds the exit reason for a startup that is refused because the checks found errors. The message quotes the first
+ * error and counts the others.
+ */
 export function describeRefusal(findings: readonly Finding[]): ExitReason {
   const [firstError, ...otherErrors] = findings.filter(({ severity }) => severity === 'error');
-  const suffix = otherErrors.length === 0 ? '' : ` (and ${otherErrors.length} more, see the log)`;
+  const otherErrorsNote = otherErrors.length === 0 ? '' : ` (and ${otherErrors.length} more, see the log)`;
   const message =
     firstError === undefined
       ? 'the configuration could not be resolved'
       : `${firstError.code} ${formatProblem(firstError)}`;
-  return createRefusalReason(getRefusalExitCode(findings), `${message}${suffix}`, firstError?.remedy);
+  return createRefusalReason(
+    getRefusalExitCode(findings),
+    `${message}${otherErrorsNote}`,
+    firstError?.remedy,
+  );
 }
 
 /** Builds the exit reason for an error that was thrown during startup. An unexpected error is reported as a bug. */
@@ -31,18 +41,18 @@ export function describeStartupError(error: unknown): ExitReason {
       suggestWriteRemedy(error),
     );
   if (error instanceof CliError) return createRefusalReason(error.exitCode, error.message);
-  const pathError = describeFileError(error);
-  if (pathError !== undefined) {
+  const fileError = describeFileError(error);
+  if (fileError !== undefined) {
     const user = { uid: process.getuid?.() ?? -1, gid: process.getgid?.() ?? -1 };
     return createRefusalReason(
       ExitCode.refused,
-      pathError.problem,
-      suggestWriteRemedy({ errorCode: pathError.code, ...user }),
+      fileError.problem,
+      suggestWriteRemedy({ errorCode: fileError.code, ...user }),
     );
   }
   return internalErrorExitReason(getErrorMessage(error));
 }
 
 function createRefusalReason(exitCode: number, explanation: string, remedy?: string): ExitReason {
-  return { summary: 'refused to start', exitCode: exitCode, explanation: explanation, remedy };
+  return { summary: 'refused to start', exitCode, explanation, remedy };
 }

@@ -7,38 +7,48 @@ import type { Wait } from './waiting.ts';
 const DEFAULT_RETRY_DELAY_MS = 1_000;
 
 /**
- * The outcome of a startup gate:
+ * The outcome of a gate, which is a check that must pass before the server starts:
  * - `pass`: continue with the next gate.
- * - `wait`: report the wait, pause, and start over with the first gate.
- * - `recheck`: start over at once with a new observation.
- * - `refuse`: report the findings, and do not start the server.
+ * - `wait`: report what the startup is waiting for, pause, and start over with the first gate.
+ * - `recheck`: query the peers and read the volume again, and start over without a pause.
+ * - `refuse`: report the errors, and do not start the server.
  */
 export type GateOutcome =
   | { readonly kind: 'pass' | 'recheck' }
   | { readonly kind: 'wait'; readonly wait: Wait }
   | { readonly kind: 'refuse'; readonly findings: readonly Finding[] };
 
-/** The outcome of a gate, together with the changes that the gate runner applies to the member state. */
+/**
+ * The outcome of a startup check (a gate), together with the changes that `runGates` then applies to the member state.
+ */
 export type GateResult = GateOutcome & {
+  /** New information about the member, its volume or its peers. */
   readonly observed?: Partial<Observation>;
+  /** Decisions about how the server is to be started. */
   readonly decided?: Partial<StartupDecision>;
 };
 
-/** A condition for starting the server. `refreshCount` is the number of times the observation was refreshed since the preflight. */
+/**
+ * A check that must pass before the server starts. `refreshCount` is the number of times that the peers and the volume
+ * have been read again since the first startup checks.
+ */
 export type Gate = (observation: Observation, refreshCount: number) => GateResult | Promise<GateResult>;
 
 export const PASS: GateOutcome = { kind: 'pass' };
 export const RECHECK: GateOutcome = { kind: 'recheck' };
 
 type LoopServices = Pick<StartupServices, 'findingStore' | 'waiting'>;
-type Refresh = (requestsReconfig?: boolean) => Promise<unknown>;
+type RefreshObservation = (requestsReconfig?: boolean) => Promise<unknown>;
 
-/** Runs the gates in order until all of them pass in the same round. Returns false if the startup is refused or canceled. */
+/**
+ * Runs the startup checks (gates) in order, and repeats them until all of them pass in the same round. Returns false if
+ * the startup is refused or canceled.
+ */
 export function runGates(
   gates: readonly Gate[],
   state: MemberState,
   services: LoopServices,
-  refresh: Refresh,
+  refresh: RefreshObservation,
 ): Promise<boolean> {
   const steps = gates.map((gate) => async (refreshCount: number) => {
     const result = await gate(state.observation, refreshCount);
@@ -50,19 +60,20 @@ export function runGates(
 }
 
 /**
- * Runs the steps in order, and repeats them until all of them pass. `runGates` is built on it. A member that is on hold
- * calls it directly, because it waits before the volume and the peers have been observed.
+ * Runs the steps in order, and repeats them until all of them pass. This is the loop behind `runGates`. The wait after
+ * a `hold` command uses the loop directly, because that wait happens before the volume is read and the peers are
+ * queried.
  */
 export async function repeatUntilPassed(
   steps: readonly ((refreshCount: number) => GateOutcome | Promise<GateOutcome>)[],
   { findingStore, waiting }: LoopServices,
-  refresh: Refresh,
+  refresh: RefreshObservation,
 ): Promise<boolean> {
-  // Only errors that are reported after the loop has begun stop it, because a member that is on hold must keep waiting
-  // even if its settings are invalid. A new error can come from a step, from a background task, or from a warning under
-  // ZK_STRICT.
-  const hadErrors = findingStore.refusesStartup;
-  const mustStop = () => waiting.signal.aborted || (findingStore.refusesStartup && !hadErrors);
+  // The loop ignores errors that were reported before it began. A member that the `hold` command has stopped must keep
+  // waiting even if its settings are invalid. A new error ends the loop. It can come from a step, from a background
+  // task, or from a warning that ZK_STRICT turns into an error.
+  const hadErrorsBeforeLoop = findingStore.refusesStartup;
+  const mustStop = () => waiting.signal.aborted || (findingStore.refusesStartup && !hadErrorsBeforeLoop);
   let refreshCount = 0;
   while (!mustStop()) {
     let outcome = PASS;

@@ -41,7 +41,10 @@ import { readInitialObservation } from './start-mode.ts';
 import { createSuperUser } from './super-user.ts';
 import type { WaitReporter } from './waiting.ts';
 
-/** How long the previous server may hold the volume lock beyond its configured shutdown time. */
+/**
+ * The extra time to wait for the previous server to release the volume lock, in addition to its configured shutdown
+ * time.
+ */
 const LOCK_GRACE_MS = 5_000;
 
 /** The parts of the supervisor that the startup uses. */
@@ -49,22 +52,26 @@ export interface StartupHost extends SupervisorScope {
   readonly waiting: WaitReporter;
   /** The startup acquires this lock, and the supervisor releases it when it exits. */
   readonly lock: VolumeLock;
-  /** Opens the ports that are not open yet, and returns a finding for each port that cannot be opened. */
+  /**
+   * Opens the health and metrics ports that are not open yet. Returns a finding (a problem report) for each port that
+   * cannot be opened.
+   */
   openHealthEndpoint(): Promise<readonly Finding[]>;
   /** Makes the member visible to its peers in /status. */
   publishMember(member: MemberContext): void;
   startFindingRechecks(isStarting: () => boolean): void;
   /**
-   * Starts watching for requests from the hold and restore commands. It is called once this member has the volume lock
-   * and is not on hold.
+   * Starts watching for requests from the `hold` and `restore` commands. It is called once this member has locked its
+   * volume and is not stopped by an earlier `hold` command.
    */
   watchRequests(): void;
   restartForRestore(): void;
 }
 
 /**
- * Decides whether the server may start: locks the volume, runs the preflight checks, and waits until all startup gates pass. It returns
- * before the configuration files are written. The result is undefined if the startup is canceled, or if a finding refuses it.
+ * Decides whether the server may start. It locks the volume, checks the volume and the peers, and waits until every
+ * condition for a safe start is met. The caller writes the configuration files afterwards. Returns undefined if the
+ * startup is canceled, or is refused because of an error.
  */
 export async function runStartup(
   resolution: ConfigResolution,
@@ -80,10 +87,12 @@ export async function runStartup(
   registerMemoryRecheck(resolution);
   if (!(await acquireVolume(resolution, host))) return undefined;
 
-  // With invalid settings the lock is not taken. The volume is then only read, so that all problems are reported at once.
+  // If the settings are invalid, the volume is not locked. It is still checked without being written to, so that the
+  // user sees all problems at once.
   const lockedVolume = host.lock.volume;
   if (lockedVolume !== undefined) {
-    // Clean up after an interrupted restore: complete it if it was committed, otherwise delete its staged files.
+    // Clean up after an interrupted restore. A restore that was already committed is completed. Otherwise the files
+    // that it has unpacked are deleted.
     if (existsSync(join(settings.dataDir, RESTORE_STAGING_DIR))) {
       const { recoverReplacement } = await import('../../backup/io/replace-data.ts');
       logQuarantinedPaths(recoverReplacement(lockedVolume), log);
@@ -92,15 +101,15 @@ export async function runStartup(
   }
 
   const superUser = settings.membership === 'dynamic' ? createSuperUser(settings.extraConfig) : undefined;
-  const initial = readInitialObservation(unvalidatedConfig, randomHexDigits(16), superUser?.digest);
-  const { resolveMember, configuredEnsemble } = initial;
-  const state = new MemberState(initial.observation);
-  const dns = new PodDns(state.member.self.host);
+  const initialState = readInitialObservation(unvalidatedConfig, randomHexDigits(16), superUser?.digest);
+  const { resolveMember, configuredEnsemble } = initialState;
+  const state = new MemberState(initialState.observation);
+  const podDns = new PodDns(state.member.self.host);
   if (config !== undefined && state.member.peers.length > 0)
-    await dns.waitUntilCurrent(settings, waiting, host.openHealthEndpoint);
+    await podDns.waitUntilCurrent(settings, waiting, host.openHealthEndpoint);
   if (config !== undefined && signal.aborted) return undefined;
 
-  const services = createStartupServices(state.member, waiting, findingStore, dns);
+  const services = createStartupServices(state.member, waiting, findingStore, podDns);
   const repairableCorruption = await runPreflight(state, resolution, {
     configuredEnsemble,
     queryPeers: services.queryPeers,
@@ -108,17 +117,18 @@ export async function runStartup(
     freeDiskSpace: async (findings) =>
       lockedVolume !== undefined &&
       !hasErrors(findings) &&
-      purgeIfFull(state.observation, lockedVolume, waiting),
+      purgeIfVolumeFull(state.observation, lockedVolume, waiting),
     checkClientPort: () => checkClientPort(settings),
     logInfo: (message) => waiting.info(message),
   });
   if (config === undefined || lockedVolume === undefined) return undefined;
 
   const joinRestoreGate = createJoinRestoreGate(config, resolution, host);
-  // Check whether the ensemble was restored without this member, even if the preflight has found errors. Corrupt data
-  // does not matter once a restore has made it obsolete.
+  // Check whether the other members were restored from a backup without this member. This check runs even if errors
+  // were found above, because corruption in this member's data does not matter once a restore has made that data
+  // obsolete.
   if ((await joinRestoreGate(state.observation, 0)).kind !== 'pass') return undefined;
-  // A canceled startup must not write anything more, because its lock may already be released.
+  // A canceled startup must not write any more files, because the volume lock may already be released.
   if (findingStore.refusesStartup || signal.aborted) return undefined;
 
   const member: MemberContext = {
@@ -136,7 +146,7 @@ export async function runStartup(
   };
   member.stateFile.recordAnnouncedVoters();
   host.publishMember(member);
-  // The ports are opened last, because peers expect a complete status from an open port.
+  // The health port is opened only now, because a peer that can connect to it expects a complete /status response.
   findingStore.recordCheck('ports', await host.openHealthEndpoint(), host.openHealthEndpoint);
   if (findingStore.refusesStartup) return undefined;
   let isStarting = true;
@@ -152,7 +162,7 @@ export async function runStartup(
     const localMember = describeLocalMember(state.observation, config, resolution);
     gates.push(createArchiveGate(localMember, settings.restoreFrom, services));
   }
-  if (isAdoptingUnmanagedData(state.observation)) {
+  if (isMigratingExistingData(state.observation)) {
     const { createUnmanagedPeersGate } = await import('./gates/unmanaged-peers.ts');
     gates.push(createUnmanagedPeersGate(state.observation, services));
   }
@@ -174,7 +184,10 @@ export async function runStartup(
   return member;
 }
 
-/** Lets the memory findings be checked again later, because the limit can be resized while the member waits or serves. */
+/**
+ * Arranges for the memory warnings to be checked again later, because the memory limit of the container can be resized
+ * while it runs.
+ */
 function registerMemoryRecheck(resolution: ConfigResolution): void {
   const findingStore = resolution.findingStore;
   const findings = findingStore.findings.filter(({ code }) => code.startsWith('ZK-MEMORY-'));
@@ -183,7 +196,10 @@ function registerMemoryRecheck(resolution: ConfigResolution): void {
   ]);
 }
 
-/** Locks the volume, and then waits as long as the member is on hold. Returns false if the startup cannot continue. */
+/**
+ * Locks the volume. If the `hold` command has stopped this member, it then waits for the `release` command. Returns
+ * false if the startup cannot continue.
+ */
 async function acquireVolume(resolution: ConfigResolution, host: StartupHost): Promise<boolean> {
   const { signal, waiting, lock } = host;
   const { settings } = resolution;
@@ -201,15 +217,17 @@ async function acquireVolume(resolution: ConfigResolution, host: StartupHost): P
           remedy: ONE_SERVER_PER_VOLUME_REMEDY,
           isReady: false,
         });
-        // The server that has the lock may also have the health port, so a port in use is not reported yet.
+        // The result is not reported if the health port is in use, because the server that has the volume lock may also
+        // have that port.
         return host.openHealthEndpoint();
       },
     });
-  // A member on hold takes the lock even with invalid settings, so that no other server can use the volume.
+  // A member that the `hold` command has stopped locks its volume even if its settings are invalid, so that no other
+  // server can use the volume.
   const needsLock = (resolution.config !== undefined || isOnHold) && !signal.aborted;
   const lockFindings = needsLock ? await acquireLock() : [];
   findingStore.report(lockFindings);
-  // If another server has the lock, its volume is neither read nor checked.
+  // If another server has locked the volume, give up without reading or checking the volume.
   if (hasErrors(lockFindings) || signal.aborted) return false;
   waiting.clear();
 
@@ -221,12 +239,12 @@ async function acquireVolume(resolution: ConfigResolution, host: StartupHost): P
     { findingStore, waiting },
     () => handleRestoreRequest(lockedVolume, host),
   );
-  if (isReleased) waiting.info('this member is released from its hold');
+  if (isReleased) waiting.info('this member is released from its maintenance hold, so the startup continues');
   return isReleased;
 }
 
 /** Purges old snapshots and transaction logs if a volume that belongs to this member is full. Returns true if it was full. */
-async function purgeIfFull(
+async function purgeIfVolumeFull(
   { member, volume }: Observation,
   lockedVolume: LockedVolume,
   waiting: WaitReporter,
@@ -240,9 +258,9 @@ async function purgeIfFull(
 }
 
 /**
- * Creates the startup check that lets a member join a restored ensemble after it was excluded from the restore. It
- * moves the member's obsolete data to a
- * quarantine directory, and then restarts the supervisor.
+ * Creates the startup check for a member that was left out when the rest of the ensemble was restored from a backup.
+ * The check moves the member's obsolete data to a quarantine directory and restarts the supervisor. The member then
+ * syncs from the leader.
  */
 function createJoinRestoreGate(
   config: ResolvedConfig,
@@ -252,7 +270,7 @@ function createJoinRestoreGate(
   return async (observation) => {
     if (host.signal.aborted || !wasLeftOutOfRestore(observation)) return PASS;
     host.waiting.info(
-      'a quorum serves restored data, so this member quarantines its own and syncs from the leader',
+      'the other members were restored from a backup, so this member moves its own data to a quarantine directory and syncs from the leader',
     );
     await joinRestoredEnsemble(describeLocalMember(observation, config, resolution));
     host.restartForRestore();
@@ -261,8 +279,8 @@ function createJoinRestoreGate(
 }
 
 /**
- * Replaces the member's data with the data that `zk-entrypoint restore` has unpacked, if that command has requested it.
- * It runs only while the startup is waiting, so the JVM cannot start during the replacement.
+ * Replaces the member's data with the data that `zk-entrypoint restore` has unpacked, if that command has requested the
+ * replacement. This function runs only while the startup is waiting, so the JVM cannot start during the replacement.
  */
 async function handleRestoreRequest(
   lockedVolume: LockedVolume,
@@ -289,8 +307,11 @@ function needsResync({ member, volume, decision }: MemberState): boolean {
   );
 }
 
-/** Checks whether a voter of a static ensemble starts on data written without zk-entrypoint: there is data, but no state file. */
-function isAdoptingUnmanagedData({ member, volume }: Observation): boolean {
+/**
+ * Checks whether this member is starting under zk-entrypoint for the first time on existing ZooKeeper data: the volume
+ * has data but no state file. Only voters in an ensemble with static membership count.
+ */
+function isMigratingExistingData({ member, volume }: Observation): boolean {
   const isStaticVoter = member.config.settings.membership === 'static' && member.self.role === 'participant';
   return (
     isStaticVoter && member.peers.length > 0 && volume.stateData === undefined && volume.data === 'served'

@@ -13,14 +13,17 @@ import { type MemberDescription, readVolumeState, type VolumeState } from './obs
 import type { PodDns } from './pod-dns.ts';
 import type { WaitReporter } from './waiting.ts';
 
-/** Queries the status of peers. With `requestsReconfig`, it also asks them to switch from a static server list to dynamic configuration. */
+/**
+ * Queries the status of peers. If `requestsReconfig` is true, the query also asks the peers to switch from a static
+ * server list to dynamic configuration.
+ */
 export type PeerQuery = (
   members: readonly Member[],
   timeoutMs: number,
   requestsReconfig?: boolean,
 ) => Promise<readonly Peer[]>;
 
-/** The I/O that the startup gates depend on. Tests provide a fake. */
+/** The I/O operations that the startup checks depend on. Tests replace them with fakes. */
 export interface StartupServices {
   readonly waiting: Omit<WaitReporter, 'current'>;
   readonly findingStore: FindingStore;
@@ -28,8 +31,12 @@ export interface StartupServices {
   readonly resolveOwnHostname: typeof lookUpLocalName;
   nowMs(): number;
   readVolume(): VolumeState;
+  /** Returns the values from which the token that overrides a safety check is derived. */
   getConsentState(volume: VolumeState): ConsentState;
-  /** Returns the token that `zk-entrypoint consent` has written, if there is one, and deletes its file. */
+  /**
+   * Returns the token that an operator has passed to `zk-entrypoint consent` to override a safety check, if there is
+   * one. It deletes the token file, so that the token is used only once.
+   */
   consumeConsentToken(): string | undefined;
   /** Queries every address of the headless Service, including servers that are not in the server list. */
   queryServiceEndpoints(timeoutMs: number): Promise<readonly Peer[]>;
@@ -42,7 +49,7 @@ export function createStartupServices(
   dns: Pick<PodDns, 'isUnpublishedPeer'>,
 ): StartupServices {
   const { settings } = member.config;
-  const queryIfPublished = async (
+  const queryPeerIfInDns = async (
     peer: Member,
     timeoutMs: number,
     requestsReconfig: boolean,
@@ -54,7 +61,7 @@ export function createStartupServices(
     waiting,
     findingStore,
     queryPeers: async (members, timeoutMs, requestsReconfig = false) =>
-      (await Promise.all(members.map((peer) => queryIfPublished(peer, timeoutMs, requestsReconfig)))).flat(),
+      (await Promise.all(members.map((peer) => queryPeerIfInDns(peer, timeoutMs, requestsReconfig)))).flat(),
     resolveOwnHostname: lookUpLocalName,
     nowMs: monotonicMs,
     readVolume: () => readVolumeState(member),
@@ -64,14 +71,17 @@ export function createStartupServices(
   };
 }
 
-/** Returns the directory of the consent file: the data directory, or its nearest existing parent. */
+/**
+ * Returns the directory in which the `consent` command stores its token: the data directory, or its nearest existing
+ * parent.
+ */
 export function getConsentDirectory(member: MemberDescription): string {
   return nearestExistingPath(member.config.settings.dataDir);
 }
 
 /**
- * Collects the values from which a consent token is derived. An operator uses such a token to override a safety check,
- * so it must be valid only for this member and this state of its volume.
+ * Collects the values from which a consent token is derived. An operator enters that token to override a safety check.
+ * The values make the token valid only for this member and for the current state of its volume.
  */
 export function collectConsentState(member: MemberDescription, volume: VolumeState): ConsentState {
   const { ensemble } = member.config;

@@ -13,37 +13,44 @@ import {
   type VolumeState,
 } from './observation.ts';
 
-/** Describes the local member as it starts in a given start mode. */
+/** Builds the description of the local member for one start mode (bootstrap, resume, join or static list). */
 export type MemberResolver = (startMode: StartMode) => MemberDescription;
 
 export interface InitialObservation {
-  /** The member in the start mode that its volume implies. No peer has been queried yet. */
+  /**
+   * The state of the member and its volume before any peer is queried. The start mode in it is provisional, because it
+   * is based on the volume alone.
+   */
   readonly observation: Observation;
   readonly resolveMember: MemberResolver;
   /** The server list that applies as long as no dynamic configuration is committed. */
   readonly configuredEnsemble: Ensemble;
 }
 
-/** Reads the volume and derives the provisional start mode from it. `superDigest` is the digest of this run's super user. */
+/**
+ * Reads the volume, and makes a provisional choice of how the member starts (bootstrap, resume or join). `superDigest`
+ * is the password digest of the ZooKeeper super user for this run.
+ */
 export function readInitialObservation(
   config: ResolvedConfig,
   instanceId: string,
   superDigest = '',
 ): InitialObservation {
-  const isDynamic = config.settings.membership === 'dynamic';
+  const isDynamicMembership = config.settings.membership === 'dynamic';
   const configuredMember = describeConfiguredMember(config, instanceId);
   const volume = readVolumeState(configuredMember);
-  // With dynamic membership, a volume that has data but no dynamic configuration keeps the server list that it last
-  // used, and additional members join through a reconfig. A volume that a restore has left empty keeps its server list
-  // too.
-  const hasPreviousList = !isFresh(volume) || volume.stateData?.restored !== undefined;
-  const keepsPreviousList = isDynamic && volume.membership.kind === 'none' && hasPreviousList;
-  const configuredEnsemble = keepsPreviousList
+  // With dynamic membership, a member that has data but no dynamic configuration file keeps the server list that it
+  // last used. Members that were added to the settings join later through a reconfig. The same applies to a member
+  // whose volume was emptied by a restore.
+  const hasPreviousServerList = !isFresh(volume) || volume.stateData?.restored !== undefined;
+  const shouldKeepPreviousServerList =
+    isDynamicMembership && volume.membership.kind === 'none' && hasPreviousServerList;
+  const configuredEnsemble = shouldKeepPreviousServerList
     ? getPreviousStaticEnsemble(config.ensemble, volume.stateData)
     : config.ensemble;
 
   const resolveMember: MemberResolver = (startMode) => {
-    if (!isDynamic) return configuredMember;
+    if (!isDynamicMembership) return configuredMember;
     // A member that still uses a static server list starts under the same rules as with ZK_MEMBERSHIP=static.
     const settings =
       startMode.kind === 'static-list'
@@ -62,12 +69,15 @@ export function readInitialObservation(
     volume,
     responses: [],
     usedConsents: [],
-    desiredEnsemble: isDynamic ? configuredEnsemble : undefined,
+    desiredEnsemble: isDynamicMembership ? configuredEnsemble : undefined,
   };
   return { observation, resolveMember, configuredEnsemble };
 }
 
-/** Returns the start mode that the dynamic configuration on the volume implies, without regard to the peers. */
+/**
+ * Chooses the start mode from the dynamic configuration on the volume alone. The mode is `bootstrap` if there is no
+ * configuration, `resume` if the configuration includes this member, and `join` otherwise.
+ */
 export function getStartModeFromVolume({ membership }: VolumeState, myid: number): StartMode {
   const { configuration } = membership;
   if (configuration === undefined) return { kind: 'bootstrap' };

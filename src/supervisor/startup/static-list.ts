@@ -16,11 +16,11 @@ import {
 } from './observation.ts';
 
 /**
- * Makes a static member compatible with the configuration that the ensemble has committed earlier, if there is one.
+ * Lets a member with ZK_MEMBERSHIP=static work in an ensemble that has committed a dynamic configuration earlier.
  *
- * The member adopts the version of that configuration, so that it can lead or follow members that are still dynamic (LearnerHandler,
- * FastLeaderElection). As long as any peer may still use the committed server list, the member adopts that list too, because two
- * different lists could elect two leaders.
+ * The member takes over the version number of that configuration, so that it can lead or follow members that are still
+ * dynamic (LearnerHandler, FastLeaderElection). As long as any peer may still use the committed server list, the member
+ * uses that list too. Two different lists could elect two leaders.
  */
 export function adoptCommittedConfiguration(observation: Observation): MemberDescription {
   const { member, responses } = observation;
@@ -32,7 +32,11 @@ export function adoptCommittedConfiguration(observation: Observation): MemberDes
   return describeMemberInMode(config, member.instance, startMode, config.ensemble);
 }
 
-/** Returns the newest committed configuration from the local volume, a serving quorum, or a peer that has exactly the same members. */
+/**
+ * Returns the newest dynamic configuration that was committed before this member switched to static membership. It
+ * looks at the local volume, at a serving quorum, and at peers whose configuration has exactly the members in the
+ * settings.
+ */
 export function findPreviousConfiguration(observation: Observation): CommittedConfiguration | undefined {
   const { settings, ensemble } = observation.member.config;
   if (settings.membership === 'dynamic') return undefined;

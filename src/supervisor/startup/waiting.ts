@@ -10,37 +10,44 @@ import type { SupervisorScope } from '../scope.ts';
 
 /** Describes what the startup is waiting for. */
 export interface Wait extends Omit<WaitingStatus, 'sinceMs'> {
-  /** Identifies the wait. The reported start time is kept as long as consecutive waits have the same reason. */
+  /**
+   * A short key for the cause of the wait. Consecutive waits with the same key count as one wait and keep the same
+   * start time.
+   */
   readonly reason: string;
   /** Whether the pod may pass its readiness probe during this wait. */
   readonly isReady: boolean;
   readonly sinceMs?: number;
-  /** The delay before the gates run again. The default is one second. */
+  /** The delay before the startup checks run again. The default is one second. */
   readonly retryDelayMs?: number;
-  /** Findings that are reported for the duration of this wait. */
+  /** Problems that are reported as long as this wait lasts. */
   readonly findings?: readonly Finding[];
-  /** True if the gates can run again without querying the peers and reading the volume first. */
+  /** True if the startup checks can run again without querying the peers and reading the volume first. */
   readonly skipsRefresh?: true;
   /** True to ask the peers to switch from their static server list to dynamic configuration. */
   readonly requestsReconfig?: boolean;
 }
 
 /**
- * The maximum length of a wait message. It is limited, because a message can quote the response of a peer and is in
- * turn sent to peers in /status. The parser of /status accepts slightly longer messages.
+ * The maximum length of the message that describes a wait. Without a limit, messages could keep growing, because a
+ * message can quote the message of a peer and is itself sent to the peers in /status. The parser of /status accepts
+ * slightly longer messages.
  */
 const MAX_MESSAGE_LENGTH = 3_000;
 const LOG_REPEAT_INTERVAL_MS = 30_000;
 const VOLUME_TIMEOUT_MS = 2_000;
 
-/** Reports what the startup is waiting for: in the log, and through the health endpoint to probes, peers and `status`. */
+/**
+ * Reports what the startup is waiting for. The report goes to the log and to the health endpoint, where probes, peers
+ * and the `status` command read it.
+ */
 export class WaitReporter {
   /** Aborted when the startup is canceled. */
   readonly signal: AbortSignal;
   readonly #log: Log;
   readonly #logThrottled = throttleLog((line) => this.info(line), LOG_REPEAT_INTERVAL_MS);
-  #reason = '';
-  #current: WaitingStatus | undefined;
+  #currentReason = '';
+  #currentWait: WaitingStatus | undefined;
 
   constructor({ log, signal }: SupervisorScope) {
     this.#log = log;
@@ -49,33 +56,37 @@ export class WaitReporter {
 
   /** The current wait, or undefined if the startup is not waiting. */
   get current(): WaitingStatus | undefined {
-    return this.#current;
+    return this.#currentWait;
   }
 
-  /** Publishes a wait. It is logged at once, whenever its message changes, and every 30 seconds. */
+  /**
+   * Reports what the startup is waiting for now. The message is logged when it first appears, when it changes, and then
+   * every 30 seconds.
+   */
   report(wait: Wait): void {
     const { reason, remedy, isReady, kind, hasData } = wait;
     const message = escapeControlChars(wait.message, MAX_MESSAGE_LENGTH);
-    const previousSinceMs = this.#reason === reason ? this.#current?.sinceMs : undefined;
+    const previousSinceMs = this.#currentReason === reason ? this.#currentWait?.sinceMs : undefined;
     const sinceMs = previousSinceMs ?? wait.sinceMs ?? Date.now();
-    this.#reason = reason;
-    this.#current = { message, remedy, isReady, ...(kind && { kind }), hasData, sinceMs };
+    this.#currentReason = reason;
+    this.#currentWait = { message, remedy, isReady, ...(kind && { kind }), hasData, sinceMs };
     this.#logThrottled(`${message}; ${remedy}`);
   }
 
   clear(): void {
-    this.#current = undefined;
+    this.#currentWait = undefined;
   }
 
   /**
-   * Waits until the directories respond. Call it before synchronous reads, because a hanging volume would block the probes and the
-   * signal handlers. Returns true if a directory was hanging, and rejects if the startup is canceled.
+   * Waits until the file system responds for each directory. Call this method before synchronous reads, because a read
+   * from a hanging volume would block the probes and the signal handlers. Returns true if a directory was hanging, and
+   * rejects if the startup is canceled.
    */
   async waitForVolumes(directories: readonly string[]): Promise<boolean> {
     let wasHanging = false;
     for (const directory of directories) {
-      const response = waitUntilVolumeResponds(directory);
-      while (!(await withTimeout(VOLUME_TIMEOUT_MS, response, false)) && !this.signal.aborted) {
+      const volumeResponse = waitUntilVolumeResponds(directory);
+      while (!(await withTimeout(VOLUME_TIMEOUT_MS, volumeResponse, false)) && !this.signal.aborted) {
         wasHanging = true;
         this.#logThrottled(`waiting for ${directory}, which does not respond; check the volume and its node`);
       }
@@ -93,7 +104,7 @@ export class WaitReporter {
   }
 
   /** Sleeps for the given time, or until the startup is canceled. */
-  async pause(ms: number): Promise<void> {
-    await sleep(ms, undefined, { signal: this.signal }).catch(() => undefined);
+  async pause(durationMs: number): Promise<void> {
+    await sleep(durationMs, undefined, { signal: this.signal }).catch(() => undefined);
   }
 }

@@ -23,7 +23,10 @@ const CERTIFICATE_CHECK_INTERVAL_MS = 10_000;
 const TLS_RELOAD_INTERVAL_MS = 10_000;
 const CONFIG_SAVE_INTERVAL_MS = 30_000;
 
-/** Lists all background tasks of the supervisor, in the order in which they start, and exposes the results of the monitors. */
+/**
+ * Starts the background tasks of the supervisor, and exposes what the disk, certificate and sync monitors have
+ * measured. The tasks appear below in the order in which they start.
+ */
 export class BackgroundTasks {
   readonly #resolution: ConfigResolution;
   readonly #scope: SupervisorScope;
@@ -39,7 +42,7 @@ export class BackgroundTasks {
     this.#runner = new TaskRunner(scope);
   }
 
-  /** The certificates that ZooKeeper used at the latest check. */
+  /** The expiry dates of the certificates that ZooKeeper was using at the latest check. */
   get certificates(): readonly CertificateExpiry[] | undefined {
     return this.#certificates;
   }
@@ -61,7 +64,10 @@ export class BackgroundTasks {
     });
   }
 
-  /** Resumes the sync monitor after the server has lost its quorum. */
+  /**
+   * Starts watching the sync progress again after the server has lost its quorum, because it will have to sync with the
+   * next leader.
+   */
   resumeSyncMonitor(): void {
     void this.#runner.run('sync monitor', () => this.#syncMonitor?.watch());
   }
@@ -87,7 +93,10 @@ export class BackgroundTasks {
     );
   }
 
-  /** Starts reloading the mounted certificates. The first reload is delayed, because the stores have just been written. */
+  /**
+   * Starts checking the mounted certificates for changes. The first check is delayed by one interval, because the key
+   * stores and trust stores have just been written.
+   */
   startTlsReload(writer: TlsStoreWriter): void {
     void sleepUnlessAborted(TLS_RELOAD_INTERVAL_MS, this.#scope.signal).then(() =>
       this.#runner.runPeriodically('certificate reload', TLS_RELOAD_INTERVAL_MS, () => writer.reload()),
@@ -107,7 +116,7 @@ export class BackgroundTasks {
 
     void runner.run('first write detection', () => trackFirstWrite(member));
     void runner.run('state file update', () => {
-      // The server has loaded its data, so a load failure of an earlier start no longer applies.
+      // The server has loaded its data. Remove any record in the state file that an earlier start failed to load it.
       if (state.volume.stateData?.refused !== undefined) void stateFile.update({ refused: undefined });
       return recordServedVoters(member);
     });

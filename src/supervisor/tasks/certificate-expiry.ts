@@ -13,13 +13,16 @@ import { localProbeAddress } from '../../util/loopback.ts';
 /** The state of one key store or trust store. */
 interface MonitoredStore {
   readonly source: TlsStoreRequest;
-  /** The certificates that ZooKeeper uses, which can be older than the file. */
+  /**
+   * The certificates that ZooKeeper currently uses. They differ from the file on disk if ZooKeeper has not reloaded a
+   * renewed file.
+   */
   readonly inUse: TlsStore | undefined;
-  /** Identifies the version of the file at the latest check. */
+  /** A value that changes whenever the store file changes, as of the latest check. */
   readonly fileVersion: string | undefined;
-  /** True if that version of the file has not been read yet. */
+  /** True if the store file has changed and its new content has not been read yet. */
   readonly isUnread?: boolean;
-  /** Set if the file contains another certificate than the one that ZooKeeper uses. */
+  /** The problem to report if the file contains a different certificate than ZooKeeper uses. */
   readonly notReloadedFinding?: Finding;
 }
 
@@ -74,19 +77,19 @@ export class CertificateMonitor {
     const storeOnDisk = inspectTlsStore(source);
     const expiryOnDisk = getExpiry(storeOnDisk);
     const endpoint = expiryOnDisk === getExpiry(inUse) ? undefined : findTlsEndpoint(this.#input, source.key);
-    const served = endpoint && (await fetchServedCertificate(endpoint));
-    if (served === undefined || served.validTo === expiryOnDisk)
+    const servedCertificate = endpoint && (await fetchServedCertificate(endpoint));
+    if (servedCertificate === undefined || servedCertificate.validTo === expiryOnDisk)
       return { source, fileVersion, inUse: storeOnDisk };
-    const fileState = expiryOnDisk === undefined ? 'cannot be read' : `expires at ${expiryOnDisk}`;
+    const onDiskDescription = expiryOnDisk === undefined ? 'cannot be read' : `expires at ${expiryOnDisk}`;
     const notReloadedFinding = createFinding('ZK-TLS-011', {
       subject: this.#podFiles.sourceFiles?.get(source.path) ?? source.path,
-      problem: `ZooKeeper has not reloaded the file: the certificate in use expires at ${served.validTo}, and the one on disk ${fileState}`,
+      problem: `ZooKeeper has not reloaded the file: the certificate in use expires at ${servedCertificate.validTo}, and the certificate on disk ${onDiskDescription}`,
       remedy: 'restart this member while all other members are serving',
     });
     return {
       source,
       fileVersion,
-      inUse: { certificates: [served], readAtMs: storeOnDisk.readAtMs },
+      inUse: { certificates: [servedCertificate], readAtMs: storeOnDisk.readAtMs },
       notReloadedFinding,
     };
   }

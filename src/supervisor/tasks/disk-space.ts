@@ -28,21 +28,21 @@ import { MIB } from '../../util/units.ts';
 
 const CHECK_INTERVAL_MS = 10_000;
 /**
- * The free space below which the disk is checked more often. A busy server can write this much within one normal
- * interval, so a purge could otherwise come too late.
+ * When the free space falls below this size, the disk is checked more often. A busy server can write this much between
+ * two normal checks, so the volume could fill up before old files are purged.
  */
 const LOW_SPACE_BYTES = 128 * MIB;
 const LOW_SPACE_CHECK_INTERVAL_MS = 500;
-const MAX_SAMPLES = 200;
-const NO_FILES = { count: 0, bytes: 0, newestBytes: 0 };
+const MAX_FREE_SPACE_SAMPLES = 200;
+const EMPTY_FILE_STATS = { count: 0, bytes: 0, newestBytes: 0 };
 
 interface MonitoredVolume {
   readonly name: VolumeUsage['name'];
   readonly directory: string;
   samples: readonly VolumeSample[];
   /**
-   * True if the reserve file (which sets space aside for when the volume fills up) could not be created. Creating it is
-   * not retried, because under a quota each attempt takes space from the server.
+   * True if the reserve file could not be created. The reserve file sets space aside that can be freed when the volume
+   * fills up. Creating it is not retried, because under a disk quota each attempt takes space away from the server.
    */
   hasReserveFailed?: boolean;
 }
@@ -63,7 +63,7 @@ export class DiskMonitor {
   readonly #config: ResolvedConfig;
   readonly #options: DiskMonitorOptions;
   readonly #volumes: readonly MonitoredVolume[];
-  #files = { snapshots: NO_FILES, logs: NO_FILES, setAside: 0 };
+  #dataFileStats = { snapshots: EMPTY_FILE_STATS, logs: EMPTY_FILE_STATS, setAside: 0 };
   #lastPurgeMs: number | undefined;
 
   private constructor(
@@ -85,7 +85,10 @@ export class DiskMonitor {
     return new DiskMonitor(config, options, volumes);
   }
 
-  /** Measures each volume, frees space where needed, and reports the volumes that are still low. Rejects if a system call fails. */
+  /**
+   * Measures the free space of each volume, and frees space where needed. Reports each volume that is still low on
+   * space afterwards. Rejects if a system call fails.
+   */
   async check(nowMs = monotonicMs()): Promise<void> {
     await this.#countFiles();
     const findings: Finding[] = [];
@@ -97,8 +100,10 @@ export class DiskMonitor {
   }
 
   getCheckIntervalMs(): number {
-    const isLow = this.#volumes.some(({ samples }) => (samples.at(-1)?.freeBytes ?? 0) < LOW_SPACE_BYTES);
-    return isLow ? LOW_SPACE_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS;
+    const isSpaceLow = this.#volumes.some(
+      ({ samples }) => (samples.at(-1)?.freeBytes ?? 0) < LOW_SPACE_BYTES,
+    );
+    return isSpaceLow ? LOW_SPACE_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS;
   }
 
   /** Returns the disk usage at the latest check, and the current memory usage. */
@@ -106,18 +111,18 @@ export class DiskMonitor {
     const memory = readMemory();
     return {
       volumes: this.#volumes.flatMap(({ name, samples }) => {
-        const latest = samples.at(-1);
-        if (latest === undefined) return [];
+        const latestSample = samples.at(-1);
+        if (latestSample === undefined) return [];
         return [
           {
             name,
-            freeBytes: latest.freeBytes,
-            sizeBytes: latest.sizeBytes,
+            freeBytes: latestSample.freeBytes,
+            sizeBytes: latestSample.sizeBytes,
             fullInMs: estimateTimeUntilFullMs(samples),
           },
         ];
       }),
-      ...this.#files,
+      ...this.#dataFileStats,
       lastPurgeMs: this.#lastPurgeMs,
       memory: {
         usedBytes: readWorkingSetBytes(),
@@ -132,19 +137,19 @@ export class DiskMonitor {
   async #countFiles(): Promise<void> {
     const { settings, distribution } = this.#config;
     const dataFiles = await measureDataFiles(settings, distribution.version);
-    this.#files = { ...dataFiles, setAside: await countQuarantinedCopies(settings.dataDir) };
+    this.#dataFileStats = { ...dataFiles, setAside: await countQuarantinedCopies(settings.dataDir) };
   }
 
-  /** Takes a sample of the free space, and classifies it. */
-  async #measurePressure(
+  /** Measures and records the free space of a volume, and returns whether that space is ample, low or used up. */
+  async #measureDiskPressure(
     volume: MonitoredVolume,
     atMs: number,
   ): Promise<ReturnType<typeof classifyDiskPressure>> {
     const { readFreeSpace = (directory) => promises.statfs(directory).then(toFileSystemSpace) } =
       this.#options;
     const sample = { atMs, ...(await readFreeSpace(volume.directory)) };
-    volume.samples = [...volume.samples, sample].slice(-MAX_SAMPLES);
-    return classifyDiskPressure({ ...sample, snapshotBytes: this.#files.snapshots.newestBytes });
+    volume.samples = [...volume.samples, sample].slice(-MAX_FREE_SPACE_SAMPLES);
+    return classifyDiskPressure({ ...sample, snapshotBytes: this.#dataFileStats.snapshots.newestBytes });
   }
 
   /** Frees space on a volume if necessary. Returns false if space is still low afterwards. */
@@ -152,7 +157,7 @@ export class DiskMonitor {
     const { settings, distribution } = this.#config;
     const { log, lockedVolume } = this.#options;
     const { directory } = volume;
-    let pressure = await this.#measurePressure(volume, nowMs);
+    let pressure = await this.#measureDiskPressure(volume, nowMs);
     const purgeMessages =
       pressure === 'ample'
         ? []
@@ -161,11 +166,11 @@ export class DiskMonitor {
       log.write('info', message);
       this.#lastPurgeMs = Date.now();
       await this.#countFiles();
-      pressure = await this.#measurePressure(volume, nowMs);
+      pressure = await this.#measureDiskPressure(volume, nowMs);
     }
     if (pressure === 'full' && (await deleteReserveFile(directory))) {
       log.write('warn', `${directory} is nearly full, so its reserve file was deleted to free space`);
-      pressure = await this.#measurePressure(volume, nowMs);
+      pressure = await this.#measureDiskPressure(volume, nowMs);
     }
     if (pressure === 'ample') await this.#ensureReserveFile(volume);
     else volume.hasReserveFailed = false;
@@ -175,25 +180,30 @@ export class DiskMonitor {
   async #ensureReserveFile(volume: MonitoredVolume): Promise<void> {
     const { settings, ensemble } = this.#config;
     const { directory, samples, hasReserveFailed } = volume;
-    const latest = samples.at(-1);
-    if (settings.diskReserve === 0 || hasReserveFailed || latest === undefined) return;
+    const latestSample = samples.at(-1);
+    if (settings.diskReserve === 0 || hasReserveFailed || latestSample === undefined) return;
     const memberIndex = ensemble.members.filter(({ id }) => id < ensemble.myid).length;
-    const targetBytes = computeReserveBytes(latest.sizeBytes, memberIndex, settings.diskReserve);
-    // A reserve file of less than half the target size means that its creation was interrupted, so it is created again.
-    if ((await readReserveBytes(directory)) >= targetBytes / 2) return;
+    const targetReserveBytes = computeReserveBytes(latestSample.sizeBytes, memberIndex, settings.diskReserve);
+    // The reserve file (which sets space aside for a full volume) is kept if it has at least half the target size. A
+    // smaller file was left by an interrupted attempt, and is created again.
+    if ((await readReserveBytes(directory)) >= targetReserveBytes / 2) return;
     const spaceWithReserve = {
-      ...latest,
-      freeBytes: latest.freeBytes - 2 * targetBytes,
-      snapshotBytes: this.#files.snapshots.newestBytes,
+      ...latestSample,
+      freeBytes: latestSample.freeBytes - 2 * targetReserveBytes,
+      snapshotBytes: this.#dataFileStats.snapshots.newestBytes,
     };
     if (classifyDiskPressure(spaceWithReserve) !== 'ample') return;
-    // A reserve is useless on a file system that other programs share, such as the root file system of a container or a laptop.
+    // Reserve space only on a mounted volume. On a shared file system, such as the root file system of a container or a
+    // laptop, other programs could take the space as soon as it is freed.
     if (!isOnMountedVolume(directory, await promises.realpath(directory))) return;
     try {
-      await createReserveFile(directory, targetBytes);
+      await createReserveFile(directory, targetReserveBytes);
     } catch (error) {
       volume.hasReserveFailed = true;
-      this.#options.log.write('warn', `${directory} has no reserve file: the file ${describeErrno(error)}`);
+      this.#options.log.write(
+        'warn',
+        `no emergency disk space is reserved in ${directory}: the reserve file ${describeErrno(error)}`,
+      );
     }
   }
 }

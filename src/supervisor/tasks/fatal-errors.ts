@@ -12,16 +12,19 @@ import type { Lifecycle } from '../lifecycle/lifecycle.ts';
 import { DIGEST_MISMATCH, detectUnsafeFallback } from '../startup/load-failure.ts';
 
 /** Matches the failure of the thread that writes the transaction log (SyncRequestProcessor). */
-const SYNC_THREAD_FAILURE = /^.*thread : SyncThread.*$/m;
+const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
 
 /** Matches the write errors that leave a partial record in the transaction log. */
-const OUT_OF_SPACE = /No space left on device|Disk quota exceeded|File too large/;
+const OUT_OF_SPACE_PATTERN = /No space left on device|Disk quota exceeded|File too large/;
 
 /** Matches an exception during the sync from the leader (Learner.syncWithLeader), except for a lost connection. */
-const SYNC_FAILURE =
+const LEADER_SYNC_FAILURE_PATTERN =
   /^(?!Caused by|java\.net\.|java\.io\.EOF|javax\.net\.)(\S.*)\n(?:\t.*\n)*?\t.*syncWithLeader/m;
 
-/** The error log starts with one byte to allocate a disk block, so that ZooKeeper can still log its error when the disk is full. */
+/**
+ * The initial content of the file to which ZooKeeper logs severe errors. The single newline makes the file system
+ * allocate a block, so that ZooKeeper can still log an error when the disk is full.
+ */
 const INITIAL_ERROR_LOG = {
   mode: 0o644,
   content: '\n',
@@ -30,22 +33,31 @@ const INITIAL_ERROR_LOG = {
 } as const;
 
 const MAX_STDERR_LENGTH = 16_384;
-/** A JVM whose main thread has died normally exits at once. It is killed after this delay, in case another thread keeps it alive. */
+/**
+ * How long to wait before killing a JVM whose main thread has died. Such a JVM normally exits at once, but another
+ * thread can keep it alive.
+ */
 const MAIN_THREAD_GRACE_MS = 1_000;
 
-/** Reads the file to which ZooKeeper logs its severe errors. It is empty if the user has replaced the logging configuration. */
+/**
+ * Reads the file to which ZooKeeper logs its severe errors. Returns an empty string if the user has replaced the
+ * logging configuration, because ZooKeeper then does not write that file.
+ */
 export function readErrorLog(settings: PlanInput['settings']): string {
   const path = getSevereLogPath(settings);
   return (path && tryReadText(path)) ?? '';
 }
 
-/** Kills a server that has hit an error after which it must not continue, and keeps the evidence for the exit diagnosis. */
+/**
+ * Watches ZooKeeper's errors, and kills the server after an error that makes it unsafe or useless to keep running. The
+ * error is kept, so that the exit message can name the cause.
+ */
 export class FatalErrorMonitor {
   readonly #context: Pick<MemberContext, 'log' | 'signal' | 'state'>;
   readonly #lifecycle: Pick<Lifecycle, 'jvm' | 'phase'>;
   #stderrTail = '';
   #fatalLine: string | undefined;
-  #isCheckingFallback = false;
+  #hasStartedSnapshotFallbackCheck = false;
   #hasUnsafeFallback = false;
 
   constructor(
@@ -56,7 +68,9 @@ export class FatalErrorMonitor {
     this.#lifecycle = lifecycle;
   }
 
-  /** The end of the JVM's stderr. It contains only messages of Java itself, because ZooKeeper logs to stdout. */
+  /**
+   * The last part of the JVM's stderr. It contains only messages of the Java runtime, because ZooKeeper logs to stdout.
+   */
   get stderrTail(): string {
     return this.#stderrTail;
   }
@@ -95,7 +109,8 @@ export class FatalErrorMonitor {
       try {
         const errorLog = readText(path);
         this.#handleErrorLog(errorLog);
-        if (this.#lifecycle.phase === 'starting') this.#killAfterUnsafeFallback(errorLog).catch(logFailure);
+        if (this.#lifecycle.phase === 'starting')
+          this.#killIfTransactionsWereLost(errorLog).catch(logFailure);
       } catch (error) {
         logFailure(error);
       }
@@ -109,26 +124,29 @@ export class FatalErrorMonitor {
   }
 
   #handleErrorLog(errorLog: string): void {
-    const syncError = SYNC_FAILURE.exec(errorLog)?.[1];
+    const syncError = LEADER_SYNC_FAILURE_PATTERN.exec(errorLog)?.[1];
     if (syncError !== undefined && this.#context.state.isResyncing) this.#holdAfterFailedResync(syncError);
-    const fatalLine = this.#findTornWrite(errorLog) ?? findDeadThreadError(errorLog);
+    const fatalLine = this.#findPartialWriteError(errorLog) ?? findDeadThreadError(errorLog);
     if (fatalLine !== undefined) this.#killServer(fatalLine);
   }
 
   /**
-   * Returns the log line that shows a partial write to the transaction log. A standalone server exits after such an error, but an
-   * ensemble member starts a new election and keeps appending to the open file. The file then has a torn record in the middle
-   * (BufferedOutputStream writes its buffer again), and the next start would lose all acknowledged writes after that record.
+   * Returns the log line that shows that an ensemble member wrote only part of a record to its transaction log. A
+   * standalone server exits after such an error. An ensemble member instead starts a new election and keeps appending
+   * to the open file (BufferedOutputStream writes its buffer again). The partial record then lies in the middle of the
+   * file, and the next start would lose all acknowledged writes after it.
    */
-  #findTornWrite(errorLog: string): string | undefined {
+  #findPartialWriteError(errorLog: string): string | undefined {
     const { settings, ensemble } = this.#context.state.member.config;
     const isStandalone = ensemble.members.length < 2 && settings.membership === 'static';
-    return isStandalone || !OUT_OF_SPACE.test(errorLog) ? undefined : SYNC_THREAD_FAILURE.exec(errorLog)?.[0];
+    return isStandalone || !OUT_OF_SPACE_PATTERN.test(errorLog)
+      ? undefined
+      : SYNC_THREAD_FAILURE_PATTERN.exec(errorLog)?.[0];
   }
 
-  async #killAfterUnsafeFallback(errorLog: string): Promise<void> {
-    if (this.#isCheckingFallback || !DIGEST_MISMATCH.test(errorLog)) return;
-    this.#isCheckingFallback = true;
+  async #killIfTransactionsWereLost(errorLog: string): Promise<void> {
+    if (this.#hasStartedSnapshotFallbackCheck || !DIGEST_MISMATCH.test(errorLog)) return;
+    this.#hasStartedSnapshotFallbackCheck = true;
     if ((await detectUnsafeFallback(this.#context.state.observation, errorLog)) === undefined) return;
     this.#hasUnsafeFallback = true;
     this.#lifecycle.jvm?.killGroup();
@@ -147,12 +165,13 @@ export class FatalErrorMonitor {
   }
 
   /**
-   * Puts the member on hold after a failed sync from the leader, because the sync would fail again after every restart.
-   * The supervisor notices the hold file, stops the server, and keeps it stopped until the release command is run.
+   * Keeps ZooKeeper stopped after its sync from the leader has failed, because the sync would fail again after every
+   * restart. It writes the same file as the `hold` command. The supervisor notices the file, stops the server, and
+   * waits for the `release` command.
    */
   #holdAfterFailedResync(syncError: string): void {
     const { log, state } = this.#context;
-    const reason = `the data was quarantined, and the sync from the leader failed: ${syncError}`;
+    const reason = `the data of this member was moved to a quarantine directory, and then the sync from the leader failed: ${syncError}`;
     try {
       writeHoldFile(state.member.config.settings.dataDir, reason);
       log.write('error', `${reason}; this member is on hold until you run zk-entrypoint release`);

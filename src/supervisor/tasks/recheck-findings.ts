@@ -7,11 +7,17 @@ const RECHECK_INTERVAL_MS = 15_000;
 
 interface RecheckOptions {
   isStarting(): boolean;
-  /** Resolves when the volumes respond. The checks read them synchronously, which would block the supervisor on a hanging volume. */
+  /**
+   * Resolves when the volumes respond. It is awaited before each round of checks, because their synchronous reads would
+   * block the supervisor if a volume hangs.
+   */
   waitForVolumes(): Promise<unknown>;
 }
 
-/** Withdraws the findings of the startup whose cause is gone. It returns when the startup is complete and no such finding remains. */
+/**
+ * Periodically repeats the startup checks that found a problem, and stops reporting each problem whose cause is gone.
+ * Returns when the startup is complete and none of these problems remains.
+ */
 export async function recheckFindings(
   findingStore: FindingStore,
   waiting: Pick<WaitReporter, 'warn' | 'signal' | 'pause'>,
@@ -24,7 +30,7 @@ export async function recheckFindings(
     if (waiting.signal.aborted) return;
     await waitForVolumes();
     hasFindings = await findingStore.repeatChecks().catch((error) => {
-      warnOnce(`the startup findings could not be rechecked: ${describeErrno(error)}`);
+      warnOnce(`the problems found at startup could not be checked again: ${describeErrno(error)}`);
       return true;
     });
   }

@@ -1,4 +1,7 @@
-/** Follows a server after its start, and records its progress in the member state and the state file. */
+/**
+ * Polls a server after its start, and records in the member state and the state file when it begins to serve and to
+ * write.
+ */
 
 import { join } from 'node:path';
 import { readTextAsync } from '../../platform/fs/read-async.ts';
@@ -16,33 +19,39 @@ import { readSrvr } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 
 /**
- * The server is polled frequently at first. If it stops before its progress is in the state file, the next startup has
- * less information to decide on.
+ * The intervals at which a starting server is polled. They are short at first, so that the state file soon shows that
+ * the server has served. If the server stopped before that is recorded, the next startup would have less information
+ * for its safety checks.
  */
-const PROGRESS_BACKOFF = { firstMs: 50, longestMs: 1_000 } as const;
-const LEADER_BACKOFF = { firstMs: 1_000, longestMs: 5_000 } as const;
+const SERVER_POLL_BACKOFF = { firstMs: 50, longestMs: 1_000 } as const;
+const LEADER_QUERY_BACKOFF = { firstMs: 1_000, longestMs: 5_000 } as const;
 const PEER_TIMEOUT_MS = 2_000;
-/** The search for the leader is limited, because the leader may run without zk-entrypoint or have an unreachable health port. */
+/**
+ * How many times to try to read the leader's set of voters before giving up. The leader may never report it, because it
+ * may run without zk-entrypoint or have an unreachable health port.
+ */
 const MAX_LEADER_QUERIES = 5;
 
 type ProgressContext = Pick<MemberContext, 'signal' | 'state' | 'stateFile'>;
 
 /**
- * Waits until the server serves clients. Meanwhile the JVM changes the volume, so the epoch and the dynamic configuration that /status
- * reports are read again once per second, and when the server begins to serve.
+ * Waits until the server serves clients. During the wait, ZooKeeper updates the epoch and the dynamic configuration on
+ * the volume. To keep /status current, both are read again once per second, and once more when the server begins to
+ * serve.
  */
 export async function waitUntilServing({ signal, state }: ProgressContext): Promise<void> {
   const { settings } = state.member.config;
-  const epochFile = join(state.volume.contents.listing.data.path, 'currentEpoch');
-  await pollWithBackoff(signal, PROGRESS_BACKOFF, async (delayMs) => {
+  const epochFilePath = join(state.volume.contents.listing.data.path, 'currentEpoch');
+  await pollWithBackoff(signal, SERVER_POLL_BACKOFF, async (delayMs) => {
     const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
     const isServing = srvr.serving && srvr.mode !== 'read-only';
-    if (!isServing && delayMs < PROGRESS_BACKOFF.longestMs) return false;
+    if (!isServing && delayMs < SERVER_POLL_BACKOFF.longestMs) return false;
     const epoch = parseCurrentEpoch({
-      currentEpoch: (await enqueueVolumeTask('read', () => readTextAsync(epochFile))).trim(),
+      currentEpoch: (await enqueueVolumeTask('read', () => readTextAsync(epochFilePath))).trim(),
     });
     const { committed } = await readStoredDynamicConfigAsync(settings);
-    // A server writes the epoch of its leader once it has all data (Learner.syncWithLeader).
+    // A higher epoch on the volume shows that the sync is complete, because a server writes its leader's epoch only
+    // after it has received all data (Learner.syncWithLeader).
     if (isServing || epoch > Math.max(0, state.volume.epoch)) state.updateVolume({ data: 'served', epoch });
     state.updateVolume({
       membership: committed ? { kind: 'committed', configuration: committed } : { kind: 'none' },
@@ -52,13 +61,14 @@ export async function waitUntilServing({ signal, state }: ProgressContext): Prom
 }
 
 /**
- * Marks the volume as never written in the state file, until the first transaction arrives. Before version 3.5, a server writes no data
- * file before its first transaction, and the next start would mistake the empty volume for data loss.
+ * Keeps the `isUnwritten` flag set in the state file until the first transaction arrives. Before ZooKeeper 3.5, a
+ * server writes no data file until its first transaction. Without the flag, the next start would mistake the empty
+ * volume for data loss.
  */
 export async function trackFirstWrite({ signal, state, stateFile }: ProgressContext): Promise<void> {
   const { settings, distribution } = state.member.config;
   if (hasFeature(distribution.version, 'snapshotAtStart')) return;
-  await pollWithBackoff(signal, PROGRESS_BACKOFF, async () => {
+  await pollWithBackoff(signal, SERVER_POLL_BACKOFF, async () => {
     const listing = enqueueVolumeTask('read', () => listVolumeAsync(settings, distribution.version));
     // A volume that cannot be read is not assumed to be empty.
     const isUnwritten = (await listing.then(isVolumeEmpty, () => false)) ? true : undefined;
@@ -68,10 +78,12 @@ export async function trackFirstWrite({ signal, state, stateFile }: ProgressCont
 }
 
 /**
- * Records in the state file the voters with which this member has served. It first waits until the leader uses the same
- * voter set. A leader with another set stores acknowledged writes only on a quorum of that other set, so recording this
- * member's set would mislead the safety check of a later change to the server list. With dynamic membership there is no
- * wait, because all members have the same set.
+ * Records in the state file the set of voters with which this member has served. A later change to the server list is
+ * checked against that set.
+ *
+ * With static membership, the set is recorded only once the leader uses the same set. A leader with different voters
+ * stores acknowledged writes on a quorum of its own voters, so the recorded set would be misleading. With dynamic
+ * membership, all members have the same set, so it is recorded at once.
  */
 export async function recordServedVoters({ signal, state, stateFile }: ProgressContext): Promise<void> {
   const { peers, voters } = state.member;
@@ -79,16 +91,16 @@ export async function recordServedVoters({ signal, state, stateFile }: ProgressC
   let queryCount = 0;
   const leaderHasSameVoters = async () => {
     if (settings.membership === 'dynamic' || peers.length === 0) return true;
-    const [localResult, responses] = await Promise.all([
+    const [localSrvrResult, responses] = await Promise.all([
       queryLocalServer(settings, 'srvr'),
       queryPeers(peers, settings, PEER_TIMEOUT_MS),
     ]);
-    const srvr = readSrvr(localResult);
+    const srvr = readSrvr(localSrvrResult);
     if (srvr.serving && srvr.mode === 'leader') return true;
     const leaderVoters = responses.find(({ mode }) => mode === 'leader')?.status?.voters;
     queryCount += 1;
     return leaderVoters === undefined ? queryCount >= MAX_LEADER_QUERIES : sameVoters(leaderVoters, voters);
   };
-  if (await pollWithBackoff(signal, LEADER_BACKOFF, leaderHasSameVoters))
+  if (await pollWithBackoff(signal, LEADER_QUERY_BACKOFF, leaderHasSameVoters))
     await stateFile.update({ members: state.member.voters });
 }

@@ -12,18 +12,21 @@ import type { MemberContext } from '../context.ts';
 
 const SAMPLE_INTERVAL_MS = 1_000;
 
-/** Watches a server that is loading or syncing its data, and warns if initLimit is too low for that. It is idle while the server serves. */
+/**
+ * Tracks the progress of a server that is loading its data or syncing it from the leader. It warns if initLimit allows
+ * too little time for the sync. The monitor is idle while the server serves clients.
+ */
 export class SyncMonitor {
-  readonly #member: MemberContext;
+  readonly #memberContext: MemberContext;
   readonly #pid: number;
   readonly #findingStore: FindingStore;
   readonly #progress: SyncProgress;
-  #findings: readonly Finding[] = [];
+  #initLimitFindings: readonly Finding[] = [];
   #isWatching = false;
 
   constructor(member: MemberContext, pid: number, findingStore: FindingStore) {
     const { input, settings } = member.state.member.config;
-    this.#member = member;
+    this.#memberContext = member;
     this.#pid = pid;
     this.#findingStore = findingStore;
     this.#progress = new SyncProgress({
@@ -37,29 +40,32 @@ export class SyncMonitor {
     return this.#progress.activity;
   }
 
-  /** Samples the JVM until it serves. Does nothing if that is already under way. */
+  /**
+   * Measures the progress of the JVM once per second until the server serves clients. Does nothing if an earlier call
+   * is still measuring.
+   */
   async watch(): Promise<void> {
     if (this.#isWatching) return;
     this.#isWatching = true;
-    const { signal } = this.#member;
+    const { signal } = this.#memberContext;
     try {
       do await sleepUnlessAborted(SAMPLE_INTERVAL_MS, signal);
-      while (!signal.aborted && (await this.#sample()) !== 'serving');
+      while (!signal.aborted && (await this.#measureProgress()) !== 'serving');
     } finally {
       this.#progress.reset();
       this.#isWatching = false;
     }
   }
 
-  async #sample(): Promise<'serving' | 'not serving'> {
-    const { self, peers, config } = this.#member.state.member;
+  async #measureProgress(): Promise<'serving' | 'not serving'> {
+    const { self, peers, config } = this.#memberContext.state.member;
     const sample = sampleJvm(this.#pid, {
       own: self.serverPort,
       ofPeers: peers.map(({ serverPort }) => serverPort),
     });
     const nowMs = monotonicMs();
-    // `srvr` is skipped while the JVM only reads a data file, because ZooKeeper accepts no connections while it loads
-    // its data at startup. In all other cases, `srvr` is needed to tell a sync from normal operation.
+    // Do not send `srvr` while the JVM is only reading a data file, because ZooKeeper accepts no connections while it
+    // loads its data at startup. In all other cases, only the `srvr` response can tell a sync from normal operation.
     if (sample.socket !== undefined || sample.file === undefined) {
       const srvr = readSrvr(await queryLocalServer(config.settings, 'srvr'));
       if (srvr.serving && srvr.mode !== 'read-only') return 'serving';
@@ -68,10 +74,10 @@ export class SyncMonitor {
     }
     this.#progress.update(sample, nowMs);
     const findings = this.#progress.checkInitLimit();
-    // The warning stays after the sync, because the next one will be just as slow.
+    // The warning about initLimit is kept after the sync has ended, because the next sync will be just as slow.
     if (findings.length > 0) {
-      this.#findingStore.replace(this.#findings, findings);
-      this.#findings = findings;
+      this.#findingStore.replace(this.#initLimitFindings, findings);
+      this.#initLimitFindings = findings;
     }
     return 'not serving';
   }

@@ -31,7 +31,10 @@ export class TaskRunner {
     });
   }
 
-  /** Runs a task now and then after every interval. The interval may be a function, which is evaluated after each run. Never rejects. */
+  /**
+   * Runs a task immediately, and again after each interval. If the interval is a function, it is evaluated after each
+   * run. Never rejects.
+   */
   runPeriodically(name: string, intervalMs: number | (() => number), task: () => unknown): Promise<void> {
     const { signal } = this.#scope;
     return this.run(name, async () => {

@@ -12,13 +12,15 @@ import type { Log } from '../../platform/logging/logger.ts';
 import type { TlsCertificate } from '../../util/certificate.ts';
 
 /** The contents of one mounted TLS directory, and the paths of the stores that are generated from it. */
-type MountedTls = ConvertedTlsDirectory & { readonly stores: TlsStores };
+type MountedTlsDirectory = ConvertedTlsDirectory & { readonly stores: TlsStores };
 type StoreContents = NonNullable<ConvertedTlsDirectory['generated']>;
 type ReloadProblem = Omit<Finding, 'code' | 'severity'>;
 
 /**
- * Generates ZooKeeper's key stores and trust stores from the mounted certificates, and regenerates them when the certificates change.
- * Recent ZooKeeper versions reload the stores. They are replaced only with a usable set, so a new certificate waits for its key.
+ * Generates ZooKeeper's key stores and trust stores from the mounted certificates, and regenerates them when the
+ * certificates change. Recent ZooKeeper versions reload the stores without a restart. The stores are replaced only if
+ * the mounted files are usable together. For example, a new certificate is not used until its matching key is mounted
+ * too.
  */
 export class TlsStoreWriter {
   readonly #config: Pick<ResolvedConfig, 'settings' | 'ensemble'>;
@@ -62,7 +64,7 @@ export class TlsStoreWriter {
     this.#findingStore.recordCheck('certificates', findings, () => findings);
   }
 
-  #readDirectories(): MountedTls[] {
+  #readDirectories(): MountedTlsDirectory[] {
     const { settings } = this.#config;
     return getTlsStores(settings).map((stores) => ({
       stores,
@@ -70,22 +72,23 @@ export class TlsStoreWriter {
     }));
   }
 
-  #reloadDirectory(directory: MountedTls): readonly ReloadProblem[] {
+  #reloadDirectory(directory: MountedTlsDirectory): readonly ReloadProblem[] {
     const { stores, sourcePaths } = directory;
     const contents = directory.generated;
     const certificate = contents?.keyStore.certificates[0];
     if (contents === undefined || certificate === undefined) return getErrors(directory);
-    // A new certificate that is not valid now would be rejected by clients and peers. At startup, ZK-TLS-003 reports this.
-    const current = this.#contentsByKeyStore.get(stores.keyStore);
+    // Do not install a new certificate that has expired or is not valid yet, because clients and peers would reject it.
+    // At startup, the same problem is reported as ZK-TLS-003.
+    const currentContents = this.#contentsByKeyStore.get(stores.keyStore);
     const validityProblem =
-      contents.key === current?.key
+      contents.key === currentContents?.key
         ? undefined
         : checkValidityPeriod(certificate, contents.keyStore.readAtMs);
     if (validityProblem !== undefined) return [{ subject: sourcePaths.certificate, ...validityProblem }];
     // Reject a new certificate that no longer covers this member's hostname. The peers verify that name, and a mismatch
     // would go unnoticed until the next leader election.
     const { host } = this.#config.ensemble.self;
-    if (coversHost(current?.keyStore.certificates[0], host) && !coversHost(certificate, host))
+    if (coversHost(currentContents?.keyStore.certificates[0], host) && !coversHost(certificate, host))
       return [
         {
           subject: sourcePaths.certificate,
@@ -94,10 +97,10 @@ export class TlsStoreWriter {
         },
       ];
     if (this.#writeStores(stores, contents)) {
-      const audience = stores.side === 'client' ? 'clients' : 'the other members';
+      const certificateRecipients = stores.side === 'client' ? 'clients' : 'the other members';
       this.#log.write(
         'info',
-        `${stores.directory} has changed: ${audience} now get the certificate of ${certificate.name}, which expires at ${certificate.validTo}`,
+        `${stores.directory} has changed: ${certificateRecipients} now get the certificate of ${certificate.name}, which expires at ${certificate.validTo}`,
       );
     }
     return [];
@@ -114,7 +117,8 @@ export class TlsStoreWriter {
         onlyIfAbsent: false,
         remade: true,
       }) as const;
-    // The trust store comes first, so that a new CA is trusted before a certificate from it is presented.
+    // The trust store is written first, so that the server trusts a new CA before it presents a certificate issued by
+    // that CA.
     const files = [
       createFile(stores.trustStore, contents.trustJks),
       createFile(stores.keyStore, contents.key),

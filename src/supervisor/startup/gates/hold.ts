@@ -7,16 +7,20 @@ import { readEpochs } from '../../../storage/io/read-data-files.ts';
 import { escapeControlChars } from '../../../util/escape.ts';
 import { type GateOutcome, PASS } from '../run-gates.ts';
 
-const MAX_REASON_LENGTH = 300;
+const MAX_HOLD_REASON_LENGTH = 300;
 
-/** Makes the startup wait as long as the data directory contains the file that `zk-entrypoint hold` creates. */
+/**
+ * Makes the startup wait while the member is stopped for maintenance, that is, while the file that `zk-entrypoint hold`
+ * creates is in the data directory.
+ */
 export function checkHold(dataDir: string): GateOutcome {
   const hold = readHoldFile(dataDir);
   if (hold === undefined) return PASS;
-  const reason = hold.reason === '' ? '' : ` (${escapeControlChars(hold.reason, MAX_REASON_LENGTH)})`;
+  const reasonSuffix =
+    hold.reason === '' ? '' : ` (${escapeControlChars(hold.reason, MAX_HOLD_REASON_LENGTH)})`;
   // Do not change the word "held". Users keep older copies of kubectl-zk, whose restore command waits for that word in
   // the output of `zk-entrypoint live`.
-  const message = `this member is held${reason}: the pod keeps running, but ZooKeeper is not started`;
+  const message = `this member is held${reasonSuffix}: the pod keeps running, but ZooKeeper is not started`;
   const remedy = 'finish the maintenance, then run zk-entrypoint release';
   return {
     kind: 'wait',

@@ -18,7 +18,7 @@ const SERVICE_QUERY_TIMEOUT_MS = 2_000;
 type StartModeOrWait = StartModeDecision | StartMode;
 
 /**
- * Creates the startup gate that chooses how a member with dynamic membership starts. The member bootstraps a new
+ * Creates the startup check that chooses how a member with dynamic membership starts. The member bootstraps a new
  * ensemble, resumes its committed configuration, joins a running ensemble, or keeps using a static server list.
  */
 export function createStartModeGate(resolveMember: MemberResolver, services: StartupServices): Gate {
@@ -29,23 +29,27 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
     if (startMode.kind === 'wait') {
       const reason = startMode.reason;
       const { problem, remedy } = createMembershipWaitFinding(reason, getValidatedPeers(observation));
-      // The pod reports ready while it waits for an unreachable peer. With podManagementPolicy: OrderedReady, the peers
-      // of a new ensemble are created only after this pod is ready.
+      // The pod reports ready while it waits for an unreachable peer. Otherwise a new ensemble with
+      // podManagementPolicy: OrderedReady would deadlock, because the next pod is created only after this pod is ready.
       const isReady = reason === 'peer-unreachable';
       const requestsReconfig = reason === 'static-list';
       return { kind: 'wait', wait: { reason, message: problem, remedy, isReady, requestsReconfig } };
     }
     services.waiting.info(describeStartMode(startMode));
     const observed = { desiredEnsemble: undefined, member: resolveMember(startMode) };
-    const updated = { ...observation, ...observed };
+    const updatedObservation = { ...observation, ...observed };
     const wasMember =
-      isMembershipConfirmed(startMode, getValidatedPeers(updated)) || wasMemberInThisPod(updated);
+      isMembershipConfirmed(startMode, getValidatedPeers(updatedObservation)) ||
+      wasMemberInThisPod(updatedObservation);
     const reconfigAvailability = startMode.kind === 'bootstrap' ? 'now' : undefined;
     return { kind: 'pass', observed, decided: { wasMember, reconfigAvailability } };
   };
 }
 
-/** Chooses the start mode from the volume and the responses of the peers. */
+/**
+ * Decides from the volume and the responses of the peers whether the member bootstraps, resumes, joins, uses a static
+ * server list, or waits.
+ */
 export function chooseStartMode(observation: Observation, desiredEnsemble: Ensemble): StartModeOrWait {
   const { volume } = observation;
   const { configuration } = volume.membership;
@@ -71,7 +75,10 @@ export function chooseStartMode(observation: Observation, desiredEnsemble: Ensem
   });
 }
 
-/** Chooses the start mode. Before a bootstrap, it searches for a running ensemble whose members are not in the configured list. */
+/**
+ * Chooses how the member starts. Before it allows a new ensemble to be bootstrapped, it queries all pods of the
+ * headless Service. An ensemble may already be running on pods that the settings do not list.
+ */
 async function chooseConfirmedStartMode(
   observation: Observation,
   desiredEnsemble: Ensemble,
@@ -80,11 +87,11 @@ async function chooseConfirmedStartMode(
   const startMode = chooseStartMode(observation, desiredEnsemble);
   if (startMode.kind !== 'bootstrap' || !isFresh(observation.volume)) return startMode;
   const endpoints = await services.queryServiceEndpoints(SERVICE_QUERY_TIMEOUT_MS);
-  // Exclude this member from the endpoints of the Service. It is recognized by its instance id, because the Service may
-  // list it under an address that is not local.
-  const others = endpoints.filter((peer) => peer.status?.instance !== observation.member.instance);
+  // Exclude this member from the endpoints of the Service. It is recognized by the random process id in /status
+  // (`instance`), because the Service may list it under an address that is not local.
+  const otherEndpoints = endpoints.filter((peer) => peer.status?.instance !== observation.member.instance);
   return chooseStartMode(
-    { ...observation, responses: [...observation.responses, ...others] },
+    { ...observation, responses: [...observation.responses, ...otherEndpoints] },
     desiredEnsemble,
   );
 }
@@ -100,9 +107,9 @@ function describeStartMode(startMode: StartMode): string {
 }
 
 /**
- * Checks whether the peers confirm the configuration that includes this member: at least one has the same version, and
- * none has a newer one. Once that is confirmed, a later removal of the member is known to be meant for this pod, and
- * not for an earlier pod with the same name.
+ * Checks whether the peers confirm that this member is in the current configuration. At least one peer must have the
+ * same configuration version, and no peer may have a newer one. If a confirmed member is removed later, the removal
+ * applies to this pod, and not to an earlier pod with the same name.
  */
 export function isMembershipConfirmed(startMode: StartMode, peers: readonly Peer[]): boolean {
   if (startMode.kind !== 'resume') return false;

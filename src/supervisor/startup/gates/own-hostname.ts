@@ -12,11 +12,11 @@ const LOOKUP_TIMEOUT_MS = 5_000;
 const DOCKER_REMEDY = "use the Compose service name or 0.0.0.0 in this member's entry of the server list";
 
 /**
- * Creates the gate that waits up to ZK_DNS_TIMEOUT until the hostname of this member resolves. ZooKeeper binds its election port to
- * that name, and version 3.4 exits if it cannot.
+ * Creates the startup check that waits up to ZK_DNS_TIMEOUT until the hostname of this member resolves. ZooKeeper binds
+ * its election port to that name, and version 3.4 exits if the bind fails.
  *
- * The gate also refuses a cloned volume whose dynamic configuration names another machine instead of `configuredHost`, because the
- * member would join the ensemble that the volume was cloned from.
+ * The check also refuses to start on a cloned volume, whose dynamic configuration names another machine instead of
+ * `configuredHost`. The member would otherwise join the ensemble that the volume was cloned from.
  */
 export function createHostnameGate(
   member: MemberDescription,
@@ -26,19 +26,19 @@ export function createHostnameGate(
   const { host } = member.self;
   const { dnsTimeoutMs } = member.config.settings;
   const deadlineMs = nowMs() + dnsTimeoutMs;
-  let isChecked = member.peers.length === 0;
-  let hasWaited = false;
+  let isHostnameChecked = member.peers.length === 0;
+  let hasWaitedForDns = false;
   return async () => {
-    if (isChecked) return PASS;
+    if (isHostnameChecked) return PASS;
     const remainingMs = dnsTimeoutMs === 0 ? LOOKUP_TIMEOUT_MS : Math.max(1, deadlineMs - nowMs());
-    const address = await resolveOwnHostname(host, Math.min(LOOKUP_TIMEOUT_MS, remainingMs));
-    if (address.kind === 'unresolved' && nowMs() < deadlineMs) {
-      hasWaited = true;
+    const lookupResult = await resolveOwnHostname(host, Math.min(LOOKUP_TIMEOUT_MS, remainingMs));
+    if (lookupResult.kind === 'unresolved' && nowMs() < deadlineMs) {
+      hasWaitedForDns = true;
       return {
         kind: 'wait',
         wait: {
           reason: 'name',
-          message: `waiting up to ${dnsTimeoutMs / 1_000} s for this member's hostname ${host} to resolve (${address.problem})`,
+          message: `waiting up to ${dnsTimeoutMs / 1_000} s for this member's hostname ${host} to resolve (${lookupResult.problem})`,
           remedy: getUnresolvedRemedy(),
           isReady: true,
           retryDelayMs: RETRY_DELAY_MS,
@@ -46,18 +46,18 @@ export function createHostnameGate(
         },
       };
     }
-    const volumeNamesOtherMachine = address.kind === 'remote' && configuredHost !== host;
+    const isVolumeFromOtherMachine = lookupResult.kind === 'remote' && configuredHost !== host;
     if (
-      volumeNamesOtherMachine &&
+      isVolumeFromOtherMachine &&
       (await resolveOwnHostname(configuredHost, LOOKUP_TIMEOUT_MS)).kind !== 'remote'
     )
       return { kind: 'refuse', findings: [createClonedVolumeFinding(member, configuredHost)] };
-    const recheck = async () => checkAddress(host, await resolveOwnHostname(host, LOOKUP_TIMEOUT_MS));
-    findingStore.recordCheck('name', checkAddress(host, address), recheck);
-    isChecked = true;
-    // If the gate has waited for DNS, all gates run again on a fresh read of the volume, because its data may have been
-    // restored in the meantime.
-    return hasWaited ? RECHECK : PASS;
+    const recheckHostname = async () => checkAddress(host, await resolveOwnHostname(host, LOOKUP_TIMEOUT_MS));
+    findingStore.recordCheck('name', checkAddress(host, lookupResult), recheckHostname);
+    isHostnameChecked = true;
+    // After a wait for DNS, read the volume again and repeat all startup checks, because a restore may have replaced
+    // the data during the wait.
+    return hasWaitedForDns ? RECHECK : PASS;
   };
 }
 
@@ -69,12 +69,12 @@ function getUnresolvedRemedy(): string {
   });
 }
 
-function checkAddress(host: string, address: LocalNameLookup): Finding[] {
-  if (address.kind === 'local') return [];
-  const isUnresolved = address.kind === 'unresolved';
+function checkAddress(host: string, lookupResult: LocalNameLookup): Finding[] {
+  if (lookupResult.kind === 'local') return [];
+  const isUnresolved = lookupResult.kind === 'unresolved';
   const problem = isUnresolved
-    ? `this member's hostname does not resolve (${address.problem})`
-    : `this member's hostname resolves to ${address.addresses.join(', ')}, which is not this machine`;
+    ? `this member's hostname does not resolve (${lookupResult.problem})`
+    : `this member's hostname resolves to ${lookupResult.addresses.join(', ')}, which is not this machine`;
   const remedy = isUnresolved
     ? getUnresolvedRemedy()
     : advise({ kubernetes: 'check the headless Service and ZK_DOMAIN', docker: DOCKER_REMEDY });
@@ -84,7 +84,7 @@ function checkAddress(host: string, address: LocalNameLookup): Finding[] {
 function createClonedVolumeFinding(member: MemberDescription, configuredHost: string): Finding {
   return createFinding('ZK-VOLUME-021', {
     subject: member.config.settings.dataDir,
-    problem: `the volume belongs to ${member.self.host}, which is another machine, and not to ${configuredHost}, so this member would join that machine's ensemble`,
+    problem: `the volume belongs to ${member.self.host}, which is another machine; with this volume, ${configuredHost} would join that machine's ensemble`,
     remedy: `attach the correct volume (${COPY_ENSEMBLE_REMEDY})`,
   });
 }

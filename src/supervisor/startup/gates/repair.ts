@@ -13,15 +13,16 @@ import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
 const RETRY_DELAY_MS = 2_000;
+const KEEP_VOLUMES_REMEDY = 'do not delete any volume until the other members are serving';
 
 /**
- * Creates the startup gate for ZK_REPAIR=quorum. As soon as the other members form a quorum, it moves the corrupt data
- * to a quarantine directory, and then checks the volume again. The gate throws WriteFailure if the data cannot be
- * moved.
+ * Creates the startup check that repairs corrupt data with ZK_REPAIR=quorum. It waits until the other members form a
+ * quorum. It then moves this member's corrupt data to a quarantine directory, and checks the volume again. The check
+ * throws WriteFailure if the data cannot be moved.
  */
 export function createRepairGate(
   lockedVolume: LockedVolume,
-  corruption: readonly Finding[],
+  corruptionFindings: readonly Finding[],
   { findingStore, getConsentState }: StartupServices,
   reportVolumeFindings: (findings: readonly Finding[]) => void,
 ): Gate {
@@ -30,23 +31,26 @@ export function createRepairGate(
     if (isQuarantined) return PASS;
     const decision = evaluateRepair(observation);
     if (decision.kind === 'never')
-      return { kind: 'refuse', findings: [...corruption, createImpossibleRepairFinding(decision.reason)] };
+      return {
+        kind: 'refuse',
+        findings: [...corruptionFindings, createImpossibleRepairFinding(decision.reason)],
+      };
     if (decision.kind === 'wait') {
-      const codes = [...new Set(corruption.map(({ code }) => code))].join(', ');
+      const errorCodes = [...new Set(corruptionFindings.map(({ code }) => code))].join(', ');
       return {
         kind: 'wait',
         wait: {
           reason: 'repair',
           kind: 'repair',
-          message: `the data of this member is corrupt (${codes}) and cannot be quarantined yet: ${decision.reason}`,
-          remedy: `start the other members (see zk-entrypoint status), and keep all volumes until they serve; if they have lost data too: ${corruption[0]?.remedy}`,
+          message: `the data of this member is corrupt (${errorCodes}) and cannot be quarantined yet: ${decision.reason}`,
+          remedy: `start the other members (see zk-entrypoint status), and do not delete any volume until they are serving; if they have lost data too: ${corruptionFindings[0]?.remedy}`,
           isReady: !decision.hasQuorum,
           retryDelayMs: RETRY_DELAY_MS,
         },
       };
     }
     const quarantinePaths = quarantineData(lockedVolume, new Date());
-    const findings = [createQuarantineFinding(quarantinePaths, corruption)];
+    const findings = [createQuarantineFinding(quarantinePaths, corruptionFindings)];
     findingStore.recordCheck('quarantine', findings, () =>
       quarantinePaths.some((path) => existsSync(path)) ? findings : [],
     );
@@ -59,18 +63,19 @@ export function createRepairGate(
 }
 
 /**
- * Returns findings for the check command that describe what ZK_REPAIR=quorum would do if the member started now. The
- * corruption remains an error unless the repair could begin at once.
+ * Tells the `check` command what ZK_REPAIR=quorum would do if the member started now. The errors about the corrupt data
+ * are included in the result, unless the repair could begin at once.
  */
-export function predictRepair(observation: Observation, corruption: readonly Finding[]): Finding[] {
+export function predictRepair(observation: Observation, corruptionFindings: readonly Finding[]): Finding[] {
   const decision = evaluateRepair(observation);
-  if (decision.kind === 'never') return [...corruption, createImpossibleRepairFinding(decision.reason)];
+  if (decision.kind === 'never')
+    return [...corruptionFindings, createImpossibleRepairFinding(decision.reason)];
   if (decision.kind === 'wait') {
-    const problem = `a start would wait, because the corrupt data cannot be quarantined yet: ${decision.reason}`;
-    return [...corruption, createRepairFinding(problem, 'keep all volumes until the other members serve')];
+    const problem = `if this member started now, it would have to wait before it can repair its corrupt data: ${decision.reason}`;
+    return [...corruptionFindings, createRepairFinding(problem, KEEP_VOLUMES_REMEDY)];
   }
-  const problem = `a start would quarantine the corrupt data and sync from the leader (${summarize(corruption)})`;
-  return [createRepairFinding(problem, 'check the disk, then start this member')];
+  const problem = `if this member started now, it would move its corrupt data to a quarantine directory and sync from the leader (${summarizeFindings(corruptionFindings)})`;
+  return [createRepairFinding(problem, 'check the disk for faults, then start this member')];
 }
 
 /** Returns a note that tells the user whether enabling ZK_REPAIR would resolve the corruption. */
@@ -79,17 +84,17 @@ export function suggestRepair(observation: Observation): Finding[] {
   if (member.peers.length === 0) return [];
   const decision = evaluateRepair(observation);
   if (decision.kind !== 'repair') {
-    const problem = `automatic repair is off, and would not help now: ${decision.reason}`;
-    return [createRepairFinding(problem, 'keep all volumes until the other members serve')];
+    const problem = `automatic repair of corrupt data is disabled, and enabling it would not help at the moment: ${decision.reason}`;
+    return [createRepairFinding(problem, KEEP_VOLUMES_REMEDY)];
   }
-  const pod = member.config.ensemble.name;
+  const podName = member.config.ensemble.name;
   const manualSteps = advise({
-    kubernetes: `run kubectl delete pvc data-${pod} --wait=false (use the name of the PVC), then kubectl delete pod ${pod}`,
+    kubernetes: `run kubectl delete pvc data-${podName} --wait=false (use the name of the PVC), then kubectl delete pod ${podName}`,
     docker: 'remove this container and its volumes, and create it again',
   });
   return [
     createRepairFinding(
-      'automatic repair is off, but the other members form a quorum that has all data',
+      'automatic repair of corrupt data is disabled, but it would work, because the other members form a quorum that has all the data',
       `set ZK_REPAIR=quorum to quarantine the data and sync from the leader, or ${manualSteps}`,
     ),
   ];
@@ -97,16 +102,16 @@ export function suggestRepair(observation: Observation): Finding[] {
 
 /**
  * Returns when a repair last moved corrupt data to a quarantine directory, in milliseconds since the Unix epoch. Both
- * the data and the transaction log directory are searched: if one of the two volumes was lost, only the other has a
- * quarantine directory.
+ * the data directory and the transaction log directory are searched. They may be on separate volumes, and one of those
+ * volumes may have been lost.
  */
 export function getLastQuarantineTime(
   settings: Pick<Settings, 'dataDir' | 'dataLogDir'>,
 ): number | undefined {
-  const times = [settings.dataDir, settings.dataLogDir].flatMap((directory) =>
+  const quarantineTimesMs = [settings.dataDir, settings.dataLogDir].flatMap((directory) =>
     listQuarantineTimes(directory),
   );
-  return times.length === 0 ? undefined : Math.max(...times);
+  return quarantineTimesMs.length === 0 ? undefined : Math.max(...quarantineTimesMs);
 }
 
 function evaluateRepair(observation: Observation): RepairDecision {
@@ -115,7 +120,7 @@ function evaluateRepair(observation: Observation): RepairDecision {
   if (!hasFeature(distribution.version, 'autocreate'))
     return {
       kind: 'never',
-      reason: `before ZooKeeper ${formatFeatureVersions('autocreate')}, a member without data cannot join without voting`,
+      reason: `a repair needs ZooKeeper ${formatFeatureVersions('autocreate')} or newer, because older versions let a member without data vote`,
     };
   const { contents, stateData } = volume;
   const lastQuarantineMs = getLastQuarantineTime(settings);
@@ -136,22 +141,22 @@ function createRepairFinding(problem: string, remedy: string): Finding {
 function createImpossibleRepairFinding(reason: string): Finding {
   return createRepairFinding(
     `automatic repair is not possible: ${reason}`,
-    'follow the remedy of the error about the corrupt data',
+    'repair the data manually, as described in the error that reports the corruption',
   );
 }
 
 function createQuarantineFinding(
   quarantinePaths: readonly string[],
-  corruption: readonly Finding[],
+  corruptionFindings: readonly Finding[],
 ): Finding {
   return createFinding('ZK-VOLUME-052', {
     subject: quarantinePaths.join(', '),
-    problem: `the corrupt data of this member was quarantined here, and the member syncs from the leader (${summarize(corruption)})`,
+    problem: `the corrupt data of this member was moved to this quarantine directory, and the member syncs from the leader (${summarizeFindings(corruptionFindings)})`,
     remedy:
-      'check the disk, and delete the directory once this member serves and you no longer need the old data',
+      'check the disk for faults; delete the quarantine directory once this member is serving and you no longer need the old data',
   });
 }
 
-function summarize(findings: readonly Finding[]): string {
+function summarizeFindings(findings: readonly Finding[]): string {
   return findings.map((cause) => `${cause.code} ${formatProblem(cause)}`).join(', and ');
 }

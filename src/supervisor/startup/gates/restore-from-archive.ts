@@ -27,7 +27,10 @@ interface PeerRestore {
   readonly epoch: number;
 }
 
-/** Creates the gate for ZK_RESTORE_FROM, which bootstraps a new ensemble from an archive instead of with an empty database. */
+/**
+ * Creates the startup step for ZK_RESTORE_FROM, which fills a new ensemble with the data of a backup archive instead of
+ * starting it empty.
+ */
 export function createArchiveGate(
   localMember: LocalMember,
   source: string,
@@ -35,28 +38,28 @@ export function createArchiveGate(
 ): Gate {
   const isUpload = source === 'upload';
   const archiveName = isUpload ? 'the uploaded archive' : source;
-  const restoreInProgress = createWaitOutcome(`this member is restoring ${archiveName}`);
-  const uploadPending = createWaitOutcome(
+  const waitForRestoreOutcome = createWaitOutcome(`this member is restoring ${archiveName}`);
+  const waitForUploadOutcome = createWaitOutcome(
     'this new member waits for the archive to be uploaded',
     UPLOAD_REMEDY,
   );
-  let listener: UploadListener | undefined;
-  let hasFailed = false;
-  let isCommitted = false;
+  let uploadListener: UploadListener | undefined;
+  let hasRestoreFailed = false;
+  let isRestoreCommitted = false;
 
-  const restore = async (peerRestore: PeerRestore | undefined): Promise<GateOutcome> => {
-    if (isUpload) listener ??= await UploadListener.open(localMember.config.settings.confDir);
-    const upload = listener?.take();
-    if (isUpload && upload === undefined) return uploadPending;
-    waiting.report(restoreInProgress.wait);
+  const attemptRestore = async (peerRestore: PeerRestore | undefined): Promise<GateOutcome> => {
+    if (isUpload) uploadListener ??= await UploadListener.open(localMember.config.settings.confDir);
+    const upload = uploadListener?.take();
+    if (isUpload && upload === undefined) return waitForUploadOutcome;
+    waiting.report(waitForRestoreOutcome.wait);
     try {
       const path = upload ? '-' : source;
       const summary = await restoreArchive(localMember, path, upload?.read ?? readFileChunks, peerRestore);
       const message = `restored ${archiveName} ${summary}`;
       waiting.info(message);
       upload?.reply({ isRestored: true, message });
-      isCommitted = true;
-      return restoreInProgress;
+      isRestoreCommitted = true;
+      return waitForRestoreOutcome;
     } catch (error) {
       if (!(error instanceof InvalidArchiveError || error instanceof CliError)) throw error;
       const problem =
@@ -64,44 +67,46 @@ export function createArchiveGate(
       upload?.reply({ isRestored: false, message: problem });
       if (isUpload && (peerRestore === undefined || error instanceof InvalidArchiveError)) {
         waiting.warn(problem);
-        return uploadPending;
+        return waitForUploadOutcome;
       }
-      hasFailed = true;
+      hasRestoreFailed = true;
       if (peerRestore === undefined) return { kind: 'refuse', findings: [createArchiveFinding(problem)] };
-      waiting.warn(`ZK_RESTORE_FROM is not used (${problem}); this member syncs from the restored member`);
+      waiting.warn(
+        `this member could not restore the archive in ZK_RESTORE_FROM (${problem}), so it syncs from the member that has already restored the archive`,
+      );
       return PASS;
     }
   };
 
-  const evaluate = async (observation: Observation): Promise<GateOutcome> => {
+  const decideOutcome = async (observation: Observation): Promise<GateOutcome> => {
     const { member, volume } = observation;
-    const hasHistory =
+    const wasVolumeUsedBefore =
       !isFresh(volume) || volume.membership.kind !== 'none' || Boolean(volume.stateData?.members.length);
-    // The archive has been restored, so keep waiting. The supervisor notices the new data and restarts, as it does for
-    // any other restore.
-    if (isCommitted) return restoreInProgress;
-    if (hasHistory || hasFailed) return PASS;
+    // After the archive is restored, the startup must not continue in this run. The supervisor notices the new data and
+    // restarts itself, as it does after any other restore.
+    if (isRestoreCommitted) return waitForRestoreOutcome;
+    if (wasVolumeUsedBefore || hasRestoreFailed) return PASS;
     const { myid } = localMember.config.ensemble;
     const decision = decideArchiveBootstrap(myid, member.voters, getValidatedPeers(observation));
     if (decision.kind === 'skip') return PASS;
     if (decision.kind === 'wait')
       return createWaitOutcome(`this member waits to restore ${archiveName}: ${decision.reason}`);
-    return restore(decision.expected);
+    return attemptRestore(decision.expected);
   };
 
   return async (observation) => {
-    const outcome = await evaluate(observation);
-    if (outcome.kind !== 'wait' || isCommitted) {
-      listener?.close();
-      listener = undefined;
+    const outcome = await decideOutcome(observation);
+    if (outcome.kind !== 'wait' || isRestoreCommitted) {
+      uploadListener?.close();
+      uploadListener = undefined;
     }
     return outcome;
   };
 }
 
 function createWaitOutcome(message: string, remedy = DEFAULT_REMEDY): Extract<GateOutcome, { kind: 'wait' }> {
-  // The pod reports ready while it waits. With podManagementPolicy: OrderedReady, the other pods are created only once
-  // this one is ready.
+  // The pod reports ready while it waits, because with podManagementPolicy: OrderedReady the other pods are created
+  // only after this pod is ready.
   return { kind: 'wait', wait: { reason: 'archive', message, remedy, isReady: true } };
 }
 
@@ -140,7 +145,7 @@ async function restoreArchive(
       restoreId: archive.id,
     });
     commitReplacement(settings, stateData);
-    const notes = caveats.map((caveat) => `; not verified: ${caveat}`).join('');
-    return `up to zxid ${formatZxid(archive.chain.lastZxid)}${notes}`;
+    const caveatNotes = caveats.map((caveat) => `; not verified: ${caveat}`).join('');
+    return `up to zxid ${formatZxid(archive.chain.lastZxid)}${caveatNotes}`;
   });
 }

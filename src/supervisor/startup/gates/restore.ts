@@ -1,4 +1,7 @@
-/** Prevents restored data and data from before the restore from meeting in one ensemble. */
+/**
+ * Prevents members that have restored data from forming an ensemble with members that still have their data from before
+ * the restore.
+ */
 
 import type { LocalMember } from '../../../backup/local-member.ts';
 import { isOtherEnsemble } from '../../../config/ensemble/ensemble-name.ts';
@@ -13,16 +16,19 @@ import { type Gate, PASS } from '../run-gates.ts';
 import type { Wait } from '../waiting.ts';
 
 /**
- * How often to check whether the other members have the restored data too. It is short, because they normally follow
- * within moments, and every delay adds to the downtime.
+ * How often a restored member checks whether the other members have switched to the restored data too. The interval is
+ * short, because the members normally switch within moments of each other, and every delay adds to the downtime.
  */
-const SWITCH_POLL_INTERVAL_MS = 200;
+const PEER_RESTORE_POLL_INTERVAL_MS = 200;
 
-/** Creates the gate that waits while only some of the members have the restored data. */
+/**
+ * Creates the startup check that makes a member wait while some members have restored data and others still have their
+ * data from before the restore.
+ */
 export function createRestoreGate(): Gate {
-  let oldLeader: string | undefined;
+  let preRestoreLeader: string | undefined;
 
-  const findWait = (observation: Observation): Wait | undefined => {
+  const findReasonToWait = (observation: Observation): Wait | undefined => {
     const { volume, responses } = observation;
     const restoreEpoch = getRestoreEpoch(observation);
     if (isFresh(volume)) return undefined;
@@ -33,66 +39,67 @@ export function createRestoreGate(): Gate {
         'if kubectl zk restore was interrupted, run it again; if another member has the restored data, run zk-entrypoint restore --join in this member; to return to the data of this member instead, run zk-entrypoint backup here and restore that archive',
       );
     if (volume.stateData?.restoreId !== undefined)
-      return checkPeersHaveSwitched(observation, restoreEpoch) ?? checkForRolledBackPeers(observation);
-    // `oldLeader` is a leader that was seen serving the data from before the restore. It is forgotten only when every
-    // peer has an empty volume, because during an election no leader is visible although the peers still have the old
-    // data.
-    if (responses.every((peer) => peer.status?.volume === 'empty')) oldLeader = undefined;
-    // Only a leader's zxid is conclusive, because a restored follower may still report the last transaction of the archive.
-    oldLeader ??= findLeaderBeforeEpoch(restoreEpoch, responses);
-    if (oldLeader === undefined) return checkForRolledBackPeers(observation);
+      return checkPeersAreRestored(observation, restoreEpoch) ?? checkForRolledBackPeers(observation);
+    // `preRestoreLeader` is the host of a leader that was seen serving the data from before the restore. It is cleared
+    // only when every peer has an empty volume. The absence of a leader is not enough, because during an election the
+    // peers have no leader but still have the old data.
+    if (responses.every((peer) => peer.status?.volume === 'empty')) preRestoreLeader = undefined;
+    // Only the leader's zxid shows whether the peers serve the old data. A follower that was restored may still report
+    // the last zxid of the archive, which is also from before the restore.
+    preRestoreLeader ??= findLeaderBeforeEpoch(restoreEpoch, responses);
+    if (preRestoreLeader === undefined) return checkForRolledBackPeers(observation);
     return createWait(
-      `this member was restored from a backup, but the others serve the data from before the restore, with ${oldLeader} as leader`,
-      formatDataChoiceAdvice('release in every member'),
+      `this member was restored from a backup, but the others serve the data from before the restore, with ${preRestoreLeader} as leader`,
+      formatDataChoiceAdvice('run zk-entrypoint release in every member'),
     );
   };
 
   return (observation) => {
-    const wait = findWait(observation);
+    const wait = findReasonToWait(observation);
     return wait === undefined ? PASS : { kind: 'wait', wait };
   };
 }
 
 /**
- * Returns a wait if peers still run on their data from before the restore. If this member started now, a SNAP sync
- * would overwrite that data before the peers have moved it to a quarantine directory.
+ * Makes the startup wait if any peer still runs on its data from before the restore. If this restored member started
+ * now, a SNAP sync would overwrite the peer's old data before the peer has saved it in a quarantine directory.
  */
-function checkPeersHaveSwitched(observation: Observation, restoreEpoch: number): Wait | undefined {
+function checkPeersAreRestored(observation: Observation, restoreEpoch: number): Wait | undefined {
   const peers = getValidatedPeers(observation);
-  const leadsRestoredEpoch = ({ mode, zxid }: Peer) =>
+  const isLeaderOfRestoredData = ({ mode, zxid }: Peer) =>
     mode === 'leader' && zxid !== undefined && epochOfZxid(BigInt(zxid)) >= restoreEpoch;
-  if (observation.volume.epoch > restoreEpoch || peers.some(leadsRestoredEpoch)) return undefined;
-  const runsOnOldData = ({ status }: Peer) =>
+  if (observation.volume.epoch > restoreEpoch || peers.some(isLeaderOfRestoredData)) return undefined;
+  const isRunningOnOldData = ({ status }: Peer) =>
     status?.volume === 'data' && !status.waiting && (status.restored ?? 0) < restoreEpoch;
-  const hosts = peers.filter(runsOnOldData).map(({ member }) => member.host);
-  if (hosts.length === 0) return undefined;
-  const message = `this member has switched to restored data, and waits until these members have too: ${hosts.join(', ')}`;
+  const hostsWithOldData = peers.filter(isRunningOnOldData).map(({ member }) => member.host);
+  if (hostsWithOldData.length === 0) return undefined;
+  const message = `this member has switched to restored data, and waits for the following members to switch as well: ${hostsWithOldData.join(', ')}`;
   return {
     ...createWait(message, 'if kubectl zk restore was interrupted, run it again'),
-    retryDelayMs: SWITCH_POLL_INTERVAL_MS,
+    retryDelayMs: PEER_RESTORE_POLL_INTERVAL_MS,
   };
 }
 
 /**
- * Waits if a quorum serves in an earlier epoch than this member has seen. That happens only if their volumes were rolled back, for
- * example to disk snapshots. Their leader would reject this member forever (Learner.registerWithLeader), and the next election would
- * undo the writes made since the rollback.
+ * Makes the startup wait if the other members serve in an older epoch than this member's. That happens only if their
+ * volumes were rolled back, for example to disk snapshots. If this member started, their leader would reject it forever
+ * (Learner.registerWithLeader). The next election would then undo all writes made since the rollback.
  */
 function checkForRolledBackPeers({ member, volume, responses }: Observation): Wait | undefined {
   const leader = findLeaderBeforeEpoch(volume.epoch, responses);
   const servingCount = responses.filter(({ mode }) => isVoting(mode)).length;
   if (leader === undefined || servingCount < quorumSize(member.voters.length)) return undefined;
   return createWait(
-    `this member has newer data than the others, which serve from older copies of their volumes, with ${leader} as leader`,
+    `this member has newer data than the others, because their volumes were rolled back to older copies; their leader is ${leader}`,
     formatDataChoiceAdvice(
-      'release in every member, and finally the consent command that one of the others logs',
+      'run zk-entrypoint release in every member, and finally run the consent command that one of the other members prints in its log',
     ),
   );
 }
 
 /**
- * Checks whether a quorum serves the data of a `kubectl zk restore` that left this member out. The member's own data is then obsolete,
- * whether it is intact or corrupt.
+ * Checks whether `kubectl zk restore` has restored a quorum of the other members without this member. If so, this
+ * member's own data is obsolete, whether it is intact or corrupt.
  */
 export function wasLeftOutOfRestore(observation: Observation): boolean {
   const { member, volume } = observation;
@@ -126,7 +133,7 @@ export async function joinRestoredEnsemble(localMember: LocalMember): Promise<vo
   );
 }
 
-/** Converts an observation into the description of the local member that the backup module needs. */
+/** Collects the information about the local member and its volume that the backup and restore code needs. */
 export function describeLocalMember(
   { member, volume }: Observation,
   config: ResolvedConfig,
@@ -157,9 +164,12 @@ function findLeaderBeforeEpoch(epoch: number, responses: readonly Peer[]): strin
   return leader?.member.host;
 }
 
-/** Explains how to keep either the data of this member or the data of its peers. */
-function formatDataChoiceAdvice(lastStep: string): string {
-  return `to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then restore --join in the others, then ${lastStep}; to keep the data of the others, run zk-entrypoint restore --join in this member`;
+/**
+ * Returns the advice for members whose data has diverged: the commands that keep this member's data, and the command
+ * that keeps the data of its peers.
+ */
+function formatDataChoiceAdvice(finalSteps: string): string {
+  return `to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then restore --join in the others, then ${finalSteps}; to keep the data of the others, run zk-entrypoint restore --join in this member`;
 }
 
 function createWait(message: string, remedy: string): Wait {

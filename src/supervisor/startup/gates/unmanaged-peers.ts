@@ -9,58 +9,61 @@ import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
 /**
- * How long to wait for peers that are busy or electing a leader. A member waits for them only once, when it is migrated
- * to zk-entrypoint.
+ * How long to wait for peers that are busy or electing a leader. This wait happens only at the first start after a
+ * member is migrated to zk-entrypoint.
  */
-const MAX_WAIT_MS = 10_000;
+const MAX_WAIT_FOR_PEERS_MS = 10_000;
 const QUERY_TIMEOUT_MS = 2_000;
 const RETRY_DELAY_MS = 250;
 
 /**
- * Creates the gate that compares this member's voters with those of peers that run without zk-entrypoint. If the voter sets differ too
- * much, the migrated members could form a second quorum.
+ * Creates the startup check that compares this member's voters with the voters of peers that run without zk-entrypoint.
+ * If the two sets differ too much, the members that were migrated to zk-entrypoint could form a second quorum.
  *
- * Such peers have no /status, but each writes its server list to the world-readable znode /zookeeper/config once it has found its
- * leader (ZKDatabase.initConfigInZKDatabase, since 3.5). The gate passes if the quorums overlap, or if no peer can be queried.
+ * Peers without zk-entrypoint have no /status, so their server list is read from the world-readable znode
+ * /zookeeper/config. A server writes that znode once it has found its leader (ZKDatabase.initConfigInZKDatabase, since
+ * 3.5). The check passes if the majorities of the two sets always overlap, or if no peer can be queried.
  */
-export function createUnmanagedPeersGate(initial: Observation, { nowMs }: StartupServices): Gate {
-  const { clientPort } = initial.member.config.settings;
-  const unmanagedPeers = initial.responses
+export function createUnmanagedPeersGate(initialObservation: Observation, { nowMs }: StartupServices): Gate {
+  const { clientPort } = initialObservation.member.config.settings;
+  const unmanagedPeers = initialObservation.responses
     .filter((peer) => peer.status === undefined)
     .map(({ member }) => member);
-  const deadlineMs = nowMs() + MAX_WAIT_MS;
-  let isChecked = false;
+  const deadlineMs = nowMs() + MAX_WAIT_FOR_PEERS_MS;
+  let arePeersChecked = false;
   return async ({ member }) => {
-    if (isChecked) return PASS;
-    const states = await Promise.all(unmanagedPeers.map(({ host }) => queryServerState(host, clientPort)));
+    if (arePeersChecked) return PASS;
+    const serverStates = await Promise.all(
+      unmanagedPeers.map(({ host }) => queryServerState(host, clientPort)),
+    );
     const electingHosts = unmanagedPeers
-      .filter((_, index) => states[index] === 'electing')
+      .filter((_, index) => serverStates[index] === 'electing')
       .map(({ host }) => host);
     if (electingHosts.length > 0 && nowMs() < deadlineMs)
       return {
         kind: 'wait',
         wait: {
           reason: 'unmanaged peers',
-          message: `this member has existing data, and waits up to ${MAX_WAIT_MS / 1_000} s to read the server list from ${electingHosts.join(', ')}`,
+          message: `this member has existing data, and waits up to ${MAX_WAIT_FOR_PEERS_MS / 1_000} s to read the server list from ${electingHosts.join(', ')}`,
           remedy: 'no action is needed',
           isReady: false,
           retryDelayMs: RETRY_DELAY_MS,
           skipsRefresh: true,
         },
       };
-    isChecked = true;
-    const servingPeers = unmanagedPeers.filter((_, index) => states[index] === 'serving');
+    arePeersChecked = true;
+    const servingPeers = unmanagedPeers.filter((_, index) => serverStates[index] === 'serving');
     const voterSets = await Promise.all(servingPeers.map(({ host }) => readVoters(host, clientPort)));
-    const conflictingSet = voterSets.find(
-      (set) => set !== undefined && !majoritiesOverlap(set, member.voters),
+    const conflictingVoters = voterSets.find(
+      (peerVoters) => peerVoters !== undefined && !majoritiesOverlap(peerVoters, member.voters),
     );
-    if (conflictingSet === undefined) return PASS;
+    if (conflictingVoters === undefined) return PASS;
     const conflictingPeers = servingPeers.filter(
-      (_, index) => voterSets[index]?.join() === conflictingSet.join(),
+      (_, index) => voterSets[index]?.join() === conflictingVoters.join(),
     );
     return {
       kind: 'refuse',
-      findings: [createSecondQuorumFinding(member.voters, conflictingSet, conflictingPeers)],
+      findings: [createSecondQuorumFinding(member.voters, conflictingVoters, conflictingPeers)],
     };
   };
 }

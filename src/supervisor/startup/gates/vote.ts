@@ -20,10 +20,12 @@ import type { Gate, GateResult } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
 /**
- * Creates the last gate, which protects acknowledged writes. It passes only if this member's vote cannot form a second quorum or elect
- * a leader that lacks data, and it decides whether the server bootstraps an empty database.
+ * Creates the last startup check, which protects acknowledged writes. It passes only if this member's vote can neither
+ * form a second quorum nor elect a leader that lacks data. It also decides whether the server bootstraps an empty
+ * database.
  *
- * A bootstrap cannot be undone, so two consecutive observations must allow it. Between them, a peer may receive data or a new server list.
+ * A bootstrap cannot be undone, so two consecutive queries of the peers must both allow it. The second query detects a
+ * peer that has received data or a new server list in the meantime.
  */
 export function createVoteGate(services: StartupServices): Gate {
   // Discard any token that `zk-entrypoint consent` wrote for an earlier startup. An operator's consent to override a
@@ -31,22 +33,22 @@ export function createVoteGate(services: StartupServices): Gate {
   services.consumeConsentToken();
   let wasBootstrapAllowed = false;
 
-  return (initial, refreshCount) => {
+  return (initialObservation, refreshCount) => {
     const isBootstrapConfirmed = wasBootstrapAllowed;
     wasBootstrapAllowed = false;
-    let observation = initial;
+    let observation = initialObservation;
 
     const voterCheck = checkVoterSet(observation);
     if (voterCheck.kind === 'refuse') return { kind: 'refuse', findings: [voterCheck.finding] };
     if (voterCheck.kind === 'wait') {
-      const consent = useConsent(
+      const consentResult = applyConsentIfGiven(
         'other-list',
         'this member votes with its own server list',
         observation,
         services,
       );
-      observation = consent.observation;
-      if (!consent.isAccepted) {
+      observation = consentResult.observation;
+      if (!consentResult.isAccepted) {
         const remedy = `${voterCheck.finding.remedy}; ${formatConsentAdvice('other-list', observation, services)}`;
         return {
           kind: 'wait',
@@ -61,7 +63,7 @@ export function createVoteGate(services: StartupServices): Gate {
     if (observation.member.peers.length === 0 || !isFresh(observation.volume))
       return allowStart(observation, { isBootstrapping: false });
 
-    const decision = decideEmptyVolume(observation);
+    const decision = decideStartWithoutData(observation);
     if (decision.kind === 'join') {
       services.waiting.info(
         `this member has no data, so it joins without voting until it has synced (${decision.reason})`,
@@ -72,14 +74,19 @@ export function createVoteGate(services: StartupServices): Gate {
       wasBootstrapAllowed = true;
       if (!isBootstrapConfirmed) return { kind: 'recheck', observed: observation };
       services.waiting.info(
-        'this member has no data, and no quorum has any, so it bootstraps an empty database',
+        'this member has no data, and no quorum has any data to sync from, so this member bootstraps an empty database',
       );
       return allowStart(observation, { isBootstrapping: true });
     }
 
-    const consent = useConsent('empty-volume', 'this member votes without data', observation, services);
-    observation = consent.observation;
-    if (consent.isAccepted) return allowStart(observation, { isBootstrapping: true });
+    const consentResult = applyConsentIfGiven(
+      'empty-volume',
+      'this member votes without data',
+      observation,
+      services,
+    );
+    observation = consentResult.observation;
+    if (consentResult.isAccepted) return allowStart(observation, { isBootstrapping: true });
     const remedy = formatConsentAdvice('empty-volume', observation, services);
     const findings = decision.hasLostData ? [createDataLossFinding(observation.member, remedy)] : [];
     return {
@@ -95,12 +102,13 @@ function allowStart(observation: Observation, decided: { isBootstrapping: boolea
 }
 
 /**
- * Checks whether the user has consented through ZK_CONSENT or `zk-entrypoint consent`. If so, it reads the volume again, because the
- * consent must apply to the current contents. Returns the updated observation.
+ * Checks whether an operator has overridden a safety check with a token in ZK_CONSENT or with `zk-entrypoint consent`.
+ * If so, the volume is read again, because the override must apply to its current contents. The returned observation
+ * includes that new read.
  */
-function useConsent(
+function applyConsentIfGiven(
   kind: ConsentKind,
-  effect: string,
+  effectDescription: string,
   observation: Observation,
   services: StartupServices,
 ): { readonly isAccepted: boolean; readonly observation: Observation } {
@@ -112,9 +120,9 @@ function useConsent(
   const volume = services.readVolume();
   if (kind === 'empty-volume' && !isFresh(volume))
     return { isAccepted: false, observation: { ...observation, volume } };
-  const findings = [createConsentUsedFinding(kind, effect)];
-  // The finding stays as long as ZK_CONSENT contains the token, to remind the user to remove it. A token from the
-  // consent command needs no reminder, because its file is already deleted.
+  const findings = [createConsentUsedFinding(kind, effectDescription)];
+  // The notice that the token was used stays as long as ZK_CONSENT contains the token, to remind the user to remove it.
+  // A token from the `consent` command needs no reminder, because its file is already deleted.
   services.findingStore.recordCheck(kind, findings, () =>
     includesConsent(configuredConsents, consent) ? findings : [],
   );
@@ -128,8 +136,8 @@ function formatConsentAdvice(kind: ConsentKind, { volume }: Observation, service
 }
 
 /**
- * Checks whether it is safe for this member to start with its voter set. An operator's consent ends the wait for peers
- * that do not respond, but it never overrides a conflict with a serving quorum.
+ * Checks whether it is safe for this member to start with its set of voters. With a consent token, an operator can skip
+ * the wait for peers that do not respond. The token never overrides a conflict with a quorum that is serving.
  */
 export function checkVoterSet(observation: Observation): VoterChangeDecision {
   const { member, usedConsents } = observation;
@@ -146,7 +154,7 @@ export function checkVoterSet(observation: Observation): VoterChangeDecision {
 }
 
 /** Decides whether a member without data joins the ensemble, bootstraps it, or waits. */
-function decideEmptyVolume(observation: Observation): BootstrapDecision {
+function decideStartWithoutData(observation: Observation): BootstrapDecision {
   const { member, volume } = observation;
   return decideBootstrap({
     myid: member.config.ensemble.myid,

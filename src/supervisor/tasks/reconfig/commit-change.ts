@@ -45,14 +45,14 @@ export async function readEnsembleConfig({ state, superPassword }: MemberContext
   const result = await fetchCommittedConfig({ ...connectOptions, password: superPassword });
   const startMode = config.input.membership?.startMode;
   // A joining server starts with a configuration file in which it has added itself as an observer. Until the next
-  // reconfig, it reports that file as the committed configuration (Learner.syncWithLeader,
-  // ZKDatabase.initConfigInZKDatabase). In that case the real configuration of the same version is returned, which does
-  // not list this server.
-  const isStartupFile =
+  // reconfig, the server wrongly reports that file as the committed configuration (Learner.syncWithLeader,
+  // ZKDatabase.initConfigInZKDatabase). In that case, return the configuration that was really committed, which has the
+  // same version but does not list this server.
+  const isReportingStartupFile =
     result.kind === 'done' &&
     startMode?.kind === 'join' &&
     startMode.configuration.version === result.configuration.version;
-  return isStartupFile ? { ...result, configuration: startMode.configuration } : result;
+  return isReportingStartupFile ? { ...result, configuration: startMode.configuration } : result;
 }
 
 /** Sends a reconfig request to the local server, which forwards it to the leader. */
@@ -66,8 +66,8 @@ export async function commitReconfig(
 }
 
 /**
- * Queries the given members, and also all pods of the headless Service. The pod that runs a scale command must be
- * reached even if the command has already removed that pod from the members.
+ * Queries the given members, and also all pods of the headless Service. The Service is included to find a `scale`
+ * command that runs in a pod which the command has already removed from the ensemble.
  */
 export function queryMembersAndService(localMember: MemberDescription, members: readonly Member[]) {
   const { settings } = localMember.config;
@@ -77,18 +77,22 @@ export function queryMembersAndService(localMember: MemberDescription, members: 
   ]);
 }
 
-/** Selects the plaintext port on loopback, with SASL if the server requires it, or the TLS port if it requires a client certificate. */
+/**
+ * Returns the address and credentials for a session with the local server. The session normally uses the plaintext port
+ * on loopback, with SASL if the server requires authentication. It uses the TLS port if the server requires a client
+ * certificate.
+ */
 async function getConnectOptions({
   settings,
   ensemble,
 }: ResolvedConfig): Promise<SessionOptions | Extract<ReconfigResult, { kind: 'failed' }>> {
   const timeoutMs = SESSION_TIMEOUT_MS;
-  const plaintext = {
+  const plaintextOptions = {
     host: localProbeAddress(getPlaintextAddress(settings)),
     port: settings.clientPort,
     timeoutMs,
   };
-  if (getClientAuthMode(settings) !== 'require') return plaintext;
+  if (getClientAuthMode(settings) !== 'require') return plaintextOptions;
   const credentials = await loadClientCredentials(settings);
   if ('code' in credentials)
     return {
@@ -97,8 +101,8 @@ async function getConnectOptions({
       message: `requires a client certificate (${formatProblem(credentials)})`,
     };
   return requiresClientCertificate(settings)
-    ? { host: ensemble.self.host, port: settings.secureClientPort, timeoutMs, credentials: credentials }
-    : { ...plaintext, credentials: { user: credentials.user } };
+    ? { host: ensemble.self.host, port: settings.secureClientPort, timeoutMs, credentials }
+    : { ...plaintextOptions, credentials: { user: credentials.user } };
 }
 
 interface RemovalOptions {
@@ -107,8 +111,9 @@ interface RemovalOptions {
   /** Aborted when the removal times out or is canceled. */
   readonly signal: AbortSignal;
   /**
-   * True to commit at least one reconfig, even one that changes nothing. A join request is conditional on the
-   * configuration version, so the new version makes members that are about to join check again whether they may.
+   * True to raise the configuration version even if no member has to be removed. A request to join is valid only for
+   * one configuration version. A new version therefore forces members that are about to join to check again whether
+   * they are still wanted.
    */
   readonly invalidatesPendingJoins?: true;
   /** True when this member removes itself during its shutdown. */
@@ -128,31 +133,33 @@ type RemovalResult =
 export async function removeMembers(context: MemberContext, options: RemovalOptions): Promise<RemovalResult> {
   const { signal, reportProgress } = options;
   const removedIds: number[] = [];
-  let previous: CommittedConfiguration | undefined;
+  let previousConfig: CommittedConfiguration | undefined;
   let needsNewVersion = options.invalidatesPendingJoins === true;
-  let reason = 'the removal was canceled before the first request';
+  let failureReason = 'the removal was canceled before the first request';
   while (!signal.aborted) {
     const readResult = await readEnsembleConfig(context);
     if (readResult.kind === 'failed') {
-      reason = `the server of this member ${readResult.message}`;
+      failureReason = `the server of this member ${readResult.message}`;
       await sleepUnlessAborted(RETRY_DELAY_MS, signal);
       continue;
     }
     const committed = readResult.configuration;
-    // Progress is derived from the configuration, because the response to a reconfig that removes the leader can be lost.
-    const newlyRemoved = previous?.members.filter(({ id }) => !includesMember(committed, id)) ?? [];
-    for (const { id, host } of newlyRemoved) {
+    // Detect removed members by comparing the configuration with the previous one. The response to the reconfig request
+    // is not reliable, because it can be lost when the leader is removed.
+    const newlyRemovedMembers =
+      previousConfig?.members.filter(({ id }) => !includesMember(committed, id)) ?? [];
+    for (const { id, host } of newlyRemovedMembers) {
       removedIds.push(id);
       reportProgress(
         `member ${id} (${host}) is removed; the voters are ${listConfigVoterIds(committed).join(', ')}`,
       );
     }
-    previous = committed;
+    previousConfig = committed;
 
     const step = await planRemovalStep(context, committed, options);
     if (step.kind === 'done' && !needsNewVersion) return { kind: 'done', committed, removedIds };
     if (step.kind === 'wait') {
-      reason = `the removal ${step.reason}`;
+      failureReason = `the removal ${step.reason}`;
     } else {
       const change = step.kind === 'change' ? step.change : buildNoOpReconfig(committed);
       const changeResult = await commitReconfig(context, change);
@@ -160,15 +167,18 @@ export async function removeMembers(context: MemberContext, options: RemovalOpti
         needsNewVersion = false;
         continue;
       }
-      reason = `the server of this member ${changeResult.message}`;
+      failureReason = `the server of this member ${changeResult.message}`;
       if (!changeResult.isRetryable) break;
     }
     await sleepUnlessAborted(RETRY_DELAY_MS, signal);
   }
-  return { kind: 'failed', reason };
+  return { kind: 'failed', reason: failureReason };
 }
 
-/** Decides the next step of a removal. A serving member counts as synced, and the leader verifies that again (NewConfigNoQuorum). */
+/**
+ * Decides whether to remove the next member, to wait, or to finish. A member that is serving is assumed to be synced.
+ * The leader verifies that assumption, and rejects an unsafe reconfig with NewConfigNoQuorum.
+ */
 async function planRemovalStep(
   { state, membership }: MemberContext,
   committed: CommittedConfiguration,
@@ -181,7 +191,8 @@ async function planRemovalStep(
   if (committed.members.every(({ id }) => shouldKeep(id))) {
     await membership.refresh();
     // The removal is complete only when the remaining members have saved the new configuration. A server with a full
-    // volume applies it without saving it, and after a restart would wait for the removed members.
+    // volume applies the configuration without saving it. After a restart, that server would wait for the removed
+    // members.
     const localResponse = { member: state.member.self, committed: state.volume.membership.configuration };
     const outdatedHosts = [...(shouldKeep(ensemble.myid) ? [localResponse] : []), ...responses]
       .filter((response) => (response.committed?.version ?? committed.version) < committed.version)
@@ -190,13 +201,17 @@ async function planRemovalStep(
       ? { kind: 'done' }
       : { kind: 'wait', reason: `is not yet saved on the volume of ${outdatedHosts.join(', ')}` };
   }
-  const staticMembers = formatStaticMemberIds(responses);
-  if (staticMembers !== '')
-    return { kind: 'wait', reason: `must wait for members with a static list: ${staticMembers}` };
+  const staticMemberIds = formatStaticMemberIds(responses);
+  if (staticMemberIds !== '')
+    return {
+      kind: 'wait',
+      reason: `must wait for the members that still use a static server list: ${staticMemberIds}`,
+    };
   const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
   const self = { member: state.member.self, mode: srvr.serving ? srvr.mode : undefined };
-  // When this member leaves during its shutdown, peers that are stopping too still count toward the quorum. The pods of
-  // a scale-down stop together, so otherwise none of them could leave, and all would remain voters.
+  // When this member leaves during its shutdown, peers that are also shutting down still count toward the quorum. A
+  // scale-down stops several pods together. If those pods did not count, none of them could leave, and all would remain
+  // voters.
   const peers = options.isStopping ? ignoreStops(responses) : responses;
   return planNextRemoval(committed, [self, ...peers], shouldKeep);
 }

@@ -15,11 +15,13 @@ import { commitReconfig, queryMembersAndService, readEnsembleConfig } from './co
  */
 const MIN_RETRY_DELAY_MS = 100;
 /**
- * The longest delay between two attempts to join, which is also used after errors that need an operator. Attempts are
- * spaced out, because each one opens a session, which is written to the transaction log of every member.
+ * The longest delay between two attempts to join. It is also the delay after an error that an operator must fix.
+ * Attempts are spaced out, because each attempt opens a ZooKeeper session, which every member writes to its transaction
+ * log.
  */
 const MAX_RETRY_DELAY_MS = 5_000;
 
+/** The result that is used in place of a reconfig response when the join is postponed. It makes the caller retry. */
 const DEFERRED_JOIN_RESULT: ReconfigResult = {
   kind: 'failed',
   isRetryable: true,
@@ -40,11 +42,11 @@ export async function joinEnsemble(context: MemberContext): Promise<void> {
 }
 
 /**
- * Sends reconfig requests until the committed configuration contains `self`, or until it is clear that an operator has removed this
- * member. Returns undefined if the supervisor exits first.
+ * Sends reconfig requests until the committed configuration contains this member (`self`), or until it is clear that an
+ * operator has removed the member. Returns undefined if the supervisor exits first.
  *
- * This is safe because the local server is already serving and therefore synced, and because the leader rejects a change that would
- * leave the voters without a synced majority (NewConfigNoQuorum).
+ * Adding the member is safe for two reasons. The local server is already serving, so it is synced. The leader also
+ * rejects any change that would leave the voters without a synced majority (NewConfigNoQuorum).
  */
 async function reconfigUntilMember(
   context: MemberContext,
@@ -52,28 +54,28 @@ async function reconfigUntilMember(
 ): Promise<'member' | 'removed' | undefined> {
   const { log, signal } = context;
   let lastProblem = '';
-  let hasSentEmptyChange = false;
+  let hasSentNoOpReconfig = false;
   let retryDelayMs = MIN_RETRY_DELAY_MS;
   while (!signal.aborted) {
     let result = await readEnsembleConfig(context);
     if (result.kind === 'done') {
       const committed = result.configuration;
-      const permission = await checkMayJoin(context, self, committed);
-      if (permission === 'no') {
+      const joinPermission = await checkMayJoin(context, self, committed);
+      if (joinPermission === 'no') {
         logRemoval(context);
         return 'removed';
       }
       const change = planPromotion(committed, self);
       if (change === undefined) return 'member';
-      result = permission === 'yes' ? await commitReconfig(context, change) : DEFERRED_JOIN_RESULT;
+      result = joinPermission === 'yes' ? await commitReconfig(context, change) : DEFERRED_JOIN_RESULT;
       if (result.kind === 'done') {
         const version = result.configuration.version.toString(16);
         log.write('info', `this member is in the committed configuration ${version} as ${self.role}`);
         return 'member';
       }
-      if (result.lacksQuorum && !hasSentEmptyChange) {
+      if (result.lacksQuorum && !hasSentNoOpReconfig) {
         await commitReconfig(context, buildNoOpReconfig(committed));
-        hasSentEmptyChange = true;
+        hasSentNoOpReconfig = true;
       }
     }
     const isTransient = result.isRetryable;
@@ -88,15 +90,20 @@ async function reconfigUntilMember(
 }
 
 function logRemoval({ log, state }: MemberContext): void {
-  const isPod = state.member.config.settings.podUid !== undefined;
-  const condition = isPod ? 'as a new pod, after kubectl delete pod' : 'when its container is restarted';
+  const isKubernetesPod = state.member.config.settings.podUid !== undefined;
+  const rejoinCondition = isKubernetesPod
+    ? 'as a new pod, after kubectl delete pod'
+    : 'when its container is restarted';
   log.write(
     'warn',
-    `this member was removed from the ensemble: it serves without voting, and rejoins only ${condition}`,
+    `this member was removed from the ensemble: it serves without voting, and rejoins only ${rejoinCondition}`,
   );
 }
 
-/** Checks whether this member may join. Call it after reading the configuration, and make the reconfig conditional on that version. */
+/**
+ * Checks whether this member may join the ensemble now, later or not at all. The answer applies only to the given
+ * configuration, so the caller must make its reconfig request conditional on that version.
+ */
 async function checkMayJoin(
   { state, membership }: MemberContext,
   self: Member,
@@ -105,8 +112,8 @@ async function checkMayJoin(
   const { members } = committed;
   if (planPromotion(committed, self) === undefined) return 'yes';
   await membership.refresh();
-  // A member that was removed does not rejoin, because its pod is about to be deleted. If it rejoined, that deletion
-  // would cost the ensemble a voter.
+  // A member that was removed does not rejoin, because its pod is about to be deleted. If the member rejoined, the
+  // ensemble would be left with a voter that no longer exists.
   if (!includesMember(committed, self.id) && membership.wasMember) return 'no';
   const { settings } = state.member.config;
   const uptimeMs = process.uptime() * 1_000;

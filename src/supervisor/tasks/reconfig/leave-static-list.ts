@@ -15,14 +15,20 @@ const IDLE_POLL_INTERVAL_MS = 10_000;
 /** A peer that has not responded for this long is assumed to be gone, for example after a scale-down, and is no longer waited for. */
 const PEER_GONE_AFTER_MS = 60_000;
 
-/** Waits until a reconfig is requested and it is this member's turn, and then restarts the server with dynamic configuration. */
-export async function leaveStaticListOnRequest(context: MemberContext, restart: () => void): Promise<void> {
+/**
+ * Switches a running member from its static server list to dynamic configuration once a membership change is requested.
+ * The members switch one at a time, so this function waits for this member's turn and then restarts the server.
+ */
+export async function leaveStaticListOnRequest(
+  context: MemberContext,
+  restartServer: () => void,
+): Promise<void> {
   const { signal, state, membership } = context;
   const { peers, voters } = state.member;
   const { settings, ensemble } = state.member.config;
   membership.acceptReconfigRequests();
-  // A scale command cannot run while the static server list is in use. It is told to try again, and repeats its request
-  // until all members have switched to dynamic configuration.
+  // A `scale` command cannot run while the static server list is in use. The reply tells the command to try again, and
+  // the command repeats its request until all members have switched to dynamic configuration.
   listenOnControlSocket(
     settings.confDir,
     async (_request, reply) => {
@@ -40,20 +46,20 @@ export async function leaveStaticListOnRequest(context: MemberContext, restart: 
     await sleepUnlessAborted(ACTIVE_POLL_INTERVAL_MS, signal);
     if (!membership.isReconfigRequested && monotonicMs() - lastPollMs < IDLE_POLL_INTERVAL_MS) continue;
     lastPollMs = monotonicMs();
-    const [localResult, responses] = await Promise.all([
+    const [localSrvrResult, responses] = await Promise.all([
       queryLocalServer(settings, 'srvr'),
-      // The query also passes the reconfig request on to the peers.
+      // If a membership change was requested, this query also asks the peers to switch to dynamic configuration.
       queryEnsembleMembers(state.member, peers, settings, PEER_TIMEOUT_MS, membership.isReconfigRequested),
     ]);
-    const srvr = readSrvr(localResult);
+    const srvr = readSrvr(localSrvrResult);
     const nowMs = monotonicMs();
     for (const peer of responses) {
       if (peer.status !== undefined || isPeerServing(peer)) lastResponseMsById.set(peer.member.id, nowMs);
     }
-    const livePeers = responses.filter(
+    const recentlySeenPeers = responses.filter(
       ({ member }) => nowMs - (lastResponseMsById.get(member.id) ?? 0) <= PEER_GONE_AFTER_MS,
     );
-    if (livePeers.some((peer) => peer.committed || peer.status?.changes === 'soon'))
+    if (recentlySeenPeers.some((peer) => peer.committed || peer.status?.changes === 'soon'))
       membership.requestReconfig();
     if (!membership.isReconfigRequested || signal.aborted) continue;
     const isLeader = srvr.serving && srvr.mode === 'leader';
@@ -64,9 +70,9 @@ export async function leaveStaticListOnRequest(context: MemberContext, restart: 
         isLeader,
         isServing,
         voters,
-        peers: livePeers,
+        peers: recentlySeenPeers,
       })
     )
-      return restart();
+      return restartServer();
   }
 }

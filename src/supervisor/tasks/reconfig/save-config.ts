@@ -10,7 +10,10 @@ import type { RenderedFile } from '../../../util/rendered-file.ts';
 import type { MembershipTracker } from '../../membership-tracker.ts';
 import type { SupervisorScope } from '../../scope.ts';
 
-/** A server applies a new configuration shortly before it writes the file, so it gets this long to write the file itself. */
+/**
+ * How long to wait for ZooKeeper to save a new configuration before zk-entrypoint saves it instead. ZooKeeper applies a
+ * configuration shortly before it writes the file.
+ */
 const WRITE_GRACE_MS = 2_000;
 
 type VolumeSettings = Pick<Settings, 'dataDir' | 'clientPort' | 'clientAddress'>;
@@ -28,11 +31,13 @@ export function createConfigSaver(
   queryConf = () => queryLocalServer(settings, 'conf'),
   pause: typeof sleepUnlessAborted = sleepUnlessAborted,
 ): () => Promise<void> {
-  let lastMessage = '';
+  let lastLoggedMessage = '';
   const findUnsavedConfiguration = async () => {
-    const active = parseConfResponse(await queryConf());
+    const activeConfig = parseConfResponse(await queryConf());
     const { committed } = await readStoredDynamicConfigAsync(settings);
-    return active !== undefined && (committed?.version ?? 0n) < active.version ? active : undefined;
+    return activeConfig !== undefined && (committed?.version ?? 0n) < activeConfig.version
+      ? activeConfig
+      : undefined;
   };
   return async () => {
     await addClientPorts(settings);
@@ -48,15 +53,15 @@ export function createConfigSaver(
     } catch (error) {
       message = `the committed configuration ${version} could not be saved to the volume: ${(error as Error).message}`;
     }
-    if (message !== lastMessage) log.write('warn', message);
-    lastMessage = message;
+    if (message !== lastLoggedMessage) log.write('warn', message);
+    lastLoggedMessage = message;
   };
 }
 
 /**
- * Adds the client ports to the dynamic configuration file on the volume, because earlier versions of zk-entrypoint need
- * them after a rollback. ZooKeeper drops them whenever it rewrites the file, at each reconfig and each start. Editing
- * the file is safe, because ZooKeeper reads it only at a start.
+ * Adds the client ports to the dynamic configuration file on the volume. Earlier versions of zk-entrypoint need the
+ * ports there, in case the user downgrades. ZooKeeper drops the ports whenever it rewrites the file, which it does at
+ * each reconfig and each start. Editing the file is safe, because ZooKeeper reads it only when it starts.
  */
 export async function addClientPorts(settings: VolumeSettings): Promise<void> {
   const { committed } = await readStoredDynamicConfigAsync(settings);

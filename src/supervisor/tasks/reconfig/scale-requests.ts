@@ -59,7 +59,10 @@ function createBusyReply(memberName: string, replicas: number): ControlResponseL
   };
 }
 
-/** Removes the members whose pods do not exist with the given number of replicas, and returns the final reply. */
+/**
+ * Removes the members whose pods would no longer exist after scaling to `replicas`. Returns the final reply to the
+ * `scale` command.
+ */
 async function scaleDown(
   replicas: number,
   context: MemberContext,
@@ -68,12 +71,12 @@ async function scaleDown(
 ): Promise<ControlResponseLine> {
   const { log, state, membership } = context;
   await membership.refresh();
-  const conflict = await findConflictingScale(replicas, state.member);
-  if (conflict !== undefined) return conflict;
+  const conflictReply = await findConflictingScale(replicas, state.member);
+  if (conflictReply !== undefined) return conflictReply;
   const { self } = state.member;
   const ordinalsStart = getFirstOrdinal(state.member.config.settings);
-  const createKeepFilter = (count: number, { members }: CommittedConfiguration) =>
-    remainsAfterScaling(count, { self, ordinalsStart, members });
+  const createKeepFilter = (replicaCount: number, { members }: CommittedConfiguration) =>
+    remainsAfterScaling(replicaCount, { self, ordinalsStart, members });
   const result = await removeMembers(context, {
     createKeepFilter: (committed) => createKeepFilter(replicas, committed),
     signal,
@@ -90,13 +93,14 @@ async function scaleDown(
   const { committed, removedIds } = result;
   const memberIds = committed.members.map(({ id }) => id);
   const isScaleUp = removedIds.length === 0 && memberIds.every(createKeepFilter(replicas - 1, committed));
-  const formatReply = isScaleUp ? formatScaleUpAdvice : formatSuccess;
+  const formatReply = isScaleUp ? formatScaleUpAdvice : formatScaleSuccess;
   return { say: formatReply(replicas, memberIds, getStatefulSetName(self)), status: 0 };
 }
 
 /**
- * Detects a scale command that runs on a peer with a different replica count. Each member publishes its own command in
- * /status before it looks, so of two concurrent commands at least one sees the other.
+ * Returns an error reply if a peer is running a `scale` command with a different replica count. Each member publishes
+ * its own command in /status before it checks its peers. If two commands run at the same time, at least one of them
+ * therefore sees the other.
  */
 async function findConflictingScale(
   replicas: number,
@@ -111,24 +115,25 @@ async function findConflictingScale(
 function formatScaleUpAdvice(
   replicas: number,
   memberIds: readonly number[],
-  statefulSet: string | undefined,
+  statefulSetName: string | undefined,
 ): string {
   const advice =
-    statefulSet === undefined
+    statefulSetName === undefined
       ? 'start more servers, or restart the removed ones'
-      : `set the replicas (kubectl scale statefulset ${statefulSet} --replicas=${replicas}), or delete the pods of removed members that are still running`;
+      : `set the replicas (kubectl scale statefulset ${statefulSetName} --replicas=${replicas}), or delete the pods of removed members that are still running`;
   return `nothing to remove: the members are ${memberIds.join(', ')}; to add members, ${advice}; they join automatically`;
 }
 
-function formatSuccess(
+function formatScaleSuccess(
   replicas: number,
   memberIds: readonly number[],
-  statefulSet: string | undefined,
+  statefulSetName: string | undefined,
 ): string {
-  // This is not phrased as an instruction, because `kubectl zk scale` prints it and then scales the StatefulSet itself.
+  // The message does not tell the user to scale the StatefulSet, because `kubectl zk scale` prints the message and then
+  // does the scaling itself.
   const nextStep =
-    statefulSet === undefined
+    statefulSetName === undefined
       ? 'all other servers can be stopped'
-      : `it is safe to run StatefulSet ${statefulSet} with ${replicas} replicas`;
+      : `it is safe to run StatefulSet ${statefulSetName} with ${replicas} replicas`;
   return `done: the members are ${memberIds.join(', ')}; ${nextStep}`;
 }
