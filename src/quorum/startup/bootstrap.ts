@@ -108,6 +108,8 @@ function describeUnconfirmedVoters({ myid, voters, peers }: BootstrapInput): str
     const { status, member } = peer;
     if (status === undefined) return [describeMissingStatus(peer)];
     if (status.volume === 'data' || sameVoters(status.voters, voters)) return [];
-    return [`${member.host} has no data and a different set of voters (${status.voters.join(', ')})`];
+    return [
+      `${member.host} is configured with the voters ${status.voters.join(', ')}, but this member is configured with the voters ${voters.join(', ')}`,
+    ];
   });
 }
