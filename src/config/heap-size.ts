@@ -15,9 +15,10 @@ interface HeapInput extends Omit<JvmInput, 'settings'> {
   readonly machine: Pick<Machine, 'memory'>;
 }
 
-/** A heap size, with a description of its source if that is not ZK_HEAP_SIZE. */
+/** A heap size, and where it was configured. */
 interface HeapChoice {
   readonly heap: HeapSize;
+  /** Names the flag or variable that sets the size. Absent if the size comes from ZK_HEAP_SIZE or is the default. */
   readonly label?: string;
 }
 
@@ -25,49 +26,64 @@ interface HeapChoice {
  * The variables whose JVM flags come after the -Xmx that zk-entrypoint generates. An -Xmx in one of them therefore
  * overrides ZK_HEAP_SIZE.
  */
-const OVERRIDING_VARIABLES = ['SERVER_JVMFLAGS', 'JVMFLAGS', '_JAVA_OPTIONS'];
+const VARIABLES_OVERRIDING_HEAP_SIZE = ['SERVER_JVMFLAGS', 'JVMFLAGS', '_JAVA_OPTIONS'];
 
-/** Resolves the heap size that the JVM will use, and its source, with the precedence that zkServer.sh users expect. */
+/**
+ * Determines the heap size of the JVM and where it was configured. The first of these sources that is set wins:
+ * 1. -Xmx in SERVER_JVMFLAGS, JVMFLAGS or _JAVA_OPTIONS, as with zkServer.sh.
+ * 2. ZK_HEAP_SIZE.
+ * 3. ZK_SERVER_HEAP.
+ * 4. Any other JVM flag that sets the maximum heap size.
+ * 5. The default, which depends on the available memory.
+ */
 export function resolveHeapSize(
-  parsed: ParsedSettings,
+  parsedSettings: ParsedSettings,
   { jvm, podFiles, sources, machine }: HeapInput,
 ): ParsedSettings & { readonly heapBytes: number; readonly memory: MemoryLimits } {
-  const { settings, origins } = parsed;
-  // If the container has no memory limit, the heap is sized from its memory request. The downward API reports 0 for a
-  // container without a request.
-  const request = machine.memory.memorySource === 'limit' ? 0 : settings.memoryRequest;
-  const memory = { ...machine.memory, memoryBytes: request || machine.memory.memoryBytes };
+  const { settings, origins } = parsedSettings;
+  // If the container has no memory limit, the heap size is derived from the container's memory request. If there is no
+  // request either, the downward API reports 0, and the memory of the machine is used.
+  const memoryRequestBytes = machine.memory.memorySource === 'limit' ? 0 : settings.memoryRequest;
+  const memory = { ...machine.memory, memoryBytes: memoryRequestBytes || machine.memory.memoryBytes };
   const heapFromSetting = settings.heap && { heap: settings.heap };
-  const flag = findHeapFlag({ settings, jvm, podFiles });
-  const heapFromFlag = flag && { heap: flag.heap, label: `${flag.argument} in ${flag.source}` };
+  const heapFlag = findHeapFlag({ settings, jvm, podFiles });
+  const heapFromFlag = heapFlag && {
+    heap: heapFlag.heap,
+    label: `${heapFlag.argument} in ${heapFlag.source}`,
+  };
   const heapFromOverridingFlag =
-    flag?.heap.kind === 'bytes' && OVERRIDING_VARIABLES.includes(flag.source) ? heapFromFlag : undefined;
+    heapFlag?.heap.kind === 'bytes' && VARIABLES_OVERRIDING_HEAP_SIZE.includes(heapFlag.source)
+      ? heapFromFlag
+      : undefined;
   const defaultHeap = { heap: chooseDefaultHeap(memory.memoryBytes, usesNetty(settings)) };
   const { heap, label }: HeapChoice =
     heapFromOverridingFlag ?? heapFromSetting ?? readServerHeap(sources) ?? heapFromFlag ?? defaultHeap;
   const formatHeap = (size: HeapSize) => formatBytes(resolveHeapBytes(size, memory));
-  const isConflicting =
+  const flagConflictsWithSetting =
     heapFromSetting &&
-    flag?.heap.kind === 'bytes' &&
-    formatHeap(flag.heap) !== formatHeap(heapFromSetting.heap);
-  const conflict =
-    isConflicting &&
+    heapFlag?.heap.kind === 'bytes' &&
+    formatHeap(heapFlag.heap) !== formatHeap(heapFromSetting.heap);
+  const conflictFinding =
+    flagConflictsWithSetting &&
     createFinding('ZK-JVM-004', {
-      subject: flag.source,
-      problem: `${flag.argument} conflicts with ZK_HEAP_SIZE=${formatHeap(heapFromSetting.heap)}, and the effective heap size is ${formatHeap(heap)}`,
+      subject: heapFlag.source,
+      problem: `${heapFlag.argument} conflicts with ZK_HEAP_SIZE=${formatHeap(heapFromSetting.heap)}, and the effective heap size is ${formatHeap(heap)}`,
       remedy: 'remove either the flag or ZK_HEAP_SIZE',
     });
   return {
-    ...parsed,
+    ...parsedSettings,
     memory,
     heapBytes: resolveHeapBytes(heap, memory),
     settings: { ...settings, heap },
     origins: label === undefined ? origins : new Map([...origins, ['heap', { kind: 'foreign', label }]]),
-    findings: conflict ? [...parsed.findings, conflict] : parsed.findings,
+    findings: conflictFinding ? [...parsedSettings.findings, conflictFinding] : parsedSettings.findings,
   };
 }
 
-/** Reads ZooKeeper's own ZK_SERVER_HEAP variable, in MiB. bin/zkEnv.sh puts it before SERVER_JVMFLAGS. */
+/**
+ * Reads the heap size from ZK_SERVER_HEAP, a number of MiB that ZooKeeper's own bin/zkEnv.sh supports. That script puts
+ * the value before SERVER_JVMFLAGS, so an -Xmx in SERVER_JVMFLAGS overrides it.
+ */
 function readServerHeap(sources: SettingSources): HeapChoice | undefined {
   const label = 'ZK_SERVER_HEAP';
   const mebibytes = lookUpVariable(sources, label)?.text ?? '';
@@ -79,7 +95,10 @@ function readServerHeap(sources: SettingSources): HeapChoice | undefined {
 const MIN_DEFAULT_HEAP_BYTES = 64 * MIB;
 const MAX_DEFAULT_HEAP_BYTES = 2_048 * MIB;
 
-/** Returns half of the memory, or less if the JVM's non-heap overhead requires it. */
+/**
+ * Returns the default heap size: half of the memory, between 64 MiB and 2 GiB. The heap is smaller than half if the
+ * rest of the JVM would otherwise not fit.
+ */
 function chooseDefaultHeap(memoryBytes: number, usesNetty: boolean): HeapSize {
   const preferredBytes = Math.min(
     memoryBytes / 2,

@@ -8,8 +8,8 @@ import type { TlsDirectory, TlsStore } from './validation/tls/store-contents.ts'
 import { listConfiguredStores, type TlsInput } from './validation/tls/stores.ts';
 
 /**
- * Reads the certificate directories and stores that the settings refer to. Returns undefined when rendering for
- * another pod.
+ * Reads the TLS certificate directories, key stores and trust stores that the settings refer to. Returns undefined if
+ * the pod's files are not accessible, for example when `--hostname` selects another pod.
  */
 export async function readPodFiles(
   machine: Machine,
@@ -18,13 +18,13 @@ export async function readPodFiles(
   if (machine.inspectTlsStore === undefined) return undefined;
   const { readText } = machine;
   const { settings } = input;
-  // The stores generated from the certificate directories, and their source files, both indexed by the path of the
-  // store.
+  // A key store and a trust store are generated from each certificate directory. Both maps are indexed by the path of
+  // the generated store. `sourceFiles` holds the mounted file that each store was generated from.
   const generatedStores = new Map<string, TlsStore>();
   const sourceFiles = new Map<string, string>();
   const directoryFindings: Finding[] = [];
-  const directories = getTlsStores(settings);
-  for (const { side, directory, keyStore, trustStore } of directories) {
+  const tlsDirectories = getTlsStores(settings);
+  for (const { side, directory, keyStore, trustStore } of tlsDirectories) {
     const converted = await machine.convertTlsDirectory?.(
       describeTlsDirectory(settings, { side, directory }),
     );
@@ -36,25 +36,25 @@ export async function readPodFiles(
       generatedStores.set(keyStore, generated.keyStore).set(trustStore, generated.trustStore);
   }
   const stores = new Map<string, TlsStore>();
-  for (const request of listConfiguredStores({ ...input, podFiles: { readText, stores } })) {
-    const { key, path } = request;
+  for (const storeRequest of listConfiguredStores({ ...input, podFiles: { readText, stores } })) {
+    const { key, path } = storeRequest;
     const store = sourceFiles.has(path)
       ? generatedStores.get(path)
-      : await machine.inspectTlsStore?.(request);
+      : await machine.inspectTlsStore?.(storeRequest);
     if (store !== undefined) stores.set(key, store);
   }
-  const usesWorkDir = directories.length > 0 || getJaasPath(settings) !== undefined;
-  const inMemory = usesWorkDir ? machine.isInMemory?.(settings.tlsWorkDir) : undefined;
+  const usesWorkDir = tlsDirectories.length > 0 || getJaasPath(settings) !== undefined;
+  const isWorkDirInMemory = usesWorkDir ? machine.isInMemory?.(settings.tlsWorkDir) : undefined;
   return {
     readText,
     stores,
     sourceFiles,
     directoryFindings,
-    workDirStorage: inMemory === undefined ? undefined : inMemory ? 'memory' : 'disk',
+    workDirStorage: isWorkDirInMemory === undefined ? undefined : isWorkDirInMemory ? 'memory' : 'disk',
   };
 }
 
-/** Describes how the certificate directory of the client side or the quorum side is used. */
+/** Describes a certificate directory for client TLS or quorum TLS, and the requirements that its files must meet. */
 export function describeTlsDirectory(
   settings: TlsInput['settings'],
   { side, directory }: Pick<TlsStores, 'side' | 'directory'>,
@@ -77,7 +77,10 @@ export function describeTlsDirectory(
   };
 }
 
-/** Returns the earliest expiry time in each key store and trust store, with the property prefix of the store. */
+/**
+ * Returns the time at which the first certificate expires in each key store and trust store. Each result is named after
+ * the store's zoo.cfg key prefix, such as `ssl.keyStore`.
+ */
 export function listCertificateExpiries({ stores }: PodFiles, input: TlsInput): CertificateExpiry[] {
   return listConfiguredStores(input).flatMap(({ key }) => {
     // Peers reject the server certificate as soon as any certificate in its chain expires.
@@ -89,8 +92,11 @@ export function listCertificateExpiries({ stores }: PodFiles, input: TlsInput): 
   });
 }
 
-/** Parses the major Java version, such as 17, from the `release` file (JEP 223). jlink writes this file too. */
-export function parseJavaVersion(text = ''): number | undefined {
-  const [, majorVersion] = /^JAVA_VERSION="(?:1\.)?(\d+)/m.exec(text) ?? [];
+/**
+ * Parses the major Java version, such as 17, from the `release` file of a JDK or of a runtime built with jlink (JEP
+ * 223).
+ */
+export function parseJavaVersion(releaseFileText = ''): number | undefined {
+  const [, majorVersion] = /^JAVA_VERSION="(?:1\.)?(\d+)/m.exec(releaseFileText) ?? [];
   return majorVersion === undefined ? undefined : Number(majorVersion);
 }

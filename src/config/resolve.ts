@@ -26,16 +26,17 @@ import { validateSettings } from './validation/validate.ts';
 
 /** The result of resolving and validating the configuration. */
 export interface ConfigResolution extends Omit<ParsedSettings, 'invalidKeys'> {
-  /** Holds the findings so far, and accepts later ones. */
+  /** Holds the errors, warnings and notes found so far. Later startup checks add theirs. */
   readonly findingStore: FindingStore;
+  /** When the certificates in each key store and trust store expire. */
   readonly certificates: readonly CertificateExpiry[];
   readonly validationInput: ValidationInput;
   /**
-   * The configuration even if validation failed, as long as all values could be parsed. Use it for further checks,
-   * never to start a server.
+   * The configuration, whether or not it passed validation. Undefined if a value could not be parsed. Use it only for
+   * further checks, never to start a server.
    */
   readonly unvalidatedConfig: ResolvedConfig | undefined;
-  /** The validated configuration. Defined if and only if no finding is an error. */
+  /** The configuration that passed validation. Undefined if any check reported an error. */
   readonly config: ResolvedConfig | undefined;
 }
 
@@ -46,8 +47,9 @@ export interface ResolvedConfig
 }
 
 /**
- * Resolves the configuration for `render`, `check` and `start`: reads the settings, identifies this member and the
- * ZooKeeper installation, reports all problems at once, and builds the plan.
+ * Resolves the configuration for the `render`, `check` and `start` commands. The function reads the settings,
+ * identifies this member and the ZooKeeper installation, and validates everything, so that all problems are reported at
+ * once. It then builds the plan, which lists the files to write and the Java command to run.
  */
 export async function resolveConfig(
   localMachine: Machine,
@@ -58,26 +60,26 @@ export async function resolveConfig(
   adviseForDocker(machine.platform === 'container');
 
   // Read the settings.
-  const { sources, ...translated } = await collectSettingSources(machine, options);
+  const { sources, ...collected } = await collectSettingSources(machine, options);
   const parsed = readSettings(sources);
-  const isParsed = !hasErrors([...translated.findings, ...parsed.findings]);
+  const areSettingsParsed = !hasErrors([...collected.findings, ...parsed.findings]);
   const { dataDir, dataLogDir, logDir } = parsed.settings;
   await options.waitForVolumes?.([dataDir, dataLogDir, logDir]);
   // Drop root privileges before anything else is read or run.
-  const privilegeFindings = options.dropPrivileges?.(parsed.settings, isParsed) ?? [];
-  const java = machine.findJava(parsed.settings.javaHome);
+  const privilegeFindings = options.dropPrivileges?.(parsed.settings, areSettingsParsed) ?? [];
+  const javaPath = machine.findJava(parsed.settings.javaHome);
   const variables = { ...options.envFile?.variables, ...machine.variables };
-  const jvm = { variables, java: parseJavaVersion(machine.readJavaRelease?.(java)) };
+  const jvm = { variables, java: parseJavaVersion(machine.readJavaRelease?.(javaPath)) };
   const jvmInput = { jvm, podFiles: { readText: machine.readText, stores: new Map() } };
   const parsedWithHeap = resolveHeapSize(parsed, { ...jvmInput, sources, machine });
   const { origins, memory, heapBytes } = parsedWithHeap;
-  const unknown = findUnknownSettings(parsedWithHeap, options.unknown, translated.findings);
+  const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, collected.findings);
 
   // Identify this member and the ZooKeeper installation.
   const { settings, ensemble, ...identity } = await resolveIdentity(parsedWithHeap.settings, {
     machine,
     origins,
-    unknown,
+    unknown: unknownSettings,
   });
   const { distribution, ...distributionChoice } = chooseDistribution(
     machine,
@@ -87,37 +89,37 @@ export async function resolveConfig(
 
   // Build the zoo.cfg entries.
   const isInitLimitSet = (origins.get('initLimitTicks')?.kind ?? 'default') !== 'default';
-  const input = {
+  const renderInput = {
     settings,
     ensemble,
     distribution,
-    java,
+    java: javaPath,
     heapBytes,
     flags: listJvmArguments({ ...jvmInput, settings }).map(({ argument }) => argument),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),
     snapshotBytes: isInitLimitSet ? undefined : machine.estimateSnapshotBytes?.(settings.dataDir),
     classArchive: chooseClassArchive(machine, distribution, { settings, java: jvm.java }),
   };
-  const entries = buildZooCfgEntries(input);
+  const zooCfgEntries = buildZooCfgEntries(renderInput);
 
   // Validate the configuration.
   const validationInput: ValidationInput = {
     settings,
-    unknown,
-    entries,
+    unknown: unknownSettings,
+    entries: zooCfgEntries,
     ensemble,
     distribution,
-    jvm,
+    jvm: jvm,
     memory,
     heapBytes,
-    podFiles: await readPodFiles(machine, { settings, entries, distribution, jvm }),
+    podFiles: await readPodFiles(machine, { settings, entries: zooCfgEntries, distribution, jvm }),
     readText: machine.readText,
     machine: describeLocalMachine(machine, { settings, distribution, sources }),
   };
   const findingStore = new FindingStore(settings);
   findingStore.report(
-    attributeToForeignVariables(origins, [
-      ...translated.findings,
+    addOriginalVariableNames(origins, [
+      ...collected.findings,
       ...parsedWithHeap.findings,
       ...privilegeFindings,
       ...identity.findings,
@@ -126,10 +128,13 @@ export async function resolveConfig(
     ]),
   );
 
-  // Build the plan.
-  const isComplete =
-    isParsed && privilegeFindings.length === 0 && ensemble !== undefined && distribution !== undefined;
-  const planInput = isComplete ? { ...input, ensemble, distribution } : undefined;
+  // Build the plan: the files to write and the Java command to run.
+  const canBuildPlan =
+    areSettingsParsed &&
+    privilegeFindings.length === 0 &&
+    ensemble !== undefined &&
+    distribution !== undefined;
+  const planInput = canBuildPlan ? { ...renderInput, ensemble, distribution } : undefined;
   const unvalidatedConfig = planInput && { ...planInput, input: planInput, plan: makePlan(planInput) };
   return {
     settings,
@@ -147,23 +152,32 @@ export async function resolveConfig(
 }
 
 /**
- * Returns the settings that are set but whose values are unknown. If the variables of another ZooKeeper image could not
- * be translated, ZK_REPLICAS counts as unknown too, because those variables may have defined the members.
+ * Returns the settings that are set, but whose values are invalid or not visible, as in a manifest. Checks skip these
+ * settings.
+ *
+ * The variables of another ZooKeeper image may define the members. If those variables could not be translated,
+ * ZK_REPLICAS therefore counts as unknown too.
  */
 function findUnknownSettings(
   { invalidKeys }: ParsedSettings,
-  names: readonly string[] = [],
-  translated: readonly Finding[],
+  unknownVariables: readonly string[] = [],
+  translationFindings: readonly Finding[],
 ): UnknownSettings {
-  const isListed = ({ variable }: SettingDefinition<unknown>) =>
-    names.includes(variable) || names.includes(`${variable}_FILE`);
-  const listed = settingEntries.filter(([, row]) => isListed(row)).map(([key]) => key);
-  return new Set([...invalidKeys, ...listed, ...(hasErrors(translated) ? (['replicas'] as const) : [])]);
+  const hasUnknownValue = ({ variable }: SettingDefinition<unknown>) =>
+    unknownVariables.includes(variable) || unknownVariables.includes(`${variable}_FILE`);
+  const unknownKeys = settingEntries
+    .filter(([, definition]) => hasUnknownValue(definition))
+    .map(([key]) => key);
+  return new Set([
+    ...invalidKeys,
+    ...unknownKeys,
+    ...(hasErrors(translationFindings) ? (['replicas'] as const) : []),
+  ]);
 }
 
 /**
- * Describes the machine that this member runs on. Returns undefined when rendering for another pod, or if ZooKeeper is
- * not installed here, because the member then runs on another machine.
+ * Describes the memory, addresses and files of the local machine, for validation. Returns undefined if the member will
+ * run elsewhere, which is the case if `--hostname` selects another pod or ZooKeeper is not installed here.
  */
 function describeLocalMachine(
   machine: Machine,
@@ -184,36 +198,39 @@ function describeLocalMachine(
 }
 
 /**
- * Adds the name of the source variable, such as ZOO_TICK_TIME, to each finding about a setting that was translated from
- * another image, because the user has to change that variable. ZK_STRICT does not turn these findings into errors,
- * because earlier versions of zk-entrypoint ignored those variables and an upgrade must not prevent startup.
+ * Updates the findings about settings that were translated from the variables of another ZooKeeper image. Each message
+ * then names the original variable, such as ZOO_TICK_TIME, because the user has to change that variable.
+ *
+ * These findings are also exempt from ZK_STRICT=true, which turns warnings into errors. Earlier versions of
+ * zk-entrypoint ignored the variables of other images, and an upgrade must not prevent startup.
  */
-function attributeToForeignVariables(
+function addOriginalVariableNames(
   origins: ParsedSettings['origins'],
   findings: readonly Finding[],
 ): Finding[] {
-  const foreignSettings = settingEntries.filter(([key]) => origins.get(key)?.kind === 'foreign');
-  return findings.map((original) => {
-    const [key] = foreignSettings.find(([, { variable }]) => variable === original.subject) ?? [];
-    const source = key && origins.get(key)?.label;
-    if (source === undefined) return original;
-    const problem = original.problem.includes(source)
-      ? original.problem
-      : `${original.problem} (from ${source})`;
-    return { ...original, problem, exemptFromStrict: true };
+  const translatedSettings = settingEntries.filter(([key]) => origins.get(key)?.kind === 'foreign');
+  return findings.map((finding) => {
+    const [key] = translatedSettings.find(([, { variable }]) => variable === finding.subject) ?? [];
+    const sourceLabel = key && origins.get(key)?.label;
+    if (sourceLabel === undefined) return finding;
+    const problem = finding.problem.includes(sourceLabel)
+      ? finding.problem
+      : `${finding.problem} (from ${sourceLabel})`;
+    return { ...finding, problem, exemptFromStrict: true };
   });
 }
 
 /**
- * Returns a reduced Machine for rendering the configuration of another pod (--hostname). It has no methods for
- * inspecting volumes, key stores and addresses, because those of the other pod are not accessible.
+ * Returns a Machine that represents the pod that `--hostname` selects. The volumes, key stores and addresses of that
+ * pod are not accessible from here, so the methods that inspect them are omitted.
  */
 function viewAsOtherPod(machine: Machine, hostName: string): Machine {
   const { variables, memory, readText, findDistribution, findJava, findFile, readJavaRelease } = machine;
   return {
     variables,
     hostName,
-    // The memory limit of this container does not apply to the other pod, so it is not treated as a limit.
+    // The memory limit of this container does not apply to the other pod. Reporting it as the machine's memory skips
+    // the checks against the limit.
     memory: { ...memory, memorySource: 'machine' },
     readText,
     findDomain: async () => undefined,

@@ -4,8 +4,8 @@ import type { QuorumAuthMode } from './settings/sasl.ts';
 import type { QuorumTlsMode } from './settings/tls.ts';
 
 /**
- * How far a member is in the rollouts of quorum TLS and quorum SASL. These keys are stored in the state file
- * and reported in /status.
+ * The step that a member has reached in enabling TLS and SASL authentication between members. The field names must not
+ * change, because they are stored in the state file and reported in /status.
  */
 export interface SecuritySteps {
   readonly quorumTls?: QuorumTlsMode;
@@ -29,19 +29,20 @@ export const SECURITY_ROLLOUTS = {
     code: 'ZK-LOGIN-003',
   },
 } as const;
+/** The security feature that is being rolled out: quorum TLS or quorum SASL authentication. */
 type Rollout = keyof typeof SECURITY_ROLLOUTS;
 
-/** Derives this member's rollout steps from the lines of its zoo.cfg. */
-export function readSecuritySteps(lines: readonly ZooCfgEntry[]): Required<SecuritySteps> {
+/** Derives this member's quorum TLS step and quorum SASL step from its zoo.cfg entries. */
+export function readSecuritySteps(entries: readonly ZooCfgEntry[]): Required<SecuritySteps> {
   const isEnabled = (key: string) =>
-    lines.some((line) => line.key === key && line.value.toLowerCase() === 'true');
+    entries.some((entry) => entry.key === key && entry.value.toLowerCase() === 'true');
   return { quorumTls: readTlsStep(isEnabled), quorumLogin: readSaslStep(isEnabled) };
 }
 
 function readTlsStep(isEnabled: (key: string) => boolean): QuorumTlsMode {
-  const acceptsBoth = isEnabled('portUnification');
-  if (isEnabled('sslQuorum')) return acceptsBoth ? 'both' : 'tls';
-  return acceptsBoth ? 'accept' : 'plain';
+  const acceptsTlsAndPlaintext = isEnabled('portUnification');
+  if (isEnabled('sslQuorum')) return acceptsTlsAndPlaintext ? 'both' : 'tls';
+  return acceptsTlsAndPlaintext ? 'accept' : 'plain';
 }
 
 function readSaslStep(isEnabled: (key: string) => boolean): QuorumAuthMode {
@@ -57,43 +58,46 @@ export function areStepsCompatible(rollout: Rollout, firstStep: string, secondSt
 }
 
 /**
- * Refuses a rollout step that would split the ensemble into members that cannot connect to each other. That
- * happens if this member skips a step, or if it takes a step before most other members have taken the
- * previous one. `previous` comes from the state file, and is undefined if this volume has never served.
+ * Reports an error if this member's new ZK_QUORUM_TLS or ZK_QUORUM_LOGIN value would keep it from connecting to the
+ * other members. That happens in two cases:
+ * - This member skips a step of the rollout.
+ * - This member takes a step before most other members have taken the preceding step.
+ *
+ * `previousSteps` comes from the state file. It is undefined if no server has served clients from this volume yet.
  */
 export function* validateSecuritySteps(
-  configured: Required<SecuritySteps>,
-  previous: SecuritySteps | undefined,
+  configuredSteps: Required<SecuritySteps>,
+  previousSteps: SecuritySteps | undefined,
   peerSteps: readonly SecuritySteps[],
   voterCount: number,
 ): Generator<Finding> {
   if (voterCount < 2) return;
   for (const rollout of ['quorumTls', 'quorumLogin'] as const) {
     const { code, variable: subject, steps } = SECURITY_ROLLOUTS[rollout];
-    const step = configured[rollout];
-    const previousStep = previous?.[rollout];
-    const stepAfter = (from: string) =>
-      steps[steps.indexOf(from) + Math.sign(steps.indexOf(step) - steps.indexOf(from))];
-    const incompatible = peerSteps
+    const step = configuredSteps[rollout];
+    const previousStep = previousSteps?.[rollout];
+    const getNextStepFrom = (fromStep: string) =>
+      steps[steps.indexOf(fromStep) + Math.sign(steps.indexOf(step) - steps.indexOf(fromStep))];
+    const incompatiblePeerSteps = peerSteps
       .flatMap((peer) => peer[rollout] ?? [])
       .filter((candidate) => !areStepsCompatible(rollout, step, candidate));
-    const [peerStep] = incompatible;
+    const [peerStep] = incompatiblePeerSteps;
     if (previousStep !== undefined && !areStepsCompatible(rollout, step, previousStep))
       yield createFinding(code, {
         subject,
         problem: `the change from ${previousStep} to ${step} skips a step, so this member could not connect to members that have not restarted yet`,
-        remedy: `roll out ${stepAfter(previousStep)} to all members first (the steps are ${steps.join(', ')})`,
+        remedy: `roll out ${getNextStepFrom(previousStep)} to all members first (the steps are ${steps.join(', ')})`,
       });
-    else if (peerStep !== undefined && 2 * incompatible.length >= voterCount)
+    else if (peerStep !== undefined && 2 * incompatiblePeerSteps.length >= voterCount)
       yield createFinding(code, {
         subject,
-        problem: `the value is ${step}, but ${incompatible.length} of the ${voterCount - 1} other voters are still at ${peerStep}, so this member could not connect to them`,
-        remedy: `roll out ${stepAfter(peerStep)} to all members first`,
+        problem: `the value is ${step}, but ${incompatiblePeerSteps.length} of the ${voterCount - 1} other voters are still at ${peerStep}, so this member could not connect to them`,
+        remedy: `roll out ${getNextStepFrom(peerStep)} to all members first`,
       });
   }
 }
 
-/** Returns a validator that accepts the step names of a rollout. */
+/** Returns a function that checks whether a value is a step of the rollout, such as `accept` for quorum TLS. */
 export function isSecurityStep(rollout: Rollout) {
   return (value: unknown) => SECURITY_ROLLOUTS[rollout].steps.some((candidate) => candidate === value);
 }

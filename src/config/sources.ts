@@ -24,8 +24,10 @@ import type { Settings } from './settings/table.ts';
 import { usesNetty } from './settings/tls.ts';
 
 /**
- * Which ZooKeeper version to assume if ZK_HOME has no installation: none (for `start`), the newest, or a specific
- * one.
+ * Which ZooKeeper version the configuration is rendered for:
+ * - `nothing`: the version in ZK_HOME, which must be installed. The `start` command uses this.
+ * - `newest`: the version in ZK_HOME, or the newest tested version if ZooKeeper is not installed.
+ * - `version`: the specified version, whatever is installed.
  */
 export type VersionAssumption =
   | { readonly kind: 'nothing' }
@@ -37,19 +39,24 @@ export interface ResolveOptions {
   readonly hostName?: string | undefined;
   readonly envFile?: EnvFile | undefined;
   readonly versionAssumption: VersionAssumption;
-  /** Variables that are set but whose values are unknown, as in a manifest. */
+  /** The names of variables whose values are not visible, such as those that a manifest takes from a missing Secret. */
   readonly unknown?: readonly string[];
-  /** The image whose variables are in use. By default it is detected from the variable names. */
+  /**
+   * The other ZooKeeper image that the variables were written for. By default it is detected from the variable names.
+   */
   readonly from?: ImageProfile['id'] | undefined;
-  /** Called and awaited before these directories are accessed. */
+  /** Waits until the volumes with these directories can be accessed. It is called before the directories are read. */
   waitForVolumes?(directories: readonly string[]): Promise<unknown>;
-  /** Drops root privileges, directly after the settings are read. Returns findings if that is not possible. */
-  dropPrivileges?(settings: Settings, isValid: boolean): readonly Finding[];
+  /**
+   * Switches from root to ZK_USER, directly after the settings are read. Returns the errors if that is not possible.
+   */
+  dropPrivileges?(settings: Settings, areSettingsValid: boolean): readonly Finding[];
 }
 
 /**
- * Collects the sources of the settings: the environment, the env file and the files that they refer to. The variables
- * of other images are translated.
+ * Collects everything that settings are read from: the environment, the env file, and the files that NAME_FILE
+ * variables point to. Variables of other ZooKeeper images, such as ZOO_TICK_TIME, are translated to the equivalent
+ * settings.
  */
 export async function collectSettingSources(
   machine: Machine,
@@ -58,13 +65,19 @@ export async function collectSettingSources(
   const { readText, foreignDirectories: inspector = {} } = machine;
   const environment = { variables: machine.variables, ...(envFile === undefined ? {} : { envFile }) };
   const files = new Map(listSettingFiles(environment).map((path) => [path, readText(path)]));
-  const defaults = machine.getDefaultDirectories?.();
-  const sources = { ...environment, files, ...(defaults === undefined ? {} : { defaults }) };
+  const defaultDirectories = machine.getDefaultDirectories?.();
+  const sources = {
+    ...environment,
+    files,
+    ...(defaultDirectories === undefined ? {} : { defaults: defaultDirectories }),
+  };
   // The process environment takes precedence over the env file, but an empty variable counts as unset.
   const processVariables = dropImageDefaults(machine.variables);
-  const nonEmpty = Object.entries(processVariables).filter(([, value]) => value?.trim());
+  const nonEmptyVariables = Object.entries(processVariables).filter(([, value]) => value?.trim());
   const variables =
-    envFile === undefined ? processVariables : { ...envFile.variables, ...Object.fromEntries(nonEmpty) };
+    envFile === undefined
+      ? processVariables
+      : { ...envFile.variables, ...Object.fromEntries(nonEmptyVariables) };
   const foreignVariables = listForeignVariables(variables);
   const foreignDirectories = foreignVariables
     .filter(([name]) => /_DATA_(LOG_)?DIR$/.test(name))
@@ -97,51 +110,60 @@ interface DistributionChoice {
   readonly findings: readonly Finding[];
 }
 
-/** Returns the ZooKeeper installation in ZK_HOME, or an assumed one if the command allows that. */
+/**
+ * Returns the ZooKeeper installation in ZK_HOME. If `versionAssumption` allows it, a version is assumed instead, so
+ * that a configuration can be rendered on a machine without ZooKeeper.
+ */
 export function chooseDistribution(
   machine: Machine,
   { settings: { home }, origins }: Pick<ParsedSettings, 'settings' | 'origins'>,
   versionAssumption: VersionAssumption,
 ): DistributionChoice {
-  const lookup = machine.findDistribution(home);
+  const installation = machine.findDistribution(home);
   const assumeVersion = (version: ZooKeeperVersion): Distribution => {
     const logging = hasFeature(version, 'shipsLogback') ? 'logback' : 'log4j';
-    const installed =
-      lookup.kind === 'found' ? lookup.distribution : ({ jars: [`${home}/lib/*`], logging } as const);
-    return { home, version: version, jars: installed.jars, logging: installed.logging, assumed: true };
+    const jarsAndLogging =
+      installation.kind === 'found'
+        ? installation.distribution
+        : ({ jars: [`${home}/lib/*`], logging } as const);
+    return { home, version, jars: jarsAndLogging.jars, logging: jarsAndLogging.logging, assumed: true };
   };
   if (versionAssumption.kind === 'version')
     return { distribution: assumeVersion(versionAssumption.version), findings: [] };
-  if (lookup.kind === 'found') return { distribution: lookup.distribution, findings: [] };
-  const reject = (problem: string): DistributionChoice => {
+  if (installation.kind === 'found') return { distribution: installation.distribution, findings: [] };
+  const rejectHome = (problem: string): DistributionChoice => {
     const remedy = 'set ZK_HOME to a directory that contains exactly one lib/zookeeper-<version>.jar';
-    const message = { subject: 'ZK_HOME', problem: `the directory ${home} ${problem}`, remedy };
+    const message = { subject: 'ZK_HOME', problem, remedy };
     return { distribution: undefined, findings: [createFinding('ZK-DISTRIBUTION-001', message)] };
   };
-  if (lookup.kind === 'unclear') return reject(lookup.problem);
+  if (installation.kind === 'unclear') return rejectHome(`the directory ${home} ${installation.problem}`);
   if (versionAssumption.kind === 'nothing' || origins.get('home')?.kind !== 'default')
-    return reject('has no zookeeper-<version>.jar, either directly or in lib/');
-  const assumed = createFinding('ZK-DISTRIBUTION-004', {
+    return rejectHome(`the directory ${home} has no zookeeper-<version>.jar, either directly or in lib/`);
+  const assumedVersionFinding = createFinding('ZK-DISTRIBUTION-004', {
     subject: 'ZK_HOME',
     problem: `ZooKeeper is not installed in ${home}, so version ${formatZooKeeperVersion(NEWEST_TESTED_VERSION)} is assumed`,
     remedy: 'select another version with --zookeeper-version',
   });
-  return { distribution: assumeVersion(NEWEST_TESTED_VERSION), findings: [assumed] };
+  return { distribution: assumeVersion(NEWEST_TESTED_VERSION), findings: [assumedVersionFinding] };
 }
 
-const NIO_ARCHIVE = 'zookeeper.jsa';
+/** The class data sharing (CDS) archive, which shortens JVM startup, for a server that does not use Netty. */
+const DEFAULT_CDS_ARCHIVE = 'zookeeper.jsa';
 /**
- * The class data sharing (CDS) archive that includes Netty's classes. It is a separate archive because it shortens
- * startup by a third with TLS, but lengthens it by a tenth without TLS.
+ * The class data sharing (CDS) archive that also includes Netty's classes. With TLS, which needs Netty, this archive
+ * shortens startup by a third. Without TLS it would lengthen startup by a tenth, so there are two archives.
  */
-const NETTY_ARCHIVE = 'zookeeper-netty.jsa';
+const NETTY_CDS_ARCHIVE = 'zookeeper-netty.jsa';
 
-/** The first Java version that reads dynamic CDS archives (JEP 350). Java 8 rejects the flag. */
+/**
+ * The first Java version that reads dynamic class data sharing (CDS) archives (JEP 350). Java 8 rejects
+ * -XX:SharedArchiveFile.
+ */
 const MIN_JAVA_VERSION_FOR_CDS = 13;
 
 /**
- * Returns the class data sharing (CDS) archive to start with. A JVM that does not match the archive logs a warning
- * and ignores it.
+ * Returns the path of the class data sharing (CDS) archive, which shortens JVM startup, or undefined if there is none
+ * to use. If the archive was built for another JVM, Java logs a warning and starts without the archive.
  */
 export function chooseClassArchive(
   machine: Machine,
@@ -149,6 +171,6 @@ export function chooseClassArchive(
   { settings, java = 0 }: { readonly settings: Settings; readonly java: number | undefined },
 ): string | undefined {
   if (distribution === undefined || distribution.assumed || java < MIN_JAVA_VERSION_FOR_CDS) return undefined;
-  const names = usesNetty(settings) ? [NETTY_ARCHIVE, NIO_ARCHIVE] : [NIO_ARCHIVE];
-  return machine.findFile(names.map((name) => `${distribution.home}/lib/${name}`));
+  const archiveNames = usesNetty(settings) ? [NETTY_CDS_ARCHIVE, DEFAULT_CDS_ARCHIVE] : [DEFAULT_CDS_ARCHIVE];
+  return machine.findFile(archiveNames.map((name) => `${distribution.home}/lib/${name}`));
 }

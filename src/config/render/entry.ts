@@ -5,19 +5,19 @@ import type { PlanInput } from './plan-input.ts';
 export interface ZooCfgEntry {
   readonly key: string;
   readonly value: string;
-  /** The variable that produced the entry. */
+  /** The environment variable that the entry is derived from, such as ZK_TICK_TIME. Error messages name it. */
   readonly variable: string;
 }
 
 /**
- * The input for the zoo.cfg entries. Only the settings are required, so that an invalid configuration can still be
- * checked.
+ * The input from which the zoo.cfg entries are built. Everything except the settings is optional, so that the entries
+ * can be built and checked even if the member or the ZooKeeper installation could not be identified.
  */
 export type ZooCfgInput = Pick<PlanInput, 'settings'> & {
   readonly [Key in Exclude<keyof PlanInput, 'settings'>]?: PlanInput[Key] | undefined;
 };
 
-/** Creates the entries that one variable produces. Undefined values are skipped. */
+/** Creates a zoo.cfg entry for each defined value in `values`, and records `variable` as the source of each entry. */
 export function createEntries(
   variable: string,
   values: Readonly<Record<string, ZooCfgValue | undefined>>,
@@ -32,7 +32,7 @@ export function createEntries(
  * Callers use it to avoid generating a zoo.cfg entry that would override the user's value.
  */
 export function getUserValue(key: string, { settings, flags = [] }: ZooCfgInput): string | undefined {
-  const flag = `-Dzookeeper.${key}=`;
+  const flagPrefix = `-Dzookeeper.${key}=`;
   const [, value] = settings.extraConfig.find(([name]) => name === key) ?? [];
-  return value ?? flags.findLast((argument) => argument.startsWith(flag))?.slice(flag.length);
+  return value ?? flags.findLast((argument) => argument.startsWith(flagPrefix))?.slice(flagPrefix.length);
 }

@@ -19,23 +19,27 @@ export function renderJaasText(settings: Settings, ensemble: Pick<Ensemble, 'sel
   const clientMethod = getClientAuthMethod(settings);
   const quorumMethod = getQuorumAuthMethod(settings);
   const { clientUsers = [], quorumUser: name, quorumPassword: password, quorumUsers = [] } = settings;
-  const kerberos = formatKerberosModule(settings, ensemble);
-  const localUser = name === undefined || password === undefined ? [] : [{ name, password }];
-  const [firstClient] = clientUsers;
+  const kerberosModule = formatKerberosModule(settings, ensemble);
+  const localQuorumUser = name === undefined || password === undefined ? [] : [{ name, password }];
+  const [firstClientUser] = clientUsers;
   const sections: [string, string][] = [];
   if (clientMethod === 'password') {
     sections.push(['Server', formatDigestModule(formatAcceptedUsers(clientUsers))]);
-    if (firstClient !== undefined)
-      sections.push(['Client', formatDigestModule(formatCredentials(firstClient))]);
+    if (firstClientUser !== undefined)
+      sections.push(['Client', formatDigestModule(formatCredentials(firstClientUser))]);
   }
-  if (clientMethod === 'kerberos') sections.push(['Server', kerberos], ['Client', kerberos]);
+  if (clientMethod === 'kerberos') sections.push(['Server', kerberosModule], ['Client', kerberosModule]);
   if (quorumMethod === 'password') {
     const otherUsers = quorumUsers.filter((user) => user.name !== name);
-    sections.push(['QuorumServer', formatDigestModule(formatAcceptedUsers([...localUser, ...otherUsers]))]);
-    sections.push(['QuorumLearner', formatDigestModule(localUser.flatMap(formatCredentials))]);
+    sections.push([
+      'QuorumServer',
+      formatDigestModule(formatAcceptedUsers([...localQuorumUser, ...otherUsers])),
+    ]);
+    sections.push(['QuorumLearner', formatDigestModule(localQuorumUser.flatMap(formatCredentials))]);
   }
-  if (quorumMethod === 'kerberos') sections.push(['QuorumServer', kerberos], ['QuorumLearner', kerberos]);
-  return sections.map(([section, login]) => `${section} {\n  ${login};\n};\n`).join('');
+  if (quorumMethod === 'kerberos')
+    sections.push(['QuorumServer', kerberosModule], ['QuorumLearner', kerberosModule]);
+  return sections.map(([section, loginModule]) => `${section} {\n  ${loginModule};\n};\n`).join('');
 }
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
@@ -45,13 +49,13 @@ function formatDigestModule(options: readonly string[]): string {
   return [`${DIGEST_MODULE} required`, ...options].join('\n    ');
 }
 
-/** A server accepts the users that are listed as `user_<name>` options (SaslServerCallbackHandler). */
+/** Formats the users that a server accepts, as the `user_<name>` options that SaslServerCallbackHandler reads. */
 function formatAcceptedUsers(users: readonly SaslUser[]): string[] {
-  return users.map(({ name, password }) => `${quote(`user_${name}`)}=${quote(password)}`);
+  return users.map(({ name, password }) => `${quoteJaasValue(`user_${name}`)}=${quoteJaasValue(password)}`);
 }
 
 function formatCredentials({ name, password }: SaslUser): string[] {
-  return [`username=${quote(name)}`, `password=${quote(password)}`];
+  return [`username=${quoteJaasValue(name)}`, `password=${quoteJaasValue(password)}`];
 }
 
 function formatKerberosModule(
@@ -64,12 +68,12 @@ function formatKerberosModule(
     'useKeyTab=true',
     'storeKey=true',
     'useTicketCache=false',
-    `keyTab=${quote(keytab)}`,
-    `principal=${quote(principal)}`,
+    `keyTab=${quoteJaasValue(keytab)}`,
+    `principal=${quoteJaasValue(principal)}`,
   ].join('\n    ');
 }
 
-/** Quotes a value for java.io.StreamTokenizer, in which a backslash escapes a quote or another backslash. */
-function quote(text: string): string {
+/** Quotes a value for a JAAS file. Java parses the file with StreamTokenizer, so quotes and backslashes are escaped. */
+function quoteJaasValue(text: string): string {
   return `"${text.replace(/["\\]/g, '\\$&')}"`;
 }

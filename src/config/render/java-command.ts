@@ -7,6 +7,7 @@ import type { PlanInput } from './plan-input.ts';
 import { getServerConfigPath } from './zoo-cfg.ts';
 
 export interface JavaCommand {
+  /** The path of the `java` executable. */
   readonly file: string;
   readonly args: readonly string[];
 }
@@ -14,10 +15,15 @@ export interface JavaCommand {
 const MAIN_CLASS = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
 
 /**
- * Builds the equivalent of `zkServer.sh start-foreground` for a container. The JVM exits on OutOfMemoryError (3.4
- * would keep running, and later scripts kill it through a shell and dump the heap into the working directory). DNS
- * results are cached for 1 second instead of 30, JMX is off by default, and the class path has only jars. The user's
- * flags come last, SERVER_JVMFLAGS before JVMFLAGS, so that they take precedence. `paths` locates the rendered files.
+ * Builds the Java command that starts ZooKeeper. It differs from `zkServer.sh start-foreground` in these ways:
+ * - The JVM exits on OutOfMemoryError. With the script of ZooKeeper 3.4, it would keep running. Later scripts dump the
+ *   heap into the working directory and kill the JVM through a shell.
+ * - DNS results are cached for 1 second instead of 30.
+ * - JMX is off by default.
+ * - The class path contains only jars.
+ *
+ * The user's SERVER_JVMFLAGS and then JVMFLAGS come last, so that they override the generated flags. `paths` holds the
+ * paths of the logging configuration and the java.security file.
  */
 export function buildJavaCommand(
   input: PlanInput,
@@ -33,7 +39,7 @@ export function buildJavaCommand(
       ...(input.classArchive === undefined ? [] : [`-XX:SharedArchiveFile=${input.classArchive}`]),
       ...buildDefaultJvmFlags(settings),
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
-      ...chooseCollectorFlags(input),
+      ...chooseGarbageCollectorFlags(input),
       '-cp',
       distribution.jars.join(':'),
       `-Xmx${heap}`,
@@ -47,7 +53,7 @@ export function buildJavaCommand(
   };
 }
 
-/** Returns the flags that depend only on the settings. The user's flags come later and can override them. */
+/** Returns the default JVM flags that can be derived from the settings alone. The user's flags can override them. */
 export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly string[] {
   return [
     '-XX:+ExitOnOutOfMemoryError',
@@ -58,8 +64,9 @@ export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly 
 }
 
 /**
- * Netty allocates buffer memory in chunks, and zeroes the first chunk before the first response (16 MiB before Netty
- * 4.1.76). A chunk of 2 MiB (8 KiB × 2^8) still fits ZooKeeper's default maximum message size of 1 MiB.
+ * Lowers the size of Netty's memory chunks to 2 MiB (8 KiB × 2^8), from 16 MiB before Netty 4.1.76. Netty zeroes a
+ * whole chunk before it sends the first response, so a large chunk delays that response. 2 MiB still fits ZooKeeper's
+ * default maximum message size of 1 MiB.
  */
 const NETTY_CHUNK_SIZE_FLAG = '-Dio.netty.allocator.maxOrder=8';
 
@@ -70,38 +77,45 @@ function buildLoggingFlag({ distribution }: PlanInput, path: string): string {
 }
 
 /**
- * Builds the JMX flags from the variables of bin/zkServer.sh. Unlike in that script, JMX is off unless a variable
- * enables it.
+ * Builds the JMX flags from JMXPORT and the other JMX variables that bin/zkServer.sh supports. That script enables JMX
+ * by default, whereas here JMX is off unless a variable enables it.
  */
 function buildJmxFlags(settings: Settings): string[] {
   const { jmxDisable, jmxPort, jmxLocalOnly, jmxAuth, jmxSsl, jmxLog4j, jmxHostname } = settings;
-  const remote = '-Dcom.sun.management.jmxremote';
-  const isEnabled = jmxPort !== undefined || jmxLocalOnly !== undefined || jmxDisable === false;
-  if (jmxDisable === true || !isEnabled) return [];
-  if (jmxPort === undefined) return [remote, `${remote}.local.only=${jmxLocalOnly ?? false}`];
+  const jmxFlag = '-Dcom.sun.management.jmxremote';
+  const isJmxEnabled = jmxPort !== undefined || jmxLocalOnly !== undefined || jmxDisable === false;
+  if (jmxDisable === true || !isJmxEnabled) return [];
+  if (jmxPort === undefined) return [jmxFlag, `${jmxFlag}.local.only=${jmxLocalOnly ?? false}`];
   return [
-    remote,
-    `${remote}.port=${jmxPort}`,
-    // Otherwise RMI picks a random port, which a Service or NetworkPolicy cannot refer to.
-    `${remote}.rmi.port=${jmxPort}`,
-    `${remote}.authenticate=${jmxAuth}`,
-    `${remote}.ssl=${jmxSsl}`,
+    jmxFlag,
+    `${jmxFlag}.port=${jmxPort}`,
+    // Use the same port for RMI. By default RMI picks a random port, which a Service or NetworkPolicy cannot name.
+    `${jmxFlag}.rmi.port=${jmxPort}`,
+    `${jmxFlag}.authenticate=${jmxAuth}`,
+    `${jmxFlag}.ssl=${jmxSsl}`,
     `-Dzookeeper.jmx.log4j.disable=${!jmxLog4j}`,
     ...(jmxHostname === undefined ? [] : [`-Djava.rmi.server.hostname=${jmxHostname}`]),
   ];
 }
 
-/** With a smaller heap, the pauses of the serial collector are short, and it needs less memory than G1. */
+/**
+ * The smallest heap for which the G1 garbage collector is selected. Below this size, the serial collector pauses only
+ * briefly and needs less memory than G1.
+ */
 const MIN_G1_HEAP_BYTES = 512 * MIB;
-/** Matches flags that select a collector, or may do so. The JVM refuses to start if two collectors are selected. */
-const COLLECTOR_FLAG =
+/**
+ * Matches the JVM flags that select a garbage collector, and the flags that load an options file, which may select one.
+ * The JVM refuses to start if two collectors are selected.
+ */
+const GC_SELECTION_FLAG_PATTERN =
   /^-XX:([+-](Use\w+GC|AggressiveHeap|NeverActAsServerClassMachine)$|(Flags|VMOptionsFile)=)/;
 
 /**
- * Selects G1 unless the user has chosen a collector. With fewer than 2 CPUs or 2 GiB of memory, the JVM would select the serial
- * collector, whose pauses last seconds with large data and come close to syncLimit (docs/performance.md).
+ * Selects the G1 garbage collector, unless the heap is small or the user has chosen a collector. With fewer than 2 CPUs
+ * or less than 2 GiB of memory, the JVM would default to the serial collector. With a large data set, its pauses last
+ * seconds and come close to syncLimit (docs/performance.md).
  */
-function chooseCollectorFlags({ heapBytes, flags = [] }: PlanInput): string[] {
-  const isChosenByUser = flags.some((flag) => COLLECTOR_FLAG.test(flag));
+function chooseGarbageCollectorFlags({ heapBytes, flags = [] }: PlanInput): string[] {
+  const isChosenByUser = flags.some((flag) => GC_SELECTION_FLAG_PATTERN.test(flag));
   return isChosenByUser || heapBytes < MIN_G1_HEAP_BYTES ? [] : ['-XX:+UseG1GC'];
 }

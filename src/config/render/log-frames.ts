@@ -1,28 +1,31 @@
 /**
- * The name of the Java system property that holds the marker string that delimits the fields of each ZooKeeper log
- * event. For JSON logs, the supervisor splits the JVM's output at these markers and does the JSON escaping itself,
- * because log4j 1 cannot escape text and only some logback versions can. The supervisor also converts the output that
- * the JVM itself writes. The marker is random for each process, so that clients cannot forge log records.
+ * The Java system property that holds a random string, the marker. With ZK_LOG_FORMAT=json, ZooKeeper writes the marker
+ * between the fields of each log event. The supervisor splits the JVM's output at the markers and writes the fields as
+ * JSON. Output without markers, such as the JVM's own messages, is converted to JSON too.
+ *
+ * The logging library cannot write the JSON itself, because log4j 1 and some logback versions cannot escape text. Each
+ * process uses a new marker, so that clients cannot forge log records.
  */
 export const FRAME_PROPERTY = 'zkEntrypoint.frame';
 
+/** The fields of a log event, in the order in which ZooKeeper writes them for JSON logging. */
 export const FRAME_PARTS = ['time', 'level', 'logger', 'thread', 'message', 'stack'] as const;
 
 /**
- * Returns the delimiter that precedes the log field with this index, or that ends the last field. The `|` characters
- * keep the marker from being read as part of a preceding conversion specifier such as `%p`.
+ * Returns the delimiter that precedes the log field with this index. The index after the last field ends the event.
+ * Without the `|` characters, the logging library could read the marker as part of a conversion specifier such as `%p`.
  */
 export function formatFrameDelimiter(marker: string, index: number): string {
   return `|${marker}${index}|`;
 }
 
-/** Returns the log pattern that writes each event as delimited fields. */
+/** Returns the log4j or logback pattern that writes the fields of each log event with delimiters between them. */
 export function buildFramedPattern(backend: 'log4j' | 'logback'): string {
   const dateFormat = "yyyy-MM-dd'T'HH:mm:ss.SSS'Z'";
-  const parts =
+  const fieldPatterns =
     backend === 'log4j'
       ? [`%d{${dateFormat}}{UTC}`, '%p', '%c', '%t', '%m', '%throwable']
       : [`%d{${dateFormat}, UTC}`, '%p', '%c', '%t', '%m', '%ex'];
-  const marker = `\${${FRAME_PROPERTY}}`;
-  return `${parts.map((part, index) => `${formatFrameDelimiter(marker, index)}${part}`).join('')}${formatFrameDelimiter(marker, parts.length)}%n`;
+  const markerReference = `\${${FRAME_PROPERTY}}`;
+  return `${fieldPatterns.map((fieldPattern, index) => `${formatFrameDelimiter(markerReference, index)}${fieldPattern}`).join('')}${formatFrameDelimiter(markerReference, fieldPatterns.length)}%n`;
 }

@@ -6,16 +6,18 @@ import { buildFramedPattern } from './log-frames.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
 import { formatPropertyLine } from './properties.ts';
 
-/** The audit logger (ZOOKEEPER-1260). It logs at INFO, regardless of the root level. */
+/** ZooKeeper's audit logger (ZOOKEEPER-1260). If auditing is enabled, its level is INFO whatever ZK_LOG_LEVEL is. */
 const AUDIT_LOGGER = 'org.apache.zookeeper.audit';
 const qualifyServerLoggers = (...names: string[]) =>
   names.map((name) => `org.apache.zookeeper.server.${name}`);
-const ACCEPT_LOGGER = 'org.apache.zookeeper.server.NIOServerCnxnFactory';
+/** The logger of the class that accepts client connections. */
+const CONNECTION_ACCEPT_LOGGER = 'org.apache.zookeeper.server.NIOServerCnxnFactory';
 
 /**
- * The loggers whose errors explain why the server exits: critical threads (handleException) and the two main classes,
- * which also log threads that died from an uncaught exception. Clients cannot trigger these errors, so severe.log, the
- * file that records them, stays small.
+ * The loggers whose errors explain why the server exits. ZooKeeperCriticalThread logs the failure of a critical thread
+ * (handleException). The two main classes log fatal errors and threads that died from an uncaught exception.
+ *
+ * These errors are also written to the file severe.log. Clients cannot trigger them, so the file stays small.
  */
 const FATAL_ERROR_LOGGERS = qualifyServerLoggers(
   'ZooKeeperCriticalThread',
@@ -24,28 +26,29 @@ const FATAL_ERROR_LOGGERS = qualifyServerLoggers(
 );
 
 /**
- * The loggers that write to severe.log, the file in which the server records serious errors. DataTree is included
- * because, since 3.6, it reports a transaction log that does not match the loaded snapshot.
+ * The level and the loggers for severe.log, the file in which the server records serious errors. DataTree is included
+ * because it reports a transaction log that does not match the loaded snapshot (since ZooKeeper 3.6).
  */
-const SEVERE_LOGGING = {
+const DEFAULT_SEVERE_LOG_OPTIONS = {
   level: 'ERROR',
-  names: [...FATAL_ERROR_LOGGERS, ...qualifyServerLoggers('DataTree'), ACCEPT_LOGGER],
+  names: [...FATAL_ERROR_LOGGERS, ...qualifyServerLoggers('DataTree'), CONNECTION_ACCEPT_LOGGER],
 };
 
 /**
- * The loggers that write to severe.log while a repaired member resyncs from the leader. Followers and observers log a
- * failed sync only as a warning, so warnings are recorded too. That is not done at other times, because they also log a
- * warning at every leader change.
+ * The level and the loggers for severe.log while a member resyncs from the leader after its corrupt data was moved
+ * aside. ZooKeeper logs a failed sync only as a warning, so warnings are recorded too. In normal operation they are
+ * left out, because the same loggers warn at every leader change.
  */
-const RESYNC_LOGGING = {
+const RESYNC_SEVERE_LOG_OPTIONS = {
   level: 'WARN',
   names: [...FATAL_ERROR_LOGGERS, ...qualifyServerLoggers('quorum.Learner', 'quorum.Observer')],
 };
 
 /**
- * Renders the configuration for logback, log4j 1.x or reload4j, which logs to stdout. The server id is a literal in
- * the pattern, because ZooKeeper's MDC is empty until myid is read, is lost in some threads, and is not inherited in
- * logback.
+ * Renders the configuration file for logback, log4j 1.x or reload4j, which sends the log to stdout.
+ *
+ * The server id is written into the log pattern as fixed text. ZooKeeper's own %X{myid} is unreliable: it is empty
+ * until myid is read, some threads lose it, and logback does not pass it on to new threads.
  */
 export function renderLoggingConfig(input: PlanInput): RenderedFile {
   const { confDir } = input.settings;
@@ -61,39 +64,42 @@ function resolveLoggingOptions(input: PlanInput) {
   const { settings, ensemble, distribution } = input;
   const { logging, version } = distribution;
   const level = logging === 'logback' && settings.logLevel === 'FATAL' ? 'ERROR' : settings.logLevel;
-  const isAudited =
+  const isAuditEnabled =
     isKeySupportedBy(version, 'audit.enable') && /^true$/i.test(getUserValue('audit.enable', input) ?? '');
   const isJson = settings.logFormat === 'json';
-  const path = getSevereLogPath(settings);
-  const severeLogging = input.isResyncing === true ? RESYNC_LOGGING : SEVERE_LOGGING;
-  const severe = path === undefined ? undefined : { path, ...severeLogging };
+  const severeLogPath = getSevereLogPath(settings);
+  const severeLogOptions =
+    input.isResyncing === true ? RESYNC_SEVERE_LOG_OPTIONS : DEFAULT_SEVERE_LOG_OPTIONS;
+  const severeLog = severeLogPath === undefined ? undefined : { path: severeLogPath, ...severeLogOptions };
   return {
     level,
     /** The lowest level that reaches standard output. */
-    threshold: isAudited && ['WARN', 'ERROR', 'OFF'].includes(level) ? 'INFO' : level,
+    threshold: isAuditEnabled && ['WARN', 'ERROR', 'OFF'].includes(level) ? 'INFO' : level,
     isJson,
     pattern: isJson
       ? buildFramedPattern(logging)
       : `%d{ISO8601} [myid:${ensemble.myid}] - %-5p [%t:%C{1}@%L] - %m%n`,
     loggers: new Map([
-      // The messages of these loggers must be written to severe.log whatever ZK_LOG_LEVEL is. That adds nothing to
-      // standard output, because the console appender filters by its own threshold.
-      ...(severe?.names ?? []).map((name) => [name, ensureLevel(level, severeLogging.level)] as const),
-      // These loggers write a line for every probe, which would flood the log. Older versions also log every accepted
-      // connection.
+      // Make sure that the errors for severe.log are logged even if ZK_LOG_LEVEL would suppress them. Standard output
+      // is not affected, because the console appender has its own threshold.
+      ...(severeLog?.names ?? []).map(
+        (name) => [name, chooseLoggerLevel(level, severeLogOptions.level)] as const,
+      ),
+      // At INFO, the connection loggers write a line for every probe, which would flood the log. Older ZooKeeper
+      // versions also log every accepted connection.
       ['org.apache.zookeeper.server.NIOServerCnxn', 'WARN'],
       ['org.apache.zookeeper.server.NettyServerCnxn', 'WARN'],
-      ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[ACCEPT_LOGGER, 'WARN'] as const]),
-      ...(isAudited ? [[AUDIT_LOGGER, 'INFO'] as const] : []),
+      ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[CONNECTION_ACCEPT_LOGGER, 'WARN'] as const]),
+      ...(isAuditEnabled ? [[AUDIT_LOGGER, 'INFO'] as const] : []),
     ]),
-    /** The loggers that also write to severe.log, with its threshold and path. */
-    severe,
+    /** The path, level and loggers of severe.log. Undefined if that file is not written. */
+    severeLog,
   };
 }
 
-/** Returns `required` if the configured level could suppress messages of that level. */
-function ensureLevel(level: string, required: string): string {
-  return ['OFF', 'FATAL', 'ERROR'].includes(level) ? required : level;
+/** Returns the level for a logger that must log at `requiredLevel`. A more verbose `configuredLevel` is kept. */
+function chooseLoggerLevel(configuredLevel: string, requiredLevel: string): string {
+  return ['OFF', 'FATAL', 'ERROR'].includes(configuredLevel) ? requiredLevel : configuredLevel;
 }
 
 /**
@@ -106,25 +112,25 @@ export function getSevereLogPath({ confDir }: Pick<PlanInput['settings'], 'confD
 }
 
 /** Renders log4j.properties, in the java.util.Properties format that log4j 1.x reads. */
-function renderLog4j({ level, threshold, isJson, pattern, loggers, severe }: LoggingOptions): string {
-  const layout = 'log4j.appender.CONSOLE.layout';
-  const console = isJson
-    ? `${layout}=org.apache.log4j.EnhancedPatternLayout
+function renderLog4j({ level, threshold, isJson, pattern, loggers, severeLog }: LoggingOptions): string {
+  const layoutKey = 'log4j.appender.CONSOLE.layout';
+  const consoleLayoutLines = isJson
+    ? `${layoutKey}=org.apache.log4j.EnhancedPatternLayout
 log4j.appender.CONSOLE.encoding=UTF-8
-${layout}.ConversionPattern=${pattern}`
-    : `${layout}=org.apache.log4j.PatternLayout
-${formatPropertyLine(`${layout}.ConversionPattern`, pattern)}`;
-  const levels = [...loggers].map(([name, loggerLevel]) =>
+${layoutKey}.ConversionPattern=${pattern}`
+    : `${layoutKey}=org.apache.log4j.PatternLayout
+${formatPropertyLine(`${layoutKey}.ConversionPattern`, pattern)}`;
+  const loggerLines = [...loggers].map(([name, loggerLevel]) =>
     formatPropertyLine(
       `log4j.logger.${name}`,
-      severe?.names.includes(name) ? `${loggerLevel}, SEVERE` : loggerLevel,
+      severeLog?.names.includes(name) ? `${loggerLevel}, SEVERE` : loggerLevel,
     ),
   );
-  const file =
-    severe &&
+  const severeAppender =
+    severeLog &&
     `log4j.appender.SEVERE=org.apache.log4j.FileAppender
-log4j.appender.SEVERE.Threshold=${severe.level}
-${formatPropertyLine('log4j.appender.SEVERE.File', severe.path)}
+log4j.appender.SEVERE.Threshold=${severeLog.level}
+${formatPropertyLine('log4j.appender.SEVERE.File', severeLog.path)}
 log4j.appender.SEVERE.layout=org.apache.log4j.PatternLayout
 log4j.appender.SEVERE.layout.ConversionPattern=%m%n`;
   return `zookeeper.root.logger=${level}, CONSOLE
@@ -132,22 +138,22 @@ zookeeper.console.threshold=${threshold}
 log4j.rootLogger=\${zookeeper.root.logger}
 log4j.appender.CONSOLE=org.apache.log4j.ConsoleAppender
 log4j.appender.CONSOLE.Threshold=\${zookeeper.console.threshold}
-${[console, ...levels, ...(file ? [file] : [])].join('\n')}`;
+${[consoleLayoutLines, ...loggerLines, ...(severeAppender ? [severeAppender] : [])].join('\n')}`;
 }
 
-function renderLogback({ level, threshold, pattern, loggers, severe }: LoggingOptions): string {
-  const levels = [...loggers].map(([name, loggerLevel]) =>
-    severe?.names.includes(name)
+function renderLogback({ level, threshold, pattern, loggers, severeLog }: LoggingOptions): string {
+  const loggerLines = [...loggers].map(([name, loggerLevel]) =>
+    severeLog?.names.includes(name)
       ? `  <logger name="${name}" level="${loggerLevel}"><appender-ref ref="SEVERE"/></logger>`
       : `  <logger name="${name}" level="${loggerLevel}"/>`,
   );
-  const file =
-    severe &&
+  const severeAppender =
+    severeLog &&
     `  <appender name="SEVERE" class="ch.qos.logback.core.FileAppender">
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
-      <level>${severe.level}</level>
+      <level>${severeLog.level}</level>
     </filter>
-    <file>${severe.path}</file>
+    <file>${severeLog.path}</file>
     <encoder>
       <pattern>%msg%n</pattern>
     </encoder>
@@ -163,7 +169,7 @@ function renderLogback({ level, threshold, pattern, loggers, severe }: LoggingOp
       <pattern>${pattern}</pattern>
     </encoder>
   </appender>
-${[...(file ? [file] : []), ...levels].join('\n')}
+${[...(severeAppender ? [severeAppender] : []), ...loggerLines].join('\n')}
   <root level="${level}">
     <appender-ref ref="CONSOLE"/>
   </root>

@@ -2,23 +2,28 @@ import { knownKeys } from '../../zookeeper/config-keys.ts';
 import { MASK, maskUrlCredentials } from '../settings/mask.ts';
 import { isSecretKey } from '../settings/types/extra-config.ts';
 
-/** Key patterns, in addition to the known keys, whose values are numbers, addresses or class names. */
+/**
+ * Matches the zoo.cfg keys that are safe to display although `knownKeys` does not list them, such as `server.1`. Their
+ * values are numbers, addresses or class names.
+ */
 const NON_SECRET_KEY_PATTERN = /^(server|group|weight)\.\d+$|^authProvider\.\w+$|^version$/;
 
 /**
- * Checks whether the value of a zoo.cfg key may be displayed: ZooKeeper knows the key, and it is not a password. The
- * value of an unknown key may be a secret.
+ * Checks whether the value of a zoo.cfg key may be displayed. That is the case for known keys that do not hold a
+ * password. An unknown key could hold a secret, so its value is not displayed.
  */
 export function isNonSecretKey(key: string): boolean {
   return !isSecretKey(key) && (knownKeys.includes(key) || NON_SECRET_KEY_PATTERN.test(key));
 }
 
-/** Masks the value of a zoo.cfg key for display. For a non-secret key, only credentials in a URL are masked. */
+/**
+ * Masks a zoo.cfg value for display. If the key is known not to hold a secret, only credentials in a URL are masked.
+ */
 export function maskConfigValue(key: string, value: string): string {
   return isNonSecretKey(key) ? maskUrlCredentials(value) : MASK;
 }
 
-/** System properties of Java, its libraries and ZooKeeper whose values are numbers, booleans, addresses or paths. */
+/** The system properties that are safe to display, because their values are numbers, booleans, addresses or paths. */
 const NON_SECRET_PROPERTIES = new Set([
   'com.sun.management.jmxremote',
   'com.sun.management.jmxremote.access.file',
@@ -69,15 +74,16 @@ const NON_SECRET_PROPERTIES = new Set([
 ]);
 
 /**
- * Checks whether the value of a system property may be displayed. `zookeeper.<key>` is treated like the zoo.cfg key.
+ * Checks whether the value of a system property may be displayed. A property named `zookeeper.<key>` may be displayed
+ * if the zoo.cfg key `<key>` may.
  */
 function isNonSecretProperty(name: string): boolean {
   if (NON_SECRET_PROPERTIES.has(name)) return true;
   return name.startsWith('zookeeper.') && isNonSecretKey(name.slice('zookeeper.'.length));
 }
 
-/** Flags that cannot contain a secret. */
-const NON_SECRET_FLAGS = [
+/** Matches the JVM flags that cannot contain a secret, and are therefore displayed unmasked. */
+const NON_SECRET_FLAG_PATTERNS = [
   /^-XX:[+-]\w+$/,
   /^-XX:\w+=\d+(\.\d+)?[kmgt%]?$/i,
   /^-XX:(HeapDumpPath|ErrorFile|SharedArchiveFile|LogFile)=\/[\w./%-]*$/,
@@ -88,14 +94,14 @@ const NON_SECRET_FLAGS = [
   /^--enable-native-access=[\w.,-]+$/,
 ];
 
-/** Options whose value, a path or a module name, is the next argument. */
+/** Matches the Java options that take a path or a module name as the next argument, such as `-cp`. */
 const OPTION_WITH_VALUE =
   /^(-cp|-classpath|-p|--(add-opens|add-exports|add-reads|add-modules|limit-modules|class-path|module-path))$/;
 
 /**
- * Masks JVM arguments for display. Everything that is not known to be safe is masked: the values of unknown
- * properties and options, agent arguments, and arguments that are not flags, which may be the rest of a value that
- * contains a space.
+ * Masks JVM arguments for display. Everything that is not known to be safe is masked: the values of unknown properties
+ * and options, and the arguments of Java agents. An argument that is not a flag is masked too, because it may be the
+ * second half of a password that contains a space.
  */
 export function maskJvmArguments(flags: readonly string[]): string[] {
   return flags.map((flag, index) =>
@@ -106,12 +112,12 @@ export function maskJvmArguments(flags: readonly string[]): string[] {
 }
 
 function maskFlag(flag: string): string {
-  if (NON_SECRET_FLAGS.some((pattern) => pattern.test(flag))) return flag;
-  const [, property, name = ''] = /^(-D([^=]+))(=.*)?$/s.exec(flag) ?? [];
-  if (property !== undefined && isNonSecretProperty(name)) return maskUrlCredentials(flag);
-  if (property !== undefined) return flag === property ? flag : `${property}=${MASK}`;
-  const [, agent] = /^(-(?:javaagent|agentpath|agentlib):[^=]+)(?:=.*)?$/s.exec(flag) ?? [];
-  if (agent !== undefined) return flag === agent ? flag : `${agent}=${MASK}`;
-  const [, option] = /^(-XX:\w+=|-X[a-z]+:|--?[a-z][a-z-]*[=:])/i.exec(flag) ?? [];
-  return `${option ?? ''}${MASK}`;
+  if (NON_SECRET_FLAG_PATTERNS.some((pattern) => pattern.test(flag))) return flag;
+  const [, flagWithoutValue, name = ''] = /^(-D([^=]+))(=.*)?$/s.exec(flag) ?? [];
+  if (flagWithoutValue !== undefined && isNonSecretProperty(name)) return maskUrlCredentials(flag);
+  if (flagWithoutValue !== undefined) return flag === flagWithoutValue ? flag : `${flagWithoutValue}=${MASK}`;
+  const [, agentFlag] = /^(-(?:javaagent|agentpath|agentlib):[^=]+)(?:=.*)?$/s.exec(flag) ?? [];
+  if (agentFlag !== undefined) return flag === agentFlag ? flag : `${agentFlag}=${MASK}`;
+  const [, optionName] = /^(-XX:\w+=|-X[a-z]+:|--?[a-z][a-z-]*[=:])/i.exec(flag) ?? [];
+  return `${optionName ?? ''}${MASK}`;
 }

@@ -11,14 +11,14 @@ import { maskConfigValue, maskJvmArguments } from './mask-values.ts';
 import { makePlan, type Plan, quoteShellArgument } from './plan.ts';
 import type { PlanInput } from './plan-input.ts';
 
-/** Builds the plan for display. It uses the same function and input as the real plan, with secrets masked. */
+/** Builds the files and the Java command for display, in the same way as for a real startup but with secrets masked. */
 export function buildMaskedPlan(input: PlanInput): Plan {
   return makePlan({ ...input, settings: maskSettings(input.settings) });
 }
 
-/** Returns the settings with every value masked that is not known to be safe to display. */
+/** Returns a copy of the settings in which every value that may be a secret is masked. */
 function maskSettings(settings: Settings): Settings {
-  const secrets = settingEntries
+  const maskedSecrets = settingEntries
     .filter(([, { secret }]) => secret)
     .flatMap(([key]): [string, unknown][] => {
       const value: unknown = settings[key];
@@ -28,7 +28,7 @@ function maskSettings(settings: Settings): Settings {
     });
   return {
     ...settings,
-    ...Object.fromEntries(secrets),
+    ...Object.fromEntries(maskedSecrets),
     extraConfig: settings.extraConfig.map(([key, value]) => [key, maskConfigValue(key, value)]),
     jvmFlags: maskJvmArguments(settings.jvmFlags),
     serverJvmFlags: maskJvmArguments(settings.serverJvmFlags),
@@ -49,39 +49,45 @@ export function formatPlan({ files, java }: Plan): string {
   return [...sections, `=== java command\n${args.join(' \\\n  ')}`].join('\n');
 }
 
-/** One row of `render --explain`: a setting, its value, the source of the value, and where it is used. */
+/**
+ * One row of `render --explain`: a setting, its value, the source of the value (`from`) and where it is used
+ * (`goesTo`).
+ */
 export type SettingExplanation = Readonly<Record<'setting' | 'value' | 'from' | 'goesTo', string>>;
 
 const SOURCE_PREFIXES: Partial<Record<Origin['kind'], string>> = { 'env-file': 'env file: ', file: 'file: ' };
 
-/** Describes the source of a value. The name of a variable is omitted, because it is the name of the setting. */
-function describeOrigin({ kind, label }: Origin, value: unknown, fallback: unknown): string {
-  const isFixedDefault = kind === 'default' && fallback !== undefined && value === fallback;
+/**
+ * Describes where a setting's value comes from, for `render --explain`. For an environment variable the result is just
+ * `variable`, because the row already shows the name.
+ */
+function describeOrigin({ kind, label }: Origin, value: unknown, defaultValue: unknown): string {
+  const isFixedDefault = kind === 'default' && defaultValue !== undefined && value === defaultValue;
   if (kind === 'variable' || isFixedDefault) return kind;
   const isDerived = kind === 'default' && value !== undefined;
   return `${isDerived ? 'derived: ' : (SOURCE_PREFIXES[kind] ?? '')}${label}`;
 }
 
-/** Returns the rows of `render --explain`: all settings, followed by the derived values. */
+/** Returns the rows of `render --explain`: all settings, followed by derived values such as the server id. */
 export function explainSettings({ settings, origins, config }: ConfigResolution): SettingExplanation[] {
-  const masked = maskSettings(settings);
-  const configured = settingEntries.map(([key, row]) => ({
-    setting: row.variable,
-    value: formatSettingValue(row, masked[key]).replaceAll('\n', ' ⏎ ') || '(empty)',
-    from: describeOrigin(origins.get(key) as Origin, settings[key], row.defaultValue),
-    goesTo: describeSettingUsage(row),
+  const maskedSettings = maskSettings(settings);
+  const settingRows = settingEntries.map(([key, definition]) => ({
+    setting: definition.variable,
+    value: formatSettingValue(definition, maskedSettings[key]).replaceAll('\n', ' ⏎ ') || '(empty)',
+    from: describeOrigin(origins.get(key) as Origin, settings[key], definition.defaultValue),
+    goesTo: describeSettingUsage(definition),
   }));
-  if (config === undefined) return configured;
+  if (config === undefined) return settingRows;
   const { name, myid, members } = config.ensemble;
-  const size = members.length === 1 ? 'standalone' : String(members.length);
-  const derived = [
+  const ensembleSize = members.length === 1 ? 'standalone' : String(members.length);
+  const derivedRows = [
     ['(name)', name, 'POD_NAME, else the host name', 'zoo.cfg server.N'],
     ['(id)', String(myid), 'ZK_MYID, else ZK_ENSEMBLE, else the ordinal plus ZK_MYID_OFFSET', 'myid'],
-    ['(members)', size, 'ZK_ENSEMBLE, else ZK_REPLICAS', 'zoo.cfg server.N'],
+    ['(members)', ensembleSize, 'ZK_ENSEMBLE, else ZK_REPLICAS', 'zoo.cfg server.N'],
     ['(heap)', formatBytes(config.heapBytes), 'ZK_HEAP_SIZE', '-Xmx, -Xms'],
   ] as const;
   return [
-    ...configured,
-    ...derived.map(([setting, value, from, goesTo]) => ({ setting, value, from, goesTo })),
+    ...settingRows,
+    ...derivedRows.map(([setting, value, from, goesTo]) => ({ setting, value, from, goesTo })),
   ];
 }

@@ -4,42 +4,49 @@ import type { Ensemble } from '../ensemble/member.ts';
 import type { StartMode } from '../ensemble/start-mode.ts';
 import type { Settings } from '../settings/table.ts';
 
-/** Everything that rendering needs. Rendering itself does no I/O. */
+/** The input from which the configuration files and the Java command are rendered. Rendering itself does no I/O. */
 export interface PlanInput {
   readonly settings: Settings;
   readonly ensemble: Ensemble;
   readonly distribution: Distribution;
-  /** The heap size in bytes, with a percentage already resolved. */
+  /** The heap size in bytes. If the user specified a percentage, it has already been converted. */
   readonly heapBytes: number;
-  /** All JVM arguments, including those from argument files and from variables that the JVM reads itself. */
+  /** All JVM arguments, including those from @argument files and from variables such as JAVA_TOOL_OPTIONS. */
   readonly flags?: readonly string[];
   /** The size of the transaction log volume, if known. */
   readonly logVolumeBytes?: number | undefined;
-  /** The estimated size of a full sync, from which initLimit is derived. Undefined if the user has set ZK_INIT_LIMIT. */
+  /**
+   * The estimated size of the snapshot that a leader sends to a follower. A large snapshot raises initLimit. Undefined
+   * if the user has set ZK_INIT_LIMIT.
+   */
   readonly snapshotBytes?: number | undefined;
+  /** The path of the `java` executable. */
   readonly java: string;
-  /** The class data sharing (CDS) archive for this Java and these jars, if there is one. */
+  /** The path of the class data sharing (CDS) archive, which shortens JVM startup, if there is one. */
   readonly classArchive?: string | undefined;
   /**
-   * How the server starts with dynamic membership. If it is undefined, as in the `render` command, the files are
-   * rendered for a new ensemble.
+   * Says whether the server bootstraps, joins or resumes an ensemble with dynamic membership. If this field is
+   * undefined, as in the `render` command, the files are rendered for a new ensemble.
    */
   readonly membership?:
     | {
         readonly startMode: StartMode;
         /**
-         * `super:` followed by the digest of a password that is generated at each startup
-         * (DigestAuthenticationProvider).
+         * The value of DigestAuthenticationProvider.superDigest: `super:` followed by a password digest. A new password
+         * is generated at each startup.
          */
         readonly superDigest: string;
       }
     | undefined;
   /**
-   * Sets snapshot.trust.empty, which lets ZooKeeper load transaction logs without a snapshot (ZOOKEEPER-3056). The
-   * operator allows this for one startup with a token in ZK_CONSENT.
+   * Sets snapshot.trust.empty, which lets ZooKeeper load transaction logs without a snapshot (ZOOKEEPER-3056). This can
+   * lose data, so the operator must confirm it for one startup by setting ZK_CONSENT.
    */
   readonly trustEmptySnapshots?: boolean;
-  /** True if the member resyncs from the leader after a repair. severe.log then also records a failed sync. */
+  /**
+   * True if the member resyncs from the leader after its corrupt data was moved aside. The error log severe.log then
+   * also records a failed sync.
+   */
   readonly isResyncing?: boolean;
 }
 

@@ -7,8 +7,8 @@ import { createTextFile, type PlanInput } from './plan-input.ts';
 import { getDynamicConfigDir, renderDynamicConfigFiles, renderZooCfgFile } from './zoo-cfg.ts';
 
 /**
- * The directories, files and Java command for running the server. The `render` command prints them, and the `start`
- * command creates and runs them.
+ * The directories, files and Java command that are needed to run the server. The `render` command only prints them. The
+ * `start` command creates the directories and files, and runs the Java command.
  */
 export interface Plan {
   /** Directories that must exist and be writable. */
@@ -17,12 +17,12 @@ export interface Plan {
   readonly java: JavaCommand;
 }
 
-/** Builds the plan. The result depends only on the input. */
+/** Builds the directories, files and Java command for running the server. The function does no I/O. */
 export function makePlan(input: PlanInput): Plan {
   const { confDir, dataDir, dataLogDir, logDir, membership, tlsWorkDir } = input.settings;
-  const logging = renderLoggingConfig(input);
-  const security = renderJavaSecurity(input);
-  const jaas = renderJaasFile(input);
+  const loggingFile = renderLoggingConfig(input);
+  const javaSecurityFile = renderJavaSecurity(input);
+  const jaasFile = renderJaasFile(input);
   const directories = [
     confDir,
     dataDir,
@@ -31,27 +31,34 @@ export function makePlan(input: PlanInput): Plan {
     ...(membership === 'dynamic' || input.membership?.startMode.kind === 'resume'
       ? [getDynamicConfigDir(dataDir)]
       : []),
-    ...(jaas === undefined ? [] : [tlsWorkDir]),
+    ...(jaasFile === undefined ? [] : [tlsWorkDir]),
   ];
-  const regenerated = [renderZooCfgFile(input), logging, renderJavaEnv(input), security, jaas].filter(
-    (file) => file !== undefined,
-  );
-  // QuorumPeerConfig reads the first line of myid without trimming it.
-  const myid = { ...createTextFile(`${dataDir}/myid`, [String(input.ensemble.myid)]), onlyIfAbsent: true };
+  const regeneratedFiles = [
+    renderZooCfgFile(input),
+    loggingFile,
+    renderJavaEnv(input),
+    javaSecurityFile,
+    jaasFile,
+  ].filter((file) => file !== undefined);
+  // The myid file must contain only the id, because QuorumPeerConfig does not trim whitespace from the line.
+  const myidFile = {
+    ...createTextFile(`${dataDir}/myid`, [String(input.ensemble.myid)]),
+    onlyIfAbsent: true,
+  };
   return {
     directories: [...new Set(directories)],
     files: [
-      ...regenerated.map((file) => ({ ...file, remade: true })),
+      ...regeneratedFiles.map((file) => ({ ...file, remade: true })),
       ...renderDynamicConfigFiles(input),
-      myid,
+      myidFile,
     ],
-    java: buildJavaCommand(input, { logging: logging.path, security: security?.path }),
+    java: buildJavaCommand(input, { logging: loggingFile.path, security: javaSecurityFile?.path }),
   };
 }
 
 /**
- * Renders java.env, which ZooKeeper's own scripts source (bin/zkEnv.sh), so that they use the same heap size and log
- * directory.
+ * Renders java.env, which ZooKeeper's shell scripts load (bin/zkEnv.sh). The scripts then use the same heap size and
+ * log directory as the server.
  */
 function renderJavaEnv({ settings, heapBytes }: PlanInput): RenderedFile {
   const heap = formatBytes(heapBytes);
@@ -67,10 +74,11 @@ export function quoteShellArgument(text: string): string {
 }
 
 /**
- * Renders a java.security file that disables the caching of failed DNS lookups. A restarting peer behind a headless
- * Service has no DNS record until it is ready, and Java's own java.security caches the failure for ten seconds. That
- * overrides -Dsun.net.inetaddr.negative.ttl, so only a file like this can change it (sun.net.InetAddressCachePolicy).
- * A standalone server resolves no peers, unless others may join it.
+ * Renders a java.security file that stops the JVM from caching failed DNS lookups. A restarting peer behind a headless
+ * Service has no DNS record until it is ready. By default, Java would remember that failure for ten seconds.
+ *
+ * The flag -Dsun.net.inetaddr.negative.ttl cannot be used, because Java's own java.security file overrides it
+ * (sun.net.InetAddressCachePolicy). A standalone server with static membership never looks up peers and needs no file.
  */
 function renderJavaSecurity({ settings, ensemble }: PlanInput): RenderedFile | undefined {
   if (ensemble.members.length < 2 && settings.membership === 'static') return undefined;

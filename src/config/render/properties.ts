@@ -1,6 +1,6 @@
 /**
- * The first line of every rendered zoo.cfg. FROZEN: this and earlier versions recognize each other's files by it, and
- * the configuration fingerprint covers it. Never reword it.
+ * The first line of every generated zoo.cfg. FROZEN: never reword this text. All versions of zk-entrypoint recognize a
+ * generated file by this line. The line is also part of the hash that detects configuration changes.
  */
 export const RENDERED_FILE_HEADER =
   '# Rendered by zk-entrypoint at every start; edit the ZK_ variables instead.';
@@ -11,8 +11,8 @@ export const RENDERED_FILE_HEADER =
  */
 export function formatPropertyLine(key: string, value: string | number | boolean): string {
   // In a key, spaces, separators and comment characters must be escaped too.
-  const name = escapeProperty(key).replaceAll(/[ :=#!]/g, (character) => `\\${character}`);
-  return `${name}=${escapeProperty(String(value)).replace(/^ /, '\\ ')}`;
+  const escapedKey = escapeProperty(key).replaceAll(/[ :=#!]/g, (character) => `\\${character}`);
+  return `${escapedKey}=${escapeProperty(String(value)).replace(/^ /, '\\ ')}`;
 }
 
 const NAMED_ESCAPES: Readonly<Record<string, string>> = {
@@ -27,6 +27,6 @@ function escapeProperty(text: string): string {
   return text.replaceAll(
     // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is escaped
     /[\\\u0000-\u001f\u007f-\uffff]/g,
-    (unit) => NAMED_ESCAPES[unit] ?? `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    (character) => NAMED_ESCAPES[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 }

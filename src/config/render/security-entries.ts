@@ -10,15 +10,17 @@ import { getQuorumTlsMode, getTlsStores } from '../settings/tls.ts';
 import { createEntries, getUserValue, type ZooCfgEntry, type ZooCfgInput } from './entry.ts';
 
 /**
- * Returns the zoo.cfg entries for TLS. The connecting peer verifies the host name. The accepting peer sees only an IP
- * address, and pod certificates have only DNS names, so client hostname verification (since 3.9.4) and reverse
- * lookups (since 3.8.6 and 3.9.5) are disabled. Renewed certificates are reloaded (FileChangeWatcher).
+ * Returns the zoo.cfg entries for TLS. They also make ZooKeeper reload renewed certificates (FileChangeWatcher).
+ *
+ * Only the side that opens a connection verifies the host name. The accepting side sees just an IP address, which pod
+ * certificates do not contain. The entries therefore disable client hostname verification (possible since 3.9.4) and
+ * reverse DNS lookups (possible since 3.8.6 and 3.9.5).
  */
 export function buildTlsEntries({ settings, distribution }: ZooCfgInput): ZooCfgEntry[] {
-  const mode = getQuorumTlsMode(settings);
+  const quorumTlsMode = getQuorumTlsMode(settings);
   const clientVerificationKey = 'ssl.quorum.clientHostnameVerification';
-  // In versions that cannot disable client hostname verification (3.8.6 and later 3.8 versions), the accepting member
-  // needs a reverse DNS lookup to verify its peer, so reverse lookups stay enabled.
+  // ZooKeeper 3.8.6 and later 3.8 versions cannot disable client hostname verification. The accepting member then needs
+  // a reverse DNS lookup to verify its peer, so reverse lookups stay enabled.
   const needsReverseLookup =
     distribution !== undefined && !isKeySupportedBy(distribution.version, clientVerificationKey);
   return getTlsStores(settings).flatMap(({ side, variable, keyStore, trustStore }) =>
@@ -34,8 +36,8 @@ export function buildTlsEntries({ settings, distribution }: ZooCfgInput): ZooCfg
           'client.certReload': true,
         })
       : createEntries(variable, {
-          sslQuorum: mode === 'accept' ? undefined : true,
-          portUnification: mode === 'tls' ? undefined : true,
+          sslQuorum: quorumTlsMode === 'accept' ? undefined : true,
+          portUnification: quorumTlsMode === 'tls' ? undefined : true,
           'ssl.quorum.keyStore.location': keyStore,
           'ssl.quorum.trustStore.location': trustStore,
           [clientVerificationKey]: false,
@@ -49,7 +51,7 @@ export function buildTlsEntries({ settings, distribution }: ZooCfgInput): ZooCfg
 
 const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 const X509_PROVIDER = 'org.apache.zookeeper.server.auth.X509AuthenticationProvider';
-const CLIENT_VARIABLE = {
+const VARIABLE_BY_CLIENT_AUTH_METHOD = {
   password: 'ZK_CLIENT_USERS',
   kerberos: 'ZK_KERBEROS_KEYTAB',
   certificate: 'ZK_CLIENT_LOGIN',
@@ -60,42 +62,44 @@ export function buildAuthEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const { settings } = input;
   const quorumMethod = getQuorumAuthMethod(settings);
   const clientMethod = getClientAuthMethod(settings);
-  const step = getQuorumAuthMode(settings);
-  const scheme = clientMethod === 'certificate' ? 'x509' : 'sasl';
-  const isRequired = getClientAuthMode(settings) === 'require';
+  const quorumAuthMode = getQuorumAuthMode(settings);
+  const clientAuthScheme = clientMethod === 'certificate' ? 'x509' : 'sasl';
+  const isClientAuthRequired = getClientAuthMode(settings) === 'require';
   return [
-    // Each step of the SASL rollout enables one more key (QuorumAuth): first accept SASL, then authenticate to peers,
-    // and finally reject unauthenticated peers.
+    // Quorum SASL is enabled in three steps, and each step sets one more key (QuorumAuth). Members first accept SASL,
+    // then authenticate to their peers, and finally reject unauthenticated peers.
     ...(quorumMethod === undefined
       ? []
       : createEntries(quorumMethod === 'password' ? 'ZK_QUORUM_USER' : 'ZK_KERBEROS_KEYTAB', {
           'quorum.auth.enableSasl': true,
-          'quorum.auth.learnerRequireSasl': step === 'both' || step === 'require',
-          'quorum.auth.serverRequireSasl': step === 'require',
+          'quorum.auth.learnerRequireSasl': quorumAuthMode === 'both' || quorumAuthMode === 'require',
+          'quorum.auth.serverRequireSasl': quorumAuthMode === 'require',
           'quorum.auth.kerberos.servicePrincipal':
             quorumMethod === 'kerberos' ? settings.kerberosPrincipal.replace(/@.*$/, '') : undefined,
         })),
-    // An enforced scheme needs a provider that is registered under its name (ProviderRegistry, AuthenticationHelper).
+    // ZooKeeper can require an authentication scheme only if a provider is registered for that scheme
+    // (ProviderRegistry, AuthenticationHelper).
     ...(clientMethod === undefined
       ? []
-      : createEntries(CLIENT_VARIABLE[clientMethod], {
-          [`authProvider.${scheme}`]: clientMethod === 'certificate' ? X509_PROVIDER : SASL_PROVIDER,
-          'enforce.auth.enabled': isRequired || undefined,
-          'enforce.auth.schemes': isRequired ? scheme : undefined,
+      : createEntries(VARIABLE_BY_CLIENT_AUTH_METHOD[clientMethod], {
+          [`authProvider.${clientAuthScheme}`]:
+            clientMethod === 'certificate' ? X509_PROVIDER : SASL_PROVIDER,
+          'enforce.auth.enabled': isClientAuthRequired || undefined,
+          'enforce.auth.schemes': isClientAuthRequired ? clientAuthScheme : undefined,
         })),
     ...createEntries('ZK_SUPER_USER', { superUser: settings.superUser }),
     ...createEntries('ZK_SUPER_DIGEST', { 'DigestAuthenticationProvider.superDigest': settings.superDigest }),
     ...createEntries(quorumMethod === 'password' ? 'ZK_QUORUM_USER' : 'ZK_CLIENT_USERS', {
-      'fips-mode': needsFipsOff(input) ? false : undefined,
+      'fips-mode': mustDisableFipsMode(input) ? false : undefined,
     }),
   ];
 }
 
 /**
- * Checks whether FIPS mode must be disabled. It forbids DIGEST-MD5, which passwords need. An explicit fips-mode
- * setting is kept.
+ * Checks whether zoo.cfg needs fips-mode=false. Password authentication uses DIGEST-MD5, which ZooKeeper's FIPS mode
+ * forbids. Returns false if the user has set fips-mode, so that the user's value is kept.
  */
-function needsFipsOff(input: ZooCfgInput): boolean {
+function mustDisableFipsMode(input: ZooCfgInput): boolean {
   const { settings, distribution } = input;
   if (distribution === undefined || getUserValue('fips-mode', input) !== undefined) return false;
   const { version } = distribution;

@@ -8,18 +8,18 @@ import type { PlanInput } from './plan-input.ts';
 import { buildAuthEntries, buildTlsEntries } from './security-entries.ts';
 
 /**
- * Returns all zoo.cfg entries that this ZooKeeper version supports, in file order. A key occurs twice only if
- * ZK_EXTRA_CONFIG sets a generated key, which checkExtraConfig reports as an error.
+ * Returns all zoo.cfg entries that the ZooKeeper version supports, in the order in which they are written. If
+ * ZK_EXTRA_CONFIG sets a key that is also generated, the key appears twice, and checkExtraConfig reports an error.
  */
 export function buildZooCfgEntries(input: ZooCfgInput): readonly ZooCfgEntry[] {
   const { settings, distribution } = input;
-  const generated = [
+  const generatedEntries = [
     ...buildSettingEntries(input),
     ...buildServerEntries(input),
     ...buildEnsembleEntries(input),
   ];
   const entries = [
-    ...generated.toSorted((a, b) => getKeyOrder(a) - getKeyOrder(b)),
+    ...generatedEntries.toSorted((a, b) => getKeyOrder(a) - getKeyOrder(b)),
     ...buildAuthEntries(input),
     ...buildTlsEntries(input),
     ...settings.extraConfig.map(([key, value]) => ({
@@ -27,7 +27,7 @@ export function buildZooCfgEntries(input: ZooCfgInput): readonly ZooCfgEntry[] {
       value,
       variable: settingDefinitions.extraConfig.variable,
     })),
-    ...buildTxnLogLimit(input),
+    ...buildTxnLogLimitEntries(input),
   ];
   return distribution === undefined
     ? entries
@@ -78,21 +78,21 @@ function buildSettingEntries(input: ZooCfgInput): ZooCfgEntry[] {
     clientAddress: getPlaintextAddress(settings),
   };
   return settingEntries.flatMap(([name, { variable, zooCfg = {} }]) =>
-    Object.entries(zooCfg).flatMap(([key, toValue]) =>
-      createEntries(variable, { [key]: toValue(values[name]) }),
+    Object.entries(zooCfg).flatMap(([key, toZooCfgValue]) =>
+      createEntries(variable, { [key]: toZooCfgValue(values[name]) }),
     ),
   );
 }
 
-/** Returns the server.N entries. A single member is standalone and has none, unless it runs as a quorum of one. */
+/** Returns the server.N entries. A standalone server has none, but a single member in quorum mode has one. */
 function buildServerEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const { settings, ensemble } = input;
   if (ensemble === undefined || (ensemble.members.length < 2 && !isQuorumOfOne(input))) return [];
-  const servers = ensemble.members.map((member) => [
+  const serverLines = ensemble.members.map((member) => [
     `server.${member.id}`,
     `${formatQuorumAddress({ ...member, host: member.wildcard ?? member.host })}${member.role === 'observer' ? ':observer' : ''}`,
   ]);
-  return createEntries(getServerListVariable(settings), Object.fromEntries(servers));
+  return createEntries(getServerListVariable(settings), Object.fromEntries(serverLines));
 }
 
 function getServerListVariable({ ensemble }: PlanInput['settings']): string {
@@ -109,16 +109,16 @@ function buildEnsembleEntries(input: ZooCfgInput): ZooCfgEntry[] {
       peerType: ensemble.self.role === 'observer' ? 'observer' : undefined,
     }),
     ...createEntries(settingDefinitions.consents.variable, {
-      // A server with an empty volume does not vote, unless it is explicitly initialized (3.6 and later,
-      // ZOOKEEPER-261).
+      // With db.autocreate=false, a server with an empty volume does not vote unless it was explicitly initialized (3.6
+      // and later, ZOOKEEPER-261). Its vote could otherwise elect a leader that lacks committed writes.
       'db.autocreate': isSingleMember ? undefined : false,
       'snapshot.trust.empty': trustEmptySnapshots || undefined,
     }),
     ...(isSingleMember && settings.membership === 'static' ? [] : buildQuorumDefaults(input)),
     ...createEntries(settingDefinitions.membership.variable, {
-      // When a member switches from dynamic back to static membership, it keeps the version of the last committed
-      // configuration. A static server list has version 0 by default (QuorumMaj). If this member became the leader with
-      // version 0, members that still have the committed configuration could not follow it (LearnerHandler).
+      // After a switch from dynamic back to static membership, write the version of the last committed configuration. A
+      // static server list would otherwise have version 0 (QuorumMaj). Members that still have the committed
+      // configuration cannot follow a leader with version 0 (LearnerHandler).
       version:
         settings.membership === 'static' && startMode?.kind === 'resume'
           ? startMode.configuration.version.toString(16)
@@ -128,27 +128,30 @@ function buildEnsembleEntries(input: ZooCfgInput): ZooCfgEntry[] {
 }
 
 /**
- * Returns the defaults for ensemble members that differ from ZooKeeper's own, except for keys that the user has set.
- * They are written to zoo.cfg, so that they apply however the JVM is started.
+ * Returns the zoo.cfg entries in which zk-entrypoint's defaults for an ensemble differ from ZooKeeper's. Keys that the
+ * user has set are omitted. The values go into zoo.cfg instead of JVM flags, so that they also apply if another script
+ * starts the JVM.
  */
 function buildQuorumDefaults(input: ZooCfgInput): ZooCfgEntry[] {
   const { settings } = input;
   return createEntries(getServerListVariable(settings), {
-    // A leader that once received a full snapshot has a gap in its transaction log, and would silently pass the gap
-    // on to followers (ZOOKEEPER-2846). With -1, it sends recent transactions from memory, or else a full snapshot.
+    // -1 stops the leader from syncing followers from its transaction log. It sends recent transactions from memory, or
+    // else a full snapshot. A server that once received a full snapshot has a gap in its log, and as leader it would
+    // silently pass that gap on to followers (ZOOKEEPER-2846).
     snapshotSizeFactor: -1,
-    // A follower tries five times to connect to its new leader (Learner.LeaderConnector). With the default of 100 ms,
-    // it gives up before a busy leader has opened its port, and the leader then waits until initLimit expires.
+    // The delay between a follower's five attempts to connect to a new leader (Learner.LeaderConnector). With the
+    // default of 100 ms, the follower can give up before a busy leader has opened its port. The leader then waits for
+    // the follower until initLimit expires.
     leaderConnectDelayDuringRetryMs: 250,
-    // If a new leader opens its quorum port so late that a follower has already started another election, the leader
-    // steps down after this many milliseconds instead of waiting for initLimit (Leader.reportLookingSid).
+    // A new leader may open its quorum port so late that a follower has already started another election. The leader
+    // then steps down after this many milliseconds, instead of waiting for initLimit (Leader.reportLookingSid).
     'leader.maxTimeToWaitForEpoch': 1_000,
-    // Unanswered election notifications are resent with a backoff of up to one minute by default
+    // Resend unanswered election notifications at least every 3 seconds. By default, the interval grows to one minute
     // (FastLeaderElection).
     'fastleader.maxNotificationInterval': 3_000,
-    // The timeout for connecting to a leader defaults to initLimit (Learner.LeaderConnector). If initLimit was raised
-    // for a large snapshot, the connection timeout keeps the original value, because connecting does not take longer
-    // with more data.
+    // This key is the timeout for connecting to the leader, and defaults to initLimit (Learner.LeaderConnector). When
+    // initLimit is raised for a large snapshot, keep this timeout at the original value. Connecting does not take
+    // longer with more data.
     connectToLearnerMasterLimit:
       chooseInitLimit(input) > settings.initLimitTicks ? settings.initLimitTicks : undefined,
   }).filter(({ key }) => getUserValue(key, input) === undefined);
@@ -159,24 +162,26 @@ const DEFAULT_SNAP_SIZE_LIMIT_KIB = 4_194_304;
 /** ZooKeeper's default for preAllocSize (FilePadding). */
 const DEFAULT_PREALLOCATION_KIB = 65_536;
 /**
- * ZooKeeper takes a snapshot when the log file exceeds a random size between half of the limit and the limit
- * (SyncRequestProcessor.shouldSnapshot). The file size includes preallocated space, so one preallocation must stay below half of
- * the limit. Otherwise every transaction causes a snapshot.
+ * The size limit of a transaction log must be at least this many times preAllocSize. ZooKeeper takes a snapshot when
+ * the log file exceeds a random size between half of the limit and the full limit
+ * (SyncRequestProcessor.shouldSnapshot). Preallocated space counts toward the file size. If preAllocSize reached half
+ * of the limit, every transaction could cause a snapshot.
  */
-const PREALLOCATIONS_PER_LIMIT = 3;
+const MIN_PREALLOCATIONS_PER_LOG = 3;
 
 /**
- * Limits a transaction log to a tenth of its volume, unless the user has configured when to take snapshots. The current log is
- * never purged, and ZooKeeper's own limits (100,000 transactions or 4 GiB) can exceed the size of the volume.
+ * Returns the entries that limit each transaction log file to a tenth of its volume. ZooKeeper's own limits (100,000
+ * transactions or 4 GiB) can exceed the size of the volume, and autopurge never deletes the current log. No entries are
+ * returned if the user has set snapCount or snapSizeLimitInKb.
  */
-function buildTxnLogLimit(input: ZooCfgInput): ZooCfgEntry[] {
+function buildTxnLogLimitEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const tenthOfVolumeKib = Math.floor((input.logVolumeBytes ?? 0) / 10 / 1_024);
-  const isConfigured = ['snapSizeLimitInKb', 'snapCount'].some(
+  const hasUserSnapshotLimit = ['snapSizeLimitInKb', 'snapCount'].some(
     (key) => getUserValue(key, input) !== undefined,
   );
-  if (isConfigured || tenthOfVolumeKib < PREALLOCATIONS_PER_LIMIT) return [];
+  if (hasUserSnapshotLimit || tenthOfVolumeKib < MIN_PREALLOCATIONS_PER_LOG) return [];
   const preallocationKib = choosePreallocationKib(input, tenthOfVolumeKib);
-  const limitKib = Math.max(tenthOfVolumeKib, PREALLOCATIONS_PER_LIMIT * preallocationKib);
+  const limitKib = Math.max(tenthOfVolumeKib, MIN_PREALLOCATIONS_PER_LOG * preallocationKib);
   const version = input.distribution?.version;
   if (limitKib >= DEFAULT_SNAP_SIZE_LIMIT_KIB || (version && !isKeySupportedBy(version, 'snapSizeLimitInKb')))
     return [];
@@ -188,28 +193,32 @@ function buildTxnLogLimit(input: ZooCfgInput): ZooCfgEntry[] {
   });
 }
 
-/** Returns the user's preAllocSize, or else the largest one up to ZooKeeper's default that fits the limit. */
+/**
+ * Returns the preAllocSize in KiB. Unless the user has set it, it is a third of `limitKib`, and at most ZooKeeper's
+ * default.
+ */
 function choosePreallocationKib(input: ZooCfgInput, limitKib: number): number {
-  const configured = getUserValue('preAllocSize', input);
-  if (configured === undefined)
-    return Math.min(DEFAULT_PREALLOCATION_KIB, Math.floor(limitKib / PREALLOCATIONS_PER_LIMIT));
+  const userValue = getUserValue('preAllocSize', input);
+  if (userValue === undefined)
+    return Math.min(DEFAULT_PREALLOCATION_KIB, Math.floor(limitKib / MIN_PREALLOCATIONS_PER_LOG));
   // ZooKeeper keeps its default if the value is not an integer.
-  return /^[+-]?\d+$/.test(configured) ? Number(configured) : DEFAULT_PREALLOCATION_KIB;
+  return /^[+-]?\d+$/.test(userValue) ? Number(userValue) : DEFAULT_PREALLOCATION_KIB;
 }
 
 /**
- * Checks whether a single member runs in quorum mode. standaloneEnabled=false requires a server entry
- * (QuorumPeerConfig, since 3.5).
+ * Checks whether a single member runs in quorum mode instead of standalone, which is the case with
+ * standaloneEnabled=false or dynamic membership. Such a member needs a server.N entry for itself (QuorumPeerConfig,
+ * since 3.5).
  */
 export function isQuorumOfOne({ settings, ensemble, distribution }: ZooCfgInput): boolean {
   const isStandaloneDisabled = settings.extraConfig.some(
     ([key, value]) => key === 'standaloneEnabled' && value.toLowerCase() === 'false',
   );
-  const isSupported =
+  const supportsStandaloneKey =
     distribution !== undefined && isKeySupportedBy(distribution.version, 'standaloneEnabled');
   return (
     (isStandaloneDisabled || settings.membership === 'dynamic') &&
     ensemble?.members.length === 1 &&
-    isSupported
+    supportsStandaloneKey
   );
 }

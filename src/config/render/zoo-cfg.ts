@@ -17,40 +17,43 @@ import { buildZooCfgEntries } from './zoo-cfg-entries.ts';
 
 export function renderZooCfgFile(input: PlanInput): RenderedFile {
   const { settings } = input;
-  const lines = buildZooCfgEntries(input);
-  // If any value may be a secret (it would be masked for display), only the owner may read the file.
-  const holdsSecret = lines.some(({ key, value }) => value === MASK || maskConfigValue(key, value) !== value);
+  const entries = buildZooCfgEntries(input);
+  // Make the file readable only by its owner if it may contain a secret. Any value that would be masked for display
+  // counts as a secret.
+  const holdsSecret = entries.some(
+    ({ key, value }) => value === MASK || maskConfigValue(key, value) !== value,
+  );
   const comments = settings.membership === 'dynamic' ? DYNAMIC_MEMBERSHIP_COMMENT : [];
   return createTextFile(
     `${settings.confDir}/zoo.cfg`,
-    [RENDERED_FILE_HEADER, ...comments, ...lines.map(({ key, value }) => formatPropertyLine(key, value))],
+    [RENDERED_FILE_HEADER, ...comments, ...entries.map(({ key, value }) => formatPropertyLine(key, value))],
     holdsSecret ? 0o600 : 0o644,
   );
 }
 
 /**
- * FROZEN: the configuration fingerprint covers these comments, so a rewording would look like a configuration change
- * during an upgrade.
+ * The comment lines that zoo.cfg gets with dynamic membership. FROZEN: never reword them. They are part of the hash
+ * that detects configuration changes, so an upgrade would look like a changed configuration.
  */
 const DYNAMIC_MEMBERSHIP_COMMENT = [
   '# The members as of this start. The server reads conf/zoo.cfg in its data directory, and keeps there',
   '# what the ensemble commits; zk-entrypoint status shows it.',
 ];
 
-/** The placeholder that `render` shows for the super user digest, which is generated at each startup. */
+/** What the `render` command shows instead of the super user digest. The real digest is generated at each startup. */
 const SUPER_DIGEST_PLACEHOLDER = 'super:made-at-each-start';
 
 /**
- * Returns the directory of the committed dynamic configuration. It is on the data volume, so it survives a pod
- * replacement.
+ * Returns the directory that holds the dynamic configuration files. The directory is on the data volume, so that the
+ * files survive when the pod is replaced.
  */
 export function getDynamicConfigDir(dataDir: string): string {
   return `${dataDir}/conf`;
 }
 
 /**
- * Returns the path of the zoo.cfg that the server is started with. ZooKeeper writes `zoo.cfg.dynamic.*` next to it
- * (QuorumPeerConfig).
+ * Returns the path of the zoo.cfg that is passed to the server. With dynamic membership, that file is on the data
+ * volume, because ZooKeeper writes `zoo.cfg.dynamic.*` into the same directory (QuorumPeerConfig).
  */
 export function getServerConfigPath({ settings }: Pick<PlanInput, 'settings'>): string {
   const { membership, dataDir, confDir } = settings;
@@ -58,8 +61,8 @@ export function getServerConfigPath({ settings }: Pick<PlanInput, 'settings'>): 
 }
 
 /**
- * Renders the files for dynamic membership. With static membership, only a previously committed configuration is
- * recorded.
+ * Renders the server list and the zoo.cfg that the server reads with dynamic membership. After a switch back to static
+ * membership, the only file is a copy of the last committed configuration.
  */
 export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
   const startMode: StartMode = input.membership?.startMode ?? { kind: 'bootstrap' };
@@ -68,56 +71,62 @@ export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
     return startMode.kind === 'resume'
       ? [renderCommittedConfig(input.settings, startMode.configuration)]
       : [];
-  const lines = formatServerLines(input.ensemble);
-  // ZooKeeper reads the version from the file name suffix (QuorumPeerConfig.getVersionFromFilename). A joining member
-  // uses the version that its peers reported. Otherwise it could adopt an outdated configuration from a member that has
-  // been offline, because FastLeaderElection adopts any configuration with a higher version than its own. The two
-  // members could then form a quorum of that outdated configuration.
-  const version = 'configuration' in startMode ? `.${startMode.configuration.version.toString(16)}` : '';
+  const serverLines = formatServerLines(input.ensemble);
+  // The file name ends with the configuration version, which ZooKeeper reads from there
+  // (QuorumPeerConfig.getVersionFromFilename). A joining member uses the version that its peers reported, because
+  // FastLeaderElection adopts any configuration with a higher version. With a lower version, the joining member could
+  // adopt an outdated configuration from a member that was offline, and form a quorum with that member.
+  const versionSuffix =
+    'configuration' in startMode ? `.${startMode.configuration.version.toString(16)}` : '';
   const usesCommittedFile = startMode.kind === 'resume' && !startMode.configuration.hasClientPorts;
-  const name = version === '' || usesCommittedFile ? 'zoo.cfg.dynamic' : 'joining';
-  const members = createTextFile(`${directory}/${name}${version}`, lines);
-  const server = renderServerConfig(input, members.path);
-  // Never overwrite a file that ZooKeeper has written.
-  if (usesCommittedFile && startMode.configuration.isOnVolume) return [server];
-  // If this startup is interrupted, the next one must know that the ensemble already had a committed configuration.
+  const fileName = versionSuffix === '' || usesCommittedFile ? 'zoo.cfg.dynamic' : 'joining';
+  const serverListFile = createTextFile(`${directory}/${fileName}${versionSuffix}`, serverLines);
+  const zooCfgFile = renderServerConfig(input, serverListFile.path);
+  // ZooKeeper has already written the server list to the volume. That file must never be overwritten.
+  if (usesCommittedFile && startMode.configuration.isOnVolume) return [zooCfgFile];
+  // A joining member also saves the committed configuration that its peers reported. If this startup is interrupted,
+  // the next startup then knows that the ensemble already exists.
   return startMode.kind === 'join'
-    ? [renderCommittedConfig(input.settings, startMode.configuration), members, server]
-    : [members, server];
+    ? [renderCommittedConfig(input.settings, startMode.configuration), serverListFile, zooCfgFile]
+    : [serverListFile, zooCfgFile];
 }
 
 /**
- * Renders the supervisor's own record of a committed configuration, for when the server has not written one or has
- * omitted the client ports.
+ * Renders a committed dynamic configuration as a file on the data volume. The file is needed if ZooKeeper has not
+ * written the configuration itself, or has written it without the client ports. The default file name, `heard.VERSION`,
+ * marks a copy that zk-entrypoint keeps for itself.
  */
 export function renderCommittedConfig(
   settings: Pick<PlanInput['settings'], 'dataDir' | 'clientPort' | 'clientAddress'>,
   configuration: CommittedConfiguration,
-  name: 'heard' | 'zoo.cfg.dynamic' = 'heard',
+  fileName: 'heard' | 'zoo.cfg.dynamic' = 'heard',
 ): RenderedFile {
-  const path = `${getDynamicConfigDir(settings.dataDir)}/${name}.${configuration.version.toString(16)}`;
+  const path = `${getDynamicConfigDir(settings.dataDir)}/${fileName}.${configuration.version.toString(16)}`;
   const ports = { clientPort: settings.clientPort, clientAddress: getPlaintextAddress(settings) };
   return createTextFile(path, formatServerLinesWithClientPorts(configuration, ports));
 }
 
-function renderServerConfig(input: PlanInput, membersPath: string): RenderedFile {
+function renderServerConfig(input: PlanInput, serverListPath: string): RenderedFile {
   const reconfigEntries = createEntries(settingDefinitions.membership.variable, {
     standaloneEnabled: false,
     reconfigEnabled: true,
     'DigestAuthenticationProvider.superDigest': input.membership?.superDigest ?? SUPER_DIGEST_PLACEHOLDER,
-    dynamicConfigFile: membersPath,
+    dynamicConfigFile: serverListPath,
   }).filter(({ key }) => isKeySupportedBy(input.distribution.version, key));
-  const lines = [
+  const entries = [
     ...buildZooCfgEntries(input).filter(({ key }) => !DYNAMIC_MEMBERSHIP_KEYS.test(key)),
     ...reconfigEntries,
   ];
-  // The file contains the digest of the super user's password.
+  // Only the owner may read the file, because it contains the digest of the super user's password.
   return createTextFile(
     getServerConfigPath(input),
-    lines.map(({ key, value }) => formatPropertyLine(key, value)),
+    entries.map(({ key, value }) => formatPropertyLine(key, value)),
     0o600,
   );
 }
 
-/** Keys that move to the dynamic configuration file, or that dynamic membership sets itself. */
+/**
+ * Matches the keys that are not copied from the static zoo.cfg with dynamic membership. Server addresses and roles go
+ * into the dynamic configuration file, and renderServerConfig sets the other two keys itself.
+ */
 const DYNAMIC_MEMBERSHIP_KEYS = /^(server\.\d+|peerType|standaloneEnabled|reconfigEnabled)$/;

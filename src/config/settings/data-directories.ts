@@ -1,4 +1,4 @@
-/** The default directories, by the variable that overrides each. The image sets the variables to the same values. */
+/** The default directories, by variable name. The container image sets these variables to the same values. */
 export const DEFAULT_DIRECTORIES = {
   ZK_DATA_DIR: '/var/lib/zookeeper/data',
   ZK_DATA_LOG_DIR: '/var/lib/zookeeper/log',
@@ -6,5 +6,8 @@ export const DEFAULT_DIRECTORIES = {
   ZK_LOG_DIR: '/var/log/zookeeper',
 } as const;
 
-/** The image's VOLUME. The container runtime mounts an anonymous volume there unless the user mounts something at exactly this path. */
+/**
+ * The path that the image's Dockerfile declares as a VOLUME. Unless the user mounts a volume at exactly this path, the
+ * container runtime mounts an anonymous volume there.
+ */
 export const IMAGE_VOLUME = '/var/lib/zookeeper';

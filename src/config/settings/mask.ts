@@ -1,8 +1,9 @@
+/** The text that is shown in place of a secret. */
 export const MASK = '********';
 
 /**
- * Masks the userinfo (RFC 3986) of every URL in the text, as in `http://user:password@host`. This also works if the password
- * contains special characters, or if the text was truncated before the `@`.
+ * Masks the user name and password of every URL in the text, as in `http://user:password@host` (RFC 3986). They are
+ * also masked if the password contains special characters, or if the text was truncated before the `@`.
  */
 export function maskUrlCredentials(text: string): string {
   return text
@@ -11,30 +12,35 @@ export function maskUrlCredentials(text: string): string {
 }
 
 /**
- * A part of a secret that is shorter than this is masked only inside double quotes, because it would also match
- * unrelated text.
+ * The shortest fragment of a secret that is masked everywhere in a message. A shorter fragment would also match
+ * unrelated text, so it is masked only inside double quotes.
  */
-const MIN_UNQUOTED_LENGTH = 3;
-/** A fragment of this length does not occur by chance, so it is masked even inside a longer word. */
-const MIN_DISTINCTIVE_LENGTH = 8;
-/** Words that are not secret by themselves, and that many messages contain. */
-const COMMON_WORD = /^(true|false|yes|off|none|the|and|not|for|with|that|this|are|has|set|all|but|from)$/i;
+const MIN_UNQUOTED_FRAGMENT_LENGTH = 3;
+/**
+ * A fragment of a secret with at least this many characters is masked even inside a longer word, because it is unlikely
+ * to occur there by chance.
+ */
+const MIN_DISTINCTIVE_FRAGMENT_LENGTH = 8;
+/** Matches everyday words. If a secret contains such a word, the word is masked only inside double quotes. */
+const COMMON_WORD_PATTERN =
+  /^(true|false|yes|off|none|the|and|not|for|with|that|this|are|has|set|all|but|from)$/i;
 
 /**
- * Masks the secrets in a message, and also their lines, words and numbers, because a message may quote only a part.
+ * Masks the secrets in a message. A message may quote only part of a secret, so each line, word and number of a secret
+ * is masked too.
  *
- * Masking a fragment such as `1` or `the` everywhere would garble unrelated messages, and the gaps would reveal the fragment. Such
- * fragments are therefore masked only inside double quotes, which is how messages show a rejected value.
+ * Short or common fragments such as `1` or `the` are masked only inside double quotes, where messages show rejected
+ * values. Masking them everywhere would garble unrelated text, and a reader could guess the fragment from the gaps.
  */
 export function maskSecretValues(text: string, secrets: readonly string[]): string {
   const fragments = [...new Set(secrets.flatMap(splitIntoFragments))].filter((fragment) => fragment !== '');
   if (fragments.length === 0) return text;
   if (secrets.some((secret) => secret.trim() === text)) return MASK;
-  const distinctive = fragments.filter(
-    (fragment) => fragment.length >= MIN_UNQUOTED_LENGTH && !COMMON_WORD.test(fragment),
+  const fragmentsToMaskEverywhere = fragments.filter(
+    (fragment) => fragment.length >= MIN_UNQUOTED_FRAGMENT_LENGTH && !COMMON_WORD_PATTERN.test(fragment),
   );
-  const masked = maskFragments(maskTruncatedWords(text, secrets), distinctive);
-  return masked.replaceAll(/"[^"]*"/g, (quoted) => maskFragments(quoted, fragments));
+  const maskedText = maskFragments(maskTruncatedWords(text, secrets), fragmentsToMaskEverywhere);
+  return maskedText.replaceAll(/"[^"]*"/g, (quoted) => maskFragments(quoted, fragments));
 }
 
 function splitIntoFragments(secret: string): string[] {
@@ -43,7 +49,7 @@ function splitIntoFragments(secret: string): string[] {
     ...secret.split(/\s+/),
     ...secret.split(/[\s=;,]+/),
     ...secret.split(/[\s=;,:[\]/@"']+/),
-    // A message may show a number without its unit.
+    // Include the numbers in the secret, because a message may show `512m` as just `512`.
     ...(secret.match(/\b\d{3,}/g) ?? []),
   ];
 }
@@ -52,24 +58,31 @@ function maskFragments(text: string, fragments: readonly string[]): string {
   const patterns = fragments
     .filter((fragment) => text.includes(fragment))
     .toSorted((a, b) => b.length - a.length)
-    .map(toPattern);
+    .map(buildFragmentPattern);
   return patterns.length === 0 ? text : text.replaceAll(new RegExp(patterns.join('|'), 'g'), MASK);
 }
 
-/** Returns a regular expression for the fragment. A short fragment must be a whole word or a whole number. */
-function toPattern(fragment: string): string {
-  const literal = fragment.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
-  if (fragment.length >= MIN_DISTINCTIVE_LENGTH) return literal;
-  if (/^\d+$/.test(fragment)) return `(?<!\\d)${literal}(?!\\d)`;
-  // A word also starts after an escaped line break or tab.
-  return `(?<=^|[^A-Za-z\\d]|\\\\[nrt])${literal}(?![A-Za-z\\d])`;
+/**
+ * Returns a regular expression that finds a fragment of a secret. A short fragment matches only as a whole word or
+ * number.
+ */
+function buildFragmentPattern(fragment: string): string {
+  const escapedFragment = fragment.replaceAll(/[.*+?^${}()|[\]\\/]/g, '\\$&');
+  if (fragment.length >= MIN_DISTINCTIVE_FRAGMENT_LENGTH) return escapedFragment;
+  if (/^\d+$/.test(fragment)) return `(?<!\\d)${escapedFragment}(?!\\d)`;
+  // The escape sequences \n, \r and \t end in a letter, but count as word boundaries too.
+  return `(?<=^|[^A-Za-z\\d]|\\\\[nrt])${escapedFragment}(?![A-Za-z\\d])`;
 }
 
-/** Masks the start of a secret that the message has cut off with an ellipsis, and that therefore matches no fragment. */
+/**
+ * Masks a secret that the message has shortened with an ellipsis, as in `hunt…`. The search for whole words would miss
+ * it.
+ */
 function maskTruncatedWords(text: string, secrets: readonly string[]): string {
-  // The ellipsis is escaped because the bundler copies regular expressions as they are, and the bundles must be ASCII.
+  // The ellipsis is written as \u2026, because the bundled JavaScript must be ASCII and the bundler does not escape
+  // characters in regular expressions.
   return text.replaceAll(/[^\s"\u2026]+(?=\u2026)/g, (word) => {
-    for (let start = 0; start <= word.length - MIN_UNQUOTED_LENGTH; start++) {
+    for (let start = 0; start <= word.length - MIN_UNQUOTED_FRAGMENT_LENGTH; start++) {
       if (secrets.some((secret) => secret.includes(word.slice(start))))
         return `${word.slice(0, start)}${MASK}`;
     }

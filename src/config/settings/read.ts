@@ -16,20 +16,24 @@ import { type SettingKey, type Settings, settingDefinitions, settingEntries } fr
 
 export interface ParsedSettings {
   readonly settings: Settings;
+  /** Where the value of each setting comes from, such as a variable, a file or the default. */
   readonly origins: ReadonlyMap<SettingKey, Origin>;
   readonly findings: readonly Finding[];
   /** The settings that are set, but whose value is invalid or unreadable. */
   readonly invalidKeys: ReadonlySet<SettingKey>;
 }
 
-/** Reads all settings. An invalid setting produces a finding and keeps its default, so that all problems are reported at once. */
+/**
+ * Reads all settings. An invalid setting is reported as an error and keeps its default value. Reading then continues,
+ * so that the user sees all problems at once.
+ */
 export function readSettings(sources: SettingSources): ParsedSettings {
   const findings: Finding[] = [...(sources.envFile?.findings ?? [])];
   const origins = new Map<SettingKey, Origin>();
   const invalidKeys = new Set<SettingKey>();
   const values: Record<string, unknown> = {};
   for (const [key, setting] of settingEntries) {
-    const result = readWithForeignValue(setting, sources);
+    const result = readSettingOrTranslatedValue(setting, sources);
     if (result.finding) findings.push(result.finding);
     if (result.finding?.severity === 'error') invalidKeys.add(key);
     values[key] = result.configured?.value ?? sources.defaults?.get(setting.variable) ?? setting.defaultValue;
@@ -49,14 +53,17 @@ export function listSettingFiles(sources: Pick<SettingSources, 'variables' | 'en
   );
 }
 
-/** Returns the password files and the keytab, which must not be world-readable, each with the variable that points to it. */
+/**
+ * Returns the paths of the password files and the keytab, each with the variable that points to it. These files must
+ * not be world-readable.
+ */
 export function listSecretFiles(sources: Pick<SettingSources, 'variables' | 'envFile'>) {
-  const passwords = settingEntries.filter(([, { secret }]) => secret === 'password');
-  const names = [
-    ...passwords.map(([, { variable }]) => `${variable}_FILE`),
+  const passwordSettings = settingEntries.filter(([, { secret }]) => secret === 'password');
+  const pathVariables = [
+    ...passwordSettings.map(([, { variable }]) => `${variable}_FILE`),
     settingDefinitions.keytab.variable,
   ];
-  return names.flatMap((variable) => {
+  return pathVariables.flatMap((variable) => {
     const path = lookUpVariable(sources, variable)?.text;
     return path === undefined ? [] : [{ variable, path }];
   });
@@ -65,70 +72,85 @@ export function listSecretFiles(sources: Pick<SettingSources, 'variables' | 'env
 type ConfiguredValue = NonNullable<SettingReadResult['configured']>;
 
 /**
- * Reads one setting, falling back to the equivalent variable of another image. If both are set and differ, the setting's own
- * variable takes precedence, because the other one is probably left over from before the migration.
+ * Reads one setting. If it is not set, the equivalent variable of another ZooKeeper image is used, such as
+ * ZOO_TICK_TIME for ZK_TICK_TIME. If both are set, the zk-entrypoint variable wins, because the other image's variable
+ * is probably left over from before the migration.
  */
-function readWithForeignValue(
+function readSettingOrTranslatedValue(
   setting: SettingDefinition<unknown>,
   sources: SettingSources,
 ): SettingReadResult {
-  const own = readSingleSetting(setting, sources);
-  const rawForeign = sources.foreign?.get(setting.variable);
-  if (rawForeign === undefined || own.finding !== undefined) return own;
-  const foreign = parseForeignValue(setting, rawForeign);
-  // After a migration, an invalid leftover variable must not prevent startup.
-  const isLeftover = own.configured !== undefined || hasOwnServerList(sources);
-  if (foreign.configured === undefined && isLeftover)
-    return { ...own, finding: createOverrideFinding(setting, rawForeign.origin) };
-  if (own.configured === undefined || foreign.configured === undefined) return foreign;
-  return mergeValues(setting, own.configured, foreign.configured);
+  const nativeResult = readSingleSetting(setting, sources);
+  const translatedValue = sources.foreign?.get(setting.variable);
+  if (translatedValue === undefined || nativeResult.finding !== undefined) return nativeResult;
+  const translatedResult = parseTranslatedValue(setting, translatedValue);
+  // If the deployment already uses zk-entrypoint's variables, the other image's variable is probably a leftover. An
+  // invalid value in it is then ignored with a message, and does not prevent startup.
+  const isLeftOverFromMigration = nativeResult.configured !== undefined || hasReplicasOrEnsemble(sources);
+  if (translatedResult.configured === undefined && isLeftOverFromMigration)
+    return { ...nativeResult, finding: createIgnoredValueFinding(setting, translatedValue.origin) };
+  if (nativeResult.configured === undefined || translatedResult.configured === undefined)
+    return translatedResult;
+  return mergeValues(setting, nativeResult.configured, translatedResult.configured);
 }
 
-/** Parses a value from another image. A weak password is accepted with a warning, because existing clients and members use it. */
-function parseForeignValue(setting: SettingDefinition<unknown>, raw: RawValue): SettingReadResult {
-  const result = parseSetting(setting, raw);
-  const parsed = setting.kind.parse(raw.text);
+/**
+ * Parses a value that was translated from another ZooKeeper image. A weak password causes only a warning here, because
+ * existing clients and members already use that password.
+ */
+function parseTranslatedValue(setting: SettingDefinition<unknown>, rawValue: RawValue): SettingReadResult {
+  const result = parseSetting(setting, rawValue);
+  const parsed = setting.kind.parse(rawValue.text);
   const weakValue = parsed.ok ? undefined : parsed.weakValue;
   if (result.finding === undefined || weakValue === undefined) return result;
   return {
-    configured: { value: weakValue, origin: raw.origin },
+    configured: { value: weakValue, origin: rawValue.origin },
     finding: createFinding('ZK-DIALECT-012', result.finding),
   };
 }
 
 /** Checks whether ZK_REPLICAS or ZK_ENSEMBLE is set, which shows that the deployment was written for zk-entrypoint. */
-function hasOwnServerList(sources: SettingSources): boolean {
+function hasReplicasOrEnsemble(sources: SettingSources): boolean {
   return [settingDefinitions.replicas, settingDefinitions.ensemble].some(({ variable }) =>
     [variable, `${variable}_FILE`].some((name) => lookUpVariable(sources, name) !== undefined),
   );
 }
 
+/**
+ * Combines the value of a zk-entrypoint variable with the value translated from another image, and reports a conflict.
+ */
 function mergeValues(
   setting: SettingDefinition<unknown>,
-  own: ConfiguredValue,
-  foreign: ConfiguredValue,
+  nativeValue: ConfiguredValue,
+  translatedValue: ConfiguredValue,
 ): SettingReadResult {
-  const merged = setting.merge?.(own.value, foreign.value);
-  const mergedOrigin: Origin = { kind: 'foreign', label: `${own.origin.label}, ${foreign.origin.label}` };
-  const configured = merged === undefined ? own : { value: merged.value, origin: mergedOrigin };
+  const merged = setting.merge?.(nativeValue.value, translatedValue.value);
+  const mergedOrigin: Origin = {
+    kind: 'foreign',
+    label: `${nativeValue.origin.label}, ${translatedValue.origin.label}`,
+  };
+  const configured = merged === undefined ? nativeValue : { value: merged.value, origin: mergedOrigin };
   const hasConflict =
     merged?.overrides ??
-    formatSettingValue(setting, own.value) !== formatSettingValue(setting, foreign.value);
+    formatSettingValue(setting, nativeValue.value) !== formatSettingValue(setting, translatedValue.value);
   return hasConflict
-    ? { configured, finding: createOverrideFinding(setting, foreign.origin) }
+    ? { configured, finding: createIgnoredValueFinding(setting, translatedValue.origin) }
     : { configured };
 }
 
-function createOverrideFinding({ variable }: SettingDefinition<unknown>, foreignOrigin: Origin): Finding {
+function createIgnoredValueFinding({ variable }: SettingDefinition<unknown>, ignoredOrigin: Origin): Finding {
   return createFinding('ZK-DIALECT-002', {
     subject: variable,
-    problem: `a conflicting or invalid value from ${foreignOrigin.label} is ignored`,
+    problem: `a conflicting or invalid value from ${ignoredOrigin.label} is ignored`,
     remedy: `remove that value, and set only ${variable}`,
   });
 }
 
-/** Matches `NAME=value` for the ZK_* variables of ZooKeeper's own scripts, which are heap sizes in MiB (bin/zkEnv.sh). */
-const ZK_ENV_VARIABLE = /^ZK_(CLIENT_HEAP=|SERVER_HEAP=\s*[1-9]\d{0,7}\s*$)/;
+/**
+ * Matches ZK_CLIENT_HEAP and a valid ZK_SERVER_HEAP, written as `NAME=value`. These variables belong to ZooKeeper's own
+ * bin/zkEnv.sh, so they are not reported as unknown settings.
+ */
+const ZKENV_HEAP_VARIABLE_PATTERN = /^ZK_(CLIENT_HEAP=|SERVER_HEAP=\s*[1-9]\d{0,7}\s*$)/;
 
 const KNOWN_VARIABLES = new Set(settingEntries.flatMap(([, { variable }]) => [variable, `${variable}_FILE`]));
 
@@ -146,7 +168,7 @@ function findUnknownVariables(variables: Variables): Finding[] {
       looksLikeSetting(name) &&
       value.trim() !== '' &&
       !KNOWN_VARIABLES.has(name) &&
-      !ZK_ENV_VARIABLE.test(`${name}=${value}`) &&
+      !ZKENV_HEAP_VARIABLE_PATTERN.test(`${name}=${value}`) &&
       !isServiceLink(name, value),
   );
   return unknownVariables.map(([name]) => {

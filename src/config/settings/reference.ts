@@ -2,11 +2,14 @@ import { getKeyFirstVersions } from '../../zookeeper/config-keys.ts';
 import { describeSettingUsage, formatSettingValue, type SettingDefinition } from './setting.ts';
 import { type SettingKey, settingDefinitions, settingGroups } from './table.ts';
 
-/** Describes every setting. The field names are a public interface, because `settings --output json` prints them. */
+/**
+ * Describes every setting, for docs/settings.md and the `settings` command. The field names must not change, because
+ * `zk-entrypoint settings --output json` prints them.
+ */
 export function buildSettingsReference() {
   return Object.entries(settingGroups).flatMap(([group, { definitions }]) =>
     Object.values(definitions as Readonly<Record<string, SettingDefinition<unknown>>>).map((setting) => {
-      const since = findMinimumVersion(setting);
+      const minimumVersion = findMinimumVersion(setting);
       const isOptional = setting.defaultValue === undefined;
       return {
         group,
@@ -17,7 +20,7 @@ export function buildSettingsReference() {
           : formatSettingValue(setting, setting.defaultValue) || '(empty)',
         meaning: setting.description,
         goesTo: describeSettingUsage(setting),
-        ...(since && { since }),
+        ...(minimumVersion && { since: minimumVersion }),
         secret: setting.secret !== undefined,
       };
     }),

@@ -38,7 +38,7 @@ export function getClientAuthMethod(settings: Settings): AuthMethod | undefined 
   return requestsCertificate ? 'certificate' : undefined;
 }
 
-/** Checks whether clients must authenticate with a certificate, so that they can use only the TLS port. */
+/** Checks whether clients must authenticate with a certificate. In that case, they can use only the TLS port. */
 export function requiresClientCertificate(settings: Settings): boolean {
   return getClientAuthMethod(settings) === 'certificate' && getClientAuthMode(settings) === 'require';
 }
@@ -52,12 +52,12 @@ export function getJaasPath(settings: Settings): string | undefined {
 
 /** Returns the JVM flags that point to the JAAS file and krb5.conf. They contain only paths, so `ps` shows no secrets. */
 export function getSaslJvmFlags(settings: Settings): readonly string[] {
-  const path = getJaasPath(settings);
+  const jaasPath = getJaasPath(settings);
   const usesKerberos =
     getQuorumAuthMethod(settings) === 'kerberos' || getClientAuthMethod(settings) === 'kerberos';
-  const krb5 = usesKerberos ? settings.kerberosConf : undefined;
+  const krb5ConfPath = usesKerberos ? settings.kerberosConf : undefined;
   return [
-    ...(path === undefined ? [] : [`-Djava.security.auth.login.config=${path}`]),
-    ...(krb5 === undefined ? [] : [`-Djava.security.krb5.conf=${krb5}`]),
+    ...(jaasPath === undefined ? [] : [`-Djava.security.auth.login.config=${jaasPath}`]),
+    ...(krb5ConfPath === undefined ? [] : [`-Djava.security.krb5.conf=${krb5ConfPath}`]),
   ];
 }

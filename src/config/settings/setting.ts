@@ -1,28 +1,38 @@
 export type ZooCfgValue = string | number | boolean;
 
 /**
- * Converts a setting's value to the value of a zoo.cfg key, or to undefined to omit the key. It is declared as a method because
- * method parameters are bivariant, which lets settings of different types share one table.
+ * Converts a setting's value to the value of a zoo.cfg key. A result of undefined omits the key.
+ *
+ * The type is written as a method, because TypeScript checks method parameters less strictly (bivariantly). Settings
+ * with different value types can then be stored in one list.
  */
 type ZooCfgMapper<T> = { map(value: T): ZooCfgValue | undefined }['map'];
 
 interface SettingOptions<T> {
   /** The text for `zk-entrypoint settings` and docs/settings.md. */
   readonly description: string;
-  /** Where the value is used in addition to the keys in `zooCfg`, such as `java command`. Shown in the reference. */
+  /**
+   * Where the value is used apart from the keys in `zooCfg`, such as `java command`. docs/settings.md shows this text.
+   */
   readonly goesTo?: string;
   /** The zoo.cfg keys that this setting controls. ZK_EXTRA_CONFIG must not contain them. */
   readonly zooCfg?: Readonly<Record<string, ZooCfgMapper<T>>>;
-  /** The image sets this variable to its default, so that value is treated as not set. */
+  /**
+   * True if the container image sets this variable to its default value. That value then counts as not set by the user.
+   */
   readonly setByImage?: true;
   /**
-   * Merges the value of this variable with a list from another image's variables, and reports whether it overrode an entry.
-   * Without this method, the value of this variable replaces the other one.
+   * Merges this variable's list with the list that was translated from another ZooKeeper image's variables. `overrides`
+   * is true if a translated entry was dropped. Without this method, the translated value is ignored if this variable is
+   * set.
    */
-  merge?(own: T, foreign: T): { readonly value: T; readonly overrides: boolean };
+  merge?(nativeValue: T, translatedValue: T): { readonly value: T; readonly overrides: boolean };
   /**
-   * Marks a value that may contain secrets. It is never quoted in messages, is masked in rendered output and is not inherited by
-   * the JVM. A `password` is also not trimmed when it is read from a file, and that file must not be world-readable.
+   * Marks a value that may contain secrets. Such a value is never quoted in messages, is masked in rendered output, and
+   * is removed from the JVM's environment.
+   *
+   * The marking `password` adds two rules for a value in a file: spaces are not trimmed, and the file must not be
+   * world-readable.
    */
   readonly secret?: true | 'password';
   /**
@@ -32,13 +42,17 @@ interface SettingOptions<T> {
   readonly rejectsEmptyFile?: true;
 }
 
-/** The definition of one setting, which drives parsing, help, documentation, origin tracking and masking. */
+/** Defines one setting: how it is parsed, documented, masked and written to zoo.cfg. */
 export interface SettingDefinition<T> extends SettingOptions<T> {
   readonly variable: string;
+  /** The type of the value, which parses and formats it. */
   readonly kind: ValueType<T>;
   /** The value if the variable is not set. It is undefined for an optional setting. */
   readonly defaultValue: T;
-  /** Describes what happens if an optional setting is not set. For other settings it is `default`. */
+  /**
+   * Describes what happens if an optional setting is not set. For a setting with a default value, the text is
+   * `default`.
+   */
   readonly whenUnset: string;
 }
 
@@ -62,12 +76,15 @@ export function defineOptionalSetting<T>(
   return setting;
 }
 
-/** Writes the setting's value to zoo.cfg unchanged. */
+/** A converter for the `zooCfg` option that writes the setting's value to zoo.cfg unchanged. */
 export function writeUnchanged<T extends ZooCfgValue | undefined>(value: T): T {
   return value;
 }
 
-/** Reserves a zoo.cfg key without writing it, because config/render/ derives its value from the server list. */
+/**
+ * A converter for the `zooCfg` option that writes nothing, but still keeps the key out of ZK_EXTRA_CONFIG. It is used
+ * for a key whose value config/render/ derives from the server list.
+ */
 export function reserveKey(): undefined {
   return undefined;
 }
@@ -96,17 +113,17 @@ export interface ParseFailure {
   readonly problem: string;
   readonly remedy: string;
   /**
-   * The parsed value, if it was rejected only because a password is weak. A weak password is still used if it comes
-   * from another image's variables, because existing clients and members depend on it.
+   * The parsed value, if the only problem is a weak password. The password is still used if it comes from the variables
+   * of another ZooKeeper image, because existing clients and members depend on it.
    */
   readonly weakValue?: unknown;
 }
 
 export type ValueParseResult<T> = { readonly ok: true; readonly value: T } | ParseFailure;
 
-/** A value type: how a setting or flag is described, parsed and formatted. */
+/** The type of a setting or command-line option, such as a port or a duration. It parses and formats values. */
 export interface ValueType<T> {
-  /** A noun phrase for the reference and for error messages, such as `a port from 1 to 65535`. */
+  /** Describes the valid values in documentation and error messages, for example `a port from 1 to 65535`. */
   readonly description: string;
   parse(text: string): ValueParseResult<T>;
   /** Converts a value back to text. The default is `String()`, which joins a list with commas. */
@@ -131,7 +148,10 @@ export function splitList(text: string): string[] {
   return text.split(/[\s,]+/).filter((item) => item !== '');
 }
 
-/** Defines a value type from a parser that returns undefined for invalid text. The description serves as the error message. */
+/**
+ * Defines a value type from a function that returns undefined for invalid text. The error message for such text is
+ * "expected" followed by `description`.
+ */
 export function defineValueType<T>(
   description: string,
   tryParse: (text: string) => T | undefined,

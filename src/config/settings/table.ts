@@ -11,7 +11,10 @@ import {
 } from './definitions/supervisor.ts';
 import type { SettingDefinition } from './setting.ts';
 
-/** All settings, grouped and ordered as in the reference. The group keys appear in `settings --output json`. */
+/**
+ * All settings, grouped and ordered as in docs/settings.md. The group keys must not change, because `zk-entrypoint
+ * settings --output json` prints them.
+ */
 export const settingGroups = {
   ensemble: { title: 'Ensemble', definitions: ensembleSettings },
   network: { title: 'Network', definitions: networkSettings },
@@ -28,27 +31,36 @@ export const settingGroups = {
   files: { title: 'Configuration files and logging', definitions: fileSettings },
 };
 
-/** Converts a union of object types to their intersection. It relies on TypeScript inferring an intersection for function parameters. */
+/**
+ * Converts a union such as `A | B` to the intersection `A & B`. This works because TypeScript infers an intersection
+ * for the parameter of a union of functions.
+ */
 type UnionToIntersection<Group> = (Group extends unknown ? (group: Group) => void : never) extends (
-  group: infer All,
+  group: infer Intersection,
 ) => void
-  ? All
+  ? Intersection
   : never;
-type Table = UnionToIntersection<(typeof settingGroups)[keyof typeof settingGroups]['definitions']>;
+type SettingDefinitions = UnionToIntersection<
+  (typeof settingGroups)[keyof typeof settingGroups]['definitions']
+>;
 
-/** The definitions of all settings, by the key that each has in the parsed settings object. */
+/** The definitions of all settings, under the same keys as in `Settings`, such as `tickTimeMs`. */
 export const settingDefinitions = Object.assign(
   {},
   ...Object.values(settingGroups).map((group) => group.definitions),
-) as Table;
+) as SettingDefinitions;
 
-export type SettingKey = keyof Table;
+export type SettingKey = keyof SettingDefinitions;
 
 export type Settings = {
-  readonly [Key in SettingKey]: Table[Key] extends SettingDefinition<infer Value> ? Value : never;
+  readonly [Key in SettingKey]: SettingDefinitions[Key] extends SettingDefinition<infer Value>
+    ? Value
+    : never;
 };
 
-/** The definitions as key-value pairs without their value types, for code that handles all settings uniformly. */
+/**
+ * All setting definitions as [key, definition] pairs, for code that loops over the settings and ignores their types.
+ */
 export const settingEntries = Object.entries(settingDefinitions) as [
   SettingKey,
   SettingDefinition<unknown>,
@@ -67,7 +79,10 @@ export function listSecretVariables(): string[] {
   return settingEntries.filter(([, { secret }]) => secret !== undefined).map(([, { variable }]) => variable);
 }
 
-/** Returns the variable that controls a zoo.cfg key, or undefined if the key may be set in ZK_EXTRA_CONFIG. */
+/**
+ * Returns the variable that controls a zoo.cfg key, such as ZK_TICK_TIME for tickTime. Returns undefined if no variable
+ * does, in which case the key may be set in ZK_EXTRA_CONFIG.
+ */
 export function findVariableForZooCfgKey(key: string): string | undefined {
   if (/^server\.\d+$/.test(key)) return 'ZK_ENSEMBLE';
   // db.autocreate lets a server with an empty volume vote, which can lose data. An operator may allow that only for one

@@ -15,19 +15,25 @@ export function getQuorumTlsMode({ quorumTls, quorumTlsDir, tlsDir }: Settings):
   return quorumTls ?? (quorumTlsDir === undefined && tlsDir === undefined ? 'plain' : 'tls');
 }
 
-/** Checks whether the TLS client port is configured by zoo.cfg keys and key stores, instead of a directory with certificates. */
+/**
+ * Checks whether the user has set secureClientPort in ZK_EXTRA_CONFIG. Client TLS then uses the user's own key stores
+ * instead of a certificate directory such as ZK_TLS_DIR.
+ */
 export function usesClientKeyStores({ extraConfig }: Pick<Settings, 'extraConfig'>): boolean {
   return extraConfig.some(([key]) => key === 'secureClientPort');
 }
 
-/** Returns the certificate directories in use for client and quorum TLS, each with the key store and trust store generated from it. */
+/**
+ * Returns the certificate directory for client TLS and for quorum TLS, where enabled. Each result includes the paths of
+ * the key store and trust store that are generated from the directory.
+ */
 export function getTlsStores(settings: Settings) {
   const { tlsDir, clientTlsDir, quorumTlsDir, tlsWorkDir } = settings;
-  const sides = [
+  const connectionKinds = [
     { side: 'client', dedicatedDir: clientTlsDir, mode: getClientTlsMode(settings) },
     { side: 'quorum', dedicatedDir: quorumTlsDir, mode: getQuorumTlsMode(settings) },
   ] as const;
-  return sides.flatMap(({ side, dedicatedDir, mode }) => {
+  return connectionKinds.flatMap(({ side, dedicatedDir, mode }) => {
     const directory = dedicatedDir ?? tlsDir;
     if (directory === undefined || mode === 'plain') return [];
     const variable = dedicatedDir === undefined ? 'ZK_TLS_DIR' : `ZK_${side.toUpperCase()}_TLS_DIR`;
@@ -40,8 +46,8 @@ export function getTlsStores(settings: Settings) {
 export type TlsStores = ReturnType<typeof getTlsStores>[number];
 
 /**
- * Returns the bind address of the plaintext client port. If clients must use TLS, the port stays open on loopback, because the
- * supervisor sends its four-letter commands there.
+ * Returns the bind address of the plaintext client port. If clients must use TLS, the plaintext port is bound to
+ * loopback. It cannot be closed, because the supervisor sends four-letter commands such as `srvr` to it.
  */
 export function getPlaintextAddress(settings: Partial<Settings>): string | undefined {
   const { clientAddress = '' } = settings;
@@ -49,7 +55,10 @@ export function getPlaintextAddress(settings: Partial<Settings>): string | undef
   return needsLoopback ? '127.0.0.1' : settings.clientAddress;
 }
 
-/** Checks whether ZooKeeper serves clients with Netty (ServerCnxnFactory), which client TLS requires. */
+/**
+ * Checks whether ZooKeeper handles client connections with Netty instead of NIO (ServerCnxnFactory). Client TLS
+ * requires Netty.
+ */
 export function usesNetty(settings: Settings): boolean {
   const flags = [...settings.serverJvmFlags, ...settings.jvmFlags].map((flag) => flag.split('=', 2));
   return (

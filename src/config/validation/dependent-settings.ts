@@ -3,13 +3,14 @@ import { listNonDefaultVariables, type SettingKey, settingDefinitions } from '..
 import type { ValidationInput } from './input.ts';
 import { areKnown } from './unknown-values.ts';
 
-interface Dependency {
+/** A group of settings that have no effect unless another setting is set. */
+interface SettingDependency {
   readonly dependents: readonly SettingKey[];
-  /** The finding suggests the first of these settings. */
+  /** At least one of these settings must be set. The message tells the user to set the first one. */
   readonly requiresOneOf: readonly [SettingKey, ...SettingKey[]];
 }
 
-const DEPENDENCIES: readonly Dependency[] = [
+const SETTING_DEPENDENCIES: readonly SettingDependency[] = [
   { dependents: ['quorumUser'], requiresOneOf: ['quorumPassword'] },
   { dependents: ['quorumPassword', 'quorumUsers'], requiresOneOf: ['quorumUser'] },
   { dependents: ['kerberosPrincipal', 'kerberosConf'], requiresOneOf: ['keytab'] },
@@ -27,15 +28,15 @@ const DEPENDENCIES: readonly Dependency[] = [
  */
 export function* checkDependentSettings(input: ValidationInput): Generator<Finding> {
   const { settings } = input;
-  for (const { dependents, requiresOneOf } of DEPENDENCIES) {
+  for (const { dependents, requiresOneOf } of SETTING_DEPENDENCIES) {
     if (!areKnown(input, ...requiresOneOf) || listNonDefaultVariables(settings, requiresOneOf).length > 0)
       continue;
-    const { variable } = settingDefinitions[requiresOneOf[0]];
-    for (const subject of listNonDefaultVariables(settings, dependents))
+    const { variable: requiredVariable } = settingDefinitions[requiresOneOf[0]];
+    for (const dependentVariable of listNonDefaultVariables(settings, dependents))
       yield createFinding('ZK-SETTING-006', {
-        subject,
-        problem: `the variable has no effect without ${variable}`,
-        remedy: `set ${variable}, or remove ${subject}`,
+        subject: dependentVariable,
+        problem: `the variable has no effect without ${requiredVariable}`,
+        remedy: `set ${requiredVariable}, or remove ${dependentVariable}`,
       });
   }
 }

@@ -3,6 +3,7 @@ import { hasFeature } from '../../zookeeper/features.ts';
 import type { ValidationInput } from './input.ts';
 import { getSourceVariable, type JvmInput, listJvmArguments } from './jvm/command-line.ts';
 
+/** The value that ZooKeeper will use for a zoo.cfg key or system property, and where the user has set it. */
 export interface EffectiveValue {
   readonly value: string;
   /** The variable that sets the value, such as ZK_EXTRA_CONFIG or JVMFLAGS. */
@@ -12,12 +13,12 @@ export interface EffectiveValue {
 type ConfigInput = JvmInput & Pick<ValidationInput, 'entries' | 'distribution'>;
 
 /**
- * Returns the value that ZooKeeper will use for a key. zoo.cfg takes precedence over a -Dzookeeper.<key> flag, and
- * such a flag has no effect on the keys that QuorumPeerConfig parses itself.
+ * Returns the value that ZooKeeper will use for a configuration key. zoo.cfg takes precedence over a -Dzookeeper.<key>
+ * flag. For keys that ZooKeeper reads only from zoo.cfg, such as tickTime, the flag is ignored (QuorumPeerConfig).
  */
 export function getEffectiveValue(input: ConfigInput, key: string): EffectiveValue | undefined {
-  const configured = input.entries.findLast((entry) => entry.key === key);
-  if (configured !== undefined) return { value: configured.value, subject: configured.variable };
+  const zooCfgEntry = input.entries.findLast((entry) => entry.key === key);
+  if (zooCfgEntry !== undefined) return { value: zooCfgEntry.value, subject: zooCfgEntry.variable };
   return isZooCfgOnlyKey(key) ? undefined : getSystemProperty(input, `zookeeper.${key}`);
 }
 
@@ -49,7 +50,7 @@ export function isFipsMode(input: ConfigInput): boolean {
   return isSet ? isKeyEnabled(input, 'fips-mode') : hasFeature(distribution.version, 'fipsByDefault');
 }
 
-/** Lists every authProvider.<name> that is set in zoo.cfg or by a flag (ProviderRegistry). */
+/** Lists the authentication providers that authProvider.<name> sets in zoo.cfg or in a JVM flag (ProviderRegistry). */
 export function listAuthProviders(input: ConfigInput) {
   const flags = listJvmArguments(input).map(({ argument }) =>
     argument.replace(/^-Dzookeeper\./, '').split('=', 2),

@@ -20,66 +20,70 @@ export function* checkMemberAddresses(input: ValidationInput): Generator<Finding
   if (ensemble === undefined || ensemble.members.length < 2) return;
   const { members } = ensemble;
   // Loopback addresses work only if all members run on one machine.
-  const isOneMachine = members.every(({ host }) => isLoopback(host) || WILDCARD_ADDRESS.test(host));
+  const areAllMembersLocal = members.every(({ host }) => isLoopback(host) || WILDCARD_ADDRESS.test(host));
   for (const { id, host } of members)
-    if ((isLoopback(host) && !isOneMachine) || (WILDCARD_ADDRESS.test(host) && id !== ensemble.myid))
+    if ((isLoopback(host) && !areAllMembersLocal) || (WILDCARD_ADDRESS.test(host) && id !== ensemble.myid))
       yield createFinding('ZK-ENSEMBLE-004', {
         subject: getServerListVariable(input),
         problem: `member ${id} has the address ${host}, so every other member would connect to itself`,
-        remedy: 'use a host name or address at which all members can reach it',
+        remedy: 'use a host name or address at which all members can reach that member',
       });
 }
 
-/** Reports an even number of voters, which adds no fault tolerance, and more than seven, which slows down writes. */
+/**
+ * Reports an unsuitable number of voters. An even number adds no fault tolerance, and more than seven slow down writes.
+ */
 export function* checkVoterCount(input: ValidationInput): Generator<Finding> {
   const { ensemble, machine } = input;
   if (ensemble === undefined || !areKnown(input, 'ensemble')) return;
-  const count = listVotingMembers(ensemble).length;
-  // With dynamic membership, the settings describe only the initial members, so they are out of date after scaling.
-  if (count !== (machine?.committedVoterCount ?? count)) return;
-  if (count > 7 || (count > 0 && count % 2 === 0))
+  const voterCount = listVotingMembers(ensemble).length;
+  // Skip the check if the ensemble has been scaled with dynamic membership. The settings then describe only the initial
+  // members, not the current voters.
+  if (voterCount !== (machine?.committedVoterCount ?? voterCount)) return;
+  if (voterCount > 7 || (voterCount > 0 && voterCount % 2 === 0))
     yield createFinding('ZK-ENSEMBLE-001', {
       subject: getServerListVariable(input),
-      problem: `the ensemble has ${count} voters, so each write waits for ${quorumSize(count)} of them and it tolerates ${pluralize(count - quorumSize(count), 'failure')}`,
+      problem: `the ensemble has ${voterCount} voters, so each write waits for ${quorumSize(voterCount)} of them and the ensemble tolerates ${pluralize(voterCount - quorumSize(voterCount), 'failure')}`,
       remedy: 'use 1, 3, 5 or 7 voters, and mark any other members as observers in ZK_ENSEMBLE',
     });
 }
 
-const GROUP_OR_WEIGHT = /^(group|weight)\.\d+$/;
+const GROUP_OR_WEIGHT_KEY_PATTERN = /^(group|weight)\.\d+$/;
 
 /**
- * Checks the group.N and weight.N keys (QuorumHierarchical). ZooKeeper exits without a useful error if a group has an
- * id that is not a voter, or if a standalone server has a group. zk-entrypoint itself always assumes a simple
- * majority.
+ * Checks the group.N and weight.N keys, which configure hierarchical quorums (QuorumHierarchical). ZooKeeper exits
+ * without a useful error if a group contains an id that is not a voter, or if a standalone server has a group. Valid
+ * groups are reported too, because zk-entrypoint always assumes that a quorum is a simple majority.
  */
 export function* checkQuorumGroups(input: ValidationInput): Generator<Finding> {
   const { settings, ensemble } = input;
   const subject = 'ZK_EXTRA_CONFIG';
-  const lines = settings.extraConfig.filter(([key]) => GROUP_OR_WEIGHT.test(key));
+  const groupAndWeightEntries = settings.extraConfig.filter(([key]) => GROUP_OR_WEIGHT_KEY_PATTERN.test(key));
   if (
-    lines.length === 0 ||
+    groupAndWeightEntries.length === 0 ||
     ensemble === undefined ||
     !areKnown(input, 'ensemble', 'myidOffset', 'ordinalsStart')
   )
     return;
   const isStandalone = ensemble.members.length === 1;
   const voterIds = isStandalone ? [] : listVotingMembers(ensemble).map(({ id }) => id);
-  const groups = lines.filter(([key]) => key.startsWith('group'));
-  const groupedIds = groups.flatMap(([, value]) => value.split(':').map(Number));
-  if (groups.length > 0 && groupedIds.toSorted((a, b) => a - b).join() !== voterIds.join())
+  const groupEntries = groupAndWeightEntries.filter(([key]) => key.startsWith('group'));
+  const groupedIds = groupEntries.flatMap(([, value]) => value.split(':').map(Number));
+  if (groupEntries.length > 0 && groupedIds.toSorted((a, b) => a - b).join() !== voterIds.join())
     return yield createFinding('ZK-CONFIG-001', {
       subject,
       problem: `the groups contain the ids ${groupedIds.join(', ')}, but ${isStandalone ? 'this is a standalone server' : `the voters are ${voterIds.join(', ')}`}, so ZooKeeper would exit`,
       remedy: 'remove the group lines, or list each voter in exactly one group, as in group.1=1:2:3',
     });
   // A single group of voters with equal weights is the same as a simple majority.
-  const weights = new Set(
-    voterIds.map((id) => Number(lines.find(([key]) => key === `weight.${id}`)?.[1] ?? 1)),
+  const distinctWeights = new Set(
+    voterIds.map((id) => Number(groupAndWeightEntries.find(([key]) => key === `weight.${id}`)?.[1] ?? 1)),
   );
-  if (isStandalone || (groups.length < 2 && weights.size === 1 && !weights.has(0))) return;
+  if (isStandalone || (groupEntries.length < 2 && distinctWeights.size === 1 && !distinctWeights.has(0)))
+    return;
   yield createFinding('ZK-CONFIG-017', {
     subject,
-    problem: `hierarchical quorums (${lines.map(([key]) => key).join(', ')}) are not supported: \`status\`, \`scale\`, graceful shutdown and membership changes assume a simple majority`,
+    problem: `hierarchical quorums (${groupAndWeightEntries.map(([key]) => key).join(', ')}) are not supported: \`status\`, \`scale\`, graceful shutdown and membership changes assume a simple majority`,
     remedy: 'remove these lines, or change the server list only while all members are stopped',
   });
 }
@@ -90,7 +94,8 @@ const SUPER_DIGEST_KEY = 'DigestAuthenticationProvider.superDigest';
 export function* checkDynamicMembership(input: ValidationInput): Generator<Finding> {
   const { settings, distribution } = input;
   if (settings.membership !== 'dynamic') return;
-  // Versions without this key either let any client run reconfig or do not support it at all (ZOOKEEPER-2014).
+  // Dynamic membership needs a ZooKeeper version with the reconfigEnabled key (ZOOKEEPER-2014). Older versions either
+  // have no reconfig command or let every client run it.
   if (distribution !== undefined && !isKeySupportedBy(distribution.version, 'reconfigEnabled'))
     yield createFinding('ZK-MEMBERSHIP-002', {
       subject: 'ZK_MEMBERSHIP',
@@ -98,7 +103,7 @@ export function* checkDynamicMembership(input: ValidationInput): Generator<Findi
       remedy: 'use ZooKeeper 3.8 or 3.9, or set ZK_MEMBERSHIP=static',
     });
   const conflictingKeys = [
-    ...settings.extraConfig.map(([key]) => key).filter((key) => GROUP_OR_WEIGHT.test(key)),
+    ...settings.extraConfig.map(([key]) => key).filter((key) => GROUP_OR_WEIGHT_KEY_PATTERN.test(key)),
     ...(getEffectiveValue(input, 'reconfigEnabled') && !isKeyEnabled(input, 'reconfigEnabled')
       ? ['reconfigEnabled']
       : []),

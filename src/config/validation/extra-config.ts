@@ -27,60 +27,63 @@ import {
   QUORUM_SASL_SETTINGS,
 } from './unknown-values.ts';
 
-const subject = 'ZK_EXTRA_CONFIG';
+const EXTRA_CONFIG_VARIABLE = 'ZK_EXTRA_CONFIG';
 
 /** Reports ZK_EXTRA_CONFIG keys that belong to another variable, have no effect, or have an invalid value. */
 export function* checkExtraConfig({ settings, entries, distribution }: ValidationInput): Generator<Finding> {
   for (const [key, value] of settings.extraConfig) {
     const controllingVariable =
       findVariableForZooCfgKey(key) ??
-      entries.find((line) => line.key === key && line.variable !== subject)?.variable;
+      entries.find((entry) => entry.key === key && entry.variable !== EXTRA_CONFIG_VARIABLE)?.variable;
     const ignoredReason = explainIgnoredKey(key, distribution?.version);
-    const expected = describeExpectedValue(key, value);
+    const expectedValue = describeExpectedValue(key, value);
     if (controllingVariable !== undefined)
       yield createFinding('ZK-SETTING-007', {
-        subject,
+        subject: EXTRA_CONFIG_VARIABLE,
         problem: `${key} is controlled by ${controllingVariable}`,
         remedy: `remove the key from ZK_EXTRA_CONFIG, and set ${controllingVariable} instead`,
       });
-    // QuorumMaj parses the rest of every such key as a server id.
+    // ZooKeeper reads every key that starts with `server.` as a member, and parses the rest as its id (QuorumMaj).
     else if (key.startsWith('server.'))
       yield createFinding('ZK-CONFIG-001', {
-        subject,
-        problem: `${key} would be read as a server with an invalid id, so ZooKeeper would exit`,
+        subject: EXTRA_CONFIG_VARIABLE,
+        problem: `${key} would be read as a server.N line with an invalid id, so ZooKeeper would exit`,
         remedy: `remove the key, and set JVMFLAGS=-Dzookeeper.${key}=… instead`,
       });
-    else if (ignoredReason !== undefined) yield ignoredKeyFinding(key, value, ignoredReason);
-    if (expected !== undefined)
+    else if (ignoredReason !== undefined) yield createIgnoredKeyFinding(key, value, ignoredReason);
+    if (expectedValue !== undefined)
       yield createFinding('ZK-CONFIG-001', {
-        subject,
+        subject: EXTRA_CONFIG_VARIABLE,
         problem: `${key} is "${truncateForMessage(maskUrlCredentials(value))}", which ZooKeeper would misread or reject`,
-        remedy: `specify ${expected}${/\s#/.test(value) ? ', and move the comment to its own line' : ''}`,
+        remedy: `specify ${expectedValue}${/\s#/.test(value) ? ', and move the comment to its own line' : ''}`,
       });
   }
 }
 
 /**
- * Creates the finding for a zoo.cfg key that ZooKeeper ignores. The finding is an error only if the key is known to
- * restrict access, because the server would then run unprotected. An unknown key that merely looks security-related,
- * such as ssl.sessionTimeout, gets a warning.
+ * Creates the error or warning for a zoo.cfg key that ZooKeeper ignores. If the key is known to restrict access, the
+ * result is an error, because the server would run unprotected. An unknown key that merely looks security-related, such
+ * as ssl.sessionTimeout, causes only a warning.
  */
-function ignoredKeyFinding(key: string, value: string, reason: IgnoredKeyReason): Finding {
+function createIgnoredKeyFinding(key: string, value: string, reason: IgnoredKeyReason): Finding {
   const isSecurityKey = restrictsAccess(key, value);
   if (isSecurityKey && (getKeyFirstVersions(key) ?? remedyForIneffectiveKey(key)) !== undefined)
     return createFinding('ZK-CONFIG-002', {
       ...reason,
-      subject,
+      subject: EXTRA_CONFIG_VARIABLE,
       problem: `${reason.problem}, so the server would run without this protection`,
     });
-  return createFinding(reason.isMistake || isSecurityKey ? 'ZK-SETTING-009' : 'ZK-SETTING-018', {
+  return createFinding(reason.isLikelyMistake || isSecurityKey ? 'ZK-SETTING-009' : 'ZK-SETTING-018', {
     ...reason,
-    subject,
+    subject: EXTRA_CONFIG_VARIABLE,
   });
 }
 
-/** Keys that make ZooKeeper exit unless a second key is set too (QuorumPeerConfig, AuthenticationHelper). */
-const DEPENDENCIES = {
+/**
+ * Maps a zoo.cfg key to another key that it requires. ZooKeeper exits if the required key is missing (QuorumPeerConfig,
+ * AuthenticationHelper).
+ */
+const REQUIRED_KEY_BY_KEY = {
   'quorum.auth.learnerRequireSasl': 'quorum.auth.enableSasl',
   'quorum.auth.serverRequireSasl': 'quorum.auth.learnerRequireSasl',
   secureClientPortAddress: 'secureClientPort',
@@ -91,10 +94,12 @@ const DEPENDENCIES = {
 export function* checkDependentKeys(input: ValidationInput): Generator<Finding> {
   const isEnabled = (key: string) =>
     getEffectiveValue(input, key) !== undefined && !isKeyDisabled(input, key);
-  // sessionRequireClientSASLAuth implies the scheme sasl (AuthenticationHelper).
-  const isImplied = (key: string) =>
+  // With sessionRequireClientSASLAuth=true, ZooKeeper enforces SASL without enforce.auth.schemes
+  // (AuthenticationHelper).
+  const isImpliedByOtherKey = (key: string) =>
     key === 'enforce.auth.schemes' && isKeyEnabled(input, 'sessionRequireClientSASLAuth');
-  // Any of these settings can supply the required key.
+  // Skip the check if the value of one of these settings is unknown, because that setting could supply the required
+  // key.
   if (
     !areKnown(
       input,
@@ -106,43 +111,57 @@ export function* checkDependentKeys(input: ValidationInput): Generator<Finding> 
   )
     return;
   for (const [key] of input.settings.extraConfig) {
-    const [, required] = Object.entries(DEPENDENCIES).find(([name]) => name === key) ?? [];
-    if (required !== undefined && isEnabled(key) && !isEnabled(required) && !isImplied(required))
+    const [, requiredKey] = Object.entries(REQUIRED_KEY_BY_KEY).find(([name]) => name === key) ?? [];
+    if (
+      requiredKey !== undefined &&
+      isEnabled(key) &&
+      !isEnabled(requiredKey) &&
+      !isImpliedByOtherKey(requiredKey)
+    )
       yield createFinding('ZK-CONFIG-001', {
-        subject,
-        problem: `${key} requires ${required}, so ZooKeeper would exit`,
-        remedy: `set ${required} too, or remove ${key}`,
+        subject: EXTRA_CONFIG_VARIABLE,
+        problem: `${key} requires ${requiredKey}, which is missing or false, so ZooKeeper would exit`,
+        remedy: `set ${requiredKey} too, or remove ${key}`,
       });
   }
 }
 
 interface IgnoredKeyReason extends ProblemAndRemedy {
-  /** False if the key may be valid in a ZooKeeper version that zk-entrypoint does not know yet. */
-  readonly isMistake: boolean;
+  /**
+   * True if the key is probably the user's mistake. False if a plugin or a newer ZooKeeper version may read the key.
+   */
+  readonly isLikelyMistake: boolean;
 }
 
 /** Explains why ZooKeeper ignores a key. Returns undefined if the key takes effect. */
 function explainIgnoredKey(key: string, version: ZooKeeperVersion | undefined): IgnoredKeyReason | undefined {
-  const alternative = remedyForIneffectiveKey(key);
-  if (alternative !== undefined)
-    return { problem: `${key} in zoo.cfg has no effect`, remedy: alternative, isMistake: true };
-  const firstVersions = getKeyFirstVersions(key);
-  if (firstVersions !== undefined) {
-    if (version === undefined || isKeySupportedBy(version, key)) return undefined;
+  const ineffectiveKeyRemedy = remedyForIneffectiveKey(key);
+  if (ineffectiveKeyRemedy !== undefined)
     return {
-      problem: `${key} was added in ZooKeeper ${firstVersions.join(' and ')} (found ${formatZooKeeperVersion(version)}), and is omitted from zoo.cfg`,
+      problem: `${key} in zoo.cfg has no effect`,
+      remedy: ineffectiveKeyRemedy,
+      isLikelyMistake: true,
+    };
+  const introducingVersions = getKeyFirstVersions(key);
+  if (introducingVersions !== undefined) {
+    if (version === undefined || isKeySupportedBy(version, key)) return undefined;
+    // A key can have several first versions, because it may have been added to several release branches.
+    const installedVersion = formatZooKeeperVersion(version);
+    return {
+      problem: `${key} is omitted from zoo.cfg, because ZooKeeper ${installedVersion} does not support it (the key was added in ${introducingVersions.join(' and ')})`,
       remedy: 'remove the key, or upgrade ZooKeeper',
-      isMistake: true,
+      isLikelyMistake: true,
     };
   }
-  const suggestion = suggestSimilar(key, knownKeys);
-  const isNewer = version !== undefined && compareZooKeeperVersions(version, NEWEST_TESTED_VERSION) > 0;
+  const similarKey = suggestSimilar(key, knownKeys);
+  const isNewerThanTested =
+    version !== undefined && compareZooKeeperVersions(version, NEWEST_TESTED_VERSION) > 0;
   return {
     problem: `${key} is not a known key of ZooKeeper ${formatZooKeeperVersion(NEWEST_TESTED_VERSION)}`,
     remedy:
-      suggestion === undefined
+      similarKey === undefined
         ? 'check the spelling (the key is written to zoo.cfg unchanged)'
-        : `did you mean ${suggestion}?`,
-    isMistake: suggestion !== undefined && !isNewer,
+        : `did you mean ${similarKey}?`,
+    isLikelyMistake: similarKey !== undefined && !isNewerThanTested,
   };
 }

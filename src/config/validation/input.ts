@@ -11,12 +11,13 @@ import type { UnknownSettings } from './unknown-values.ts';
 /** The input of the configuration checks. The checks do no I/O of their own. */
 export interface ValidationInput {
   readonly settings: Settings;
+  /** The settings whose values are invalid or not visible. Checks that depend on them are skipped. */
   readonly unknown: UnknownSettings;
   /** Every zoo.cfg entry, with the variable that produced it. */
   readonly entries: readonly ZooCfgEntry[];
-  /** Undefined if the settings do not identify this server. Checks that need it are then skipped. */
+  /** The members, and which of them this server is. Undefined if the settings do not identify this server. */
   readonly ensemble: Ensemble | undefined;
-  /** Undefined if no ZooKeeper installation was found. */
+  /** The ZooKeeper installation. Undefined if none was found. */
   readonly distribution: Distribution | undefined;
   readonly heapBytes: number;
   readonly memory: MemoryLimits;
@@ -26,16 +27,17 @@ export interface ValidationInput {
     /** The major Java version, such as 17. */
     readonly java: number | undefined;
   };
-  /** Reads a file of the pod. For a manifest check, the content comes from a ConfigMap or Secret. */
+  /** Reads a file of the pod. When a manifest is checked, the content comes from the mounted ConfigMap or Secret. */
   readText?(path: string): FileText;
-  /** The files of this pod. Undefined when rendering for another pod, whose files cannot be checked. */
+  /** The files of this pod. Undefined if `--hostname` selects another pod, whose files cannot be read from here. */
   readonly podFiles?: PodFiles | undefined;
   /**
-   * The machine that this member runs on. Undefined when rendering for another pod, or if ZooKeeper is not installed.
+   * The machine that this member runs on. Undefined if `--hostname` selects another pod, or if ZooKeeper is not
+   * installed here.
    */
   readonly machine?:
     | {
-        /** The total memory of the machine. Undefined if a container limit is lower. */
+        /** The total memory of the machine. Undefined if the container has a lower memory limit. */
         readonly memoryBytes: number | undefined;
         /** The IP addresses of the machine, without loopback. */
         readonly addresses: readonly string[] | undefined;
@@ -53,8 +55,8 @@ export interface PodFiles {
   readonly stores: ReadonlyMap<string, TlsStore>;
   /** The problems found in the mounted certificate directories. */
   readonly directoryFindings?: readonly Finding[] | undefined;
-  /** The kind of storage behind ZK_TLS_WORK_DIR. Undefined if it is unknown or unused. */
+  /** Whether ZK_TLS_WORK_DIR is in memory or on disk. Undefined if that is unknown or the directory is not used. */
   readonly workDirStorage?: 'memory' | 'disk' | undefined;
-  /** Maps the path of each generated store to the mounted file that it was generated from. */
+  /** Maps the path of each generated key store or trust store to the mounted PEM file that it was generated from. */
   readonly sourceFiles?: ReadonlyMap<string, string> | undefined;
 }

@@ -9,26 +9,26 @@ import { listJvmArguments } from './jvm/command-line.ts';
 import { areKnown, CLIENT_SASL_SETTINGS, CLIENT_TLS_SETTINGS, OVERRIDE_SETTINGS } from './unknown-values.ts';
 
 /** The default port of ZooKeeper's PrometheusMetricsProvider. */
-const DEFAULT_PROVIDER_PORT = 7_000;
+const DEFAULT_METRICS_PROVIDER_PORT = 7_000;
 
 /**
- * The zoo.cfg keys that open a port, apart from those whose ports listListeningPorts reads directly from the settings.
+ * The zoo.cfg keys that open a port, except for the ports that are read directly from settings such as ZK_CLIENT_PORT.
  */
 const PORT_KEYS = ['secureClientPort', 'observerMasterPort', 'metricsProvider.httpPort'];
 
 /** Lists the ports that this member listens on, each with the variable or key that sets it. */
 export function listListeningPorts(input: ValidationInput): (readonly [variable: string, port: number])[] {
   const { settings, ensemble, distribution } = input;
-  const hasPeers =
+  const runsInQuorumMode =
     ensemble !== undefined &&
     (ensemble.members.length > 1 || isQuorumOfOne({ settings, ensemble, distribution }));
-  const provider = 'metricsProvider.className';
+  const metricsProviderKey = 'metricsProvider.className';
   const usesDefaultProviderPort =
-    getEffectiveValue(input, provider) && !getEffectiveValue(input, 'metricsProvider.httpPort');
+    getEffectiveValue(input, metricsProviderKey) && !getEffectiveValue(input, 'metricsProvider.httpPort');
   const listeners: readonly (readonly [variable: string, port: number])[] = [
     [settingDefinitions.clientPort.variable, settings.clientPort],
-    ['ZK_SERVER_PORT', hasPeers ? ensemble.self.serverPort : 0],
-    ['ZK_ELECTION_PORT', hasPeers ? ensemble.self.electionPort : 0],
+    ['ZK_SERVER_PORT', runsInQuorumMode ? ensemble.self.serverPort : 0],
+    ['ZK_ELECTION_PORT', runsInQuorumMode ? ensemble.self.electionPort : 0],
     [settingDefinitions.adminPort.variable, settings.adminPort],
     [settingDefinitions.healthPort.variable, settings.healthPort],
     [
@@ -37,7 +37,7 @@ export function listListeningPorts(input: ValidationInput): (readonly [variable:
     ],
     ...settings.metricsPorts.map((port) => [settingDefinitions.metricsPorts.variable, port] as const),
     ...PORT_KEYS.map((key) => [key, Number(getEffectiveValue(input, key)?.value ?? 0)] as const),
-    [provider, usesDefaultProviderPort ? DEFAULT_PROVIDER_PORT : 0],
+    [metricsProviderKey, usesDefaultProviderPort ? DEFAULT_METRICS_PROVIDER_PORT : 0],
     ...listJvmArguments(input).map(({ argument, source }) => [source, parseAgentPort(argument)] as const),
   ];
   return listeners.filter(([, port]) => port > 0);
@@ -45,22 +45,26 @@ export function listListeningPorts(input: ValidationInput): (readonly [variable:
 
 /** Returns the port on which a debugger or the Prometheus JMX exporter listens, or 0 for any other flag. */
 function parseAgentPort(flag: string): number {
-  const debug = /^-(?:agentlib:jdwp=|Xrunjdwp:)(?=.*\bserver=y).*\baddress=(?:[^,]*:)?(\d+)(?:,|$)/;
-  const exporter = /^-javaagent:[^=]+=(?:(?:\[[^\]]*\]|[\w.-]+):)?(\d+):/;
-  return Number((debug.exec(flag) ?? exporter.exec(flag))?.[1] ?? 0);
+  const debuggerPattern = /^-(?:agentlib:jdwp=|Xrunjdwp:)(?=.*\bserver=y).*\baddress=(?:[^,]*:)?(\d+)(?:,|$)/;
+  const jmxExporterPattern = /^-javaagent:[^=]+=(?:(?:\[[^\]]*\]|[\w.-]+):)?(\d+):/;
+  return Number((debuggerPattern.exec(flag) ?? jmxExporterPattern.exec(flag))?.[1] ?? 0);
 }
 
 /** Reports two listeners of this member on the same port, because one of them would fail to bind. */
 export function* checkPortConflicts(input: ValidationInput): Generator<Finding> {
   const listeners = listListeningPorts(input).filter(([name]) => isPortKnown(input, name));
   for (const [index, [variable, port]] of listeners.entries()) {
-    const [other] = listeners.slice(0, index).find(([, taken]) => taken === port) ?? [];
-    // A conflict between the server port and the election port is reported with the server list, for all members at
-    // once.
-    if (other === undefined || (variable === 'ZK_ELECTION_PORT' && other === 'ZK_SERVER_PORT')) continue;
+    const [otherListener] = listeners.slice(0, index).find(([, earlierPort]) => earlierPort === port) ?? [];
+    // Skip a conflict between the quorum port and the election port. The check of the server list already reports that
+    // conflict, for all members at once.
+    if (
+      otherListener === undefined ||
+      (variable === 'ZK_ELECTION_PORT' && otherListener === 'ZK_SERVER_PORT')
+    )
+      continue;
     yield createFinding('ZK-SETTING-012', {
       subject: variable,
-      problem: `port ${port} is already used by ${other}`,
+      problem: `port ${port} is already used by ${otherListener}`,
       remedy: 'use two different ports',
     });
   }
@@ -76,27 +80,26 @@ function isPortKnown(input: ValidationInput, name: string): boolean {
 
 /** Reports a JVM that is limited to IPv4, although this member has only an IPv6 address. */
 export function* checkIpv4Stack(input: ValidationInput): Generator<Finding> {
-  const flag = getSystemProperty(input, 'java.net.preferIPv4Stack');
-  if (flag?.value.toLowerCase() !== 'true') return;
+  const preferIpv4Flag = getSystemProperty(input, 'java.net.preferIPv4Stack');
+  if (preferIpv4Flag?.value.toLowerCase() !== 'true') return;
   const { settings, ensemble, machine } = input;
   const quorumHost = ensemble !== undefined && ensemble.members.length > 1 ? ensemble.self.host : undefined;
-  const addresses = machine?.addresses?.filter((address) => !/^fe80:/i.test(address)) ?? [];
-  const hasOnlyIPv6 = addresses.length > 0 && addresses.every(isIPv6);
+  const routableAddresses = machine?.addresses?.filter((address) => !/^fe80:/i.test(address)) ?? [];
+  const hasOnlyIPv6 = routableAddresses.length > 0 && routableAddresses.every(isIPv6);
   const ipv6Host = [settings.clientAddress, quorumHost].find((host) => host !== undefined && isIPv6(host));
   const unbindableHost =
     ipv6Host ?? (hasOnlyIPv6 && quorumHost && !isLoopback(quorumHost) ? quorumHost : undefined);
   if (unbindableHost === undefined && !hasOnlyIPv6) return;
-  const effect = unbindableHost
-    ? `cannot listen on ${unbindableHost}, which is an IPv6 address`
-    : 'listens only on IPv4, but this host has only IPv6 addresses and is unreachable from other hosts';
   yield createFinding(unbindableHost ? 'ZK-JVM-013' : 'ZK-NETWORK-004', {
-    subject: flag.subject,
-    problem: `-Djava.net.preferIPv4Stack=true is set, so ZooKeeper ${effect}`,
+    subject: preferIpv4Flag.subject,
+    problem: unbindableHost
+      ? `-Djava.net.preferIPv4Stack=true is set, so ZooKeeper cannot listen on ${unbindableHost}, which is an IPv6 address`
+      : '-Djava.net.preferIPv4Stack=true is set, so ZooKeeper listens only on IPv4, but this host has only IPv6 addresses and is unreachable from other hosts',
     remedy: 'remove that flag',
   });
 }
 
-const ALL_ADDRESSES = ['0.0.0.0', '::', '[::]'];
+const WILDCARD_ADDRESSES = ['0.0.0.0', '::', '[::]'];
 
 /** Reports an AdminServer that listens on all addresses. */
 export function* checkAdminServerExposure(input: ValidationInput): Generator<Finding> {
@@ -104,7 +107,7 @@ export function* checkAdminServerExposure(input: ValidationInput): Generator<Fin
   // ZooKeeper 3.4 has no AdminServer, so its zoo.cfg has no such entry.
   if (adminPort === 0 || getEffectiveValue(input, 'admin.serverPort') === undefined) return;
   if (!areKnown(input, ...OVERRIDE_SETTINGS)) return;
-  if (ALL_ADDRESSES.includes(getEffectiveValue(input, 'admin.serverAddress')?.value ?? '0.0.0.0'))
+  if (WILDCARD_ADDRESSES.includes(getEffectiveValue(input, 'admin.serverAddress')?.value ?? '0.0.0.0'))
     yield createFinding('ZK-CLIENT-004', {
       subject: 'ZK_ADMIN_PORT',
       problem: `the AdminServer listens on port ${adminPort} of all addresses without a password, and from ZooKeeper 3.9 on it can download and restore snapshots`,
@@ -112,7 +115,10 @@ export function* checkAdminServerExposure(input: ValidationInput): Generator<Fin
     });
 }
 
-/** Reports a plaintext port through which clients can bypass the certificates that the TLS port requires. */
+/**
+ * Reports an open plaintext client port if the TLS port requires client certificates. Clients could use the plaintext
+ * port to connect without a certificate.
+ */
 export function* checkPlaintextPort(input: ValidationInput): Generator<Finding> {
   const { settings } = input;
   if (getEffectiveValue(input, 'secureClientPort') === undefined || !usesClientKeyStores(settings)) return;
@@ -121,7 +127,7 @@ export function* checkPlaintextPort(input: ValidationInput): Generator<Finding> 
     !areKnown(input, ...OVERRIDE_SETTINGS, ...CLIENT_TLS_SETTINGS, ...CLIENT_SASL_SETTINGS, 'clientAddress')
   )
     return;
-  // X509Util.ClientAuth defaults to NEED.
+  // If ssl.clientAuth is not set, ZooKeeper requires client certificates (X509Util.ClientAuth).
   const requiresCertificates = /^need$/i.test(getEffectiveValue(input, 'ssl.clientAuth')?.value ?? 'need');
   const requiresAuthentication =
     isKeyEnabled(input, 'enforce.auth.enabled') || isKeyEnabled(input, 'sessionRequireClientSASLAuth');
@@ -134,7 +140,10 @@ export function* checkPlaintextPort(input: ValidationInput): Generator<Finding> 
     });
 }
 
-/** Reports a TLS port that ZK_CLIENT_ADDRESS binds to loopback, probably in an attempt to close the plaintext port. */
+/**
+ * Reports a loopback address in ZK_CLIENT_ADDRESS when client TLS is enabled. The user probably meant to close only the
+ * plaintext port, but the address applies to the TLS port too.
+ */
 export function* checkLoopbackTlsPort(input: ValidationInput): Generator<Finding> {
   if (!areKnown(input, 'clientTls', 'secureClientPort')) return;
   const { settings, ensemble } = input;
@@ -149,7 +158,8 @@ export function* checkLoopbackTlsPort(input: ValidationInput): Generator<Finding
     yield createFinding('ZK-TLS-022', {
       subject: 'ZK_CLIENT_ADDRESS',
       problem: `the address ${clientAddress} also binds the TLS port ${secureClientPort} to loopback, so no client outside the pod can connect`,
-      remedy: 'remove the variable, and use ZK_CLIENT_TLS=tls to bind only the plaintext port to loopback',
+      remedy:
+        'remove ZK_CLIENT_ADDRESS, and use ZK_CLIENT_TLS=tls to bind only the plaintext port to loopback',
     });
 }
 
@@ -163,6 +173,6 @@ export function* checkHealthAddress(input: ValidationInput): Generator<Finding> 
     yield createFinding('ZK-PEER-014', {
       subject: 'ZK_HEALTH_ADDRESS',
       problem: `the health endpoint listens on ${healthAddress}, so the other members cannot query it`,
-      remedy: 'remove the variable, and protect the endpoint with ZK_PEER_KEY_FILE and a NetworkPolicy',
+      remedy: 'remove ZK_HEALTH_ADDRESS, and protect the endpoint with ZK_PEER_KEY_FILE and a NetworkPolicy',
     });
 }

@@ -1,12 +1,13 @@
 import type { SettingKey } from '../settings/table.ts';
 
 /**
- * The settings that are set, but whose values are unknown because they are invalid or a manifest does not show them.
- * They hold their default values, so a finding that depends on one of them could be wrong and must not be reported.
+ * The settings that are set, but whose values are unknown. A value is unknown if it is invalid, or if the manifest that
+ * is being checked does not show it. Such a setting falls back to its default. Checks that depend on the setting must
+ * be skipped, because their results could be wrong.
  */
 export type UnknownSettings = ReadonlySet<SettingKey>;
 
-/** Checks whether the values of all these settings are known. */
+/** Checks that none of these settings has an invalid value, or a value that the checked manifest does not show. */
 export function areKnown({ unknown }: { readonly unknown: UnknownSettings }, ...keys: SettingKey[]): boolean {
   return !keys.some((key) => unknown.has(key));
 }

@@ -68,8 +68,10 @@ const CHECKS: readonly Check[] = [
 ];
 
 /**
- * Runs all checks of the settings. A finding is dropped if its subject is a variable whose value is unknown (invalid,
- * or not shown in a manifest). If a check also depends on other variables, it must call `areKnown` for them itself.
+ * Runs all configuration checks and returns their errors, warnings and notes.
+ *
+ * Results about a variable whose value is unknown (invalid, or not shown in a manifest) are dropped here. A check that
+ * reports on one variable but also reads others must skip unknown values itself.
  */
 export function validateSettings(input: ValidationInput): Finding[] {
   const unknownVariables = new Set([...input.unknown].map((key) => settingDefinitions[key].variable));

@@ -10,29 +10,30 @@ import type { ValidationInput } from './input.ts';
  */
 export function* checkValueRules(input: ValidationInput): Generator<Finding> {
   for (const [code, { riskyValues, consequence, remedy }] of valueRuleList) {
-    for (const [name, isRisky] of Object.entries(riskyValues)) {
-      const configured = getVariableValue(input, name) ?? getEffectiveValue(input, name);
+    for (const [variableOrKey, isRisky] of Object.entries(riskyValues)) {
+      const configured = getVariableValue(input, variableOrKey) ?? getEffectiveValue(input, variableOrKey);
       if (configured === undefined || !isRisky(configured.value)) continue;
       const { subject, value } = configured;
-      const label = subject === name ? 'the value' : name;
-      yield createFinding(code, { subject, problem: `${label} is ${value}: ${consequence}`, remedy });
+      const valueName = subject === variableOrKey ? 'the value' : variableOrKey;
+      yield createFinding(code, { subject, problem: `${valueName} is ${value}: ${consequence}`, remedy });
     }
   }
 }
 
-const DEFAULT_TICKS: Partial<Record<SettingKey, number>> = {
+/** The default session timeouts, as multiples of tickTime. */
+const DEFAULT_SESSION_TIMEOUT_TICKS: Partial<Record<SettingKey, number>> = {
   minSessionTimeoutMs: 2,
   maxSessionTimeoutMs: 20,
 };
 
 /**
- * Returns the value of a setting by its variable name. Returns undefined for a session timeout that equals its default,
- * because that value is derived from ZK_TICK_TIME and was not chosen by the user.
+ * Returns the value of a setting by its variable name. A session timeout that equals its default is returned as
+ * undefined, because it is derived from ZK_TICK_TIME and the user did not choose it.
  */
 function getVariableValue({ settings }: ValidationInput, variable: string): EffectiveValue | undefined {
-  const [key] = settingEntries.find(([, row]) => row.variable === variable) ?? [];
+  const [key] = settingEntries.find(([, definition]) => definition.variable === variable) ?? [];
   if (key === undefined) return undefined;
-  const ticks = DEFAULT_TICKS[key];
-  if (ticks !== undefined && settings[key] === ticks * settings.tickTimeMs) return undefined;
+  const defaultTicks = DEFAULT_SESSION_TIMEOUT_TICKS[key];
+  if (defaultTicks !== undefined && settings[key] === defaultTicks * settings.tickTimeMs) return undefined;
   return { value: String(settings[key]), subject: variable };
 }

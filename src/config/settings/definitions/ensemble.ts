@@ -85,31 +85,31 @@ export const ensembleSettings = {
   }),
 };
 
-const ticks = integerInRange({ min: 1, max: 1_000_000, unit: 'ticks' });
-const milliseconds = javaInt('milliseconds');
+const tickCountType = integerInRange({ min: 1, max: 1_000_000, unit: 'ticks' });
+const millisecondsType = javaInt('milliseconds');
 
 /** The timing settings, which must be the same on all members. */
 export const timingSettings = {
-  tickTimeMs: defineSetting('ZK_TICK_TIME', milliseconds, 2_000, {
+  tickTimeMs: defineSetting('ZK_TICK_TIME', millisecondsType, 2_000, {
     description: "The length of a tick, ZooKeeper's basic time unit for heartbeats and timeouts.",
     zooCfg: { tickTime: writeUnchanged },
   }),
-  initLimitTicks: defineSetting('ZK_INIT_LIMIT', ticks, 10, {
+  initLimitTicks: defineSetting('ZK_INIT_LIMIT', tickCountType, 10, {
     description:
       'How many ticks a follower may take to connect to the leader and sync with it. If it is not set, the default grows by 1 s for every 2 MiB of the snapshot at startup, up to 200 ticks.',
     zooCfg: { initLimit: writeUnchanged },
   }),
-  syncLimitTicks: defineSetting('ZK_SYNC_LIMIT', ticks, 5, {
+  syncLimitTicks: defineSetting('ZK_SYNC_LIMIT', tickCountType, 5, {
     description:
       "How many ticks the leader and a follower wait for each other's messages. A failed leader is detected after this time.",
     zooCfg: { syncLimit: writeUnchanged },
   }),
-  minSessionTimeoutMs: defineOptionalSetting('ZK_MIN_SESSION_TIMEOUT', milliseconds, {
+  minSessionTimeoutMs: defineOptionalSetting('ZK_MIN_SESSION_TIMEOUT', millisecondsType, {
     whenUnset: '2 × ZK_TICK_TIME',
     description: 'The shortest session timeout that a client can negotiate.',
     zooCfg: { minSessionTimeout: writeUnchanged },
   }),
-  maxSessionTimeoutMs: defineOptionalSetting('ZK_MAX_SESSION_TIMEOUT', milliseconds, {
+  maxSessionTimeoutMs: defineOptionalSetting('ZK_MAX_SESSION_TIMEOUT', millisecondsType, {
     whenUnset: '20 × ZK_TICK_TIME',
     description: 'The longest session timeout that a client can negotiate.',
     zooCfg: { maxSessionTimeout: writeUnchanged },

@@ -4,7 +4,7 @@ import { bindAddress } from '../types/hosts.ts';
 import { javaInt, port, portOrOff } from '../types/numbers.ts';
 import { booleanType, fourLetterWords, oneOf } from '../types/strings.ts';
 
-// The probe commands import only this file, so that they do not load the definitions of all other settings.
+// The commands that Kubernetes probes run import only this file of setting definitions, so that they start quickly.
 
 export const networkSettings = {
   clientPort: defineSetting('ZK_CLIENT_PORT', port, 2181, {

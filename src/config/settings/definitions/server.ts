@@ -13,9 +13,12 @@ import {
   singleLineText,
 } from '../types/strings.ts';
 
-/** Puts the flags from another image's variables first, because the JVM uses the last of two conflicting flags. */
-const mergeJvmFlags = (own: readonly string[], foreign: readonly string[]) => ({
-  value: [...foreign, ...own],
+/**
+ * Merges the user's JVM flags with the flags that were translated from another ZooKeeper image's variables. The user's
+ * flags come last, because the JVM uses the last of two conflicting flags.
+ */
+const mergeJvmFlags = (userFlags: readonly string[], translatedFlags: readonly string[]) => ({
+  value: [...translatedFlags, ...userFlags],
   overrides: false,
 });
 

@@ -64,7 +64,7 @@ export const lifecycleSettings = {
   }),
 };
 
-const timestamp: ValueType<number> = {
+const timestampType: ValueType<number> = {
   description: 'an RFC 3339 time with a time zone',
   parse(text) {
     const time = parseTime(text, {});
@@ -74,7 +74,7 @@ const timestamp: ValueType<number> = {
   },
 };
 
-const restoreSource: ValueType<string> = {
+const restoreSourceType: ValueType<string> = {
   description: 'an absolute path, or upload',
   parse(text) {
     if (text.toLowerCase() === 'upload') return acceptValue('upload');
@@ -91,24 +91,24 @@ export const backupSettings = {
       'Set this if a job takes regular backups. The ZooKeeperBackupOld alert then also fires if no backup has ever succeeded, and the time of the last backup is stored on the data volume.',
     goesTo: '/metrics',
   }),
-  restoreFrom: defineOptionalSetting('ZK_RESTORE_FROM', restoreSource, {
+  restoreFrom: defineOptionalSetting('ZK_RESTORE_FROM', restoreSourceType, {
     whenUnset: 'a new ensemble starts with no data',
     description:
       'The archive, data directory or snapshot from which a new ensemble bootstraps. With upload, the members wait until the restore job sends the archive. It has no effect once the ensemble exists: a member that loses its volume later syncs from the others.',
   }),
-  restoreAtMs: defineOptionalSetting('ZK_RESTORE_AT', timestamp, {
+  restoreAtMs: defineOptionalSetting('ZK_RESTORE_AT', timestampType, {
     whenUnset: 'the whole archive is restored',
     description: 'The point in time to which ZK_RESTORE_FROM is restored.',
   }),
 };
 
-const NAMING_SCHEMES = ['provider', 'prometheus', 'exporter'] as const;
-const metricNames = defineListType(`naming schemes (${NAMING_SCHEMES.join(', ')})`, (item) =>
-  NAMING_SCHEMES.find((name) => name === item.toLowerCase()),
+const METRIC_NAMING_SCHEMES = ['provider', 'prometheus', 'exporter'] as const;
+const metricNamesType = defineListType(`naming schemes (${METRIC_NAMING_SCHEMES.join(', ')})`, (item) =>
+  METRIC_NAMING_SCHEMES.find((name) => name === item.toLowerCase()),
 );
 
 export const metricsSettings = {
-  metricNames: defineSetting('ZK_METRIC_NAMES', metricNames, ['provider', 'prometheus'], {
+  metricNames: defineSetting('ZK_METRIC_NAMES', metricNamesType, ['provider', 'prometheus'], {
     description:
       "The naming schemes for ZooKeeper's metrics in /metrics. provider: the names of ZooKeeper's Prometheus provider, which existing dashboards use. prometheus: zookeeper_* names that follow Prometheus conventions, in seconds and bytes. exporter: the zk_* names of mntr-based exporters.",
     goesTo: '/metrics',
@@ -122,38 +122,38 @@ export const metricsSettings = {
 export const ignoredCodesType: ValueType<readonly FindingCode[]> = {
   description: 'a comma-separated list of warning and note codes',
   parse(text) {
-    const items = splitList(text);
-    // Codes that only earlier versions reported are always accepted, so that an upgrade does not invalidate the
-    // setting. If such a code now maps to an error, it has no effect, because errors are never ignored.
-    const currentCodes = items.filter((item) => !isRetiredCode(item));
+    const codeTexts = splitList(text);
+    // Accept the codes that only earlier versions reported, so that the setting stays valid after an upgrade. If an
+    // error has replaced such a code, listing the code has no effect, because errors are never ignored.
+    const currentCodes = codeTexts.filter((item) => !isRetiredCode(item));
     const unknownCodes = currentCodes.filter((item) => resolveFindingCode(item) === undefined);
     if (unknownCodes.length > 0)
       return rejectValue(
         `contains an unknown finding code (${formatShortList(unknownCodes)})`,
         'run `zk-entrypoint check --explain` to list all codes',
       );
-    const errors = resolveCodes(currentCodes).filter((code) => severities[code] === 'error');
-    if (errors.length > 0)
+    const errorCodes = resolveCodes(currentCodes).filter((code) => severities[code] === 'error');
+    if (errorCodes.length > 0)
       return rejectValue(
-        `contains ${formatShortList(errors)}, but errors cannot be ignored`,
+        `contains ${formatShortList(errorCodes)}, but errors cannot be ignored`,
         'list only warning and note codes, and fix the cause of the error (if it can be overridden, its message has a token for ZK_CONSENT)',
       );
-    return acceptValue(resolveCodes(items));
+    return acceptValue(resolveCodes(codeTexts));
   },
 };
 
-function resolveCodes(items: readonly string[]): FindingCode[] {
-  return [...new Set(items.flatMap((item) => resolveFindingCode(item) ?? []))];
+function resolveCodes(codeTexts: readonly string[]): FindingCode[] {
+  return [...new Set(codeTexts.flatMap((item) => resolveFindingCode(item) ?? []))];
 }
 
-const strictMode: ValueType<StrictMode> = defineValueType('true, false or all', (text) => {
+const strictModeType: ValueType<StrictMode> = defineValueType('true, false or all', (text) => {
   if (text.toLowerCase() === 'all') return 'all';
   const result = booleanType.parse(text);
   return result.ok ? result.value : undefined;
 });
 
 export const findingSettings = {
-  strict: defineSetting('ZK_STRICT', strictMode, false, {
+  strict: defineSetting('ZK_STRICT', strictModeType, false, {
     description:
       'Turns warnings into errors that prevent startup. true covers a fixed set of warnings that does not grow with upgrades. all covers every configuration warning, including future ones. docs/errors.md shows which value applies to each warning.',
     goesTo: 'the severity of findings',

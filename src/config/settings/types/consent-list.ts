@@ -1,6 +1,6 @@
 import { defineListType, type ValueType } from '../setting.ts';
 
-/** The data-loss checks that an operator can override once with a consent token. */
+/** The startup checks against data loss that an operator can override once, by setting a token in ZK_CONSENT. */
 export const consentKinds = [
   'empty-volume',
   'other-ensemble',
@@ -11,9 +11,13 @@ export const consentKinds = [
 ] as const;
 export type ConsentKind = (typeof consentKinds)[number];
 
-/** A parsed consent token, such as `empty-volume:zk-2:1f0c9a3e`. */
+/**
+ * An entry of ZK_CONSENT, such as `empty-volume:zk-2:1f0c9a3e`, with which an operator accepts the risk of data loss.
+ */
 export interface Consent {
+  /** The startup check to override. */
   readonly kind: ConsentKind;
+  /** The name of the pod for which the check is overridden. */
   readonly pod: string;
   /** Eight lowercase hexadecimal digits. */
   readonly token: string;
@@ -23,17 +27,21 @@ export function formatConsentToken({ kind, pod, token }: Consent): string {
   return `${kind}:${pod}:${token}`;
 }
 
-const TOKEN = /^[0-9a-f]{8}$/;
+const TOKEN_PATTERN = /^[0-9a-f]{8}$/;
 
-/** The type of ZK_CONSENT. A malformed entry is an error, because skipping it would silently drop an override. */
+/**
+ * Parses ZK_CONSENT, the list of tokens that override startup checks. A malformed token is an error. If it were
+ * skipped, the operator would not learn why the override has no effect.
+ */
 export const consentList: ValueType<readonly Consent[]> = {
   ...defineListType('consent tokens in the form kind:pod:token', parseConsent),
   format: (consents) => consents.map(formatConsentToken).join(','),
 };
 
 function parseConsent(entry: string): Consent | undefined {
-  const [kindName, pod = '', token = '', ...extra] = entry.toLowerCase().split(':');
+  const [kindName, pod = '', token = '', ...extraParts] = entry.toLowerCase().split(':');
   const kind = consentKinds.find((candidate) => candidate === kindName);
-  if (kind === undefined || pod === '' || extra.length > 0 || !TOKEN.test(token)) return undefined;
+  if (kind === undefined || pod === '' || extraParts.length > 0 || !TOKEN_PATTERN.test(token))
+    return undefined;
   return { kind, pod, token };
 }

@@ -4,24 +4,31 @@ import { acceptValue, rejectValue, type ValueType } from '../setting.ts';
 
 export type ExtraConfig = readonly (readonly [key: string, value: string])[];
 
-/** Additional zoo.cfg lines, parsed like java.util.Properties and then trimmed, as QuorumPeerConfig.parse does. */
+/**
+ * Parses ZK_EXTRA_CONFIG as ZooKeeper parses zoo.cfg: as Java properties, with trimmed values (QuorumPeerConfig.parse).
+ */
 export const extraConfig: ValueType<ExtraConfig> = {
   description: 'zoo.cfg entries, one key=value per line',
   format: (pairs) => pairs.map(([key, value]) => `${key}=${value}`).join('\n'),
   parse(text) {
     const pairs = parseJavaProperties(text);
-    const keys = new Set<string>();
+    const seenKeys = new Set<string>();
     for (const [index, [key, value]] of pairs.entries()) {
-      const line = `line ${index + 1} (comments not counted)`;
-      // Catch text that is quoted as a whole, YAML, JSON, and undecoded Base64, whose `=` padding looks like a separator.
+      const lineLabel = `line ${index + 1} (comments not counted)`;
+      // Reject text that is not in key=value format although Java would parse it: YAML, JSON, or lines wrapped in
+      // quotes. Undecoded Base64 is rejected too, because its `=` padding would be read as a separator.
       if (/^(["'`{[(<-]|$)/.test(key) || /^=*$/.test(value) || hasControlChars(key) || hasControlChars(value))
-        return rejectValue(`has no key=value in ${line}`, 'write one key=value on each line, as in zoo.cfg');
-      // A trailing backslash or a folded YAML scalar joins several lines into one value.
-      if (SECOND_KEY.test(value))
-        return rejectValue(`has another key inside the value on ${line}`, ONE_KEY_PER_LINE_REMEDY);
-      if (keys.has(key))
-        return rejectValue(`sets a key twice, the second time on ${line}`, 'keep one line for each key');
-      keys.add(key);
+        return rejectValue(
+          `has no key=value in ${lineLabel}`,
+          'write one key=value on each line, as in zoo.cfg',
+        );
+      // A value that contains another `key=` usually means that two lines were joined by mistake, by a trailing
+      // backslash or by YAML's `>` style.
+      if (KEY_INSIDE_VALUE_PATTERN.test(value))
+        return rejectValue(`has another key inside the value on ${lineLabel}`, ONE_KEY_PER_LINE_REMEDY);
+      if (seenKeys.has(key))
+        return rejectValue(`sets a key twice, the second time on ${lineLabel}`, 'keep one line for each key');
+      seenKeys.add(key);
     }
     return acceptValue(pairs);
   },
@@ -34,19 +41,30 @@ export function parseJavaProperties(text: string): [key: string, value: string][
   );
 }
 
-/** Merges ZK_EXTRA_CONFIG with the entries from another image. If both set a key, ZK_EXTRA_CONFIG takes precedence. */
-export function mergeExtraConfig(own: ExtraConfig, foreign: ExtraConfig) {
-  const values = new Map(own);
-  const overrides = foreign.some(([key, value]) => (values.get(key) ?? value) !== value);
-  return { value: [...own, ...foreign.filter(([key]) => !values.has(key))], overrides };
+/**
+ * Merges ZK_EXTRA_CONFIG with the zoo.cfg entries that were translated from another ZooKeeper image's variables. If
+ * both set a key, ZK_EXTRA_CONFIG wins. `overrides` is true if a different translated value was dropped.
+ */
+export function mergeExtraConfig(extraEntries: ExtraConfig, translatedEntries: ExtraConfig) {
+  const valuesByKey = new Map(extraEntries);
+  const overrides = translatedEntries.some(([key, value]) => (valuesByKey.get(key) ?? value) !== value);
+  return {
+    value: [...extraEntries, ...translatedEntries.filter(([key]) => !valuesByKey.has(key))],
+    overrides,
+  };
 }
 
-/** Matches a second `key=` in a value, except after a separator in a distinguished name such as `CN=zk, O=Example` (RFC 4514). */
-const SECOND_KEY = /(?<![,;+\s])\s+[A-Za-z][\w-]*(\.[\w-]+)*=/;
+/**
+ * Matches another `key=` inside a value. A distinguished name such as `CN=zk, O=Example` does not match, because a
+ * separator precedes its `O=` (RFC 4514).
+ */
+const KEY_INSIDE_VALUE_PATTERN = /(?<![,;+\s])\s+[A-Za-z][\w-]*(\.[\w-]+)*=/;
 const ONE_KEY_PER_LINE_REMEDY =
   'put each key=value on its own line without a trailing backslash, and in YAML use | instead of >';
 
-/** Checks whether a key's value must be masked. The path of a secret file is not itself a secret. */
+/**
+ * Checks whether a zoo.cfg key holds a secret such as a password. A key that holds the path of a secret file does not.
+ */
 export function isSecretKey(key: string): boolean {
   return (
     /password|digest|secret|credential|token/i.test(key) &&

@@ -1,7 +1,9 @@
 import type { MemoryLimits } from '../../../util/resources.ts';
 import { defineListType, defineValueType, type ValueType } from '../setting.ts';
 
-/** Defines a type for decimal integers in a range. `0x10`, `1e3` and `2000ms` are rejected. */
+/**
+ * Defines a setting type for decimal integers from `min` to `max`. Text such as `0x10`, `1e3` or `2000ms` is rejected.
+ */
 export function integerInRange({
   min,
   max,
@@ -11,8 +13,8 @@ export function integerInRange({
   max: number;
   unit?: string;
 }): ValueType<number> {
-  const noun = unit === undefined ? 'an integer' : `an integer number of ${unit}`;
-  return defineValueType(`${noun} from ${min} to ${max}`, (text) => {
+  const typeDescription = unit === undefined ? 'an integer' : `an integer number of ${unit}`;
+  return defineValueType(`${typeDescription} from ${min} to ${max}`, (text) => {
     const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
     return value >= min && value <= max ? value : undefined;
   });
@@ -38,7 +40,7 @@ function parsePort(text: string): number | undefined {
   return /^\d+$/.test(text) && Number(text) <= 65_535 ? Number(text) : undefined;
 }
 
-/** Defines an integer type that fits in a Java int, because QuorumPeerConfig reads it with Integer.parseInt. */
+/** Defines a setting type for integers that fit in a Java int. ZooKeeper parses them with Integer.parseInt. */
 export function javaInt(unit: string, min = 1): ValueType<number> {
   return integerInRange({ min, max: 2_147_483_647, unit });
 }
@@ -62,11 +64,14 @@ export type HeapSize =
   | { readonly kind: 'share'; readonly percent: number };
 
 const KIB = 1_024;
-const UNITS = { '': 1, k: KIB, m: KIB ** 2, g: KIB ** 3, t: KIB ** 4 } as const;
+const BYTES_PER_UNIT = { '': 1, k: KIB, m: KIB ** 2, g: KIB ** 3, t: KIB ** 4 } as const;
 
-/** A number without a unit means bytes, so this minimum catches a forgotten unit, as in `512`. */
-const MIN_HEAP_BYTES = 16 * UNITS.m;
-const MAX_HEAP_BYTES = 31 * UNITS.t;
+/**
+ * The smallest accepted heap size. A number without a unit means bytes, so the minimum rejects `512` written for
+ * `512m`.
+ */
+const MIN_HEAP_BYTES = 16 * BYTES_PER_UNIT.m;
+const MAX_HEAP_BYTES = 31 * BYTES_PER_UNIT.t;
 
 /** A heap size such as `512m`, `2Gi` or `50%`. All units are powers of 1024, as in -Xmx. */
 export const heapSize: ValueType<HeapSize> = defineValueType(
@@ -83,29 +88,29 @@ export const heapSize: ValueType<HeapSize> = defineValueType(
 
 /** Parses a size such as `64m` or `1Gi` to bytes. Returns NaN if the text is not a size. */
 export function parseSizeToBytes(text: string): number {
-  const [, digits = Number.NaN, letter = ''] = /^(\d+)(?:([kmgt])i?)?$/i.exec(text) ?? [];
-  return Number(digits) * UNITS[letter.toLowerCase() as keyof typeof UNITS];
+  const [, digits = Number.NaN, unitLetter = ''] = /^(\d+)(?:([kmgt])i?)?$/i.exec(text) ?? [];
+  return Number(digits) * BYTES_PER_UNIT[unitLetter.toLowerCase() as keyof typeof BYTES_PER_UNIT];
 }
 
 export const sizeOrOff: ValueType<number> = defineValueType(
   'a size such as 64m or 1Gi, or 0 for none',
   (text) => {
     const bytes = parseSizeToBytes(text);
-    return bytes === 0 || (bytes >= UNITS.m && Number.isSafeInteger(bytes)) ? bytes : undefined;
+    return bytes === 0 || (bytes >= BYTES_PER_UNIT.m && Number.isSafeInteger(bytes)) ? bytes : undefined;
   },
   (bytes) => (bytes === 0 ? '0' : formatBytes(bytes)),
 );
 
 /** Formats a size for a JVM flag, in the largest unit that represents it exactly: `2G`, `1536m`. */
 export function formatBytes(bytes: number): string {
-  if (bytes % UNITS.g === 0) return `${bytes / UNITS.g}G`;
-  if (bytes % UNITS.m === 0) return `${bytes / UNITS.m}m`;
-  return bytes % UNITS.k === 0 ? `${bytes / UNITS.k}k` : String(bytes);
+  if (bytes % BYTES_PER_UNIT.g === 0) return `${bytes / BYTES_PER_UNIT.g}G`;
+  if (bytes % BYTES_PER_UNIT.m === 0) return `${bytes / BYTES_PER_UNIT.m}m`;
+  return bytes % BYTES_PER_UNIT.k === 0 ? `${bytes / BYTES_PER_UNIT.k}k` : String(bytes);
 }
 
 /** Converts a heap size to bytes. A percentage refers to the memory limit and is rounded down to whole MiB. */
 export function resolveHeapBytes(heap: HeapSize, { memoryBytes }: Pick<MemoryLimits, 'memoryBytes'>): number {
   return heap.kind === 'bytes'
     ? heap.bytes
-    : Math.floor((memoryBytes * heap.percent) / 100 / UNITS.m) * UNITS.m;
+    : Math.floor((memoryBytes * heap.percent) / 100 / BYTES_PER_UNIT.m) * BYTES_PER_UNIT.m;
 }

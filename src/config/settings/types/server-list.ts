@@ -12,30 +12,37 @@ export interface EnsembleEntry {
   readonly electionPort?: number;
   readonly role: Role;
   readonly clientPort?: number;
-  /** The explicit server id. If it is present, the host is used as written and ZK_DOMAIN is not appended. */
+  /** The server id, if the entry specifies one. ZK_DOMAIN is not appended to the host of an entry with an id. */
   readonly id?: number;
 }
 
-const ENTRY =
+/** Matches one member, in the form `[server.ID=]HOST[:QUORUM_PORT:ELECTION_PORT][:ROLE][::ID][;CLIENT_PORT]`. */
+const MEMBER_PATTERN =
   /^(?:server\.(\d{1,9})=)?(?:\[([0-9a-f:.%a-z]+)\]|([^:[\]\s]+))(?::(\d+):(\d+))?(?::(participant|observer))?(?:::(\d{1,9}))?(?:;(\d{1,5}))?$/i;
 
-/** Matches one item of the list. As in zoo.cfg, a number after the semicolon of a `server.N=` entry is its client port. */
-const LIST_ITEM = /server\.\d+=[^;,\s]+;\d+(?![^;,\s])|[^;,\s]+/gi;
+/**
+ * Finds the members in ZK_ENSEMBLE. A semicolon normally separates two members. The exception is `server.N=…;2181`,
+ * where the number after the semicolon is the client port, as in zoo.cfg.
+ */
+const LIST_ITEM_PATTERN = /server\.\d+=[^;,\s]+;\d+(?![^;,\s])|[^;,\s]+/gi;
 
 export const ensembleList: ValueType<readonly EnsembleEntry[]> = {
   description:
     'a semicolon-separated list of members, each as host, host:2888:3888 or host:2888:3888:observer, or with an id as server.1=host:2888:3888, server.1=host:2888:3888;2181 or host:2888:3888::1',
   format: (entries) => entries.map(formatEntry).join(';'),
   parse(text) {
-    const items: readonly string[] = text.match(LIST_ITEM) ?? [];
+    const items: readonly string[] = text.match(LIST_ITEM_PATTERN) ?? [];
     const entries = items.flatMap((item) => parseEntry(item) ?? []);
-    const invalid = items.filter((item) => parseEntry(item) === undefined);
-    if (invalid.length > 0 || items.length === 0)
+    const invalidItems = items.filter((item) => parseEntry(item) === undefined);
+    if (invalidItems.length > 0 || items.length === 0)
       return rejectValue(
-        invalid.length === 0 ? 'lists no members' : `has an invalid entry (${formatShortList(invalid)})`,
+        invalidItems.length === 0
+          ? 'lists no members'
+          : `has an invalid entry (${formatShortList(invalidItems)})`,
         'write each member as zk-0, zk-0.zk-headless:2888:3888 or [fd00::1]:2888:3888:observer, and set the client port in ZK_CLIENT_PORT',
       );
-    // Either all members have distinct ids or none has one, because a guessed id could collide with another member's.
+    // Require a unique id for every member, or no ids at all. An id that had to be guessed could collide with the
+    // explicit id of another member.
     const ids = entries.flatMap(({ id }) => id ?? []);
     return ids.length === 0 || new Set(ids).size === entries.length
       ? acceptValue(entries)
@@ -51,20 +58,20 @@ function parseEntry(text: string): EnsembleEntry | undefined {
     ,
     prefixId,
     ipv6Address,
-    name,
-    serverText,
-    electionText,
+    hostName,
+    serverPortText,
+    electionPortText,
     role = 'participant',
     suffixId,
-    clientText,
-  ] = ENTRY.exec(text) ?? [];
-  const host = ipv6Address ?? name?.replace(/\.$/, '');
+    clientPortText,
+  ] = MEMBER_PATTERN.exec(text) ?? [];
+  const host = ipv6Address ?? hostName?.replace(/\.$/, '');
   if (host === undefined) return undefined;
   const isValidHost = ipv6Address === undefined ? isHost(host) : isIPv6(ipv6Address);
   const hasTwoIds = prefixId !== undefined && suffixId !== undefined;
   // An IPv6 address without brackets, such as `fd00::1`, must not be read as the host fd00 with the id 1.
   if (!isValidHost || isIPv6(text) || hasTwoIds) return undefined;
-  const ports = [serverText, electionText, clientText].map((digits) =>
+  const ports = [serverPortText, electionPortText, clientPortText].map((digits) =>
     digits === undefined ? undefined : Number(digits),
   );
   if (ports.some((port) => port !== undefined && (port < 1 || port > 65_535))) return undefined;

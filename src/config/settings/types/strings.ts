@@ -17,23 +17,33 @@ export const booleanType: ValueType<boolean> = defineValueType('true or false', 
   return TRUE_VALUES.includes(value) || (FALSE_VALUES.includes(value) ? false : undefined);
 });
 
-/** An absolute path. Repeated and trailing slashes are removed, as java.io.File does, so that equal paths compare equal. */
+/**
+ * Parses an absolute path. Repeated and trailing slashes are removed, as java.io.File does, so that paths can be
+ * compared as strings.
+ */
 export const absolutePath: ValueType<string> = defineValueType('an absolute path', (text) =>
   text.startsWith('/') && !hasControlChars(text)
     ? text.replace(/\/{2,}/g, '/').replace(/(?<=.)\/$/, '')
     : undefined,
 );
 
-/** Matches shared system directories such as /etc and /var/lib. Their subdirectories are allowed, except under /proc and /sys. */
-const SYSTEM_DIRECTORY =
+/**
+ * Matches shared system directories such as /etc and /var/lib, and everything under /proc and /sys. Other
+ * subdirectories, such as /var/lib/zookeeper, do not match.
+ */
+const SYSTEM_DIRECTORY_PATTERN =
   /^\/(?:(?:s?bin|lib(?:32|64|x32)?|boot|dev|etc|home|proc|root|run|sys|usr|var)?|(?:proc|sys)\/.*|usr\/(?:s?bin|games|include|lib(?:32|64|x32|exec)?|local|share|src)|usr\/local\/(?:s?bin|etc|lib|share)|var\/(?:backups|cache|lib|local|lock|log|mail|opt|run|spool|tmp)|etc\/(?:ssl|ssl\/certs|pki))$/;
 
-/** A directory for ZooKeeper's exclusive use. If the container starts as root, the directory is chowned recursively. */
+/**
+ * Parses the path of a directory that only ZooKeeper uses. System directories are rejected, because a container that
+ * starts as root changes the owner of the directory and of everything in it.
+ */
 export const dedicatedDirectory: ValueType<string> = {
   description: 'an absolute path that is not a system directory',
   parse(text) {
-    const path = absolutePath.parse(text);
-    if (!path.ok || !SYSTEM_DIRECTORY.test(resolveDotSegments(path.value))) return path;
+    const parsedPath = absolutePath.parse(text);
+    if (!parsedPath.ok || !SYSTEM_DIRECTORY_PATTERN.test(resolveDotSegments(parsedPath.value)))
+      return parsedPath;
     return rejectValue(
       'is a system directory, which ZooKeeper must not own',
       'use a dedicated directory, for example on a mounted volume',
@@ -43,12 +53,12 @@ export const dedicatedDirectory: ValueType<string> = {
 
 /** Resolves `.`, `..` and repeated slashes in an absolute path, without following symbolic links. */
 export function resolveDotSegments(path: string): string {
-  const names: string[] = [];
-  for (const name of path.split('/')) {
-    if (name === '..') names.pop();
-    else if (name !== '' && name !== '.') names.push(name);
+  const segments: string[] = [];
+  for (const segment of path.split('/')) {
+    if (segment === '..') segments.pop();
+    else if (segment !== '' && segment !== '.') segments.push(segment);
   }
-  return `/${names.join('/')}`;
+  return `/${segments.join('/')}`;
 }
 
 export const singleLineText: ValueType<string> = defineValueType('a single line of text', (text) =>

@@ -25,11 +25,12 @@ export function* checkCredentials(input: ValidationInput): Generator<Finding> {
   yield* checkClientSasl(input);
   yield* checkJaasConflict(input);
   const version = distribution?.version;
-  const isRequired = getClientAuthMethod(settings) !== undefined && getClientAuthMode(settings) === 'require';
+  const isClientAuthRequired =
+    getClientAuthMethod(settings) !== undefined && getClientAuthMode(settings) === 'require';
   if (
     areKnown(input, 'clientLogin') &&
     version !== undefined &&
-    isRequired &&
+    isClientAuthRequired &&
     !isKeySupportedBy(version, 'enforce.auth.enabled')
   )
     yield createFinding('ZK-CONFIG-002', {
@@ -47,41 +48,46 @@ export function* checkCredentials(input: ValidationInput): Generator<Finding> {
     });
 }
 
-const authenticationFinding = (subject: string, problem: string, remedy: string) =>
+const createAuthFinding = (subject: string, problem: string, remedy: string) =>
   createFinding('ZK-LOGIN-001', { subject, problem, remedy });
 
 function* checkQuorumSasl(input: ValidationInput): Generator<Finding> {
   const { settings } = input;
   const { quorumUser: user, quorumPassword, quorumUsers = [], quorumLogin, membership } = settings;
-  const method = getQuorumAuthMethod(settings);
-  // If ZK_QUORUM_USERS has the same password, its parser has already checked the strength.
-  const isListed = quorumUsers.some(({ name, password }) => name === user && password === quorumPassword);
-  const weakness = user && quorumPassword && !isListed && findPasswordProblem(quorumPassword, user);
-  if (weakness && areKnown(input, 'quorumUsers'))
-    yield authenticationFinding(
+  const quorumAuthMethod = getQuorumAuthMethod(settings);
+  // If ZK_QUORUM_USERS lists the same user and password, the strength was already checked when that variable was
+  // parsed.
+  const isInQuorumUsers = quorumUsers.some(
+    ({ name, password }) => name === user && password === quorumPassword,
+  );
+  const passwordProblem =
+    user && quorumPassword && !isInQuorumUsers && findPasswordProblem(quorumPassword, user);
+  if (passwordProblem && areKnown(input, 'quorumUsers'))
+    yield createAuthFinding(
       'ZK_QUORUM_PASSWORD',
-      `the password ${weakness}`,
+      `the password ${passwordProblem}`,
       'generate a random password, for example with: openssl rand -base64 24',
     );
   if (
     areKnown(input, 'quorumPassword') &&
     quorumUsers.some(({ name, password }) => name === user && password !== quorumPassword)
   )
-    yield authenticationFinding(
+    yield createAuthFinding(
       'ZK_QUORUM_USERS',
       `the password of ${user} differs from ZK_QUORUM_PASSWORD`,
       'use the same password in both variables, and rotate a password by adding a new user (see docs/security.md)',
     );
   if (!areKnown(input, ...QUORUM_SASL_SETTINGS)) return;
-  if (quorumLogin !== undefined && quorumLogin !== 'off' && method === undefined)
-    yield authenticationFinding(
+  if (quorumLogin !== undefined && quorumLogin !== 'off' && quorumAuthMethod === undefined)
+    yield createAuthFinding(
       'ZK_QUORUM_LOGIN',
       `the value is ${quorumLogin}, but neither ZK_QUORUM_USER nor ZK_KERBEROS_KEYTAB is set`,
-      'set one of them, or remove ZK_QUORUM_LOGIN',
+      'set ZK_QUORUM_USER or ZK_KERBEROS_KEYTAB, or remove ZK_QUORUM_LOGIN',
     );
-  // QuorumPeer.initialize collects the authorized hosts only once, at startup.
-  if (membership === 'dynamic' && method === 'kerberos')
-    yield authenticationFinding(
+  // With Kerberos, a member accepts only the hosts that were in its server list at startup (QuorumPeer.initialize). It
+  // would reject members that are added later.
+  if (membership === 'dynamic' && quorumAuthMethod === 'kerberos')
+    yield createAuthFinding(
       'ZK_KERBEROS_KEYTAB',
       'Kerberos between members is not supported with ZK_MEMBERSHIP=dynamic, because running members would reject every new member',
       'set ZK_QUORUM_LOGIN=off and authenticate the members with TLS, or set ZK_QUORUM_USER',
@@ -92,28 +98,37 @@ function* checkClientSasl(input: ValidationInput): Generator<Finding> {
   if (!areKnown(input, ...CLIENT_SASL_SETTINGS)) return;
   const { settings } = input;
   const { clientLogin, clientUsers = [], superUser, membership } = settings;
-  const method = getClientAuthMethod(settings);
+  const clientAuthMethod = getClientAuthMethod(settings);
   if (
     clientLogin !== undefined &&
     clientLogin !== 'off' &&
-    method === undefined &&
+    clientAuthMethod === undefined &&
     areKnown(input, ...CLIENT_TLS_SETTINGS)
   )
-    yield authenticationFinding(
+    yield createAuthFinding(
       'ZK_CLIENT_LOGIN',
       `the value is ${clientLogin}, but no client authentication method is configured`,
       'set ZK_CLIENT_USERS_FILE or ZK_KERBEROS_KEYTAB, or enable client certificates with ZK_TLS_DIR',
     );
   const isSuperUserListed = clientUsers.some(({ name }) => name === superUser);
-  if (superUser !== undefined && method !== 'kerberos' && !(method === 'password' && isSuperUserListed))
-    yield authenticationFinding(
+  if (
+    superUser !== undefined &&
+    clientAuthMethod !== 'kerberos' &&
+    !(clientAuthMethod === 'password' && isSuperUserListed)
+  )
+    yield createAuthFinding(
       'ZK_SUPER_USER',
       `the user ${superUser} is not listed in ZK_CLIENT_USERS`,
       'add a line for that user to the file in ZK_CLIENT_USERS_FILE',
     );
-  // The supervisor commits a reconfig as a client of the local server, and its client does not support Kerberos.
-  if (membership === 'dynamic' && method === 'kerberos' && getClientAuthMode(settings) === 'require')
-    yield authenticationFinding(
+  // To change the membership, zk-entrypoint connects to the local server as a client and runs reconfig. That client
+  // cannot authenticate with Kerberos.
+  if (
+    membership === 'dynamic' &&
+    clientAuthMethod === 'kerberos' &&
+    getClientAuthMode(settings) === 'require'
+  )
+    yield createAuthFinding(
       'ZK_KERBEROS_KEYTAB',
       'mandatory Kerberos authentication for clients is not supported with ZK_MEMBERSHIP=dynamic',
       'set ZK_CLIENT_LOGIN=accept or ZK_MEMBERSHIP=static',
@@ -121,23 +136,24 @@ function* checkClientSasl(input: ValidationInput): Generator<Finding> {
 }
 
 function* checkJaasConflict(input: ValidationInput): Generator<Finding> {
-  const flag = getSystemProperty(input, 'java.security.auth.login.config');
-  const generatedPath = getJaasPath(input.settings);
+  const jaasFlag = getSystemProperty(input, 'java.security.auth.login.config');
+  const generatedJaasPath = getJaasPath(input.settings);
   if (
-    flag !== undefined &&
-    generatedPath !== undefined &&
-    flag.value !== generatedPath &&
+    jaasFlag !== undefined &&
+    generatedJaasPath !== undefined &&
+    jaasFlag.value !== generatedJaasPath &&
     areKnown(input, 'clientLogin', 'quorumLogin', 'tlsWorkDir')
   )
-    yield authenticationFinding(
-      flag.subject,
-      'a flag specifies a JAAS file, but zk-entrypoint already generates one from the SASL variables',
+    yield createAuthFinding(
+      jaasFlag.subject,
+      'a JVM flag specifies a JAAS file, but zk-entrypoint already generates one from the SASL variables',
       'remove -Djava.security.auth.login.config, or remove the SASL variables',
     );
 }
 
 /**
- * Reports a missing keytab or krb5.conf, and a keytab without this member's key. Java's own errors name neither file.
+ * Reports a missing keytab or krb5.conf, and a keytab that lacks this member's key. Java's own error messages do not
+ * say which file is at fault.
  */
 function* checkKerberosFiles(input: ValidationInput): Generator<Finding> {
   if (!areKnown(input, ...CLIENT_SASL_SETTINGS, ...QUORUM_SASL_SETTINGS)) return;
@@ -146,29 +162,29 @@ function* checkKerberosFiles(input: ValidationInput): Generator<Finding> {
   const usesKerberos =
     getQuorumAuthMethod(settings) === 'kerberos' || getClientAuthMethod(settings) === 'kerberos';
   if (keytab === undefined || !usesKerberos || podFiles === undefined) return;
-  const kerberosFileFinding = (subject: string, problem: string, remedy: string) =>
+  const createKerberosFileFinding = (subject: string, problem: string, remedy: string) =>
     createFinding('ZK-LOGIN-004', { subject, problem, remedy });
-  const conf = kerberosConf === undefined ? undefined : podFiles.readText(kerberosConf);
-  if (conf?.ok === false)
-    yield kerberosFileFinding(
+  const krb5ConfFile = kerberosConf === undefined ? undefined : podFiles.readText(kerberosConf);
+  if (krb5ConfFile?.ok === false)
+    yield createKerberosFileFinding(
       'ZK_KERBEROS_CONF',
-      `the file ${kerberosConf} ${conf.problem}`,
+      `the file ${kerberosConf} ${krb5ConfFile.problem}`,
       'mount krb5.conf at that path',
     );
-  const file = podFiles.readText(keytab);
+  const keytabFile = podFiles.readText(keytab);
   const principal = kerberosPrincipal.replace('_HOST', ensemble?.self.host ?? '_HOST');
-  if (!file.ok)
-    yield kerberosFileFinding(
+  if (!keytabFile.ok)
+    yield createKerberosFileFinding(
       'ZK_KERBEROS_KEYTAB',
-      `the file ${keytab} ${file.problem}`,
+      `the file ${keytab} ${keytabFile.problem}`,
       'mount the keytab at that path',
     );
   else if (
     ensemble !== undefined &&
     areKnown(input, 'kerberosPrincipal', 'domain', 'podName') &&
-    !keytabHasPrincipal(principal, file.text)
+    !keytabHasPrincipal(principal, keytabFile.text)
   )
-    yield kerberosFileFinding(
+    yield createKerberosFileFinding(
       'ZK_KERBEROS_KEYTAB',
       `the keytab ${keytab} has no key for ${principal}`,
       `add the key of this member with ktadd, or correct ZK_KERBEROS_PRINCIPAL (klist -k ${keytab} lists the keys)`,
@@ -176,11 +192,13 @@ function* checkKerberosFiles(input: ValidationInput): Generator<Finding> {
 }
 
 /**
- * Checks whether a keytab has an entry for the principal, `name/host` or `name/host@REALM`. An entry starts with the
- * realm, and each component is preceded by a zero byte and its length (MIT Kerberos, "keytab file format").
+ * Checks whether a keytab has an entry for a principal of the form `name/host` or `name/host@REALM`.
+ *
+ * A keytab entry stores the realm, the name and the host in that order. Each of these strings follows a two-byte length
+ * whose first byte is zero (MIT Kerberos, "keytab file format"), so the file is split at zero bytes.
  */
 export function keytabHasPrincipal(principal: string, keytab: string): boolean {
   const [name = '', ...realm] = principal.split('@');
-  const parts = keytab.split('\0').map((part) => [...part].slice(1).join(''));
-  return `\n${parts.join('\n')}\n`.includes(`\n${[...realm, ...name.split('/')].join('\n')}\n`);
+  const keytabStrings = keytab.split('\0').map((part) => [...part].slice(1).join(''));
+  return `\n${keytabStrings.join('\n')}\n`.includes(`\n${[...realm, ...name.split('/')].join('\n')}\n`);
 }

@@ -15,36 +15,40 @@ export interface JvmArgument {
 export type JvmInput = Pick<ValidationInput, 'settings' | 'jvm' | 'podFiles'>;
 
 /**
- * Lists all JVM arguments in the order in which the JVM applies them, so a later one overrides an earlier one.
- * JAVA_TOOL_OPTIONS comes before the command line and _JAVA_OPTIONS after it (HotSpot,
- * Arguments::parse_vm_init_args). The `java` launcher prepends JDK_JAVA_OPTIONS to the command line
+ * Lists all JVM arguments in the order in which the JVM applies them. A later argument overrides an earlier one.
+ *
+ * The JVM reads JAVA_TOOL_OPTIONS before the command line, and _JAVA_OPTIONS after the command line (HotSpot,
+ * Arguments::parse_vm_init_args). The `java` launcher inserts JDK_JAVA_OPTIONS at the start of the command line
  * (JLI_AddArgsFromEnvVar).
  */
 export function listJvmArguments({ settings, jvm, podFiles }: JvmInput): readonly JvmArgument[] {
-  // Argument files (@file and -XX:VMOptionsFile) are replaced with their contents in every variable, although Java does
-  // not allow files or comments in all of them. The difference does not matter, because Java fails to start in those
-  // cases.
-  const expandFiles = (args: readonly string[]) =>
+  // Replace each argument file (@file or -XX:VMOptionsFile) with its contents. This is more lenient than Java, which
+  // does not allow such files, or comments in them, everywhere. Where Java does not allow them, it fails to start
+  // anyway.
+  const expandArgumentFiles = (args: readonly string[]) =>
     args.flatMap((arg) => {
       const [, path] = /^(?:@|-XX:VMOptionsFile=)(.+)/.exec(arg) ?? [];
       const file = path === undefined ? undefined : podFiles?.readText(path);
       return file?.ok ? splitArguments(file.text.replaceAll(/^\s*#.*/gm, '')) : [arg];
     });
-  const withSource = (source: string, args: readonly string[]) =>
-    expandFiles(args).map((argument, index): JvmArgument => ({ argument, source, position: index + 1 }));
-  const readVariable = (name: string) => splitArguments(jvm.variables[name] ?? '');
+  const listArgumentsOfSource = (source: string, args: readonly string[]) =>
+    expandArgumentFiles(args).map(
+      (argument, index): JvmArgument => ({ argument, source, position: index + 1 }),
+    );
+  const splitVariable = (name: string) => splitArguments(jvm.variables[name] ?? '');
   return [
-    ...withSource('JAVA_TOOL_OPTIONS', readVariable('JAVA_TOOL_OPTIONS')),
-    ...withSource('JDK_JAVA_OPTIONS', readVariable('JDK_JAVA_OPTIONS')),
-    ...withSource('generated', [...buildDefaultJvmFlags(settings), ...getSaslJvmFlags(settings)]),
-    ...withSource('SERVER_JVMFLAGS', settings.serverJvmFlags),
-    ...withSource('JVMFLAGS', settings.jvmFlags),
-    ...withSource('_JAVA_OPTIONS', readVariable('_JAVA_OPTIONS')),
+    ...listArgumentsOfSource('JAVA_TOOL_OPTIONS', splitVariable('JAVA_TOOL_OPTIONS')),
+    ...listArgumentsOfSource('JDK_JAVA_OPTIONS', splitVariable('JDK_JAVA_OPTIONS')),
+    ...listArgumentsOfSource('generated', [...buildDefaultJvmFlags(settings), ...getSaslJvmFlags(settings)]),
+    ...listArgumentsOfSource('SERVER_JVMFLAGS', settings.serverJvmFlags),
+    ...listArgumentsOfSource('JVMFLAGS', settings.jvmFlags),
+    ...listArgumentsOfSource('_JAVA_OPTIONS', splitVariable('_JAVA_OPTIONS')),
   ];
 }
 
 /**
- * Checks whether the JVM reads the argument before the command line, so that the flags of zk-entrypoint override it.
+ * Checks whether the argument comes from a variable that the JVM reads before the command line. The flags that
+ * zk-entrypoint generates override such an argument.
  */
 export function isBeforeGeneratedFlags({ source }: JvmArgument): boolean {
   return source === 'JAVA_TOOL_OPTIONS' || source === 'JDK_JAVA_OPTIONS';
@@ -57,14 +61,17 @@ function splitArguments(text: string): string[] {
 }
 
 /**
- * Returns the variable that a finding about this JVM argument should name. For a flag that zk-entrypoint generates,
- * that is JMXPORT, because the JMX flags are the only generated flags that can cause a finding.
+ * Returns the variable that an error message about this JVM argument should name. A flag that zk-entrypoint generated
+ * is attributed to JMXPORT, because the JMX flags are the only generated flags that can fail a check.
  */
 export function getSourceVariable({ source }: JvmArgument): string {
   return source === 'generated' ? 'JMXPORT' : source;
 }
 
-/** Formats an argument for a message with any secret masked. If all of it is masked, returns its position. */
+/**
+ * Formats a JVM argument for a message, with secrets masked. If the whole argument would be masked, the result is its
+ * position instead, such as `argument 3`.
+ */
 export function formatJvmArgument({ argument, position }: JvmArgument): string {
   const [masked = MASK] = maskJvmArguments([argument]);
   return masked.startsWith(MASK) ? `argument ${position}` : masked;

@@ -2,7 +2,10 @@ import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import { getSourceVariable, type JvmInput, listJvmArguments } from './command-line.ts';
 
-/** Flags that name a file which must exist. For a JVM log, only the directory must exist. */
+/**
+ * Matches the JVM flags that refer to a path which must exist, and captures the path. For a log file, the captured path
+ * is the directory.
+ */
 const REQUIRED_PATH_PATTERNS = [
   /^(?:@|-XX:VMOptionsFile=|-XX:Flags=)(\/.*)$/,
   /^-(?:javaagent|agentpath):(\/[^=]*)/,
@@ -11,37 +14,45 @@ const REQUIRED_PATH_PATTERNS = [
 
 const JMX_PROPERTY = 'com.sun.management.jmxremote';
 
-interface Paths {
+interface FileAccess {
   /** The path of the `java` executable. */
   readonly java: string;
-  /** True if the path is readable now, or if the startup creates it before it runs the JVM. */
+  /** Checks whether the path is readable now, or will be created by zk-entrypoint before the JVM starts. */
   isAvailable(path: string): boolean;
 }
 
-/** Reports files that JVM flags refer to, and without which the JVM or ZooKeeper exits at startup. */
-export function* findMissingFlagFiles(input: JvmInput, paths: Paths): Generator<Finding> {
-  const flagPaths = listJvmArguments(input).flatMap((option) =>
-    REQUIRED_PATH_PATTERNS.flatMap((flag) => flag.exec(option.argument)?.[1] ?? []).map((value) => {
-      return { value, subject: getSourceVariable(option) };
-    }),
+/** Reports missing files that JVM flags refer to. The JVM or ZooKeeper would exit at startup without them. */
+export function* findMissingFlagFiles(input: JvmInput, fileAccess: FileAccess): Generator<Finding> {
+  const flagPaths = listJvmArguments(input).flatMap((jvmArgument) =>
+    REQUIRED_PATH_PATTERNS.flatMap((pattern) => pattern.exec(jvmArgument.argument)?.[1] ?? []).map(
+      (value) => {
+        return { value, subject: getSourceVariable(jvmArgument) };
+      },
+    ),
   );
   const jmxPort = getSystemProperty(input, `${JMX_PROPERTY}.port`);
-  const jmxConfig = getSystemProperty(input, 'com.sun.management.config.file');
-  const needsPassword =
+  const jmxConfigFile = getSystemProperty(input, 'com.sun.management.config.file');
+  const needsJmxPassword =
     jmxPort !== undefined &&
-    jmxConfig === undefined &&
+    jmxConfigFile === undefined &&
     getSystemProperty(input, `${JMX_PROPERTY}.login.config`) === undefined &&
     getSystemProperty(input, `${JMX_PROPERTY}.authenticate`)?.value.toLowerCase() !== 'false';
-  const passwordFile = needsPassword ? getSystemProperty(input, `${JMX_PROPERTY}.password.file`) : undefined;
+  const passwordFile = needsJmxPassword
+    ? getSystemProperty(input, `${JMX_PROPERTY}.password.file`)
+    : undefined;
   const jaasFile = getSystemProperty(input, 'java.security.auth.login.config');
-  for (const option of [...flagPaths, jmxConfig, passwordFile, jaasFile])
-    if (option?.value.startsWith('/') && option.subject !== 'JMXPORT' && !paths.isAvailable(option.value))
+  for (const pathFlag of [...flagPaths, jmxConfigFile, passwordFile, jaasFile])
+    if (
+      pathFlag?.value.startsWith('/') &&
+      pathFlag.subject !== 'JMXPORT' &&
+      !fileAccess.isAvailable(pathFlag.value)
+    )
       yield createFinding('ZK-JVM-009', {
-        subject: option.subject,
-        problem: `a flag refers to ${option.value}, which does not exist or is not readable, so the JVM would exit at startup`,
+        subject: pathFlag.subject,
+        problem: `a JVM flag refers to ${pathFlag.value}, which does not exist or is not readable, so the JVM would exit at startup`,
         remedy: 'mount the file at that path, or correct the path',
       });
-  if (needsPassword && passwordFile === undefined && !hasDefaultPasswordFile(paths))
+  if (needsJmxPassword && passwordFile === undefined && !hasDefaultPasswordFile(fileAccess))
     yield createFinding('ZK-JVM-009', {
       subject: jmxPort.subject,
       problem: 'JMX authentication is enabled without a password file, so the JVM would exit at startup',
@@ -49,10 +60,13 @@ export function* findMissingFlagFiles(input: JvmInput, paths: Paths): Generator<
     });
 }
 
-/** The JMX agent falls back to a file in the Java installation, whose directory depends on the Java version. */
-function hasDefaultPasswordFile({ java, isAvailable }: Paths): boolean {
-  const home = java.replace(/\/bin\/java$/, '');
-  return ['conf', 'lib', 'jre/lib'].some((name) =>
-    isAvailable(`${home}/${name}/management/jmxremote.password`),
+/**
+ * Checks whether the Java installation has a jmxremote.password file, which JMX uses if no password file is specified.
+ * The directory of that file depends on the Java version.
+ */
+function hasDefaultPasswordFile({ java, isAvailable }: FileAccess): boolean {
+  const javaHome = java.replace(/\/bin\/java$/, '');
+  return ['conf', 'lib', 'jre/lib'].some((directory) =>
+    isAvailable(`${javaHome}/${directory}/management/jmxremote.password`),
   );
 }

@@ -7,45 +7,47 @@ import { getSourceVariable, type JvmInput, listJvmArguments } from './command-li
 type RunJava = (args: readonly string[]) => Promise<string | undefined>;
 
 /**
- * A flag that every JVM rejects. The JVM parses its arguments in order and exits at the first invalid one, before it
- * allocates memory or loads an agent. If it complains about this flag, it has accepted all earlier ones.
+ * An invalid flag that is appended to the user's flags, so that the JVM exits right after it has parsed them. The JVM
+ * stops at the first invalid argument, before it allocates memory or loads an agent. If its error is about this flag,
+ * all of the user's flags are valid.
  */
 const SENTINEL_FLAG = '-Xssnone';
 
 /**
- * Matches the flags that are safe to test: `-X…` except -Xlog, which would open files, and `--name=value` except
- * --module.
+ * Matches the flags that can be passed to a test JVM without side effects: `-X…` and `--name=value`. -Xlog is excluded
+ * because it opens files, and --module because it selects a program to run.
  */
 const TESTABLE_FLAG = /^-(?:x(?!log)|-(?!module=)[\w-]+=)/i;
 
 /**
- * Reports the flags that the installed Java rejects, with Java's own error. Java is run only if there is a flag to
- * test.
+ * Reports the JVM flags that the installed Java rejects, and quotes Java's error message. Java is run only if the user
+ * has set a flag that can be tested.
  */
 export async function findRejectedFlags(input: JvmInput, runJava: RunJava): Promise<Finding[]> {
   const findings: Finding[] = [];
-  let args = listJvmArguments(input).filter(
+  let remainingArguments = listJvmArguments(input).filter(
     ({ argument, source }) => source !== 'generated' && TESTABLE_FLAG.test(argument),
   );
-  while (args.length > 0) {
-    const lines = ((await runJava([...args.map(({ argument }) => argument), SENTINEL_FLAG])) ?? '').split(
-      '\n',
+  while (remainingArguments.length > 0) {
+    const output = await runJava([...remainingArguments.map(({ argument }) => argument), SENTINEL_FLAG]);
+    const outputLines = (output ?? '').split('\n');
+    const errorMessage = outputLines.find((line) => !line.includes(' warning: ')) ?? '';
+    // Find the flag that Java's error message names. Typical messages are `Unrecognized VM option 'Foo'`, `Invalid
+    // maximum heap size: -Xmx2Gi` and `uintx G1ReservePercent=77 is outside …`.
+    const errorWords = errorMessage.split(/[\s'=]+/);
+    const rejectedArgument = remainingArguments.find(({ argument }) =>
+      errorWords.includes(getFlagName(argument)),
     );
-    const message = lines.find((line) => !line.includes(' warning: ')) ?? '';
-    // Examples: `Unrecognized VM option 'Foo'`, `Invalid maximum heap size: -Xmx2Gi`, `uintx G1ReservePercent=77 is
-    // outside …`
-    const tokens = message.split(/[\s'=]+/);
-    const rejected = args.find(({ argument }) => tokens.includes(getFlagName(argument)));
-    if (rejected === undefined) break;
-    const suggestion = lines.find((line) => line.startsWith('Did you mean'))?.replace(/\?.*/, '?');
+    if (rejectedArgument === undefined) break;
+    const suggestion = outputLines.find((line) => line.startsWith('Did you mean'))?.replace(/\?.*/, '?');
     findings.push(
       createFinding('ZK-JVM-009', {
-        subject: getSourceVariable(rejected),
-        problem: `Java rejects a flag: ${maskFlagValue(message, rejected.argument)}`,
+        subject: getSourceVariable(rejectedArgument),
+        problem: `Java rejects a flag: ${maskFlagValue(errorMessage, rejectedArgument.argument)}`,
         remedy: suggestion?.replace(/^Did/, 'did') ?? 'correct or remove the flag',
       }),
     );
-    args = args.filter((argument) => argument !== rejected);
+    remainingArguments = remainingArguments.filter((argument) => argument !== rejectedArgument);
   }
   return findings;
 }

@@ -15,14 +15,14 @@ import { maskFlagValue } from './rejected-flags.ts';
 type TryJava = (args: readonly string[]) => Promise<string | undefined>;
 
 /**
- * Matches the JVM flags that are safe in a trial run: memory sizes, boolean and numeric -XX options, and module
- * options. Unlike the flags for agents, JMX and log files, they open no port and write no file.
+ * Matches the JVM flags that can be passed to a test JVM, because they open no port and write no file. These are memory
+ * sizes, boolean and numeric -XX options, and module options.
  */
 const SIDE_EFFECT_FREE_FLAG = /^-(X(m[sxn]|ss)|XX:[+-]\w+$|XX:\w+=[\d.]+[kmgtKMGT]?$|-\w|[a-z]\w*$)/;
 
 /**
- * Flags with side effects, each with the Java module that it needs. The trial run of the JVM omits the flag and loads
- * only the module, because a runtime built with jlink may lack that module.
+ * The Java module that each kind of agent or monitoring flag needs. These flags have side effects, so the test JVM gets
+ * --add-modules instead of the flag. That still detects a Java runtime that was built without the module (jlink).
  */
 const REQUIRED_MODULES_BY_FLAG = [
   [/^-javaagent:/, 'java.instrument'],
@@ -32,20 +32,22 @@ const REQUIRED_MODULES_BY_FLAG = [
 ] as const;
 
 /**
- * Starts a JVM without ZooKeeper, to find flags that are valid alone but fail together or in this runtime, such as two garbage
- * collectors or a missing module. No JVM is started if the user has set no such flag.
+ * Starts a test JVM with the user's flags but without ZooKeeper, and reports an error if it fails. This finds problems
+ * such as two selected garbage collectors or a missing Java module. No JVM is started if there are no flags to test.
  */
 export async function findTrialRunFailure(
   input: JvmInput & Pick<ValidationInput, 'heapBytes'>,
   tryJava: TryJava,
 ): Promise<Finding[]> {
   const userArguments = listJvmArguments(input).filter(({ source }) => source !== 'generated');
-  const hasModules = (input.jvm.java ?? 0) >= 9;
+  const supportsJavaModules = (input.jvm.java ?? 0) >= 9;
   const trialArguments = userArguments.flatMap((argument): JvmArgument[] => {
     // An argument without a dash is the value of the preceding option.
     if (SIDE_EFFECT_FREE_FLAG.test(argument.argument) || !/^[-@]/.test(argument.argument)) return [argument];
-    const [, module] = REQUIRED_MODULES_BY_FLAG.find(([flag]) => flag.test(argument.argument)) ?? [];
-    return module && hasModules ? [{ ...argument, argument: `--add-modules=${module}` }] : [];
+    const [, requiredModule] = REQUIRED_MODULES_BY_FLAG.find(([flag]) => flag.test(argument.argument)) ?? [];
+    return requiredModule && supportsJavaModules
+      ? [{ ...argument, argument: `--add-modules=${requiredModule}` }]
+      : [];
   });
   if (trialArguments.length === 0) return [];
   const heap = formatBytes(input.heapBytes);
@@ -54,16 +56,16 @@ export async function findTrialRunFailure(
     `-Xmx${heap}`,
     `-Xms${heap}`,
     ...trialArguments.filter((argument) => !isBeforeGeneratedFlags(argument)).map(({ argument }) => argument),
-    // The trial run must not occupy the memory of the heap.
+    // Disable AlwaysPreTouch, so that the test JVM does not actually allocate the whole heap.
     '-XX:-AlwaysPreTouch',
   ]);
-  const error = extractJvmError(output ?? '');
-  if (error === undefined) return [];
+  const jvmError = extractJvmError(output ?? '');
+  if (jvmError === undefined) return [];
   return [
     createFinding('ZK-JVM-009', {
       subject: [...new Set(trialArguments.map(getSourceVariable))].join(', '),
-      problem: `the JVM does not start with these flags: ${trialArguments.reduce((text, { argument }) => maskFlagValue(text, argument), error)}`,
-      remedy: /Module \S+ not found/.test(error)
+      problem: `the JVM does not start with these flags: ${trialArguments.reduce((text, { argument }) => maskFlagValue(text, argument), jvmError)}`,
+      remedy: /Module \S+ not found/.test(jvmError)
         ? 'remove the flag that needs this module, or set JAVA_HOME to a Java runtime that includes it'
         : 'correct or remove the flags that the Java error mentions',
     }),

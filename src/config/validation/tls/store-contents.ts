@@ -1,7 +1,7 @@
 import type { Finding, ProblemAndRemedy } from '../../../findings/finding.ts';
 import type { TlsCertificate } from '../../../util/certificate.ts';
 
-/** A key store or trust store, as far as it can be read without Java. */
+/** The contents and problems of a key store or trust store, as far as they can be determined without running Java. */
 export interface TlsStore {
   /**
    * For a key store, the server certificate and its chain up to a trusted CA. For a trust store, the trusted
@@ -25,7 +25,10 @@ export interface TlsStoreRequest {
   readonly password: string | undefined;
   /** The major version of the Java runtime that will read the store. */
   readonly java: number | undefined;
-  /** For a key store, the trust store that its certificate is verified against, if known. */
+  /**
+   * For a key store, the trust store against which peers verify its certificate. `public CAs` means Java's default
+   * trust store. Undefined if it is not known which CAs the peers trust.
+   */
   readonly trust?: TlsStoreRequest | 'public CAs' | undefined;
 }
 
@@ -41,12 +44,15 @@ export interface TlsDirectory {
   readonly isClientCertificate: boolean;
 }
 
-/** The result of converting a certificate directory into the stores that ZooKeeper reads. */
+/** The result of converting the PEM files in a certificate directory to a key store and a trust store for ZooKeeper. */
 export interface ConvertedTlsDirectory {
   readonly findings: readonly Finding[];
   /** The paths of the mounted files that the stores are generated from. */
   readonly sourcePaths: { readonly certificate: string; readonly trust: string };
-  /** Absent if any finding is an error. It contains the private key and must never be logged. */
+  /**
+   * The generated key store and trust store. Absent if the conversion reported an error. This object contains the
+   * private key and must never be logged.
+   */
   readonly generated?: {
     /** The private key in PKCS#8 format, followed by its certificate chain. */
     readonly key: string;

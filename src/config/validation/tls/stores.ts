@@ -4,18 +4,21 @@ import type { TlsStoreRequest } from './store-contents.ts';
 
 export type TlsInput = Pick<ValidationInput, 'settings' | 'entries' | 'distribution' | 'jvm' | 'podFiles'>;
 
-/** Lists the keys that enable client TLS and quorum TLS, each with the prefix of its key store and trust store keys. */
+/**
+ * Returns one pair for client TLS and one for quorum TLS, where enabled. A pair consists of the zoo.cfg key that
+ * enables TLS and the prefix of the related keys, for example `['sslQuorum', 'ssl.quorum']`.
+ */
 export function listEnabledTls(
   input: TlsInput,
 ): (readonly [enabledBy: string, prefix: 'ssl' | 'ssl.quorum'])[] {
-  const clientKey = getEffectiveValue(input, 'secureClientPort')
+  const clientTlsKey = getEffectiveValue(input, 'secureClientPort')
     ? 'secureClientPort'
     : 'client.portUnification';
-  const hasClientTls = clientKey === 'secureClientPort' || isKeyEnabled(input, clientKey);
-  const quorumKey = ['sslQuorum', 'portUnification'].find((key) => isKeyEnabled(input, key));
+  const hasClientTls = clientTlsKey === 'secureClientPort' || isKeyEnabled(input, clientTlsKey);
+  const quorumTlsKey = ['sslQuorum', 'portUnification'].find((key) => isKeyEnabled(input, key));
   return [
-    ...(hasClientTls ? [[clientKey, 'ssl'] as const] : []),
-    ...(quorumKey === undefined ? [] : [[quorumKey, 'ssl.quorum'] as const]),
+    ...(hasClientTls ? [[clientTlsKey, 'ssl'] as const] : []),
+    ...(quorumTlsKey === undefined ? [] : [[quorumTlsKey, 'ssl.quorum'] as const]),
   ];
 }
 
@@ -43,8 +46,8 @@ export function listConfiguredStores(input: TlsInput): TlsStoreRequest[] {
 }
 
 /**
- * Returns the store password as ZooKeeper reads it (SecretUtils): a password file takes precedence, without its final
- * newline.
+ * Returns the password of a key store or trust store, as ZooKeeper reads it (SecretUtils). The file in `passwordPath`
+ * takes precedence over `password`, and its final newline is removed.
  */
 function readStorePassword(input: TlsInput, key: string): string | undefined {
   const path = getEffectiveValue(input, `${key}.passwordPath`)?.value;

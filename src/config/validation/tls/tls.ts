@@ -33,10 +33,10 @@ export function checkTlsConfig(input: ValidationInput): Finding[] {
 /** Reports TLS that is enabled without certificates, or on a ZooKeeper version that does not support it. */
 function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
   const { settings, distribution } = input;
-  const tlsSettingFinding = (subject: string, problem: string, remedy: string) =>
+  const createTlsSettingFinding = (subject: string, problem: string, remedy: string) =>
     createFinding('ZK-TLS-016', { subject, problem, remedy });
   const stores = getTlsStores(settings);
-  const sides = [
+  const connectionKinds = [
     {
       side: 'client',
       mode: getClientTlsMode(settings),
@@ -49,23 +49,23 @@ function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
       mayHaveCertificates: !areKnown(input, ...QUORUM_TLS_SETTINGS),
     },
   ];
-  for (const { side, mode, mayHaveCertificates } of sides)
+  for (const { side, mode, mayHaveCertificates } of connectionKinds)
     if (mode !== 'plain' && !mayHaveCertificates && !stores.some((store) => store.side === side))
-      yield tlsSettingFinding(
+      yield createTlsSettingFinding(
         `ZK_${side.toUpperCase()}_TLS`,
         `the value is ${mode}, but no certificates are configured`,
         'set ZK_TLS_DIR to the directory in which the certificates are mounted',
       );
-  const [variable = ''] = stores.map((store) => store.variable);
-  if (variable !== '' && distribution !== undefined && !supportsPemTls(distribution.version))
-    yield tlsSettingFinding(
-      variable,
+  const [directoryVariable = ''] = stores.map((store) => store.variable);
+  if (directoryVariable !== '' && distribution !== undefined && !supportsPemTls(distribution.version))
+    yield createTlsSettingFinding(
+      directoryVariable,
       `TLS requires ZooKeeper 3.5.5 or later (found ${formatZooKeeperVersion(distribution.version)})`,
       'use ZooKeeper 3.8 or 3.9, or remove the variable',
     );
   for (const [, prefix] of listEnabledTls(input)) {
-    const sideSettings = prefix === 'ssl' ? CLIENT_TLS_SETTINGS : QUORUM_TLS_SETTINGS;
-    if (!areKnown(input, ...OVERRIDE_SETTINGS, ...sideSettings)) continue;
+    const tlsSettingKeys = prefix === 'ssl' ? CLIENT_TLS_SETTINGS : QUORUM_TLS_SETTINGS;
+    if (!areKnown(input, ...OVERRIDE_SETTINGS, ...tlsSettingKeys)) continue;
     if (getEffectiveValue(input, `${prefix}.keyStore.location`) === undefined)
       yield createFinding('ZK-TLS-002', {
         subject: 'ZK_EXTRA_CONFIG',
@@ -75,7 +75,10 @@ function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
   }
 }
 
-/** Reports the problems of the certificate directories, and a work directory that would put secrets on disk. */
+/**
+ * Reports the problems that were found in the certificate directories. Also reports a ZK_TLS_WORK_DIR that is on disk,
+ * because private keys and passwords are written there.
+ */
 function* checkTlsDirectories({ podFiles, settings }: ValidationInput): Generator<Finding> {
   yield* podFiles?.directoryFindings ?? [];
   if (podFiles?.workDirStorage === 'disk')
@@ -87,49 +90,50 @@ function* checkTlsDirectories({ podFiles, settings }: ValidationInput): Generato
 }
 
 /**
- * Reports port unification without Netty. NIOServerCnxnFactory would silently serve only plaintext. If secureClientPort
- * is set too, ZooKeeper exits instead.
+ * Reports client.portUnification (TLS and plaintext on one port) without the Netty connection factory. The default
+ * NIOServerCnxnFactory would silently serve only plaintext, or exit if secureClientPort is set too.
  */
 function* checkPortUnification(input: ValidationInput): Generator<Finding> {
   if (!areKnown(input, ...OVERRIDE_SETTINGS, ...CLIENT_TLS_SETTINGS)) return;
-  const factory = getEffectiveValue(input, 'serverCnxnFactory');
-  if (isKeyEnabled(input, 'client.portUnification') && !/Netty/.test(factory?.value ?? ''))
+  const connectionFactory = getEffectiveValue(input, 'serverCnxnFactory');
+  if (isKeyEnabled(input, 'client.portUnification') && !/Netty/.test(connectionFactory?.value ?? ''))
     yield createFinding('ZK-TLS-016', {
-      subject: factory?.subject ?? 'ZK_EXTRA_CONFIG',
-      problem: `client.portUnification is enabled, but serverCnxnFactory is ${factory?.value ?? 'not set'}, so the client port would not accept TLS`,
+      subject: connectionFactory?.subject ?? 'ZK_EXTRA_CONFIG',
+      problem: `client.portUnification is enabled, but serverCnxnFactory is ${connectionFactory?.value ?? 'not set'}, so the client port would not accept TLS`,
       remedy: 'add serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
     });
 }
 
-/** Checks one store: its private key, chain of trust, key usage, validity period and host names. */
+/** Checks a key store or trust store: its private key, chain of trust, key usage, validity period and host names. */
 function* checkStore(input: ValidationInput, request: TlsStoreRequest): Generator<Finding> {
   const { key, path, type } = request;
-  const storeFinding = (code: 'ZK-TLS-002' | 'ZK-TLS-014', { problem, remedy }: ProblemAndRemedy) =>
+  const createStoreFinding = (code: 'ZK-TLS-002' | 'ZK-TLS-014', { problem, remedy }: ProblemAndRemedy) =>
     createFinding(code, {
       subject: 'ZK_EXTRA_CONFIG',
       problem: `${key}.location is ${path}, but ${problem}`,
       remedy,
     });
-  // A setting with an unknown value could supply the type or the password that makes the store usable.
-  const isFullyConfigured = areKnown(input, ...OVERRIDE_SETTINGS);
-  if (type === undefined && isFullyConfigured)
-    return yield storeFinding('ZK-TLS-002', {
+  // If ZK_EXTRA_CONFIG or the JVM flags are unknown, they could set the type or password of the store. An unreadable
+  // store is then not reported.
+  const areStoreOptionsKnown = areKnown(input, ...OVERRIDE_SETTINGS);
+  if (type === undefined && areStoreOptionsKnown)
+    return yield createStoreFinding('ZK-TLS-002', {
       problem: 'ZooKeeper does not recognize its store type',
       remedy: `use the extension .jks, .p12, .pem or .bcfks, or set ${key}.type`,
     });
   const store = input.podFiles?.stores.get(key);
   if (store === undefined) return;
   const { problem, rejection, certificates, readAtMs } = store;
-  if (problem !== undefined && isFullyConfigured) yield storeFinding('ZK-TLS-002', problem);
-  if (rejection !== undefined && isFullyConfigured) yield storeFinding('ZK-TLS-014', rejection);
-  const [leaf, ...issuers] = certificates;
-  if (leaf === undefined || !key.endsWith('keyStore')) return;
+  if (problem !== undefined && areStoreOptionsKnown) yield createStoreFinding('ZK-TLS-002', problem);
+  if (rejection !== undefined && areStoreOptionsKnown) yield createStoreFinding('ZK-TLS-014', rejection);
+  const [serverCertificate, ...issuers] = certificates;
+  if (serverCertificate === undefined || !key.endsWith('keyStore')) return;
   const subject = input.podFiles?.sourceFiles?.get(request.path) ?? request.path;
-  const validityProblem = checkValidityPeriod(leaf, readAtMs);
+  const validityProblem = checkValidityPeriod(serverCertificate, readAtMs);
   if (validityProblem !== undefined) yield createFinding('ZK-TLS-003', { subject, ...validityProblem });
-  else yield* checkExpiry(subject, leaf, readAtMs);
+  else yield* checkExpiry(subject, serverCertificate, readAtMs);
   for (const issuer of issuers) yield* checkExpiry(subject, issuer, readAtMs);
-  if (key === 'ssl.quorum.keyStore') yield* checkQuorumHostnames(input, subject, leaf.names);
+  if (key === 'ssl.quorum.keyStore') yield* checkQuorumHostnames(input, subject, serverCertificate.names);
 }
 
 /** Explains why a certificate is not valid at `atMs`. Returns undefined if it is valid. */
@@ -137,34 +141,38 @@ export function checkValidityPeriod(
   { name, validFrom, validTo }: TlsCertificate,
   atMs: number,
 ): ProblemAndRemedy | undefined {
-  const description = `the certificate of ${name}`;
   if (atMs > Date.parse(validTo))
-    return { problem: `${description} expired at ${validTo}`, remedy: 'renew the certificate' };
+    return { problem: `the certificate of ${name} expired at ${validTo}`, remedy: 'renew the certificate' };
   if (atMs >= Date.parse(validFrom)) return undefined;
   return {
-    problem: `${description} is not valid before ${validFrom}`,
+    problem: `the certificate of ${name} is not valid before ${validFrom}`,
     remedy: 'correct the system clock, or reissue the certificate',
   };
 }
 
 const DAY_MS = 86_400_000;
 
-/** Leaves enough time to renew a certificate manually. */
+/** How many days before a certificate expires the warning starts. This leaves enough time for a manual renewal. */
 const EXPIRY_WARNING_DAYS = 14;
 
 /**
- * Warns about a certificate that expires soon. Tools such as cert-manager renew a certificate when a third of its
- * lifetime remains (renewBefore), so nothing is reported before then. An expired issuer is only a warning, because a
- * peer that trusts a certificate lower in the chain does not check it.
+ * Warns about a certificate that expires soon. There is no warning while more than a third of the lifetime remains,
+ * because tools such as cert-manager renew only then (renewBefore).
+ *
+ * A CA certificate in the chain causes only this warning even after it has expired. A peer that directly trusts a
+ * certificate lower in the chain never checks that CA.
  */
 function* checkExpiry(subject: string, { name, validFrom, validTo }: TlsCertificate, atMs: number) {
-  const [fromMs, toMs] = [Date.parse(validFrom), Date.parse(validTo)];
-  const days = Math.floor((toMs - atMs) / DAY_MS);
-  if (!(days < EXPIRY_WARNING_DAYS) || toMs - atMs >= (toMs - fromMs) / 3) return;
-  const remaining = days < 1 ? 'less than a day' : pluralize(days, 'day');
+  const [validFromMs, validToMs] = [Date.parse(validFrom), Date.parse(validTo)];
+  const remainingDays = Math.floor((validToMs - atMs) / DAY_MS);
+  if (!(remainingDays < EXPIRY_WARNING_DAYS) || validToMs - atMs >= (validToMs - validFromMs) / 3) return;
+  const remainingTime = remainingDays < 1 ? 'less than a day' : pluralize(remainingDays, 'day');
   yield createFinding('ZK-TLS-008', {
     subject,
-    problem: `the certificate of ${name} ${days < 0 ? `expired at ${validTo}` : `expires at ${validTo}, in ${remaining}`}`,
+    problem:
+      remainingDays < 0
+        ? `the certificate of ${name} expired at ${validTo}`
+        : `the certificate of ${name} expires at ${validTo}, in ${remainingTime}`,
     remedy: 'renew the certificate, and do a rolling restart unless the members reload it automatically',
   });
 }
