@@ -8,11 +8,16 @@ import { toDataView } from '../util/byte-window.ts';
  * server must support, and the client sessions that the restore must close.
  */
 export class ArchiveContents {
-  /** The sessions that are open, or that own ephemeral znodes, at the end of the history. */
+  /**
+   * The ids of the client sessions that are open, or that own ephemeral znodes, at the end of the archive.
+   */
   readonly sessions: Set<bigint>;
   /** The uncompressed size of the snapshot. */
   readonly snapshotBytes: number;
-  /** The length of the largest znode or transaction, which jute.maxbuffer limits. */
+  /**
+   * The size of the largest znode or transaction. A server can load it only if jute.maxbuffer is large
+   * enough.
+   */
   largestBytes: number;
   hasTtlZnodes: boolean;
   readonly #snapshotZxid: bigint;
@@ -26,15 +31,16 @@ export class ArchiveContents {
   }
 
   addTransaction(record: LogRecord): void {
-    // The size limit also applies to transactions that the snapshot already contains, because ZooKeeper reads
-    // them. It does not replay them, so they do not affect the sessions.
+    // Count the size of every transaction, even if the snapshot already contains it, because ZooKeeper reads
+    // all of them at startup. Sessions are affected only by the transactions after the snapshot, which it
+    // replays.
     this.largestBytes = Math.max(this.largestBytes, record.bytes.length);
     if (record.zxid <= this.#snapshotZxid) return;
     const { sessionId, type } = readTxnHeader(record.bytes);
     if (type === OpCode.closeSession) this.sessions.delete(sessionId);
     else if (sessionId !== 0n) this.sessions.add(sessionId);
-    const types = type === OpCode.multi ? listMultiTypes(record.bytes) : [type];
-    if (types.includes(OpCode.createTtl)) this.hasTtlZnodes = true;
+    const operationTypes = type === OpCode.multi ? listMultiOperationTypes(record.bytes) : [type];
+    if (operationTypes.includes(OpCode.createTtl)) this.hasTtlZnodes = true;
   }
 }
 
@@ -42,12 +48,12 @@ export class ArchiveContents {
  * Lists the operation types in a multi transaction. A MultiTxn is a count, followed by the type and the
  * length-prefixed bytes of each operation.
  */
-function listMultiTypes(bytes: Uint8Array): number[] {
+function listMultiOperationTypes(bytes: Uint8Array): number[] {
   const view = toDataView(bytes);
   const types: number[] = [];
   let position = TXN_HEADER_BYTES + 4;
-  const count = position <= bytes.length ? view.getInt32(TXN_HEADER_BYTES) : 0;
-  while (types.length < count && position + 8 <= bytes.length) {
+  const operationCount = position <= bytes.length ? view.getInt32(TXN_HEADER_BYTES) : 0;
+  while (types.length < operationCount && position + 8 <= bytes.length) {
     types.push(view.getInt32(position));
     position += 8 + Math.max(0, view.getInt32(position + 4));
   }

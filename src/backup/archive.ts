@@ -18,39 +18,48 @@ import {
 export interface Manifest {
   readonly format: 1;
   readonly ensemble: EnsembleName;
-  /** The member that was backed up, and its server list at the time. The server list is not restored. */
+  /** The member on which the backup was taken. */
   readonly member: string;
+  /** The ensemble's server list at the time of the backup. A restore does not apply this list. */
   readonly members: readonly string[];
+  /** The ZooKeeper version of the member on which the backup was taken. */
   readonly zookeeper: string;
   /** The highest epoch on the volume that was backed up. */
   readonly epoch: number;
-  /** The first and the last transaction at which the data is consistent. */
-  readonly first: HistoryPoint;
-  readonly last: HistoryPoint;
+  /** The earliest transaction to which the archive can be restored. */
+  readonly first: TransactionPoint;
+  /** The latest transaction to which the archive can be restored. */
+  readonly last: TransactionPoint;
   readonly takenAt: string;
-  /** False if the member was not serving. Its last transactions may then be uncommitted. */
+  /**
+   * True if the archive has only committed transactions. False if the member was not serving clients during
+   * the backup, because its last logged transactions may then never have been committed.
+   */
   readonly isCommitted: boolean;
   readonly files: readonly ArchivedFile[];
 }
 
-interface HistoryPoint {
+interface TransactionPoint {
   readonly zxid: string;
   readonly time: string;
 }
 
 export interface ArchivedFile {
-  /** `snapshot.100000000` or `log.100000001`. */
+  /** The file name, such as `snapshot.100000000` or `log.100000001`. */
   readonly name: string;
   readonly bytes: number;
 }
 
-/** Why an archive cannot be restored. The message continues a sentence that starts with the name of the archive. */
+/**
+ * Thrown when an archive cannot be restored. The message has no subject (for example "is truncated"), because
+ * the caller puts the name of the archive in front of it.
+ */
 export class InvalidArchiveError extends Error {}
 
-const isTime = (value: unknown) => isString(value) && !Number.isNaN(Date.parse(value));
-const isHistoryPoint = objectValidator<HistoryPoint>({
+const isTimestamp = (value: unknown) => isString(value) && !Number.isNaN(Date.parse(value));
+const isTransactionPoint = objectValidator<TransactionPoint>({
   zxid: patternValidator(/^[0-9a-f]{1,16}$/),
-  time: isTime,
+  time: isTimestamp,
 });
 
 const isManifest = objectValidator<Manifest>({
@@ -60,9 +69,9 @@ const isManifest = objectValidator<Manifest>({
   members: arrayValidator(isString, 255),
   zookeeper: isString,
   epoch: isNonNegativeInteger,
-  first: isHistoryPoint,
-  last: isHistoryPoint,
-  takenAt: isTime,
+  first: isTransactionPoint,
+  last: isTransactionPoint,
+  takenAt: isTimestamp,
   isCommitted: isBoolean,
   files: arrayValidator(
     objectValidator<ArchivedFile>({
@@ -78,77 +87,86 @@ export type ArchiveBytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 export const TAR_BLOCK_BYTES = 512;
 export const MANIFEST_FILE = 'manifest.json';
 export const CHECKSUMS_FILE = 'SHA256SUMS';
-const TRAILER_SEARCH_BYTES = 4_096;
+const MAX_TRAILING_BYTES_CHECKED = 4_096;
 const MAX_MANIFEST_BYTES = 4_194_304;
-/** The size field of a ustar header has eleven octal digits, so it holds only smaller sizes. */
+/** The size field of a ustar tar header has eleven octal digits, so it can only hold sizes below 8 GiB. */
 const EIGHT_GIB = 8 ** 11;
 
 /**
- * Builds the tar header of a regular file (POSIX ustar). It depends only on the name, size and time, so a
- * reader can compare every byte.
+ * Builds the tar header of a regular file (POSIX ustar). The header depends only on the arguments, so
+ * `unpackArchive` can rebuild it and compare it byte for byte with the header in an archive.
  */
-function buildTarHeader(name: string, bytes: number, seconds: number): Buffer {
-  const octal = (value: number, digits: number) => `${value.toString(8).padStart(digits, '0')}\0`;
-  const block = Buffer.alloc(TAR_BLOCK_BYTES);
-  block.write(name);
-  block.write(
-    `${octal(0o600, 7)}${octal(0, 7)}${octal(0, 7)}${octal(bytes % EIGHT_GIB, 11)}${octal(seconds, 11)}        0`,
+function buildTarHeader(name: string, fileSizeBytes: number, mtimeSeconds: number): Buffer {
+  const formatOctal = (value: number, digits: number) => `${value.toString(8).padStart(digits, '0')}\0`;
+  const header = Buffer.alloc(TAR_BLOCK_BYTES);
+  header.write(name);
+  header.write(
+    `${formatOctal(0o600, 7)}${formatOctal(0, 7)}${formatOctal(0, 7)}${formatOctal(fileSizeBytes % EIGHT_GIB, 11)}${formatOctal(mtimeSeconds, 11)}        0`,
     100,
   );
   // A size of 8 GiB or more is stored in GNU tar's base-256 encoding, which other tar programs read too.
-  if (bytes >= EIGHT_GIB) {
-    block.writeUInt32BE(2 ** 31, 124);
-    block.writeBigUInt64BE(BigInt(bytes), 128);
+  if (fileSizeBytes >= EIGHT_GIB) {
+    header.writeUInt32BE(2 ** 31, 124);
+    header.writeBigUInt64BE(BigInt(fileSizeBytes), 128);
   }
-  block.write('ustar\0' + '00', 257);
-  const checksum = block.reduce((sum, byte) => sum + byte, 0);
-  block.write(`${octal(checksum, 6)} `, 148);
-  return block;
+  header.write('ustar\0' + '00', 257);
+  const checksum = header.reduce((sum, byte) => sum + byte, 0);
+  header.write(`${formatOctal(checksum, 6)} `, 148);
+  return header;
 }
 
-const buildPadding = (bytes: number) =>
-  Buffer.alloc((TAR_BLOCK_BYTES - (bytes % TAR_BLOCK_BYTES)) % TAR_BLOCK_BYTES);
+const buildPadding = (fileSizeBytes: number) =>
+  Buffer.alloc((TAR_BLOCK_BYTES - (fileSizeBytes % TAR_BLOCK_BYTES)) % TAR_BLOCK_BYTES);
 const formatChecksumLine = (name: string, hash: Hash) => `${hash.digest('hex')}  ${name}\n`;
 
-/** Produces an archive in chunks. It is a tar file, so that it can be unpacked without this program. */
+/**
+ * Generates the bytes of a backup archive in chunks. The archive is an ordinary tar file, so that it can be
+ * unpacked without zk-entrypoint.
+ */
 export function* packArchive(
   manifest: Manifest,
-  read: (file: ArchivedFile) => Iterable<Uint8Array>,
+  readFile: (file: ArchivedFile) => Iterable<Uint8Array>,
 ): Generator<Uint8Array> {
-  const seconds = Math.floor(Date.parse(manifest.takenAt) / 1_000);
-  const text = Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`);
-  yield buildTarHeader(MANIFEST_FILE, text.length, seconds);
-  yield text;
-  yield buildPadding(text.length);
-  let checksumText = formatChecksumLine(MANIFEST_FILE, createHash('sha256').update(text));
+  const mtimeSeconds = Math.floor(Date.parse(manifest.takenAt) / 1_000);
+  const manifestBytes = Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`);
+  yield buildTarHeader(MANIFEST_FILE, manifestBytes.length, mtimeSeconds);
+  yield manifestBytes;
+  yield buildPadding(manifestBytes.length);
+  let checksumText = formatChecksumLine(MANIFEST_FILE, createHash('sha256').update(manifestBytes));
   for (const file of manifest.files) {
-    yield buildTarHeader(file.name, file.bytes, seconds);
+    yield buildTarHeader(file.name, file.bytes, mtimeSeconds);
     const hash = createHash('sha256');
     let remainingBytes = file.bytes;
-    for (const part of read(file)) {
-      hash.update(part);
-      remainingBytes -= part.length;
-      yield part;
+    for (const chunk of readFile(file)) {
+      hash.update(chunk);
+      remainingBytes -= chunk.length;
+      yield chunk;
     }
     if (remainingBytes !== 0)
       throw new InvalidArchiveError(`is missing ${remainingBytes} bytes of ${file.name}`);
     yield buildPadding(file.bytes);
     checksumText += formatChecksumLine(file.name, hash);
   }
-  yield buildTarHeader(CHECKSUMS_FILE, checksumText.length, seconds);
+  yield buildTarHeader(CHECKSUMS_FILE, checksumText.length, mtimeSeconds);
   yield Buffer.from(checksumText);
   yield buildPadding(checksumText.length);
   yield Buffer.alloc(2 * TAR_BLOCK_BYTES);
 }
 
-/** Receives one file of an archive. A chunk is only valid until `write` has settled. */
+/**
+ * Receives the content of one file in an archive. The caller may overwrite a chunk's buffer once `write` has
+ * finished.
+ */
 export interface FileSink {
   write(chunk: Uint8Array): unknown;
   end(): unknown;
 }
 
 export interface ArchiveVisitor {
-  /** Called before any file, so that the wrong archive can be rejected at once. */
+  /**
+   * Called before any file is read, so that the caller can reject an unsuitable archive without reading the
+   * rest.
+   */
   onManifest?(manifest: Manifest): unknown;
   onFile?(file: ArchivedFile): FileSink;
 }
@@ -169,39 +187,39 @@ export async function unpackArchive(
       'is neither an archive created by the backup command, nor a tar file, nor a ZooKeeper snapshot',
     );
   const { size, seconds } = parseHeader(firstBlock);
-  const text = await reader.take(size);
-  const manifest = parseManifest(text);
-  await reader.expect(buildPadding(size), 'manifest');
+  const manifestBytes = await reader.take(size);
+  const manifest = parseManifest(manifestBytes);
+  await reader.expect(buildPadding(size), MANIFEST_FILE);
   await visitor.onManifest?.(manifest);
-  let checksumText = formatChecksumLine(MANIFEST_FILE, createHash('sha256').update(text));
+  let checksumText = formatChecksumLine(MANIFEST_FILE, createHash('sha256').update(manifestBytes));
   for (const file of manifest.files) {
     await reader.expect(buildTarHeader(file.name, file.bytes, seconds), file.name);
     const hash = createHash('sha256');
-    const target = visitor.onFile?.(file);
+    const fileSink = visitor.onFile?.(file);
     for (let remainingBytes = file.bytes; remainingBytes > 0; ) {
-      const part = await reader.takeUpTo(remainingBytes);
-      hash.update(part);
-      await target?.write(part);
-      remainingBytes -= part.length;
+      const chunk = await reader.takeUpTo(remainingBytes);
+      hash.update(chunk);
+      await fileSink?.write(chunk);
+      remainingBytes -= chunk.length;
     }
-    await target?.end();
+    await fileSink?.end();
     await reader.expect(buildPadding(file.bytes), file.name);
     checksumText += formatChecksumLine(file.name, hash);
   }
   await reader.expect(buildTarHeader(CHECKSUMS_FILE, checksumText.length, seconds), CHECKSUMS_FILE);
   await reader.expect(Buffer.from(checksumText), 'checksums');
   await reader.expect(buildPadding(checksumText.length), CHECKSUMS_FILE);
-  await reader.expect(Buffer.alloc(2 * TAR_BLOCK_BYTES), 'end');
-  // A second archive after the end of the first is an error. Other trailing bytes, such as a newline, are
-  // ignored.
-  if ((await reader.takeRest(TRAILER_SEARCH_BYTES)).includes(`${MANIFEST_FILE}\0`))
+  await reader.expect(Buffer.alloc(2 * TAR_BLOCK_BYTES), 'end-of-archive');
+  // Reject a second archive that was appended after the first. Ignore other trailing bytes, such as a
+  // newline.
+  if ((await reader.takeRest(MAX_TRAILING_BYTES_CHECKED)).includes(`${MANIFEST_FILE}\0`))
     throw new InvalidArchiveError(
       'contains more than one archive, probably because a backup was appended with >>',
     );
   return { manifest, checksums: checksumText.split('\n').slice(1) };
 }
 
-/** True for the first block of an archive exactly as `packArchive` writes it. */
+/** Checks whether a block is the first tar header of an archive that the `backup` command wrote. */
 export function isArchiveHeader(block: Buffer): boolean {
   const { size, seconds } = parseHeader(block);
   return (
@@ -217,20 +235,23 @@ function parseHeader(block: Buffer): { size: number; seconds: number } {
   return { size: readOctal(124), seconds: readOctal(136) };
 }
 
-/** @throws InvalidArchiveError */
-export function parseManifest(text: Buffer): Manifest {
-  const manifest = parseJson(text.toString('utf8'));
-  if (!isManifest(manifest)) throw new InvalidArchiveError(explainInvalidManifest(manifest, text));
+/**
+ * Parses and validates the content of manifest.json.
+ * @throws InvalidArchiveError
+ */
+export function parseManifest(manifestBytes: Buffer): Manifest {
+  const manifest = parseJson(manifestBytes.toString('utf8'));
+  if (!isManifest(manifest)) throw new InvalidArchiveError(explainInvalidManifest(manifest, manifestBytes));
   return manifest;
 }
 
-function explainInvalidManifest(manifest: unknown, text: Buffer): string {
-  if (text.includes('\r\n'))
-    return 'is corrupt because its line endings were converted, as by a terminal (kubectl exec -t) or a text-mode transfer';
+function explainInvalidManifest(manifest: unknown, manifestBytes: Buffer): string {
+  if (manifestBytes.includes('\r\n'))
+    return 'is corrupt because its line endings were converted; copy it again in binary mode, without a terminal (kubectl exec -t)';
   const { format } = (manifest ?? {}) as { format?: unknown };
   return typeof format === 'number' && format > 1
-    ? `has format ${format}, which needs a later version of zk-entrypoint`
-    : 'is corrupt (manifest)';
+    ? `has archive format ${format}, which needs a later version of zk-entrypoint`
+    : 'is corrupt: its manifest.json is not valid';
 }
 
 /** Reads exact numbers of bytes from a stream. */
@@ -243,13 +264,13 @@ class ByteReader {
       Symbol.asyncIterator in source ? source[Symbol.asyncIterator]() : source[Symbol.iterator]();
   }
 
-  /** Takes between one and `maxLength` bytes, which are only valid until the next call. */
+  /** Reads between one and `maxLength` bytes. The next read may overwrite the returned buffer. */
   async takeUpTo(maxLength: number): Promise<Buffer> {
-    if (!(await this.#fill()))
+    if (!(await this.#fillBuffer()))
       throw new InvalidArchiveError('is truncated: the end-of-archive marker is missing');
-    const part = this.#unreadBytes.subarray(0, maxLength);
-    this.#unreadBytes = this.#unreadBytes.subarray(part.length);
-    return part;
+    const chunk = this.#unreadBytes.subarray(0, maxLength);
+    this.#unreadBytes = this.#unreadBytes.subarray(chunk.length);
+    return chunk;
   }
 
   async take(length: number): Promise<Buffer> {
@@ -259,17 +280,17 @@ class ByteReader {
     return result;
   }
 
-  /** Takes what remains of the stream, up to a limit. */
+  /** Reads the rest of the stream, but at most `maxLength` bytes. */
   async takeRest(maxLength: number): Promise<Buffer> {
     const result = Buffer.alloc(maxLength);
     let copiedBytes = 0;
-    while (copiedBytes < maxLength && (await this.#fill()))
+    while (copiedBytes < maxLength && (await this.#fillBuffer()))
       copiedBytes += (await this.takeUpTo(maxLength - copiedBytes)).copy(result, copiedBytes);
     return result.subarray(0, copiedBytes);
   }
 
   /** Reads the next chunk if no unread bytes are buffered. Returns false at the end of the stream. */
-  async #fill(): Promise<boolean> {
+  async #fillBuffer(): Promise<boolean> {
     while (this.#unreadBytes.length === 0) {
       const { value, done } = await this.#source.next();
       if (done) return false;
@@ -278,8 +299,9 @@ class ByteReader {
     return true;
   }
 
+  /** Reads the next bytes, and reports `section` of the archive as corrupt if they differ from `expected`. */
   async expect(expected: Buffer, section: string): Promise<void> {
     if (!(await this.take(expected.length)).equals(expected))
-      throw new InvalidArchiveError(`is corrupt (${section})`);
+      throw new InvalidArchiveError(`is corrupt: the ${section} section does not have the expected content`);
   }
 }

@@ -7,7 +7,7 @@ import type { VolumeContents } from '../storage/snapshot-findings.ts';
 import type { StateFileData } from '../storage/state-file.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
 
-/** The member whose volume a restore changes. */
+/** The configuration and the volume of the member in this container, which is about to be restored. */
 export interface LocalMember {
   readonly config: ResolvedConfig;
   readonly validationInput: ValidationInput;
@@ -20,36 +20,39 @@ export interface LocalMember {
 }
 
 export interface RestoredState {
-  /** The epoch of the restored data, or 0 for a member that gets no data and will sync from the others. */
+  /**
+   * The epoch in which the restored data starts. It is 0 for a member that starts empty and will sync from
+   * the leader.
+   */
   readonly epoch: number;
-  /** The voters that have the restored data. */
+  /** The server ids of the voters that receive the restored data. */
   readonly votersWithData: readonly number[];
   readonly members: readonly Member[];
   readonly restoreId?: string;
 }
 
-/** Creates the state file content for restored data. */
+/** Builds the content of the state file (zk-entrypoint.json) that a member gets after a restore. */
 export function createRestoredStateFile(
   { config, stateData }: LocalMember,
-  state: RestoredState,
+  restoredState: RestoredState,
 ): StateFileData {
   const { settings, ensemble, distribution } = config;
-  const voters = state.members.filter(({ role }) => role === 'participant');
+  const voters = restoredState.members.filter(({ role }) => role === 'participant');
   return {
     format: 1,
     ensemble: deriveEnsembleName(settings, ensemble),
     id: ensemble.myid,
     role: voters.some(({ id }) => id === ensemble.myid) ? 'participant' : 'observer',
-    members: state.votersWithData,
+    members: restoredState.votersWithData,
     begun: {
       voters: voters.map(({ id }) => id),
-      epoch: state.epoch,
+      epoch: restoredState.epoch,
       hosts: Object.fromEntries(voters.map(({ id, host }) => [id, host])),
     },
-    restored: state.epoch,
-    restoreId: state.restoreId,
-    // The pod uid is kept, so that a member that was removed from the ensemble does not rejoin after the
-    // restore.
+    restored: restoredState.epoch,
+    restoreId: restoredState.restoreId,
+    // Keep the recorded pod uid. Without it, a member that was removed from the ensemble would rejoin after
+    // the restore.
     memberIn: stateData?.memberIn,
     firstStart: new Date().toISOString(),
     lastCleanStop: null,

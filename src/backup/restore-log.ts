@@ -1,4 +1,6 @@
-/** Builds the transaction log that a restore appends to the restored history, in the new epoch. */
+/**
+ * Builds the extra transaction log that a restore adds after the archive's data. That log starts a new epoch.
+ */
 import { Adler32, FILE_HEADER_BYTES } from '../storage/snapshot-header.ts';
 import { OpCode, TIME_OFFSET, TXN_HEADER_BYTES, TYPE_OFFSET, ZXID_OFFSET } from '../storage/transactions.ts';
 import { END_OF_RECORD, LOG_MAGIC } from '../storage/txn-log.ts';
@@ -7,6 +9,7 @@ import { makeZxid } from '../zookeeper/zxid.ts';
 export interface RestoreLogInput {
   readonly epoch: number;
   readonly timeMs: number;
+  /** The ids of the client sessions to close. */
   readonly sessions: ReadonlySet<bigint>;
   /** The current server list, in the format of the znode /zookeeper/config. */
   readonly serverList: string;
@@ -25,20 +28,21 @@ const NO_SESSION = 0n;
 const LOG_VERSION = 2;
 
 /**
- * Builds the log, which does three things:
- * - It closes every session, which also deletes its ephemeral znodes. Otherwise a client could resume its session and own a lock that it
- *   had released after the backup.
- * - It rewrites /zookeeper/config, which a leader with a static server list would leave as it was in the backup.
- * - It fills the leader's commit log with transactions of the new epoch. A member that still has older data then always gets a SNAP sync.
- *   A TRUNC or DIFF sync would mix the two histories (LearnerHandler.syncFollower).
+ * Builds the transaction log that starts the new epoch after a restore. Its transactions do three things:
+ * - They close every session, which also deletes its ephemeral znodes. Otherwise a client could resume its
+ *   session and own a lock that it had released after the backup.
+ * - They rewrite /zookeeper/config. A leader with a static server list would keep the value from the backup.
+ * - They fill the leader's in-memory commit log with no-ops. A member that still has older data then always
+ *   gets a full snapshot (SNAP sync). A TRUNC or DIFF sync would mix old and restored data
+ *   (LearnerHandler.syncFollower).
  */
 export function buildRestoreLog(input: RestoreLogInput): { readonly name: string; readonly bytes: Buffer } {
-  const closeSession = (sessionId: bigint): Transaction => ({ sessionId, type: OpCode.closeSession });
+  const buildCloseSessionTxn = (sessionId: bigint): Transaction => ({ sessionId, type: OpCode.closeSession });
   const transactions = [
-    // Sorted, so that every member gives the same zxid to the same transaction.
-    ...[...input.sessions].sort((a, b) => (a < b ? -1 : 1)).map(closeSession),
-    setData('/zookeeper/config', input.serverList),
-    ...Array.from({ length: input.commitLogCount + 1 }, () => closeSession(NO_SESSION)),
+    // Sort the sessions, so that every restored member builds an identical log.
+    ...[...input.sessions].sort((a, b) => (a < b ? -1 : 1)).map(buildCloseSessionTxn),
+    buildSetDataTxn('/zookeeper/config', input.serverList),
+    ...Array.from({ length: input.commitLogCount + 1 }, () => buildCloseSessionTxn(NO_SESSION)),
   ];
   const header = Buffer.alloc(FILE_HEADER_BYTES);
   header.writeUInt32BE(LOG_MAGIC);
@@ -49,10 +53,11 @@ export function buildRestoreLog(input: RestoreLogInput): { readonly name: string
   return { name: `log.${makeZxid(input.epoch, 1).toString(16)}`, bytes: Buffer.concat([header, ...records]) };
 }
 
-function setData(path: string, data: string): Transaction {
-  const withLength = (text: string) => [encodeInt(Buffer.byteLength(text)), Buffer.from(text)];
-  // ZooKeeper itself gives /zookeeper/config the version -1 (ZKDatabase.initConfigInZKDatabase).
-  const body = Buffer.concat([...withLength(path), ...withLength(data), encodeInt(-1)]);
+function buildSetDataTxn(path: string, data: string): Transaction {
+  const encodeString = (text: string) => [encodeInt(Buffer.byteLength(text)), Buffer.from(text)];
+  // The last field is the znode's version. ZooKeeper also uses -1 when it writes /zookeeper/config
+  // (ZKDatabase.initConfigInZKDatabase).
+  const body = Buffer.concat([...encodeString(path), ...encodeString(data), encodeInt(-1)]);
   return { sessionId: NO_SESSION, type: OpCode.setData, body };
 }
 

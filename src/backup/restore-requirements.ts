@@ -14,6 +14,7 @@ export interface VolumeSpace {
 /** The version and the resource limits of one member, which determine the archives that it can load. */
 export interface MemberCapacity {
   readonly pod: string;
+  /** The member's ZooKeeper version. */
   readonly zookeeper: string;
   readonly heapBytes: number;
   /** The size of the largest znode or transaction that the member's ZooKeeper can read from disk. */
@@ -26,18 +27,21 @@ export interface MemberCapacity {
   readonly snapshotBytes: number;
 }
 
-/** ZooKeeper's default preAllocSize. */
+/** The disk space that ZooKeeper preallocates for a transaction log by default (preAllocSize). */
 const LOG_PREALLOCATION_BYTES = 64 * MIB;
 
-/** Reports an archive from a different ensemble, unless the --of flag names that ensemble. */
+/**
+ * Returns an error message if the archive comes from a different ensemble, unless the --of flag names that
+ * ensemble.
+ */
 export function checkEnsemble(
   { ensemble }: Manifest,
   localEnsemble: EnsembleName,
-  ofFlag: string | undefined,
+  confirmedEnsembleName: string | undefined,
 ): string[] {
-  if (!isOtherEnsemble(localEnsemble, ensemble) || ofFlag === ensemble.name) return [];
+  if (!isOtherEnsemble(localEnsemble, ensemble) || confirmedEnsembleName === ensemble.name) return [];
   return [
-    `the archive is from the ensemble ${formatEnsembleName(ensemble)}, but this is ${formatEnsembleName(localEnsemble)}; to restore it anyway, add --of ${ensemble.name}`,
+    `the archive is from the ensemble ${formatEnsembleName(ensemble)}, but this ensemble is ${formatEnsembleName(localEnsemble)}; to restore it anyway, add --of ${ensemble.name}`,
   ];
 }
 
@@ -72,23 +76,23 @@ export function checkMember(
 }
 
 function* checkVersion({ zookeeper, files }: Manifest, member: MemberCapacity): Generator<string> {
-  const source = parseZooKeeperVersion(zookeeper);
-  const target = parseZooKeeperVersion(member.zookeeper);
-  if (target === undefined) return;
-  const memberVersion = `${member.pod} runs ZooKeeper ${member.zookeeper}`;
-  if (source !== undefined && isNewerLine(source, target))
-    yield `the archive is from ZooKeeper ${zookeeper}, but ${memberVersion}, which may not read its data; upgrade first`;
+  const archiveVersion = parseZooKeeperVersion(zookeeper);
+  const targetVersion = parseZooKeeperVersion(member.zookeeper);
+  if (targetVersion === undefined) return;
+  const memberVersionText = `${member.pod} runs ZooKeeper ${member.zookeeper}`;
+  if (archiveVersion !== undefined && isNewerLine(archiveVersion, targetVersion))
+    yield `the archive is from ZooKeeper ${zookeeper}, but ${memberVersionText}, which may be unable to read the data; upgrade ZooKeeper first`;
   else if (
     files.some(({ name }) => /\.(gz|snappy)$/.test(name)) &&
-    !hasFeature(target, 'readsPackedSnapshots')
+    !hasFeature(targetVersion, 'readsPackedSnapshots')
   )
-    yield `the archive has a compressed snapshot, but ${memberVersion}, which cannot read it; upgrade first`;
+    yield `the archive has a compressed snapshot, but ${memberVersionText}, which cannot read compressed snapshots; upgrade ZooKeeper first`;
 }
 
 /**
- * Checks the free disk space. The restore frees none, because it keeps the old data in a quarantine
- * directory. Both the running server and the restored one must still be able to write a snapshot and a
- * transaction log.
+ * Checks that the member has enough free disk space for the restore. The old data is kept, so it frees no
+ * space. Room must also remain for one more snapshot and transaction log, before and after the server
+ * switches to the restored data.
  */
 function* checkSpace(
   { files }: Manifest,
@@ -98,47 +102,54 @@ function* checkSpace(
   const sumFileBytes = (prefix: string) =>
     files.reduce((total, { name, bytes }) => total + (name.startsWith(prefix) ? bytes : 0), 0);
   const { dataVolume, logVolume } = member;
-  const dataBytes =
+  const requiredDataBytes =
     sumFileBytes('snapshot.') +
     Math.max(sumFileBytes('snapshot.'), restoredSnapshotBytes, member.snapshotBytes);
-  // The server also preallocates its next transaction log, which takes less space on a small volume.
-  const logBytes =
+  // Also count the space that ZooKeeper preallocates for its next transaction log, up to a tenth of the
+  // volume.
+  const requiredLogBytes =
     sumFileBytes('log.') + Math.min(LOG_PREALLOCATION_BYTES, (logVolume ?? dataVolume).sizeBytes / 10);
   const requirements =
     logVolume === undefined
-      ? [{ name: 'data volume', bytes: dataBytes + logBytes, space: dataVolume }]
+      ? [{ name: 'data volume', bytes: requiredDataBytes + requiredLogBytes, space: dataVolume }]
       : [
-          { name: 'data volume', bytes: dataBytes, space: dataVolume },
-          { name: 'transaction log volume', bytes: logBytes, space: logVolume },
+          { name: 'data volume', bytes: requiredDataBytes, space: dataVolume },
+          { name: 'transaction log volume', bytes: requiredLogBytes, space: logVolume },
         ];
   for (const { name, bytes, space } of requirements)
     if (bytes > space.freeBytes)
-      yield `the ${name} of ${member.pod} has ${formatSize(space.freeBytes)} free, but the restore needs ${formatSize(bytes)}; expand it, or delete the data of earlier restores with restore --delete-quarantine`;
+      yield `the ${name} of ${member.pod} has ${formatSize(space.freeBytes)} free, but the restore needs ${formatSize(bytes)}; expand the volume, or delete the data of earlier restores with restore --delete-quarantine`;
 }
 
 /**
- * How far the restored epoch is above the highest known epoch. Members that were excluded from the restore
- * may keep holding elections, and each one raises their epoch by one. They must not overtake the restored
- * epoch.
+ * The restored data starts this many epochs above the highest known epoch. Members that were excluded from
+ * the restore may keep holding elections, each of which raises their epoch by one. The margin keeps their old
+ * data from reaching a higher epoch than the restored data.
  */
-const ELECTION_MARGIN = 1_000;
-/** From this epoch on, a zxid is above 2^53, where clients that use doubles lose precision. */
+const EPOCH_SAFETY_MARGIN = 1_000;
+/**
+ * From this epoch on, zxids exceed 2^53. Clients that store a zxid as a floating-point number would then lose
+ * precision.
+ */
 const FIRST_UNSAFE_EPOCH = 2 ** 21;
 const HOUR_MS = 3_600_000;
 
 /**
- * Chooses the epoch in which the restored data starts. It must be above every epoch that the ensemble has
- * used: clients refuse a server that is behind what they have seen, and a member with old data and a higher
- * epoch would win the election.
+ * Chooses the epoch in which the restored data starts. It must exceed every epoch that the ensemble has used,
+ * for two reasons. Clients cannot connect to a server whose zxid is lower than one they have seen. A member
+ * with old data and a higher epoch would also win the leader election.
  *
  * If the volumes were lost, the last epoch is unknown. The result is therefore at least the number of hours
  * since 1970, which an ordinary ensemble's epoch never reaches.
  */
-export function chooseRestoreEpoch(highestKnown: number, nowMs: number): number {
-  const hours = Math.floor(nowMs / HOUR_MS);
-  // The hours are ignored if the clock is many decades ahead, because such an epoch would be close to
-  // FIRST_UNSAFE_EPOCH.
-  const epoch = Math.max(highestKnown + ELECTION_MARGIN, hours < FIRST_UNSAFE_EPOCH / 2 ? hours : 0);
-  const crossesLimit = highestKnown < FIRST_UNSAFE_EPOCH && epoch >= FIRST_UNSAFE_EPOCH;
-  return crossesLimit ? highestKnown + 1 : epoch;
+export function chooseRestoreEpoch(highestKnownEpoch: number, nowMs: number): number {
+  const hoursSince1970 = Math.floor(nowMs / HOUR_MS);
+  // Ignore the clock if it is many decades ahead. An epoch derived from it would be close to
+  // FIRST_UNSAFE_EPOCH, where some clients lose zxid precision.
+  const epoch = Math.max(
+    highestKnownEpoch + EPOCH_SAFETY_MARGIN,
+    hoursSince1970 < FIRST_UNSAFE_EPOCH / 2 ? hoursSince1970 : 0,
+  );
+  const wouldReachUnsafeEpoch = highestKnownEpoch < FIRST_UNSAFE_EPOCH && epoch >= FIRST_UNSAFE_EPOCH;
+  return wouldReachUnsafeEpoch ? highestKnownEpoch + 1 : epoch;
 }

@@ -2,10 +2,10 @@ import { totalmem } from 'node:os';
 import type { CpuStats, MemoryLimits, OomKillBaseline } from '../util/resources.ts';
 import { parseNamedNumber, tryReadText } from './fs/read.ts';
 
-const ROOT = '/sys/fs/cgroup';
+const CGROUP_ROOT = '/sys/fs/cgroup';
 
 /** Reads a file that contains one number. Returns undefined for a missing file, and for `max` (no limit). */
-function readNumber(path: string): number | undefined {
+function readNumberFile(path: string): number | undefined {
   return parseNamedNumber('', tryReadText(path));
 }
 
@@ -13,12 +13,13 @@ function readNumber(path: string): number | undefined {
  * Returns the cgroup v1 or v2 memory limit (Kubernetes, "About cgroup v2"), or the size of the machine's
  * memory if that is smaller.
  */
-export function readMemory(root = ROOT): MemoryLimits {
+export function readMemory(root = CGROUP_ROOT): MemoryLimits {
   const machineBytes = totalmem();
-  const limits = [`${root}/memory.max`, `${root}/memory/memory.limit_in_bytes`].map(readNumber);
+  const limits = [`${root}/memory.max`, `${root}/memory/memory.limit_in_bytes`].map(readNumberFile);
   const memoryBytes = Math.min(...limits.map((limit) => limit ?? machineBytes), machineBytes);
-  // Only cgroup v2 throttles processes before it kills them (Kubernetes, "Memory QoS with cgroup v2").
-  const highBytes = readNumber(`${root}/memory.high`) ?? memoryBytes;
+  // Above memory.high, the kernel throttles the container instead of killing it. Only cgroup v2 has this
+  // threshold (Kubernetes, "Memory QoS with cgroup v2").
+  const highBytes = readNumberFile(`${root}/memory.high`) ?? memoryBytes;
   return {
     memoryBytes,
     memorySource: memoryBytes < machineBytes ? 'limit' : 'machine',
@@ -29,23 +30,27 @@ export function readMemory(root = ROOT): MemoryLimits {
 /**
  * Returns the working set in bytes, as the kubelet computes it: memory usage minus the inactive page cache.
  */
-export function readWorkingSetBytes(root = ROOT): number | undefined {
-  const used = readNumber(`${root}/memory.current`) ?? readNumber(`${root}/memory/memory.usage_in_bytes`);
-  const stat = tryReadText(`${root}/memory.stat`) ?? tryReadText(`${root}/memory/memory.stat`);
-  const inactive = parseNamedNumber('(?:total_)?inactive_file', stat) ?? 0;
-  return used === undefined ? undefined : Math.max(0, used - inactive);
+export function readWorkingSetBytes(root = CGROUP_ROOT): number | undefined {
+  const usageBytes =
+    readNumberFile(`${root}/memory.current`) ?? readNumberFile(`${root}/memory/memory.usage_in_bytes`);
+  const memoryStatText = tryReadText(`${root}/memory.stat`) ?? tryReadText(`${root}/memory/memory.stat`);
+  const inactiveFileBytes = parseNamedNumber('(?:total_)?inactive_file', memoryStatText) ?? 0;
+  return usageBytes === undefined ? undefined : Math.max(0, usageBytes - inactiveFileBytes);
 }
 
 /**
  * Returns the number of OOM kills in this container's cgroup, or undefined if the kernel does not report it.
  */
-export function countOomKills(root = ROOT): number | undefined {
+export function countOomKills(root = CGROUP_ROOT): number | undefined {
   const readCounter = (path: string) => parseNamedNumber('oom_kill', tryReadText(path));
   return readCounter(`${root}/memory.events`) ?? readCounter(`${root}/memory/memory.oom_control`);
 }
 
-/** Returns how often the kernel has throttled this cgroup for exceeding memory.high, if it reports that. */
-export function countThrottles(root = ROOT): number | undefined {
+/**
+ * Returns how often the kernel has throttled this container for exceeding memory.high, or undefined without
+ * cgroup v2.
+ */
+export function countThrottles(root = CGROUP_ROOT): number | undefined {
   return parseNamedNumber('high', tryReadText(`${root}/memory.events`));
 }
 
@@ -53,24 +58,28 @@ export function countThrottles(root = ROOT): number | undefined {
  * Returns the CPU limit, usage and throttling counters. cgroup v2 counts in microseconds and v1 in
  * nanoseconds (admin-guide/cgroup-v2.rst, scheduler/sched-bwc.rst).
  */
-export function readCpu(root = ROOT): CpuStats {
-  const statV2 = tryReadText(`${root}/cpu.stat`);
-  const text = statV2 ?? tryReadText(`${root}/cpu/cpu.stat`);
-  const limits = statV2 === undefined ? ['cpu/cpu.cfs_quota_us', 'cpu/cpu.cfs_period_us'] : ['cpu.max'];
+export function readCpu(root = CGROUP_ROOT): CpuStats {
+  const cgroupV2StatText = tryReadText(`${root}/cpu.stat`);
+  const cpuStatText = cgroupV2StatText ?? tryReadText(`${root}/cpu/cpu.stat`);
+  const limitFiles =
+    cgroupV2StatText === undefined ? ['cpu/cpu.cfs_quota_us', 'cpu/cpu.cfs_period_us'] : ['cpu.max'];
   // The quota and the period are in microseconds. Without a limit, the quota is `max` or -1.
-  const [, quota, period] =
-    /^(\d+)\s+(\d+)\s*$/.exec(limits.map((name) => tryReadText(`${root}/${name}`)).join('')) ?? [];
-  const limit = quota === undefined || Number(period) === 0 ? undefined : Number(quota) / Number(period);
+  const [, quotaMicros, periodMicros] =
+    /^(\d+)\s+(\d+)\s*$/.exec(limitFiles.map((name) => tryReadText(`${root}/${name}`)).join('')) ?? [];
+  const limitCores =
+    quotaMicros === undefined || Number(periodMicros) === 0
+      ? undefined
+      : Number(quotaMicros) / Number(periodMicros);
   const readCounter = (name: string, divisor = 1) => {
-    const value = parseNamedNumber(name, text);
+    const value = parseNamedNumber(name, cpuStatText);
     return value === undefined ? undefined : value / divisor;
   };
   return {
-    limit,
+    limit: limitCores,
     usedSeconds: readCounter('usage_usec', 1e6),
-    // Omit the throttling counters if the container has no CPU limit. A count of 0 would suggest that it has
-    // a limit and never reaches it.
-    ...(limit === undefined
+    // Omit the throttling counters if the container has no CPU limit. Reporting 0 would wrongly suggest that
+    // a limit exists and is never reached.
+    ...(limitCores === undefined
       ? {}
       : {
           periods: readCounter('nr_periods'),
@@ -81,21 +90,22 @@ export function readCpu(root = ROOT): CpuStats {
 }
 
 /**
- * Returns the number of OOM kills on the whole node since it booted (proc_vmstat(5)), if the kernel reports
- * it.
+ * Reads the values that `wasOomKilled` compares: the node's boot id, its number of OOM kills since boot
+ * (proc_vmstat(5)), and the container's memory limit. Returns undefined if the kernel does not report the
+ * first two.
  */
-export function readOomKillBaseline(proc = '/proc'): OomKillBaseline | undefined {
-  const boot = tryReadText(`${proc}/sys/kernel/random/boot_id`)?.trim();
-  const oomKills = parseNamedNumber('oom_kill', tryReadText(`${proc}/vmstat`));
-  if (boot === undefined || oomKills === undefined) return undefined;
+export function readOomKillBaseline(procDir = '/proc'): OomKillBaseline | undefined {
+  const bootId = tryReadText(`${procDir}/sys/kernel/random/boot_id`)?.trim();
+  const oomKills = parseNamedNumber('oom_kill', tryReadText(`${procDir}/vmstat`));
+  if (bootId === undefined || oomKills === undefined) return undefined;
   const { memoryBytes, memorySource } = readMemory();
-  return { boot, oomKills, ...(memorySource === 'limit' ? { limitBytes: memoryBytes } : {}) };
+  return { boot: bootId, oomKills, ...(memorySource === 'limit' ? { limitBytes: memoryBytes } : {}) };
 }
 
 /**
- * Checks whether the previous container was probably OOM-killed, given that it did not record how it exited.
- * This is assumed if the node has had an OOM kill since that container started and the memory limit has not
- * been raised since then.
+ * Guesses whether the previous container was OOM-killed, for use when it left no record of how it exited.
+ * Returns true if the node has had an OOM kill since that container started, unless the memory limit has
+ * since been raised.
  */
 export function wasOomKilled(
   { boot, oomKills, limitBytes }: OomKillBaseline,

@@ -4,11 +4,15 @@ export function monotonicMs(): number {
 }
 
 /** Waits for a promise, and returns `fallback` if it does not settle in time. The timer is always cleared. */
-export async function withTimeout<T, L>(timeoutMs: number, result: Promise<T>, fallback: L): Promise<T | L> {
-  const { promise, resolve } = Promise.withResolvers<L>();
+export async function withTimeout<T, Fallback>(
+  timeoutMs: number,
+  pendingResult: Promise<T>,
+  fallback: Fallback,
+): Promise<T | Fallback> {
+  const { promise: timeoutPromise, resolve } = Promise.withResolvers<Fallback>();
   const timer = setTimeout(() => resolve(fallback), timeoutMs);
   try {
-    return await Promise.race([result, promise]);
+    return await Promise.race([pendingResult, timeoutPromise]);
   } finally {
     clearTimeout(timer);
   }

@@ -1,7 +1,8 @@
 import { systemErrors } from '../util/system-errors.ts';
 
 /**
- * Linux error numbers (errno(3)) for which Node has no name. It reports them as "Unknown system error -122".
+ * Names for the Linux error numbers (errno(3)) that Node does not know. Node reports such an error as, for
+ * example, "Unknown system error -122".
  */
 const UNNAMED_ERRNOS: Readonly<Record<string, string>> = {
   '-116': 'ESTALE',
@@ -13,13 +14,13 @@ const UNNAMED_ERRNOS: Readonly<Record<string, string>> = {
 export function errorCode(error: unknown): string | undefined {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (typeof code !== 'string') return undefined;
-  const [, number = ''] = /^Unknown system error (-\d+)$/.exec(code) ?? [];
-  return UNNAMED_ERRNOS[number] ?? code;
+  const [, errno = ''] = /^Unknown system error (-\d+)$/.exec(code) ?? [];
+  return UNNAMED_ERRNOS[errno] ?? code;
 }
 
 /**
- * Checks whether an error means that a path does not exist. A path below something that is not a directory
- * (ENOTDIR) also counts as missing, because the validation of that parent reports the problem.
+ * Checks whether an error means that a path does not exist. ENOTDIR (a parent is not a directory) also
+ * counts, because a separate check of the parent path reports that problem.
  */
 export function isNotFoundError(error: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '');
@@ -34,7 +35,7 @@ export function tryOrUndefined<T>(action: () => T): T | undefined {
   }
 }
 
-/** System calls that work on a file descriptor, so that their errors do not include a path. */
+/** Matches the file system calls whose errors may lack a path, such as calls that take a file descriptor. */
 const DESCRIPTOR_SYSCALLS = /^(read|readv|fstat|fsync|fdatasync|ftruncate|write|scandir)$/;
 
 /**
@@ -54,8 +55,8 @@ export function describeFileError(
 }
 
 /**
- * Describes a failed system call as the rest of a sentence that starts with the path, for example `does not
- * exist`.
+ * Describes a failed system call in words that can follow a path in a message. For example, ENOENT becomes
+ * "does not exist".
  */
 export function describeErrno(error: unknown): string {
   const code = errorCode(error);

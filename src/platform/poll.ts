@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Sleeps for `ms`, or until the signal is aborted. The timer does not keep the process alive. */
-export async function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
-  await sleep(ms, undefined, { signal, ref: false }).catch(() => undefined);
+export async function sleepUnlessAborted(durationMs: number, signal: AbortSignal): Promise<void> {
+  await sleep(durationMs, undefined, { signal, ref: false }).catch(() => undefined);
 }
 
 /**

@@ -2,17 +2,19 @@ import { type Consent, type ConsentKind, formatConsentToken } from '../config/se
 import type { ConsentChecker } from './overridable-errors.ts';
 
 /**
- * The state of the member and its volume from which a consent token is derived. An operator sets the token in
- * ZK_CONSENT to override a startup error once. Any change to this state invalidates the token.
+ * The inputs from which a consent token is derived. An operator sets that token in ZK_CONSENT to override a
+ * startup error once. Any change to these inputs invalidates the token.
  */
 export interface ConsentState {
-  /** The pod name. A token for zk-1 is not valid for zk-2. */
+  /** The pod name. It is part of the token, so that a token for zk-1 is not valid for zk-2. */
   readonly pod: string;
   readonly id: number;
   readonly ensemble: string;
   /** The content of the state file, or an empty string if there is none. */
   readonly stateFileText: string;
-  /** Distinguishes this volume from another one that is mounted at the same path. */
+  /**
+   * An id that distinguishes the data volume from any other volume that is later mounted at the same path.
+   */
   readonly volumeId: string;
   digest(text: string): string;
 }
@@ -27,22 +29,28 @@ export function deriveConsent(kind: ConsentKind, state: ConsentState): Consent {
   return { kind, pod: pod.toLowerCase(), token };
 }
 
-export function includesConsent(supplied: readonly Consent[], required: Consent): boolean {
-  return supplied.some((consent) => formatConsentToken(consent) === formatConsentToken(required));
+export function includesConsent(suppliedTokens: readonly Consent[], requiredToken: Consent): boolean {
+  return suppliedTokens.some((consent) => formatConsentToken(consent) === formatConsentToken(requiredToken));
 }
 
 /**
  * Creates a checker that compares the override tokens from the operator (ZK_CONSENT) with the tokens that are
  * valid for the current state of the volume.
  */
-export function createConsentChecker(state: ConsentState, supplied: readonly Consent[]): ConsentChecker {
+export function createConsentChecker(
+  state: ConsentState,
+  suppliedTokens: readonly Consent[],
+): ConsentChecker {
   return {
-    hasConsent: (kind) => includesConsent(supplied, deriveConsent(kind, state)),
+    hasConsent: (kind) => includesConsent(suppliedTokens, deriveConsent(kind, state)),
     formatHint: (kind) => formatConsentHint(deriveConsent(kind, state)),
   };
 }
 
-/** Returns the part of a remedy that tells the operator how to override the error. */
+/**
+ * Returns the advice, for an error message, that tells the operator which ZK_CONSENT value overrides the
+ * error.
+ */
 export function formatConsentHint(consent: Consent): string {
   return `to continue anyway, this time only, set ZK_CONSENT=${formatConsentToken(consent)}`;
 }

@@ -5,7 +5,10 @@ import type { ZooKeeperVersion } from '../zookeeper/version.ts';
 /** A snapshot or a transaction log, as described by its file name. */
 export interface DataFile {
   readonly name: string;
-  /** The zxid in the name: where a snapshot was started, or the first transaction of a log. */
+  /**
+   * The zxid in the file name. For a snapshot, it is the last zxid when writing began. For a log, it is the
+   * first transaction.
+   */
   readonly zxid: bigint;
   /** The compression format, which the file extension determines (ZooKeeper's SnapStream). */
   readonly compression: 'plain' | 'gz' | 'snappy';
@@ -19,7 +22,10 @@ export interface DataDirListing {
   readonly logs: readonly DataFile[];
   /** All file names that ZooKeeper recognizes, including the epoch files. */
   readonly names: readonly string[];
-  /** Why the directory could not be listed, as text that follows its path, such as "is not a directory". */
+  /**
+   * Set if the directory could not be listed. The text follows the path in a message, for example "is not a
+   * directory".
+   */
   readonly problem?: string;
 }
 
@@ -29,17 +35,19 @@ export interface VolumeListing {
   readonly log: DataDirListing;
 }
 
-/** Whether the volume has no data, only the files of a server that never served clients, or real data. */
+/**
+ * What a volume contains: no data (`empty`), only the initial files of a server that has never served clients
+ * (`created`), or real data (`served`).
+ */
 export type VolumeDataState = 'empty' | 'created' | 'served';
 
 /**
- * Classifies the data from the file names and the current epoch. A server that starts without data writes
- * only snapshot.0, and the first transaction creates a log. The epoch is 0 or -1 until the first quorum
- * forms.
+ * Determines from the file names and currentEpoch whether a volume has real data. A server that has never
+ * served clients has only snapshot.0, no transaction log, and an epoch of 0 or -1.
  */
 export function classifyVolumeData(listing: VolumeListing, epoch: number): VolumeDataState {
   const { data, log } = listing;
-  // A directory that cannot be listed may hold data.
+  // If a directory cannot be listed, assume that it holds data, to be safe.
   if (data.problem !== undefined || log.problem !== undefined) return 'served';
   if (isVolumeEmpty(listing)) return 'empty';
   const hasOnlyInitialSnapshot = [...data.snapshots, ...log.snapshots].every(({ zxid }) => zxid === 0n);
@@ -58,12 +66,15 @@ export function isVolumeEmpty({ data, log }: VolumeListing): boolean {
 
 /** Matches the non-negative hexadecimal numbers that Java's Long.parseLong accepts. */
 const HEX_ZXID = /^\+?[0-9a-f]{1,40}$/i;
-const ZXID_LIMIT = 2n ** 63n;
+const FIRST_INVALID_ZXID = 2n ** 63n;
 
 /** Matches the epoch files, and the temporary files that ZooKeeper creates while it updates them. */
 const EPOCH_FILE_NAME = /^(acceptedEpoch|currentEpoch|updatingEpoch)(\.tmp)?$/;
 
-/** Checks whether ZooKeeper reads a file of this name in `version-2`. It ignores all other files. */
+/**
+ * Checks whether a file name is that of a snapshot, a transaction log or an epoch file. ZooKeeper ignores all
+ * other files in `version-2`.
+ */
 export function isZooKeeperFileName(name: string): boolean {
   return parseFileName(name) !== undefined || EPOCH_FILE_NAME.test(name);
 }
@@ -83,21 +94,23 @@ export function parseDataDirListing(
     .flatMap((name) => parseFileName(name) ?? [])
     .filter(({ suffix }) => acceptsSuffix || suffix === '')
     .sort((a, b) => Number(b.file.zxid - a.file.zxid));
-  const filesOfKind = (wanted: string) => files.flatMap(({ kind, file }) => (kind === wanted ? [file] : []));
-  return { path, names, snapshots: filesOfKind('snapshot'), logs: filesOfKind('log') };
+  const selectFilesOfKind = (wantedKind: string) =>
+    files.flatMap(({ kind, file }) => (kind === wantedKind ? [file] : []));
+  return { path, names, snapshots: selectFilesOfKind('snapshot'), logs: selectFilesOfKind('log') };
 }
 
 /** Splits a file name into its kind, its zxid and the suffix after the zxid. */
 function parseFileName(name: string): { kind: string; file: DataFile; suffix: string } | undefined {
-  // Java's split drops empty parts at the end.
-  const [kind = '', hexZxid = '', ...rest] = name.replace(/\.+$/, '').split('.');
+  // Remove trailing dots first, to match Java's String.split, which drops empty parts at the end.
+  const [kind = '', hexZxid = '', ...suffixParts] = name.replace(/\.+$/, '').split('.');
   if ((kind !== 'snapshot' && kind !== 'log') || !HEX_ZXID.test(hexZxid)) return undefined;
   const zxid = BigInt(`0x${hexZxid.replace('+', '')}`);
-  if (zxid >= ZXID_LIMIT) return undefined;
-  // SnapStream.getStreamMode uses the last extension. Transaction logs are never compressed.
-  const extension = kind === 'snapshot' ? rest.at(-1)?.toLowerCase() : undefined;
+  if (zxid >= FIRST_INVALID_ZXID) return undefined;
+  // The last file extension determines a snapshot's compression (SnapStream.getStreamMode). Transaction logs
+  // are never compressed.
+  const extension = kind === 'snapshot' ? suffixParts.at(-1)?.toLowerCase() : undefined;
   const compression = extension === 'gz' || extension === 'snappy' ? extension : 'plain';
-  return { kind, file: { name, zxid, compression }, suffix: rest.join('.') };
+  return { kind, file: { name, zxid, compression }, suffix: suffixParts.join('.') };
 }
 
 export type DataDirs = Pick<Settings, 'dataDir' | 'dataLogDir'>;

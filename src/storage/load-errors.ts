@@ -4,10 +4,11 @@ import { escapeControlChars } from '../util/escape.ts';
 import { MIB } from '../util/units.ts';
 import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
 
-/** The data that ZooKeeper failed to load: its location, and checks that require reading it. */
+/** Describes the data that ZooKeeper failed to load, so that its error can be diagnosed. */
 export interface LoadErrorContext {
-  /** The `version-2` directories of the snapshots and of the transaction logs. */
+  /** The path of the `version-2` directory with the snapshots. */
   readonly data: string;
+  /** The path of the `version-2` directory with the transaction logs. */
   readonly log: string;
   /** Checks whether a transaction log has a record of this length with a correct checksum. */
   hasIntactRecord(bytes: number): boolean;
@@ -15,12 +16,18 @@ export interface LoadErrorContext {
   hasIntactSnapshot(): boolean;
 }
 
-/** The remedy for corrupt data of which the other members may have an intact copy. */
+/**
+ * The advice for a member with corrupt data: copy the data from the other members, or else restore a backup.
+ */
 export const RESYNC_OR_RESTORE_REMEDY =
   'if the other members have quorum, let this member join with an empty volume, and otherwise restore the volume from a backup';
 /** The message that ZooKeeper logs when it cannot read any snapshot (FileSnap.deserialize). */
 export const NO_VALID_SNAPSHOT = 'Not able to find valid snapshots';
-const RESTORE_OR_WRITE = 'restore the volume, or, if you are sure that it belongs to this member, write';
+
+/** Builds the remedy for an outdated epoch file. `correction` says which number to write into which file. */
+function formatEpochRemedy(correction: string): string {
+  return `restore the volume from a backup; alternatively, if you are sure that the data belongs to this member, ${correction}`;
+}
 
 interface LoadErrorPattern {
   readonly pattern: RegExp;
@@ -32,15 +39,15 @@ interface LoadErrorPattern {
 
 /** The errors with which ZooKeeper 3.4 to 3.9 rejects its data at startup. */
 const LOAD_ERRORS: readonly LoadErrorPattern[] = [
-  // The acceptedEpoch file does not contain a number (QuorumPeer.readLongFromFile). A leader first writes a
-  // proposed epoch to its own acceptedEpoch (Leader.getEpochToPropose), so the highest value among all
-  // members is safe. A lower one could break a promise that this member made to a leader.
+  // The acceptedEpoch file does not contain a number (QuorumPeer.readLongFromFile). The highest acceptedEpoch
+  // of all members is a safe replacement, because a leader saves a new epoch before it proposes it
+  // (Leader.getEpochToPropose). A lower value could let this member follow an outdated leader.
   {
     pattern: /Found .* in \/.*\/acceptedEpoch(\.tmp)?$/m,
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: () =>
-      `${RESYNC_OR_RESTORE_REMEDY} or write the highest acceptedEpoch of all members to that file`,
+      `${RESYNC_OR_RESTORE_REMEDY} or write the highest acceptedEpoch of all members into the acceptedEpoch file`,
   },
   // The currentEpoch file does not contain a number. Leader election compares currentEpoch before the zxid
   // (FastLeaderElection), so a value that is too high would let stale data win.
@@ -48,24 +55,28 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     pattern: /Found .* in \/.*\/\w+Epoch(\.tmp)?$/m,
     code: 'ZK-VOLUME-010',
     directory: 'data',
-    remedy: () => `${RESYNC_OR_RESTORE_REMEDY} or write the epoch of its newest transaction to that file`,
+    remedy: () =>
+      `${RESYNC_OR_RESTORE_REMEDY} or write the epoch of its newest transaction into the currentEpoch file`,
   },
-  // QuorumPeer.loadDataBase prints epochs in hexadecimal and the zxid in decimal. A higher acceptedEpoch is a
-  // promise to a later leader and must not be lowered.
+  // currentEpoch is lower than the epoch of the last zxid, which QuorumPeer.loadDataBase prints in decimal.
+  // The remedy must not lower acceptedEpoch, because that could let this member follow an outdated leader.
   {
     pattern: /The current epoch, [\da-f]+, is older than the last zxid, (\d+)/,
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: ([, zxid = '']) =>
-      `${RESTORE_OR_WRITE} ${epochOfZxid(BigInt(zxid))} into currentEpoch, and into acceptedEpoch only if that is lower`,
+      formatEpochRemedy(
+        `write ${epochOfZxid(BigInt(zxid))} into currentEpoch, and into acceptedEpoch only if that is lower`,
+      ),
   },
   {
     pattern: /The accepted epoch, [\da-f]+ is less than the current epoch, ([\da-f]+)/,
     code: 'ZK-VOLUME-010',
     directory: 'data',
-    remedy: ([, current]) => `${RESTORE_OR_WRITE} ${BigInt(`0x${current}`)} into acceptedEpoch`,
+    remedy: ([, currentEpochHex]) =>
+      formatEpochRemedy(`write ${BigInt(`0x${currentEpochHex}`)} into acceptedEpoch`),
   },
-  // FileTxnLog
+  // The header of a transaction log is corrupt (FileTxnLog).
   { pattern: /Transaction log: .* has invalid magic number/, code: 'ZK-VOLUME-007', directory: 'log' },
   {
     pattern: /EOFException.*\n(?:\tat .*\n)*?\tat .*\.FileTxnLog/,
@@ -75,32 +86,33 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
       'find the transaction log that is shorter than 16 bytes and move only that file away (it contains no transactions)',
   },
   { pattern: /CRC check failed/, code: 'ZK-VOLUME-051', directory: 'log' },
-  // ZKDatabase.addCommittedProposal, since 3.9.4
+  // Transactions are missing or out of order (ZKDatabase.addCommittedProposal, since 3.9.4).
   { pattern: /Committed proposal cached out of order: .*/, code: 'ZK-VOLUME-051', directory: 'log' },
-  // BinaryInputArchive.checkLength
+  // A record's length is negative or exceeds jute.maxbuffer (BinaryInputArchive.checkLength).
   { pattern: /Unreasonable length = -?\d+/, code: 'ZK-VOLUME-051', directory: 'log' },
-  // FileSnap.deserialize, after it has tried every snapshot
+  // ZooKeeper has tried every snapshot and could load none (FileSnap.deserialize).
   { pattern: /Not able to find valid snapshots in .*/, code: 'ZK-VOLUME-005', directory: 'data' },
-  // FileTxnSnapLog.restore
+  // There are transaction logs but no snapshot (FileTxnSnapLog.restore).
   { pattern: /No snapshot found, but there are log entries/, code: 'ZK-VOLUME-005', directory: 'data' },
 ];
 
-const MAX_QUOTE_LENGTH = 200;
+const MAX_QUOTED_ERROR_LENGTH = 200;
 
 /**
- * Converts the error that ZooKeeper wrote to severe.log (config/render/logging.ts) into a finding. Returns
- * undefined if ZooKeeper exited for a reason other than its data. It loads the data before it opens the
- * quorum ports (QuorumPeer.start), so a server that fails this way has not voted.
+ * Explains why ZooKeeper could not load its data, based on the error in its severe.log file
+ * (config/render/logging.ts). Returns undefined if ZooKeeper exited for another reason. A server that fails
+ * to load its data has not voted, because it opens the quorum ports only afterwards (QuorumPeer.start).
  */
 export function diagnoseLoadError(severeLog: string, volume: LoadErrorContext): Finding | undefined {
-  // Both of ZooKeeper's main classes log this before the fatal exception. Earlier errors were not fatal.
+  // Look only at the text after "exiting abnormally", which standalone and quorum servers both log before a
+  // fatal exception. Errors earlier in the log were not fatal.
   const fatalOffset = severeLog.lastIndexOf('exiting abnormally');
   const fatalError = fatalOffset === -1 ? '' : severeLog.slice(fatalOffset);
   for (const { pattern, code, directory, remedy = () => RESYNC_OR_RESTORE_REMEDY } of LOAD_ERRORS) {
     const match = pattern.exec(fatalError);
     if (match === null) continue;
     const [message = ''] = match[0].split('\n');
-    const problem = `ZooKeeper cannot load the data: "${escapeControlChars(message, MAX_QUOTE_LENGTH)}"`;
+    const problem = `ZooKeeper cannot load the data: "${escapeControlChars(message, MAX_QUOTED_ERROR_LENGTH)}"`;
     return (
       checkMaxBuffer(message, volume) ??
       createFinding(code, { subject: volume[directory], problem, remedy: remedy(match) })
@@ -110,21 +122,25 @@ export function diagnoseLoadError(severeLog: string, volume: LoadErrorContext): 
 }
 
 /**
- * Recognizes intact data that was written with a larger jute.maxbuffer. ZooKeeper rejects the length before
- * it reads the record, so its error looks like corruption.
+ * Detects data that is intact but was written with a larger jute.maxbuffer than the current one. ZooKeeper's
+ * error looks like corruption in that case, because it rejects the record's length without reading the
+ * record.
  */
 function checkMaxBuffer(
   message: string,
   { data, log, hasIntactRecord, hasIntactSnapshot }: LoadErrorContext,
 ): Finding | undefined {
-  const [, length] = /^Unreasonable length = (\d+)/.exec(message) ?? [];
-  const isRecord = length !== undefined && hasIntactRecord(Number(length));
-  if (!isRecord && !(message.startsWith(NO_VALID_SNAPSHOT) && hasIntactSnapshot())) return undefined;
-  const sufficientBytes = Math.ceil(Number(length) / MIB) * MIB;
-  const hint = isRecord ? ` (JVMFLAGS=-Djute.maxbuffer=${sufficientBytes} is enough to read it)` : '';
+  const [, recordLength] = /^Unreasonable length = (\d+)/.exec(message) ?? [];
+  const isOversizedTransaction = recordLength !== undefined && hasIntactRecord(Number(recordLength));
+  if (!isOversizedTransaction && !(message.startsWith(NO_VALID_SNAPSHOT) && hasIntactSnapshot()))
+    return undefined;
+  const requiredMaxBufferBytes = Math.ceil(Number(recordLength) / MIB) * MIB;
+  const hint = isOversizedTransaction
+    ? ` (JVMFLAGS=-Djute.maxbuffer=${requiredMaxBufferBytes} is large enough for that transaction)`
+    : '';
   return createFinding('ZK-VOLUME-057', {
-    subject: isRecord ? log : data,
-    problem: `the data is healthy but contains ${isRecord ? 'a transaction' : 'a znode'} that is larger than jute.maxbuffer allows`,
+    subject: isOversizedTransaction ? log : data,
+    problem: `the data is healthy but contains ${isOversizedTransaction ? 'a transaction' : 'a znode'} that is larger than jute.maxbuffer allows`,
     remedy: `set jute.maxbuffer back to its previous value on all members${hint}`,
   });
 }

@@ -16,16 +16,19 @@ export interface MountedDirectory {
  * The pattern is anchored at the end, because kind and minikube keep persistent volumes in subdirectories of
  * an anonymous volume of the node.
  */
-const ANONYMOUS_VOLUME = /\/[0-9a-f]{64}\/(_data|volumes\/[0-9a-f]{64}|userdata\/mounts\/[^/]+)$/;
+const ANONYMOUS_VOLUME_PATTERN = /\/[0-9a-f]{64}\/(_data|volumes\/[0-9a-f]{64}|userdata\/mounts\/[^/]+)$/;
 
-/** True for a volume that belongs to one container, so that a new container gets a new, empty one. */
+/**
+ * Checks whether a mount is an anonymous volume. Such a volume belongs to one container, so a new container
+ * starts empty.
+ */
 export function isAnonymousVolume(mount: Mount | undefined): boolean {
-  return mount !== undefined && ANONYMOUS_VOLUME.test(mount.root);
+  return mount !== undefined && ANONYMOUS_VOLUME_PATTERN.test(mount.root);
 }
 
 /**
- * True for a mount that the user has configured, as opposed to the root file system and the VOLUME of our
- * image.
+ * Checks whether the user has configured a mount. That excludes the root file system, and the anonymous
+ * volume that the runtime creates for the VOLUME instruction of the zk-entrypoint image.
  */
 export function isUserMount(mount: Mount | undefined): boolean {
   if (mount === undefined || mount.point === '/') return false;
@@ -39,13 +42,14 @@ export function checkMountPersistence(
 ): Finding[] {
   return directories.flatMap(({ path, mount }) => {
     const isAnonymous = isAnonymousVolume(mount);
-    // The check is skipped outside containers. A container on btrfs or ZFS is detected as a plain host, so an
-    // anonymous volume also counts as evidence of a container.
+    // Report ephemeral storage only inside a container. An anonymous volume also proves that this is a
+    // container, which helps on btrfs or ZFS, where a container is mistaken for a plain host.
     const ephemeralStorage =
       mount && (platform !== 'machine' || isAnonymous) ? describeEphemeralStorage(mount) : undefined;
     if (ephemeralStorage === undefined) return [];
-    // Data in the container itself or in an anonymous volume is an error in Kubernetes, where every container
-    // restart would lose it. Elsewhere it is a warning, because such a setup is useful for experiments.
+    // In Kubernetes, data in the container's root file system or in an anonymous volume is an error, because
+    // every container restart loses it. All other cases are warnings, because ephemeral storage is useful for
+    // experiments.
     const isLostOnRestart = platform === 'kubernetes' && (mount?.point === '/' || isAnonymous);
     return [
       createFinding(isLostOnRestart ? 'ZK-VOLUME-017' : 'ZK-VOLUME-018', {
@@ -53,8 +57,8 @@ export function checkMountPersistence(
         problem: `the directory is in ${ephemeralStorage}, not on a persistent volume, so the data would be lost with the container or pod`,
         remedy:
           platform === 'kubernetes'
-            ? 'mount a persistent volume (for example from a volumeClaimTemplate) at this path or a parent, and check that its mountPath matches the setting'
-            : `mount a named volume or a host directory at ${isAnonymous ? mount?.point : path}, or check the path of the one that you have mounted`,
+            ? 'mount a persistent volume (for example from a volumeClaimTemplate) at this directory or a parent, and check that the mountPath matches ZK_DATA_DIR or ZK_DATA_LOG_DIR'
+            : `mount a named volume or a host directory at ${isAnonymous ? mount?.point : path}, or check the mount path if you have already mounted a volume`,
       }),
     ];
   });

@@ -12,25 +12,31 @@ export interface OverridableError extends Pick<Finding, 'code' | 'subject' | 'pr
  */
 export interface ConsentChecker {
   hasConsent(kind: ConsentKind): boolean;
-  /** Returns the part of a remedy that explains how to supply the token. */
+  /**
+   * Returns the advice, for an error message, that tells the operator which ZK_CONSENT value overrides the
+   * error.
+   */
   formatHint(kind: ConsentKind): string;
 }
 
-/** The findings to report, and the kinds of consent that were used to override errors. */
+/**
+ * The errors, warnings and notes to report, and the kinds of ZK_CONSENT token that have overridden an error.
+ */
 export interface OverrideResult {
   readonly findings: Finding[];
   readonly usedConsents: readonly ConsentKind[];
 }
 
 /**
- * Converts each error into a finding: a note if the operator has overridden it, otherwise the error with
- * instructions for overriding it. If `consents` is undefined, no override is accepted or offered.
+ * Applies the operator's ZK_CONSENT tokens to startup errors. An error with a matching token becomes a note.
+ * Any other error remains, and gains instructions for overriding it. If `consents` is undefined, no override
+ * is accepted or offered.
  */
 export function applyConsents(
   errors: readonly OverridableError[],
   consents: ConsentChecker | undefined,
 ): OverrideResult {
-  const used = new Set<ConsentKind>();
+  const usedKinds = new Set<ConsentKind>();
   const findings = errors.map(({ kind, code, subject, problem, remedy }) => {
     if (!consents?.hasConsent(kind))
       return createFinding(code, {
@@ -38,20 +44,20 @@ export function applyConsents(
         problem,
         remedy: consents ? `${remedy}, or, ${consents.formatHint(kind)}` : remedy,
       });
-    used.add(kind);
+    usedKinds.add(kind);
     return createConsentUsedFinding(kind, formatProblem({ subject, problem }));
   });
-  return { findings, usedConsents: [...used] };
+  return { findings, usedConsents: [...usedKinds] };
 }
 
 /**
- * The remedy after an override that may lose writes. A server rejects clients that have seen a later zxid
- * than its own (ZooKeeperServer.processConnectRequest).
+ * The advice for an operator who has overridden an error and may thereby have lost writes. A server rejects
+ * clients that have seen a later zxid than its own (ZooKeeperServer.processConnectRequest).
  */
 export const RESTART_CLIENTS_REMEDY =
   'restart the clients that ZooKeeper rejects afterwards, because they have seen writes that are now lost';
 
-/** Creates the note that records that a consent token has overridden an error. */
+/** Creates the note that tells the operator that a ZK_CONSENT token has overridden a startup error. */
 export function createConsentUsedFinding(kind: ConsentKind, overriddenProblem: string): Finding {
   const mayLoseWrites = kind === 'empty-volume' || kind === 'shrink';
   return createFinding('ZK-VOLUME-029', {

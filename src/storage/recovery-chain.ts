@@ -1,9 +1,10 @@
 /**
- * The recovery chain is a snapshot plus the transaction logs that provably continue it. Startup, backup, verification and restore all
- * use this module to decide whether data is complete.
+ * A recovery chain is a snapshot plus the transaction logs that follow it without any missing transaction.
+ * Startup, backup, verification and restore all use this module to decide whether data is complete.
  *
- * ZooKeeper does not check this. It replays whatever logs follow a snapshot, even across a gap. Every SNAP sync leaves such a gap: the
- * member never logs the transactions that it missed, and has them only in the snapshot that it received (Learner.syncWithLeader).
+ * ZooKeeper does not check for missing transactions, and replays whatever logs follow a snapshot. Every SNAP
+ * sync leaves a gap in a member's logs. The member gets the transactions that it missed only as part of the
+ * leader's snapshot, and never logs them (Learner.syncWithLeader).
  */
 import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
 import { formatZxid, isEpochStart, maxZxid } from '../zookeeper/zxid.ts';
@@ -20,45 +21,58 @@ import {
   readTreeDigest,
 } from './txn-log.ts';
 
-/** A position in the transaction history of the ensemble. */
-interface ChainPoint {
+/** The zxid and the time of a transaction. */
+interface TransactionPoint {
   readonly zxid: bigint;
   readonly timeMs: number;
 }
 
 /**
- * A snapshot that is newer than the one from which the logs are replayed (the base). If the logs do not reach
- * its zxid, it came from a SNAP sync and has transactions that the logs lack.
+ * A snapshot that is newer than the base snapshot, from which the logs are replayed. If the logs skip the
+ * newer snapshot's zxid, that snapshot came from the leader (SNAP sync) and has transactions that the logs
+ * lack.
  */
 export interface LaterSnapshot {
   readonly file: DataFile;
   /**
-   * For a snapshot that is named after the start of an epoch: the last transaction in it, if the file records
-   * it.
+   * The zxid of the last transaction in the snapshot, if the file records it. It is needed only if the file
+   * name has the zxid of an epoch's start, which is not a real transaction.
    */
   readonly lastApplied?: bigint | undefined;
 }
 
 export interface ChainOptions {
-  /** The zxid in the name of the snapshot from which the logs are replayed. */
+  /** The zxid in the file name of the base snapshot, from which the logs are replayed. */
   readonly base: bigint;
   /**
-   * The last transaction whose changes are at least partly in the base snapshot (see `findConsistentZxid`).
-   * The logs must reach it.
+   * The zxid up to which the logs must be replayed before the base snapshot's data is consistent (see
+   * `findConsistentZxid`).
    */
   readonly consistentFrom?: bigint;
   readonly laterSnapshots?: readonly LaterSnapshot[];
-  /** The chain ends at this zxid, and the logs must reach it. By default the chain ends where the logs end. */
+  /**
+   * The zxid at which to stop reading the logs. It is an error if they end earlier. By default, they are read
+   * to their end.
+   */
   readonly endZxid?: bigint | undefined;
-  /** The chain ends before the first transaction that is later than this. */
+  /** If set, reading stops before the first transaction that is later than this time. */
   readonly endTimeMs?: number | undefined;
-  /** Also compares checksums and tree digests. Startup leaves that to ZooKeeper. */
+  /**
+   * True to also verify each transaction's checksum and data tree digest. At startup, ZooKeeper does that
+   * itself.
+   */
   readonly checkContents?: boolean;
-  /** Called for each transaction of the chain, and for older ones in the same logs. */
+  /**
+   * Called for each transaction that is read from the logs, including those that the base snapshot already
+   * contains.
+   */
   onTransaction?(record: LogRecord): void;
 }
 
-/** Why the logs do not continue the snapshot after the transaction `after`. */
+/**
+ * Describes missing or unreadable transactions in the logs. `after` is the zxid of the last transaction
+ * before the gap.
+ */
 export type ChainGap = { readonly after: bigint } & (
   | { readonly kind: 'missing-transactions'; readonly file: DataFile; readonly next: bigint }
   | { readonly kind: 'unreached-snapshot'; readonly file: DataFile; readonly isAtEnd: boolean }
@@ -66,7 +80,7 @@ export type ChainGap = { readonly after: bigint } & (
   | { readonly kind: 'ends-early'; readonly needed: bigint }
 );
 
-/** The byte range of a log that holds transactions of the chain. */
+/** The byte range of a transaction log that holds the transactions to replay after the base snapshot. */
 export interface LogSegment {
   readonly file: DataFile;
   readonly firstZxid: bigint;
@@ -74,25 +88,34 @@ export interface LogSegment {
   readonly end: number;
 }
 
+/** The result of checking that the transaction logs follow a snapshot without any missing transaction. */
 export interface RecoveryChain {
-  /** Undefined if the chain is complete. Otherwise the other fields describe the part before the gap. */
+  /**
+   * The first place where transactions are missing, if any. The other fields describe only the transactions
+   * before it.
+   */
   readonly gap: ChainGap | undefined;
   readonly segments: readonly LogSegment[];
   readonly lastZxid: bigint;
   /** The time of the transaction `lastZxid`. Undefined if no log has that transaction. */
   readonly lastTimeMs: number | undefined;
-  /** The first zxid at which the data is consistent. */
+  /**
+   * The earliest zxid to which the data can be restored. Before it, the snapshot's data is not consistent.
+   */
   readonly firstZxid: bigint;
   /**
    * The latest timestamp among the transactions up to `firstZxid`. Undefined if no log has the transaction
    * `firstZxid`.
    */
   readonly firstTimeMs: number | undefined;
-  /** The time of the first transaction after the base. */
+  /** The time of the first transaction after the base snapshot. */
   readonly nextTimeMs: number | undefined;
-  /** The latest time of any transaction in the chain, or 0. Clock skew can make it later than `lastTimeMs`. */
+  /**
+   * The latest time of any replayed transaction, or 0 if there is none. Clock skew can make it later than
+   * `lastTimeMs`.
+   */
   readonly latestTimeMs: number;
-  /** True if the logs go on after `endTimeMs`. */
+  /** True if reading stopped at the `endTimeMs` option although the logs have later transactions. */
   readonly isCutByTime: boolean;
 }
 
@@ -102,16 +125,16 @@ export interface ChainLog {
 }
 
 /**
- * Finds the recovery chain in the transaction logs of a volume, which are passed newest first. Reads no more
- * than necessary.
+ * Reads the transaction logs that follow a snapshot, and determines how far they continue without a missing
+ * transaction. `logs` must be sorted newest first. Logs that the snapshot makes unnecessary are not read.
  */
 export function findRecoveryChain(logs: readonly ChainLog[], options: ChainOptions): RecoveryChain {
   const builder = new RecoveryChainBuilder(options);
-  const files = selectLogs(
+  const neededFiles = selectLogs(
     logs.map(({ file }) => file),
     options.base,
   );
-  for (const { file, chunks } of logs.filter((log) => files.includes(log.file)).toReversed()) {
+  for (const { file, chunks } of logs.filter((log) => neededFiles.includes(log.file)).toReversed()) {
     const sink = builder.openLog(file);
     for (const chunk of chunks()) if (!sink.write(chunk)) break;
     sink.end();
@@ -120,8 +143,8 @@ export function findRecoveryChain(logs: readonly ChainLog[], options: ChainOptio
 }
 
 /**
- * How much more disk space than its records an intact log can occupy: the rest of its last block, the block
- * at the end of its padding, and file system metadata.
+ * An intact transaction log can occupy this much more disk space than its records need. The allowance covers
+ * the rest of the last block, the block at the end of the zero padding, and file system metadata.
  */
 const ALLOCATION_SLACK_BYTES = 16_384;
 
@@ -133,13 +156,13 @@ export interface IgnoredTransactions {
 }
 
 /**
- * Scans the whole newest log for transactions after `base` that ZooKeeper would ignore. ZooKeeper treats an
- * unreadable record as the end of the log (FileTxnLog.FileTxnIterator.next), and no later log exists to
- * reveal the gap.
+ * Scans the newest transaction log for valid transactions that follow an unreadable record. ZooKeeper would
+ * ignore them, because it treats that record as the end of the log (FileTxnLog.FileTxnIterator.next). No
+ * later log exists to reveal the loss. Transactions up to `snapshotZxid` do not count.
  */
 export function findIgnoredTransactions(
   log: ChainLog,
-  base: bigint,
+  snapshotZxid: bigint,
   allocatedBytes = Number.POSITIVE_INFINITY,
 ): IgnoredTransactions | undefined {
   const findCorruptOffset = () => {
@@ -147,60 +170,76 @@ export function findIgnoredTransactions(
     const onRecord = ({ end }: LogRecord) => {
       offset = end;
     };
-    // The zero padding after the records is normally sparse and occupies no disk blocks. It is searched to
-    // its end only if the file has more allocated blocks than the records read so far explain.
-    const hasOtherBlocks = () => allocatedBytes > offset + ALLOCATION_SLACK_BYTES;
-    const ending = parseLog(log.chunks(), onRecord, { afterZxid: base, searchesToEnd: hasOtherBlocks });
-    return ending === 'damaged' ? offset : undefined;
+    // ZooKeeper pads a log with zeros, which normally occupy no disk blocks (a sparse file). Search all of
+    // the padding only if the file occupies more disk space than the records read so far, because more
+    // records may then follow.
+    const hasUnexplainedDiskBlocks = () => allocatedBytes > offset + ALLOCATION_SLACK_BYTES;
+    const logEnding = parseLog(log.chunks(), onRecord, {
+      afterZxid: snapshotZxid,
+      searchesToEnd: hasUnexplainedDiskBlocks,
+    });
+    return logEnding === 'damaged' ? offset : undefined;
   };
-  const offset = findCorruptOffset();
-  // A running server can append records while the file is being read, which looks like zeros followed by
-  // valid records. The file is therefore scanned again, and counts as corrupt only if both scans stop at the
-  // same offset.
-  return offset !== undefined && findCorruptOffset() === offset ? { file: log.file, offset } : undefined;
+  const corruptOffset = findCorruptOffset();
+  // Scan the file a second time, and report corruption only if both scans stop at the same offset. If a
+  // running server appends records during a scan, that scan sees zeros followed by valid records, which looks
+  // like corruption.
+  return corruptOffset !== undefined && findCorruptOffset() === corruptOffset
+    ? { file: log.file, offset: corruptOffset }
+    : undefined;
 }
 
 /**
- * Selects the logs that can contain transactions after `base`. The input and the result are sorted newest
- * first.
+ * Selects the transaction logs that can contain transactions after `snapshotZxid`. The input and the result
+ * are sorted newest first.
  */
-export function selectLogs(logs: readonly DataFile[], base: bigint): readonly DataFile[] {
-  const oldest = logs.findIndex(({ zxid }) => zxid <= base + 1n);
-  return oldest === -1 ? logs : logs.slice(0, oldest + 1);
+export function selectLogs(logs: readonly DataFile[], snapshotZxid: bigint): readonly DataFile[] {
+  const oldestNeededIndex = logs.findIndex(({ zxid }) => zxid <= snapshotZxid + 1n);
+  return oldestNeededIndex === -1 ? logs : logs.slice(0, oldestNeededIndex + 1);
 }
 
 /**
  * Checks whether a snapshot may have been received from the leader in a SNAP sync. Such a snapshot can have
- * transactions that the logs lack, so an older snapshot may be used instead only if the logs reach it.
+ * transactions that the local logs lack. An older snapshot can replace it only if the logs lead up to its
+ * zxid.
  *
- * Two kinds of snapshot are ruled out. A `.tmp` file was never finished and therefore never acknowledged
- * (AtomicFileOutputStream). The only member of an ensemble writes the snapshot at the start of each epoch
- * itself, from the transactions that it has logged.
+ * Two kinds of snapshot are ruled out:
+ * - A `.tmp` file, which was never finished and therefore never acknowledged (AtomicFileOutputStream).
+ * - In a one-member ensemble, the snapshot at the start of an epoch, which the member writes from its own
+ *   logs.
  */
 export function mayComeFromLeader({ name, zxid }: DataFile, isSoleMember: boolean): boolean {
   return !name.endsWith('.tmp') && !(isSoleMember && isEpochStart(zxid));
 }
 
 /**
- * Returns the last transaction whose changes are at least partly in a snapshot. ZooKeeper keeps applying
- * transactions while it writes a snapshot, so the data is consistent only once the logs have been replayed up
- * to this zxid.
+ * Returns the zxid up to which the logs must be replayed before a snapshot's data is consistent. ZooKeeper
+ * keeps applying transactions while it writes a snapshot, so the file can contain parts of later
+ * transactions.
  *
- * The zxids of the znodes are used in addition to the trailer of the file. The trailer is missing before 3.6,
- * and during a SNAP sync a follower does not know how far the leader got. Znode zxids above `limit` are
- * ignored, because they belong to an earlier history, as in a snapshot that was renamed by hand.
+ * The result is the highest zxid in the file's name, its trailer and its znodes. The trailer alone is not
+ * enough: it is missing before 3.6, and during a SNAP sync a follower does not know the leader's last zxid.
+ * Znode zxids above `maxValidZxid` are ignored, because they come from unrelated data, as in a snapshot that
+ * was renamed by hand.
  */
-export function findConsistentZxid(base: bigint, summary: SnapshotSummary, limit: bigint): bigint {
-  const fromTrailer = [summary.lastApplied ?? 0n, summary.lastProcessed ?? 0n];
-  const fromZnodes = summary.znodeZxids.filter((zxid) => zxid <= limit);
-  return maxZxid(base, ...fromTrailer.filter((zxid) => !isEpochStart(zxid)), ...fromZnodes);
+export function findConsistentZxid(
+  snapshotZxid: bigint,
+  summary: SnapshotSummary,
+  maxValidZxid: bigint,
+): bigint {
+  const trailerZxids = [summary.lastApplied ?? 0n, summary.lastProcessed ?? 0n];
+  const validZnodeZxids = summary.znodeZxids.filter((zxid) => zxid <= maxValidZxid);
+  return maxZxid(snapshotZxid, ...trailerZxids.filter((zxid) => !isEpochStart(zxid)), ...validZnodeZxids);
 }
 
-/** The incremental form of `findRecoveryChain`, for logs that arrive as a stream. Open them oldest first. */
+/**
+ * Checks transaction logs for missing transactions, like `findRecoveryChain`, but for logs that arrive as a
+ * stream. Call `openLog` for each log, oldest first, and then `finish`.
+ */
 export class RecoveryChainBuilder {
   readonly #options: ChainOptions;
-  readonly #consistentFrom: bigint;
-  /** The later snapshots that the logs have not reached yet, oldest first. */
+  readonly #firstConsistentZxid: bigint;
+  /** The snapshots whose zxid is above the last transaction read so far, oldest first. */
   readonly #unreachedSnapshots: LaterSnapshot[];
   readonly #segments: LogSegment[] = [];
   #gap: ChainGap | undefined;
@@ -209,19 +248,19 @@ export class RecoveryChainBuilder {
   #lastZxid: bigint;
   #lastTimeMs: number | undefined;
   #lastDigest: bigint | undefined;
-  #firstConsistentPoint: ChainPoint | undefined;
+  #firstConsistentPoint: TransactionPoint | undefined;
   #nextTimeMs: number | undefined;
   #latestTimeMs = 0;
   /**
-   * The last log that was truncated or corrupt. No transaction is lost only if the next log continues without
-   * a gap.
+   * The most recent log that was found to be truncated or corrupt. That is harmless only if the next log
+   * starts with the very next transaction.
    */
-  #tornLog: { readonly file: DataFile; readonly ending: LogEnding } | undefined;
+  #damagedLog: { readonly file: DataFile; readonly ending: LogEnding } | undefined;
 
   constructor(options: ChainOptions) {
     const { base, consistentFrom = base, laterSnapshots = [], endZxid } = options;
     this.#options = options;
-    this.#consistentFrom = consistentFrom;
+    this.#firstConsistentZxid = consistentFrom;
     this.#lastZxid = base;
     this.#unreachedSnapshots = laterSnapshots
       .filter(({ file }) => file.zxid > base && file.zxid <= (endZxid ?? file.zxid))
@@ -231,30 +270,30 @@ export class RecoveryChainBuilder {
   /** Returns a sink for the content of the next log. Its `write` returns false once the rest of the log is not needed. */
   openLog(file: DataFile): { write(chunk: Uint8Array): boolean; end(): void } {
     const { endZxid = file.zxid } = this.#options;
-    if (this.#tornLog !== undefined && !this.#isDone() && this.#lastZxid < endZxid) {
-      if (file.zxid > this.#lastZxid + 1n) this.#fail({ kind: 'torn-log', file: this.#tornLog.file });
-      this.#tornLog = undefined;
+    if (this.#damagedLog !== undefined && !this.#isDone() && this.#lastZxid < endZxid) {
+      if (file.zxid > this.#lastZxid + 1n) this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });
+      this.#damagedLog = undefined;
     }
-    const parser = new LogParser((record) => this.#add(file, record));
+    const parser = new LogParser((record) => this.#addRecord(file, record));
     return {
       write: (chunk) => !this.#isDone() && parser.write(chunk),
       end: () => {
         if (this.#isDone()) return;
-        const ending = parser.end();
-        if (ending === 'bad-header') this.#fail({ kind: ending, file });
-        else if (ending !== 'clean') this.#tornLog = { file, ending };
+        const logEnding = parser.end();
+        if (logEnding === 'bad-header') this.#recordGap({ kind: logEnding, file });
+        else if (logEnding !== 'clean') this.#damagedLog = { file, ending: logEnding };
       },
     };
   }
 
   finish(): RecoveryChain {
-    if (this.#gap === undefined && !this.#isCutByTime) this.#checkEnd();
+    if (this.#gap === undefined && !this.#isCutByTime) this.#checkEndOfLogs();
     return {
       gap: this.#gap,
       segments: this.#segments,
       lastZxid: this.#lastZxid,
       lastTimeMs: this.#lastTimeMs,
-      firstZxid: this.#firstConsistentPoint?.zxid ?? this.#consistentFrom,
+      firstZxid: this.#firstConsistentPoint?.zxid ?? this.#firstConsistentZxid,
       firstTimeMs: this.#firstConsistentPoint?.timeMs,
       nextTimeMs: this.#nextTimeMs,
       latestTimeMs: this.#latestTimeMs,
@@ -266,121 +305,132 @@ export class RecoveryChainBuilder {
     return this.#isComplete || this.#gap !== undefined;
   }
 
-  /** Returns false if the chain ends at or before this record. */
-  #add(file: DataFile, record: LogRecord): boolean {
+  /** Processes the next record of a log. Returns false if no further records should be read. */
+  #addRecord(file: DataFile, record: LogRecord): boolean {
     const { zxid, timeMs } = record;
     const { base, endZxid, endTimeMs, checkContents } = this.#options;
-    if (checkContents && !isIntact(record)) return this.#fail({ kind: 'bad-checksum', file });
+    if (checkContents && !isIntact(record)) return this.#recordGap({ kind: 'bad-checksum', file });
     if (zxid <= this.#lastZxid) {
       // The snapshot already contains this transaction, or ZooKeeper has logged it twice.
-      if (zxid === base && this.#lastZxid === base) this.#advance(record);
+      if (zxid === base && this.#lastZxid === base) this.#recordLastTransaction(record);
     } else {
-      if (endZxid !== undefined && zxid > endZxid) return this.#complete();
+      if (endZxid !== undefined && zxid > endZxid) return this.#markComplete();
       if (!this.#checkContinuity(file, record)) return false;
       this.#nextTimeMs ??= timeMs;
-      if (endTimeMs !== undefined && timeMs > endTimeMs && this.#lastZxid >= this.#consistentFrom) {
+      if (endTimeMs !== undefined && timeMs > endTimeMs && this.#lastZxid >= this.#firstConsistentZxid) {
         this.#isCutByTime = true;
-        return this.#complete();
+        return this.#markComplete();
       }
-      this.#advance(record);
+      this.#recordLastTransaction(record);
       this.#extendSegment(file, record);
     }
     this.#options.onTransaction?.(record);
-    return endZxid !== undefined && zxid >= endZxid ? this.#complete() : true;
+    return endZxid !== undefined && zxid >= endZxid ? this.#markComplete() : true;
   }
 
   #checkContinuity(file: DataFile, record: LogRecord): boolean {
     const { zxid } = record;
-    if (!this.#passSnapshotsBefore(zxid, false)) return false;
+    if (!this.#checkSnapshotsBefore(zxid, false)) return false;
     if (zxid === this.#lastZxid + 1n) return true;
     // A jump in the zxids is valid only if it leads to the first transaction of a later epoch, because each
     // epoch numbers its transactions from 1, without gaps.
     const startsEpoch = epochOfZxid(zxid) > epochOfZxid(this.#lastZxid) && isEpochStart(zxid - 1n);
-    if (!startsEpoch) return this.#fail({ kind: 'missing-transactions', file, next: zxid });
-    // The zxids cannot show whether the last transactions of the previous epoch are missing. If the new epoch
-    // starts by creating a session, the digest of the data tree can: that transaction changes no znode, so
-    // its digest must equal that of the previous transaction.
+    if (!startsEpoch) return this.#recordGap({ kind: 'missing-transactions', file, next: zxid });
+    // At an epoch change, the zxids cannot show whether the last transactions of the old epoch are missing.
+    // The digest of the data tree can show that if the new epoch starts with createSession. That transaction
+    // changes no znode, so its digest must equal the digest of the transaction before it.
     const digest =
       this.#lastDigest !== undefined && createsSession(record) ? readTreeDigest(record) : undefined;
     return (
-      digest === undefined || digest === this.#lastDigest || this.#fail({ kind: 'digest-mismatch', file })
+      digest === undefined ||
+      digest === this.#lastDigest ||
+      this.#recordGap({ kind: 'digest-mismatch', file })
     );
   }
 
-  /** Checks that each later snapshot below `zxid` holds exactly the transactions that the chain has so far. */
-  #passSnapshotsBefore(zxid: bigint | undefined, isAtEnd: boolean): boolean {
-    for (let next = this.#unreachedSnapshots[0]; next !== undefined; next = this.#unreachedSnapshots[0]) {
-      const { file, lastApplied } = next;
+  /**
+   * Checks that the logs read so far have every transaction of the snapshots that are older than `zxid`. If
+   * they do not, records a gap and returns false.
+   */
+  #checkSnapshotsBefore(zxid: bigint | undefined, isAtEnd: boolean): boolean {
+    for (
+      let nextSnapshot = this.#unreachedSnapshots[0];
+      nextSnapshot !== undefined;
+      nextSnapshot = this.#unreachedSnapshots[0]
+    ) {
+      const { file, lastApplied } = nextSnapshot;
       if (zxid !== undefined && file.zxid >= zxid) break;
       const isReached =
         file.zxid <= this.#lastZxid || (isEpochStart(file.zxid) && lastApplied === this.#lastZxid);
-      if (!isReached) return this.#fail({ kind: 'unreached-snapshot', file, isAtEnd });
+      if (!isReached) return this.#recordGap({ kind: 'unreached-snapshot', file, isAtEnd });
       this.#unreachedSnapshots.shift();
     }
     return true;
   }
 
-  #advance(record: LogRecord): void {
+  #recordLastTransaction(record: LogRecord): void {
     const { zxid, timeMs } = record;
     this.#lastZxid = zxid;
     this.#lastTimeMs = timeMs;
     this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs);
     if (this.#options.checkContents) this.#lastDigest = readTreeDigest(record);
-    if (zxid >= this.#consistentFrom && !this.#wasConsistentBefore(zxid))
+    if (zxid >= this.#firstConsistentZxid && !this.#wasConsistentBefore(zxid))
       this.#firstConsistentPoint = { zxid, timeMs: this.#latestTimeMs };
   }
 
   #wasConsistentBefore(zxid: bigint): boolean {
     const { base } = this.#options;
-    return this.#firstConsistentPoint !== undefined || (zxid > base && this.#consistentFrom === base);
+    return this.#firstConsistentPoint !== undefined || (zxid > base && this.#firstConsistentZxid === base);
   }
 
   #extendSegment(file: DataFile, { zxid, start, end }: LogRecord): void {
-    const last = this.#segments.at(-1);
-    if (last?.file === file) this.#segments[this.#segments.length - 1] = { ...last, end };
+    const lastSegment = this.#segments.at(-1);
+    if (lastSegment?.file === file) this.#segments[this.#segments.length - 1] = { ...lastSegment, end };
     else this.#segments.push({ file, firstZxid: zxid, start, end });
   }
 
-  #checkEnd(): void {
-    if (!this.#passSnapshotsBefore(undefined, !this.#isComplete)) return;
+  #checkEndOfLogs(): void {
+    if (!this.#checkSnapshotsBefore(undefined, !this.#isComplete)) return;
     const { endZxid = 0n } = this.#options;
-    const needed = maxZxid(this.#consistentFrom, isEpochStart(endZxid) ? 0n : endZxid);
-    if (this.#lastZxid < needed) this.#fail({ kind: 'ends-early', needed });
-    // A truncated newest log is accepted, because a crash or a full disk cuts off only unacknowledged writes.
-    // Corruption in the middle of that log is a gap, because it can hide acknowledged writes.
-    else if (this.#tornLog?.ending === 'damaged') this.#fail({ kind: 'torn-log', file: this.#tornLog.file });
+    const requiredZxid = maxZxid(this.#firstConsistentZxid, isEpochStart(endZxid) ? 0n : endZxid);
+    if (this.#lastZxid < requiredZxid) this.#recordGap({ kind: 'ends-early', needed: requiredZxid });
+    // Accept a newest log that is merely truncated, because a crash or a full disk cuts off only
+    // unacknowledged writes. Report corruption in the middle of that log, because it can hide acknowledged
+    // writes.
+    else if (this.#damagedLog?.ending === 'damaged')
+      this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });
   }
 
-  #complete(): false {
+  #markComplete(): false {
     this.#isComplete = true;
     return false;
   }
 
-  #fail(gap: WithoutAfter<ChainGap>): false {
+  #recordGap(gap: OmitAfterField<ChainGap>): false {
     this.#gap = { ...gap, after: this.#lastZxid };
     return false;
   }
 }
 
-type WithoutAfter<Gap> = Gap extends unknown ? Omit<Gap, 'after'> : never;
+type OmitAfterField<Gap> = Gap extends unknown ? Omit<Gap, 'after'> : never;
 
-/** Describes a gap for use in a message. */
+/** Describes missing or unreadable transactions in words, for an error message. */
 export function describeGap(gap: ChainGap): string {
-  const after = formatZxid(gap.after);
+  const lastZxidBeforeGap = formatZxid(gap.after);
   switch (gap.kind) {
     case 'missing-transactions':
-      return `the transactions between zxid ${after} and zxid ${formatZxid(gap.next)} are missing from the transaction logs`;
+      return `the transactions between zxid ${lastZxidBeforeGap} and zxid ${formatZxid(gap.next)} are missing from the transaction logs`;
     case 'unreached-snapshot':
-      return `the transaction logs lead to zxid ${after} but not to ${gap.file.name}, which this member may have received from the leader (SNAP sync)`;
+      return `the transaction logs stop at zxid ${lastZxidBeforeGap} and do not reach ${gap.file.name}, which this member may have received from the leader (SNAP sync)`;
     case 'torn-log':
-      return `${gap.file.name} is truncated or corrupt after zxid ${after}, and no other transaction log continues there`;
+      return `${gap.file.name} is truncated or corrupt after zxid ${lastZxidBeforeGap}, and no other transaction log has the transactions that follow`;
     case 'bad-header':
       return `${gap.file.name} does not start with the header of a transaction log`;
     case 'bad-checksum':
       return `${gap.file.name} has a transaction with a wrong checksum`;
     case 'digest-mismatch':
-      return `the data digests in ${gap.file.name} show that transactions after zxid ${after} are missing`;
+      return `the data digests in ${gap.file.name} show that transactions after zxid ${lastZxidBeforeGap} are missing`;
     case 'ends-early':
-      return `the transaction logs end at zxid ${after} but must reach zxid ${formatZxid(gap.needed)}`;
+      return `the transaction logs end at zxid ${lastZxidBeforeGap} but must reach zxid ${formatZxid(gap.needed)}`;
   }
 }

@@ -13,8 +13,8 @@ import { type ChainGap, describeGap, type IgnoredTransactions } from './recovery
 export interface VolumeContents {
   readonly listing: VolumeListing;
   /**
-   * An error for the first data file that this user cannot access. If it is set, the other checks are
-   * skipped.
+   * The error for the first data file that the current user cannot access, if any. If it is set, the other
+   * volume checks are skipped.
    */
   readonly accessError: Finding | undefined;
   readonly epochs: EpochFiles;
@@ -22,20 +22,20 @@ export interface VolumeContents {
   readonly unrecordedEpoch?: string | undefined;
   /** True if at least one snapshot looks complete enough for ZooKeeper to try loading it. */
   readonly hasSnapshot: boolean;
-  /** A gap in the transaction logs that ZooKeeper would silently skip. */
+  /** Set if transactions are missing from the logs. ZooKeeper would replay the logs without noticing that. */
   readonly gap: ChainGap | undefined;
   /** Set if the newest transaction log is corrupt in the middle. */
   readonly ignoredTransactions?: IgnoredTransactions | undefined;
   /**
-   * The names of snapshots that startup renames so that ZooKeeper does not load them. They are omitted from
-   * the listing.
+   * The file names of the snapshots that ZooKeeper must not load. Startup renames these files, and `listing`
+   * omits them.
    */
   readonly unusableSnapshots: readonly string[];
 }
 
 /**
- * Reports transaction logs without any snapshot. That is normal for 3.4, but later versions treat it as data
- * loss.
+ * Reports a volume that has transaction logs but no snapshot. That is normal for ZooKeeper 3.4, but later
+ * versions treat it as data loss and refuse to start.
  */
 export function checkLogsWithoutSnapshot(
   { data, log }: VolumeListing,
@@ -48,7 +48,7 @@ export function checkLogsWithoutSnapshot(
       code: 'ZK-VOLUME-004',
       subject: data.path,
       problem: `the directory has no snapshot, but ${log.path} has ${pluralize(log.logs.length, 'transaction log')}, so ZooKeeper ${formatZooKeeperVersion(version)} would exit with code 1`,
-      remedy: `${RESYNC_OR_RESTORE_REMEDY} (use the trust-empty-snapshots consent token, which sets snapshot.trust.empty once, only if there never was a snapshot, as after an upgrade from ZooKeeper 3.4)`,
+      remedy: `${RESYNC_OR_RESTORE_REMEDY} (override this error only if the volume never had a snapshot, as after an upgrade from ZooKeeper 3.4; the override sets snapshot.trust.empty once)`,
     },
   ];
 }
@@ -67,16 +67,18 @@ export function* checkTruncatedSnapshots(
   yield createFinding('ZK-VOLUME-005', {
     subject: data.path,
     problem: `the directory has no complete snapshot (found ${data.snapshots.map(({ name }) => name).join(', ')}), so ZooKeeper would exit or start without its data`,
-    // snapshot.0 contains no transactions.
+    // snapshot.0 contains no transactions, so if it is the only snapshot, it can be moved away without losing
+    // data.
     remedy: data.snapshots.every(({ zxid }) => zxid === 0n)
-      ? 'move this file away, because it has no transactions (if there are transaction logs, the next startup asks for a trust-empty-snapshots consent token)'
+      ? 'move snapshot.0 out of the directory, because it has no transactions (if there are transaction logs, the next startup asks you to confirm with ZK_CONSENT)'
       : RESYNC_OR_RESTORE_REMEDY,
   });
 }
 
 /**
- * Reports corruption in the middle of the newest transaction log. An operator can override the error, because
- * a power failure can leave the same pattern if the disk reordered writes that were never acknowledged.
+ * Reports corruption in the middle of the newest transaction log. An operator can override this error,
+ * because it does not always mean data loss. A power failure can cause the same symptom if the disk reordered
+ * writes that were never acknowledged.
  */
 export function checkNewestLog({ listing, ignoredTransactions }: VolumeContents): OverridableError[] {
   if (ignoredTransactions === undefined) return [];
@@ -92,7 +94,7 @@ export function checkNewestLog({ listing, ignoredTransactions }: VolumeContents)
   ];
 }
 
-/** Creates the finding for a gap in the recovery chain. */
+/** Creates the startup error for transactions that are missing from the logs or cannot be read. */
 export function createGapFinding({ data, log }: VolumeListing, gap: ChainGap): Finding {
   const subject = 'file' in gap ? `${log.path}/${gap.file.name}` : log.path;
   switch (gap.kind) {
@@ -125,9 +127,9 @@ function isWithinEpoch({ after, next }: { after: bigint; next: bigint }): boolea
 }
 
 /**
- * Checks whether the unreadable snapshots can be discarded without losing data. That is true only of
- * snapshot.0, which has no transactions: a standalone server rewrites it at every startup, and a leader at
- * every election. Even snapshot.0 cannot be discarded if there are transaction logs, because only ZooKeeper
+ * Checks whether all snapshots are unreadable but can be discarded without losing data. That applies only to
+ * snapshot.0, which has no transactions. A standalone server rewrites that file at every startup, and a
+ * leader at every election. If there are transaction logs, snapshot.0 is still needed, because only ZooKeeper
  * 3.4 reads logs without a snapshot.
  */
 export function hasOnlyDiscardableSnapshots(
@@ -136,6 +138,6 @@ export function hasOnlyDiscardableSnapshots(
 ): boolean {
   const { data, log } = listing;
   if (hasSnapshot || data.snapshots.length === 0) return false;
-  const areLogsLost = log.logs.length > 0 && hasFeature(version, 'needsSnapshot');
-  return !areLogsLost && data.snapshots.every(({ zxid }) => zxid === 0n);
+  const doLogsNeedSnapshot = log.logs.length > 0 && hasFeature(version, 'needsSnapshot');
+  return !doLogsNeedSnapshot && data.snapshots.every(({ zxid }) => zxid === 0n);
 }

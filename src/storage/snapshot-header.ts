@@ -18,19 +18,20 @@ export const FILE_HEADER_BYTES = 16;
 export const SNAPSHOT_END_MARKER_BYTES = 5;
 
 const MIN_SNAPSHOT_BYTES = 10;
-const END_MARKER = '\u0000\u0000\u0000\u0001/';
+const SNAPSHOT_END_MARKER = '\u0000\u0000\u0000\u0001/';
 const GZIP_MAGIC = '\u001f\u008b';
 const SNAPPY_MAGIC = '\u0082SNAPPY\u0000';
 
 /**
- * Checks whether ZooKeeper skips this snapshot without loading it (SnapStream.isValidSnapshot). It checks the
- * end of an uncompressed file and the magic number of a compressed one. If a snapshot passes this check but
- * fails to load, and there is no other, ZooKeeper logs an error and exits.
+ * Checks whether ZooKeeper would skip a snapshot as incomplete, without trying to load it
+ * (SnapStream.isValidSnapshot). ZooKeeper looks only at the end of an uncompressed file, or at the magic
+ * number of a compressed one. A snapshot that is not skipped can still fail to load, and ZooKeeper exits if
+ * it has no other.
  */
 export function isSkippedByZooKeeper({ file, bytes, head, tail }: Omit<DataFileEnds, 'path'>): boolean {
   if (file.compression !== 'plain')
     return !decodeLatin1(head).startsWith(file.compression === 'gz' ? GZIP_MAGIC : SNAPPY_MAGIC);
-  return bytes < MIN_SNAPSHOT_BYTES || decodeLatin1(tail) !== END_MARKER;
+  return bytes < MIN_SNAPSHOT_BYTES || decodeLatin1(tail) !== SNAPSHOT_END_MARKER;
 }
 
 function decodeLatin1(bytes: Uint8Array): string {
@@ -39,7 +40,10 @@ function decodeLatin1(bytes: Uint8Array): string {
 
 /** The largest prime below 2^16 (RFC 1950). */
 const ADLER_MODULUS = 65_521;
-/** How many bytes can be added before the sums must be reduced to avoid overflow (RFC 1950). */
+/**
+ * How many bytes can be added to the Adler-32 sums before the modulus must be applied to avoid overflow (RFC
+ * 1950).
+ */
 const MAX_BYTES_PER_REDUCTION = 5_552;
 
 /**
@@ -47,25 +51,25 @@ const MAX_BYTES_PER_REDUCTION = 5_552;
  * (java.util.zip.Adler32).
  */
 export class Adler32 {
-  #low = 1;
-  #high = 0;
+  #lowSum = 1;
+  #highSum = 0;
 
   add(bytes: Uint8Array, start = 0, end = bytes.length): this {
-    let [low, high] = [this.#low, this.#high];
+    let [lowSum, highSum] = [this.#lowSum, this.#highSum];
     for (let position = start; position < end; ) {
       const blockEnd = Math.min(end, position + MAX_BYTES_PER_REDUCTION);
       for (; position < blockEnd; position += 1) {
-        low += bytes[position] as number;
-        high += low;
+        lowSum += bytes[position] as number;
+        highSum += lowSum;
       }
-      low %= ADLER_MODULUS;
-      high %= ADLER_MODULUS;
+      lowSum %= ADLER_MODULUS;
+      highSum %= ADLER_MODULUS;
     }
-    [this.#low, this.#high] = [low, high];
+    [this.#lowSum, this.#highSum] = [lowSum, highSum];
     return this;
   }
 
   get value(): bigint {
-    return BigInt(this.#high * 65_536 + this.#low);
+    return BigInt(this.#highSum * 65_536 + this.#lowSum);
   }
 }

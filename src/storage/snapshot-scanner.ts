@@ -4,25 +4,37 @@ import { Adler32, FILE_HEADER_BYTES } from './snapshot-header.ts';
 
 /** Describes the transactions and znodes that a complete snapshot contains. */
 export interface SnapshotSummary {
-  /** The last transaction that the server had applied when it finished the file. Absent before 3.6, and directly after a SNAP sync. */
+  /**
+   * The zxid of the last transaction that the server had applied when it finished writing the snapshot.
+   * Undefined before ZooKeeper 3.6, and for a snapshot written directly after a SNAP sync.
+   */
   readonly lastApplied: bigint | undefined;
-  /** The server's zxid when it finished the file, which may be the start of an epoch. Absent before 3.9. */
+  /**
+   * The server's lastProcessedZxid when it finished writing the snapshot. This may be the start of an epoch
+   * instead of a real transaction. Undefined before ZooKeeper 3.9.
+   */
   readonly lastProcessed: bigint | undefined;
-  /** For each epoch, the highest zxid that a znode refers to. Empty if no transaction has ever changed the tree. */
+  /**
+   * For each epoch, the highest czxid, mzxid or pzxid of any znode. Empty if no transaction has ever changed
+   * a znode.
+   */
   readonly znodeZxids: readonly bigint[];
   /** The latest modification time of a znode, or 0. */
   readonly latestZnodeTimeMs: number;
-  /** The uncompressed size. */
+  /** The uncompressed size of the snapshot. */
   readonly bytes: number;
-  /** The open sessions and the owners of ephemeral znodes. */
+  /** The ids of the open sessions and of the sessions that own ephemeral znodes. */
   readonly sessions: ReadonlySet<bigint>;
   readonly hasTtlZnodes: boolean;
   readonly largestZnodeBytes: number;
 }
 
-/** A seal is the checksum of everything before it, followed by the string "/" (SnapStream.sealStream). */
+/**
+ * The length of a seal, which ends each section of a snapshot. A seal is a checksum of all preceding bytes,
+ * followed by the string "/" (SnapStream.sealStream).
+ */
 const SEAL_BYTES = 13;
-const SLASH = [0, 0, 0, 1, 0x2f];
+const SERIALIZED_SLASH = [0, 0, 0, 1, 0x2f];
 /**
  * The sizes of the sections at the end of a snapshot (FileSnap.serialize). The data tree is followed by a
  * seal (a checksum and "/"). ZooKeeper 3.6 appends a digest section and another seal, and 3.9 also appends
@@ -35,101 +47,129 @@ const TRAILER_BYTES = 3 * SEAL_BYTES + DIGEST_SECTION_BYTES + ZXID_SECTION_BYTES
 /** Verifies and summarizes an uncompressed snapshot that arrives in chunks, without keeping its znodes. */
 export class SnapshotScanner {
   readonly #checksum = new Adler32();
-  readonly #tree: TreeParser;
+  readonly #treeParser: DataTreeParser;
   /**
-   * The most recently received bytes, which may be the trailer with the stored checksum. They are added to
-   * the computed checksum only when more bytes follow.
+   * The most recently received bytes. They are not yet part of the computed checksum, because they may turn
+   * out to be the end of the file, which holds the stored checksum.
    */
   #tail = new Uint8Array(0);
-  #length = 0;
+  #receivedBytes = 0;
 
   /**
-   * Modification times after `ignoreTimesAfterMs` are ignored, because they must have come from a wrong
+   * Znode modification times after `ignoreTimesAfterMs` are ignored, because they must have come from a wrong
    * clock.
    */
   constructor(ignoreTimesAfterMs: number) {
-    this.#tree = new TreeParser(ignoreTimesAfterMs);
+    this.#treeParser = new DataTreeParser(ignoreTimesAfterMs);
   }
 
   write(chunk: Uint8Array): void {
-    this.#length += chunk.length;
-    this.#tree.write(chunk);
-    const fromChunk = Math.min(chunk.length, TRAILER_BYTES);
-    const fromTail = Math.min(this.#tail.length, TRAILER_BYTES - fromChunk);
-    this.#checksum.add(this.#tail, 0, this.#tail.length - fromTail).add(chunk, 0, chunk.length - fromChunk);
-    const tail = new Uint8Array(fromTail + fromChunk);
-    tail.set(this.#tail.subarray(this.#tail.length - fromTail));
-    tail.set(chunk.subarray(chunk.length - fromChunk), fromTail);
-    this.#tail = tail;
+    this.#receivedBytes += chunk.length;
+    this.#treeParser.write(chunk);
+    const bytesKeptFromChunk = Math.min(chunk.length, TRAILER_BYTES);
+    const bytesKeptFromOldTail = Math.min(this.#tail.length, TRAILER_BYTES - bytesKeptFromChunk);
+    this.#checksum
+      .add(this.#tail, 0, this.#tail.length - bytesKeptFromOldTail)
+      .add(chunk, 0, chunk.length - bytesKeptFromChunk);
+    const newTail = new Uint8Array(bytesKeptFromOldTail + bytesKeptFromChunk);
+    newTail.set(this.#tail.subarray(this.#tail.length - bytesKeptFromOldTail));
+    newTail.set(chunk.subarray(chunk.length - bytesKeptFromChunk), bytesKeptFromOldTail);
+    this.#tail = newTail;
   }
 
   /** Returns undefined if the snapshot is incomplete or corrupt (SnapStream.checkSealIntegrity). */
   end(): SnapshotSummary | undefined {
     const tail = this.#tail;
-    if (this.#length < FILE_HEADER_BYTES + SEAL_BYTES || !endsWithSlash(tail, tail.length)) return undefined;
+    if (this.#receivedBytes < FILE_HEADER_BYTES + SEAL_BYTES || !endsWithSlash(tail, tail.length))
+      return undefined;
     const sealOffset = tail.length - SEAL_BYTES;
     if (this.#checksum.add(tail, 0, sealOffset).value !== toDataView(tail).getBigInt64(sealOffset))
       return undefined;
-    return { bytes: this.#length, ...parseTrailer(tail), ...this.#tree.summarize() };
+    return { bytes: this.#receivedBytes, ...parseTrailer(tail), ...this.#treeParser.summarize() };
   }
 }
 
 function parseTrailer(tail: Uint8Array): Pick<SnapshotSummary, 'lastApplied' | 'lastProcessed'> {
   let sealOffset = tail.length - SEAL_BYTES;
-  /** Reads the zxid at the start of the section before `seal`, if there is a section of that length. */
-  const takeSection = (length: number) => {
-    const start = sealOffset - length;
-    // A section starts after the "/" of the previous seal. The first seal follows the "/" that ends the tree.
-    if (endsWithSlash(tail, sealOffset) || !endsWithSlash(tail, start)) return undefined;
-    sealOffset = start - SEAL_BYTES;
-    const zxid = toDataView(tail).getBigInt64(start);
+  /**
+   * Returns the zxid at the start of the trailer section that ends at `sealOffset`, and moves `sealOffset` to
+   * the previous section. Returns undefined if no section of the given length ends there.
+   */
+  const readSectionZxid = (sectionBytes: number) => {
+    const sectionStart = sealOffset - sectionBytes;
+    // Each trailer section is preceded by the string "/" that ends the previous checksum. If "/" comes
+    // directly before this checksum instead, it marks the end of the data tree, and no trailer section is
+    // left.
+    if (endsWithSlash(tail, sealOffset) || !endsWithSlash(tail, sectionStart)) return undefined;
+    sealOffset = sectionStart - SEAL_BYTES;
+    const zxid = toDataView(tail).getBigInt64(sectionStart);
     return zxid > 0n ? zxid : undefined;
   };
-  const lastProcessed = takeSection(ZXID_SECTION_BYTES);
-  return { lastProcessed, lastApplied: takeSection(DIGEST_SECTION_BYTES) };
+  const lastProcessed = readSectionZxid(ZXID_SECTION_BYTES);
+  return { lastProcessed, lastApplied: readSectionZxid(DIGEST_SECTION_BYTES) };
 }
 
 function endsWithSlash(bytes: Uint8Array, end: number): boolean {
-  return SLASH.every((byte, index) => bytes[end - SLASH.length + index] === byte);
+  return SERIALIZED_SLASH.every((byte, index) => bytes[end - SERIALIZED_SLASH.length + index] === byte);
 }
 
-const SESSION_BYTES = 12;
-/** After a znode's data come the id of its ACL and a StatPersisted. These are offsets from the ACL id. */
+const SESSION_ENTRY_BYTES = 12;
+/**
+ * In a snapshot, a znode's data is followed by its ACL id and its Stat fields (StatPersisted). The following
+ * offsets are relative to the ACL id.
+ */
 const CZXID_OFFSET = 8;
 const MZXID_OFFSET = 16;
 const MTIME_OFFSET = 32;
-const OWNER_OFFSET = 52;
+const EPHEMERAL_OWNER_OFFSET = 52;
 const PZXID_OFFSET = 60;
-const STAT_BYTES = 68;
-/** Container and TTL znodes are marked in the upper half of the owner field (EphemeralType). */
-const CONTAINER_OWNER = 0x8000_0000;
-const TTL_OWNER_PREFIX = 0xff_0000;
+const ACL_ID_AND_STAT_BYTES = 68;
 /**
- * Limits on the memory that parsing uses. A larger session count or path length comes from a corrupt length
- * field, which the checksum will reveal.
+ * ZooKeeper marks container and TTL znodes with these values in the upper 32 bits of ephemeralOwner
+ * (EphemeralType).
+ */
+const CONTAINER_ZNODE_FLAG = 0x8000_0000;
+const TTL_ZNODE_PREFIX = 0xff_0000;
+/**
+ * Parsing stops at a session count or path length above these limits, so that a corrupt length field cannot
+ * exhaust the memory. The snapshot's checksum then reveals the corruption.
  */
 const MAX_SESSIONS = 4_000_000;
 const MAX_PATH_BYTES = 16_777_216;
 /**
- * The zxids and the time of this znode are ignored, because each server rewrites it outside any transaction,
- * with its own clock (ZKDatabase.initConfigInZKDatabase).
+ * The zxids and the modification time of /zookeeper/config are ignored. Each server rewrites that znode
+ * outside any transaction, with its own clock (ZKDatabase.initConfigInZKDatabase).
  */
-const CONFIG_PATH = new TextEncoder().encode('/zookeeper/config');
+const CONFIG_ZNODE_PATH = new TextEncoder().encode('/zookeeper/config');
 
-/** The parts of a snapshot in the order of SerializeUtils.serializeSnapshot. */
-type Part = 'header' | 'session' | 'acl-count' | 'acl-list' | 'acl' | 'acl-id' | 'path' | 'stat' | 'done';
+/**
+ * The parts of a snapshot file, in the order in which ZooKeeper writes them
+ * (SerializeUtils.serializeSnapshot).
+ */
+type SnapshotPart =
+  | 'header'
+  | 'session'
+  | 'acl-count'
+  | 'acl-list'
+  | 'acl'
+  | 'acl-id'
+  | 'path'
+  | 'stat'
+  | 'done';
 
-/** Walks the znodes of a snapshot without keeping them. */
-class TreeParser {
-  readonly #window = new ByteWindow();
+/**
+ * Parses the sessions and znodes of a snapshot and collects a summary, without keeping the znodes in memory.
+ */
+class DataTreeParser {
+  readonly #inputBuffer = new ByteWindow();
   readonly #ignoreTimesAfterMs: number;
-  readonly #highestCounters = new Map<number, number>();
+  readonly #highestZxidCounterByEpoch = new Map<number, number>();
   readonly #sessions = new Set<bigint>();
   #latestTimeMs = 0;
   #largestZnodeBytes = 0;
   #hasTtlZnodes = false;
   #sessionsLeft = 0;
-  #part: Part = 'header';
+  #nextPart: SnapshotPart = 'header';
   #bytesToSkip = 0;
   #aclListsLeft = 0;
   #aclsLeft = 0;
@@ -140,25 +180,27 @@ class TreeParser {
   }
 
   write(chunk: Uint8Array): void {
-    if (this.#part === 'done') return;
-    this.#window.append(chunk);
-    const { bytes } = this.#window;
+    if (this.#nextPart === 'done') return;
+    this.#inputBuffer.append(chunk);
+    const { bytes } = this.#inputBuffer;
     const view = toDataView(bytes);
     let position = 0;
     for (;;) {
-      const skipped = Math.min(this.#bytesToSkip, bytes.length - position);
-      position += skipped;
-      this.#bytesToSkip -= skipped;
+      const skippedBytes = Math.min(this.#bytesToSkip, bytes.length - position);
+      position += skippedBytes;
+      this.#bytesToSkip -= skippedBytes;
       if (this.#bytesToSkip > 0) break;
-      const length = this.#parsePart(view, position, bytes.length - position);
-      if (length === undefined) break;
-      this.#bytesToSkip = length;
+      const partBytes = this.#parsePart(view, position, bytes.length - position);
+      if (partBytes === undefined) break;
+      this.#bytesToSkip = partBytes;
     }
-    this.#window.consume(position);
+    this.#inputBuffer.consume(position);
   }
 
   summarize(): Omit<SnapshotSummary, 'bytes' | 'lastApplied' | 'lastProcessed'> {
-    const znodeZxids = [...this.#highestCounters].map(([epoch, counter]) => makeZxid(epoch, counter));
+    const znodeZxids = [...this.#highestZxidCounterByEpoch].map(([epoch, counter]) =>
+      makeZxid(epoch, counter),
+    );
     return {
       znodeZxids,
       latestZnodeTimeMs: this.#latestTimeMs,
@@ -168,76 +210,80 @@ class TreeParser {
     };
   }
 
-  /** Parses the next part and returns its length, or undefined if it needs more bytes than are available. */
-  #parsePart(view: DataView, offset: number, available: number): number | undefined {
-    switch (this.#part) {
+  /**
+   * Parses the next part of the snapshot and returns its length in bytes. Returns undefined if more input is
+   * needed.
+   */
+  #parsePart(view: DataView, offset: number, availableBytes: number): number | undefined {
+    switch (this.#nextPart) {
       case 'header':
-        if (available < FILE_HEADER_BYTES + 4) return undefined;
+        if (availableBytes < FILE_HEADER_BYTES + 4) return undefined;
         this.#sessionsLeft = readLength(view, offset + FILE_HEADER_BYTES);
-        this.#continueAfterSession();
+        this.#selectPartAfterSession();
         return FILE_HEADER_BYTES + 4;
       case 'session':
-        if (available < SESSION_BYTES) return undefined;
+        if (availableBytes < SESSION_ENTRY_BYTES) return undefined;
         this.#sessions.add(view.getBigInt64(offset));
         this.#sessionsLeft -= 1;
-        this.#continueAfterSession();
-        return SESSION_BYTES;
+        this.#selectPartAfterSession();
+        return SESSION_ENTRY_BYTES;
       case 'acl-count':
-        if (available < 4) return undefined;
+        if (availableBytes < 4) return undefined;
         this.#aclListsLeft = readLength(view, offset);
-        this.#continueAfterAcl();
+        this.#selectPartAfterAcl();
         return 4;
       case 'acl-list':
-        if (available < 12) return undefined;
+        if (availableBytes < 12) return undefined;
         this.#aclListsLeft -= 1;
         this.#aclsLeft = readLength(view, offset + 8);
-        this.#continueAfterAcl();
+        this.#selectPartAfterAcl();
         return 12;
       case 'acl':
         // An ACL entry starts with its permissions and its length-prefixed scheme.
-        if (available < 8) return undefined;
-        this.#part = 'acl-id';
+        if (availableBytes < 8) return undefined;
+        this.#nextPart = 'acl-id';
         return 8 + readLength(view, offset + 4);
       case 'acl-id':
-        if (available < 4) return undefined;
+        if (availableBytes < 4) return undefined;
         this.#aclsLeft -= 1;
-        this.#continueAfterAcl();
+        this.#selectPartAfterAcl();
         return 4 + readLength(view, offset);
       case 'path':
-        return this.#parsePathAndData(view, offset, available);
+        return this.#parsePathAndData(view, offset, availableBytes);
       case 'stat':
-        if (available < STAT_BYTES) return undefined;
+        if (availableBytes < ACL_ID_AND_STAT_BYTES) return undefined;
         if (!this.#isConfigZnode) this.#parseStat(view, offset);
-        this.#part = 'path';
-        return STAT_BYTES;
+        this.#nextPart = 'path';
+        return ACL_ID_AND_STAT_BYTES;
       case 'done':
         return undefined;
     }
   }
 
-  #continueAfterSession(): void {
-    if (this.#sessionsLeft > MAX_SESSIONS) this.#part = 'done';
-    else this.#part = this.#sessionsLeft > 0 ? 'session' : 'acl-count';
+  #selectPartAfterSession(): void {
+    if (this.#sessionsLeft > MAX_SESSIONS) this.#nextPart = 'done';
+    else this.#nextPart = this.#sessionsLeft > 0 ? 'session' : 'acl-count';
   }
 
-  #continueAfterAcl(): void {
-    if (this.#aclsLeft > 0) this.#part = 'acl';
-    else this.#part = this.#aclListsLeft > 0 ? 'acl-list' : 'path';
+  #selectPartAfterAcl(): void {
+    if (this.#aclsLeft > 0) this.#nextPart = 'acl';
+    else this.#nextPart = this.#aclListsLeft > 0 ? 'acl-list' : 'path';
   }
 
-  #parsePathAndData(view: DataView, offset: number, available: number): number | undefined {
-    if (available < 5) return undefined;
+  #parsePathAndData(view: DataView, offset: number, availableBytes: number): number | undefined {
+    if (availableBytes < 5) return undefined;
     const pathBytes = readLength(view, offset);
-    // The root is stored as "", and "/" marks the end of the tree.
+    // A path of length 1 is "/", which marks the end of the data tree. The root znode itself is stored with
+    // an empty path.
     if (pathBytes === 1 || pathBytes > MAX_PATH_BYTES) {
-      this.#part = 'done';
+      this.#nextPart = 'done';
       return undefined;
     }
-    if (available < pathBytes + 8) return undefined;
+    if (availableBytes < pathBytes + 8) return undefined;
     this.#isConfigZnode =
-      pathBytes === CONFIG_PATH.length &&
-      CONFIG_PATH.every((byte, index) => view.getUint8(offset + 4 + index) === byte);
-    this.#part = 'stat';
+      pathBytes === CONFIG_ZNODE_PATH.length &&
+      CONFIG_ZNODE_PATH.every((byte, index) => view.getUint8(offset + 4 + index) === byte);
+    this.#nextPart = 'stat';
     const dataBytes = readLength(view, offset + 4 + pathBytes);
     this.#largestZnodeBytes = Math.max(this.#largestZnodeBytes, dataBytes);
     return pathBytes + 8 + dataBytes;
@@ -247,30 +293,36 @@ class TreeParser {
     this.#trackHighestZxid(view, offset + CZXID_OFFSET);
     this.#trackHighestZxid(view, offset + MZXID_OFFSET);
     this.#trackHighestZxid(view, offset + PZXID_OFFSET);
-    this.#trackEphemeralOwner(view, offset + OWNER_OFFSET);
+    this.#trackEphemeralOwner(view, offset + EPHEMERAL_OWNER_OFFSET);
     const timeMs = view.getInt32(offset + MTIME_OFFSET) * 2 ** 32 + view.getUint32(offset + MTIME_OFFSET + 4);
     if (timeMs > this.#latestTimeMs && timeMs <= this.#ignoreTimesAfterMs) this.#latestTimeMs = timeMs;
   }
 
   #trackEphemeralOwner(view: DataView, offset: number): void {
     const ownerUpperHalf = view.getUint32(offset);
-    if ((ownerUpperHalf === 0 || ownerUpperHalf === CONTAINER_OWNER) && view.getUint32(offset + 4) === 0)
+    if ((ownerUpperHalf === 0 || ownerUpperHalf === CONTAINER_ZNODE_FLAG) && view.getUint32(offset + 4) === 0)
       return;
     const owner = view.getBigInt64(offset);
-    if (ownerUpperHalf >>> 8 === TTL_OWNER_PREFIX && !this.#sessions.has(owner)) this.#hasTtlZnodes = true;
+    if (ownerUpperHalf >>> 8 === TTL_ZNODE_PREFIX && !this.#sessions.has(owner)) this.#hasTtlZnodes = true;
     else if (this.#sessions.size < MAX_SESSIONS) this.#sessions.add(owner);
   }
 
-  /** Reads the two halves separately, because a BigInt for each of millions of znodes is slow. */
+  /**
+   * Records the highest zxid of each epoch. The epoch and the counter are read as two numbers, because
+   * creating a BigInt for each of millions of znodes is slow.
+   */
   #trackHighestZxid(view: DataView, offset: number): void {
     const epoch = view.getInt32(offset);
     const counter = view.getUint32(offset + 4);
-    if (epoch >= 0 && counter > (this.#highestCounters.get(epoch) ?? 0))
-      this.#highestCounters.set(epoch, counter);
+    if (epoch >= 0 && counter > (this.#highestZxidCounterByEpoch.get(epoch) ?? 0))
+      this.#highestZxidCounterByEpoch.set(epoch, counter);
   }
 }
 
-/** Reads a length field, and treats null as empty. Jute writes -1 for a null string, buffer or vector. */
+/**
+ * Reads a length field. ZooKeeper's serialization (Jute) writes -1 for a null string, buffer or vector, which
+ * is returned as 0.
+ */
 function readLength(view: DataView, offset: number): number {
   return Math.max(0, view.getInt32(offset));
 }

@@ -28,25 +28,34 @@ export interface StartupVoters {
   readonly hosts?: Readonly<Record<string, string>>;
 }
 
-/** The content of the state file. The key names are part of the volume format. Times are ISO 8601. */
+/**
+ * The content of the state file (zk-entrypoint.json). The key names are stored on the volume and must not
+ * change. Times are ISO 8601.
+ */
 export interface StateFileData extends SecuritySteps {
   readonly format: 1;
   readonly ensemble: EnsembleName;
   readonly id: number;
   readonly role: Role;
-  /** The ids of the voters with which this member last served clients. Empty until it has served. */
+  /**
+   * The server ids of the ensemble's voters when this member last served clients. Empty until it has served.
+   */
   readonly members: readonly number[];
-  /** Written at each startup. Absent in state files of earlier versions. */
+  /**
+   * The voters and the epoch at this member's last startup. Absent in state files from earlier versions of
+   * zk-entrypoint.
+   */
   readonly begun?: StartupVoters;
   /**
-   * Voter sets that this member has announced to its peers since its server was last started. The peers may
-   * have based their own decision to start on these announcements.
+   * The lists of voter ids that this member has announced to its peers since ZooKeeper was last started. They
+   * are saved because the peers may have relied on them when deciding to start.
    */
   readonly promised?: readonly (readonly number[])[];
+  /** The time of the first startup with this data. */
   readonly firstStart: string;
   /**
-   * The time of the last clean shutdown. Updating it also invalidates earlier override tokens (ZK_CONSENT),
-   * because they are derived from this file's content.
+   * The time of the last clean shutdown. ZK_CONSENT tokens are derived from the content of the state file, so
+   * each clean shutdown also invalidates the earlier tokens.
    */
   readonly lastCleanStop: string | null;
   /**
@@ -54,39 +63,51 @@ export interface StateFileData extends SecuritySteps {
    */
   readonly refused?: SavedLoadError | undefined;
   /**
-   * The out-of-memory kill count at startup. It is removed when the supervisor sees the server exit. If it is
-   * still present, the next startup can tell whether the whole container was killed for lack of memory.
+   * The node's OOM kill count when the server started. The supervisor removes this field when it sees the
+   * server exit. If the next startup still finds the field, the whole container was killed, and the count
+   * shows whether an OOM kill was the likely cause.
    */
   readonly running?: OomKillBaseline | undefined;
   /**
-   * True until the first transaction. A 3.4 server writes no data file before then, even if it has served
-   * clients.
+   * True until the server has logged its first transaction. ZooKeeper 3.4 writes no data file before then, so
+   * an empty data directory does not mean that data was lost.
    */
   readonly isUnwritten?: boolean | undefined;
-  /** The uid of the pod in which this member was last part of the committed configuration, if any. */
+  /**
+   * The uid of the pod in which this member last ran as part of the ensemble's committed dynamic
+   * configuration, if any.
+   */
   readonly memberIn?: string | undefined;
-  /** The first epoch after a restore of the ensemble. Data from an earlier epoch must not rejoin. */
+  /**
+   * The epoch in which the data of the last restore started. A member with data from an earlier epoch must
+   * not rejoin.
+   */
   readonly restored?: number | undefined;
-  /** Identifies the restored data. Absent after a manual restore, in which only one member gets the data. */
+  /**
+   * The id of the archive that was last restored. Absent after a manual restore, in which only one member
+   * gets the archive.
+   */
   readonly restoreId?: string | undefined;
+  /** The ZooKeeper version of the last startup. */
   readonly zookeeper: string;
   readonly dataLogDir: string;
   /**
-   * The one-time tokens (ZK_CONSENT) with which operators have overridden startup errors. None is valid
-   * twice, because each is derived from this file's content.
+   * The ZK_CONSENT tokens with which operators have overridden startup errors. Recording a token here makes
+   * it invalid, because tokens are derived from the content of the state file.
    */
   readonly consents: readonly { readonly kind: string; readonly token: string; readonly at: string }[];
 }
 
 /**
- * The finding for data that ZooKeeper failed to load, saved for the next startup and for the check command.
+ * The error with which ZooKeeper failed to load its data. It is saved so that the next startup and the
+ * `check` command can report it.
  */
 export interface SavedLoadError extends ProblemAndRemedy {
   readonly code: string;
   readonly subject: string;
   /**
-   * A fingerprint of the data and of the server that read it. The finding applies until the fingerprint
-   * changes.
+   * A fingerprint of the data files and of the server that failed to load them. The saved error applies only
+   * while the fingerprint is unchanged.
    */
   readonly state: string;
 }
@@ -97,7 +118,8 @@ export type StateFileReadResult =
   | { readonly kind: 'unreadable'; readonly problem: string; readonly remedy?: string };
 
 /**
- * Parses the state file. One invalid field makes the whole file unreadable, because a guess could lose data.
+ * Parses the state file. If any field is invalid, the whole file is reported as unreadable, because guessing
+ * a value could lead to data loss.
  */
 export function parseStateFile(text: string): StateFileReadResult {
   const json = parseJson(text);
@@ -116,7 +138,7 @@ export function parseStateFile(text: string): StateFileReadResult {
   const invalidField = findInvalidField(json, FIELD_VALIDATORS);
   if (invalidField !== undefined)
     return createUnreadableResult(`the state file has no valid "${invalidField}"`);
-  // Every field was checked above.
+  // The cast is safe, because every field was validated above.
   return { kind: 'valid', stateData: json as unknown as StateFileData };
 }
 
@@ -176,62 +198,63 @@ const FIELD_VALIDATORS: Required<
   consents: arrayValidator(isObject),
 };
 
-/** What the data files of a volume show about its history. */
+/** Whether a volume has data, and the epoch of that data. */
 export interface VolumeHistory {
   readonly data: VolumeDataState;
   /**
-   * The epoch of the last quorum that the member belonged to, or 0 before the first. Each election increases
-   * it.
+   * The epoch of the last quorum that the member belonged to, or 0 if it has never been in a quorum. Each
+   * leader election increases the epoch.
    */
   readonly epoch: number;
 }
 
 /**
- * Returns the voters that have the ensemble's data, as far as this volume shows.
- * - Normally, they are the voters that the state file recorded while the member served.
- * - If the member joined a quorum but stopped before recording that, they are the voters that it was started
- *   with. The current settings would be wrong: a voter that was added since cannot have the data, and a
+ * Returns the ids of the voters that hold the ensemble's data, according to this member's volume.
+ * - Normally, these are the voters that the state file recorded while the member served clients.
+ * - If the member joined a quorum but stopped before recording it, these are the voters at its last startup.
+ *   The current settings could be wrong: a voter that was added since then cannot have the data, and a
  *   removed one may.
- * - For data without a state file, all current voters count, to be safe.
+ * - If the volume has data but no state file, all currently configured voters are returned, to be safe.
  */
 export function findLastServedVoters(
   stateData: StateFileData | undefined,
   { data, epoch }: VolumeHistory,
-  voters: readonly number[],
+  configuredVoters: readonly number[],
 ): readonly number[] {
-  const begun = stateData?.begun;
-  if (begun !== undefined && epoch > begun.epoch) return begun.voters;
+  const lastStartup = stateData?.begun;
+  if (lastStartup !== undefined && epoch > lastStartup.epoch) return lastStartup.voters;
   if (stateData !== undefined && stateData.members.length > 0) return stateData.members;
-  return data === 'served' ? (begun?.voters ?? voters) : [];
+  return data === 'served' ? (lastStartup?.voters ?? configuredVoters) : [];
 }
 
 /**
- * Returns the former voters that are missing from the current server list, and that may still be running.
- * Earlier versions of zk-entrypoint saved only the voters' ids, so the hosts are then inferred from the StatefulSet
- * naming pattern.
+ * Returns the former voters that are no longer in the server list but may still be running. Earlier versions
+ * of zk-entrypoint saved only the voters' ids. For such a state file, the host names are inferred from the
+ * StatefulSet naming pattern.
  */
 export function findRemovedVoters(
   stateData: Pick<StateFileData, 'begun' | 'members'> | undefined,
   { self, members }: { readonly self: Member; readonly members: readonly Member[] },
 ): Member[] {
-  const { begun, members: servedVoters = [] } = stateData ?? {};
-  const removedIds = (begun?.voters ?? servedVoters).filter(
+  const { begun: lastStartup, members: servedVoters = [] } = stateData ?? {};
+  const removedIds = (lastStartup?.voters ?? servedVoters).filter(
     (id) => !members.some((member) => member.id === id),
   );
   return removedIds.flatMap((id): Member[] => {
-    const host = begun?.hosts?.[id] ?? inferHost(id, members);
+    const host = lastStartup?.hosts?.[id] ?? inferHost(id, members);
     return host === undefined ? [] : [{ ...self, id, host, role: 'participant' }];
   });
 }
 
 /**
- * Infers the host of a server id if the hosts of all members differ only in an ordinal that increases with
- * the id, as in a StatefulSet.
+ * Infers the host name of a server id from the host names of the other members. This works only if those
+ * names follow the StatefulSet pattern (zk-0, zk-1 and so on), with an ordinal that increases with the id.
  */
 function inferHost(id: number, members: readonly Member[]): string | undefined {
-  const [first] = members;
-  const [, base, ordinal, rest] = /^(.*-)(\d+)((?:\..*)?)$/.exec(first?.host ?? '') ?? [];
-  if (first === undefined || ordinal === undefined) return undefined;
-  const hostOf = (memberId: number) => `${base}${Number(ordinal) + memberId - first.id}${rest}`;
-  return members.every((member) => member.host === hostOf(member.id)) ? hostOf(id) : undefined;
+  const [firstMember] = members;
+  const [, namePrefix, ordinal, domainSuffix] = /^(.*-)(\d+)((?:\..*)?)$/.exec(firstMember?.host ?? '') ?? [];
+  if (firstMember === undefined || ordinal === undefined) return undefined;
+  const buildHostName = (memberId: number) =>
+    `${namePrefix}${Number(ordinal) + memberId - firstMember.id}${domainSuffix}`;
+  return members.every((member) => member.host === buildHostName(member.id)) ? buildHostName(id) : undefined;
 }

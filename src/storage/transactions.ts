@@ -9,7 +9,10 @@ export const OpCode = {
   closeSession: -11,
 } as const;
 
-/** A TxnHeader holds the session id, the client's request counter, the zxid, the time and the type. */
+/**
+ * The size of ZooKeeper's TxnHeader, which holds the session id, the client's request counter, the zxid, the
+ * time and the type.
+ */
 export const TXN_HEADER_BYTES = 32;
 export const ZXID_OFFSET = 12;
 export const TIME_OFFSET = 20;

@@ -8,11 +8,15 @@ export interface LogRecord {
   readonly zxid: bigint;
   /** The time of the transaction, by the leader's wall clock. It can go backwards when the leader changes. */
   readonly timeMs: number;
-  /** The serialized transaction, whose length jute.maxbuffer limits. Only valid during the callback. */
+  /**
+   * The serialized transaction. jute.maxbuffer limits its length. The buffer may be overwritten once the
+   * parser's callback returns.
+   */
   readonly bytes: Uint8Array;
   readonly checksum: bigint;
-  /** The file offsets at which the record starts and ends. */
+  /** The file offset at which the record starts. */
   readonly start: number;
+  /** The file offset just after the record. */
   readonly end: number;
 }
 
@@ -29,19 +33,31 @@ export type LogEnding = 'clean' | 'truncated' | 'damaged' | 'bad-header' | 'stop
 /** The magic number at the start of a transaction log: "ZKLG" (FileTxnLog.TXNLOG_MAGIC). */
 export const LOG_MAGIC = 0x5a4b4c47;
 const CHECKSUM_BYTES = 8;
-/** Each transaction is preceded by its checksum and its length. */
-const PREFIX_BYTES = 12;
+/** The size of the checksum and the length field that precede each transaction in a log. */
+const RECORD_PREFIX_BYTES = 12;
 export const END_OF_RECORD = 0x42;
-/** How far past an unreadable record the parser searches for intact ones by default. */
-const SEARCH_BYTES = MIB;
-/** The search for intact records ignores longer ones, so that a random length field cannot fill the memory. */
+/**
+ * After an unreadable record, the parser searches this many bytes for intact records, unless it is told to
+ * search the whole file.
+ */
+const DEFAULT_SEARCH_BYTES = MIB;
+/**
+ * The search for intact records ignores records above this size, so that a corrupt length field cannot
+ * exhaust the memory.
+ */
 const MAX_SEARCHED_RECORD_BYTES = 16 * MIB;
 
-/** Controls the search for intact records after the point at which ZooKeeper stops reading. */
+/**
+ * Controls how the parser searches for intact records after an unreadable record, where ZooKeeper would stop
+ * reading.
+ */
 export interface SearchOptions {
-  /** Returns true to search the rest of the file. Otherwise the search ends after `SEARCH_BYTES`. */
+  /**
+   * Returns true if the search should continue to the end of the file. Otherwise it stops after
+   * `DEFAULT_SEARCH_BYTES`.
+   */
   readonly searchesToEnd?: () => boolean;
-  /** Records up to this zxid do not count, because a snapshot contains them. */
+  /** The search ignores records up to this zxid, because a snapshot already contains them. */
   readonly afterZxid?: bigint;
 }
 
@@ -51,11 +67,11 @@ export interface SearchOptions {
  */
 export class LogParser {
   readonly #onRecord: (record: LogRecord) => unknown;
-  readonly #window = new ByteWindow();
+  readonly #inputBuffer = new ByteWindow();
   /** The file offset of the first buffered byte. */
-  #offset = 0;
+  #bufferFileOffset = 0;
   #state: 'header' | 'records' | 'search' | 'damaged' | 'bad-header' | 'stopped' = 'header';
-  readonly #searchesToEnd: () => boolean;
+  readonly #shouldSearchToEnd: () => boolean;
   #searchedBytes = 0;
   #highestZxid: bigint;
 
@@ -65,54 +81,56 @@ export class LogParser {
     { searchesToEnd = () => false, afterZxid = -1n }: SearchOptions = {},
   ) {
     this.#onRecord = onRecord;
-    this.#searchesToEnd = searchesToEnd;
+    this.#shouldSearchToEnd = searchesToEnd;
     this.#highestZxid = afterZxid;
   }
 
   /** Returns false once the rest of the file is not needed. */
   write(chunk: Uint8Array): boolean {
-    if (!this.#needsMore()) return false;
+    if (!this.#needsMoreInput()) return false;
     if (this.#state === 'search') {
       this.#searchedBytes += chunk.length;
-      if (this.#isPadding(chunk)) return this.#needsMore();
+      if (this.#isPadding(chunk)) return this.#needsMoreInput();
     }
-    this.#window.append(chunk);
+    this.#inputBuffer.append(chunk);
     if (this.#state === 'header') this.#parseHeader();
     if (this.#state === 'records') this.#parseRecords();
-    if (this.#state === 'search') this.#search({ isAtEnd: false });
-    return this.#needsMore();
+    if (this.#state === 'search') this.#searchForIntactRecord({ isAtEnd: false });
+    return this.#needsMoreInput();
   }
 
   end(): LogEnding {
-    const isInsideRecord = this.#state === 'records' && !isAllZeros(this.#window.bytes);
-    if (isInsideRecord || this.#state === 'search') this.#search({ isAtEnd: true });
+    const isInsideRecord = this.#state === 'records' && !isAllZeros(this.#inputBuffer.bytes);
+    if (isInsideRecord || this.#state === 'search') this.#searchForIntactRecord({ isAtEnd: true });
     if (this.#state === 'damaged' || this.#state === 'bad-header' || this.#state === 'stopped')
       return this.#state;
     return isInsideRecord ? 'truncated' : 'clean';
   }
 
-  #needsMore(): boolean {
-    if (this.#state === 'search') return this.#searchedBytes < SEARCH_BYTES || this.#searchesToEnd();
+  #needsMoreInput(): boolean {
+    if (this.#state === 'search')
+      return this.#searchedBytes < DEFAULT_SEARCH_BYTES || this.#shouldSearchToEnd();
     return this.#state === 'header' || this.#state === 'records';
   }
 
   /**
-   * Checks whether a chunk is only zero padding and can be skipped. A record starts with zero bytes (the
-   * upper half of its checksum field), so the chunk is skipped only if enough zeros are already buffered for
-   * a record that follows.
+   * Checks whether a chunk is only zero padding and can be skipped. A record also starts with zeros (the
+   * upper half of its checksum field), which may be at the end of this chunk. Skipping is therefore safe only
+   * if the buffer already holds enough zeros to stand in for them.
    */
   #isPadding(chunk: Uint8Array): boolean {
-    const { bytes } = this.#window;
+    const { bytes } = this.#inputBuffer;
     return bytes.length >= CHECKSUM_BYTES && isAllZeros(bytes) && isAllZeros(chunk);
   }
 
   /** Searches the buffered bytes for an intact record that is newer than all records so far. */
-  #search({ isAtEnd }: { isAtEnd: boolean }): void {
-    const { bytes } = this.#window;
+  #searchForIntactRecord({ isAtEnd }: { isAtEnd: boolean }): void {
+    const { bytes } = this.#inputBuffer;
     const view = toDataView(bytes);
     let position = 0;
-    for (; position + PREFIX_BYTES <= bytes.length; position += 1) {
-      // An Adler-32 checksum fills only the lower half of its field, which rules out most positions cheaply.
+    for (; position + RECORD_PREFIX_BYTES <= bytes.length; position += 1) {
+      // A record starts with four zero bytes, because the 32-bit Adler checksum is stored in a 64-bit field.
+      // Testing for these zeros rules out most positions cheaply.
       if (view.getUint32(position) !== 0) continue;
       const length = view.getUint32(position + CHECKSUM_BYTES);
       if (length === 0 || length > MAX_SEARCHED_RECORD_BYTES) continue;
@@ -123,36 +141,37 @@ export class LogParser {
         return;
       }
     }
-    this.#window.consume(position);
+    this.#inputBuffer.consume(position);
   }
 
   #parseHeader(): void {
-    const { bytes } = this.#window;
+    const { bytes } = this.#inputBuffer;
     if (bytes.length < FILE_HEADER_BYTES) return;
     const magic = toDataView(bytes).getUint32(0);
     if (magic === LOG_MAGIC) this.#state = 'records';
-    // A power failure can leave a new log that consists only of its padding.
+    // A magic number of 0 is not a corrupt header, because a power failure can leave a new log that contains
+    // only zeros.
     else this.#state = magic === 0 ? 'search' : 'bad-header';
-    this.#window.consume(FILE_HEADER_BYTES);
-    this.#offset = FILE_HEADER_BYTES;
+    this.#inputBuffer.consume(FILE_HEADER_BYTES);
+    this.#bufferFileOffset = FILE_HEADER_BYTES;
   }
 
   #parseRecords(): void {
-    const { bytes } = this.#window;
+    const { bytes } = this.#inputBuffer;
     const view = toDataView(bytes);
     let position = 0;
     while (this.#state === 'records') {
-      const record = parseRecord(bytes, view, position, this.#offset);
+      const record = parseRecord(bytes, view, position, this.#bufferFileOffset);
       if (record === 'incomplete') break;
       if (record === 'invalid') this.#state = 'search';
       else {
-        position = record.end - this.#offset;
+        position = record.end - this.#bufferFileOffset;
         if (record.zxid > this.#highestZxid) this.#highestZxid = record.zxid;
         if (this.#onRecord(record) === false) this.#state = 'stopped';
       }
     }
-    this.#window.consume(position);
-    this.#offset += position;
+    this.#inputBuffer.consume(position);
+    this.#bufferFileOffset += position;
   }
 }
 
@@ -162,7 +181,7 @@ function parseRecord(
   position: number,
   fileOffset: number,
 ): LogRecord | 'incomplete' | 'invalid' {
-  const bodyOffset = position + PREFIX_BYTES;
+  const bodyOffset = position + RECORD_PREFIX_BYTES;
   if (bodyOffset > bytes.length) return 'incomplete';
   const length = view.getInt32(position + CHECKSUM_BYTES);
   if (length < TXN_HEADER_BYTES) return 'invalid';
@@ -179,8 +198,8 @@ function parseRecord(
 }
 
 /**
- * Checks whether all bytes are zero. It compares the bytes with themselves, shifted by one, which is much
- * faster than a loop over 64 MiB of padding.
+ * Checks whether all bytes are zero. If the first byte is zero and each byte equals the next, all are zero.
+ * Buffer.compare tests that much faster than a loop over the 64 MiB of padding in a transaction log.
  */
 export function isAllZeros(bytes: Uint8Array): boolean {
   return (
@@ -188,27 +207,36 @@ export function isAllZeros(bytes: Uint8Array): boolean {
   );
 }
 
-/** Parses a transaction log from its chunks, and reads no more of them than needed. */
+/**
+ * Parses a transaction log from its chunks, calls `onRecord` for each transaction, and returns how the log
+ * ends.
+ */
 export function parseLog(
   chunks: Iterable<Uint8Array>,
   onRecord: (record: LogRecord) => unknown,
-  search?: SearchOptions,
+  searchOptions?: SearchOptions,
 ): LogEnding {
-  const parser = new LogParser(onRecord, search);
+  const parser = new LogParser(onRecord, searchOptions);
   for (const chunk of chunks) if (!parser.write(chunk)) break;
   return parser.end();
 }
 
-/** Checks the record's checksum. */
+/** Checks whether a transaction log record has a correct checksum. */
 export function isIntact({ bytes, checksum }: LogRecord): boolean {
   return new Adler32().add(bytes).value === checksum;
 }
 
-/** A TxnDigest holds a version and the digest. Only version 2 has been released (DigestCalculator). */
+/**
+ * The size of ZooKeeper's TxnDigest, which holds a version number and the digest. Only version 2 has been
+ * released (DigestCalculator).
+ */
 const DIGEST_BYTES = 12;
 const DIGEST_VERSION = 2;
 
-/** The digest of the data tree after this transaction. ZooKeeper appends it to each record since 3.6. */
+/**
+ * Returns the digest of the data tree after this transaction, if the record has one. ZooKeeper 3.6 and later
+ * append it to each record.
+ */
 export function readTreeDigest({ bytes }: LogRecord): bigint | undefined {
   const position = bytes.length - DIGEST_BYTES;
   if (position < TXN_HEADER_BYTES) return undefined;
@@ -224,10 +252,10 @@ export function createsSession({ bytes }: LogRecord): boolean {
 export const LOG_TAIL_BYTES = 4_096;
 
 /**
- * A cheap test for truncation. A log normally ends with at least 4 KiB of zero padding (FilePadding), or else with the end-of-record
- * marker.
+ * Quickly checks from its last bytes whether a transaction log may be truncated. An intact log ends either
+ * with at least 4 KiB of zero padding (FilePadding) or with the end-of-record byte.
  */
 export function mayBeTruncated(tail: Uint8Array): boolean {
-  const last = tail.findLastIndex((byte) => byte !== 0);
-  return last >= 0 && tail[last] !== END_OF_RECORD;
+  const lastNonZeroIndex = tail.findLastIndex((byte) => byte !== 0);
+  return lastNonZeroIndex >= 0 && tail[lastNonZeroIndex] !== END_OF_RECORD;
 }

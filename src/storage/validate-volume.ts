@@ -53,35 +53,36 @@ export interface LastStart {
  * does not read, or a gap in the transaction logs. Problems that ZooKeeper detects itself are handled in
  * load-errors.ts.
  */
-export function validateVolume(volume: VolumeObservation, server: VolumeValidationOptions): OverrideResult {
+export function validateVolume(volume: VolumeObservation, options: VolumeValidationOptions): OverrideResult {
   const { contents, misplaced, mounted, platform } = volume;
-  const { version, lastStart, consents } = server;
+  const { version, lastStart, consents } = options;
   const { listing, accessError } = contents;
   const accessErrors = accessError === undefined ? checkListingErrors(listing) : [accessError];
   // The other checks would be misleading if some files cannot be read.
   if (accessErrors.length > 0) return { findings: accessErrors, usedConsents: [] };
   const mountProblems = checkMountPersistence(mounted, platform);
-  // Lost transaction logs are not an error if the user chose ephemeral storage such as an emptyDir, because a
-  // warning already covers that risk. They remain an error with the image's anonymous volume, which is never
-  // a deliberate choice.
-  const isLossAccepted = mountProblems.length > 0 && !mounted.some(({ mount }) => isAnonymousVolume(mount));
-  const overridable = applyConsents(
+  // If the user chose ephemeral storage such as an emptyDir, lost transaction logs are not an error, because
+  // a warning already covers that risk. An anonymous volume does not count as such a choice, because the
+  // container runtime creates it automatically.
+  const isLogLossAccepted =
+    mountProblems.length > 0 && !mounted.some(({ mount }) => isAnonymousVolume(mount));
+  const overrideResult = applyConsents(
     [
       ...checkLogsWithoutSnapshot(listing, version),
       ...checkNewestLog(contents),
-      ...(isLossAccepted ? [] : reportLostLogs(listing, volume.lostLogDir)),
+      ...(isLogLossAccepted ? [] : reportLostLogs(listing, volume.lostLogDir)),
       ...checkDowngrade(lastStart, version, listing),
     ],
     consents,
   );
   const findings = [
-    ...misplaced.map((directory) => createMisplacedFinding(directory, listing)),
+    ...misplaced.map((directory) => createMisplacedFilesError(directory, listing)),
     ...checkTruncatedSnapshots(contents, version),
     ...(contents.gap === undefined ? [] : [createGapFinding(listing, contents.gap)]),
-    ...overridable.findings,
+    ...overrideResult.findings,
     ...mountProblems,
   ];
-  return { findings, usedConsents: overridable.usedConsents };
+  return { findings, usedConsents: overrideResult.usedConsents };
 }
 
 function checkListingErrors({ data, log }: VolumeListing): Finding[] {
@@ -93,22 +94,22 @@ function checkListingErrors({ data, log }: VolumeListing): Finding[] {
   );
 }
 
-function createMisplacedFinding(
+function createMisplacedFilesError(
   { path, snapshots, logs }: DataDirListing,
   { data, log }: VolumeListing,
 ): Finding {
-  const files = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
+  const fileCountsText = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
   return createFinding('ZK-VOLUME-013', {
     subject: path,
-    problem: `the directory contains ${files} that ZooKeeper would start without, because it reads snapshots from ${data.path} and transaction logs from ${log.path}`,
+    problem: `the directory contains ${fileCountsText} that ZooKeeper would ignore, because it reads snapshots from ${data.path} and transaction logs from ${log.path}`,
     remedy:
-      'set ZK_DATA_DIR and ZK_DATA_LOG_DIR to their previous values (to the same path if both resolve to one directory), or move the files while ZooKeeper is stopped (off this volume if they belong to another server)',
+      'set ZK_DATA_DIR and ZK_DATA_LOG_DIR back to their previous values (use the same path for both if they resolve to one directory), or move the files while ZooKeeper is stopped; files of another server must be moved off this volume',
   });
 }
 
 /**
- * Reports that the transaction log directory of the last startup is missing. ZooKeeper created it during that
- * startup, so its volume must have been replaced.
+ * Reports that the transaction log directory of the last startup no longer exists. ZooKeeper always creates
+ * that directory, so its absence means that the log volume was replaced or is not mounted.
  */
 function reportLostLogs({ data }: VolumeListing, lostLogDir: string | undefined): OverridableError[] {
   if (lostLogDir === undefined || data.snapshots.length === 0) return [];
@@ -118,24 +119,24 @@ function reportLostLogs({ data }: VolumeListing, lostLogDir: string | undefined)
       code: 'ZK-VOLUME-054',
       subject: lostLogDir,
       problem: `the transaction log directory of the last startup no longer exists, so ZooKeeper would start without the transactions since ${data.snapshots[0]?.name}`,
-      remedy: `reattach the transaction log volume and retain it as long as the data volume, or, ${RESYNC_OR_RESTORE_REMEDY}`,
+      remedy: `reattach the transaction log volume and keep it for as long as the data volume exists; alternatively, ${RESYNC_OR_RESTORE_REMEDY}`,
     },
   ];
 }
 
 /**
- * Reports a downgrade to a version before 3.6, which cannot read everything that later versions write
- * (ZOOKEEPER-3114).
+ * Reports a downgrade from ZooKeeper 3.6 or later to an earlier version, which cannot read all of the newer
+ * data format (ZOOKEEPER-3114).
  */
 function checkDowngrade(
   lastStart: LastStart | undefined,
   version: ZooKeeperVersion,
   { data }: VolumeListing,
 ): OverridableError[] {
-  const previous = lastStart && parseZooKeeperVersion(lastStart.zookeeper);
+  const previousVersion = lastStart && parseZooKeeperVersion(lastStart.zookeeper);
   if (
-    previous === undefined ||
-    !hasFeature(previous, 'digestsInFiles') ||
+    previousVersion === undefined ||
+    !hasFeature(previousVersion, 'digestsInFiles') ||
     hasFeature(version, 'digestsInFiles')
   )
     return [];
@@ -144,8 +145,8 @@ function checkDowngrade(
       kind: 'downgrade',
       code: 'ZK-VOLUME-014',
       subject: data.path,
-      problem: `the data was last used by ZooKeeper ${formatZooKeeperVersion(previous)}, but this image has the older version ${formatZooKeeperVersion(version)}`,
-      remedy: `use ZooKeeper ${formatZooKeeperVersion(previous)} or later`,
+      problem: `the data was last used by ZooKeeper ${formatZooKeeperVersion(previousVersion)}, but this image has the older version ${formatZooKeeperVersion(version)}`,
+      remedy: `use ZooKeeper ${formatZooKeeperVersion(previousVersion)} or later`,
     },
   ];
 }

@@ -23,22 +23,26 @@ import { formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
 import { findEarliestTime, formatTime } from './verify.ts';
 
-/** Why this volume cannot be backed up now. */
+/** Thrown when the data on this member's volume cannot be backed up at the moment. */
 export class BackupRefusedError extends Error {
   readonly problem: string;
 
-  constructor(problem: string, otherRemedy = '') {
-    super(`${problem}; take the backup on another member${otherRemedy}`);
+  constructor(problem: string, alternativeRemedy = '') {
+    super(`${problem}; take the backup on another member${alternativeRemedy}`);
     this.problem = problem;
   }
 }
 
 export interface SourceOptions {
   listFiles(): VolumeListing;
+  /** True if the ensemble has no other member. */
   readonly isSoleMember: boolean;
   /** Returns the last zxid that the local server has committed, or undefined if it is not serving. */
   queryCommittedZxid(): Promise<bigint | undefined>;
-  /** The value of --since. The archive must allow a restore to this time and to any later time. */
+  /**
+   * The time given with `backup --since`. The archive must allow a restore to that time and to any later
+   * time.
+   */
   readonly sinceMs?: number | undefined;
   /** How long to wait for the server to write its committed transactions to the transaction log. */
   readonly logWaitMs?: number;
@@ -47,7 +51,7 @@ export interface SourceOptions {
 /** The files to put into an archive. They stay open, so they remain readable if ZooKeeper purges them. */
 export interface BackupSource {
   readonly contents: Pick<Manifest, 'epoch' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'files'>;
-  /** Each chunk is only valid until the next one is read. */
+  /** Reads one of the files in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
   read(name: string): Iterable<Uint8Array>;
   close(): void;
 }
@@ -61,61 +65,67 @@ const LOG_POLL_MS = 100;
 const MAX_ATTEMPTS = 4;
 
 /**
- * Selects a snapshot and the committed transactions after it, whether or not a server is running.
+ * Selects and opens the files for a backup: a snapshot, and the logs of the committed transactions after it.
+ * This works whether or not ZooKeeper is running.
  * @throws BackupRefusedError
  */
 export async function openBackupSource(options: SourceOptions): Promise<BackupSource> {
   for (let attempt = 1; ; attempt += 1) {
-    const files = new OpenFiles();
+    const openFiles = new OpenFiles();
     try {
-      return await selectSource(options, files);
+      return await selectBackupFiles(options, openFiles);
     } catch (error) {
-      files.closeAll();
+      openFiles.closeAll();
       if (errorCode(error) === undefined) throw error;
-      // ENOENT means that a purge deleted a file after it was listed.
+      // On ENOENT, select the files again: ZooKeeper's purge has deleted a file since the directory was
+      // listed.
       if (errorCode(error) !== 'ENOENT' || attempt === MAX_ATTEMPTS)
         throw new BackupRefusedError(`the volume cannot be read: ${describeErrno(error)}`);
     }
   }
 }
 
-async function selectSource(options: SourceOptions, files: OpenFiles): Promise<BackupSource> {
+async function selectBackupFiles(options: SourceOptions, openFiles: OpenFiles): Promise<BackupSource> {
   const { sinceMs } = options;
   const { data, log } = options.listFiles();
   const firstTooNewZxid = sinceMs === undefined ? undefined : findFirstLogAfter(sinceMs, log);
-  const usable = data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
+  const finishedSnapshots = data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
   // Snapshots that are certainly newer than --since are skipped without being read. The oldest snapshot is
   // always read, so that the error message can state the earliest time that can be restored.
-  const candidates = usable.filter(
-    (file) => firstTooNewZxid === undefined || file.zxid < firstTooNewZxid || file === usable.at(-1),
+  const candidateSnapshots = finishedSnapshots.filter(
+    (file) =>
+      firstTooNewZxid === undefined || file.zxid < firstTooNewZxid || file === finishedSnapshots.at(-1),
   );
-  let earliestMs: number | undefined;
-  for (const file of candidates) {
-    const open = files.open(data, file);
-    const summary = await scanSnapshot(file, open.chunks(0, open.bytes));
+  let earliestRestorableMs: number | undefined;
+  for (const file of candidateSnapshots) {
+    const openedSnapshot = openFiles.open(data, file);
+    const summary = await scanSnapshot(file, openedSnapshot.chunks(0, openedSnapshot.bytes));
     if (summary === undefined) continue;
-    const base = { file, open, summary };
-    const result = await readChainFromSnapshot(base, options, files);
+    const baseSnapshot = { file, open: openedSnapshot, summary };
+    const result = await readChainFromSnapshot(baseSnapshot, options, openFiles);
     const { gap } = result.chain;
     if (gap !== undefined) {
-      const sinceHint = earliestMs === undefined ? '' : `, or use --since ${formatTime(earliestMs)} or later`;
+      const sinceHint =
+        earliestRestorableMs === undefined
+          ? ''
+          : `, or use --since ${formatTime(earliestRestorableMs)} or later`;
       throw new BackupRefusedError(describeGap(gap), sinceHint);
     }
-    earliestMs = findEarliestTime(result.chain, summary, open.writtenMs);
-    // A snapshot from before the first change to any znode satisfies every --since, because no earlier data
-    // exists.
+    earliestRestorableMs = findEarliestTime(result.chain, summary, openedSnapshot.writtenMs);
+    // If the snapshot predates the first write to any znode, the backup has the ensemble's whole history. Any
+    // --since time is then accepted, because no older data exists.
     const hasWholeHistory = summary.znodeZxids.length === 0 && file.zxid <= makeZxid(1, 0);
-    if (sinceMs === undefined || earliestMs <= sinceMs || hasWholeHistory)
-      return createSource(base, result, earliestMs, files);
+    if (sinceMs === undefined || earliestRestorableMs <= sinceMs || hasWholeHistory)
+      return createBackupSource(baseSnapshot, result, earliestRestorableMs, openFiles);
   }
-  if (earliestMs === undefined)
+  if (earliestRestorableMs === undefined)
     throw new BackupRefusedError(
       'the volume has no complete snapshot on which to base the backup',
       ', or try again later',
     );
   throw new BackupRefusedError(
-    `the backup cannot reach back to the --since time, because the oldest snapshot can only be restored to ${formatTime(earliestMs)} or later`,
-    ', or use a later --since (ZK_SNAP_RETAIN_COUNT keeps more snapshots)',
+    `the backup cannot reach back to the --since time, because the oldest snapshot can only be restored to ${formatTime(earliestRestorableMs)} or later`,
+    ', or use a later --since time (raise ZK_SNAP_RETAIN_COUNT to keep more snapshots)',
   );
 }
 
@@ -131,12 +141,16 @@ function findFirstLogAfter(timeMs: number, directory: DataDirListing): bigint | 
   })?.zxid;
 }
 
+/** The snapshot from which a backup starts. */
 interface BaseSnapshot {
   readonly file: DataFile;
   readonly open: OpenFile;
   readonly summary: SnapshotSummary;
 }
 
+/**
+ * The transactions that follow the base snapshot (`chain`), and the state of the volume when they were read.
+ */
 interface ChainOnVolume {
   readonly chain: RecoveryChain;
   readonly listing: VolumeListing;
@@ -148,26 +162,26 @@ interface ChainOnVolume {
 async function readChainFromSnapshot(
   base: BaseSnapshot,
   options: SourceOptions,
-  files: OpenFiles,
+  openFiles: OpenFiles,
 ): Promise<ChainOnVolume> {
   const takenAtMs = Date.now();
-  // The backup must end at the last committed zxid, because a log also holds proposals that may never be
-  // committed. The server is queried after the snapshot was read, so that this zxid includes all writes that
-  // happened while ZooKeeper wrote the snapshot.
+  // Ask the server for its last committed zxid. The backup must end there, because a transaction log also
+  // holds proposals that may never be committed. Asking only after the snapshot has been read ensures that
+  // the backup covers all writes that happened while ZooKeeper wrote the snapshot.
   const committedZxid = await options.queryCommittedZxid();
   if (committedZxid !== undefined && committedZxid < base.file.zxid)
     throw new BackupRefusedError(
-      `${base.file.name} is ahead of the server, which is at zxid ${formatZxid(committedZxid)}`,
+      `${base.file.name} is newer than the running server's last committed zxid ${formatZxid(committedZxid)}`,
     );
   const deadlineMs = takenAtMs + (options.logWaitMs ?? LOG_WAIT_MS);
   for (;;) {
-    // The files are listed again after querying the committed zxid. That transaction may be in a new log
-    // file, because ZooKeeper starts one with each snapshot (SyncRequestProcessor).
+    // List the files again, because the last committed transaction may be in a log that did not exist at the
+    // first listing. ZooKeeper starts a new log with each snapshot (SyncRequestProcessor).
     const listing = options.listFiles();
     const epoch = findHighestEpoch(readEpochs(listing.data.path), listing);
     const logs = selectLogs(listing.log.logs, base.file.zxid).map((file) => ({
       file,
-      chunks: files.open(listing.log, file).chunks,
+      chunks: openFiles.open(listing.log, file).chunks,
     }));
     const chain = findRecoveryChain(logs, {
       base: base.file.zxid,
@@ -180,63 +194,64 @@ async function readChainFromSnapshot(
       endZxid: committedZxid,
       checkContents: true,
     });
-    const isBehind =
+    const areLogsBehindServer =
       chain.gap?.kind === 'ends-early' || (chain.gap?.kind === 'unreached-snapshot' && chain.gap.isAtEnd);
-    if (!isBehind || committedZxid === undefined || Date.now() >= deadlineMs)
-      return { chain, listing: listing, epoch, isCommitted: committedZxid !== undefined, takenAtMs };
+    if (!areLogsBehindServer || committedZxid === undefined || Date.now() >= deadlineMs)
+      return { chain, listing, epoch, isCommitted: committedZxid !== undefined, takenAtMs };
     await sleep(LOG_POLL_MS);
   }
 }
 
 async function readLaterSnapshots(
-  base: DataFile,
+  baseSnapshot: DataFile,
   directory: DataDirListing,
   isSoleMember: boolean,
 ): Promise<LaterSnapshot[]> {
-  const later: LaterSnapshot[] = [];
+  const laterSnapshots: LaterSnapshot[] = [];
   for (const file of directory.snapshots) {
-    if (file.zxid <= base.zxid || !mayComeFromLeader(file, isSoleMember)) continue;
+    if (file.zxid <= baseSnapshot.zxid || !mayComeFromLeader(file, isSoleMember)) continue;
     const summary = isEpochStart(file.zxid)
       ? await scanSnapshot(file, readChunks(join(directory.path, file.name)))
       : undefined;
-    later.push({ file, lastApplied: summary?.lastApplied });
+    laterSnapshots.push({ file, lastApplied: summary?.lastApplied });
   }
-  return later;
+  return laterSnapshots;
 }
 
-function createSource(
+function createBackupSource(
   base: BaseSnapshot,
   { chain, listing, epoch, isCommitted, takenAtMs }: ChainOnVolume,
-  earliestMs: number,
-  files: OpenFiles,
+  earliestRestorableMs: number,
+  openFiles: OpenFiles,
 ): BackupSource {
   const snapshot = {
     name: base.file.name,
     bytes: base.open.bytes,
     read: () => base.open.chunks(0, base.open.bytes),
   };
-  // Transactions that the snapshot contains are left out. ZooKeeper names a log after its first transaction.
+  // Archive only the part of each log that is newer than the snapshot. Rename the log after the first
+  // transaction of that part, because ZooKeeper expects a log's name to hold its first zxid.
   const logs = chain.segments.map(({ file, firstZxid, start, end }) => ({
     name: `log.${firstZxid.toString(16)}`,
     bytes: FILE_HEADER_BYTES + end - start,
     *read() {
-      const open = files.open(listing.log, file);
-      yield* open.chunks(0, FILE_HEADER_BYTES);
-      yield* open.chunks(start, end);
+      const openedLog = openFiles.open(listing.log, file);
+      yield* openedLog.chunks(0, FILE_HEADER_BYTES);
+      yield* openedLog.chunks(start, end);
     },
   }));
-  const entries = [snapshot, ...logs];
+  const archiveEntries = [snapshot, ...logs];
   return {
     contents: {
       epoch: Math.max(epoch, Number(epochOfZxid(chain.lastZxid))),
-      first: { zxid: chain.firstZxid.toString(16), time: formatTime(earliestMs) },
-      last: { zxid: chain.lastZxid.toString(16), time: formatTime(chain.lastTimeMs ?? earliestMs) },
+      first: { zxid: chain.firstZxid.toString(16), time: formatTime(earliestRestorableMs) },
+      last: { zxid: chain.lastZxid.toString(16), time: formatTime(chain.lastTimeMs ?? earliestRestorableMs) },
       takenAt: formatTime(takenAtMs),
       isCommitted,
-      files: entries.map(({ name, bytes }) => ({ name, bytes })),
+      files: archiveEntries.map(({ name, bytes }) => ({ name, bytes })),
     },
-    read: (name) => entries.find((entry) => entry.name === name)?.read() ?? [],
-    close: () => files.closeAll(),
+    read: (name) => archiveEntries.find((entry) => entry.name === name)?.read() ?? [],
+    close: () => openFiles.closeAll(),
   };
 }
 

@@ -35,30 +35,37 @@ import { formatTime } from './verify.ts';
 export interface RestoreInput {
   /** The bytes of an archive. */
   readonly chunks: ArchiveBytes;
-  /** Warnings for the operator about what cannot be verified in this input, one sentence each. */
+  /**
+   * Warnings for the operator about data that this input may lack, or facts about it that cannot be verified.
+   */
   readonly caveats: readonly string[];
   close?(): void;
 }
 
-const UNKNOWN_ORIGIN = 'the ensemble and the ZooKeeper version that wrote this data are unknown';
-const DIRECTORY_CAVEATS = [
-  UNKNOWN_ORIGIN,
-  'the copy may lack the newest transactions, and its last ones may never have been committed',
+const UNKNOWN_ORIGIN_WARNING = 'the ensemble and the ZooKeeper version that wrote this data are unknown';
+const DATA_DIRECTORY_WARNINGS = [
+  UNKNOWN_ORIGIN_WARNING,
+  'the copied data directory may lack the newest transactions, or end with transactions that were never committed',
 ];
-const SNAPSHOT_CAVEATS = [
-  UNKNOWN_ORIGIN,
+const SINGLE_SNAPSHOT_WARNINGS = [
+  UNKNOWN_ORIGIN_WARNING,
   'there are no transaction logs, so every change after the snapshot is missing',
-  'if clients wrote while ZooKeeper took the snapshot, it has only a part of those changes',
+  'the snapshot may contain only some of the changes that clients made while it was being written',
 ];
-/** How many levels of subdirectories are searched, which is enough for VOLUME/data/version-2. */
-const SEARCH_DEPTH = 3;
-/** Unpacking fails below this much free space, so that it does not fill the volume of a running server. */
+/**
+ * How many levels of subdirectories are searched for data files. Three are enough for VOLUME/data/version-2.
+ */
+const MAX_SEARCH_DEPTH = 3;
+/**
+ * Unpacking is aborted when less space than this is free, so that it cannot fill the volume of a running
+ * server.
+ */
 const MIN_FREE_BYTES = 96 * MIB;
-const SPACE_CHECK_BYTES = 8 * MIB;
+const BYTES_BETWEEN_SPACE_CHECKS = 8 * MIB;
 
 /**
- * Converts chunks to a stream. Each chunk is copied, because a stream buffers them and the source may reuse
- * its buffer.
+ * Wraps chunks in a Node stream. Each chunk is copied, because the stream may still hold a chunk when the
+ * source overwrites its buffer.
  */
 export function toReadable(source: AsyncIterable<Uint8Array>): Readable {
   async function* copy() {
@@ -67,14 +74,14 @@ export function toReadable(source: AsyncIterable<Uint8Array>): Readable {
   return Readable.from(copy(), { objectMode: false });
 }
 
-export async function convertDirectory(root: string): Promise<RestoreInput> {
-  const paths = listFiles(root, SEARCH_DEPTH);
+export async function convertDirectory(rootDir: string): Promise<RestoreInput> {
+  const paths = listFiles(rootDir, MAX_SEARCH_DEPTH);
   const snapshotDir = findOnlyDirectory(paths, 'snapshot');
   if (snapshotDir === undefined) throw new InvalidArchiveError('contains no ZooKeeper snapshot');
   const logDir = findOnlyDirectory(paths, 'log');
   if (logDir === undefined) return convertNewestSnapshot(snapshotDir);
   try {
-    return toInput(await openDirectorySource(snapshotDir, logDir), DIRECTORY_CAVEATS);
+    return toRestoreInput(await openDirectorySource(snapshotDir, logDir), DATA_DIRECTORY_WARNINGS);
   } catch (error) {
     throw error instanceof BackupRefusedError
       ? new InvalidArchiveError(`cannot be restored: ${error.problem}`)
@@ -83,7 +90,8 @@ export async function convertDirectory(root: string): Promise<RestoreInput> {
 }
 
 /**
- * Opens snapshots and transaction logs that no server is using.
+ * Opens the snapshots and transaction logs in directories that no running server uses, so that they can be
+ * archived.
  * @throws BackupRefusedError
  */
 export function openDirectorySource(
@@ -121,8 +129,8 @@ export async function convertTar(
 }
 
 /**
- * Extracts ZooKeeper's files and the archive metadata into one flat directory, and returns their paths in the
- * tar file.
+ * Extracts ZooKeeper's data files, manifest.json and SHA256SUMS from a tar file directly into `scratchDir`,
+ * without subdirectories. Returns the paths that these files had inside the tar file.
  */
 async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: string): Promise<string[]> {
   const paths: string[] = [];
@@ -141,7 +149,7 @@ async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: string):
       }
       if (type !== 'file' || path.includes('GNUSparseFile'))
         throw new InvalidArchiveError(
-          `stores ${path} as a link or a sparse file; create it again without --sparse (bsdtar: with --no-read-sparse)`,
+          `stores ${path} as a link or a sparse file; create the tar file again without --sparse (for bsdtar, add --no-read-sparse)`,
         );
       if (paths.some((other) => basename(other) === name))
         throw createAmbiguityError(`two files named ${name}`);
@@ -157,71 +165,76 @@ async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: string):
 }
 
 /**
- * Verifies and rebuilds an archive of this program that was extracted and then repacked with another tar
- * program.
+ * Verifies the checksums of an extracted backup archive and packs it again. This handles an archive that an
+ * operator has unpacked and then repacked with a tar program.
  */
 function repackArchive(directory: string): RestoreInput {
   const manifest = parseManifest(readBytes(join(directory, MANIFEST_FILE)));
   const checksumLines = readBytes(join(directory, CHECKSUMS_FILE)).toString().split(/\r?\n/);
   const presentNames = listDirectory(directory).map(({ name }) => name);
   for (const name of [MANIFEST_FILE, ...manifest.files.map((file) => file.name)]) {
-    if (!presentNames.includes(name)) throw new InvalidArchiveError(`lacks ${name}`);
+    if (!presentNames.includes(name))
+      throw new InvalidArchiveError(`is incomplete: the file ${name} is missing`);
     const hash = createHash('sha256');
     for (const chunk of readChunks(join(directory, name))) hash.update(chunk);
     if (!checksumLines.includes(`${hash.digest('hex')}  ${name}`))
-      throw new InvalidArchiveError(`is corrupt (${name})`);
+      throw new InvalidArchiveError(`is corrupt: the file ${name} has a wrong checksum`);
   }
   return { chunks: packArchive(manifest, ({ name }) => readChunks(join(directory, name))), caveats: [] };
 }
 
 /**
- * Converts a snapshot without transaction logs. A snapshot can include changes that are newer than the zxid
- * in its file name, so the archived file is named after the highest zxid in its content.
+ * Converts the newest snapshot in a directory without transaction logs into an archive. A snapshot can
+ * include changes that are newer than the zxid in its file name. The archived snapshot is therefore named
+ * after the highest zxid in its content.
  */
 async function convertNewestSnapshot(directory: string): Promise<RestoreInput> {
   const file = listDataFiles(directory).snapshots[0] as DataFile;
-  const open = openChunkedFile(join(directory, file.name));
-  const summary = await scanSnapshot(file, open.chunks());
+  const openedSnapshot = openChunkedFile(join(directory, file.name));
+  const summary = await scanSnapshot(file, openedSnapshot.chunks());
   if (summary === undefined) {
-    open.close();
+    openedSnapshot.close();
     throw new InvalidArchiveError('cannot be restored: the snapshot is incomplete or corrupt');
   }
   const zxid = maxZxid(findConsistentZxid(file.zxid, summary, 0n), ...summary.znodeZxids);
-  const point = { zxid: zxid.toString(16), time: formatTime(summary.latestZnodeTimeMs) };
-  const name = `snapshot.${point.zxid}${file.compression === 'plain' ? '' : `.${file.compression}`}`;
+  const lastTransaction = { zxid: zxid.toString(16), time: formatTime(summary.latestZnodeTimeMs) };
+  const name = `snapshot.${lastTransaction.zxid}${file.compression === 'plain' ? '' : `.${file.compression}`}`;
   const contents = {
     epoch: Number(epochOfZxid(zxid)),
-    first: point,
-    last: point,
+    first: lastTransaction,
+    last: lastTransaction,
     takenAt: formatTime(Date.now()),
     isCommitted: false,
-    files: [{ name, bytes: open.bytes }],
+    files: [{ name, bytes: openedSnapshot.bytes }],
   };
-  return toInput({ contents, read: () => open.chunks(0, open.bytes), close: open.close }, SNAPSHOT_CAVEATS);
+  return toRestoreInput(
+    { contents, read: () => openedSnapshot.chunks(0, openedSnapshot.bytes), close: openedSnapshot.close },
+    SINGLE_SNAPSHOT_WARNINGS,
+  );
 }
 
-function toInput(source: BackupSource, caveats: readonly string[]): RestoreInput {
-  const origin = {
+function toRestoreInput(source: BackupSource, caveats: readonly string[]): RestoreInput {
+  const unknownOrigin = {
     ensemble: { name: null, domain: null },
     member: 'an unknown server',
     members: [],
     zookeeper: 'unknown',
   };
-  const manifest: Manifest = { format: 1, ...origin, ...source.contents };
+  const manifest: Manifest = { format: 1, ...unknownOrigin, ...source.contents };
   return { chunks: packArchive(manifest, ({ name }) => source.read(name)), caveats, close: source.close };
 }
 
 async function writeScratchFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<void> {
   wrapWriteErrors(dirname(path), () => mkdirSync(dirname(path), { recursive: true, mode: 0o700 }));
   const file = createFile(path);
-  let uncheckedBytes = 0;
+  let bytesSinceSpaceCheck = 0;
   for await (const chunk of chunks) {
-    uncheckedBytes += chunk.length;
-    if (uncheckedBytes >= SPACE_CHECK_BYTES) {
-      uncheckedBytes = 0;
+    bytesSinceSpaceCheck += chunk.length;
+    if (bytesSinceSpaceCheck >= BYTES_BETWEEN_SPACE_CHECKS) {
+      bytesSinceSpaceCheck = 0;
       if (toFileSystemSpace(statfsSync(path)).freeBytes < MIN_FREE_BYTES)
         throw new InvalidArchiveError(
-          `does not fit into ${dirname(path)}, where it must be unpacked; expand the volume`,
+          `cannot be unpacked because ${dirname(path)} has too little free space; expand the volume`,
         );
     }
     file.write(chunk);
@@ -255,12 +268,17 @@ function isInQuarantineOrStaging(path: string): boolean {
   return /(^|\/)zk-entrypoint\.(set-aside|restore|import)(\/|$)/.test(path);
 }
 
+/**
+ * Returns the directory that has the files of this kind (`snapshot` or `log`). Throws if several directories
+ * do.
+ */
 function findOnlyDirectory(paths: readonly string[], kind: string): string | undefined {
-  const matching = paths.filter(
+  const matchingPaths = paths.filter(
     (path) => basename(path).startsWith(`${kind}.`) && isZooKeeperFileName(basename(path)),
   );
-  const [directory, other] = new Set(matching.map((path) => dirname(path)));
-  if (other !== undefined) throw createAmbiguityError(`${kind} files in both ${directory} and ${other}`);
+  const [directory, secondDirectory] = new Set(matchingPaths.map((path) => dirname(path)));
+  if (secondDirectory !== undefined)
+    throw createAmbiguityError(`${kind} files in both ${directory} and ${secondDirectory}`);
   return directory;
 }
 

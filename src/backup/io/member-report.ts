@@ -25,27 +25,30 @@ import type { MemberReport, RestorePlan } from '../restore-plan.ts';
 import type { MemberCapacity, VolumeSpace } from '../restore-requirements.ts';
 import { getStagingPath } from './replace-data.ts';
 
-/** ZooKeeper's defaults (BinaryInputArchive, ZKDatabase). */
-const DEFAULT_MAX_BUFFER = 0xfffff;
-const MIN_EXTRA_BUFFER = 1_024;
+/** The default of jute.maxbuffer (BinaryInputArchive). */
+const DEFAULT_MAX_BUFFER_BYTES = 0xfffff;
+/** The lowest value that ZooKeeper uses for jute.maxbuffer.extrasize (BinaryInputArchive). */
+const MIN_EXTRA_BUFFER_BYTES = 1_024;
+/** The default and the minimum of commitLogCount (ZKDatabase). */
 const MIN_COMMIT_LOG_COUNT = 500;
 
-export function readMemberReport(local: LocalMember): MemberReport {
-  const { config, members, committed } = local;
+export function readMemberReport(localMember: LocalMember): MemberReport {
+  const { config, members, committed } = localMember;
   const { settings, ensemble } = config;
-  const unfinished = parseJson(tryReadText(join(settings.dataDir, UNFINISHED_RESTORE_FILE)) ?? '') as
+  const unfinishedPlan = parseJson(tryReadText(join(settings.dataDir, UNFINISHED_RESTORE_FILE)) ?? '') as
     | RestorePlan
     | undefined;
-  const isDataSwitchPending = existsSync(join(settings.dataDir, RESTORE_COMMIT_FILE));
-  // The supervisor may complete a switch at any moment. Reading the epoch after the commit file ensures that at
-  // least one of the two shows the switch.
+  const isDataReplacementPending = existsSync(join(settings.dataDir, RESTORE_COMMIT_FILE));
+  // Read the epoch only after checking for the restore's commit file. The supervisor may move the restored
+  // data into place and delete that file at any moment. In this order, either the file or the epoch reveals
+  // the restore.
   const listing = listVolume(settings, config.distribution.version);
   const epoch = Math.max(
     findHighestEpoch(readEpochs(listing.data.path), listing),
-    isDataSwitchPending ? (unfinished?.epoch ?? 0) : 0,
+    isDataReplacementPending ? (unfinishedPlan?.epoch ?? 0) : 0,
   );
   return {
-    ...readCapacity(config, local.validationInput),
+    ...readCapacity(config, localMember.validationInput),
     id: ensemble.myid,
     ensemble: deriveEnsembleName(settings, ensemble),
     members,
@@ -53,13 +56,14 @@ export function readMemberReport(local: LocalMember): MemberReport {
       version: committed.version.toString(16),
       servers: formatServerLines(committed),
     },
-    hasData: local.hasData,
+    hasData: localMember.hasData,
     epoch,
     isOnHold: readHoldFile(settings.dataDir) !== undefined,
     hasHealthPort: settings.healthPort !== 0,
-    // The plan file is written just before the member switches to the restored data, so a crash can leave the
-    // file without the switch. The plan counts only if the member has reached the plan's epoch.
-    unfinished: unfinished !== undefined && epoch >= unfinished.epoch ? unfinished : undefined,
+    // Report the saved restore plan only if the member's data has reached the plan's epoch. The plan is saved
+    // just before the data is replaced, so after a crash it can exist although the member still has its old
+    // data.
+    unfinished: unfinishedPlan !== undefined && epoch >= unfinishedPlan.epoch ? unfinishedPlan : undefined,
   };
 }
 
@@ -70,25 +74,27 @@ function readCapacity(
   const { version } = distribution;
   const { dataDir, dataLogDir } = settings;
   const { data } = listVolume(settings, version);
-  const maxBuffer = Number(getSystemProperty(validationInput, 'jute.maxbuffer')?.value ?? DEFAULT_MAX_BUFFER);
-  const defaultExtraBytes = hasFeature(version, 'digestsInFiles') ? maxBuffer : MIN_EXTRA_BUFFER;
+  const maxBufferBytes = Number(
+    getSystemProperty(validationInput, 'jute.maxbuffer')?.value ?? DEFAULT_MAX_BUFFER_BYTES,
+  );
+  const defaultExtraBytes = hasFeature(version, 'digestsInFiles') ? maxBufferBytes : MIN_EXTRA_BUFFER_BYTES;
   const extraBufferBytes = Math.max(
-    MIN_EXTRA_BUFFER,
+    MIN_EXTRA_BUFFER_BYTES,
     Number(getEffectiveValue(validationInput, 'jute.maxbuffer.extrasize')?.value ?? defaultExtraBytes),
   );
-  const isOneVolume =
+  const areDirsOnSameVolume =
     statSync(nearestExistingPath(dataDir)).dev === statSync(nearestExistingPath(dataLogDir)).dev;
   return {
     pod: ensemble.name,
     zookeeper: formatZooKeeperVersion(version),
     heapBytes,
-    maxRecordBytes: maxBuffer + extraBufferBytes,
+    maxRecordBytes: maxBufferBytes + extraBufferBytes,
     hasExtendedTypes: isKeyEnabled(validationInput, 'extendedTypesEnabled'),
-    dataVolume: readSpace(isOneVolume ? [dataDir, dataLogDir] : [dataDir]),
-    logVolume: isOneVolume ? undefined : readSpace([dataLogDir]),
+    dataVolume: readVolumeSpace(areDirsOnSameVolume ? [dataDir, dataLogDir] : [dataDir]),
+    logVolume: areDirsOnSameVolume ? undefined : readVolumeSpace([dataLogDir]),
     snapshotBytes: Math.max(
       0,
-      ...data.snapshots.slice(0, 2).map(({ name }) => readSize(join(data.path, name))),
+      ...data.snapshots.slice(0, 2).map(({ name }) => readFileSizeBytes(join(data.path, name))),
     ),
   };
 }
@@ -104,16 +110,19 @@ export function readCommitLogCount(validationInput: ValidationInput): number {
  * Reads the free space of a volume. Data that an earlier restore attempt left in the staging directory counts
  * as free, because the next restore deletes it first.
  */
-function readSpace(directories: readonly string[]): VolumeSpace {
+function readVolumeSpace(directories: readonly string[]): VolumeSpace {
   const { freeBytes, sizeBytes } = toFileSystemSpace(
     statfsSync(nearestExistingPath(directories[0] as string)),
   );
   const stagedFiles = [...new Set(directories)]
     .map(getStagingPath)
     .flatMap((path) => listDirectory(path).map(({ name }) => join(path, name)));
-  return { freeBytes: stagedFiles.reduce((sum, path) => sum + readSize(path), freeBytes), sizeBytes };
+  return {
+    freeBytes: stagedFiles.reduce((sum, path) => sum + readFileSizeBytes(path), freeBytes),
+    sizeBytes,
+  };
 }
 
-function readSize(path: string): number {
+function readFileSizeBytes(path: string): number {
   return tryOrUndefined(() => statSync(path).size) ?? 0;
 }

@@ -1,6 +1,6 @@
 /**
- * Manages the data that restores have replaced. That data stays in a quarantine directory on each member's
- * volume until an operator deletes it.
+ * A restore does not delete a member's old data, but moves it to the quarantine directory on the same volume.
+ * This module lists, opens and deletes that old data.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,15 +16,15 @@ import { openDirectorySource } from './foreign-data.ts';
 import { listDistinctDataDirs } from './replace-data.ts';
 
 /** Lists the subdirectories that hold data replaced by a restore, one per restore, oldest first. */
-function listQuarantine(directory: string): string[] {
+function listQuarantinedDataDirs(directory: string): string[] {
   return listDirectory(join(directory, QUARANTINE_DIR), isRestoreQuarantine)
     .map(({ name }) => name)
     .toSorted();
 }
 
 /**
- * Opens the data that a restore replaced (kept in the quarantine directory), so that `restore --undo` can
- * restore it again.
+ * Opens the old data that a restore moved to the quarantine directory, so that `restore --undo` can bring it
+ * back.
  * @throws BackupRefusedError
  */
 export function openQuarantine(
@@ -43,7 +43,7 @@ export async function reportNewestQuarantine(
   directories: DataDirs,
   isSoleMember: boolean,
 ): Promise<QuarantineReport | undefined> {
-  const name = listQuarantine(directories.dataDir).at(-1);
+  const name = listQuarantinedDataDirs(directories.dataDir).at(-1);
   if (name === undefined) return undefined;
   const epoch = parseCurrentEpoch(readEpochs(join(directories.dataDir, QUARANTINE_DIR, name)));
   try {
@@ -61,11 +61,13 @@ export async function reportNewestQuarantine(
  * @throws WriteFailure
  */
 export function deleteQuarantine(directories: DataDirs): string[] {
-  // The snapshots are deleted before the transaction logs. An interruption must not leave a snapshot that
-  // looks complete without its logs.
+  // Delete the snapshots before the transaction logs. Otherwise an interruption could leave a snapshot
+  // without its logs, which would look like complete data.
   const paths = listDistinctDataDirs(directories)
     .toReversed()
-    .flatMap((directory) => listQuarantine(directory).map((name) => join(directory, QUARANTINE_DIR, name)));
+    .flatMap((directory) =>
+      listQuarantinedDataDirs(directory).map((name) => join(directory, QUARANTINE_DIR, name)),
+    );
   for (const path of paths) wrapWriteErrors(path, () => rmSync(path, { recursive: true, force: true }));
   return paths;
 }

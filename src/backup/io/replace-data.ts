@@ -1,12 +1,12 @@
 /**
- * Replaces a member's data with the restored data in the staging directory. This step is called the switch.
- * Only the process that holds the volume lock, usually the supervisor, may perform it.
+ * Replaces a member's data with the restored data in the staging directory. Only the process that holds the
+ * volume lock, usually the supervisor, may do so. There are two ways to trigger the replacement:
  * - The manual `restore` command writes a request file. A waiting supervisor accepts the request by renaming
  *   that file to the commit file.
  * - A restore of the whole ensemble writes the commit file directly. The supervisor then stops its server and
  *   restarts.
  *
- * Once the commit file exists, the switch is completed even after a crash.
+ * Once the commit file exists, the replacement is completed even after a crash.
  */
 
 import { existsSync, mkdirSync, renameSync, rmSync, unlinkSync, utimesSync } from 'node:fs';
@@ -31,11 +31,14 @@ import { readEpochs } from '../../storage/io/read-data-files.ts';
 import { type LockedVolume, runIfUnlocked } from '../../storage/io/volume-lock.ts';
 import { formatStateFile, STATE_FILE_NAME, type StateFileData } from '../../storage/state-file.ts';
 
-/** The content of the request file and of the commit file. The key names are part of the volume format. */
-interface Replacement {
-  /** The name of the quarantine subdirectory to which the old data is moved. */
+/**
+ * The JSON content of the files that request and commit a restore. The key names are stored on the volume and
+ * must not change.
+ */
+interface ReplacementRequest {
+  /** The name of the subdirectory, in the quarantine directory, to which the member's old data is moved. */
   readonly aside: string;
-  /** The state file that belongs to the new data. */
+  /** The content to write to the state file (zk-entrypoint.json) once the restored data is in place. */
   readonly record: StateFileData;
   /**
    * True to keep the dynamic configuration files. A manual restore deletes them, so its members start with a
@@ -44,7 +47,7 @@ interface Replacement {
   readonly keepsMembership?: boolean;
 }
 
-const POLL_MS = 100;
+const REQUEST_POLL_INTERVAL_MS = 100;
 
 export function listDistinctDataDirs({ dataDir, dataLogDir }: DataDirs): string[] {
   return [...new Set([dataLogDir, dataDir])];
@@ -69,45 +72,50 @@ export async function requestReplacement(
 ): Promise<string[] | undefined> {
   const { dataDir } = directories;
   const requestFile = join(dataDir, RESTORE_REQUEST_FILE);
-  const aside = chooseQuarantineName(directories);
-  replaceFileSync(requestFile, JSON.stringify({ aside, record: stateData } satisfies Replacement), 0o600);
+  const quarantineName = chooseQuarantineName(directories);
+  replaceFileSync(
+    requestFile,
+    JSON.stringify({ aside: quarantineName, record: stateData } satisfies ReplacementRequest),
+    0o600,
+  );
   const deadlineMs = monotonicMs() + timeoutMs;
   for (;;) {
     await runIfUnlocked(directories, acceptReplacement);
-    // After the timeout, the request is withdrawn by deleting its file. The lock holder accepts it by
-    // renaming the same file. Both operations are atomic, so exactly one of them succeeds.
+    // After the timeout, withdraw the request by deleting the request file. This cannot race with the process
+    // that holds the volume lock, which accepts the request by renaming that file: only one of the two
+    // operations can succeed.
     if (monotonicMs() > deadlineMs) tryOrUndefined(() => unlinkSync(requestFile));
     if (!existsSync(requestFile) && !existsSync(join(dataDir, RESTORE_COMMIT_FILE))) break;
-    await sleep(POLL_MS);
+    await sleep(REQUEST_POLL_INTERVAL_MS);
   }
   const { stateFileResult } = readStateFile(dataDir);
   const isReplaced =
     stateFileResult.kind === 'valid' && stateFileResult.stateData.firstStart === stateData.firstStart;
-  return isReplaced ? findQuarantinePaths(directories, aside) : undefined;
+  return isReplaced ? findQuarantinePaths(directories, quarantineName) : undefined;
 }
 
 /**
- * Writes the commit file, which makes the supervisor replace the member's data with the staged data. It may
- * be called while a server is running.
+ * Commits a restore by writing its commit file. The supervisor then replaces the member's data with the
+ * restored data in the staging directory. This function may be called while ZooKeeper is running.
  * @throws WriteFailure
  */
 export function commitReplacement(directories: DataDirs, stateData: StateFileData): void {
   const { dataDir } = directories;
-  const replacement: Replacement = {
+  const replacement: ReplacementRequest = {
     aside: chooseQuarantineName(directories),
     record: stateData,
     keepsMembership: true,
   };
   replaceFileSync(join(dataDir, RESTORE_COMMIT_FILE), JSON.stringify(replacement), 0o600);
-  // Touching the staging directory notifies the supervisor, which watches the data directory but not its
-  // subdirectories. Errors are ignored, because the supervisor may already have replaced the data and deleted
-  // the staging directory.
+  // Notify the supervisor by updating the timestamp of the staging directory. The supervisor watches only the
+  // direct entries of the data directory, so it does not notice the new file. Ignore errors, because the
+  // supervisor may already have replaced the data and deleted the staging directory.
   tryOrUndefined(() => utimesSync(join(dataDir, RESTORE_STAGING_DIR), new Date(), new Date()));
 }
 
 /**
- * Replaces the member's data with the staged data if the restore command has requested it. Returns the
- * directories to which the old data was moved. Call it only while no JVM runs.
+ * Replaces the member's data with the restored data in the staging directory, if the `restore` command has
+ * requested that. Returns the directories to which the old data was moved. ZooKeeper must not be running.
  * @throws WriteFailure
  */
 export function acceptReplacement(volume: LockedVolume): string[] {
@@ -122,14 +130,14 @@ export function acceptReplacement(volume: LockedVolume): string[] {
 }
 
 /**
- * Finishes replacing the member's data with the staged data if the commit file exists, even if a crash
- * interrupted an earlier attempt. Without a commit file, it only deletes the staged data. Returns the
- * directories to which the old data was moved.
+ * Completes a committed restore by moving the restored data from the staging directory into place. This also
+ * works after a crash during an earlier attempt. If no restore was committed, the staging directory is only
+ * deleted. Returns the directories to which the old data was moved.
  * @throws WriteFailure
  */
 export function recoverReplacement(volume: LockedVolume): string[] {
   const commitFile = join(volume.dataDir, RESTORE_COMMIT_FILE);
-  const replacement: Replacement | undefined = existsSync(commitFile)
+  const replacement: ReplacementRequest | undefined = existsSync(commitFile)
     ? JSON.parse(readText(commitFile))
     : undefined;
   if (replacement !== undefined && !hasSyncedRestoredData(volume, replacement))
@@ -140,30 +148,36 @@ export function recoverReplacement(volume: LockedVolume): string[] {
 }
 
 /**
- * Checks whether the server has already synced with the restored ensemble since the data was staged.
- * Replacing its data with the staged data would then roll back acknowledged writes.
+ * Checks whether this member has already received the restored data from a leader. If so, its own copy in the
+ * staging directory is outdated, and using that copy would roll back acknowledged writes.
  */
-function hasSyncedRestoredData({ dataDir }: LockedVolume, { record, keepsMembership }: Replacement): boolean {
-  const { restored = 0 } = record;
+function hasSyncedRestoredData(
+  { dataDir }: LockedVolume,
+  { record, keepsMembership }: ReplacementRequest,
+): boolean {
+  const { restored: restoredEpoch = 0 } = record;
   return (
     keepsMembership === true &&
-    restored > 0 &&
-    parseCurrentEpoch(readEpochs(join(dataDir, 'version-2'))) > restored
+    restoredEpoch > 0 &&
+    parseCurrentEpoch(readEpochs(join(dataDir, 'version-2'))) > restoredEpoch
   );
 }
 
-function swapInStagedData(volume: LockedVolume, { aside, record, keepsMembership }: Replacement): void {
+function swapInStagedData(
+  volume: LockedVolume,
+  { aside, record, keepsMembership }: ReplacementRequest,
+): void {
   for (const directory of listDistinctDataDirs(volume)) {
-    const current = join(directory, 'version-2');
-    wrapWriteErrors(current, () => {
+    const liveDataDir = join(directory, 'version-2');
+    wrapWriteErrors(liveDataDir, () => {
       if (!existsSync(getStagingPath(directory))) return;
-      // The current data is moved to the quarantine directory, unless there is none. The second rename can
-      // overwrite an empty directory.
-      if (listDirectory(current).length > 0) {
+      // Keep the member's old data, if it has any, in the quarantine directory. An empty `version-2` can
+      // stay, because rename(2) replaces an empty directory.
+      if (listDirectory(liveDataDir).length > 0) {
         mkdirSync(join(directory, QUARANTINE_DIR), { recursive: true, mode: 0o700 });
-        renameSync(current, join(directory, QUARANTINE_DIR, aside));
+        renameSync(liveDataDir, join(directory, QUARANTINE_DIR, aside));
       }
-      renameSync(getStagingPath(directory), current);
+      renameSync(getStagingPath(directory), liveDataDir);
       fsyncDirectory(directory);
     });
   }

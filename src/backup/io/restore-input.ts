@@ -16,7 +16,9 @@ import {
 } from './foreign-data.ts';
 
 export interface InputOptions {
-  /** Reads a file or standard input. Each chunk is only valid until the next one is read. */
+  /**
+   * Reads a file or standard input in chunks. Reading a chunk may overwrite the buffer of the previous chunk.
+   */
   read(path: string): AsyncGenerator<Uint8Array>;
   /** A directory into which a tar file or a snapshot is unpacked. It is created if needed, and deleted afterwards. */
   readonly scratchDir: string;
@@ -29,8 +31,9 @@ const DECOMPRESSORS = [
 const TAR_MAGIC_OFFSET = 257;
 
 /**
- * Calls `use` with the input in the form of an archive. The input is an archive of this program, a data
- * directory, a tar file of one, or a single snapshot. Files may be compressed with gzip or zstd.
+ * Opens the data to restore, converts it to the archive format if needed, and passes it to `use`. The path
+ * may name a backup archive, a data directory, a tar file of a data directory, or a single snapshot. Files
+ * may be compressed with gzip or zstd.
  * @throws InvalidArchiveError
  */
 export async function withRestoreInput<T>(
@@ -39,25 +42,25 @@ export async function withRestoreInput<T>(
   use: (input: RestoreInput) => Promise<T>,
 ): Promise<T> {
   const { read, scratchDir } = options;
-  const deleteScratch = () => rmSync(scratchDir, { recursive: true, force: true });
+  const deleteScratchDir = () => rmSync(scratchDir, { recursive: true, force: true });
   const isDirectory = path !== '-' && statSync(path, { throwIfNoEntry: false })?.isDirectory();
-  const source = isDirectory ? undefined : read(path);
+  const fileChunks = isDirectory ? undefined : read(path);
   let input: RestoreInput | undefined;
   try {
-    deleteScratch();
-    input = await (source === undefined ? convertDirectory(path) : openInput(source, scratchDir));
+    deleteScratchDir();
+    input = await (fileChunks === undefined ? convertDirectory(path) : openInput(fileChunks, scratchDir));
     return await use(input);
   } finally {
     input?.close?.();
-    // Closes the file. This is not awaited, because a read from a pipe may still be pending.
-    void source?.return(undefined);
-    deleteScratch();
+    // Close the input file without waiting, because a pending read from a pipe could block indefinitely.
+    void fileChunks?.return(undefined);
+    deleteScratchDir();
   }
 }
 
 const CHUNK_BYTES = 262_144;
 
-/** Reads a file or a named pipe. Each chunk is only valid until the next one is read. */
+/** Reads a file or a named pipe in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
 export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> {
   let file: FileHandle | undefined;
   try {
@@ -76,23 +79,26 @@ export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> 
 }
 
 async function openInput(source: AsyncIterable<Uint8Array>, scratchDir: string): Promise<RestoreInput> {
-  let { head, chunks } = await peek(source);
+  let { head, chunks } = await peekFirstBlock(source);
   const decompressor = DECOMPRESSORS.find(({ magic }) => head.subarray(0, magic.length).equals(magic));
-  if (decompressor !== undefined) ({ head, chunks } = await peek(decompress(chunks, decompressor)));
-  const startsWith = (text: string, offset = 0) =>
+  if (decompressor !== undefined) ({ head, chunks } = await peekFirstBlock(decompress(chunks, decompressor)));
+  const hasMagic = (text: string, offset = 0) =>
     head.toString('latin1', offset, offset + text.length) === text;
-  if (startsWith('ZKSN')) return convertSnapshot(chunks, '', scratchDir);
-  if (startsWith('\u0082SNAPPY')) return convertSnapshot(chunks, '.snappy', scratchDir);
-  if (startsWith('ZKLG'))
+  if (hasMagic('ZKSN')) return convertSnapshot(chunks, '', scratchDir);
+  if (hasMagic('\u0082SNAPPY')) return convertSnapshot(chunks, '.snappy', scratchDir);
+  if (hasMagic('ZKLG'))
     throw new InvalidArchiveError(
       'is a transaction log, which cannot be restored without its snapshot; pass the whole version-2 directory',
     );
-  if (!isArchiveHeader(head) && startsWith('ustar', TAR_MAGIC_OFFSET)) return convertTar(chunks, scratchDir);
+  if (!isArchiveHeader(head) && hasMagic('ustar', TAR_MAGIC_OFFSET)) return convertTar(chunks, scratchDir);
   return { chunks, caveats: [] };
 }
 
-/** Reads the first block of a stream without consuming it. */
-async function peek(
+/**
+ * Reads the first 512 bytes of a stream (`head`). `chunks` still yields the whole stream, including those
+ * bytes.
+ */
+async function peekFirstBlock(
   source: AsyncIterable<Uint8Array>,
 ): Promise<{ head: Buffer; chunks: AsyncIterable<Uint8Array> }> {
   const iterator = source[Symbol.asyncIterator]();
@@ -102,11 +108,11 @@ async function peek(
     if (done) break;
     firstBytes = Buffer.concat([firstBytes, value]);
   }
-  async function* replay() {
+  async function* yieldAllChunks() {
     yield firstBytes;
     for (let next = await iterator.next(); !next.done; next = await iterator.next()) yield next.value;
   }
-  return { head: firstBytes.subarray(0, TAR_BLOCK_BYTES), chunks: replay() };
+  return { head: firstBytes.subarray(0, TAR_BLOCK_BYTES), chunks: yieldAllChunks() };
 }
 
 async function* decompress(

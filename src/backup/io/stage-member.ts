@@ -19,11 +19,12 @@ import { discardStagedData, stageArchive, stageNewEpoch } from './stage.ts';
 import type { VerifiedArchive } from './verify.ts';
 
 export interface StageMemberOptions {
+  /** The time to restore to (`restore --at`), or undefined to restore all transactions in the archive. */
   readonly atMs: number | undefined;
-  /** The members after the restore. */
+  /** The members that the ensemble will have after the restore. */
   readonly members: readonly Member[];
   /**
-   * The archive id and the epoch that the other members have already restored. This member must use the same.
+   * Set if other members have already been restored. This member must then use the same archive id and epoch.
    */
   readonly expected?: { readonly id: string; readonly epoch: number } | undefined;
   /** Returns additional reasons to reject the archive. */
@@ -31,38 +32,40 @@ export interface StageMemberOptions {
 }
 
 /**
- * Verifies an archive, unpacks it into the staging directory, and starts a new epoch in that data. If any
- * step fails, the staging directory is deleted.
+ * Verifies an archive and unpacks it into this member's staging directory. It then appends transactions that
+ * start a new ZooKeeper epoch. If any step fails, the staging directory is deleted.
  * @throws InvalidArchiveError, CliError, WriteFailure
  */
 export async function stageMember(
   source: ArchiveBytes,
-  local: LocalMember,
+  localMember: LocalMember,
   { atMs, members, expected, checkManifest }: StageMemberOptions,
 ): Promise<{ readonly archive: VerifiedArchive; readonly epoch: number }> {
-  const { settings } = local.config;
-  const report = readMemberReport(local);
+  const { settings } = localMember.config;
+  const memberReport = readMemberReport(localMember);
   try {
     const archive = await stageArchive(source, settings, {
       atMs,
       checkManifest: (manifest) =>
         assertNoRestoreProblems([
           ...(checkManifest?.(manifest) ?? []),
-          ...checkMember(manifest, undefined, report),
+          ...checkMember(manifest, undefined, memberReport),
         ]),
     });
-    assertNoRestoreProblems(checkMember(archive.manifest, archive.contents, report));
+    assertNoRestoreProblems(checkMember(archive.manifest, archive.contents, memberReport));
     if (expected !== undefined && expected.id !== archive.id)
-      assertNoRestoreProblems(['the archive differs from the one that the other members have']);
+      assertNoRestoreProblems([
+        'the other members were restored from a different archive; use the same archive for every member',
+      ]);
     const epoch =
-      expected?.epoch ?? chooseRestoreEpoch(Math.max(archive.manifest.epoch, report.epoch), Date.now());
+      expected?.epoch ?? chooseRestoreEpoch(Math.max(archive.manifest.epoch, memberReport.epoch), Date.now());
     stageNewEpoch(settings, {
       epoch,
       timeMs: Date.now(),
       sessions: archive.contents.sessions,
       // A standalone server has an empty server list.
       serverList: members.length > 1 ? [...formatServerLines({ members }), 'version=0'].join('\n') : '',
-      commitLogCount: readCommitLogCount(local.validationInput),
+      commitLogCount: readCommitLogCount(localMember.validationInput),
     });
     return { archive, epoch };
   } catch (error) {
@@ -86,7 +89,7 @@ export async function lockStaging({ dataDir }: DataDirs): Promise<void> {
 }
 
 /**
- * Fails if an earlier restore is committed but the supervisor has not moved its data into place yet. A new
+ * Throws if an earlier restore is committed but the supervisor has not moved its data into place yet. A new
  * restore would overwrite that data in the staging directory.
  * @throws CliError
  */

@@ -10,8 +10,9 @@ import { getStagingPath, listDistinctDataDirs } from './replace-data.ts';
 import { type VerifiedArchive, verifyArchive } from './verify.ts';
 
 export interface StageOptions {
-  /** Throws to reject the archive before anything is written. */
+  /** Called before anything is written. It can reject the archive by throwing. */
   checkManifest?(manifest: Manifest): void;
+  /** The time to restore to (`restore --at`), or undefined to restore all transactions in the archive. */
   readonly atMs: number | undefined;
 }
 
@@ -31,34 +32,34 @@ export async function stageArchive(
       checkManifest?.(manifest);
       stageEmptyData(directories);
     },
-    onFile: ({ name }) => createFile(stagedFilePath(directories, name)),
+    onFile: ({ name }) => createFile(getStagedFilePath(directories, name)),
   });
   for (const { name } of archive.manifest.files.filter((file) => file.name.startsWith('log.'))) {
     const segment = archive.chain.segments.find(({ file }) => file.name === name);
-    const path = stagedFilePath(directories, name);
-    wrapWriteErrors(path, () => (segment === undefined ? rmSync(path) : truncate(path, segment.end)));
+    const path = getStagedFilePath(directories, name);
+    wrapWriteErrors(path, () => (segment === undefined ? rmSync(path) : truncateFile(path, segment.end)));
   }
   return archive;
 }
 
 /**
- * Adds a transaction log and epoch files to the staged data, so that the restored server starts in a new
- * epoch with all client sessions closed.
+ * Adds a transaction log and epoch files to the restored data in the staging directory. They make the
+ * restored server start in a new epoch, with all client sessions closed.
  * @throws WriteFailure
  */
 export function stageNewEpoch(directories: DataDirs, input: RestoreLogInput): void {
   const log = buildRestoreLog(input);
-  const file = createFile(stagedFilePath(directories, log.name));
+  const file = createFile(getStagedFilePath(directories, log.name));
   file.write(log.bytes);
   file.end();
   for (const name of ['acceptedEpoch', 'currentEpoch'])
-    replaceFileSync(stagedFilePath(directories, name), `${input.epoch}\n`, 0o640);
+    replaceFileSync(getStagedFilePath(directories, name), `${input.epoch}\n`, 0o640);
   for (const path of listDistinctDataDirs(directories).map(getStagingPath))
     wrapWriteErrors(path, () => fsyncDirectory(path));
 }
 
 /**
- * Creates empty staging directories, and discards what an earlier attempt left in them.
+ * Creates empty staging directories for restored data, and deletes any files from an earlier restore attempt.
  * @throws WriteFailure
  */
 export function stageEmptyData(directories: DataDirs): void {
@@ -68,14 +69,14 @@ export function stageEmptyData(directories: DataDirs): void {
 }
 
 /**
- * Deletes the staging directories, unless the restore is committed and their data is about to replace the
- * member's data.
+ * Deletes the staging directories of a restore. Does nothing if the restore is committed, because their data
+ * is then about to replace the member's data.
  * @throws WriteFailure
  */
 export function discardStagedData(directories: DataDirs): void {
   if (existsSync(join(directories.dataDir, RESTORE_COMMIT_FILE))) return;
-  // The staging directory in dataDir is deleted before the one in dataLogDir, because it has the file that
-  // marks staging as complete. An interruption then cannot leave partial data that looks complete.
+  // Delete the staging directory in dataDir first, and then the one in dataLogDir. The first has the file
+  // that marks the staged data as complete, so an interruption cannot leave partial data that looks complete.
   for (const path of listDistinctDataDirs(directories)
     .toReversed()
     .map((directory) => join(directory, RESTORE_STAGING_DIR)))
@@ -83,13 +84,13 @@ export function discardStagedData(directories: DataDirs): void {
 }
 
 /**
- * How often a large file is flushed while it is written. A running ZooKeeper server shares the disk, and its
- * fsync calls would stall behind a large backlog of dirty pages.
+ * While a large file is written, it is flushed to disk each time this many bytes have been added. A running
+ * ZooKeeper server shares the disk, and a large backlog of unwritten pages would stall its fsync calls.
  */
-const SYNC_EVERY_BYTES = 16_777_216;
+const BYTES_BETWEEN_FSYNCS = 16_777_216;
 
 /**
- * Creates a new file that is durable once `end` returns.
+ * Creates a new file and returns a sink for its content. The sink's `end` method flushes the file to disk.
  * @throws WriteFailure
  */
 export function createFile(path: string): FileSink {
@@ -101,7 +102,7 @@ export function createFile(path: string): FileSink {
         for (let writtenBytes = 0; writtenBytes < chunk.length; )
           writtenBytes += writeSync(descriptor, chunk, writtenBytes);
         unsyncedBytes += chunk.length;
-        if (unsyncedBytes < SYNC_EVERY_BYTES) return;
+        if (unsyncedBytes < BYTES_BETWEEN_FSYNCS) return;
         fsyncSync(descriptor);
         unsyncedBytes = 0;
       }),
@@ -109,13 +110,13 @@ export function createFile(path: string): FileSink {
   };
 }
 
-function stagedFilePath({ dataDir, dataLogDir }: DataDirs, name: string): string {
+function getStagedFilePath({ dataDir, dataLogDir }: DataDirs, name: string): string {
   return join(getStagingPath(name.startsWith('log.') ? dataLogDir : dataDir), name);
 }
 
-function truncate(path: string, length: number): void {
+function truncateFile(path: string, lengthBytes: number): void {
   withDescriptor(openSync(path, 'r+'), (descriptor) => {
-    ftruncateSync(descriptor, length);
+    ftruncateSync(descriptor, lengthBytes);
     fsyncSync(descriptor);
   });
 }

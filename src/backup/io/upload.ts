@@ -1,6 +1,7 @@
 /**
- * Carries an archive from `zk-entrypoint restore-step upload` to a supervisor that waits for it (ZK_RESTORE_FROM=upload). The socket
- * exists only while a new member needs the archive, so an upload can never replace data.
+ * Transfers an archive over a Unix socket, from the `restore-step upload` command to a supervisor that was
+ * started with ZK_RESTORE_FROM=upload. The socket exists only while a new member waits for its archive, so an
+ * upload can never replace existing data.
  */
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -14,8 +15,8 @@ import { InvalidArchiveError } from '../archive.ts';
 
 const SOCKET_FILE = 'zk-entrypoint.upload.sock';
 /**
- * How long an upload may be idle before it is aborted. If the sender's node dies, `kubectl exec` leaves the
- * connection open, which would otherwise block every later upload.
+ * How long an upload may be idle before it is aborted. If the machine that runs `kubectl exec` dies, the
+ * connection stays open. Without a timeout, that connection would block every later upload.
  */
 const IDLE_TIMEOUT_MS = 120_000;
 
@@ -29,10 +30,10 @@ export interface Upload {
   reply(result: UploadResult): void;
 }
 
-/** Accepts uploads from the same user and from root, until it is closed. */
+/** Accepts archive uploads on a Unix socket that only the supervisor's user and root can connect to. */
 export class UploadListener {
   readonly #server: Server;
-  readonly #pending: Socket[] = [];
+  readonly #pendingSockets: Socket[] = [];
 
   static async open(confDir: string): Promise<UploadListener> {
     const listener = new UploadListener();
@@ -40,11 +41,11 @@ export class UploadListener {
     // On the first startup, the configuration has not been written yet, so the directory may not exist.
     wrapWriteErrors(confDir, () => makeDirectory(confDir));
     rmSync(path, { force: true });
-    // The umask restricts the socket to its owner, because bind(2) applies it when it creates the socket
-    // file.
-    const umask = process.umask(0o177);
+    // Restrict the socket to its owner with a temporary umask, which bind(2) applies when it creates the
+    // socket file.
+    const previousUmask = process.umask(0o177);
     listener.#server.listen(path);
-    process.umask(umask);
+    process.umask(previousUmask);
     await once(listener.#server, 'listening');
     return listener;
   }
@@ -52,17 +53,17 @@ export class UploadListener {
   private constructor() {
     this.#server = createServer({ allowHalfOpen: true }, (socket) => {
       socket.on('error', () => undefined);
-      // A client that connects without sending data is only checking whether the supervisor waits for an
-      // upload, so it is not queued.
+      // Queue a connection only if it sends data. A client that sends nothing is just checking whether the
+      // supervisor is waiting for an upload.
       socket.once('readable', () =>
-        socket.readableLength > 0 ? this.#pending.push(socket) : socket.destroy(),
+        socket.readableLength > 0 ? this.#pendingSockets.push(socket) : socket.destroy(),
       );
     }).unref();
   }
 
   /** Removes and returns the oldest pending upload, if any. */
   take(): Upload | undefined {
-    const socket = this.#pending.shift();
+    const socket = this.#pendingSockets.shift();
     if (socket === undefined) return undefined;
     socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy(new Error('the sender stopped sending data')));
     return {
@@ -70,17 +71,18 @@ export class UploadListener {
         try {
           yield* socket.iterator({ destroyOnReturn: false });
         } catch (error) {
-          throw new InvalidArchiveError(`was interrupted (${getErrorMessage(error)})`);
+          throw new InvalidArchiveError(`was not received completely (${getErrorMessage(error)})`);
         }
       },
-      // Unread data is discarded, because closing the socket with it would reset the connection before the reply is read.
+      // After replying, read and discard the rest of the upload. Closing a socket that has unread data would
+      // reset the connection before the client has read the reply.
       reply: (result) => void socket.end(JSON.stringify(result)).on('readable', () => socket.read()),
     };
   }
 
   close(): void {
     this.#server.close();
-    for (const socket of this.#pending.splice(0)) socket.destroy();
+    for (const socket of this.#pendingSockets.splice(0)) socket.destroy();
   }
 }
 
@@ -94,7 +96,8 @@ export async function connectForUpload(confDir: string): Promise<Socket | undefi
 }
 
 /**
- * Sends the archive and returns the reply, or undefined if the supervisor closed the connection without one.
+ * Sends the archive to the supervisor and returns its reply. Returns undefined if the supervisor closed the
+ * connection without replying.
  */
 export async function sendUpload(socket: Socket, archive: Readable): Promise<UploadResult | undefined> {
   let reply = '';

@@ -18,36 +18,43 @@ import {
 } from '../archive.ts';
 import { ArchiveContents } from '../archive-contents.ts';
 
-/** An archive whose checksums are correct and whose transaction logs continue its snapshot. */
+/**
+ * An archive that has correct checksums and no missing transactions between its snapshot and its last zxid.
+ */
 export interface VerifiedArchive {
   readonly manifest: Manifest;
   /** A hash that identifies the restored data. Two archives that restore the same data have the same id. */
   readonly id: string;
   readonly chain: RecoveryChain;
   readonly contents: ArchiveContents;
-  /** The range of times to which the data can be restored. */
+  /** The earliest time to which the archive can be restored. */
   readonly earliestMs: number;
+  /** The latest time to which the archive can be restored. */
   readonly latestMs: number;
 }
 
 export interface VerifyOptions extends ArchiveVisitor {
-  /** Verifies only what a restore to this time needs, and ends the recovery chain there. */
+  /**
+   * The time to restore to (`restore --at`). If set, missing or corrupt transactions after that time are not
+   * errors.
+   */
   readonly atMs?: number | undefined;
 }
 
 /**
- * Reads a whole archive and checks that it can be restored. It trusts the files rather than the manifest,
- * because earlier versions wrote archives with gaps.
+ * Reads a whole archive and checks that it can be restored. The snapshot and the transaction logs are
+ * inspected directly, because earlier versions of zk-entrypoint wrote archives with missing transactions that
+ * the manifest does not reveal.
  * @throws InvalidArchiveError
  */
 export async function verifyArchive(
   source: ArchiveBytes,
   { atMs, onManifest, onFile }: VerifyOptions = {},
 ): Promise<VerifiedArchive> {
-  let verifier: ContentVerifier | undefined;
+  let verifier: DataFileVerifier | undefined;
   const { manifest, checksums } = await unpackArchive(source, {
     async onManifest(parsedManifest) {
-      verifier = new ContentVerifier(parsedManifest, atMs);
+      verifier = new DataFileVerifier(parsedManifest, atMs);
       await onManifest?.(parsedManifest);
     },
     onFile(file) {
@@ -62,7 +69,7 @@ export async function verifyArchive(
       };
     },
   });
-  const result = (verifier as ContentVerifier).finish();
+  const result = (verifier as DataFileVerifier).finish();
   const id = createHash('sha256')
     .update([...checksums, result.chain.lastZxid].join())
     .digest('hex')
@@ -74,33 +81,34 @@ export async function verifyArchive(
  * Returns the earliest time to which a snapshot and its transaction logs can be restored. That is the time of
  * the last transaction in the snapshot.
  *
- * After a SNAP sync, no log has that transaction, so an upper bound is used: it happened before the snapshot
- * was written (`writtenMs`), and before the next logged transaction.
+ * If the snapshot came from the leader (SNAP sync), no local log records the time of that transaction. An
+ * upper bound is then used: the time at which the snapshot was written (`writtenMs`) or the time of the next
+ * logged transaction, whichever is earlier.
  */
 export function findEarliestTime(chain: RecoveryChain, summary: SnapshotSummary, writtenMs: number): number {
   const timeMs = chain.firstTimeMs ?? Math.min(writtenMs, chain.nextTimeMs ?? writtenMs);
   return Math.max(Math.ceil(timeMs), summary.latestZnodeTimeMs);
 }
 
-function parseManifestZxid(hex: string): bigint {
-  return BigInt(`0x${hex}`);
+function parseManifestZxid(hexZxid: string): bigint {
+  return BigInt(`0x${hexZxid}`);
 }
 
-class ContentVerifier {
+class DataFileVerifier {
   readonly #manifest: Manifest;
   readonly #atMs: number | undefined;
   readonly #snapshot: DataFile;
   readonly #logs: readonly DataFile[];
-  #summary: SnapshotSummary | undefined;
+  #snapshotSummary: SnapshotSummary | undefined;
   #contents: ArchiveContents | undefined;
-  #builder: RecoveryChainBuilder | undefined;
+  #chainBuilder: RecoveryChainBuilder | undefined;
 
   constructor(manifest: Manifest, atMs: number | undefined) {
     const names = manifest.files.map(({ name }) => name);
     const { snapshots, logs } = parseDataDirListing('', names);
     const [snapshot] = snapshots;
-    const expected = [snapshot, ...logs.toReversed()].map((file) => file?.name);
-    if (snapshot === undefined || expected.join() !== names.join())
+    const expectedNames = [snapshot, ...logs.toReversed()].map((file) => file?.name);
+    if (snapshot === undefined || expectedNames.join() !== names.join())
       throw new InvalidArchiveError('must contain one snapshot, followed by its transaction logs in order');
     this.#manifest = manifest;
     this.#atMs = atMs;
@@ -110,21 +118,21 @@ class ContentVerifier {
 
   openFile(name: string): FileSink | undefined {
     const log = this.#logs.find((file) => file.name === name);
-    if (log !== undefined) return this.#builder?.openLog(log);
+    if (log !== undefined) return this.#chainBuilder?.openLog(log);
     const sink = openSnapshotSink(this.#snapshot, Date.parse(this.#manifest.takenAt));
-    return { write: sink.write, end: async () => this.#startChain(await sink.end()) };
+    return { write: sink.write, end: async () => this.#startLogVerification(await sink.end()) };
   }
 
-  #startChain(summary: SnapshotSummary | undefined): void {
+  #startLogVerification(summary: SnapshotSummary | undefined): void {
     if (summary === undefined) return;
-    const base = this.#snapshot.zxid;
+    const snapshotZxid = this.#snapshot.zxid;
     const endZxid = parseManifestZxid(this.#manifest.last.zxid);
-    const contents = new ArchiveContents(base, summary);
-    this.#summary = summary;
+    const contents = new ArchiveContents(snapshotZxid, summary);
+    this.#snapshotSummary = summary;
     this.#contents = contents;
-    this.#builder = new RecoveryChainBuilder({
-      base,
-      consistentFrom: findConsistentZxid(base, summary, endZxid),
+    this.#chainBuilder = new RecoveryChainBuilder({
+      base: snapshotZxid,
+      consistentFrom: findConsistentZxid(snapshotZxid, summary, endZxid),
       endZxid,
       endTimeMs: this.#atMs,
       checkContents: true,
@@ -133,19 +141,24 @@ class ContentVerifier {
   }
 
   /**
-   * Reports problems in the snapshot and the transaction logs. Call it after the archive's checksums were
-   * verified, so that damage in transit is not reported as corrupt ZooKeeper data.
+   * Returns the result of the verification, or throws if the snapshot or the transaction logs have a problem.
+   * Call this method after verifying the archive's checksums, so that damage in transit is not reported as
+   * corrupt ZooKeeper data.
    */
   finish(): Omit<VerifiedArchive, 'manifest' | 'id'> {
-    if (this.#builder === undefined || this.#summary === undefined || this.#contents === undefined)
+    if (
+      this.#chainBuilder === undefined ||
+      this.#snapshotSummary === undefined ||
+      this.#contents === undefined
+    )
       throw new InvalidArchiveError(`cannot be restored: ${this.#snapshot.name} is incomplete or corrupt`);
-    const chain = this.#builder.finish();
+    const chain = this.#chainBuilder.finish();
     const { first, takenAt, isCommitted } = this.#manifest;
     const takenAtMs = Date.parse(takenAt);
-    // The time in the manifest is used only if it belongs to the first consistent zxid. Earlier versions of
-    // zk-entrypoint could record an older transaction there.
+    // Trust the manifest's `first.time` only if `first.zxid` equals the earliest restorable zxid that the
+    // files show. Earlier versions of zk-entrypoint could record an older transaction as `first`.
     const writtenMs = parseManifestZxid(first.zxid) === chain.firstZxid ? Date.parse(first.time) : takenAtMs;
-    const earliestMs = findEarliestTime(chain, this.#summary, writtenMs);
+    const earliestMs = findEarliestTime(chain, this.#snapshotSummary, writtenMs);
     if (chain.gap !== undefined) {
       const canRestoreBeforeGap = chain.lastZxid >= chain.firstZxid && chain.latestTimeMs > earliestMs;
       const hint = canRestoreBeforeGap
@@ -153,17 +166,18 @@ class ContentVerifier {
         : '';
       throw new InvalidArchiveError(`cannot be restored: ${describeGap(chain.gap)}${hint}`);
     }
-    // If the server was serving, the archive has every transaction committed until the backup was taken. It
-    // can then be restored to any time up to that moment, even after its last transaction.
+    // If the server was serving during the backup, the archive has every transaction that was committed by
+    // then. The archive can then be restored to any time up to the backup, even a time after its last
+    // transaction.
     const latestMs = Math.max(earliestMs, chain.latestTimeMs, isCommitted ? takenAtMs : 0);
     const atMs = this.#atMs;
     if (atMs !== undefined && atMs < earliestMs)
       throw new InvalidArchiveError(
-        `begins at ${formatTime(earliestMs)}, so ${formatTime(atMs)} cannot be restored from it; use an earlier backup`,
+        `begins at ${formatTime(earliestMs)}, so ${formatTime(atMs)} is too early to restore; use an earlier backup`,
       );
     if (atMs !== undefined && atMs > latestMs && !chain.isCutByTime)
       throw new InvalidArchiveError(
-        `ends at ${formatTime(latestMs)}, so ${formatTime(atMs)} cannot be restored from it; use a later backup, or omit --at`,
+        `ends at ${formatTime(latestMs)}, so ${formatTime(atMs)} is too late to restore; use a later backup, or omit --at`,
       );
     return { chain, contents: this.#contents, earliestMs, latestMs };
   }

@@ -1,19 +1,27 @@
 import { execa } from 'execa';
 import { baseOptions, inheritDescriptors } from '../process/subprocess.ts';
 
-/** The result of a lock attempt. `held` means that another process holds the lock. */
+/**
+ * The result of a lock attempt: `locked` if this process got the lock, `held` if another process has it, or
+ * an error.
+ */
 export type FlockResult = 'locked' | 'held' | { readonly problem: string };
 
-/** The flock of util-linux and BusyBox exits with this code, and prints nothing, if the lock is busy. */
+/**
+ * With util-linux and BusyBox, `flock` exits with this code and prints nothing if another process holds the
+ * lock.
+ */
 const EXIT_LOCK_BUSY = 1;
 const MAX_ERROR_LENGTH = 200;
 
 type WaitOptions = Readonly<{ signal: AbortSignal; timeoutMs: number }>;
 
 /**
- * Locks open files without waiting. A flock(2) lock belongs to the open file description, so it outlives the
- * `flock` program and lasts until every process with that description has exited. If one file is busy, the files
- * before it stay locked.
+ * Tries to lock open files, without waiting. If another process holds one of the locks, the files before that
+ * one stay locked.
+ *
+ * A flock(2) lock belongs to the open file description, so it outlives the `flock` child process that takes
+ * it. It lasts until every process that shares the description has exited.
  */
 export async function tryLockFiles(descriptors: readonly number[]): Promise<FlockResult> {
   for (const descriptor of descriptors) {
@@ -36,7 +44,7 @@ export async function unlockFiles(descriptors: readonly number[]): Promise<void>
 async function runFlock(
   flags: readonly string[],
   descriptor: number,
-  wait?: WaitOptions,
+  waitOptions?: WaitOptions,
 ): Promise<FlockResult> {
   const result = await execa('flock', [...flags, '3'], {
     ...baseOptions(),
@@ -46,7 +54,10 @@ async function runFlock(
     // Pass only PATH, because the supervisor's environment may contain secrets.
     env: { PATH: process.env['PATH'] },
     extendEnv: false,
-    ...(wait && { cancelSignal: wait.signal, timeout: Math.max(1, Math.round(wait.timeoutMs)) }),
+    ...(waitOptions && {
+      cancelSignal: waitOptions.signal,
+      timeout: Math.max(1, Math.round(waitOptions.timeoutMs)),
+    }),
   });
   const { exitCode, signal } = result;
   const stderr = (result.stderr ?? '').slice(0, MAX_ERROR_LENGTH).trim();

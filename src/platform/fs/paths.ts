@@ -13,8 +13,8 @@ import { errorCode, tryOrUndefined } from '../errors.ts';
 import { tryReadText } from './read.ts';
 
 /**
- * Checks access to a path, for example with `constants.W_OK`. Returns an error code such as EACCES, or
- * undefined.
+ * Checks whether this process may access a path in the given mode, such as `constants.W_OK`. Returns
+ * undefined if it may, and otherwise an error code such as EACCES.
  */
 export function getAccessError(path: string, mode: number): string | undefined {
   try {
@@ -37,8 +37,8 @@ export function nearestExistingPath(path: string): string {
 }
 
 /**
- * Resolves the symlinks in a path or its closest existing ancestor, so that it can be compared with mount
- * points.
+ * Resolves the symlinks in a path, so that the result can be compared with mount points. If the path does not
+ * exist, its closest existing ancestor is resolved instead.
  */
 export function realPath(directory: string): string {
   return realpathSync(nearestExistingPath(directory));
@@ -50,7 +50,8 @@ export function readFileSystemSpace(directory: string) {
 }
 
 /**
- * Converts the result of statfs(2). File systems with dynamic inodes, such as btrfs, report no inode count.
+ * Converts the result of statfs(2) to free bytes, total bytes and free inodes (`freeEntries`). The inode
+ * count is omitted for file systems that do not report one, such as btrfs.
  */
 export function toFileSystemSpace({ bavail, blocks, bsize, files, ffree }: StatsFs) {
   return {
@@ -65,8 +66,8 @@ export function readMountTable(): Mount[] {
 }
 
 /** Checks whether a directory is on a mounted volume instead of the root file system. */
-export function isOnMountedVolume(directory: string, real = realPath(directory)): boolean {
-  return (findMountForPath(readMountTable(), real)?.point ?? '/') !== '/';
+export function isOnMountedVolume(directory: string, resolvedPath = realPath(directory)): boolean {
+  return (findMountForPath(readMountTable(), resolvedPath)?.point ?? '/') !== '/';
 }
 
 /**

@@ -1,24 +1,28 @@
 import { constants, promises } from 'node:fs';
 import { isNotFoundError } from '../errors.ts';
 
-// Asynchronous readers for use while ZooKeeper runs. They block only a libuv thread, so a hung volume does
-// not delay probes or shutdown.
+// These functions read files asynchronously, for use while ZooKeeper runs. If the volume hangs, they block
+// only a libuv worker thread, so probes and shutdown are not delayed.
 
 /** Returns the size of a file with its first and last bytes, or undefined if the file cannot be read. */
 export async function readHeadAndTailAsync(
   path: string,
-  { head, tail = 0 }: { head: number; tail?: number },
+  { head: headBytes, tail: tailBytes = 0 }: { head: number; tail?: number },
 ) {
   const file = await promises.open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => undefined);
   if (file === undefined) return undefined;
   try {
-    const { size: bytes } = await file.stat();
+    const { size: fileSizeBytes } = await file.stat();
     const readRange = async (length: number, position: number) => {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
       return buffer.subarray(0, bytesRead);
     };
-    const first = await readRange(Math.min(bytes, head), 0);
-    return { bytes, head: first, tail: await readRange(tail, Math.max(0, bytes - tail)) };
+    const firstBytes = await readRange(Math.min(fileSizeBytes, headBytes), 0);
+    return {
+      bytes: fileSizeBytes,
+      head: firstBytes,
+      tail: await readRange(tailBytes, Math.max(0, fileSizeBytes - tailBytes)),
+    };
   } catch {
     return undefined;
   } finally {

@@ -21,8 +21,8 @@ const MAX_FILE_BYTES = 16_777_216;
 
 /**
  * Reads a whole file.
- * @throws if the file is too large or is not a regular file, or if a system call fails. In the first two
- * cases, the message continues a sentence that starts with the path.
+ * @throws if a system call fails, or if the file is too large or is not a regular file. For the last two, the
+ * message has no subject ("is not a regular file"), so the caller must put the path in front of it.
  */
 export function readBytes(path: string): Buffer {
   return withFile(path, (descriptor, { size }) => {
@@ -38,14 +38,14 @@ export function readText(path: string, encoding: 'utf8' | 'latin1' = 'utf8'): st
   return readBytes(path).toString(encoding);
 }
 
-export function tryReadText(...file: Parameters<typeof readText>): string | undefined {
-  return tryOrUndefined(() => readText(...file));
+export function tryReadText(...readArguments: Parameters<typeof readText>): string | undefined {
+  return tryOrUndefined(() => readText(...readArguments));
 }
 
 /**
- * Reads a text file, or returns why it cannot be read. A dangling symlink and a path in an inaccessible
- * directory are marked with `isThere` and not treated as missing, because the user probably expects that file
- * to be read.
+ * Reads a text file, or returns why it cannot be read. A dangling symlink or a path in an inaccessible
+ * directory is reported with `exists: true`. Such a file is not treated as missing, because the user probably
+ * expects it to be read.
  */
 export function readTextWithReason(path: string): FileText {
   try {
@@ -65,25 +65,27 @@ export function parseNamedNumber(name: string, text = ''): number | undefined {
 }
 
 /**
- * Returns the size of a file of any size, with its first and last bytes. Throws if it is not a regular file.
+ * Returns the size of a file, its first `head` bytes and its last `tail` bytes. Throws if the path is not a
+ * regular file.
  */
-export function readHeadAndTail(path: string, { head, tail = 0 }: { head: number; tail?: number }) {
-  return withFile(path, (descriptor, { size: bytes }) => {
+export function readHeadAndTail(
+  path: string,
+  { head: headBytes, tail: tailBytes = 0 }: { head: number; tail?: number },
+) {
+  return withFile(path, (descriptor, { size: fileSizeBytes }) => {
     const readRange = (length: number, position: number) => {
       const buffer = new Uint8Array(length);
       return buffer.subarray(0, readSync(descriptor, buffer, 0, length, position));
     };
     return {
-      bytes,
-      head: readRange(Math.min(bytes, head), 0),
-      tail: readRange(tail, Math.max(0, bytes - tail)),
+      bytes: fileSizeBytes,
+      head: readRange(Math.min(fileSizeBytes, headBytes), 0),
+      tail: readRange(tailBytes, Math.max(0, fileSizeBytes - tailBytes)),
     };
   });
 }
 
-/**
- * A file of any size that is kept open, so that it stays readable if another process replaces or removes it.
- */
+/** An open file that is read in chunks. It stays readable even if another process replaces or deletes it. */
 export type OpenFile = Readonly<ReturnType<typeof openChunkedFile>>;
 
 const CHUNK_BYTES = 262_144;
@@ -92,20 +94,23 @@ const CHUNK_BYTES = 262_144;
 export function openChunkedFile(path: string) {
   const descriptor = openFile(path);
   const { size, mtimeMs: writtenMs } = fstatSync(descriptor);
-  /** Reads a byte range, by default up to the current end of the file. Each chunk is only valid until the next one is read. */
+  /**
+   * Reads a byte range in chunks, by default the whole file. Reading a chunk overwrites the buffer of the
+   * previous chunk.
+   */
   function* chunks(start = 0, end = Number.POSITIVE_INFINITY): Generator<Uint8Array> {
     const buffer = new Uint8Array(CHUNK_BYTES);
     for (let position = start; position < end; ) {
-      const count = readSync(descriptor, buffer, 0, Math.min(CHUNK_BYTES, end - position), position);
-      if (count === 0) return;
-      position += count;
-      yield buffer.subarray(0, count);
+      const bytesRead = readSync(descriptor, buffer, 0, Math.min(CHUNK_BYTES, end - position), position);
+      if (bytesRead === 0) return;
+      position += bytesRead;
+      yield buffer.subarray(0, bytesRead);
     }
   }
   return { bytes: size, writtenMs, chunks, close: () => closeSync(descriptor) };
 }
 
-/** Reads a file of any size in chunks. Each chunk is only valid until the next one is read. */
+/** Reads a file of any size in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
 export function* readChunks(path: string): Generator<Uint8Array> {
   const file = openChunkedFile(path);
   try {
@@ -128,7 +133,7 @@ export function withChunkedFile<T>(path: string, use: (file: OpenFile) => T): T 
 function withFile<T>(path: string, use: (descriptor: number, stats: Stats) => T): T {
   return withDescriptor(openFile(path), (descriptor) => {
     const stats = fstatSync(descriptor);
-    // Let directories through, because reading one fails with the more precise EISDIR.
+    // Do not reject a directory here, because reading it will fail with a more precise error (EISDIR).
     if (!stats.isFile() && !stats.isDirectory()) throw new Error('is not a regular file');
     return use(descriptor, stats);
   });
@@ -159,11 +164,11 @@ export async function readFileOrPipe(path: string): Promise<Buffer> {
   const stream =
     path === '/dev/stdin' ? process.stdin.iterator({ destroyOnReturn: false }) : createReadStream(path);
   const chunks: Buffer[] = [];
-  let bytes = 0;
+  let totalBytes = 0;
   for await (const chunk of stream) {
-    bytes += chunk.length;
+    totalBytes += chunk.length;
     // Enforce the size limit while reading, because a device such as /dev/zero never reaches end of file.
-    if (bytes > MAX_FILE_BYTES) throw new Error(`is larger than ${formatSize(MAX_FILE_BYTES)}`);
+    if (totalBytes > MAX_FILE_BYTES) throw new Error(`is larger than ${formatSize(MAX_FILE_BYTES)}`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

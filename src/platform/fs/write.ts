@@ -49,10 +49,10 @@ export function makeDirectory(path: string): void {
 }
 
 /**
- * Returns a temporary path that is unique to this process. A file left by a killed process is overwritten by
- * the next process with the same pid, which is the usual case after a container restart.
+ * Returns a temporary path that includes this process's pid. A file left by a killed process does not stay
+ * for long: a restarted container usually gets the same pid and overwrites the file.
  */
-function temporaryPathFor(path: string): string {
+function getTemporaryPath(path: string): string {
   return `${path}.${process.pid}.tmp`;
 }
 
@@ -67,18 +67,18 @@ export function replaceFileSync(path: string, content: string, mode: number): vo
  */
 export async function replaceFileAsync(path: string, content: string, mode: number): Promise<void> {
   const { chmod, open, rename, rm, writeFile } = promises;
-  const temporary = temporaryPathFor(path);
+  const temporaryPath = getTemporaryPath(path);
   try {
-    await rm(temporary, { force: true });
-    await writeFile(temporary, content, { flag: 'wx', mode: 0o600, flush: true });
-    await chmod(temporary, mode);
-    await rename(temporary, path);
+    await rm(temporaryPath, { force: true });
+    await writeFile(temporaryPath, content, { flag: 'wx', mode: 0o600, flush: true });
+    await chmod(temporaryPath, mode);
+    await rename(temporaryPath, path);
     const directory = await open(dirname(path));
-    // Some network file systems do not support fsync on a directory.
+    // Ignore errors, because some network file systems do not support fsync on a directory.
     await directory.sync().catch(() => undefined);
     await directory.close();
   } catch (cause) {
-    await rm(temporary, { force: true }).catch(() => undefined);
+    await rm(temporaryPath, { force: true }).catch(() => undefined);
     throw new WriteFailure(path, cause);
   }
 }
@@ -86,7 +86,7 @@ export async function replaceFileAsync(path: string, content: string, mode: numb
 /** Makes the renames in a directory durable, if the file system supports that. */
 export function fsyncDirectory(path: string): void {
   withDescriptor(openSync(path, constants.O_RDONLY), (descriptor) => {
-    // Some network file systems do not support fsync on a directory. The rename itself has succeeded.
+    // Ignore errors, because some network file systems do not support fsync on a directory.
     tryOrUndefined(() => fsyncSync(descriptor));
   });
 }
@@ -98,21 +98,26 @@ export function fsyncDirectory(path: string): void {
  * @throws the error of a system call, after removing the temporary file.
  */
 export function writeRenderedFile(file: RenderedFile): 'written' | 'unchanged' | 'kept' {
-  const { path, content, mode, encoding, remade = false } = file;
+  const { path, content, mode, encoding, remade: isRegeneratedAtStartup = false } = file;
   if (file.onlyIfAbsent && existsSync(path)) return 'kept';
   const currentMode = tryOrUndefined(() => statSync(path).mode & 0o777);
   if (currentMode === mode && tryReadText(path, encoding) === content) return 'unchanged';
-  const temporary = temporaryPathFor(path);
+  const temporaryPath = getTemporaryPath(path);
   try {
-    rmSync(temporary, { force: true });
-    writeFileSync(temporary, content, { flag: 'wx', mode: 0o600, encoding, flush: !remade });
+    rmSync(temporaryPath, { force: true });
+    writeFileSync(temporaryPath, content, {
+      flag: 'wx',
+      mode: 0o600,
+      encoding,
+      flush: !isRegeneratedAtStartup,
+    });
     // Set the mode explicitly, so that the umask does not decide who can read the configuration.
-    chmodSync(temporary, mode);
-    renameSync(temporary, path);
+    chmodSync(temporaryPath, mode);
+    renameSync(temporaryPath, path);
   } catch (error) {
-    tryOrUndefined(() => rmSync(temporary, { force: true }));
+    tryOrUndefined(() => rmSync(temporaryPath, { force: true }));
     throw error;
   }
-  if (!remade) fsyncDirectory(dirname(path));
+  if (!isRegeneratedAtStartup) fsyncDirectory(dirname(path));
   return 'written';
 }

@@ -2,9 +2,10 @@ import { type LoggerOptions, pino } from 'pino';
 import { escapeControlChars } from '../../util/escape.ts';
 import { OutputQueue } from './output-queue.ts';
 
-/** The fields that every log line of this member has. `role` is the last role seen in ZooKeeper's log. */
+/** The fields that are added to every log line of the supervisor. */
 export interface LogContext {
   myid(): number | undefined;
+  /** The server's role, such as leader or follower, as last seen in ZooKeeper's log. */
   role: string | undefined;
 }
 
@@ -18,58 +19,75 @@ type LogLevel = 'info' | 'warn' | 'error';
 export interface Log {
   write(level: LogLevel, message: string, fields?: LogFields): void;
   /**
-   * Waits until the queued lines are written, or until the reader has made no progress for `idleTimeoutMs`.
+   * Waits until all queued log lines are written. Gives up if nothing could be written for `idleTimeoutMs`.
    */
   flush(idleTimeoutMs: number): Promise<void>;
 }
 
 interface LogOptions {
-  /** The fields of every line. `myid` is undefined until the server id has been derived. */
+  /** The fields to add to every log line. `myid` returns undefined until the server id has been derived. */
   readonly context: LogContext;
   /**
-   * Selects ZooKeeper's text layout (`… [myid:1] - INFO  [zk-entrypoint] - …`) or JSON. Called for each line.
+   * Returns the format for the next log line: ZooKeeper's text layout (`… [myid:1] - INFO [zk-entrypoint] -
+   * …`) or JSON.
    */
   format?(): 'text' | 'json';
   readonly descriptor?: number;
 }
 
-const STANDARD_ERROR = 2;
-const DROP_REASON = 'standard error was full, or no process read it';
+const STDERR_DESCRIPTOR = 2;
+const DROPPED_LINES_REASON = 'standard error was full, or no process read it';
 
 /** Creates the logger. Lines are queued, so logging never blocks the caller. */
 export function createLogger({
   context,
   format = () => 'text',
-  descriptor = STANDARD_ERROR,
+  descriptor = STDERR_DESCRIPTOR,
 }: LogOptions): Log {
-  const mixin = () => ({ logger: LOGGER_NAME, thread: 'main', myid: context.myid(), role: context.role });
-  // pino writes to its stream synchronously, so the line is in this array when the logging call returns.
+  const getCommonFields = () => ({
+    logger: LOGGER_NAME,
+    thread: 'main',
+    myid: context.myid(),
+    role: context.role,
+  });
+  // pino only formats the JSON lines, and writes them to this array. It does so synchronously, so a line can
+  // be taken from the array right after the logging call.
   const pinoLines: string[] = [];
-  const logger = pino({ ...PINO_OPTIONS, mixin }, { write: (line: string) => pinoLines.push(line) });
+  const logger = pino(
+    { ...PINO_OPTIONS, mixin: getCommonFields },
+    { write: (line: string) => pinoLines.push(line) },
+  );
   const formatLine = (level: LogLevel, message: string, fields: LogFields): string => {
     if (format() === 'text') {
-      const pairs = Object.entries(fields).map(([key, value]) => escapeControlChars(` ${key}=${value}`));
+      const keyValuePairs = Object.entries(fields).map(([key, value]) =>
+        escapeControlChars(` ${key}=${value}`),
+      );
       const prefix = `${formatLocalTime()} [myid:${context.myid() ?? ''}] - ${level.toUpperCase().padEnd(5)}`;
-      return `${prefix} [${LOGGER_NAME}] - ${message}${pairs.join('')}\n`;
+      return `${prefix} [${LOGGER_NAME}] - ${message}${keyValuePairs.join('')}\n`;
     }
-    const [, code] = FINDING_CODE.exec(message) ?? [];
+    const [, code] = ERROR_CODE_PATTERN.exec(message) ?? [];
     logger[level](code === undefined ? fields : { code, ...fields }, message);
     return pinoLines.pop() ?? '';
   };
-  const output = new OutputQueue({
+  const outputQueue = new OutputQueue({
     descriptor,
-    dropped: (lines) => formatLine('warn', `${lines} lines were dropped here: ${DROP_REASON}`, {}),
+    dropped: (lineCount) =>
+      formatLine('warn', `${lineCount} lines were dropped here: ${DROPPED_LINES_REASON}`, {}),
   });
   return {
     write: (level, message, fields = {}) =>
-      output.enqueue(formatLine(level, escapeControlChars(message), fields)),
-    flush: (idleTimeoutMs) => output.flush(idleTimeoutMs),
+      outputQueue.enqueue(formatLine(level, escapeControlChars(message), fields)),
+    flush: (idleTimeoutMs) => outputQueue.flush(idleTimeoutMs),
   };
 }
 
-const FINDING_CODE = /^(?:error|warning|note) (ZK-[A-Z]+-\d{3})\b/;
+/** Extracts the error code from a message that starts like `warning ZK-VOLUME-018`. */
+const ERROR_CODE_PATTERN = /^(?:error|warning|note) (ZK-[A-Z]+-\d{3})\b/;
 
-/** Makes pino use the same JSON keys as ZooKeeper's lines (supervisor/jvm/json-log-converter.ts). */
+/**
+ * Makes the supervisor's JSON log lines use the same keys as ZooKeeper's converted lines
+ * (supervisor/jvm/json-log-converter.ts).
+ */
 const PINO_OPTIONS: LoggerOptions = {
   base: null,
   messageKey: 'message',
@@ -80,6 +98,6 @@ const PINO_OPTIONS: LoggerOptions = {
 /** Returns the local time in log4j's ISO8601 format: `2026-11-24 03:56:34,123`. */
 function formatLocalTime(): string {
   const now = new Date();
-  const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000);
-  return local.toISOString().replace('T', ' ').replace('.', ',').replace('Z', '');
+  const localTime = new Date(now.getTime() - now.getTimezoneOffset() * 60_000);
+  return localTime.toISOString().replace('T', ' ').replace('.', ',').replace('Z', '');
 }

@@ -1,8 +1,8 @@
 import { DescriptorWriter } from './stream-writer.ts';
 
-interface OutputOptions {
+interface OutputQueueOptions {
   readonly descriptor: number;
-  /** Returns the line that reports how many lines were dropped. */
+  /** Formats the log line that reports how many lines were dropped. */
   dropped(lines: number): string;
 }
 
@@ -10,19 +10,21 @@ interface OutputOptions {
 const MAX_QUEUED_LINES = 1_000;
 
 /**
- * A bounded queue of output lines that never blocks its caller. A libuv thread performs one write at a time,
- * so a pipe, terminal or socket without a reader blocks only that thread. O_NONBLOCK is not an option,
- * because the JVM shares the open file description (fcntl(2)) and would lose lines.
+ * A bounded queue of log lines that never blocks its caller. Lines are written on a libuv worker thread, one
+ * write at a time. If nothing reads the output, only that thread blocks.
+ *
+ * Setting O_NONBLOCK on the descriptor would not work: the JVM shares the flag (fcntl(2)) and would lose
+ * lines.
  */
 export class OutputQueue {
-  readonly #options: OutputOptions;
+  readonly #options: OutputQueueOptions;
   #queue: string[] = [];
   #droppedLines = 0;
   readonly #writer = new DescriptorWriter();
   /** Resolves when the queue is empty. It is undefined while no write is in progress. */
-  #writing: Promise<void> | undefined;
+  #pendingWrite: Promise<void> | undefined;
 
-  constructor(options: OutputOptions) {
+  constructor(options: OutputQueueOptions) {
     this.#options = options;
   }
 
@@ -33,7 +35,7 @@ export class OutputQueue {
       this.#queue.shift();
       this.#droppedLines += 1;
     }
-    this.#writing ??= this.#writeQueuedLines();
+    this.#pendingWrite ??= this.#writeQueuedLines();
   }
 
   /**
@@ -41,7 +43,8 @@ export class OutputQueue {
    * `idleTimeoutMs` in total.
    */
   async flush(idleTimeoutMs: number): Promise<void> {
-    if (this.#writing !== undefined) await this.#writer.waitForDrain(this.#writing, idleTimeoutMs, 5);
+    if (this.#pendingWrite !== undefined)
+      await this.#writer.waitForDrain(this.#pendingWrite, idleTimeoutMs, 5);
   }
 
   async #writeQueuedLines(): Promise<void> {
@@ -52,15 +55,15 @@ export class OutputQueue {
       try {
         await this.#writer.write(this.#options.descriptor, text);
       } catch {
-        // The disk is full or the reader has closed the pipe. The next write reports the number of lost
-        // lines.
+        // The write failed because the disk is full or the pipe was closed. Count the lost lines, so that the
+        // next write can report them.
         this.#droppedLines += droppedLines + lines.length;
         break;
       }
     }
-    this.#writing = undefined;
-    // Wait for one more turn of the event loop. Node lists the last write as active until its callback has
-    // returned, and `exitImmediately` would mistake it for a hung write.
+    this.#pendingWrite = undefined;
+    // Wait for one more turn of the event loop, because Node lists the last write as active until its
+    // callback has returned. Without this wait, `exitImmediately` would mistake that write for a hung one.
     await new Promise<void>((resolve) => setImmediate(resolve));
   }
 }

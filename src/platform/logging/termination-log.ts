@@ -3,9 +3,9 @@ import { describeErrno, errorCode } from '../errors.ts';
 import { withDescriptor } from '../fs/read.ts';
 
 /**
- * Writes the termination message that the kubelet reads. It never creates the file, blocks or throws. On
- * failure it returns the problem, worded to follow the path in a message. A missing file is normal outside
- * Kubernetes and is not reported.
+ * Writes the container's termination message to the file that the kubelet reads. This function never creates
+ * the file, blocks or throws. On failure it returns a description, such as "is a directory", that can follow
+ * the path in a message. A missing file is normal outside Kubernetes and is not reported.
  */
 export function writeTerminationLog(path: string, message: string): string | undefined {
   try {

@@ -4,40 +4,41 @@ import { errorCode } from '../errors.ts';
 // The functions in this module query the cluster's DNS server directly, bypassing the hosts file and the
 // search list. Their promises never reject.
 
-const TIMEOUT_MS = 1_000;
-const NO_ERROR = 0;
-const NAME_ERROR = 3;
-/** The record types that are reserved for private use (RFC 6895, section 3.1). */
-const PRIVATE_TYPES = { first: 65_280, count: 255 } as const;
+const DNS_TIMEOUT_MS = 1_000;
+const RCODE_NOERROR = 0;
+const RCODE_NXDOMAIN = 3;
+/** The range of DNS record types that is reserved for private use (RFC 6895, section 3.1). */
+const PRIVATE_RECORD_TYPES = { first: 65_280, count: 255 } as const;
 
-let probesSent = Math.floor(Math.random() * PRIVATE_TYPES.count);
+let recordTypeCounter = Math.floor(Math.random() * PRIVATE_RECORD_TYPES.count);
 
 export type DnsNameStatus = 'exists' | 'missing' | 'unknown';
 
 /**
- * Finds out whether a name exists right now, bypassing the DNS cache and leaving its address lookups unaffected.
+ * Checks whether a DNS name exists right now, without reading or affecting the DNS server's cached addresses.
  *
- * An ordinary lookup of a pod that is not published yet would be cached as "no such name", for everyone, typically for 30 s.
- * CoreDNS caches by name and record type, so each probe asks for another unused type. The answer has no records, but its
- * response code tells an existing name from a missing one (RFC 2308, section 2).
+ * An ordinary lookup of a pod that is not published yet would be cached as NXDOMAIN for all clients,
+ * typically for 30 s. CoreDNS caches by name and record type, so each call asks for a different, unused
+ * record type. The answer has no records, but its response code shows whether the name exists (RFC 2308,
+ * section 2).
  */
 export function probeName(name: string, server = readSystemNameServer()): Promise<DnsNameStatus> {
-  // Loaded on demand to save memory, because only the pods of a StatefulSet need this module.
+  // Load node:dgram on demand to save memory, because only the pods of a StatefulSet need it.
   const { createSocket } = process.getBuiltinModule('node:dgram');
   const { hostname, port } = new URL(`dns://${server}`);
-  const id = Math.floor(Math.random() * 0x10000);
-  const type = PRIVATE_TYPES.first + (probesSent++ % PRIVATE_TYPES.count);
+  const queryId = Math.floor(Math.random() * 0x10000);
+  const recordType = PRIVATE_RECORD_TYPES.first + (recordTypeCounter++ % PRIVATE_RECORD_TYPES.count);
   const socket = createSocket(isIPv4(hostname) ? 'udp4' : 'udp6');
   const { promise, resolve } = Promise.withResolvers<DnsNameStatus>();
-  const timer = setTimeout(resolve, TIMEOUT_MS, 'unknown');
+  const timer = setTimeout(resolve, DNS_TIMEOUT_MS, 'unknown');
   socket
     .on('error', () => resolve('unknown'))
-    .on('connect', () => socket.send(encodeQuery(id, name, type)))
+    .on('connect', () => socket.send(encodeQuery(queryId, name, recordType)))
     .on('message', (reply) => {
-      if (reply.length < 4 || reply.readUInt16BE(0) !== id) return;
-      const code = reply.readUInt16BE(2) & 0xf;
-      if (code === NO_ERROR) resolve('exists');
-      else resolve(code === NAME_ERROR ? 'missing' : 'unknown');
+      if (reply.length < 4 || reply.readUInt16BE(0) !== queryId) return;
+      const responseCode = reply.readUInt16BE(2) & 0xf;
+      if (responseCode === RCODE_NOERROR) resolve('exists');
+      else resolve(responseCode === RCODE_NXDOMAIN ? 'missing' : 'unknown');
     })
     .connect(Number(port || 53), hostname.replace(/^\[|\]$/g, ''));
   return promise.finally(() => {
@@ -55,8 +56,9 @@ export async function resolveName(
   server?: string,
 ): Promise<readonly string[] | undefined> {
   const { Resolver } = process.getBuiltinModule('node:dns/promises');
-  // A new resolver has a new source port, so successive queries are spread over the replicas behind the DNS Service.
-  const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 1 });
+  // Create a new resolver for each query. It gets a new source port, so successive queries are spread over
+  // the DNS server's replicas.
+  const resolver = new Resolver({ timeout: DNS_TIMEOUT_MS, tries: 1 });
   if (server !== undefined) resolver.setServers([server]);
   try {
     return await (family === 4 ? resolver.resolve4(name) : resolver.resolve6(name));
@@ -71,7 +73,7 @@ function readSystemNameServer(): string {
   return /^[\da-f:]+$/i.test(server) ? `[${server}]` : server;
 }
 
-/** Encodes a query with one question and "recursion desired" (RFC 1035, section 4.1). */
+/** Encodes a DNS query that has one question and the "recursion desired" flag (RFC 1035, section 4.1). */
 function encodeQuery(id: number, name: string, type: number): Buffer {
   const header = [id >> 8, id & 0xff, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0];
   const labels = name.split('.').flatMap((label) => [label.length, ...Buffer.from(label)]);

@@ -9,13 +9,13 @@ import { baseOptions } from '../process/subprocess.ts';
 const RESOLVER_TIMEOUT_MS = 5_000;
 
 /**
- * Finds the DNS domain of this host, like `hostname -d`. It first reads the hosts file, where the kubelet
- * writes the FQDN of a StatefulSet pod. It then runs `hostname -f`, because Node cannot query a canonical
- * name.
+ * Finds the DNS domain of this host, like `hostname -d`. It first reads /etc/hosts, where the kubelet writes
+ * the FQDN of a StatefulSet pod. If that file has no FQDN, it runs `hostname -f`, because Node cannot query a
+ * canonical name.
  */
 export async function findDomain(hostName: string): Promise<string | undefined> {
-  const hosts = tryReadText('/etc/hosts') ?? '';
-  const domain = findDomainInHostsFile(hosts, hostName);
+  const hostsFileText = tryReadText('/etc/hosts') ?? '';
+  const domain = findDomainInHostsFile(hostsFileText, hostName);
   if (domain !== undefined) return domain;
   const { stdout = '' } = await execa('hostname', ['-f'], {
     ...baseOptions(),
@@ -27,8 +27,8 @@ export async function findDomain(hostName: string): Promise<string | undefined> 
 }
 
 /** Returns the domain of the first fully qualified name for `hostName` in a hosts file. */
-export function findDomainInHostsFile(hosts: string, hostName: string): string | undefined {
-  const lines = hosts.split('\n').map((line) => line.replace(/#.*/, '').trim());
+export function findDomainInHostsFile(hostsFileText: string, hostName: string): string | undefined {
+  const lines = hostsFileText.split('\n').map((line) => line.replace(/#.*/, '').trim());
   const names = lines.flatMap((line) => line.split(/\s+/).slice(1));
   const fullName = names.find((name) => name.startsWith(`${hostName}.`) && !name.endsWith('.localdomain'));
   return fullName?.slice(hostName.length + 1).replace(/\.$/, '');
@@ -50,13 +50,13 @@ export async function lookUpLocalName(host: string, timeoutMs: number): Promise<
     const isLocal = addresses.some((address) => address.startsWith('127.') || hasLocalAddress(address));
     return isLocal ? { kind: 'local' } : { kind: 'remote', addresses };
   } catch (error) {
-    return { kind: 'unresolved', problem: errorCode(error) ?? 'it does not resolve' };
+    return { kind: 'unresolved', problem: errorCode(error) ?? 'the name does not resolve' };
   }
 }
 
 /** Returns all addresses of a host, using the system resolver. */
 export async function lookUpAddresses(host: string): Promise<string[]> {
-  // Loaded on demand to save memory, because a standalone server resolves no names.
+  // Load the DNS module on demand to save memory, because a standalone server resolves no names.
   const { lookup } = process.getBuiltinModule('node:dns/promises');
   return (await lookup(host, { all: true })).map(({ address }) => address);
 }

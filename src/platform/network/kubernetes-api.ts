@@ -17,8 +17,8 @@ const REQUEST_TIMEOUT_MS = 2_000;
 const RETRY_DELAY_MS = 200;
 
 /**
- * The desired size of a StatefulSet, or the reason that it could not be read. The reason continues a sentence
- * that starts with "the API server".
+ * The desired size of a StatefulSet, or why it could not be read. `problem` has no subject (for example "did
+ * not respond in time"), because the caller puts "the API server" in front of it.
  */
 type StatefulSetSize =
   | { readonly replicas: number; readonly ordinalsStart: number }
@@ -35,8 +35,11 @@ export async function readStatefulSetSize(
   timeoutMs: number,
   serviceAccountDir = SERVICE_ACCOUNT_DIR,
 ): Promise<StatefulSetSize | undefined> {
-  const read = (file: string) => readText(join(serviceAccountDir, file)).trim();
-  const credentials = tryOrUndefined(() => [read('token'), read('namespace'), read('ca.crt')] as const);
+  const readCredentialFile = (file: string) => readText(join(serviceAccountDir, file)).trim();
+  const credentials = tryOrUndefined(
+    () =>
+      [readCredentialFile('token'), readCredentialFile('namespace'), readCredentialFile('ca.crt')] as const,
+  );
   if (host === undefined || credentials === undefined) return undefined;
   const [token, namespace, ca] = credentials;
   const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
@@ -52,32 +55,36 @@ export async function readStatefulSetSize(
 }
 
 /**
- * Verifies that the API server's certificate matches the host. An IP address is checked with OpenSSL, because
- * the default check of Node 22.23, 24.17, 24.18 and 26.4 never matches an IPv6 address (nodejs/node#64144).
+ * Verifies that the API server's certificate matches the host. For an IP address, OpenSSL's check is tried
+ * first. The default check in Node 22.23, 24.17, 24.18 and 26.4 never matches an IPv6 address
+ * (nodejs/node#64144).
  */
 function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
   const { X509Certificate } = process.getBuiltinModule('node:crypto');
-  const hasAddress = isIP(host) !== 0 && new X509Certificate(certificate.raw).checkIP(host) !== undefined;
-  return hasAddress ? undefined : process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate);
+  const matchesIpAddress =
+    isIP(host) !== 0 && new X509Certificate(certificate.raw).checkIP(host) !== undefined;
+  return matchesIpAddress
+    ? undefined
+    : process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate);
 }
 
 async function fetchStatefulSetSize(
   options: RequestOptions,
 ): Promise<StatefulSetSize & { readonly isFinal?: boolean }> {
   const request = process.getBuiltinModule('node:https').get(options);
-  // An error in the middle of the response is emitted on the request as well as on the response. Without this
-  // listener it would crash the process.
+  // If the connection fails in the middle of the response, Node emits the error on both the response and the
+  // request. Ignore it on the request, where an unhandled error would crash the process.
   request.on('error', () => undefined);
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     const { statusCode: status = 0 } = response;
-    const text = (await response.setEncoding('utf8').toArray()).join('');
+    const responseBody = (await response.setEncoding('utf8').toArray()).join('');
     // Only 429 and 5xx responses are retried. Others, such as Forbidden or Not Found, would not change on a
     // retry.
     if (status !== 200)
       return { problem: `responded with HTTP ${status}`, isFinal: status < 500 && status !== 429 };
-    const { spec } = JSON.parse(text);
-    // Missing fields have the defaults of the Kubernetes API.
+    const { spec } = JSON.parse(responseBody);
+    // If a field is missing, use its default in the Kubernetes API.
     return { replicas: spec.replicas ?? 1, ordinalsStart: spec.ordinals?.start ?? 0 };
   } catch (error) {
     return { problem: options.signal?.aborted ? 'did not respond in time' : describeErrno(error) };

@@ -10,23 +10,23 @@ export interface PodRecord {
 /**
  * The first line of a hosts file that the kubelet wrote (managedHostsHeader in pkg/kubelet/kubelet_pods.go).
  */
-const KUBELET_HEADER = '# Kubernetes-managed hosts file.';
+const KUBELET_HOSTS_FILE_HEADER = '# Kubernetes-managed hosts file.';
 
 /**
- * Finds the record that `host` refers to in the hosts file of a pod. `host` may be a short name, such as
- * `zk-0.zk-headless`, that the DNS search list completes. Returns undefined outside Kubernetes, and for a
- * name that is not the pod's own, such as that of a Service.
+ * Finds this pod's own DNS name and address in its /etc/hosts file, provided that `host` refers to this pod.
+ * `host` may be a short name, such as `zk-0.zk-headless`. Returns undefined outside Kubernetes, and for any
+ * other name, such as that of a Service.
  */
 export function findPodRecord(hostsFile: string, host: string): PodRecord | undefined {
-  if (!hostsFile.startsWith(KUBELET_HEADER)) return undefined;
-  // The pod's own entries are in the first block. Those of `hostAliases` follow after an empty line.
-  const [ownBlock = ''] = hostsFile.split('\n\n');
-  const prefix = `${host.toLowerCase().replace(/\.$/, '')}.`;
-  const records = ownBlock
+  if (!hostsFile.startsWith(KUBELET_HOSTS_FILE_HEADER)) return undefined;
+  // The kubelet writes the pod's own entries first. Entries from `hostAliases` follow after an empty line.
+  const [podEntriesText = ''] = hostsFile.split('\n\n');
+  const namePrefix = `${host.toLowerCase().replace(/\.$/, '')}.`;
+  const records = podEntriesText
     .split('\n')
     .map((line) => line.split('\t'))
     .map(([address = '', name = '']) => ({ name, address }))
-    .filter(({ name }) => name.includes('.svc.') && `${name}.`.startsWith(prefix));
-  // A dual-stack pod has two entries, and Java prefers IPv4.
+    .filter(({ name }) => name.includes('.svc.') && `${name}.`.startsWith(namePrefix));
+  // A dual-stack pod has an IPv4 and an IPv6 entry. Prefer the IPv4 entry, as Java does.
   return records.find(({ address }) => isIPv4(address)) ?? records[0];
 }

@@ -10,6 +10,7 @@ export interface TcpRequest {
   readonly payload: string;
   /** The timeout for the name lookup, the connection and the response together. */
   readonly timeoutMs: number;
+  /** The size limit for the response. */
   readonly maxBytes: number;
   /**
    * If set, a response that looks complete is accepted without waiting for the server to close the
@@ -18,19 +19,21 @@ export interface TcpRequest {
   readonly mayNotClose?: true;
 }
 
-/**
- * How long to wait for more data after `imok`, and after a complete line, if the server does not close the
- * connection.
- */
+/** How long to wait for more data after the response `imok`, if the server does not close the connection. */
 const WAIT_AFTER_IMOK_MS = 5;
+/** How long to wait for more data after a complete line, if the server does not close the connection. */
 const WAIT_AFTER_LINE_MS = 100;
 
-/** EPIPE means that the server closed the connection before the request was written. */
+/**
+ * The error codes of a connection that the server has closed. EPIPE occurs if it closed before the request
+ * was written.
+ */
 const CLOSED_BY_PEER_CODES: readonly string[] = ['ECONNRESET', 'EPIPE'];
 const OUT_OF_SOCKETS_CODES: readonly string[] = ['EMFILE', 'ENFILE', 'EADDRNOTAVAIL', 'ENOBUFS'];
 
 /**
- * Sends one request and reads the response. It never rejects, and it always releases its socket and timers.
+ * Sends one request over TCP and reads the response. The promise never rejects, and the socket and timers are
+ * always released.
  */
 export function sendTcpRequest(request: TcpRequest): Promise<RequestResult> {
   const { host, port, payload, timeoutMs, maxBytes, mayNotClose } = request;
@@ -38,53 +41,60 @@ export function sendTcpRequest(request: TcpRequest): Promise<RequestResult> {
   return new Promise((resolve) => {
     let stage: 'connect' | 'answer' = 'connect';
     const chunks: Buffer[] = [];
-    let bytes = 0;
-    let quietTimer: NodeJS.Timeout | undefined;
-    const text = () => Buffer.concat(chunks).toString();
+    let receivedBytes = 0;
+    let endOfResponseTimer: NodeJS.Timeout | undefined;
+    const getReceivedText = () => Buffer.concat(chunks).toString();
     /**
-     * Ends the request with an outcome. Only the first call has an effect, because a promise resolves once.
+     * Closes the socket and resolves the request with the outcome. Only the first call determines the result.
      */
-    const settle = (outcome: RequestOutcome) => {
-      for (const timer of [deadlineTimer, halfCloseTimer, quietTimer]) clearTimeout(timer);
+    const finishRequest = (outcome: RequestOutcome) => {
+      for (const timer of [deadlineTimer, halfCloseTimer, endOfResponseTimer]) clearTimeout(timer);
       socket.destroy();
       resolve({ ...outcome, tookMs: monotonicMs() - startedAtMs });
     };
-    const close = () => settle(bytes === 0 ? { kind: 'empty' } : { kind: 'answer', text: text() });
-    const fail = (code: string) => {
-      if (code === 'ECONNREFUSED') settle({ kind: 'refused' });
-      else if (OUT_OF_SOCKETS_CODES.includes(code)) settle({ kind: 'no-socket', code });
+    const finishWithResponse = () =>
+      finishRequest(receivedBytes === 0 ? { kind: 'empty' } : { kind: 'answer', text: getReceivedText() });
+    const handleSocketError = (code: string) => {
+      if (code === 'ECONNREFUSED') finishRequest({ kind: 'refused' });
+      else if (OUT_OF_SOCKETS_CODES.includes(code)) finishRequest({ kind: 'no-socket', code });
       else if (stage === 'answer' || CLOSED_BY_PEER_CODES.includes(code))
-        settle({ kind: 'reset', received: text() });
-      else settle({ kind: 'unreachable', code });
+        finishRequest({ kind: 'reset', received: getReceivedText() });
+      else finishRequest({ kind: 'unreachable', code });
     };
-    const receive = (chunk: Buffer) => {
+    const handleData = (chunk: Buffer) => {
       chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes > maxBytes)
-        return settle({ kind: 'too-long', bytes: maxBytes, received: text().slice(0, maxBytes) });
-      clearTimeout(quietTimer);
+      receivedBytes += chunk.length;
+      if (receivedBytes > maxBytes)
+        return finishRequest({
+          kind: 'too-long',
+          bytes: maxBytes,
+          received: getReceivedText().slice(0, maxBytes),
+        });
+      clearTimeout(endOfResponseTimer);
       if (!mayNotClose) return;
-      if (bytes === 4 && text() === 'imok') quietTimer = setTimeout(close, WAIT_AFTER_IMOK_MS);
-      else if (chunk.at(-1) === 0x0a) quietTimer = setTimeout(close, WAIT_AFTER_LINE_MS);
+      if (receivedBytes === 4 && getReceivedText() === 'imok')
+        endOfResponseTimer = setTimeout(finishWithResponse, WAIT_AFTER_IMOK_MS);
+      else if (chunk.at(-1) === 0x0a) endOfResponseTimer = setTimeout(finishWithResponse, WAIT_AFTER_LINE_MS);
     };
     const socket = connect({ host, port })
       .on('connect', () => {
         stage = 'answer';
         socket.write(payload);
       })
-      .on('data', receive)
-      .on('end', close)
-      .on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? error.name))
-      .on('close', close);
-    // setImmediate lets data that has already arrived be delivered first, in case this process was too busy
-    // to read it.
+      .on('data', handleData)
+      .on('end', finishWithResponse)
+      .on('error', (error: NodeJS.ErrnoException) => handleSocketError(error.code ?? error.name))
+      .on('close', finishWithResponse);
+    // Before reporting a timeout, let Node deliver any data that has already arrived (setImmediate). This
+    // process may have been too busy to read that data in time.
     const deadlineTimer = setTimeout(
-      () => setImmediate(() => settle({ kind: 'timeout', stage, timeoutMs, received: text() })),
+      () =>
+        setImmediate(() => finishRequest({ kind: 'timeout', stage, timeoutMs, received: getReceivedText() })),
       timeoutMs,
     );
-    // After half of the timeout, close the sending side of the connection. This tells two silent servers
-    // apart: one that waits for more input now closes the connection or reports an error, while a frozen JVM
-    // stays silent.
+    // After half of the timeout, close the sending side of the connection to find out why the server is
+    // silent. A server that was waiting for more input now closes the connection or reports an error. A
+    // frozen JVM stays silent.
     const halfCloseTimer = setTimeout(() => stage === 'answer' && socket.end(), timeoutMs / 2);
   });
 }

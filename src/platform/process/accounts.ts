@@ -8,13 +8,14 @@ export function isRoot(): boolean {
 }
 
 /**
- * Resolves `name`, `1000` or `1000:1000` to a uid and gid (passwd(5)). Returns undefined for an unknown name.
+ * Resolves a user name, a uid (`1000`) or a uid and gid (`1000:1000`) with the help of the passwd file.
+ * Returns undefined for an unknown user name.
  */
 export function findAccount(user: string, passwdFile = '/etc/passwd'): UserIds | undefined {
   const [, uid, gid] = /^(\d+)(?::(\d+))?$/.exec(user) ?? [];
   // A minimal image may have no passwd file.
-  const text = tryReadText(passwdFile) ?? '';
-  const entries = text.split('\n').map((line) => line.split(':'));
+  const passwdText = tryReadText(passwdFile) ?? '';
+  const entries = passwdText.split('\n').map((line) => line.split(':'));
   const entry = entries.find((line) => line[uid === undefined ? 0 : 2] === (uid ?? user));
   if (uid !== undefined) return { uid: Number(uid), gid: Number(gid ?? entry?.[3] ?? 0) };
   const [, , entryUid, entryGid] = entry ?? [];

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { getAccessError, statRegularFile } from '../fs/paths.ts';
 
 /** Returns the candidate paths of a program, in the order in which execvp(3) searches PATH. */
-export function listPathCandidates(program: string, path = process.env['PATH'] ?? ''): string[] {
-  const directories = path.split(':').filter((directory) => directory !== '');
+export function listPathCandidates(program: string, searchPath = process.env['PATH'] ?? ''): string[] {
+  const directories = searchPath.split(':').filter((directory) => directory !== '');
   return directories.map((directory) => join(directory, program));
 }
 

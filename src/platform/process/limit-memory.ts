@@ -2,8 +2,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 /**
- * A full garbage collection takes about 4 ms, which is little compared with the cost of serving 250 HTTP
- * responses.
+ * A garbage collection is forced after this many HTTP responses. It takes about 4 ms, which is little
+ * compared with the cost of serving those responses.
  */
 const RESPONSES_PER_GC = 250;
 
@@ -11,14 +11,14 @@ let collectGarbage: (() => void) | undefined;
 let responseCount = 0;
 
 /**
- * Configures V8 to favor memory over speed after startup: the young generation stops growing, and the
- * optimizing compilers are turned off. The supervisor handles too few requests to benefit from a larger young
- * generation or optimized code, and it would hold their memory for as long as it runs. Setting these flags at
- * launch would cost memory and slow down startup.
+ * Configures V8 to favor low memory use over speed once startup is complete. The young generation stops
+ * growing, and the optimizing compilers are turned off. The supervisor handles too few requests to benefit
+ * from either, but would keep their memory for as long as it runs. Passing these flags on Node's command line
+ * instead would cost memory and slow down startup.
  */
 export function tuneV8ForLowMemory(): void {
-  // This event makes bin/compiled.js save the V8 code cache. It must do so before the flags change, because
-  // V8 rejects a cache that was created with different flags.
+  // Tell bin/compiled.js to save the V8 code cache now, before the V8 flags change. The next startup would
+  // reject a cache that was saved with different flags.
   process.emit('zk-entrypoint:started');
   const memoryFlags = ['--semi-space-growth-factor=1', '--no-opt', '--no-maglev', '--no-sparkplug'];
   for (const flag of [...memoryFlags, '--expose-gc']) setFlagsFromString(flag);

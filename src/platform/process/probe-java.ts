@@ -1,40 +1,43 @@
 import { execa } from 'execa';
 import { baseOptions } from './subprocess.ts';
 
-const TIMEOUT_MS = 5_000;
+const JAVA_TIMEOUT_MS = 5_000;
 const MAX_OUTPUT_BYTES = 1_048_576;
 
 /** Returns the output of `java FLAGS -version`, or undefined if java cannot be run. */
 export async function getJavaVersionOutput(
-  java: string,
+  javaPath: string,
   flags: readonly string[],
 ): Promise<string | undefined> {
-  return (await runJava(java, flags))?.output;
+  return (await runJava(javaPath, flags))?.output;
 }
 
-/** Returns the output of `java FLAGS -version` only if java exits with an error. */
+/**
+ * Runs `java FLAGS -version` and returns its output if java exits with an error. Otherwise returns undefined.
+ */
 export async function getJavaStartupError(
-  java: string,
+  javaPath: string,
   flags: readonly string[],
 ): Promise<string | undefined> {
-  const result = await runJava(java, flags);
+  const result = await runJava(javaPath, flags);
   return result?.failed ? result.output : undefined;
 }
 
 async function runJava(
-  java: string,
+  javaPath: string,
   flags: readonly string[],
 ): Promise<{ output: string; failed: boolean } | undefined> {
-  // Pass no other variables, because they may contain secrets or additional JVM flags.
+  // Pass only these environment variables to java, because the others may contain secrets or additional JVM
+  // flags.
   const { PATH, LD_LIBRARY_PATH } = process.env;
-  const { exitCode, stdout, stderr } = await execa(java, [...flags, '-version'], {
+  const { exitCode, stdout, stderr } = await execa(javaPath, [...flags, '-version'], {
     ...baseOptions(),
     env: { PATH, LD_LIBRARY_PATH, LC_ALL: 'C' },
     extendEnv: false,
     stdin: 'ignore',
     stripFinalNewline: false,
     maxBuffer: MAX_OUTPUT_BYTES,
-    timeout: TIMEOUT_MS,
+    timeout: JAVA_TIMEOUT_MS,
     killSignal: 'SIGKILL',
   });
   return exitCode === undefined ? undefined : { output: stdout + stderr, failed: exitCode !== 0 };

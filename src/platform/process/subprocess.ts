@@ -10,8 +10,8 @@ import { getAccessError } from '../fs/paths.ts';
 /** Returns the execa options that every child process needs. */
 export function baseOptions() {
   return {
-    cwd: usableWorkingDirectory(),
-    // Callers inspect the exit code themselves.
+    cwd: findUsableWorkingDirectory(),
+    // Do not throw on a non-zero exit code, because the callers inspect the exit code themselves.
     reject: false,
     // Turn off execa's cleanup, because it installs handlers for signals such as SIGTERM, which only the
     // supervisor may handle.
@@ -20,10 +20,11 @@ export function baseOptions() {
 }
 
 /**
- * Returns the working directory for a child process. execa always changes into it by path, which fails if the
- * directory was deleted or became inaccessible when the supervisor dropped its privileges.
+ * Returns a working directory that a child process can enter, preferably the current one. execa always
+ * changes directory by path. That fails if the directory was deleted, or became inaccessible when the
+ * supervisor dropped its privileges.
  */
-function usableWorkingDirectory(): string {
+function findUsableWorkingDirectory(): string {
   const candidates = [tryOrUndefined(() => process.cwd()), '/proc/self/cwd'];
   const isUsable = (path?: string) =>
     path !== undefined && getAccessError(path, constants.X_OK) === undefined;
@@ -31,8 +32,8 @@ function usableWorkingDirectory(): string {
 }
 
 /**
- * Returns `stdio` entries that pass open files to a child. The cast is needed because execa accepts any
- * descriptor at run time, but its type declarations allow only those up to 9.
+ * Returns execa `stdio` entries that pass open file descriptors to a child process. The cast is needed
+ * because execa's types allow only descriptors up to 9, although it accepts any descriptor at run time.
  */
 export function inheritDescriptors(descriptors: readonly number[]): readonly 3[] {
   return descriptors as readonly 3[];

@@ -3,25 +3,27 @@ import type { ProblemAndRemedy } from '../../findings/finding.ts';
 import type { TlsCertificate } from '../../util/certificate.ts';
 import { tryOrUndefined } from '../errors.ts';
 
-// Each problem that this module returns continues a sentence that starts with the file name, such as
-// "contains no PEM certificate".
+// The `problem` texts in this module have no subject (for example "contains no PEM certificate"). The caller
+// names the file in front of them.
 
 /**
- * Matches every PEM certificate label that OpenSSL writes. A block without its END line matches too, so that
- * a truncated file is detected.
+ * Matches a PEM certificate block with any label that OpenSSL writes. A block without its END line matches
+ * too, so that a truncated file is reported as corrupt.
  */
-const CERTIFICATE = /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]*(?:-----END [A-Z0-9 ]*CERTIFICATE-----)?/g;
+const PEM_CERTIFICATE_PATTERN =
+  /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]*(?:-----END [A-Z0-9 ]*CERTIFICATE-----)?/g;
 
 /** Parses the certificates in a PEM file, or returns the problem with the file. */
 export function parsePemCertificates(text: string): X509Certificate[] | ProblemAndRemedy {
-  const blocks = text.match(CERTIFICATE) ?? [];
-  const parsed = blocks.map((block) => tryOrUndefined(() => new X509Certificate(block)));
-  const valid = parsed.filter((certificate) => certificate !== undefined);
-  if (valid.length > 0 && valid.length === parsed.length) return valid;
+  const blocks = text.match(PEM_CERTIFICATE_PATTERN) ?? [];
+  const parseResults = blocks.map((block) => tryOrUndefined(() => new X509Certificate(block)));
+  const validCertificates = parseResults.filter((certificate) => certificate !== undefined);
+  if (validCertificates.length > 0 && validCertificates.length === parseResults.length)
+    return validCertificates;
   const problem =
-    parsed.length === 0
+    parseResults.length === 0
       ? 'contains no PEM certificate'
-      : `contains a corrupt certificate, number ${parsed.indexOf(undefined) + 1} of ${parsed.length}`;
+      : `contains a corrupt certificate, number ${parseResults.indexOf(undefined) + 1} of ${parseResults.length}`;
   return {
     problem,
     remedy: 'provide complete PEM certificates, each starting with -----BEGIN CERTIFICATE-----',
@@ -31,49 +33,61 @@ export function parsePemCertificates(text: string): X509Certificate[] | ProblemA
 /** Extracts the fields of a certificate that are validated and shown to users. */
 export function describeCertificate(certificate: X509Certificate): TlsCertificate {
   const { subjectAltName = '', validFrom, validTo } = certificate;
-  // Node returns undefined for an empty subject, although its type is string.
+  // Node returns undefined for an empty subject, although its type declarations promise a string.
   const { subject = '' }: { subject?: string } = certificate;
-  // The last CN is the most specific one, as in `DC=example, CN=Users, CN=zk-0`.
+  // If the subject has several common names, as in `DC=example, CN=Users, CN=zk-0`, use the last, which is
+  // the most specific.
   const commonName = subject
     .split('\n')
     .findLast((part) => part.startsWith('CN='))
     ?.slice(3);
   // subjectAltName looks like `DNS:zk-0, IP Address:10.0.0.1`.
-  const names = [...subjectAltName.matchAll(/(?:DNS|IP Address):([^,\s"]+)/g)].map(([, name = '']) => name);
+  const hostNames = [...subjectAltName.matchAll(/(?:DNS|IP Address):([^,\s"]+)/g)].map(
+    ([, name = '']) => name,
+  );
   // Java falls back to the common name if the certificate has no DNS SAN.
-  if (commonName !== undefined && !subjectAltName.includes('DNS:')) names.push(commonName);
-  return { name: commonName ?? (subject.replaceAll('\n', ', ') || 'no name'), validFrom, validTo, names };
+  if (commonName !== undefined && !subjectAltName.includes('DNS:')) hostNames.push(commonName);
+  return {
+    name: commonName ?? (subject.replaceAll('\n', ', ') || 'no name'),
+    validFrom,
+    validTo,
+    names: hostNames,
+  };
 }
 
-/** Why a private key cannot be used. `isUnknown` is set if OpenSSL does not support its encryption. */
+/**
+ * Describes why a private key cannot be used. `isUnknown` is true if OpenSSL does not support the key's
+ * encryption.
+ */
 type KeyProblem = ProblemAndRemedy & { readonly isUnknown?: boolean };
 
 /**
- * Parses the first private key in a PEM file, or returns the problem. `passwordSetting` is named in the
- * remedy.
+ * Parses the first private key in a PEM file, or returns why the key cannot be used. `passwordSetting` is the
+ * name of the setting that holds the password, for use in the error message.
  */
 export function parsePrivateKey(
-  text: string,
+  pemText: string,
   password: string | undefined,
   passwordSetting: string,
 ): KeyObject | KeyProblem {
-  const [block] = /-----BEGIN ([A-Z ]*)PRIVATE KEY-----[\s\S]*?-----END \1PRIVATE KEY-----/.exec(text) ?? [];
-  if (block === undefined)
+  const [pemBlock] =
+    /-----BEGIN ([A-Z ]*)PRIVATE KEY-----[\s\S]*?-----END \1PRIVATE KEY-----/.exec(pemText) ?? [];
+  if (pemBlock === undefined)
     return {
       problem: 'contains no complete PEM private key',
       remedy: 'provide the private key in PEM format (openssl pkey can convert it)',
     };
-  const isEncrypted = /BEGIN ENCRYPTED|Proc-Type: *4,ENCRYPTED/.test(block);
+  const isEncrypted = /BEGIN ENCRYPTED|Proc-Type: *4,ENCRYPTED/.test(pemBlock);
   if (isEncrypted && !password)
     return {
       problem: 'contains an encrypted key, but no password is set',
       remedy: `set ${passwordSetting}`,
     };
   try {
-    const key = createPrivateKey(isEncrypted ? { key: block, passphrase: password } : block);
+    const key = createPrivateKey(isEncrypted ? { key: pemBlock, passphrase: password } : pemBlock);
     const keyType = key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType ?? 'unknown';
-    // With other key types, ZooKeeper's PemReader fails, or (on Java 17 and 25) no cipher suite can be
-    // negotiated.
+    // Accept only RSA and the three NIST curves. With other key types, either ZooKeeper's PemReader fails, or
+    // (on Java 17 and 25) no cipher suite can be negotiated.
     if (['rsa', 'prime256v1', 'secp384r1', 'secp521r1'].includes(keyType)) return key;
     return {
       problem: `contains a key of type ${keyType}, but ZooKeeper supports only RSA and EC with P-256, P-384 or P-521`,
@@ -81,16 +95,20 @@ export function parsePrivateKey(
     };
   } catch (error) {
     const { reason = 'unknown format' } = error as { reason?: string };
-    const isUnknown = /unsupported|unknown cipher/i.test(reason);
+    const isEncryptionUnsupported = /unsupported|unknown cipher/i.test(reason);
     const remedy = isEncrypted
       ? `correct ${passwordSetting}, or encrypt the key with AES`
-      : 'restore the complete file';
-    return { problem: `contains a private key that cannot be opened (${reason})`, remedy, isUnknown };
+      : 'provide a complete, undamaged copy of the key file';
+    return {
+      problem: `contains a private key that cannot be opened (${reason})`,
+      remedy,
+      isUnknown: isEncryptionUnsupported,
+    };
   }
 }
 
 const REISSUE_REMEDY =
-  'generate a key with openssl genpkey -algorithm RSA, and reissue the certificate for it';
+  'generate a key with openssl genpkey -algorithm RSA, and reissue the certificate for that key';
 
 /** Returns a problem if the first certificate does not match the private key. */
 export function checkKeyPair(
@@ -101,78 +119,88 @@ export function checkKeyPair(
   return {
     problem: 'does not start with the certificate of the private key',
     remedy:
-      'mount the certificate and the key from the same Secret, with the certificate of this member before its issuers, or wait if both are being renewed',
+      "mount the certificate and the key from the same Secret, and put this member's certificate before the CA certificates; if a renewal is in progress, wait for it to finish",
   };
 }
 
-const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
-const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
-const ANY_USAGE = '2.5.29.37.0';
+const SERVER_AUTH_OID = '1.3.6.1.5.5.7.3.1';
+const CLIENT_AUTH_OID = '1.3.6.1.5.5.7.3.2';
+const ANY_EXTENDED_KEY_USAGE_OID = '2.5.29.37.0';
 
 /**
- * Matches a DER keyUsage extension (RFC 5280) without the digitalSignature bit. Node does not expose this
- * extension.
+ * Matches the hex-encoded DER of a certificate whose keyUsage extension (RFC 5280) lacks the digitalSignature
+ * bit. The raw bytes are searched because Node does not expose that extension.
  */
 const KEY_USAGE_WITHOUT_SIGNATURE = /0603551d0f(?:0101ff)?04..03....[0-7]/;
 
 /**
- * Returns a problem if peers would reject the certificate for its key usage. Set `connects` if it is also
- * used as a client certificate, as between members. Java does not check the usage of a certificate that is
- * itself a trust anchor, such as a self-signed one.
+ * Returns a problem if the certificate lacks a key usage that TLS peers require. Set `connects` if the
+ * certificate is also used as a client certificate, as it is between members. A certificate that is itself in
+ * the trust store (`anchors`) always passes, because Java does not check its key usage.
  */
 export function checkKeyUsage(
   leaf: X509Certificate,
-  { anchors, connects }: { readonly anchors: readonly X509Certificate[]; readonly connects: boolean },
+  {
+    anchors,
+    connects: isAlsoClientCertificate,
+  }: { readonly anchors: readonly X509Certificate[]; readonly connects: boolean },
 ): ProblemAndRemedy | undefined {
-  const usages: readonly string[] = leaf.keyUsage ?? [ANY_USAGE];
+  const usages: readonly string[] = leaf.keyUsage ?? [ANY_EXTENDED_KEY_USAGE_OID];
   if (anchors.some(({ raw }) => raw.equals(leaf.raw))) return undefined;
-  const lacks = (usage: string) => !usages.includes(usage) && !usages.includes(ANY_USAGE);
-  const missing = [
-    // Require the digital signature usage only between members, because Java enforces it and other clients
-    // are less strict.
-    ...(connects && KEY_USAGE_WITHOUT_SIGNATURE.test(leaf.raw.toString('hex')) ? ['digital signature'] : []),
-    ...(lacks(SERVER_AUTH) ? ['server auth'] : []),
-    ...(connects && lacks(CLIENT_AUTH) ? ['client auth'] : []),
+  const lacksUsage = (usage: string) =>
+    !usages.includes(usage) && !usages.includes(ANY_EXTENDED_KEY_USAGE_OID);
+  const missingUsages = [
+    // Require the digital signature usage only for connections between members. Java enforces that usage, but
+    // other TLS clients are less strict.
+    ...(isAlsoClientCertificate && KEY_USAGE_WITHOUT_SIGNATURE.test(leaf.raw.toString('hex'))
+      ? ['digital signature']
+      : []),
+    ...(lacksUsage(SERVER_AUTH_OID) ? ['server auth'] : []),
+    ...(isAlsoClientCertificate && lacksUsage(CLIENT_AUTH_OID) ? ['client auth'] : []),
   ];
-  if (missing.length === 0) return undefined;
+  if (missingUsages.length === 0) return undefined;
   return {
-    problem: `contains a certificate that lacks the key usage ${missing.join(' and ')}`,
-    remedy: `reissue the certificate with the usages digital signature, server auth${connects ? ' and client auth, since members also connect to each other' : ''}`,
+    problem: `contains a certificate that lacks the key usage ${missingUsages.join(' and ')}`,
+    remedy: `reissue the certificate with the usages digital signature, server auth${isAlsoClientCertificate ? ' and client auth, since members also connect to each other' : ''}`,
   };
 }
 
 /**
- * Builds the chain from a certificate towards a trust anchor. `path` contains the certificate and its
- * intermediate CAs, without the anchor. If no anchor is reached, it contains the chain as far as it is known.
+ * Builds the chain from a certificate to a CA in the trust store (`anchors`). The returned `path` has the
+ * certificate and its intermediate CAs, but not the trusted CA. If no trusted CA is reached, `path` has the
+ * partial chain.
  */
 export function buildCertificateChain(
-  from: X509Certificate,
+  leafCertificate: X509Certificate,
   issuers: readonly X509Certificate[],
   anchors: readonly X509Certificate[],
 ): { readonly path: readonly X509Certificate[]; readonly isTrusted: boolean } {
-  const path = [from];
-  let last = from;
+  const path = [leafCertificate];
+  let lastInChain = leafCertificate;
   while (true) {
-    // A certificate that is itself in the trust store counts as trusted only if it is self-signed. A TLS
-    // client presents a certificate only if the server names its issuer as an accepted CA.
-    const trusts = (anchor: X509Certificate) =>
-      anchor.raw.equals(last.raw) ? last.subject === last.issuer : isCa(anchor) && hasIssued(anchor, last);
-    if (anchors.some(trusts)) return { path, isTrusted: true };
-    const [next] = issuers
+    // A certificate that is itself in the trust store counts as trusted only if it is self-signed. Otherwise
+    // its issuer must be trusted, because a TLS client presents a certificate only if the server lists the
+    // issuer as an accepted CA.
+    const isTrustedBy = (anchor: X509Certificate) =>
+      anchor.raw.equals(lastInChain.raw)
+        ? lastInChain.subject === lastInChain.issuer
+        : isCa(anchor) && hasIssued(anchor, lastInChain);
+    if (anchors.some(isTrustedBy)) return { path, isTrusted: true };
+    const [nextIssuer] = issuers
       .filter((issuer) => issuer.ca && issuer.subject !== issuer.issuer && !path.includes(issuer))
-      .filter((issuer) => hasIssued(issuer, last))
+      .filter((issuer) => hasIssued(issuer, lastInChain))
       // A renewed CA may have two certificates. Prefer the one that expires last, so that the outdated one
       // does not end up in the chain.
       .toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
-    if (next === undefined) return { path, isTrusted: false };
-    path.push(next);
-    last = next;
+    if (nextIssuer === undefined) return { path, isTrusted: false };
+    path.push(nextIssuer);
+    lastInChain = nextIssuer;
   }
 }
 
 /**
- * Checks whether Java accepts a certificate as a CA. It must have CA:TRUE, or be older than X.509 version 3,
- * which introduced that flag.
+ * Checks whether Java accepts a certificate as a CA. The certificate must have CA:TRUE, unless its format is
+ * older than X.509 version 3, which introduced that flag.
  */
 function isCa({ ca, raw }: X509Certificate): boolean {
   return ca || !raw.toString('hex', 0, 16).includes('a003020102');

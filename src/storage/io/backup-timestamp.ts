@@ -13,8 +13,8 @@ export interface BackupSettings {
 /**
  * Returns the path of an empty file whose modification time is the time of the newest verified backup.
  *
- * With scheduled backups, the file is on the data volume, so that it outlives the pod. Otherwise it is in
- * ZK_CONF_DIR and disappears with the pod, because the age of a single manual backup would keep the
+ * With scheduled backups, the file is on the data volume, so that it outlives the pod. Without them, it is in
+ * ZK_CONF_DIR and disappears with the pod. Otherwise a single manual backup would eventually keep the
  * ZooKeeperBackupOld alert firing forever.
  */
 function getTimestampFilePath({ confDir, dataDir, isBackupScheduled }: BackupSettings): string {
@@ -35,8 +35,8 @@ export function recordBackupTime(settings: BackupSettings, takenAt: Date): void 
 }
 
 /**
- * Returns the time from which backups are expected: the first startup on this volume, if backups are
- * scheduled.
+ * Returns the time since which scheduled backups should have been running, which is the first startup on this
+ * volume. Returns undefined if no backups are scheduled.
  */
 export function readBackupExpectedSince({ dataDir, isBackupScheduled }: BackupSettings): number | undefined {
   if (!isBackupScheduled) return undefined;

@@ -21,18 +21,18 @@ async function readAllocatedBytes(path: string): Promise<number> {
 /** Counts the snapshots and transaction logs, and measures the disk space that they occupy. */
 export async function measureDataFiles(directories: DataDirs, version: ZooKeeperVersion) {
   const { data, log } = await listVolumeAsync(directories, version);
-  const measure = async ({ path }: DataDirListing, files: readonly DataFile[]) => {
+  const measureFiles = async ({ path }: DataDirListing, files: readonly DataFile[]) => {
     const sizes: number[] = [];
     for (const { name } of files) sizes.push(await readAllocatedBytes(join(path, name)));
-    const bytes = sizes.reduce((total, size) => total + size, 0);
-    return { count: files.length, bytes, newestBytes: sizes[0] ?? 0 };
+    const totalBytes = sizes.reduce((total, size) => total + size, 0);
+    return { count: files.length, bytes: totalBytes, newestBytes: sizes[0] ?? 0 };
   };
-  return { snapshots: await measure(data, data.snapshots), logs: await measure(log, log.logs) };
+  return { snapshots: await measureFiles(data, data.snapshots), logs: await measureFiles(log, log.logs) };
 }
 
 /**
- * Frees space before startup on a full volume by deleting the reserve file and purging old data. Returns a
- * log message for each action.
+ * Frees space on a full volume before startup. It deletes the reserve file (a placeholder that occupies spare
+ * space) and purges old snapshots and logs. Returns a log message for each action.
  */
 export async function reclaimDiskSpace(
   volume: LockedVolume,
@@ -42,13 +42,13 @@ export async function reclaimDiskSpace(
   const messages: string[] = [];
   for (const directory of findFullDirectories(volume))
     if (await deleteReserveFile(directory))
-      messages.push(`${directory} is full, so its reserve file was deleted`);
+      messages.push(`${directory} is full, so its reserve file was deleted to free space`);
   return [...messages, ...(await purgeOldDataFiles(volume, retainCount, version))];
 }
 
 /**
- * Deletes the files that ZooKeeper's next scheduled purge would delete. Returns a log message if there were
- * any.
+ * Deletes the old snapshots and transaction logs that ZooKeeper's next scheduled purge would delete. Returns
+ * a log message if any files were deleted.
  * @throws the error of the failed system call
  */
 export async function purgeOldDataFiles(
@@ -59,45 +59,49 @@ export async function purgeOldDataFiles(
   const listing = await listVolumeAsync(volume, version);
   const completeSnapshots: DataFile[] = [];
   for (const file of listing.data.snapshots) {
-    const ends = await readHeadAndTailAsync(join(listing.data.path, file.name), {
+    const headAndTail = await readHeadAndTailAsync(join(listing.data.path, file.name), {
       head: FILE_HEADER_BYTES,
       tail: SNAPSHOT_END_MARKER_BYTES,
     });
-    if (ends !== undefined && !isSkippedByZooKeeper({ file, ...ends })) completeSnapshots.push(file);
+    if (headAndTail !== undefined && !isSkippedByZooKeeper({ file, ...headAndTail }))
+      completeSnapshots.push(file);
   }
   const { snapshots, logs } = selectPurgeableFiles(listing, completeSnapshots, retainCount);
-  let bytes = 0;
-  // The logs are deleted before the snapshots, in case the purge is interrupted: a snapshot is complete
-  // without older logs, but logs without a snapshot are useless.
+  let freedBytes = 0;
+  // Delete the old logs before the old snapshots. If the purge is interrupted, leftover snapshots are still
+  // usable, whereas leftover logs without a snapshot would be useless.
   for (const path of [...logs, ...snapshots]) {
-    bytes += await readAllocatedBytes(path);
+    freedBytes += await readAllocatedBytes(path);
     await promises.rm(path, { force: true });
   }
   if (snapshots.length + logs.length === 0) return [];
-  const files = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
-  return [`disk space is low: purged ${files} early, which freed ${formatSize(bytes)}`];
+  const fileCountsText = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
+  return [`disk space is low: purged ${fileCountsText} early, which freed ${formatSize(freedBytes)}`];
 }
 
 export function readReserveBytes(directory: string): Promise<number> {
   return readAllocatedBytes(join(directory, RESERVE_FILE));
 }
 
-/** Deletes the reserve file. Returns false if there was none. */
+/**
+ * Deletes the reserve file (a placeholder that occupies spare disk space). Returns false if there was none.
+ */
 export async function deleteReserveFile(directory: string): Promise<boolean> {
-  const bytes = await readReserveBytes(directory);
+  const reserveBytes = await readReserveBytes(directory);
   await promises.rm(join(directory, RESERVE_FILE), { force: true });
-  return bytes > 0;
+  return reserveBytes > 0;
 }
 
 /**
- * Recreates the reserve file. It is filled with random bytes so that the file system cannot compress it, and
- * written in chunks so that other work can run.
+ * Creates or replaces the reserve file, a placeholder that can later be deleted to free disk space. Its
+ * content is random, so that the file system cannot compress it. It is written in chunks, so that other work
+ * can run in between.
  * @throws the error of the failed system call, after deleting the partial file
  */
-export async function createReserveFile(directory: string, bytes: number): Promise<void> {
-  const chunk = process.getBuiltinModule('node:crypto').randomBytes(65_536);
-  const chunks = Array.from({ length: Math.ceil(bytes / chunk.length) }, (_, index) =>
-    chunk.subarray(0, bytes - index * chunk.length),
+export async function createReserveFile(directory: string, sizeBytes: number): Promise<void> {
+  const randomChunk = process.getBuiltinModule('node:crypto').randomBytes(65_536);
+  const chunks = Array.from({ length: Math.ceil(sizeBytes / randomChunk.length) }, (_, index) =>
+    randomChunk.subarray(0, sizeBytes - index * randomChunk.length),
   );
   await deleteReserveFile(directory);
   try {

@@ -38,36 +38,37 @@ export function readVolumeContents(
   isSoleMember = false,
 ): VolumeContents {
   const { data, log } = listVolume(settings, version);
-  const { unfinished, ...syncState } = inspectLastSync({ data, log });
-  const finishedSnapshots = data.snapshots.filter((file) => !unfinished.includes(file));
-  const newest = findNewestCompleteSnapshot({ ...data, snapshots: finishedSnapshots });
-  const findGap = (base: DataFile | undefined) =>
-    findStartupGap({ data: { ...data, snapshots: finishedSnapshots }, log }, base, isSoleMember);
-  const gap = findGap(newest?.file);
-  // Older snapshots are checked only if the logs after the newest snapshot are complete. Otherwise startup is
-  // refused, and no file is renamed.
-  const isStale = (file: DataFile) =>
-    file.zxid < (newest?.file.zxid ?? 0n) && findGap(file)?.kind === 'torn-log';
+  const { unfinished: interruptedSyncSnapshots, ...syncState } = inspectLastSync({ data, log });
+  const finishedSnapshots = data.snapshots.filter((file) => !interruptedSyncSnapshots.includes(file));
+  const newestSnapshot = findNewestCompleteSnapshot({ ...data, snapshots: finishedSnapshots });
+  const findLogGapAfter = (snapshot: DataFile | undefined) =>
+    findStartupGap({ data: { ...data, snapshots: finishedSnapshots }, log }, snapshot, isSoleMember);
+  const gap = findLogGapAfter(newestSnapshot?.file);
+  // Look for unusable older snapshots only if the logs after the newest snapshot have no gap. With such a
+  // gap, startup is refused, and all files must stay as they are.
+  const isFollowedByTruncatedLog = (file: DataFile) =>
+    file.zxid < (newestSnapshot?.file.zxid ?? 0n) && findLogGapAfter(file)?.kind === 'torn-log';
   const staleSnapshots =
-    gap === undefined && mayHaveTruncatedLog(log) ? finishedSnapshots.filter(isStale) : [];
-  const usableData = {
+    gap === undefined && mayHaveTruncatedLog(log) ? finishedSnapshots.filter(isFollowedByTruncatedLog) : [];
+  const usableDataListing = {
     ...data,
     snapshots: finishedSnapshots.filter((file) => !staleSnapshots.includes(file)),
   };
   return {
-    listing: { data: usableData, log: log === data ? usableData : log },
+    listing: { data: usableDataListing, log: log === data ? usableDataListing : log },
     accessError: checkAccess({ data, log }),
     ...syncState,
-    hasSnapshot: newest !== undefined,
+    hasSnapshot: newestSnapshot !== undefined,
     gap,
-    ignoredTransactions: gap === undefined ? scanNewestLog(log, newest?.file) : undefined,
-    unusableSnapshots: [...unfinished, ...staleSnapshots].map(({ name }) => name),
+    ignoredTransactions: gap === undefined ? scanNewestLog(log, newestSnapshot?.file) : undefined,
+    unusableSnapshots: [...interruptedSyncSnapshots, ...staleSnapshots].map(({ name }) => name),
   };
 }
 
 /**
- * Collects what volume validation needs besides the file contents: misplaced files, a lost transaction log
- * directory, and the mounts. `lastDataLogDir` is the transaction log directory of the last startup.
+ * Inspects where the data is stored, for validation at startup. It finds misplaced data files, a missing
+ * transaction log directory, and the mount of each directory. `lastDataLogDir` is the dataLogDir of the last
+ * startup.
  */
 export function observeVolumeLayout(
   contents: VolumeContents,
@@ -86,16 +87,20 @@ export function observeVolumeLayout(
   };
 }
 
-/** Returns the `version-2` directory that held the transaction logs at the last startup, if it is gone. */
+/**
+ * Checks whether the directory that held the transaction logs at the last startup has disappeared. If so,
+ * returns its path.
+ */
 function findLostLogDir(
   { data, log }: VolumeListing,
   settings: DataDirs,
   lastDataLogDir: string | undefined,
 ): string | undefined {
-  // With the variables of a third-party ZooKeeper image, dataLogDir falls back to dataDir when the log volume
-  // is not mounted. That looks like a changed setting, but the missing logs must still be reported.
-  const hasFallenBack = log === data && log.logs.length === 0;
-  if (lastDataLogDir === undefined || (lastDataLogDir !== settings.dataLogDir && !hasFallenBack))
+  // A changed dataLogDir setting does not count as lost logs, with one exception. When configured through the
+  // variables of a third-party ZooKeeper image, dataLogDir defaults to dataDir if the log volume is not
+  // mounted. The logs are then really missing.
+  const hasFallenBackToDataDir = log === data && log.logs.length === 0;
+  if (lastDataLogDir === undefined || (lastDataLogDir !== settings.dataLogDir && !hasFallenBackToDataDir))
     return undefined;
   const { path } = listDataDir(lastDataLogDir);
   return existsSync(path) ? undefined : path;
@@ -107,16 +112,17 @@ function findMisplacedFiles(
   settings: DataDirs,
   lastDataLogDir: string | undefined,
 ): readonly DataDirListing[] {
-  // Before 3.4.13 and 3.5.5, ZooKeeper ignores logs in dataDir and snapshots in dataLogDir (ZOOKEEPER-2967).
+  // Look for logs in dataDir and for snapshots in dataLogDir. Before 3.4.13 and 3.5.5, ZooKeeper silently
+  // ignores such files (ZOOKEEPER-2967).
   const candidates: DataDirListing[] = [
     { ...data, snapshots: [] },
     { ...log, logs: [] },
   ].filter(() => data !== log);
   if (data.snapshots.length === 0) candidates.push(...listFilesOutsideVersionDir(settings));
   else if (lastDataLogDir === undefined && data.logs.length + log.logs.length === 0)
-    // This is the first startup on a volume that has snapshots but no logs. The ZooKeeper image that was used
-    // before may have written the logs to a separate directory, and nothing on the data volume would show
-    // that.
+    // zk-entrypoint is starting for the first time on a volume that has snapshots but no transaction logs.
+    // Search other directories for the logs, because the previous ZooKeeper image may have used a separate
+    // dataLogDir.
     candidates.push(...findSeparateLogDirs(settings.dataDir));
   if (lastDataLogDir !== undefined && ![settings.dataDir, settings.dataLogDir].includes(lastDataLogDir)) {
     const previousLogDir = listDataDir(lastDataLogDir);
@@ -132,28 +138,31 @@ function findMisplacedFiles(
  */
 function checkAccess({ data, log }: VolumeListing): Finding | undefined {
   const { R_OK, W_OK, X_OK } = constants;
-  const newestName = ([newest]: readonly DataFile[]) => newest?.name ?? '';
+  const getNewestFileName = ([newest]: readonly DataFile[]) => newest?.name ?? '';
   const requiredAccess = [
     ...[data.path, log.path].map((path) => [path, R_OK | W_OK | X_OK] as const),
-    ...[newestName(data.snapshots), 'acceptedEpoch', 'currentEpoch'].map(
+    ...[getNewestFileName(data.snapshots), 'acceptedEpoch', 'currentEpoch'].map(
       (name) => [join(data.path, name), R_OK] as const,
     ),
-    [join(log.path, newestName(log.logs)), R_OK | W_OK] as const,
+    [join(log.path, getNewestFileName(log.logs)), R_OK | W_OK] as const,
   ];
   const [path] = requiredAccess.find(([path, access]) => getAccessError(path, access) === 'EACCES') ?? [];
   return path === undefined ? undefined : createAccessFinding(nearestExistingPath(path), 'EACCES');
 }
 
-/** Creates the finding for a path that this user cannot access. `errorCode` is the errno code. */
+/**
+ * Creates the error for a path (`subject`) that the current user cannot access. `errorCode` is a code such as
+ * EACCES.
+ */
 export function createAccessFinding(subject: string, errorCode: string): Finding {
   const user = { uid: process.getuid?.() ?? -1, gid: process.getgid?.() ?? -1 };
   const problem = `the path ${describeErrno(Object.assign(new Error(errorCode), { code: errorCode }))}`;
-  const owner = tryOrUndefined(() => statSync(subject).uid);
+  const ownerUid = tryOrUndefined(() => statSync(subject).uid);
   const isInImage =
     detectPlatform() !== 'machine' && tryOrUndefined(() => isOnMountedVolume(subject)) === false;
   return createFinding('ZK-VOLUME-003', {
     subject,
     problem,
-    remedy: suggestWriteRemedy({ errorCode: errorCode, ...user, owner, isInImage }),
+    remedy: suggestWriteRemedy({ errorCode, ...user, owner: ownerUid, isInImage }),
   });
 }

@@ -17,8 +17,8 @@ import {
 const VERSION_DIR = 'version-2';
 
 /**
- * Lists the data files that this ZooKeeper version would read. If a directory cannot be listed, its `problem`
- * is set.
+ * Lists the data files that this ZooKeeper version would read. If a directory cannot be listed, its listing
+ * has a `problem` field with the reason.
  */
 export function listVolume({ dataDir, dataLogDir }: DataDirs, version: ZooKeeperVersion): VolumeListing {
   const data = listDataDir(dataDir, version);
@@ -30,13 +30,17 @@ export function listVolume({ dataDir, dataLogDir }: DataDirs, version: ZooKeeper
  * @throws the error of the failed system call
  */
 export async function listVolumeAsync({ dataDir, dataLogDir }: DataDirs, version: ZooKeeperVersion) {
-  const read = async (path: string) => parseDataDirListing(path, await listNamesAsync(path), version);
-  return { data: await read(join(dataDir, VERSION_DIR)), log: await read(join(dataLogDir, VERSION_DIR)) };
+  const listVersionDir = async (path: string) =>
+    parseDataDirListing(path, await listNamesAsync(path), version);
+  return {
+    data: await listVersionDir(join(dataDir, VERSION_DIR)),
+    log: await listVersionDir(join(dataLogDir, VERSION_DIR)),
+  };
 }
 
 /**
- * Lists the `version-2` subdirectory of a directory. Without a version, the rules of the newest ZooKeeper
- * apply.
+ * Lists the data files in the `version-2` subdirectory of a directory. If no ZooKeeper version is given, file
+ * names are interpreted as the newest version does.
  */
 export function listDataDir(directory: string, version?: ZooKeeperVersion): DataDirListing {
   const path = join(directory, VERSION_DIR);
@@ -52,8 +56,9 @@ function listDataFileNames(path: string): string[] {
 }
 
 /**
- * Lists data files directly in dataDir and dataLogDir, where ZooKeeper does not read them. That happens if a
- * setting ends in `version-2`, or if a backup was copied one level too high.
+ * Lists data files that are directly in dataDir or dataLogDir instead of in `version-2`, so that ZooKeeper
+ * would not read them. Files end up there if the configured directory ends in `version-2`, or if a backup was
+ * copied one level too high.
  */
 export function listFilesOutsideVersionDir({ dataDir, dataLogDir }: DataDirs): DataDirListing[] {
   return [...new Set([dataDir, dataLogDir])].map((path) =>
@@ -64,7 +69,10 @@ export function listFilesOutsideVersionDir({ dataDir, dataLogDir }: DataDirs): D
 /** Matches system mount points, which are never ZooKeeper volumes. */
 const SYSTEM_MOUNT_POINT = /^\/(proc|sys|dev|etc|run|boot)(\/|$)/;
 
-/** Limits the search. A ZooKeeper volume has only a few top-level directories. */
+/**
+ * How many entries of a directory are searched for transaction logs. A ZooKeeper volume has only a few
+ * top-level directories.
+ */
 const MAX_SEARCHED_ENTRIES = 1_000;
 
 /**
@@ -73,20 +81,20 @@ const MAX_SEARCHED_ENTRIES = 1_000;
  * volume that also has snapshots is skipped, because its logs belong to another server.
  */
 export function findSeparateLogDirs(dataDir: string, volumes = listContainerVolumes()): DataDirListing[] {
-  const onVolumes = volumes.flatMap((volume) => {
+  const listingsOnVolumes = volumes.flatMap((volume) => {
     const listings = listOtherDirectories([volume, ...listSubdirectories(volume)], dataDir);
     return listings.some(({ snapshots }) => snapshots.length > 0) ? [] : listings;
   });
   const logDirs = [
     ...listOtherDirectories(listSubdirectories(dirname(dataDir)), dataDir),
-    ...onVolumes,
+    ...listingsOnVolumes,
   ].filter(({ logs, snapshots }) => logs.length > 0 && snapshots.length === 0);
   return [...new Map(logDirs.map((listing) => [listing.path, listing])).values()];
 }
 
 /**
- * Lists the volumes of this container. Outside a container it returns none, because mounts may belong to
- * other programs.
+ * Lists the mount points of this container's volumes. Outside a container the list is empty, because the
+ * mounts may belong to other programs.
  */
 function listContainerVolumes(): string[] {
   const allMounts = readMountTable();

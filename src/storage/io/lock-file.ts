@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { errorCode, tryOrUndefined } from '../../platform/errors.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 
-/** The file whose lock shows that a server uses the directory. It is never removed. */
+/**
+ * The file that a server locks while it uses the directory. The file is never deleted, so its existence means
+ * nothing.
+ */
 export const LOCK_FILE = 'zk-entrypoint.lock';
 const MAX_DESCRIPTION_BYTES = 512;
 
@@ -20,8 +23,9 @@ export function openLockFile(directory: string) {
 }
 
 /**
- * Opens the file for writing, which locks over NFS require (flock(2)). Falls back to read-only for another
- * user's file, which can still be locked locally.
+ * Opens the lock file for writing, because NFS can lock only files that are open for writing (flock(2)). If
+ * that is denied because another user owns the file, it is opened read-only, which is enough on a local file
+ * system.
  */
 function openForLocking(path: string): number {
   const flags = constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW;
@@ -34,23 +38,23 @@ function openForLocking(path: string): number {
 }
 
 /**
- * Writes the host, time and pid of the lock holder into the file, for the messages of servers that wait for
- * it. Failures are ignored, because the text is only informational.
+ * Writes this process's host name, pid and the current time into the lock file. Another server that waits for
+ * the lock shows this text in its messages. Failures are ignored, because the text is only informational.
  */
 export function writeLockHolder({ descriptor }: LockFile): void {
   tryOrUndefined(() => {
     ftruncateSync(descriptor, 0);
-    const since = new Date().toISOString();
-    writeSync(descriptor, `started on ${hostname()} at ${since}, process ${process.pid}\n`, 0);
+    const lockedAt = new Date().toISOString();
+    writeSync(descriptor, `started on ${hostname()} at ${lockedAt}, process ${process.pid}\n`, 0);
   });
 }
 
 /**
- * Returns the description that the lock holder wrote. It is unavailable if the lock also blocks reads, as on
- * SMB.
+ * Reads the text in the lock file that describes the process holding the lock. On file systems where a lock
+ * also blocks reads, such as SMB, a placeholder text is returned.
  */
 export function readLockHolder({ descriptor }: LockFile): string {
   const buffer = Buffer.alloc(MAX_DESCRIPTION_BYTES);
-  const bytes = tryOrUndefined(() => readSync(descriptor, buffer, 0, MAX_DESCRIPTION_BYTES, 0)) ?? 0;
-  return escapeControlChars(buffer.toString('utf8', 0, bytes).trim()) || 'the lock holder is unknown';
+  const bytesRead = tryOrUndefined(() => readSync(descriptor, buffer, 0, MAX_DESCRIPTION_BYTES, 0)) ?? 0;
+  return escapeControlChars(buffer.toString('utf8', 0, bytesRead).trim()) || 'the lock holder is unknown';
 }

@@ -37,8 +37,8 @@ export function readStateFile(dataDir: string): {
 }
 
 /**
- * Returns the inode and birth time of a directory, which distinguish its volume from another one mounted at
- * the same path.
+ * Returns an id for the volume that contains a directory, made of the directory's inode number and creation
+ * time. The id changes if a different volume is mounted at the same path.
  */
 export function readVolumeId(directory: string): string {
   const { ino, birthtimeMs } = statSync(directory);
@@ -48,8 +48,8 @@ export function readVolumeId(directory: string): string {
 const CONSENT_FILE = 'zk-entrypoint.consent';
 
 /**
- * Passes a one-time token that overrides a startup error (as in ZK_CONSENT) to the waiting supervisor through
- * a file.
+ * Writes a consent token to a file, from which the waiting supervisor reads it. Like a token in ZK_CONSENT,
+ * it overrides a startup error once.
  */
 export function writeConsentFile(directory: string, token: string): void {
   replaceFileSync(join(directory, CONSENT_FILE), `${token}\n`, 0o600);
@@ -68,12 +68,15 @@ export function consumeConsentFile(directory: string): string | undefined {
   });
 }
 
-/** The file that marks a member as on hold (maintenance mode). No JVM is started while it exists. */
+/**
+ * The file that the `hold` command creates to stop a member for maintenance. ZooKeeper is not started while
+ * it exists.
+ */
 export const HOLD_FILE = 'zk-entrypoint.hold';
 
 /**
- * Returns when the member was put on hold and the operator's reason, or undefined if it is not on hold. The
- * member is on hold (stopped for maintenance) whenever the hold file exists, even if it is unreadable.
+ * Returns when and why the member was put on hold (stopped for maintenance), or undefined if it is not on
+ * hold. A hold file that exists but cannot be read still counts.
  */
 export function readHoldFile(
   dataDir: string,
@@ -90,8 +93,8 @@ export function readHoldFile(
 }
 
 /**
- * Puts the member on hold (stopped for maintenance) by creating the hold file. Operators often do that
- * because the volume is full, so if the write fails for lack of space, the reserve file is deleted and the
+ * Puts the member on hold (stops it for maintenance) by creating the hold file. Operators often do so because
+ * the volume is full. If there is no space for the file, the space reserve (RESERVE_FILE) is deleted and the
  * write is retried.
  * @throws WriteFailure
  */
@@ -101,8 +104,8 @@ export function writeHoldFile(dataDir: string, reason: string): void {
   try {
     replaceHoldFile();
   } catch (error) {
-    const isFull = error instanceof WriteFailure && /^(ENOSPC|EDQUOT)$/.test(error.errorCode ?? '');
-    if (!isFull) throw error;
+    const isVolumeFull = error instanceof WriteFailure && /^(ENOSPC|EDQUOT)$/.test(error.errorCode ?? '');
+    if (!isVolumeFull) throw error;
     rmSync(join(dataDir, RESERVE_FILE), { force: true });
     replaceHoldFile();
   }
@@ -112,12 +115,12 @@ export function deleteHoldFile(dataDir: string): void {
   rmSync(join(dataDir, HOLD_FILE), { force: true });
 }
 
-interface RequestListeners {
+interface StopRequestListeners {
   readonly signal: AbortSignal;
+  /** Called when the `hold` command has asked for the server to be stopped for maintenance. */
   onHold(): void;
   /**
-   * A restore has been committed, and the server must stop so that its data can be replaced with the restored
-   * data.
+   * Called when a restore has been committed. The server must then stop, so that its data can be replaced.
    */
   onRestore(): void;
   /** Called with the reason if the directory cannot be watched. */
@@ -130,34 +133,41 @@ interface RequestListeners {
  */
 export function watchRequests(
   dataDir: string,
-  { signal, onHold, onRestore, onError }: RequestListeners,
+  { signal, onHold, onRestore, onError }: StopRequestListeners,
 ): void {
-  const check = () => {
+  const checkForStopRequest = () => {
     if (signal.aborted) return;
     if (existsSync(join(dataDir, HOLD_FILE))) onHold();
     else if (existsSync(join(dataDir, RESTORE_COMMIT_FILE))) onRestore();
   };
-  // A data directory that is not writable is not watched, because startup validation reports it and no server
-  // starts.
+  // Do not watch a data directory that is not writable. Startup validation reports that problem, and no
+  // server starts.
   if (signal.aborted || getAccessError(dataDir, constants.W_OK | constants.X_OK) !== undefined) return;
   try {
     const watcher = watch(dataDir, { persistent: false, signal }, (_, name) => {
-      if (name === HOLD_FILE || name === RESTORE_STAGING_DIR) check();
+      if (name === HOLD_FILE || name === RESTORE_STAGING_DIR) checkForStopRequest();
     });
     watcher.on('error', (error) => onError(describeErrno(error)));
-    check();
+    checkForStopRequest();
   } catch (error) {
     onError(describeErrno(error));
   }
 }
 
-/** The staging directory for restored data, next to `version-2` in both dataDir and dataLogDir. */
+/**
+ * The directory in which a restore prepares the new data. Both dataDir and dataLogDir have one, next to
+ * `version-2`.
+ */
 export const RESTORE_STAGING_DIR = 'zk-entrypoint.restore';
-/** The file that asks the holder of the volume lock to replace the member's data with the staged data. */
+/**
+ * The `restore` command writes this file to ask the supervisor to replace the member's data with the restored
+ * data.
+ */
 export const RESTORE_REQUEST_FILE = `${RESTORE_STAGING_DIR}/request.json`;
 /**
- * The request file is renamed to this file when the restore is accepted. If it exists, the next process that
- * gets the volume lock finishes replacing the data, even after a crash.
+ * The file that commits a restore. Once it exists, the next process that locks the volume finishes replacing
+ * the member's data, even after a crash. The supervisor accepts a restore request by renaming
+ * RESTORE_REQUEST_FILE to this name.
  */
 export const RESTORE_COMMIT_FILE = `${RESTORE_STAGING_DIR}/decided.json`;
 
@@ -167,11 +177,13 @@ export const RESTORE_COMMIT_FILE = `${RESTORE_STAGING_DIR}/decided.json`;
  */
 export const STAGED_PLAN_FILE = `${RESTORE_STAGING_DIR}/plan.json`;
 /**
- * The plan of `kubectl zk restore`, kept from the moment that the member's data is replaced until a quorum is
- * known to serve the restored data.
+ * The file in which `kubectl zk restore` saves its plan while the restore is unfinished. It exists from the
+ * replacement of the member's data until a quorum is known to serve the restored data.
  */
 export const UNFINISHED_RESTORE_FILE = 'zk-entrypoint.unfinished-restore.json';
-/** Where a tar file or a single snapshot is unpacked before it is staged. */
+/**
+ * The temporary directory in which a restore unpacks a tar file or a single snapshot before converting it.
+ */
 export const IMPORT_DIR = 'zk-entrypoint.import';
 
 /**
@@ -182,10 +194,10 @@ export const QUARANTINE_DIR = 'zk-entrypoint.set-aside';
 /** How many quarantined copies of corrupt data are kept. Older ones are deleted. */
 const MAX_QUARANTINED_COPIES = 2;
 const RESTORE_QUARANTINE_PREFIX = 'before-restore-';
-const TIMESTAMP_NAME = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z$/;
+const TIMESTAMP_NAME_PATTERN = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z$/;
 
 function listQuarantinedCopies(directory: string): string[] {
-  return listDirectory(join(directory, QUARANTINE_DIR), (name) => TIMESTAMP_NAME.test(name))
+  return listDirectory(join(directory, QUARANTINE_DIR), (name) => TIMESTAMP_NAME_PATTERN.test(name))
     .map(({ name }) => name)
     .toSorted();
 }
@@ -196,13 +208,14 @@ function listQuarantinedCopies(directory: string): string[] {
  */
 export function listQuarantineTimes(dataDir: string): readonly number[] {
   return listQuarantinedCopies(dataDir).map((name) =>
-    Date.parse(name.replace(TIMESTAMP_NAME, '$1T$2:$3:$4Z')),
+    Date.parse(name.replace(TIMESTAMP_NAME_PATTERN, '$1T$2:$3:$4Z')),
   );
 }
 
 export async function countQuarantinedCopies(dataDir: string): Promise<number> {
-  return (await listNamesAsync(join(dataDir, QUARANTINE_DIR))).filter((name) => TIMESTAMP_NAME.test(name))
-    .length;
+  return (await listNamesAsync(join(dataDir, QUARANTINE_DIR))).filter((name) =>
+    TIMESTAMP_NAME_PATTERN.test(name),
+  ).length;
 }
 
 function formatTimestampName(now: Date): string {
@@ -222,46 +235,48 @@ export function isRestoreQuarantine(name: string): boolean {
 }
 
 /**
- * Moves the `version-2` directories of dataDir and dataLogDir to the quarantine directory, each with an
- * atomic rename on its own volume, and returns the new paths.
+ * Moves the `version-2` directories of dataDir and dataLogDir into the quarantine directory, and returns
+ * their new paths. Each move is an atomic rename within one volume.
  *
- * The snapshots are moved first in case of an interruption. A member that is left with only logs refuses to
- * start. A member that is left with only snapshots would vote without writes that it has acknowledged.
+ * The snapshots are moved first, because that order is safe if the process is interrupted. A member that is
+ * left with only logs refuses to start. A member that is left with only snapshots would vote without writes
+ * that it has acknowledged.
  * @throws WriteFailure
  */
 export function quarantineData({ dataDir, dataLogDir }: LockedVolume, now: Date): string[] {
-  const name = formatTimestampName(now);
+  const quarantineName = formatTimestampName(now);
   const directories = [...new Set([dataDir, dataLogDir])];
   return directories.flatMap((directory) => {
-    const from = join(directory, 'version-2');
+    const sourcePath = join(directory, 'version-2');
     const quarantineDir = join(directory, QUARANTINE_DIR);
-    const to = join(quarantineDir, name);
-    if (!existsSync(from)) return [];
-    wrapWriteErrors(to, () => {
+    const targetPath = join(quarantineDir, quarantineName);
+    if (!existsSync(sourcePath)) return [];
+    wrapWriteErrors(targetPath, () => {
       mkdirSync(quarantineDir, { recursive: true, mode: 0o700 });
-      renameSync(from, to);
-      for (const old of listQuarantinedCopies(directory).slice(0, -MAX_QUARANTINED_COPIES))
-        rmSync(join(quarantineDir, old), { recursive: true, force: true });
+      renameSync(sourcePath, targetPath);
+      for (const oldCopyName of listQuarantinedCopies(directory).slice(0, -MAX_QUARANTINED_COPIES))
+        rmSync(join(quarantineDir, oldCopyName), { recursive: true, force: true });
       fsyncDirectory(quarantineDir);
       fsyncDirectory(directory);
     });
-    return [to];
+    return [targetPath];
   });
 }
 
 /**
- * Renames snapshots so that ZooKeeper no longer loads them (Util.getZxidFromName) but its purge still deletes
- * them (PurgeTxnLog.purgeOlderSnapshots). Returns the new paths.
+ * Renames unusable snapshots to `snapshot.unusable.ZXID`, and returns the new paths. ZooKeeper does not load
+ * a file with such a name (Util.getZxidFromName), but its purge still deletes it
+ * (PurgeTxnLog.purgeOlderSnapshots).
  * @throws WriteFailure
  */
 export function quarantineSnapshots({ dataDir }: LockedVolume, names: readonly string[]): string[] {
   return names.map((name) => {
-    const from = join(dataDir, 'version-2', name);
-    const to = from.replace(/snapshot\.([^/]*)$/, 'snapshot.unusable.$1');
-    wrapWriteErrors(to, () => {
-      renameSync(from, to);
-      fsyncDirectory(dirname(to));
+    const sourcePath = join(dataDir, 'version-2', name);
+    const targetPath = sourcePath.replace(/snapshot\.([^/]*)$/, 'snapshot.unusable.$1');
+    wrapWriteErrors(targetPath, () => {
+      renameSync(sourcePath, targetPath);
+      fsyncDirectory(dirname(targetPath));
     });
-    return to;
+    return targetPath;
   });
 }

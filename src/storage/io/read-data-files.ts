@@ -27,10 +27,10 @@ import { isAllZeros, isIntact, type LogRecord, parseLog } from '../txn-log.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /**
- * Reads the first and last bytes of a snapshot. Returns undefined if the file cannot be read, which other
- * checks report.
+ * Reads the first and last bytes of a snapshot. Returns undefined if the file cannot be read, because a
+ * separate startup check reports that problem.
  */
-function readSnapshotEnds(directory: string, file: DataFile): DataFileEnds | undefined {
+function readSnapshotHeadAndTail(directory: string, file: DataFile): DataFileEnds | undefined {
   const path = join(directory, file.name);
   return tryOrUndefined(() => ({
     file,
@@ -42,45 +42,46 @@ function readSnapshotEnds(directory: string, file: DataFile): DataFileEnds | und
 /** Finds the newest snapshot that ZooKeeper would try to load (FileSnap.findNValidSnapshots). */
 export function findNewestCompleteSnapshot({ path, snapshots }: DataDirListing): DataFileEnds | undefined {
   for (const file of snapshots) {
-    const snapshotEnds = readSnapshotEnds(path, file);
-    if (snapshotEnds !== undefined && !isSkippedByZooKeeper(snapshotEnds)) return snapshotEnds;
+    const headAndTail = readSnapshotHeadAndTail(path, file);
+    if (headAndTail !== undefined && !isSkippedByZooKeeper(headAndTail)) return headAndTail;
   }
   return undefined;
 }
 
 /**
- * Detects an interrupted sync with the leader. Returns the epochs as they will be after startup has corrected
- * them, and the snapshots that were never acknowledged.
+ * Checks whether the member's last sync with the leader was interrupted. Returns the values that the epoch
+ * files will have after startup has repaired them. `unfinished` lists the snapshots that the interrupted sync
+ * left behind.
  */
 export function inspectLastSync({ data, log }: VolumeListing) {
   const readModifiedMs = ({ path }: DataDirListing, name: string) =>
     statSync(join(path, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const readEpochModifiedMs = () => readModifiedMs(data, 'currentEpoch');
-  const [newest] = log.logs;
+  const [newestLog] = log.logs;
   const evidence: SyncEvidence = {
     isNewerThanEpochFile: (file) =>
-      file === newest
+      file === newestLog
         ? readModifiedMs(log, file.name) > readEpochModifiedMs()
         : readModifiedMs(data, file.name) >= readEpochModifiedMs(),
     readLastLoggedEpoch: () => {
-      if (newest === undefined) return -1n;
+      if (newestLog === undefined) return -1n;
       let lastZxid = -1n;
       let areRecordsIntact = true;
-      const ending = readTxnLog(join(log.path, newest.name), (record) => {
+      const logEnding = readTxnLog(join(log.path, newestLog.name), (record) => {
         lastZxid = record.zxid;
         areRecordsIntact &&= isIntact(record);
       });
-      // The last logged epoch is unknown if the newest log has no records but its file name has an epoch
-      // above currentEpoch. The previous log, which is not read here, may then have transactions of that
-      // epoch.
-      const isLastEpochKnown = lastZxid >= 0n || epochOfZxid(newest.zxid) <= parseCurrentEpoch(storedEpochs);
-      return ending !== undefined && ending !== 'bad-header' && areRecordsIntact && isLastEpochKnown
+      // An empty newest log proves nothing if the epoch in its file name is above currentEpoch. The previous
+      // log, which is not read here, may then have transactions of that later epoch.
+      const isLastEpochKnown =
+        lastZxid >= 0n || epochOfZxid(newestLog.zxid) <= parseCurrentEpoch(storedEpochs);
+      return logEnding !== undefined && logEnding !== 'bad-header' && areRecordsIntact && isLastEpochKnown
         ? epochOfZxid(lastZxid)
         : undefined;
     },
   };
   const storedEpochs = readEpochs(data.path);
-  const unrecordedEpoch = findUnrecordedEpoch(newest, storedEpochs, evidence);
+  const unrecordedEpoch = findUnrecordedEpoch(newestLog, storedEpochs, evidence);
   const epochs = { ...storedEpochs, currentEpoch: unrecordedEpoch ?? storedEpochs.currentEpoch };
   return {
     epochs,
@@ -90,7 +91,8 @@ export function inspectLastSync({ data, log }: VolumeListing) {
 }
 
 /**
- * Parses a whole transaction log. Returns undefined if the file cannot be read, which other checks report.
+ * Parses a whole transaction log. Returns undefined if the file cannot be read, because a separate startup
+ * check reports that problem.
  */
 export function readTxnLog(path: string, onRecord: (record: LogRecord) => void) {
   return tryOrUndefined(() => parseLog(readChunks(path), onRecord));
@@ -105,9 +107,10 @@ export function readEpochs(directory: string): EpochFiles {
 }
 
 /**
- * Deletes epoch files with the value -1, which a non-voting server writes. ZooKeeper would refuse to start if
- * it found these files without any data (QuorumPeer.loadDataBase: "the current epoch is older than the last
- * zxid"). Any other epoch is a promise to a leader and is kept.
+ * Deletes epoch files that contain -1, the value that a non-voting server writes. With these files and no
+ * data, ZooKeeper would refuse to start (QuorumPeer.loadDataBase: "the current epoch is older than the last
+ * zxid"). Files with any other value are kept, because they record which leader's epoch this member has
+ * accepted.
  */
 export function deletePlaceholderEpochs({ dataDir }: LockedVolume): void {
   for (const name of ['currentEpoch', 'acceptedEpoch']) {
@@ -117,17 +120,18 @@ export function deletePlaceholderEpochs({ dataDir }: LockedVolume): void {
 }
 
 /**
- * Deletes the newest transaction log if it has no header, and therefore no transactions, and returns its
- * path. A power failure can leave a new log that is too short or contains only its zero padding.
+ * Deletes the newest transaction log if it has no header, and returns its path. Such a log contains no
+ * transactions. It results from a power failure, which can leave a new log too short or filled only with
+ * zeros.
  */
 export function deleteHeaderlessLog(
   { dataLogDir }: LockedVolume,
-  { logs: [newest] }: DataDirListing,
+  { logs: [newestLog] }: DataDirListing,
 ): string | undefined {
-  if (newest === undefined) return undefined;
-  const path = join(dataLogDir, 'version-2', newest.name);
+  if (newestLog === undefined) return undefined;
+  const path = join(dataLogDir, 'version-2', newestLog.name);
   const lacksHeader = tryOrUndefined(() =>
-    withChunkedFile(path, (open) => open.bytes < FILE_HEADER_BYTES || containsOnlyZeros(open)),
+    withChunkedFile(path, (openedLog) => openedLog.bytes < FILE_HEADER_BYTES || containsOnlyZeros(openedLog)),
   );
   if (lacksHeader !== true) return undefined;
   rmSync(path);

@@ -6,7 +6,9 @@ import { ByteWindow, toDataView } from '../../util/byte-window.ts';
 import type { DataFile } from '../data-files.ts';
 import { SnapshotScanner, type SnapshotSummary } from '../snapshot-scanner.ts';
 
-/** Receives a snapshot file in chunks. The caller may reuse a chunk once `write` has settled. */
+/**
+ * Receives a snapshot file in chunks. The caller may overwrite a chunk's buffer once `write` has finished.
+ */
 export interface SnapshotSink {
   write(chunk: Uint8Array): void | Promise<void>;
   /** Returns undefined if the snapshot is incomplete or corrupt. */
@@ -14,12 +16,15 @@ export interface SnapshotSink {
 }
 
 /**
- * The largest plausible difference between the clocks of two members. A znode time that is further in the
- * future is ignored.
+ * The largest plausible difference between the clocks of two members. A znode's modification time is ignored
+ * if it is further in the future than this.
  */
 const MAX_CLOCK_SKEW_MS = 24 * 60 * 60 * 1_000;
 
-/** Decompresses, verifies and summarizes a snapshot that existed at `existedAtMs`. */
+/**
+ * Returns a sink that decompresses, verifies and summarizes a snapshot. `existedAtMs` is a time at which the
+ * snapshot is known to have existed. It is used to detect znode times from a wrong clock.
+ */
 export function openSnapshotSink({ compression }: DataFile, existedAtMs: number): SnapshotSink {
   const scanner = new SnapshotScanner(existedAtMs + MAX_CLOCK_SKEW_MS);
   if (compression === 'gz') return openGzipSink(scanner);
@@ -37,11 +42,14 @@ export async function scanSnapshot(
   return sink.end();
 }
 
-/** Checks the checksum of a snapshot file. Returns undefined if the file cannot be read. */
+/**
+ * Checks whether a snapshot file is complete and has a correct checksum. Returns undefined if the file cannot
+ * be read.
+ */
 export async function isSnapshotIntact(path: string, file: DataFile): Promise<boolean | undefined> {
   try {
-    const open = openChunkedFile(path);
-    return (await scanSnapshot(file, open.chunks()).finally(open.close)) !== undefined;
+    const openedSnapshot = openChunkedFile(path);
+    return (await scanSnapshot(file, openedSnapshot.chunks()).finally(openedSnapshot.close)) !== undefined;
   } catch {
     return undefined;
   }
@@ -54,8 +62,8 @@ function openGzipSink(scanner: SnapshotScanner): SnapshotSink {
     () => false,
   );
   return {
-    // The promise also resolves on `close`, because after an error zlib does not call the callback of the
-    // pending write.
+    // Resolve when the write completes or when the stream closes. After a decompression error, zlib only
+    // closes the stream and never calls the write callback.
     write: (chunk) =>
       new Promise((resolve) => {
         const finishWrite = () => {
@@ -72,31 +80,36 @@ function openGzipSink(scanner: SnapshotScanner): SnapshotSink {
   };
 }
 
-/** snappy-java's SnappyOutputStream writes a magic number and two versions, then blocks of 32 KiB that each start with their length. */
+/**
+ * The first bytes of a snappy-compressed snapshot. snappy-java's SnappyOutputStream follows them with two
+ * version numbers, and then with length-prefixed blocks that each hold 32 KiB of data.
+ */
 const SNAPPY_MAGIC = Buffer.from('\u0082SNAPPY\0', 'latin1');
 const SNAPPY_HEADER_BYTES = 16;
 const MAX_SNAPPY_BLOCK_BYTES = 16_777_216;
 
 function openSnappySink(scanner: SnapshotScanner): SnapshotSink {
-  const window = new ByteWindow();
+  const inputBuffer = new ByteWindow();
   let state: 'header' | 'blocks' | 'corrupt' = 'header';
   const decodeBlocks = () => {
-    while (window.bytes.length >= 4) {
-      const { bytes } = window;
-      const length = toDataView(bytes).getUint32(0);
-      if (length > MAX_SNAPPY_BLOCK_BYTES) throw new RangeError('invalid block length');
-      if (bytes.length < 4 + length) return;
-      scanner.write(uncompress(bytes.subarray(4, 4 + length), MAX_SNAPPY_BLOCK_BYTES));
-      window.consume(4 + length);
+    while (inputBuffer.bytes.length >= 4) {
+      const { bytes } = inputBuffer;
+      const blockBytes = toDataView(bytes).getUint32(0);
+      if (blockBytes > MAX_SNAPPY_BLOCK_BYTES) throw new RangeError('invalid block length');
+      if (bytes.length < 4 + blockBytes) return;
+      scanner.write(uncompress(bytes.subarray(4, 4 + blockBytes), MAX_SNAPPY_BLOCK_BYTES));
+      inputBuffer.consume(4 + blockBytes);
     }
   };
   return {
     write(chunk) {
       if (state === 'corrupt') return;
-      window.append(chunk);
-      if (state === 'header' && window.bytes.length >= SNAPPY_HEADER_BYTES) {
-        state = SNAPPY_MAGIC.equals(window.bytes.subarray(0, SNAPPY_MAGIC.length)) ? 'blocks' : 'corrupt';
-        window.consume(SNAPPY_HEADER_BYTES);
+      inputBuffer.append(chunk);
+      if (state === 'header' && inputBuffer.bytes.length >= SNAPPY_HEADER_BYTES) {
+        state = SNAPPY_MAGIC.equals(inputBuffer.bytes.subarray(0, SNAPPY_MAGIC.length))
+          ? 'blocks'
+          : 'corrupt';
+        inputBuffer.consume(SNAPPY_HEADER_BYTES);
       }
       try {
         if (state === 'blocks') decodeBlocks();
@@ -104,6 +117,6 @@ function openSnappySink(scanner: SnapshotScanner): SnapshotSink {
         state = 'corrupt';
       }
     },
-    end: async () => (state === 'blocks' && window.bytes.length === 0 ? scanner.end() : undefined),
+    end: async () => (state === 'blocks' && inputBuffer.bytes.length === 0 ? scanner.end() : undefined),
   };
 }

@@ -4,11 +4,11 @@ import type { PlanInput } from '../../config/render/plan-input.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { listDataDir } from './list-data-files.ts';
 
-/** The newest snapshot may be incomplete, so the sizes of a few are read. */
-const SNAPSHOT_COUNT = 3;
+/** How many of the newest snapshots are measured. One is not enough, because the newest may be incomplete. */
+const MEASURED_SNAPSHOT_COUNT = 3;
 /**
- * A rough compression ratio, for estimating how much data a sync transfers. A leader always sends its
- * snapshot uncompressed (LearnerHandler.run).
+ * A rough ratio of a snapshot's uncompressed size to its compressed size. It is used to estimate how much
+ * data a sync transfers, because a leader always sends its snapshot uncompressed (LearnerHandler.run).
  */
 const COMPRESSION_RATIO = 4;
 
@@ -16,7 +16,7 @@ const COMPRESSION_RATIO = 4;
 export function listSnapshotSizes(dataDir: string) {
   const { path, snapshots } = listDataDir(dataDir);
   return snapshots
-    .slice(0, SNAPSHOT_COUNT)
+    .slice(0, MEASURED_SNAPSHOT_COUNT)
     .map((file) => ({ ...file, bytes: tryOrUndefined(() => statSync(join(path, file.name)).size) ?? 0 }));
 }
 
@@ -28,7 +28,10 @@ export function estimateSnapshotBytes(dataDir: string): number {
   return Math.max(0, ...sizes);
 }
 
-/** Measures the snapshot again, because a restore or a repair may have replaced the data since the configuration was resolved. */
+/**
+ * Updates the snapshot size in the input for rendering the configuration. A restore or a repair may have
+ * replaced the data since the size was first measured.
+ */
 export function refreshSnapshotBytes(input: PlanInput): PlanInput {
   if (input.snapshotBytes === undefined) return input;
   return { ...input, snapshotBytes: estimateSnapshotBytes(input.settings.dataDir) };

@@ -22,100 +22,109 @@ import { LOG_TAIL_BYTES, mayBeTruncated } from '../txn-log.ts';
 const FIRST_EPOCH_ZXID = makeZxid(1, 0);
 
 /**
- * Finds a gap in the transaction logs that ZooKeeper would silently skip if it started from the snapshot
- * `base`, or without a snapshot if `base` is undefined. The logs are read only up to the start of the newest
- * one, which `scanNewestLog` checks. Files that cannot be read are reported by other checks.
+ * Finds transactions that are missing from the logs, which ZooKeeper would not notice when it replays them.
+ * The replay starts from `baseSnapshot`, or from the oldest log if there is no snapshot. The content of the
+ * newest log is left to `scanNewestLog`. Unreadable files are left to other startup checks.
  */
 export function findStartupGap(
   { data, log }: VolumeListing,
-  base: DataFile | undefined,
+  baseSnapshot: DataFile | undefined,
   isSoleMember: boolean,
 ): ChainGap | undefined {
   const [newestLog] = log.logs;
-  const baseZxid = base?.zxid ?? (log.logs.at(-1)?.zxid ?? 1n) - 1n;
+  const baseZxid = baseSnapshot?.zxid ?? (log.logs.at(-1)?.zxid ?? 1n) - 1n;
   const newerSnapshots = data.snapshots.filter(
     (file) =>
-      base !== undefined &&
+      baseSnapshot !== undefined &&
       file.zxid > maxZxid(baseZxid, FIRST_EPOCH_ZXID) &&
       mayComeFromLeader(file, isSoleMember),
   );
   const endZxid = maxZxid(newestLog?.zxid ?? 0n, ...newerSnapshots.map(({ zxid }) => zxid));
-  const files = selectLogs(log.logs, baseZxid);
+  const logFiles = selectLogs(log.logs, baseZxid);
   const gap = tryOrUndefined(() =>
     scanChainUnlessUnchanged(
       [
         baseZxid,
         ...newerSnapshots.map(({ name }) => name),
-        ...fingerprintFiles(log, files, newerSnapshots.length > 0),
+        ...fingerprintFiles(log, logFiles, newerSnapshots.length > 0),
       ],
       () => {
-        const logs = files.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
+        const logs = logFiles.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
         const laterSnapshots = newerSnapshots.map((file) => ({ file }));
         return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, endZxid }).gap;
       },
     ),
   );
-  return gap === undefined || isHarmless(gap, log) ? undefined : gap;
+  return gap === undefined || isHarmlessGap(gap, log) ? undefined : gap;
 }
 
-/** Finds valid transactions in the newest log that ZooKeeper would ignore if it started from the snapshot `base`. */
+/**
+ * Checks the newest transaction log for a corrupt record that is followed by valid transactions. ZooKeeper
+ * would silently ignore those transactions. Transactions that `baseSnapshot` already contains do not count.
+ */
 export function scanNewestLog(
   log: DataDirListing,
-  base: DataFile | undefined,
+  baseSnapshot: DataFile | undefined,
 ): IgnoredTransactions | undefined {
-  const [file] = log.logs;
-  if (file === undefined) return undefined;
-  const baseZxid = base?.zxid ?? 0n;
-  const path = join(log.path, file.name);
-  const chunks = () => readChunks(path);
+  const [newestLog] = log.logs;
+  if (newestLog === undefined) return undefined;
+  const baseZxid = baseSnapshot?.zxid ?? 0n;
+  const path = join(log.path, newestLog.name);
+  const readLogChunks = () => readChunks(path);
   return tryOrUndefined(() =>
-    scanNewestLogUnlessUnchanged([baseZxid, ...fingerprintFiles(log, [file], true)], () =>
-      findIgnoredTransactions({ file, chunks }, baseZxid, statSync(path).blocks * 512),
+    scanNewestLogUnlessUnchanged([baseZxid, ...fingerprintFiles(log, [newestLog], true)], () =>
+      findIgnoredTransactions(
+        { file: newestLog, chunks: readLogChunks },
+        baseZxid,
+        statSync(path).blocks * 512,
+      ),
     ),
   );
 }
 
 /**
- * Checks whether a gap only means that the member is behind. It then has a prefix of the history, and gets
- * the rest from the leader.
+ * Checks whether transactions are missing only at the end of the logs. The member is then merely behind, and
+ * gets the missing transactions from the leader.
  */
-function isHarmless(gap: ChainGap, { logs }: DataDirListing): boolean {
+function isHarmlessGap(gap: ChainGap, { logs }: DataDirListing): boolean {
   if (gap.kind === 'ends-early') return true;
   if (gap.kind !== 'unreached-snapshot' || !gap.isAtEnd) return false;
-  // The logs may end shortly before a snapshot of the same epoch. A leader applies a transaction once a
-  // quorum of its followers has logged it, and it can be killed before it has written that transaction to its
-  // own log.
+  // It is normal for the logs to end shortly before a snapshot of the same epoch. A leader applies a
+  // transaction once a quorum of followers has logged it. If the leader is then killed, its snapshot can have
+  // a transaction that its own log lacks.
   const { zxid } = gap.file;
   return epochOfZxid(gap.after) === epochOfZxid(zxid) && logs.some((file) => file.zxid <= zxid);
 }
 
 /**
- * Returns a cache key for the content of the logs. The newest log grows while a server runs, so its size and
- * change time are part of the key only if the scan reads it to its end (`readsNewest`).
+ * Returns a cache key that changes when the transaction logs change. The newest log keeps growing while a
+ * server runs. Its size and change time are therefore included only if the scan reads all of it
+ * (`isNewestLogReadInFull`).
  */
 function fingerprintFiles(
   { path }: DataDirListing,
   files: readonly DataFile[],
-  readsNewest: boolean,
+  isNewestLogReadInFull: boolean,
 ): string[] {
   return files.map(({ name }, index) => {
     const { ino, size, ctimeMs } = statSync(join(path, name));
-    const isReadInFull = index > 0 || readsNewest;
+    const isReadInFull = index > 0 || isNewestLogReadInFull;
     return [path, name, ino, ...(isReadInFull ? [size, ctimeMs] : [])].join(' ');
   });
 }
 
 /**
- * Returns a function that skips a scan if its cache key equals that of the last scan that found no problem. A
- * waiting member inspects its volume every second, and must not read unchanged logs again each time.
+ * Creates a cache for a scan of the transaction logs. The returned function skips the scan if an earlier scan
+ * with the same key found no problem. A member that waits to start inspects its volume every second, and
+ * should not reread unchanged logs each time.
  */
 function createScanCache<Problem>() {
-  let lastCleanKey: string | undefined;
+  let lastProblemFreeKey: string | undefined;
   return (keyParts: readonly unknown[], scan: () => Problem | undefined): Problem | undefined => {
     const key = keyParts.join('\n');
-    if (key === lastCleanKey) return undefined;
+    if (key === lastProblemFreeKey) return undefined;
     const problem = scan();
-    if (problem === undefined) lastCleanKey = key;
+    if (problem === undefined) lastProblemFreeKey = key;
     return problem;
   };
 }
@@ -125,7 +134,10 @@ const scanNewestLogUnlessUnchanged = createScanCache<IgnoredTransactions>();
 
 const MAX_LOGS_CHECKED = 32;
 
-/** A cheap test of whether any log but the newest may be truncated. */
+/**
+ * Quickly checks whether any transaction log except the newest may be truncated, by reading only the end of
+ * each file.
+ */
 export function mayHaveTruncatedLog({ path, logs }: DataDirListing): boolean {
   return logs.slice(1, MAX_LOGS_CHECKED).some(({ name }) => {
     const tail = tryOrUndefined(

@@ -13,8 +13,9 @@ export const ONE_SERVER_PER_VOLUME_REMEDY =
   'stop the other server, or give each server its own volume, because two servers on one volume lose acknowledged writes';
 
 /**
- * Proof that this process holds the volume lock. Every function that moves or deletes ZooKeeper's files takes one, and only this module
- * can create one.
+ * The data directories, as a type that proves that this process holds the volume lock. Only this module can
+ * create an instance. Every function that moves or deletes ZooKeeper's files requires one, so it cannot be
+ * called without the lock.
  */
 class LockedVolume implements DataDirs {
   readonly #directories: DataDirs;
@@ -37,7 +38,7 @@ export type { LockedVolume };
 export interface LockOptions {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** Called before waiting for another process that holds the lock. */
+  /** Called with a log message when another process holds the lock, before the wait for that lock begins. */
   onBusy(message: string): Promise<unknown>;
 }
 
@@ -48,51 +49,60 @@ export interface LockOptions {
 export class VolumeLock {
   descriptors: readonly number[] = [];
   /**
-   * Set once `acquire` has succeeded. It is also set on a file system that does not support locks, where the
-   * server starts with the warning ZK-VOLUME-032.
+   * The locked directories, once `acquire` has succeeded. On a file system without lock support, `acquire`
+   * also succeeds, but returns the warning ZK-VOLUME-032.
    */
   volume: LockedVolume | undefined;
 
-  /** Creates the directories and locks them. Returns an error finding if another process still holds a lock after the timeout. */
+  /**
+   * Creates the data directories and locks them. Returns an error if another process still holds a lock after
+   * the timeout.
+   */
   async acquire(directories: DataDirs, { timeoutMs, signal, onBusy }: LockOptions): Promise<Finding[]> {
     const { files, findings } = openLockFiles(directories);
     const deadlineMs = monotonicMs() + timeoutMs;
-    // First try to take all locks at once. Two processes that start together may each get only one of them.
-    // To avoid a deadlock, each then releases what it got and takes the locks one at a time, in a fixed
-    // order.
-    const combinedResult = await tryLockFiles(files.map(({ descriptor }) => descriptor));
-    if (combinedResult !== 'locked') await unlockFiles(files.map(({ descriptor }) => descriptor));
+    // First try to take the locks of both directories without waiting. Two processes that start together may
+    // each get one lock. To avoid a deadlock, a process that fails releases its locks, and then waits for
+    // them one at a time in a fixed order.
+    const lockAllResult = await tryLockFiles(files.map(({ descriptor }) => descriptor));
+    if (lockAllResult !== 'locked') await unlockFiles(files.map(({ descriptor }) => descriptor));
     for (const file of files) {
       const { descriptor, directory: subject } = file;
-      let result = combinedResult === 'locked' ? combinedResult : await tryLockFiles([descriptor]);
-      if (result === 'held') {
-        const usage = `the directory is used by another server (${readLockHolder(file)})`;
-        const seconds = timeoutMs / 1_000;
+      let lockResult = lockAllResult === 'locked' ? lockAllResult : await tryLockFiles([descriptor]);
+      if (lockResult === 'held') {
+        const inUseMessage = `the directory is used by another server (${readLockHolder(file)})`;
+        const timeoutSeconds = timeoutMs / 1_000;
         await onBusy(
-          `${formatProblem({ subject, problem: usage })}; waiting up to ${seconds} s for that server to exit`,
+          `${formatProblem({ subject, problem: inUseMessage })}; waiting up to ${timeoutSeconds} s for that server to exit`,
         );
-        result = await waitForFileLock(descriptor, { signal, timeoutMs: deadlineMs - monotonicMs() });
+        lockResult = await waitForFileLock(descriptor, { signal, timeoutMs: deadlineMs - monotonicMs() });
         if (signal.aborted) return [];
-        const problem = `${usage}, which did not exit within ${seconds} s`;
-        if (result === 'held')
+        const problem = `${inUseMessage}, which did not exit within ${timeoutSeconds} s`;
+        if (lockResult === 'held')
           return [createFinding('ZK-VOLUME-031', { subject, problem, remedy: ONE_SERVER_PER_VOLUME_REMEDY })];
       }
-      if (result === 'locked') writeLockHolder(file);
-      else findings.push(createUnlockableFinding(file.path, result.problem));
+      if (lockResult === 'locked') writeLockHolder(file);
+      else findings.push(createLockFailureWarning(file.path, lockResult.problem));
       this.descriptors = [...this.descriptors, descriptor];
     }
     this.volume = new LockedVolume(directories);
     return findings;
   }
 
-  /** Unlocks explicitly, because a leftover child process of the JVM may have inherited the descriptors. */
+  /**
+   * Releases the locks. Exiting is not enough, because a leftover child process of the JVM may have inherited
+   * the descriptors.
+   */
   async release(): Promise<void> {
     this.volume = undefined;
     await unlockFiles(this.descriptors);
   }
 }
 
-/** Runs `action` under the lock if it can be taken at once. Does nothing if it is busy, or if the file system has no locks. */
+/**
+ * Locks the volume, runs `action` and unlocks the volume again. Does nothing if another process holds the
+ * lock, or if the file system does not support locks.
+ */
 export async function runIfUnlocked(
   directories: DataDirs,
   action: (volume: LockedVolume) => unknown,
@@ -109,21 +119,22 @@ export async function runIfUnlocked(
 }
 
 /**
- * Opens the lock files and sorts them in an order that is the same for every process, which prevents a
- * deadlock. Two paths can resolve to the same file.
+ * Opens the lock files of dataDir and dataLogDir. Every process gets them in the same order, which prevents a
+ * deadlock. If both paths lead to the same lock file, it is returned only once.
  */
 function openLockFiles({ dataDir, dataLogDir }: DataDirs): { files: LockFile[]; findings: Finding[] } {
   const files = new Map<string, LockFile>();
   const findings: Finding[] = [];
   for (const directory of new Set([dataDir, dataLogDir]))
     try {
-      // Another check refuses startup if the directory cannot be created or written.
+      // Ignore a failure here, because a separate startup check reports a directory that cannot be created or
+      // written.
       tryOrUndefined(() => makeDirectory(directory));
       const file = openLockFile(directory);
       files.set(file.identity, files.get(file.identity) ?? file);
     } catch (error) {
       if (getAccessError(directory, constants.W_OK | constants.X_OK) === undefined)
-        findings.push(createUnlockableFinding(join(directory, LOCK_FILE), describeErrno(error)));
+        findings.push(createLockFailureWarning(join(directory, LOCK_FILE), describeErrno(error)));
     }
   return {
     files: [...files.values()].toSorted((a, b) => (a.identity < b.identity ? -1 : 1)),
@@ -131,11 +142,11 @@ function openLockFiles({ dataDir, dataLogDir }: DataDirs): { files: LockFile[]; 
   };
 }
 
-function createUnlockableFinding(subject: string, problem: string): Finding {
+function createLockFailureWarning(subject: string, problem: string): Finding {
   return createFinding('ZK-VOLUME-032', {
     subject,
     problem: `the file cannot be locked (${problem}), so a second server on this volume would not be detected`,
     remedy:
-      'add flock (util-linux or busybox) to the image, use a file system that supports locks, and until then make sure that no two servers use one volume',
+      'add flock (util-linux or busybox) to the image and use a file system that supports locks; until then, make sure that no two servers use one volume',
   });
 }

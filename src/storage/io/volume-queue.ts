@@ -1,28 +1,29 @@
 import { readdir, statfs } from 'node:fs';
 import { promisify } from 'node:util';
 
-const queueTails: Record<'read' | 'write', Promise<unknown>> = {
+const lastTaskByQueue: Record<'read' | 'write', Promise<unknown>> = {
   read: Promise.resolve(),
   write: Promise.resolve(),
 };
 
 /**
- * Runs the tasks of one queue sequentially. If a volume hangs, each queue then blocks only one of libuv's
- * four threads, however many tasks are waiting. The disk space monitor and the logger each need one of the
- * remaining threads.
+ * Runs a file system task after all earlier tasks in the same queue (read or write) have finished. If the
+ * volume hangs, each queue then blocks only one of libuv's four worker threads. The other two threads stay
+ * available for the disk space monitor and the logger.
  */
 export function enqueueVolumeTask<Result>(
-  queue: keyof typeof queueTails,
+  queue: keyof typeof lastTaskByQueue,
   task: () => Promise<Result>,
 ): Promise<Result> {
-  const result = queueTails[queue].then(task);
-  queueTails[queue] = result.catch(() => undefined);
+  const result = lastTaskByQueue[queue].then(task);
+  lastTaskByQueue[queue] = result.catch(() => undefined);
   return result;
 }
 
 /**
- * Resolves once the directories respond, even with an error. Call it before inspecting a volume, because the
- * inspection uses synchronous calls that would block on a hung file system.
+ * Waits until file system calls on the directories return, whether or not they succeed. Call this function
+ * before inspecting a volume, because the inspection is synchronous and would freeze the supervisor if the
+ * volume hangs.
  */
 export function waitUntilVolumeResponds(...directories: readonly string[]): Promise<boolean> {
   return enqueueVolumeTask('read', async () => {
