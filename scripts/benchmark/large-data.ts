@@ -33,9 +33,12 @@ export async function generateDataSet(
 
 /** Copies a generated data set to the volumes of members that have never started. */
 export function copyDataSet(directory: string, members: readonly LocalMember[]): void {
-  for (const { folder, id } of members) {
+  for (const { directory: memberDirectory, id } of members) {
     for (const name of DIRECTORIES)
-      cpSync(join(directory, name), join(folder, name), { recursive: true, preserveTimestamps: true });
-    writeFileSync(join(folder, 'data/myid'), `${id}\n`);
+      cpSync(join(directory, name), join(memberDirectory, name), {
+        recursive: true,
+        preserveTimestamps: true,
+      });
+    writeFileSync(join(memberDirectory, 'data/myid'), `${id}\n`);
   }
 }

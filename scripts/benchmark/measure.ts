@@ -61,7 +61,7 @@ export async function waitForFirstResponse(member: LocalMember): Promise<number>
     if (kind === 'answer') return performance.now();
     await sleep(2);
   }
-  throw new Error(`the server did not respond: ${member.log().trimEnd().split('\n').at(-1)}`);
+  throw new Error(`the server did not respond: ${member.readLog().trimEnd().split('\n').at(-1)}`);
 }
 
 /** Returns the CPU time and the wake-ups (voluntary context switches) of the running threads of a process. */

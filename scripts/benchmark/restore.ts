@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { tryReadText } from '../../src/platform/fs/read.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 import { createKubectlZk } from '../../test/support/local-kubectl.ts';
-import { type LocalEnsemble, makeEnsemble } from '../lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import { type Command, createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { stop } from '../lib/local-ensemble/member-actions.ts';
@@ -22,9 +22,9 @@ const TIMEOUT_MS = 1_200_000;
 export async function measureRestore(setup: Setup): Promise<Row[]> {
   const rounds = setup.scaleRounds(ROUNDS);
   const launch = createEntrypointLauncher(setup, PRODUCTION_SETTINGS);
-  const ensemble = await makeEnsemble({ size: 3, launch });
-  const { members, folder, all } = ensemble;
-  const archive = join(folder, 'zk.tar');
+  const ensemble = await createLocalEnsemble({ size: 3, launch });
+  const { members, directory, memberAddresses } = ensemble;
+  const archive = join(directory, 'zk.tar');
   const kubectlZk = createKubectlZk(ensemble, launch);
   const restore = async (...args: string[]) => {
     const { exitCode, output } = await kubectlZk(['restore', ...args]);
@@ -35,10 +35,10 @@ export async function measureRestore(setup: Setup): Promise<Row[]> {
     return ensemble.waitUntilServing({ timeoutMs: TIMEOUT_MS });
   };
   try {
-    await generateDataSet(setup, folder, { znodes: ZNODES });
-    copyDataSet(folder, members);
+    await generateDataSet(setup, directory, { znodes: ZNODES });
+    copyDataSet(directory, members);
     await startAll();
-    const command = launch({ id: 1, folder: members[0].folder, all });
+    const command = launch({ id: 1, directory: members[0].directory, memberAddresses });
     const memory = await measureMedians(rounds, {
       backup: () => measurePeakRss(command, ['backup', '--to', '-'], archive),
       verify: () => measurePeakRss(command, ['backup', '--verify', archive]),

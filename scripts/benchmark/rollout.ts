@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Ensemble } from '../../test/support/cluster/ensemble.ts';
-import { type Gaps, measureGaps } from '../../test/support/cluster/gaps.ts';
+import { measureGaps, type WriteGaps } from '../../test/support/cluster/gaps.ts';
 import { Namespace } from '../../test/support/cluster/namespace.ts';
 import { Writer } from '../../test/support/cluster/writer.ts';
 import { formatMarkdownTable } from '../lib/markdown-table.ts';
@@ -17,7 +17,7 @@ const { values: flags } = parseArgs({
 const restarts = Number(flags.restarts);
 const settings = Object.fromEntries(flags.set.map((setting) => setting.split(/=(.*)/s, 2)));
 
-interface Rollout extends Gaps {
+interface Rollout extends WriteGaps {
   readonly durationMs: number;
   readonly load: number;
 }

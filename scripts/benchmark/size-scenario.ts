@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeEnsemble } from '../lib/local-ensemble/ensemble.ts';
-import type { Launch } from '../lib/local-ensemble/launch.ts';
+import { createLocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
+import type { Launcher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { cutPower, stop, wipeMemberVolume } from '../lib/local-ensemble/member-actions.ts';
 import { copyDataSet } from './large-data.ts';
@@ -13,7 +13,7 @@ import { measureThroughput, SteadyWriter } from './write-load.ts';
 /** A way to run ZooKeeper. */
 export interface Variant {
   readonly name: string;
-  readonly launch: Launch;
+  readonly launch: Launcher;
   /**
    * Whether a rolling restart takes the leader last, as `kubectl zk restart` does. Otherwise members restart
    * from the highest ordinal down, as in a StatefulSet.
@@ -57,7 +57,7 @@ export async function runScenario(
   { dataSet, slowVolume }: Scenario,
   record: (figure: Figure, value: number) => void,
 ): Promise<void> {
-  const ensemble = await makeEnsemble({ size: 3, launch });
+  const ensemble = await createLocalEnsemble({ size: 3, launch });
   const { members } = ensemble;
   const waitUntilServing = () => ensemble.waitUntilServing({ timeoutMs: TIMEOUT_MS });
   const listFollowers = async () => {
@@ -140,7 +140,7 @@ export async function runScenario(
  * Learner.syncWithLeader logs.
  */
 function countSnapshotTransfers(member: LocalMember): number {
-  return member.log().split('Getting a snapshot from leader').length - 1;
+  return member.readLog().split('Getting a snapshot from leader').length - 1;
 }
 
 function readPeakRssMib(member: LocalMember): number {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { buildMinimalEnv, createEntrypointLauncher, type Launch } from '../lib/local-ensemble/launch.ts';
+import { buildMinimalEnv, createEntrypointLauncher, type Launcher } from '../lib/local-ensemble/launch.ts';
 import { startWatchdog } from '../lib/local-ensemble/start-watchdog.ts';
 import type { BenchFlags } from './flags.ts';
 import { generateDataSet } from './large-data.ts';
@@ -126,32 +126,34 @@ async function compareVariants(
 }
 
 /** Launches zkServer.sh with the timeouts of ZooKeeper's conf/zoo_sample.cfg and no tuning except for the maximum heap. */
-function launchPlainServer({ zkHome, javaHome }: Setup, heapMib: number): Launch {
-  return ({ id, folder, all }) => {
-    const self = all[id - 1];
+function launchPlainServer({ zkHome, javaHome }: Setup, heapMib: number): Launcher {
+  return ({ id, directory, memberAddresses }) => {
+    const self = memberAddresses[id - 1];
     const lines = [
       'tickTime=2000',
       'initLimit=10',
       'syncLimit=5',
-      `dataDir=${join(folder, 'data')}`,
-      `dataLogDir=${join(folder, 'datalog')}`,
+      `dataDir=${join(directory, 'data')}`,
+      `dataLogDir=${join(directory, 'datalog')}`,
       `clientPort=${self?.clientPort}`,
       `clientPortAddress=${self?.host}`,
       // Disable the AdminServer, because the three members would compete for its port 8080.
       'admin.enableServer=false',
-      ...all.map((each) => `server.${each.id}=${each.host}:${each.serverPort}:${each.electionPort}`),
+      ...memberAddresses.map(
+        (each) => `server.${each.id}=${each.host}:${each.serverPort}:${each.electionPort}`,
+      ),
     ];
-    const config = join(folder, 'zoo.cfg');
+    const config = join(directory, 'zoo.cfg');
     writeFileSync(config, `${lines.join('\n')}\n`);
-    mkdirSync(join(folder, 'data'), { recursive: true });
-    writeFileSync(join(folder, 'data/myid'), `${id}\n`);
+    mkdirSync(join(directory, 'data'), { recursive: true });
+    writeFileSync(join(directory, 'data/myid'), `${id}\n`);
     return {
       file: join(zkHome, 'bin/zkServer.sh'),
       args: ['start-foreground', config],
       env: {
         ...buildMinimalEnv(javaHome),
         ZK_SERVER_HEAP: String(heapMib),
-        ZOO_LOG_DIR: join(folder, 'log'),
+        ZOO_LOG_DIR: join(directory, 'log'),
       },
     };
   };

@@ -3,8 +3,12 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeEnsemble } from '../lib/local-ensemble/ensemble.ts';
-import { createEntrypointLauncher, createPlainLauncher, type Launch } from '../lib/local-ensemble/launch.ts';
+import { createLocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
+import {
+  createEntrypointLauncher,
+  createPlainLauncher,
+  type Launcher,
+} from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { measureMedians, type Setup, waitForFirstResponse } from './measure.ts';
 import { type Row, ratioAtMost } from './report.ts';
@@ -15,24 +19,24 @@ const SETTLE_MS = 500;
 
 /** Starts one server in a new directory, and passes it to `measure` together with its start time. */
 async function measureStart(
-  launch: Launch,
+  launch: Launcher,
   measure: (member: LocalMember, startMs: number) => Promise<number>,
 ): Promise<number> {
-  const { members, all, close } = await makeEnsemble({ size: 1, launch });
+  const { members, memberAddresses, close } = await createLocalEnsemble({ size: 1, launch });
   try {
     const [member] = members;
     // The preparation of files by the launcher is not measured.
-    const command = launch({ id: member.id, folder: member.folder, all });
+    const command = launch({ id: member.id, directory: member.directory, memberAddresses });
     await sleep(SETTLE_MS);
     const startMs = performance.now();
-    member.start({ all, launch: () => command });
+    member.start({ memberAddresses, launch: () => command });
     return await measure(member, startMs);
   } finally {
     await close();
   }
 }
 
-const timeFirstResponse = (launch: Launch) =>
+const timeFirstResponse = (launch: Launcher) =>
   measureStart(launch, async (member, startMs) => (await waitForFirstResponse(member)) - startMs);
 
 /** Measures the time from startup to the first response, compared with zkServer.sh, and the time that TLS adds. */
@@ -71,11 +75,11 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
 }
 
 /** Launches zkServer.sh with the configuration that `start` would write. */
-function launchZkServer(setup: Setup): Launch {
+function launchZkServer(setup: Setup): Launcher {
   return (spec) => {
     const { file, env } = createEntrypointLauncher(setup)(spec);
     execFileSync(file, ['render', '--write'], { env, stdio: 'ignore' });
-    const directories = { ZOOCFGDIR: join(spec.folder, 'conf'), ZOO_LOG_DIR: join(spec.folder, 'log') };
+    const directories = { ZOOCFGDIR: join(spec.directory, 'conf'), ZOO_LOG_DIR: join(spec.directory, 'log') };
     return {
       file: join(setup.zkHome, 'bin/zkServer.sh'),
       args: ['start-foreground'],
@@ -84,13 +88,13 @@ function launchZkServer(setup: Setup): Launch {
   };
 }
 
-function launchWithTls(setup: Setup, certificates: string): Launch {
+function launchWithTls(setup: Setup, certificates: string): Launcher {
   return (spec) => {
     const secure = {
       ZK_CLIENT_TLS_DIR: certificates,
-      ZK_TLS_WORK_DIR: join(spec.folder, 'tls'),
+      ZK_TLS_WORK_DIR: join(spec.directory, 'tls'),
       // The first unused port in the block that is reserved for the ensemble.
-      ZK_SECURE_CLIENT_PORT: String((spec.all[0]?.clientPort ?? 0) + 4),
+      ZK_SECURE_CLIENT_PORT: String((spec.memberAddresses[0]?.clientPort ?? 0) + 4),
     };
     return createEntrypointLauncher(setup, secure)(spec);
   };
@@ -121,18 +125,18 @@ export async function measureTimeToExec(setup: Setup): Promise<Row[]> {
     // Start one real server first, so that zk-entrypoint writes its V8 code cache. The image already contains
     // that cache, so the measurement must include it too.
     await timeFirstResponse(createEntrypointLauncher(setup));
-    const timeExec = (launch: Launch) =>
+    const timeExec = (launch: Launcher) =>
       measureStart(launch, async (member, startMs) => {
         await member.exited;
-        const [, seconds] = /executed ([\d.]+)/.exec(member.log()) ?? [];
+        const [, seconds] = /executed ([\d.]+)/.exec(member.readLog()) ?? [];
         return Number(seconds) * 1_000 - performance.timeOrigin - startMs;
       });
-    const timeExit = (launch: Launch) =>
+    const timeExit = (launch: Launcher) =>
       measureStart(launch, async (member, startMs) => {
         await member.exited;
         return performance.now() - startMs;
       });
-    const emptyScript: Launch = (spec) => {
+    const emptyScript: Launcher = (spec) => {
       return { ...createPlainLauncher(setup)(spec), file: process.execPath, args: ['-e', '0'] };
     };
     const rounds = setup.scaleRounds(3 * ROUNDS);
@@ -159,7 +163,7 @@ export async function measureTimeToExec(setup: Setup): Promise<Row[]> {
 /** Measures the time from a kill of the JVM to the exit of the container, compared with an unsupervised JVM. */
 export async function measureExitDelay(setup: Setup): Promise<Row[]> {
   const rounds = setup.scaleRounds(ROUNDS);
-  const timeExit = (launch: Launch) =>
+  const timeExit = (launch: Launcher) =>
     measureStart(launch, async (member) => {
       await waitForFirstResponse(member);
       const killedMs = performance.now();

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchVerboseStatus } from '../../src/quorum/io/supervisor-client.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
-import { makeEnsemble } from '../lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import { createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { cutPower, stop, write } from '../lib/local-ensemble/member-actions.ts';
@@ -15,7 +15,7 @@ const SERVING_WAIT_OPTIONS = { timeoutMs: 60_000 };
 
 /** Measures the longest time without writes after a leader kill and during a rolling restart. */
 export async function measureRestartGaps(setup: Setup): Promise<Row[]> {
-  const ensemble = await makeEnsemble({ size: 3, launch: createEntrypointLauncher(setup) });
+  const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLauncher(setup) });
   const { members } = ensemble;
   const restart = async (member: LocalMember, terminate: typeof stop) => {
     await terminate(member);
@@ -91,22 +91,25 @@ export async function measureScalingGaps(setup: Setup): Promise<Row[]> {
 
 async function scaleOnce(setup: Setup): Promise<{ up: number; down: number; lost: number }> {
   const launch = createEntrypointLauncher(setup, { ZK_MEMBERSHIP: 'dynamic' });
-  const { members, all, waitUntilServing, close } = await makeEnsemble({ size: 5, launch });
+  const { members, memberAddresses, waitUntilServing, close } = await createLocalEnsemble({
+    size: 5,
+    launch,
+  });
   const original = members.slice(0, 3);
   const added = members.slice(3);
   const [first] = members;
   try {
-    for (const member of original) member.start({ all: all.slice(0, 3), launch });
+    for (const member of original) member.start({ memberAddresses: memberAddresses.slice(0, 3), launch });
     await waitUntilServing({ ...SERVING_WAIT_OPTIONS, members: original });
     await waitForVoters(3, first);
     await createZnodes(first);
     const writer = new Writer(original, '/written');
-    while (writer.count < 20) await sleep(20);
+    while (writer.acknowledgedCount < 20) await sleep(20);
     writer.takeLongestGapMs();
-    for (const member of added) member.start({ all, launch });
+    for (const member of added) member.start({ memberAddresses, launch });
     await waitForVoters(5, first);
     const up = writer.takeLongestGapMs();
-    const { exitCode, stderr } = await first.run(['scale', '3'], { all, launch });
+    const { exitCode, stderr } = await first.run(['scale', '3'], { memberAddresses, launch });
     if (exitCode !== 0) throw new Error(stderr);
     const down = writer.takeLongestGapMs();
     const { acknowledged } = await writer.end();

@@ -61,7 +61,7 @@ export class SteadyWriter {
 
   async #stayConnected(member: LocalMember): Promise<void> {
     while (!this.#isStopped) {
-      if (!this.#sessions.has(member) && (await member.srvr()).serving) {
+      if (!this.#sessions.has(member) && (await member.querySrvr()).serving) {
         const session = await connect(member);
         if (session !== undefined) this.#sessions.set(member, session);
       }

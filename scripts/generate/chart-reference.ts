@@ -129,7 +129,7 @@ const createObjectSchema = (): ObjectSchema => ({
  * A value that another ZooKeeper Helm chart has, and what to set in this chart instead
  * (chart/files/other-names.yaml).
  */
-export interface OtherName {
+export interface OtherChartValue {
   readonly path: string;
   /**
    * If the value is a mapping, the only key in the mapping that this chart checks. The mapping's other keys
@@ -147,9 +147,10 @@ export interface OtherName {
   readonly use?: string;
 }
 
-export const parseOtherNames = (text: string): readonly OtherName[] => parse(text) as OtherName[];
+export const parseOtherChartValues = (text: string): readonly OtherChartValue[] =>
+  parse(text) as OtherChartValue[];
 
-const describeReplacement = ({ is, use = `\`${is}\`` }: OtherName) => use;
+const describeReplacement = ({ is, use = `\`${is}\`` }: OtherChartValue) => use;
 
 /**
  * Matches keys that a parent chart may add when it uses this chart as a subchart. Parent charts often put
@@ -165,7 +166,7 @@ const PARENT_CHART_KEY_PATTERN =
  */
 export function generateChartSchema(
   values: readonly ChartValue[],
-  otherChartValues: readonly OtherName[],
+  otherChartValues: readonly OtherChartValue[],
 ): string {
   const rootSchema = createObjectSchema();
   const schemaEntries = [
@@ -223,7 +224,7 @@ function formatDefault(defaultValue: unknown): string {
 }
 
 /** Formats the table of values that Bitnami's chart names differently. Values with the same advice share a row. */
-function formatOtherNamesTable(otherChartValues: readonly OtherName[]): string {
+function formatOtherNamesTable(otherChartValues: readonly OtherChartValue[]): string {
   const valuesByAdvice = Map.groupBy(otherChartValues, describeReplacement);
   const rows = [...valuesByAdvice].map(([advice, otherValues]) => {
     const formattedPaths = otherValues.map(({ path, key }) => `\`${path}${key ? `.${key}` : ''}\``);
@@ -236,7 +237,7 @@ function formatOtherNamesTable(otherChartValues: readonly OtherName[]): string {
 export function updateChartReadme(
   readme: string,
   values: readonly ChartValue[],
-  otherChartValues: readonly OtherName[],
+  otherChartValues: readonly OtherChartValue[],
 ): string {
   const tables = {
     values: formatValueTables(values),

@@ -1,7 +1,7 @@
 import { type FindingCode, findingCatalog } from '../../src/findings/catalog.ts';
 import { retiredCodes } from '../../src/findings/codes/retired.ts';
 import { describeStrictMode, sortedCodes } from '../../src/findings/explain.ts';
-import { successors } from '../../src/findings/severities.ts';
+import { replacementByRetiredCode } from '../../src/findings/severities.ts';
 import { explainExit } from '../../src/supervisor/diagnosis/exit-codes.ts';
 import { ExitCode } from '../../src/util/exit-codes.ts';
 import { ZOOKEEPER_EXIT_CODE_NAMES } from '../../src/zookeeper/exit-codes.ts';
@@ -110,7 +110,7 @@ export function renderErrorsPage(): string {
 /** Renders docs/retired-codes.md. */
 export function renderRetiredCodesPage(): string {
   const rows = Object.entries(retiredCodes).map(([code, replacement]) => {
-    const outcomeText = successors[code]
+    const outcomeText = replacementByRetiredCode[code]
       ? `Merged into [${replacement}](errors.md#${replacement.toLowerCase()})`
       : escapeTableCell(replacement);
     return `| ${renderAnchor(code)}${code} | ${outcomeText}. |`;
@@ -151,8 +151,8 @@ function renderAnchor(name: string): string {
  * working. If `successor` is empty, renders the anchors of the codes that were removed without a replacement.
  */
 function renderRetiredAnchors(successor: string): string {
-  return Object.keys(successors)
-    .filter((code) => successors[code] === successor)
+  return Object.keys(replacementByRetiredCode)
+    .filter((code) => replacementByRetiredCode[code] === successor)
     .map(renderAnchor)
     .join('');
 }

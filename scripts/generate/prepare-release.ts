@@ -7,7 +7,7 @@ import { generateRuleCopies } from './alert-rules.ts';
 import {
   generateChartSchema,
   parseChartValues,
-  parseOtherNames,
+  parseOtherChartValues,
   updateChartReadme,
 } from './chart-reference.ts';
 
@@ -58,7 +58,7 @@ const rulesYaml = replaceRequiredText(
 );
 const chartReferenceInputs = [
   parseChartValues(valuesYaml),
-  parseOtherNames(readText('chart/files/other-names.yaml')),
+  parseOtherChartValues(readText('chart/files/other-names.yaml')),
 ] as const;
 
 // Do not regenerate chart/files/alerts.yaml. It keeps the relative runbook URL, which the chart's template

@@ -4,14 +4,14 @@ import { generateRuleCopies } from './alert-rules.ts';
 import {
   generateChartSchema,
   parseChartValues,
-  parseOtherNames,
+  parseOtherChartValues,
   updateChartReadme,
 } from './chart-reference.ts';
 import { renderErrorsPage, renderRetiredCodesPage } from './errors-page.ts';
 
 const resolveInRepository = (name: string) => new URL(`../../${name}`, import.meta.url);
 const chartValues = parseChartValues(readFileSync(resolveInRepository('chart/values.yaml'), 'utf8'));
-const otherChartValues = parseOtherNames(
+const otherChartValues = parseOtherChartValues(
   readFileSync(resolveInRepository('chart/files/other-names.yaml'), 'utf8'),
 );
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { mutationNames, readMutation } from '../../test/support/mutation.ts';
+import { listMutationNames, readMutation } from '../../test/support/mutation.ts';
 
 /** The fields of vitest's JSON report that this script reads. */
 interface VitestReport {
@@ -60,7 +60,7 @@ function tryRunInCopy(command: string, ...args: string[]): boolean {
   return spawnSync(command, args, { cwd: repositoryCopyDir, stdio: 'ignore' }).status === 0;
 }
 
-const selectedMutationNames = process.argv.length > 2 ? process.argv.slice(2) : mutationNames();
+const selectedMutationNames = process.argv.length > 2 ? process.argv.slice(2) : listMutationNames();
 const mutations = selectedMutationNames.map((name) => readMutation(name));
 
 const [baselineFailure] = collectFailures([...new Set(mutations.flatMap(({ tests }) => tests))]);
@@ -69,7 +69,7 @@ if (baselineFailure !== undefined) {
   process.exit(1);
 }
 let caughtCount = 0;
-for (const { name, harm, tests, path, change } of mutations) {
+for (const { name, harm, tests, path, applyPatch: change } of mutations) {
   const mutatedFile = join(repositoryCopyDir, path);
   const originalText = readFileSync(mutatedFile, 'utf8');
   const failures = collectFailures(tests, () => writeFileSync(mutatedFile, change(originalText)));

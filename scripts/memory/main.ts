@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
-import { makeEnsemble } from '../lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import { createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import { reservePortBlock } from '../lib/local-ensemble/ports.ts';
 import { MemoryCgroup } from './cgroup.ts';
@@ -75,7 +75,7 @@ async function measureMemoryUsage(
     ZK_MAX_SESSION_TIMEOUT: String(SESSION_TIMEOUT_MS),
   };
   const cgroup = new MemoryCgroup(limitMib * MIB);
-  const ensemble = await makeEnsemble({
+  const ensemble = await createLocalEnsemble({
     size: 1,
     launch: (spec) => cgroup.wrapCommand(createEntrypointLauncher(installation, env)(spec)),
   });
@@ -92,10 +92,10 @@ async function measureMemoryUsage(
       timeoutMs: SESSION_TIMEOUT_MS,
     };
     if (clientType === 'tls') {
-      const certificateDir = join(member.folder, 'certificates');
+      const certificateDir = join(member.directory, 'certificates');
       await execa('bash', [join(REPOSITORY_DIR, 'image/certificates.sh'), certificateDir]);
       env['ZK_CLIENT_TLS_DIR'] = certificateDir;
-      env['ZK_TLS_WORK_DIR'] = join(member.folder, 'tls');
+      env['ZK_TLS_WORK_DIR'] = join(member.directory, 'tls');
       env['ZK_SECURE_CLIENT_PORT'] = String(securePort);
       const readPem = (name: string) => readFileSync(join(certificateDir, name), 'utf8');
       const tls = { key: readPem('tls.key'), cert: readPem('tls.crt'), ca: readPem('ca.crt') };
@@ -109,7 +109,7 @@ async function measureMemoryUsage(
       status === EXIT_OUT_OF_MEMORY ? 'OutOfMemoryError' : `exited with ${status ?? signal}`,
     );
     const waitAndRunLoad = async () => {
-      while (member.pid !== undefined && !(await member.srvr()).serving) await sleep(SAMPLE_INTERVAL_MS);
+      while (member.pid !== undefined && !(await member.querySrvr()).serving) await sleep(SAMPLE_INTERVAL_MS);
       await runLoad(connectOptions, { ...flags.load, dataBytes: dataMib * MIB });
       return 'served the load';
     };

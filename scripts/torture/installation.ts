@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 
 /** The path of the zk-entrypoint executable under test. */
-export const entrypoint = fileURLToPath(new URL('../../bin/zk-entrypoint', import.meta.url));
+export const ENTRYPOINT_PATH = fileURLToPath(new URL('../../bin/zk-entrypoint', import.meta.url));
 
 /**
  * Returns the paths of Java, of the two ZooKeeper versions under test and of the previous zk-entrypoint

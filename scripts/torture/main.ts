@@ -1,9 +1,9 @@
 import { type Flags, readFlags, USAGE } from './flags.ts';
-import { entrypoint } from './installation.ts';
+import { ENTRYPOINT_PATH } from './installation.ts';
 import { healthyPlans } from './plan/healthy.ts';
 import { printHarnessError, printOutcome, printViolations, writeReportFiles } from './report/print.ts';
 import { elasticTorture, torture } from './run.ts';
-import { selfTest } from './self-test.ts';
+import { runSelfTest } from './self-test.ts';
 
 /**
  * When interrupted, exit with code 130 (128 + SIGINT), as a shell does. The watchdog process cleans up after
@@ -20,8 +20,8 @@ if (typeof flags === 'string') {
 process.exitCode = await run(flags).catch((error: unknown) => printHarnessError(error, { ...flags, print }));
 
 async function run(options: Flags): Promise<number> {
-  const common = { seed: options.seed, program: entrypoint, print };
-  if (options.mode === 'self-test') return selfTest(common);
+  const common = { seed: options.seed, program: ENTRYPOINT_PATH, print };
+  if (options.mode === 'self-test') return runSelfTest(common);
   if (options.mode === 'elastic') return runElastic(options);
   if (options.mode === 'random') {
     const outcome = await torture({ ...options, ...common });
@@ -37,7 +37,7 @@ async function run(options: Flags): Promise<number> {
 }
 
 async function runElastic({ faults, seed }: Flags): Promise<number> {
-  const outcome = await elasticTorture({ faults: Number(faults), seed, program: entrypoint, print });
+  const outcome = await elasticTorture({ faults: Number(faults), seed, program: ENTRYPOINT_PATH, print });
   const { changes, acknowledged, violations } = outcome;
   print(
     `seed ${seed}: ${outcome.faults} faults in ${changes} membership changes, ${acknowledged} acknowledged writes, ${violations.length} violations`,

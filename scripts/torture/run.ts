@@ -5,12 +5,12 @@ import { readInstallation } from './installation.ts';
 import { findMissingCapabilities } from './machine/capabilities.ts';
 import { createLoopbackNetwork, createNamespaceNetwork } from './machine/network.ts';
 import { type ReportOptions, type Workspace, withWorkspace } from './machine/workspace.ts';
-import { makePlan, type Round } from './plan/plan.ts';
-import type { Outcome } from './report/outcome.ts';
+import { type FaultRound, planRandomFaults } from './plan/plan.ts';
+import type { TortureResult } from './report/outcome.ts';
 import { TestCluster } from './runner/cluster.ts';
 import type { RunEnvironment } from './runner/cluster-member.ts';
 import { FaultRun } from './runner/fault-run.ts';
-import { History } from './workload/history.ts';
+import { WriteHistory } from './workload/history.ts';
 import { Workload } from './workload/workload.ts';
 
 /** The options that all kinds of run share. */
@@ -31,7 +31,7 @@ export interface RandomRun {
 
 /** A run with a fixed sequence of faults. */
 export interface ScriptedRun {
-  readonly rounds: readonly Round[];
+  readonly rounds: readonly FaultRound[];
   /** The maximum number of members. `present` is the number that run at the beginning. */
   readonly members: number;
   readonly present?: number;
@@ -48,31 +48,36 @@ const CLIENT_COUNT = 4;
 const HEALTHY_RUN_ENV = { ZK_READINESS: '', ZK_EXTRA_CONFIG: 'preAllocSize=64\nsnapCount=50' };
 
 /** Runs one torture test, from the first startup to the final checks. Its directory is kept only after a violation. */
-export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promise<Outcome> {
+export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promise<TortureResult> {
   return withWorkspace(options, async (workspace) => {
     const { seed, members, print } = options;
     const { environment, unsupported } = setUp(workspace, options);
     for (const [kind, reason] of unsupported) print(`SKIPPED on this machine: ${kind}: ${reason}`);
-    const { present = members, isHealthy = false } = 'rounds' in options ? options : {};
+    const { present: initialPodCount = members, isHealthy = false } = 'rounds' in options ? options : {};
     const extraEnv = isHealthy ? HEALTHY_RUN_ENV : {};
     // `--each-kind` runs in the test suite, possibly on a busy machine, so its timeouts are longer.
     const timeoutFactor = 'faults' in options && options.faults === 'each kind' ? 4 : 1;
-    const cluster = new TestCluster(environment, { seed, present, extraEnv, timeoutFactor });
+    const cluster = new TestCluster(environment, { seed, initialPodCount, extraEnv, timeoutFactor });
     const rounds = 'rounds' in options ? options.rounds : makeRandomPlan(options, unsupported);
     const plan = rounds.filter((round) => round.every(({ kind }) => !unsupported.has(kind)));
-    const history = new History(join(workspace.folder, 'history.jsonl'));
-    const workload = new Workload({ addresses: cluster.addresses, clients: CLIENT_COUNT, history, seed });
+    const history = new WriteHistory(join(workspace.directory, 'history.jsonl'));
+    const workload = new Workload({ addresses: cluster.addresses, clientCount: CLIENT_COUNT, history, seed });
     return new FaultRun({ cluster, history, workload, plan, print, workspace, seed, isHealthy }).execute();
   });
 }
 
 function makeRandomPlan(
-  { seed, faults, members, only }: RunOptions & RandomRun,
+  { seed, faults, members: memberCount, only }: RunOptions & RandomRun,
   unsupported: ReadonlyMap<string, string>,
-): Round[] {
+): FaultRound[] {
   const isWanted = (name: string) => only.length === 0 || only.includes(name);
   const kinds = randomFaults.filter(({ name }) => isWanted(name) && !unsupported.has(name));
-  return makePlan({ seed, faults: faults === 'each kind' ? kinds.length : faults, members, kinds });
+  return planRandomFaults({
+    seed,
+    faultCount: faults === 'each kind' ? kinds.length : faults,
+    memberCount,
+    kinds,
+  });
 }
 
 /** Runs a torture test that scales the ensemble by dynamic reconfiguration and injects faults during every change. */
@@ -82,10 +87,10 @@ export function elasticTorture(
   return withWorkspace(options, async (workspace) => {
     const { environment, unsupported } = setUp(workspace, { ...options, members: 5 });
     const cluster = createElasticCluster(environment);
-    const history = new History(join(workspace.folder, 'history.jsonl'));
+    const history = new WriteHistory(join(workspace.directory, 'history.jsonl'));
     const workload = new Workload({
       addresses: cluster.addresses,
-      clients: CLIENT_COUNT,
+      clientCount: CLIENT_COUNT,
       history,
       seed: options.seed,
     });
@@ -95,20 +100,22 @@ export function elasticTorture(
 
 /** Detects which faults this machine supports, and creates the network for the members. */
 function setUp(workspace: Workspace, { members, program }: { members: number; program: string }) {
-  const { folder, run } = workspace;
+  const { directory, runId } = workspace;
   const installation = readInstallation();
   const missing = findMissingCapabilities(workspace);
   if (installation.otherZkHome === undefined)
     missing.set('other release', 'no second ZooKeeper version is available');
   if (installation.previousProgram === undefined)
     missing.set('earlier build', 'the previous zk-entrypoint version could not be built from this clone');
-  const network = missing.has('network') ? createLoopbackNetwork(run) : createNamespaceNetwork(run, members);
+  const network = missing.has('network')
+    ? createLoopbackNetwork(runId)
+    : createNamespaceNetwork(runId, members);
   const environment: Omit<RunEnvironment, 'onExit'> = {
     ...installation,
-    folder,
+    directory,
     network,
     members,
-    mounted: !missing.has('volume'),
+    hasMountedVolumes: !missing.has('volume'),
     program,
   };
   return { environment, unsupported: findUnsupportedFaults(missing) };

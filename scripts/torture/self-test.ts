@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Violation } from './checker/violation.ts';
 import type { ReportOptions } from './machine/workspace.ts';
-import type { Round } from './plan/plan.ts';
+import type { FaultRound } from './plan/plan.ts';
 import { elasticTorture, torture } from './run.ts';
 
 /**
@@ -12,7 +12,7 @@ interface BrokenBuild {
   readonly name: string;
   readonly expectedViolation: Violation['guarantee'];
   /** The faults to inject. If undefined, the test scales the ensemble up and down with random faults. */
-  readonly rounds?: readonly Round[];
+  readonly rounds?: readonly FaultRound[];
   readonly isHealthy?: true;
 }
 
@@ -60,7 +60,7 @@ const MEMBERSHIP_AGREEMENT_TIMEOUT_MS = 40_000;
 /**
  * Checks that the torture test detects bugs. Returns exit code 0 if each broken build causes the expected violation.
  */
-export async function selfTest({ seed, print }: { seed: number } & ReportOptions): Promise<number> {
+export async function runSelfTest({ seed, print }: { seed: number } & ReportOptions): Promise<number> {
   let missedCount = 0;
   for (const { name, expectedViolation, rounds, isHealthy = false } of brokenBuilds) {
     print(`testing the broken build ${name}`);

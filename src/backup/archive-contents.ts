@@ -18,7 +18,7 @@ export class ArchiveContents {
    * The size of the largest znode or transaction. A server can load it only if jute.maxbuffer is large
    * enough.
    */
-  largestBytes: number;
+  largestRecordBytes: number;
   hasTtlZnodes: boolean;
   readonly #snapshotZxid: bigint;
 
@@ -26,7 +26,7 @@ export class ArchiveContents {
     this.#snapshotZxid = snapshotZxid;
     this.sessions = new Set(snapshot.sessions);
     this.snapshotBytes = snapshot.bytes;
-    this.largestBytes = snapshot.largestZnodeBytes;
+    this.largestRecordBytes = snapshot.largestZnodeBytes;
     this.hasTtlZnodes = snapshot.hasTtlZnodes;
   }
 
@@ -34,7 +34,7 @@ export class ArchiveContents {
     // Count the size of every transaction, even if the snapshot already contains it, because ZooKeeper reads
     // all of them at startup. Sessions are affected only by the transactions after the snapshot, which it
     // replays.
-    this.largestBytes = Math.max(this.largestBytes, record.bytes.length);
+    this.largestRecordBytes = Math.max(this.largestRecordBytes, record.bytes.length);
     if (record.zxid <= this.#snapshotZxid) return;
     const { sessionId, type } = readTxnHeader(record.bytes);
     if (type === OpCode.closeSession) this.sessions.delete(sessionId);

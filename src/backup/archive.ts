@@ -125,7 +125,7 @@ const formatChecksumLine = (name: string, hash: Hash) => `${hash.digest('hex')} 
  */
 export function* packArchive(
   manifest: Manifest,
-  readFile: (file: ArchivedFile) => Iterable<Uint8Array>,
+  readChunks: (file: ArchivedFile) => Iterable<Uint8Array>,
 ): Generator<Uint8Array> {
   const mtimeSeconds = Math.floor(Date.parse(manifest.takenAt) / 1_000);
   const manifestBytes = Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`);
@@ -137,7 +137,7 @@ export function* packArchive(
     yield buildTarHeader(file.name, file.bytes, mtimeSeconds);
     const hash = createHash('sha256');
     let remainingBytes = file.bytes;
-    for (const chunk of readFile(file)) {
+    for (const chunk of readChunks(file)) {
       hash.update(chunk);
       remainingBytes -= chunk.length;
       yield chunk;

@@ -3,7 +3,7 @@
  */
 import { Adler32, FILE_HEADER_BYTES } from '../storage/snapshot-header.ts';
 import { OpCode, TIME_OFFSET, TXN_HEADER_BYTES, TYPE_OFFSET, ZXID_OFFSET } from '../storage/transactions.ts';
-import { END_OF_RECORD, LOG_MAGIC } from '../storage/txn-log.ts';
+import { END_OF_RECORD_BYTE, LOG_MAGIC } from '../storage/txn-log.ts';
 import { makeZxid } from '../zookeeper/zxid.ts';
 
 export interface RestoreLogInput {
@@ -74,7 +74,7 @@ function encodeRecord({ sessionId, type, body }: Transaction, zxid: bigint, time
   const txn = body === undefined ? header : Buffer.concat([header, body]);
   const checksum = Buffer.alloc(8);
   checksum.writeBigInt64BE(new Adler32().add(txn).value);
-  return Buffer.concat([checksum, encodeInt(txn.length), txn, Buffer.of(END_OF_RECORD)]);
+  return Buffer.concat([checksum, encodeInt(txn.length), txn, Buffer.of(END_OF_RECORD_BYTE)]);
 }
 
 function encodeInt(value: number): Buffer {

@@ -9,8 +9,8 @@ import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { formatVoterIds, sameVoters } from '../quorum/voter-sets.ts';
 import type { VerifiedArchive } from './io/verify.ts';
 import {
-  checkEnsemble,
-  checkMember,
+  checkArchiveEnsemble,
+  checkMemberCanLoadArchive,
   chooseRestoreEpoch,
   type MemberCapacity,
 } from './restore-requirements.ts';
@@ -80,7 +80,7 @@ export interface RestorePlan {
   readonly source?: string | undefined;
 }
 
-export interface PlanInput {
+export interface RestorePlanInput {
   readonly archive: VerifiedArchive;
   readonly reports: readonly MemberReport[];
   /** The pods that the operator has excluded from the restore with --without. */
@@ -95,7 +95,7 @@ export interface PlanInput {
   readonly nowMs: number;
 }
 
-export interface PlanResult {
+export interface RestorePlanResult {
   readonly plan: RestorePlan;
   /**
    * The pods that still need the restored data. When an interrupted restore is resumed, the other pods
@@ -114,11 +114,11 @@ export interface PlanResult {
 const RESTORE_RESUME_WINDOW_MS = 3_600_000;
 
 /** Returns the name of a member's pod, or its IP address if it has no host name. */
-export function podNameOf({ host }: Pick<Member, 'host'>): string {
+export function getMemberPodName({ host }: Pick<Member, 'host'>): string {
   return /^[\d.]+$|:/.test(host) ? host : (host.split('.', 1)[0] as string);
 }
 
-export function planRestore(input: PlanInput): PlanResult {
+export function planRestore(input: RestorePlanInput): RestorePlanResult {
   const { archive, atMs, source, nowMs } = input;
   const reports = selectParticipants(input.reports, input.without);
   const { members, configuration } = findMembership(reports);
@@ -134,8 +134,12 @@ export function planRestore(input: PlanInput): PlanResult {
     pending: pendingReports.map(({ pod }) => pod),
     isResumed: resumedPlan !== undefined,
     problems: [
-      ...reports.slice(0, 1).flatMap(({ ensemble }) => checkEnsemble(archive.manifest, ensemble, input.of)),
-      ...pendingReports.flatMap((report) => checkMember(archive.manifest, archive.contents, report)),
+      ...reports
+        .slice(0, 1)
+        .flatMap(({ ensemble }) => checkArchiveEnsemble(archive.manifest, ensemble, input.of)),
+      ...pendingReports.flatMap((report) =>
+        checkMemberCanLoadArchive(archive.manifest, archive.contents, report),
+      ),
     ],
   };
 }
@@ -150,18 +154,18 @@ export function checkParticipants(
   if (firstReport === undefined) return ['--without excludes every member that can be reached'];
   const { members, configuration } = findMembership(reports);
   const problems: string[] = [];
-  const knownPods = [...members.map(podNameOf), ...allReports.map(({ pod }) => pod)];
+  const knownPods = [...members.map(getMemberPodName), ...allReports.map(({ pod }) => pod)];
   for (const pod of excludedPods.filter((name) => !knownPods.includes(name)))
     problems.push(
-      `--without names ${pod}, which is not a member; the members are ${members.map(podNameOf).join(', ')}`,
+      `--without names ${pod}, which is not a member; the members are ${members.map(getMemberPodName).join(', ')}`,
     );
   const isExcluded = (member: Member) =>
-    excludedPods.includes(podNameOf(member)) ||
+    excludedPods.includes(getMemberPodName(member)) ||
     allReports.some(({ id, pod }) => id === member.id && excludedPods.includes(pod));
   const missingMembers = members.filter(({ id }) => !reports.some((report) => report.id === id));
   const voterIds = listVoterIds(members);
   const presentVoterIds = voterIds.filter((id) => !missingMembers.some((member) => member.id === id));
-  for (const pod of missingMembers.filter((member) => !isExcluded(member)).map(podNameOf))
+  for (const pod of missingMembers.filter((member) => !isExcluded(member)).map(getMemberPodName))
     problems.push(
       `${pod} cannot be reached, or runs an earlier version of zk-entrypoint; repair that pod, or add --without ${pod} to exclude it`,
     );
@@ -201,7 +205,7 @@ export function selectParticipants(
 ): MemberReport[] {
   const listPodNames = ({ pod, id, members }: MemberReport) => [
     pod,
-    ...members.filter((member) => member.id === id).map(podNameOf),
+    ...members.filter((member) => member.id === id).map(getMemberPodName),
   ];
   return reports.filter((report) => !listPodNames(report).some((name) => excludedPods.includes(name)));
 }

@@ -2,7 +2,7 @@
 import { type EnsembleName, formatEnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { formatSize, MIB } from '../util/units.ts';
 import { hasFeature } from '../zookeeper/features.ts';
-import { isNewerLine, parseZooKeeperVersion } from '../zookeeper/version.ts';
+import { isNewerReleaseLine, parseZooKeeperVersion } from '../zookeeper/version.ts';
 import type { Manifest } from './archive.ts';
 import type { ArchiveContents } from './archive-contents.ts';
 
@@ -34,7 +34,7 @@ const LOG_PREALLOCATION_BYTES = 64 * MIB;
  * Returns an error message if the archive comes from a different ensemble, unless the --of flag names that
  * ensemble.
  */
-export function checkEnsemble(
+export function checkArchiveEnsemble(
   { ensemble }: Manifest,
   localEnsemble: EnsembleName,
   confirmedEnsembleName: string | undefined,
@@ -49,7 +49,7 @@ export function checkEnsemble(
  * Returns every reason why the member cannot load the archive, each with its fix. Without `contents`, only
  * the manifest is checked.
  */
-export function checkMember(
+export function checkMemberCanLoadArchive(
   manifest: Manifest,
   contents: ArchiveContents | undefined,
   member: MemberCapacity,
@@ -64,9 +64,9 @@ export function checkMember(
     problems.push(
       `the archive has TTL znodes, which ${pod} would delete; add extendedTypesEnabled=true to ZK_EXTRA_CONFIG`,
     );
-  if (contents.largestBytes > member.maxRecordBytes)
+  if (contents.largestRecordBytes > member.maxRecordBytes)
     problems.push(
-      `the archive has a znode or transaction of ${formatSize(contents.largestBytes)}, which ${pod} cannot read; add -Djute.maxbuffer=${Math.ceil(contents.largestBytes / MIB) * MIB} to JVMFLAGS`,
+      `the archive has a znode or transaction of ${formatSize(contents.largestRecordBytes)}, which ${pod} cannot read; add -Djute.maxbuffer=${Math.ceil(contents.largestRecordBytes / MIB) * MIB} to JVMFLAGS`,
     );
   if (contents.snapshotBytes > member.heapBytes)
     problems.push(
@@ -80,7 +80,7 @@ function* checkVersion({ zookeeper, files }: Manifest, member: MemberCapacity): 
   const targetVersion = parseZooKeeperVersion(member.zookeeper);
   if (targetVersion === undefined) return;
   const memberVersionText = `${member.pod} runs ZooKeeper ${member.zookeeper}`;
-  if (archiveVersion !== undefined && isNewerLine(archiveVersion, targetVersion))
+  if (archiveVersion !== undefined && isNewerReleaseLine(archiveVersion, targetVersion))
     yield `the archive is from ZooKeeper ${zookeeper}, but ${memberVersionText}, which may be unable to read the data; upgrade ZooKeeper first`;
   else if (
     files.some(({ name }) => /\.(gz|snappy)$/.test(name)) &&

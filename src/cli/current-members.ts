@@ -5,7 +5,7 @@ import {
   listConfiguredMembers,
   listMemberTargets,
 } from '../health/ensemble/members.ts';
-import { locateMembers } from '../health/io/locate-members.ts';
+import { discoverMemberPorts } from '../health/io/locate-members.ts';
 import { discoverPeersByDns } from '../quorum/io/query-peers.ts';
 import { fetchVerboseStatus } from '../quorum/io/supervisor-client.ts';
 
@@ -18,7 +18,7 @@ import { fetchVerboseStatus } from '../quorum/io/supervisor-client.ts';
  */
 export async function listCurrentMembers(config: ResolvedConfig, timeoutMs: number) {
   const membership = await listMembers(config, timeoutMs);
-  return { ...membership, members: await locateMembers(membership.members, config, timeoutMs) };
+  return { ...membership, members: await discoverMemberPorts(membership.members, config, timeoutMs) };
 }
 
 async function listMembers(config: ResolvedConfig, timeoutMs: number) {

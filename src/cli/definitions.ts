@@ -83,7 +83,7 @@ function createProbeCommand(name: 'live' | 'ready', summary: string) {
  * Defines every command with its flags and help text. The flag types are inferred from these definitions, so the compiler finds every
  * use of a renamed flag.
  */
-export const definitions = {
+export const commandDefinitions = {
   start: () =>
     createMemberCommand('start', {
       summary: 'configure, start and supervise ZooKeeper (the container command)',
@@ -330,6 +330,6 @@ export const definitions = {
     }).argument('<token>', 'the one-time confirmation token from the log of the waiting member'),
 };
 
-export type FlagsOf<Name extends keyof typeof definitions> = Readonly<
-  ReturnType<ReturnType<(typeof definitions)[Name]>['opts']>
+export type FlagsOf<Name extends keyof typeof commandDefinitions> = Readonly<
+  ReturnType<ReturnType<(typeof commandDefinitions)[Name]>['opts']>
 >;

@@ -1,4 +1,4 @@
-import { isForeignSecret } from '../config/compat/detect.ts';
+import { isOtherImageSecret } from '../config/compat/detect.ts';
 import { type ConfigResolution, type ResolvedConfig, resolveConfig } from '../config/resolve.ts';
 import { type EnvFile, mergeEnvFiles, readEnvFile } from '../config/settings/env-file.ts';
 import { listSecretVariables } from '../config/settings/table.ts';
@@ -68,7 +68,7 @@ async function resolveWithSupervisor(
   }
   // The supervisor's variables may have been read from its JVM process, whose environment has no secrets. The secrets
   // are therefore taken from the environment of this command, which gets the same values from the pod spec.
-  const secretNames = [...listSecretVariables(), ...Object.keys(process.env).filter(isForeignSecret)];
+  const secretNames = [...listSecretVariables(), ...Object.keys(process.env).filter(isOtherImageSecret)];
   const secrets = Object.fromEntries(secretNames.map((name) => [name, process.env[name]]));
   const resolution = await resolveConfig(
     createLocalMachine({ ...secrets, ...supervisor.variables }),

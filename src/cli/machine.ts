@@ -5,9 +5,14 @@ import { listConfigVoterIds } from '../config/ensemble/dynamic-config.ts';
 import { detectDefaultDirectories } from '../config/io/default-directories.ts';
 import { findDistribution, findFile, findJava, readJavaRelease } from '../config/io/installation.ts';
 import type { Machine } from '../config/machine.ts';
-import { readMemory } from '../platform/cgroup.ts';
+import { readMemoryLimits } from '../platform/cgroup.ts';
 import { detectPlatform } from '../platform/detect-platform.ts';
-import { isOnMountedVolume, readFileSystemSpace, readMountTable, realPath } from '../platform/fs/paths.ts';
+import {
+  isOnMountedVolume,
+  readFileSystemSpace,
+  readMountTable,
+  resolveRealPath,
+} from '../platform/fs/paths.ts';
 import { isReadableByAll, readTextWithReason, tryReadText } from '../platform/fs/read.ts';
 import { findDomain } from '../platform/network/hostname.ts';
 import { isRoot } from '../platform/process/accounts.ts';
@@ -37,7 +42,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
     platform,
     isDropIn: platform === 'container' && existsSync(DROP_IN_SCRIPTS_DIR),
     hostName: hostname(),
-    memory: readMemory(),
+    memory: readMemoryLimits(),
     readText: readTextWithReason,
     listLocalAddresses,
     foreignDirectories: {
@@ -46,11 +51,11 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
       findSeparateLogDirs: (directory) => findSeparateLogDirs(directory).map(({ path }) => dirname(path)),
       // Look up the mount that contains the path, because the directory itself may not exist yet. The volume
       // may be mounted at a parent directory, such as /bitnami/zookeeper.
-      isMounted: (directory) => isUserMount(findMountForPath(readMountTable(), realPath(directory))),
+      isMounted: (directory) => isUserMount(findMountForPath(readMountTable(), resolveRealPath(directory))),
       mountPoints: () =>
         readMountTable()
           .filter(isUserMount)
-          .map(({ point }) => point),
+          .map(({ mountPoint }) => mountPoint),
     },
     getDefaultDirectories: () =>
       detectDefaultDirectories(variables, () => !isRoot() && platform === 'machine'),
@@ -106,7 +111,7 @@ function findData(directory: string): 'absent' | 'empty' | 'data' {
 
 /** Checks whether a path is on tmpfs or ramfs. The path need not exist yet. Returns undefined if its mount is unknown. */
 function isInMemory(path: string): boolean | undefined {
-  const fileSystemType = findMountForPath(readMountTable(), realPath(path))?.type;
+  const fileSystemType = findMountForPath(readMountTable(), resolveRealPath(path))?.type;
   return fileSystemType === undefined ? undefined : ['tmpfs', 'ramfs'].includes(fileSystemType);
 }
 

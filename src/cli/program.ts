@@ -7,7 +7,7 @@ import { WriteFailure } from '../platform/fs/write.ts';
 import { suggestWriteRemedy } from '../storage/write-errors.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
-import { definitions } from './definitions.ts';
+import { commandDefinitions } from './definitions.ts';
 import { drainStdin } from './drain-stdin.ts';
 
 /** Parses the command line, runs the command and returns its exit code. It never throws. */
@@ -106,38 +106,50 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
   ) => command.action(async (...args) => setExitCode(await run(...args)));
   // Each command is imported when it runs, so that a probe does not load the code of the other commands.
   const commands = [
-    withAction(definitions.start(), async (flags) =>
+    withAction(commandDefinitions.start(), async (flags) =>
       (await import('./commands/start.ts')).start(flags, initWarning),
     ),
-    withAction(definitions.render(), async (flags) => (await import('./commands/render.ts')).render(flags)),
-    withAction(definitions.check(), async (flags) => (await import('./commands/check.ts')).check(flags)),
-    withAction(definitions.settings(), async (name, flags) =>
+    withAction(commandDefinitions.render(), async (flags) =>
+      (await import('./commands/render.ts')).render(flags),
+    ),
+    withAction(commandDefinitions.check(), async (flags) =>
+      (await import('./commands/check.ts')).check(flags),
+    ),
+    withAction(commandDefinitions.settings(), async (name, flags) =>
       (await import('./commands/settings.ts')).settings(name, flags),
     ),
-    withAction(definitions.live(), async (flags) =>
+    withAction(commandDefinitions.live(), async (flags) =>
       (await import('./commands/probe.ts')).probe('live', flags.timeout),
     ),
-    withAction(definitions.ready(), async (flags) =>
+    withAction(commandDefinitions.ready(), async (flags) =>
       (await import('./commands/probe.ts')).probe('ready', flags.timeout),
     ),
-    withAction(definitions.status(), async (flags) => (await import('./commands/status.ts')).status(flags)),
-    withAction(definitions.scale(), async (replicas, flags) =>
+    withAction(commandDefinitions.status(), async (flags) =>
+      (await import('./commands/status.ts')).status(flags),
+    ),
+    withAction(commandDefinitions.scale(), async (replicas, flags) =>
       (await import('./commands/scale.ts')).scale(replicas, flags),
     ),
-    withAction(definitions.sanity(), async (flags) => (await import('./commands/sanity.ts')).sanity(flags)),
-    withAction(definitions.hold(), async (flags) => (await import('./commands/hold.ts')).hold(flags)),
-    withAction(definitions.release(), async (flags) => (await import('./commands/hold.ts')).release(flags)),
-    withAction(definitions['plan-restart'](), async (flags) =>
+    withAction(commandDefinitions.sanity(), async (flags) =>
+      (await import('./commands/sanity.ts')).sanity(flags),
+    ),
+    withAction(commandDefinitions.hold(), async (flags) => (await import('./commands/hold.ts')).hold(flags)),
+    withAction(commandDefinitions.release(), async (flags) =>
+      (await import('./commands/hold.ts')).release(flags),
+    ),
+    withAction(commandDefinitions['plan-restart'](), async (flags) =>
       (await import('./commands/plan-restart.ts')).printRestartStep(flags),
     ),
-    withAction(definitions.backup(), async (flags) => (await import('./commands/backup.ts')).backup(flags)),
-    withAction(definitions.restore(), async (file, flags) =>
+    withAction(commandDefinitions.backup(), async (flags) =>
+      (await import('./commands/backup.ts')).backup(flags),
+    ),
+    withAction(commandDefinitions.restore(), async (file, flags) =>
       (await import('./commands/restore.ts')).restore(file, flags),
     ),
-    withAction(definitions['restore-step'](), async (step, flags) =>
+    withAction(commandDefinitions['restore-step'](), async (step, flags) =>
       (await import('./commands/restore-step.ts')).restoreStep(step, flags),
     ),
-    withAction(definitions.consent(), async (token, flags) =>
+    withAction(commandDefinitions.consent(), async (token, flags) =>
       (await import('./commands/consent.ts')).consent(token, flags),
     ),
   ];

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalMember } from '../backup/local-member.ts';
-import { listVoterIds, podNameOf, type RestorePlan } from '../backup/restore-plan.ts';
+import { getMemberPodName, listVoterIds, type RestorePlan } from '../backup/restore-plan.ts';
 import type { Settings } from '../config/settings/table.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { countQuorum, formatQuorum } from '../quorum/count-quorum.ts';
@@ -9,7 +9,7 @@ import { queryPeers } from '../quorum/io/query-peers.ts';
 import type { Peer } from '../quorum/peer.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatTimeSpan } from '../util/units.ts';
-import { epochOfZxid, readSrvr } from '../zookeeper/four-letter/responses.ts';
+import { epochOfZxid, interpretSrvrResult } from '../zookeeper/four-letter/responses.ts';
 import { printToStderr } from './output.ts';
 
 const POLL_INTERVAL_MS = 500;
@@ -76,7 +76,7 @@ async function queryProgress(settings: Settings, plan: RestorePlan): Promise<Res
   if (plan.members.length === 1) {
     // A single server is queried directly on its client port, because it may have neither a health port nor a
     // resolvable name.
-    const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
+    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
     const hasQuorum = srvr.serving && isRestored(srvr.zxid);
     return {
       hasQuorum,
@@ -92,7 +92,7 @@ async function queryProgress(settings: Settings, plan: RestorePlan): Promise<Res
   const quorum = countQuorum(listVoterIds(plan.members), peers);
   return {
     hasQuorum: quorum.margin >= 0 && peers.some(({ mode }) => mode === 'leader'),
-    waitingFor: peers.filter(({ mode }) => mode === undefined).map(({ member }) => podNameOf(member)),
+    waitingFor: peers.filter(({ mode }) => mode === undefined).map(({ member }) => getMemberPodName(member)),
     summary: formatQuorum(quorum),
   };
 }

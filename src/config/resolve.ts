@@ -1,7 +1,7 @@
 import { type Finding, hasErrors } from '../findings/finding.ts';
 import { FindingStore } from '../findings/store.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
-import { adviseForDocker } from '../util/platform-advice.ts';
+import { setUsesDockerAdvice } from '../util/platform-advice.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { resolveHeapSize } from './heap-size.ts';
 import type { Machine } from './machine.ts';
@@ -57,7 +57,7 @@ export async function resolveConfig(
 ): Promise<ConfigResolution> {
   const machine =
     options.hostName === undefined ? localMachine : viewAsOtherPod(localMachine, options.hostName);
-  adviseForDocker(machine.platform === 'container');
+  setUsesDockerAdvice(machine.platform === 'container');
 
   // Read the settings.
   const { sources, ...collected } = await collectSettingSources(machine, options);
@@ -109,7 +109,7 @@ export async function resolveConfig(
     entries: zooCfgEntries,
     ensemble,
     distribution,
-    jvm: jvm,
+    jvm,
     memory,
     heapBytes,
     podFiles: await readPodFiles(machine, { settings, entries: zooCfgEntries, distribution, jvm }),

@@ -98,6 +98,6 @@ export function* validateSecuritySteps(
 }
 
 /** Returns a function that checks whether a value is a step of the rollout, such as `accept` for quorum TLS. */
-export function isSecurityStep(rollout: Rollout) {
+export function createSecurityStepValidator(rollout: Rollout) {
   return (value: unknown) => SECURITY_ROLLOUTS[rollout].steps.some((candidate) => candidate === value);
 }

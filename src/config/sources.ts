@@ -8,11 +8,11 @@ import {
 } from '../zookeeper/version.ts';
 import {
   dropImageDefaults,
-  FOREIGN_DATA_DIRS,
   hasUserZooCfg,
   IMAGE_DATA_DIRS,
   isDataDirCandidate,
-  listForeignVariables,
+  listOtherImageVariables,
+  OTHER_IMAGE_DATA_DIRS,
 } from './compat/detect.ts';
 import type { ImageProfile } from './compat/image-profile.ts';
 import { mapValuesToSettings } from './compat/map-to-settings.ts';
@@ -78,17 +78,17 @@ export async function collectSettingSources(
     envFile === undefined
       ? processVariables
       : { ...envFile.variables, ...Object.fromEntries(nonEmptyVariables) };
-  const foreignVariables = listForeignVariables(variables);
+  const foreignVariables = listOtherImageVariables(variables);
   const foreignDirectories = foreignVariables
     .filter(([name]) => /_DATA_(LOG_)?DIR$/.test(name))
     .map(([, path]) => path);
-  await waitForVolumes?.([...FOREIGN_DATA_DIRS, ...foreignDirectories]);
+  await waitForVolumes?.([...OTHER_IMAGE_DATA_DIRS, ...foreignDirectories]);
   const needsTranslation =
     foreignVariables.length > 0 ||
     from !== undefined ||
     machine.isDropIn ||
     hasUserZooCfg(variables, readText) ||
-    FOREIGN_DATA_DIRS.some((path) => isDataDirCandidate(path, inspector));
+    OTHER_IMAGE_DATA_DIRS.some((path) => isDataDirCandidate(path, inspector));
   if (!needsTranslation) return { sources, findings: [] };
   await waitForVolumes?.(Object.values(IMAGE_DATA_DIRS).flatMap(({ data, log }) => [data, log]));
   const { values, findings } = translateImageConfig({

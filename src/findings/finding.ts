@@ -1,6 +1,6 @@
 import { escapeControlChars } from '../util/escape.ts';
 import type { FindingCode, Severity } from './catalog.ts';
-import { severities, successors } from './severities.ts';
+import { replacementByRetiredCode, severities } from './severities.ts';
 
 /** An error, warning or note that a check has produced, with a stable code and the way to fix the problem. */
 export interface Finding {
@@ -46,7 +46,7 @@ export function createFinding(code: FindingCode, { subject, problem, remedy }: F
  * The warnings that are based only on what one peer reports. They never become errors, because a single faulty peer
  * must not be able to keep this member from starting.
  */
-export const UNVERIFIED_CODES = [
+export const UNVERIFIED_PEER_WARNING_CODES = [
   'ZK-PEER-001',
   'ZK-PEER-002',
   'ZK-PEER-003',
@@ -55,7 +55,10 @@ export const UNVERIFIED_CODES = [
 ] as const;
 
 /** Creates a warning from the unverified response of a single peer. No strict mode turns it into an error. */
-export function createUnverifiedFinding(code: (typeof UNVERIFIED_CODES)[number], text: FindingText): Finding {
+export function createUnverifiedFinding(
+  code: (typeof UNVERIFIED_PEER_WARNING_CODES)[number],
+  text: FindingText,
+): Finding {
   return { ...createFinding(code, text), exemptFromStrict: true };
 }
 
@@ -64,13 +67,13 @@ export function createUnverifiedFinding(code: (typeof UNVERIFIED_CODES)[number],
  * that replaced it. The result is undefined if there is no such code.
  */
 export function resolveFindingCode(text: string): FindingCode | undefined {
-  const code = successors[text.toUpperCase()] || text.toUpperCase();
+  const code = replacementByRetiredCode[text.toUpperCase()] || text.toUpperCase();
   return Object.hasOwn(severities, code) ? (code as FindingCode) : undefined;
 }
 
 /** Checks whether the text is a retired code, which only earlier versions reported. */
 export function isRetiredCode(text: string): boolean {
-  return Object.hasOwn(successors, text.toUpperCase());
+  return Object.hasOwn(replacementByRetiredCode, text.toUpperCase());
 }
 
 /** Formats a finding as one line: `severity CODE subject: problem; remedy`. */

@@ -9,12 +9,12 @@ export const severities = Object.fromEntries(
 ) as Readonly<Record<FindingCode, Severity>>;
 
 /** The warnings that `ZK_STRICT=true` does not turn into errors. */
-export const laterWarnings: readonly string[] = Object.entries(findingCatalog)
+export const nonStrictWarningCodes: readonly string[] = Object.entries(findingCatalog)
   .filter(([, { severity, failsStrict }]) => severity === 'warning' && !failsStrict)
   .map(([code]) => code);
 
 /** Maps each retired code to the code that replaced it, or to an empty string if there is none. */
-export const successors: Readonly<Record<string, string>> = Object.fromEntries(
+export const replacementByRetiredCode: Readonly<Record<string, string>> = Object.fromEntries(
   Object.entries(retiredCodes).map(([code, replacement]) => [
     code,
     replacement in findingCatalog ? replacement : '',

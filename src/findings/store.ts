@@ -1,6 +1,6 @@
 import type { FindingCode } from './catalog.ts';
-import { type Finding, formatFindingLine, hasErrors, UNVERIFIED_CODES } from './finding.ts';
-import { laterWarnings } from './severities.ts';
+import { type Finding, formatFindingLine, hasErrors, UNVERIFIED_PEER_WARNING_CODES } from './finding.ts';
+import { nonStrictWarningCodes } from './severities.ts';
 
 /**
  * The value of ZK_STRICT, which turns warnings into errors that prevent startup. `true` affects only the warnings that
@@ -18,7 +18,7 @@ export interface FindingPolicy {
 
 /** The warnings that never become errors, whatever the value of ZK_STRICT. */
 const NEVER_FATAL_WARNINGS: readonly FindingCode[] = [
-  ...UNVERIFIED_CODES,
+  ...UNVERIFIED_PEER_WARNING_CODES,
   // The following warnings report an event or a temporary state, not a configuration mistake. Refusing to start because
   // of them would keep the member from recovering.
   'ZK-MEMORY-008',
@@ -33,7 +33,7 @@ const NEVER_FATAL_WARNINGS: readonly FindingCode[] = [
 /** Checks whether the strict mode turns a warning with this code into an error. */
 export function failsInStrictMode(code: FindingCode, strict: StrictMode): boolean {
   if (strict === false || NEVER_FATAL_WARNINGS.includes(code)) return false;
-  return strict === 'all' || !laterWarnings.includes(code);
+  return strict === 'all' || !nonStrictWarningCodes.includes(code);
 }
 
 /**

@@ -6,7 +6,7 @@ export interface HealthRequest {
 }
 
 /** The size limit for the request line and headers. It is far more than a kubelet or Prometheus sends. */
-export const MAX_HEAD_BYTES = 8 * 1024;
+export const MAX_REQUEST_HEAD_BYTES = 8 * 1024;
 
 const REQUEST_LINE_PATTERN = /^([A-Z]{1,20}) ([!-~]+) HTTP\/1\.[01]\r?\n/;
 /**
@@ -24,7 +24,7 @@ const URL_ORIGIN_PATTERN = /^https?:\/\/[^/?#]*/i;
  */
 export function parseRequestHead(text: string): HealthRequest | 400 | 431 | undefined {
   const blankLineMatch = /\n\r?\n/.exec(text);
-  if (Math.min(text.length, blankLineMatch?.index ?? text.length) > MAX_HEAD_BYTES) return 431;
+  if (Math.min(text.length, blankLineMatch?.index ?? text.length) > MAX_REQUEST_HEAD_BYTES) return 431;
   // Reject input that does not start like an HTTP method, such as a TLS handshake or a four-letter command. Such a
   // client never sends the blank line that ends the headers, so it would wait until the timeout.
   if (!/^[A-Z]*(?:$| )/.test(text.slice(0, 21))) return 400;

@@ -1,7 +1,7 @@
 import { escapeAndJoinLines } from '../util/escape.ts';
 import { parseQueryString } from '../util/query-string.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
-import { evaluateRuok, readSrvr } from '../zookeeper/four-letter/responses.ts';
+import { evaluateRuok, interpretSrvrResult } from '../zookeeper/four-letter/responses.ts';
 import { formatMetricsResponse } from './metrics/metrics.ts';
 import type { HealthRequest } from './parse-request.ts';
 import {
@@ -170,5 +170,5 @@ function formatProbeResponse(
 }
 
 function toProbeInput({ supervisor, commandResults: { ruok, srvr } }: RouteInput): ProbeInput {
-  return { ...supervisor, ruok: ruok && evaluateRuok(ruok), srvr: srvr && readSrvr(srvr) };
+  return { ...supervisor, ruok: ruok && evaluateRuok(ruok), srvr: srvr && interpretSrvrResult(srvr) };
 }

@@ -73,9 +73,9 @@ export function buildStatusJson({ supervisor, commandResults }: RouteInput, prob
         : 'the JVM is not running; see the container log',
       /** Why the server is not serving, as a fixed identifier that programs can compare, such as `no-quorum`. */
       cause: supervisor.jvmRunning ? (srvrFailure?.cause ?? null) : 'no-jvm',
-      synced: (srvr && isSynced(srvr.mode, mntr)) ?? null,
+      synced: (srvr && isServerInSync(srvr.mode, mntr)) ?? null,
       /** How long the server has been part of its quorum. */
-      uptimeSeconds: uptimeSeconds(mntr) ?? null,
+      uptimeSeconds: readQuorumUptimeSeconds(mntr) ?? null,
       rejectedConnections: mntr.has('zk_connection_rejected')
         ? Number(mntr.get('zk_connection_rejected'))
         : null,
@@ -133,7 +133,7 @@ type MntrValues = ReturnType<typeof parseMntr>;
  * (followers and observers) are in sync. Returns undefined if `mntr` does not say, as on a 3.4 follower. ZooKeeper 3.4
  * reports its learners as zk_followers, and later versions count synced observers separately from synced followers.
  */
-export function isSynced(mode: string, mntr: MntrValues): boolean | undefined {
+export function isServerInSync(mode: string, mntr: MntrValues): boolean | undefined {
   if (mode !== 'leader') return mntr.get('zk_peer_state')?.endsWith('broadcast');
   const learnerCount = mntr.get('zk_learners') ?? mntr.get('zk_followers');
   const syncedFollowerCount = mntr.get('zk_synced_followers');
@@ -142,7 +142,7 @@ export function isSynced(mode: string, mntr: MntrValues): boolean | undefined {
 }
 
 /** Returns how many whole seconds the server has been part of its quorum. ZooKeeper reports this since 3.6. */
-export function uptimeSeconds(mntr: MntrValues): number | undefined {
+export function readQuorumUptimeSeconds(mntr: MntrValues): number | undefined {
   const uptimeMsText = mntr.get('zk_uptime');
   return uptimeMsText !== undefined && /^\d{1,15}$/.test(uptimeMsText)
     ? Math.floor(Number(uptimeMsText) / 1_000)

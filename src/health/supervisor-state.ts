@@ -8,14 +8,14 @@ import type { MetricFamily } from './metrics/exposition.ts';
 import type { SyncActivity } from './sync-progress.ts';
 
 export const SUPERVISOR_PHASES = ['preparing', 'starting', 'serving', 'stopping', 'stopped'] as const;
-export type Phase = (typeof SUPERVISOR_PHASES)[number];
+export type SupervisorPhase = (typeof SUPERVISOR_PHASES)[number];
 
 /**
  * The current state of the supervisor, which is available without querying ZooKeeper. All timestamps are Unix time in
  * milliseconds.
  */
 export interface SupervisorSnapshot {
-  readonly phase: Phase;
+  readonly phase: SupervisorPhase;
   readonly jvmRunning: boolean;
   /** True once ZooKeeper has responded with `imok` since the supervisor started. */
   readonly hasSeenImok: boolean;

@@ -1,11 +1,11 @@
 import type { VersionAssumption } from '../config/sources.ts';
 import type { Finding } from '../findings/finding.ts';
-import { disruptionFindings } from './checks/disruptions.ts';
-import { ensembleFindings } from './checks/ensemble.ts';
-import { gracePeriodFindings } from './checks/grace-period.ts';
-import { probeFindings } from './checks/probes.ts';
-import { certificateFindings, headlessServiceFindings } from './checks/services.ts';
-import { volumeFindings } from './checks/volumes.ts';
+import { checkDisruptions } from './checks/disruptions.ts';
+import { checkPodsAgainstServerList } from './checks/ensemble.ts';
+import { checkGracePeriod } from './checks/grace-period.ts';
+import { checkProbes } from './checks/probes.ts';
+import { checkCertificateDnsNames, checkHeadlessService } from './checks/services.ts';
+import { checkDataVolumes } from './checks/volumes.ts';
 import { deduplicateObjects, type KubernetesObject } from './objects/objects.ts';
 import { hasValueAt, listAt } from './objects/yaml-value.ts';
 import { looksLikeZooKeeper } from './pods/command.ts';
@@ -14,13 +14,13 @@ import { toWorkload, WORKLOAD_KINDS } from './pods/workload.ts';
 import { buildCheckResult, buildSkippedResult, type CheckResult } from './result.ts';
 
 const WORKLOAD_CHECKS: readonly ((workload: ResolvedWorkload) => Iterable<Finding>)[] = [
-  volumeFindings,
-  ensembleFindings,
-  headlessServiceFindings,
-  probeFindings,
-  disruptionFindings,
-  gracePeriodFindings,
-  certificateFindings,
+  checkDataVolumes,
+  checkPodsAgainstServerList,
+  checkHeadlessService,
+  checkProbes,
+  checkDisruptions,
+  checkGracePeriod,
+  checkCertificateDnsNames,
 ];
 
 /** Checks every workload that runs ZooKeeper, in input order, together with the other objects in its namespace. */

@@ -6,7 +6,7 @@ import { createFinding, type Finding } from '../findings/finding.ts';
 import { applyFindingPolicy } from '../findings/store.ts';
 import { stringAt, type YamlValue } from './objects/yaml-value.ts';
 import { detectOtherImage, getCommandLine, isEntrypointImage, isKnownCommand } from './pods/command.ts';
-import type { Pod } from './pods/resolve-pod.ts';
+import type { ResolvedPod } from './pods/resolve-pod.ts';
 import { findZkServerCall } from './pods/zk-server.ts';
 
 /**
@@ -47,7 +47,7 @@ export interface CheckResult {
 interface CheckInput extends Pick<CheckResult, 'title' | 'isComposeService'> {
   readonly container: YamlValue;
   readonly imageProfile: ImageProfile['id'] | undefined;
-  readonly pods: readonly Pod[];
+  readonly pods: readonly ResolvedPod[];
   /** The problems in the manifest itself. The problems that the `start` command would report are in `pods` instead. */
   readonly findings: readonly Finding[];
 }
@@ -138,7 +138,7 @@ function checkBackgroundStart(title: string, container: YamlValue): Finding[] {
  * Merges the findings that are identical in several pods. Findings that apply to all pods come first. Each of the
  * remaining findings gets the list of the pods that it applies to.
  */
-function mergePodFindings(pods: readonly Pod[]): PodFinding[] {
+function mergePodFindings(pods: readonly ResolvedPod[]): PodFinding[] {
   const findingsWithPodName = pods.flatMap(({ name, findings }) =>
     findings.map((finding) => ({ name, finding })),
   );

@@ -13,7 +13,7 @@ function readNumberFile(path: string): number | undefined {
  * Returns the cgroup v1 or v2 memory limit (Kubernetes, "About cgroup v2"), or the size of the machine's
  * memory if that is smaller.
  */
-export function readMemory(root = CGROUP_ROOT): MemoryLimits {
+export function readMemoryLimits(root = CGROUP_ROOT): MemoryLimits {
   const machineBytes = totalmem();
   const limits = [`${root}/memory.max`, `${root}/memory/memory.limit_in_bytes`].map(readNumberFile);
   const memoryBytes = Math.min(...limits.map((limit) => limit ?? machineBytes), machineBytes);
@@ -50,7 +50,7 @@ export function countOomKills(root = CGROUP_ROOT): number | undefined {
  * Returns how often the kernel has throttled this container for exceeding memory.high, or undefined without
  * cgroup v2.
  */
-export function countThrottles(root = CGROUP_ROOT): number | undefined {
+export function countMemoryThrottles(root = CGROUP_ROOT): number | undefined {
   return parseNamedNumber('high', tryReadText(`${root}/memory.events`));
 }
 
@@ -58,7 +58,7 @@ export function countThrottles(root = CGROUP_ROOT): number | undefined {
  * Returns the CPU limit, usage and throttling counters. cgroup v2 counts in microseconds and v1 in
  * nanoseconds (admin-guide/cgroup-v2.rst, scheduler/sched-bwc.rst).
  */
-export function readCpu(root = CGROUP_ROOT): CpuStats {
+export function readCpuStats(root = CGROUP_ROOT): CpuStats {
   const cgroupV2StatText = tryReadText(`${root}/cpu.stat`);
   const cpuStatText = cgroupV2StatText ?? tryReadText(`${root}/cpu/cpu.stat`);
   const limitFiles =
@@ -98,7 +98,7 @@ export function readOomKillBaseline(procDir = '/proc'): OomKillBaseline | undefi
   const bootId = tryReadText(`${procDir}/sys/kernel/random/boot_id`)?.trim();
   const oomKills = parseNamedNumber('oom_kill', tryReadText(`${procDir}/vmstat`));
   if (bootId === undefined || oomKills === undefined) return undefined;
-  const { memoryBytes, memorySource } = readMemory();
+  const { memoryBytes, memorySource } = readMemoryLimits();
   return { boot: bootId, oomKills, ...(memorySource === 'limit' ? { limitBytes: memoryBytes } : {}) };
 }
 

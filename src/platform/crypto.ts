@@ -6,6 +6,6 @@ export function randomHexDigits(count: number): string {
 }
 
 /** Returns the first hexadecimal digits of the SHA-256 digest of a string. */
-export function shortDigest(text: string, digitCount = 8): string {
+export function computeShortDigest(text: string, digitCount = 8): string {
   return createHash('sha256').update(text).digest('hex').slice(0, digitCount);
 }

@@ -1,5 +1,5 @@
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
-import { isVoting } from '../zookeeper/four-letter/responses.ts';
+import { isVotingMode } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus } from './member-status.ts';
 import type { Peer } from './peer.ts';
 
@@ -37,7 +37,7 @@ export function explainMissingVote(peer: QuorumPeer): string | undefined {
   if (peer.isElecting) return 'is waiting for a leader election';
   if (mode === undefined) return peer.noStatusReason || 'is not serving';
   if (mode === 'observer') return 'runs as an observer';
-  if (!isVoting(mode)) return `runs in ${mode} mode`;
+  if (!isVotingMode(mode)) return `runs in ${mode} mode`;
   // The mode alone is not enough. Removed and joining members report the mode "follower" although they have
   // no vote (QuorumPeer.updateLearnerType).
   if (status?.isRemoved) return 'was removed from the ensemble';
@@ -73,7 +73,7 @@ export function countQuorum(voters: readonly number[], peers: readonly QuorumPee
  * The lists can differ during a rollout, and each server counts votes by its own list
  * (QuorumMaj.containsQuorum).
  */
-export function countWeakestQuorum(voters: readonly number[], peers: readonly QuorumPeer[]): Quorum {
+export function findLeastTolerantQuorum(voters: readonly number[], peers: readonly QuorumPeer[]): Quorum {
   let leastTolerantQuorum = countQuorum(voters, peers);
   for (const peer of peers) {
     if (peer.status === undefined || explainMissingVote(peer) !== undefined) continue;
@@ -90,7 +90,7 @@ export function countQuorumWithout(
   peers: readonly QuorumPeer[],
 ): Quorum {
   const otherPeers = peers.filter(({ member }) => member.id !== id);
-  const quorum = countWeakestQuorum(voters, otherPeers);
+  const quorum = findLeastTolerantQuorum(voters, otherPeers);
   return { ...quorum, unavailable: quorum.unavailable.filter((voter) => voter.id !== id) };
 }
 

@@ -1,5 +1,5 @@
 import type { SerializedDynamicConfig } from '../config/ensemble/dynamic-config.ts';
-import { isSecurityStep } from '../config/security-rollout.ts';
+import { createSecurityStepValidator } from '../config/security-rollout.ts';
 import { isValidServerId } from '../storage/state-file.ts';
 import { hasControlChars } from '../util/escape.ts';
 import {
@@ -18,7 +18,7 @@ import {
   validOrUndefined,
 } from '../util/json.ts';
 import { type MemberStatus, type PendingStop, RECONFIG_READINESS } from './member-status.ts';
-import type { Scale } from './reconfig/scaling.ts';
+import type { ScaleCommandStatus } from './reconfig/scaling.ts';
 
 /** The `entrypoint.waiting` object of /status, which says why a supervisor has not started ZooKeeper yet. */
 interface PeerWaiting {
@@ -146,11 +146,14 @@ const isMemberStatus = objectValidator<MemberStatus>({
   isRemoved: optional(isBoolean),
   joinsAs: optional((value) => value === 'participant' || value === 'observer'),
   scale: optional(
-    objectValidator<Scale>({ replicas: isValidServerId, endedMsAgo: orNull(isNonNegativeInteger) }),
+    objectValidator<ScaleCommandStatus>({
+      replicas: isValidServerId,
+      endedMsAgo: orNull(isNonNegativeInteger),
+    }),
   ),
   changes: optional((value) => RECONFIG_READINESS.some((readiness) => readiness === value)),
-  quorumTls: optional(isSecurityStep('quorumTls')),
-  quorumLogin: optional(isSecurityStep('quorumLogin')),
+  quorumTls: optional(createSecurityStepValidator('quorumTls')),
+  quorumLogin: optional(createSecurityStepValidator('quorumLogin')),
   committed: optional(
     orNull(
       objectValidator<SerializedDynamicConfig>({

@@ -21,7 +21,7 @@ function stopsBefore({ member, mode }: Peer, self: StopInput): boolean {
  * Clears the `isStopping` flag of each peer for which `keepsRunning` returns true, so that the peer counts
  * toward the quorum. The input is not modified.
  */
-export function ignoreStops(peers: readonly Peer[], keepsRunning = (_: Peer) => true): Peer[] {
+export function clearStoppingFlags(peers: readonly Peer[], keepsRunning = (_: Peer) => true): Peer[] {
   return peers.map((peer): Peer => (keepsRunning(peer) ? { ...peer, isStopping: false } : peer));
 }
 
@@ -41,7 +41,7 @@ export function mayStop(input: StopInput): boolean {
   // Members that shut down at the same time stop in a fixed order (see `stopsBefore`). A peer that is later
   // in that order keeps running while it checks the quorum, so it counts as available.
   const waitsForThisMember = (peer: Peer) => peer.pendingStop === 'shutdown' && !stopsBefore(peer, input);
-  return countQuorumWithout(myid, voters, ignoreStops(otherPeers, waitsForThisMember)).margin >= 0;
+  return countQuorumWithout(myid, voters, clearStoppingFlags(otherPeers, waitsForThisMember)).margin >= 0;
 }
 
 export interface HoldDecision {
@@ -70,7 +70,7 @@ export function decideHold(input: StopInput & { readonly isServing: boolean }): 
     (peer): Peer => (peer.isElecting ? { ...peer, isElecting: false, mode: 'follower' } : peer),
   );
   const countRemainingVoters = (peers: readonly Peer[], keepsRunning: (peer: Peer) => boolean) =>
-    countQuorumWithout(myid, voters, ignoreStops(peers, keepsRunning));
+    countQuorumWithout(myid, voters, clearStoppingFlags(peers, keepsRunning));
   const hasPendingHold = (peer: Peer) => peer.pendingStop === 'hold';
 
   const quorum = countRemainingVoters(isServing ? input.peers : peersAfterElection, () => false);

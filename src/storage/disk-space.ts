@@ -8,7 +8,7 @@ export interface FreeSpace {
   readonly freeEntries?: number | undefined;
 }
 
-export interface VolumeSample extends FreeSpace {
+export interface FreeSpaceSample extends FreeSpace {
   readonly atMs: number;
 }
 
@@ -71,7 +71,7 @@ const MIN_SAMPLE_SPAN_MS = 60_000;
  * not growing or the samples span less than a minute. The largest jump in usage is ignored, because writing
  * one snapshot or the reserve file is not a trend.
  */
-export function estimateTimeUntilFullMs(samples: readonly VolumeSample[]): number | undefined {
+export function estimateTimeUntilFullMs(samples: readonly FreeSpaceSample[]): number | undefined {
   const [firstSample, lastSample] = [samples[0], samples.at(-1)];
   if (
     firstSample === undefined ||

@@ -22,7 +22,7 @@ export interface LoadErrorContext {
 export const RESYNC_OR_RESTORE_REMEDY =
   'if the other members have quorum, let this member join with an empty volume, and otherwise restore the volume from a backup';
 /** The message that ZooKeeper logs when it cannot read any snapshot (FileSnap.deserialize). */
-export const NO_VALID_SNAPSHOT = 'Not able to find valid snapshots';
+export const NO_VALID_SNAPSHOT_MESSAGE = 'Not able to find valid snapshots';
 
 /** Builds the remedy for an outdated epoch file. `correction` says which number to write into which file. */
 function formatEpochRemedy(correction: string): string {
@@ -132,7 +132,7 @@ function checkMaxBuffer(
 ): Finding | undefined {
   const [, recordLength] = /^Unreasonable length = (\d+)/.exec(message) ?? [];
   const isOversizedTransaction = recordLength !== undefined && hasIntactRecord(Number(recordLength));
-  if (!isOversizedTransaction && !(message.startsWith(NO_VALID_SNAPSHOT) && hasIntactSnapshot()))
+  if (!isOversizedTransaction && !(message.startsWith(NO_VALID_SNAPSHOT_MESSAGE) && hasIntactSnapshot()))
     return undefined;
   const requiredMaxBufferBytes = Math.ceil(Number(recordLength) / MIB) * MIB;
   const hint = isOversizedTransaction

@@ -31,8 +31,8 @@ export function isAnonymousVolume(mount: Mount | undefined): boolean {
  * volume that the runtime creates for the VOLUME instruction of the zk-entrypoint image.
  */
 export function isUserMount(mount: Mount | undefined): boolean {
-  if (mount === undefined || mount.point === '/') return false;
-  return !(mount.point === IMAGE_VOLUME && isAnonymousVolume(mount));
+  if (mount === undefined || mount.mountPoint === '/') return false;
+  return !(mount.mountPoint === IMAGE_VOLUME && isAnonymousVolume(mount));
 }
 
 /** Reports data directories that would be lost with the container or the pod. */
@@ -50,7 +50,7 @@ export function checkMountPersistence(
     // In Kubernetes, data in the container's root file system or in an anonymous volume is an error, because
     // every container restart loses it. All other cases are warnings, because ephemeral storage is useful for
     // experiments.
-    const isLostOnRestart = platform === 'kubernetes' && (mount?.point === '/' || isAnonymous);
+    const isLostOnRestart = platform === 'kubernetes' && (mount?.mountPoint === '/' || isAnonymous);
     return [
       createFinding(isLostOnRestart ? 'ZK-VOLUME-017' : 'ZK-VOLUME-018', {
         subject: path,
@@ -58,7 +58,7 @@ export function checkMountPersistence(
         remedy:
           platform === 'kubernetes'
             ? 'mount a persistent volume (for example from a volumeClaimTemplate) at this directory or a parent, and check that the mountPath matches ZK_DATA_DIR or ZK_DATA_LOG_DIR'
-            : `mount a named volume or a host directory at ${isAnonymous ? mount?.point : path}, or check the mount path if you have already mounted a volume`,
+            : `mount a named volume or a host directory at ${isAnonymous ? mount?.mountPoint : path}, or check the mount path if you have already mounted a volume`,
       }),
     ];
   });
@@ -68,8 +68,8 @@ export function checkMountPersistence(
  * Describes storage that is deleted with the container or the pod. Returns undefined for persistent storage.
  */
 function describeEphemeralStorage(mount: Mount): string | undefined {
-  const { type, root, point } = mount;
-  if (point === '/') return 'the container itself';
+  const { type, root, mountPoint } = mount;
+  if (mountPoint === '/') return 'the container itself';
   if (isAnonymousVolume(mount)) return 'an anonymous volume of this container';
   if (type === 'tmpfs' || type === 'ramfs') return `memory (${type})`;
   return root.includes('/kubernetes.io~empty-dir/') ? 'an emptyDir' : undefined;

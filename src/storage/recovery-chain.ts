@@ -12,8 +12,8 @@ import type { DataFile } from './data-files.ts';
 import { FILE_HEADER_BYTES } from './snapshot-header.ts';
 import type { SnapshotSummary } from './snapshot-scanner.ts';
 import {
-  createsSession,
-  isIntact,
+  hasValidChecksum,
+  isCreateSessionRecord,
   type LogEnding,
   LogParser,
   type LogRecord,
@@ -41,7 +41,7 @@ export interface LaterSnapshot {
   readonly lastApplied?: bigint | undefined;
 }
 
-export interface ChainOptions {
+export interface RecoveryChainOptions {
   /** The zxid in the file name of the base snapshot, from which the logs are replayed. */
   readonly base: bigint;
   /**
@@ -119,7 +119,7 @@ export interface RecoveryChain {
   readonly isCutByTime: boolean;
 }
 
-export interface ChainLog {
+export interface ReadableTxnLog {
   readonly file: DataFile;
   chunks(): Iterable<Uint8Array>;
 }
@@ -128,9 +128,12 @@ export interface ChainLog {
  * Reads the transaction logs that follow a snapshot, and determines how far they continue without a missing
  * transaction. `logs` must be sorted newest first. Logs that the snapshot makes unnecessary are not read.
  */
-export function findRecoveryChain(logs: readonly ChainLog[], options: ChainOptions): RecoveryChain {
+export function findRecoveryChain(
+  logs: readonly ReadableTxnLog[],
+  options: RecoveryChainOptions,
+): RecoveryChain {
   const builder = new RecoveryChainBuilder(options);
-  const neededFiles = selectLogs(
+  const neededFiles = selectLogsAfterSnapshot(
     logs.map(({ file }) => file),
     options.base,
   );
@@ -161,7 +164,7 @@ export interface IgnoredTransactions {
  * later log exists to reveal the loss. Transactions up to `snapshotZxid` do not count.
  */
 export function findIgnoredTransactions(
-  log: ChainLog,
+  log: ReadableTxnLog,
   snapshotZxid: bigint,
   allocatedBytes = Number.POSITIVE_INFINITY,
 ): IgnoredTransactions | undefined {
@@ -193,7 +196,10 @@ export function findIgnoredTransactions(
  * Selects the transaction logs that can contain transactions after `snapshotZxid`. The input and the result
  * are sorted newest first.
  */
-export function selectLogs(logs: readonly DataFile[], snapshotZxid: bigint): readonly DataFile[] {
+export function selectLogsAfterSnapshot(
+  logs: readonly DataFile[],
+  snapshotZxid: bigint,
+): readonly DataFile[] {
   const oldestNeededIndex = logs.findIndex(({ zxid }) => zxid <= snapshotZxid + 1n);
   return oldestNeededIndex === -1 ? logs : logs.slice(0, oldestNeededIndex + 1);
 }
@@ -237,7 +243,7 @@ export function findConsistentZxid(
  * stream. Call `openLog` for each log, oldest first, and then `finish`.
  */
 export class RecoveryChainBuilder {
-  readonly #options: ChainOptions;
+  readonly #options: RecoveryChainOptions;
   readonly #firstConsistentZxid: bigint;
   /** The snapshots whose zxid is above the last transaction read so far, oldest first. */
   readonly #unreachedSnapshots: LaterSnapshot[];
@@ -257,7 +263,7 @@ export class RecoveryChainBuilder {
    */
   #damagedLog: { readonly file: DataFile; readonly ending: LogEnding } | undefined;
 
-  constructor(options: ChainOptions) {
+  constructor(options: RecoveryChainOptions) {
     const { base, consistentFrom = base, laterSnapshots = [], endZxid } = options;
     this.#options = options;
     this.#firstConsistentZxid = consistentFrom;
@@ -309,7 +315,7 @@ export class RecoveryChainBuilder {
   #addRecord(file: DataFile, record: LogRecord): boolean {
     const { zxid, timeMs } = record;
     const { base, endZxid, endTimeMs, checkContents } = this.#options;
-    if (checkContents && !isIntact(record)) return this.#recordGap({ kind: 'bad-checksum', file });
+    if (checkContents && !hasValidChecksum(record)) return this.#recordGap({ kind: 'bad-checksum', file });
     if (zxid <= this.#lastZxid) {
       // The snapshot already contains this transaction, or ZooKeeper has logged it twice.
       if (zxid === base && this.#lastZxid === base) this.#recordLastTransaction(record);
@@ -340,7 +346,7 @@ export class RecoveryChainBuilder {
     // The digest of the data tree can show that if the new epoch starts with createSession. That transaction
     // changes no znode, so its digest must equal the digest of the transaction before it.
     const digest =
-      this.#lastDigest !== undefined && createsSession(record) ? readTreeDigest(record) : undefined;
+      this.#lastDigest !== undefined && isCreateSessionRecord(record) ? readTreeDigest(record) : undefined;
     return (
       digest === undefined ||
       digest === this.#lastDigest ||

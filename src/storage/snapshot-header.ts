@@ -1,7 +1,7 @@
 import type { DataFile } from './data-files.ts';
 
 /** The size of a data file, and its first and last bytes. */
-export interface DataFileEnds {
+export interface DataFileHeadAndTail {
   readonly file: DataFile;
   readonly path: string;
   readonly bytes: number;
@@ -28,7 +28,12 @@ const SNAPPY_MAGIC = '\u0082SNAPPY\u0000';
  * number of a compressed one. A snapshot that is not skipped can still fail to load, and ZooKeeper exits if
  * it has no other.
  */
-export function isSkippedByZooKeeper({ file, bytes, head, tail }: Omit<DataFileEnds, 'path'>): boolean {
+export function isSkippedByZooKeeper({
+  file,
+  bytes,
+  head,
+  tail,
+}: Omit<DataFileHeadAndTail, 'path'>): boolean {
   if (file.compression !== 'plain')
     return !decodeLatin1(head).startsWith(file.compression === 'gz' ? GZIP_MAGIC : SNAPPY_MAGIC);
   return bytes < MIN_SNAPSHOT_BYTES || decodeLatin1(tail) !== SNAPSHOT_END_MARKER;

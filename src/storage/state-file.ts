@@ -1,6 +1,6 @@
 import type { EnsembleName } from '../config/ensemble/ensemble-name.ts';
 import type { Member } from '../config/ensemble/member.ts';
-import { isSecurityStep, type SecuritySteps } from '../config/security-rollout.ts';
+import { createSecurityStepValidator, type SecuritySteps } from '../config/security-rollout.ts';
 import type { Role } from '../config/settings/types/server-list.ts';
 import type { ProblemAndRemedy } from '../findings/finding.ts';
 import {
@@ -193,8 +193,8 @@ const FIELD_VALIDATORS: Required<
   restoreId: optional(isString),
   zookeeper: isString,
   dataLogDir: isString,
-  quorumTls: optional(isSecurityStep('quorumTls')),
-  quorumLogin: optional(isSecurityStep('quorumLogin')),
+  quorumTls: optional(createSecurityStepValidator('quorumTls')),
+  quorumLogin: optional(createSecurityStepValidator('quorumLogin')),
   consents: arrayValidator(isObject),
 };
 

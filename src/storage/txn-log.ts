@@ -35,7 +35,7 @@ export const LOG_MAGIC = 0x5a4b4c47;
 const CHECKSUM_BYTES = 8;
 /** The size of the checksum and the length field that precede each transaction in a log. */
 const RECORD_PREFIX_BYTES = 12;
-export const END_OF_RECORD = 0x42;
+export const END_OF_RECORD_BYTE = 0x42;
 /**
  * After an unreadable record, the parser searches this many bytes for intact records, unless it is told to
  * search the whole file.
@@ -51,7 +51,7 @@ const MAX_SEARCHED_RECORD_BYTES = 16 * MIB;
  * Controls how the parser searches for intact records after an unreadable record, where ZooKeeper would stop
  * reading.
  */
-export interface SearchOptions {
+export interface RecordSearchOptions {
   /**
    * Returns true if the search should continue to the end of the file. Otherwise it stops after
    * `DEFAULT_SEARCH_BYTES`.
@@ -78,7 +78,7 @@ export class LogParser {
   /** `onRecord` is called for each record, and can return `false` to stop parsing. */
   constructor(
     onRecord: (record: LogRecord) => unknown,
-    { searchesToEnd = () => false, afterZxid = -1n }: SearchOptions = {},
+    { searchesToEnd = () => false, afterZxid = -1n }: RecordSearchOptions = {},
   ) {
     this.#onRecord = onRecord;
     this.#shouldSearchToEnd = searchesToEnd;
@@ -136,7 +136,7 @@ export class LogParser {
       if (length === 0 || length > MAX_SEARCHED_RECORD_BYTES) continue;
       const record = parseRecord(bytes, view, position, 0);
       if (record === 'incomplete' && !isAtEnd) break;
-      if (typeof record === 'object' && record.zxid > this.#highestZxid && isIntact(record)) {
+      if (typeof record === 'object' && record.zxid > this.#highestZxid && hasValidChecksum(record)) {
         this.#state = 'damaged';
         return;
       }
@@ -186,7 +186,7 @@ function parseRecord(
   const length = view.getInt32(position + CHECKSUM_BYTES);
   if (length < TXN_HEADER_BYTES) return 'invalid';
   if (bodyOffset + length >= bytes.length) return 'incomplete';
-  if (bytes[bodyOffset + length] !== END_OF_RECORD) return 'invalid';
+  if (bytes[bodyOffset + length] !== END_OF_RECORD_BYTE) return 'invalid';
   return {
     zxid: view.getBigInt64(bodyOffset + ZXID_OFFSET),
     timeMs: Number(view.getBigInt64(bodyOffset + TIME_OFFSET)),
@@ -214,7 +214,7 @@ export function isAllZeros(bytes: Uint8Array): boolean {
 export function parseLog(
   chunks: Iterable<Uint8Array>,
   onRecord: (record: LogRecord) => unknown,
-  searchOptions?: SearchOptions,
+  searchOptions?: RecordSearchOptions,
 ): LogEnding {
   const parser = new LogParser(onRecord, searchOptions);
   for (const chunk of chunks) if (!parser.write(chunk)) break;
@@ -222,7 +222,7 @@ export function parseLog(
 }
 
 /** Checks whether a transaction log record has a correct checksum. */
-export function isIntact({ bytes, checksum }: LogRecord): boolean {
+export function hasValidChecksum({ bytes, checksum }: LogRecord): boolean {
   return new Adler32().add(bytes).value === checksum;
 }
 
@@ -244,7 +244,7 @@ export function readTreeDigest({ bytes }: LogRecord): bigint | undefined {
   return view.getInt32(position) === DIGEST_VERSION ? view.getBigInt64(position + 4) : undefined;
 }
 
-export function createsSession({ bytes }: LogRecord): boolean {
+export function isCreateSessionRecord({ bytes }: LogRecord): boolean {
   return readTxnHeader(bytes).type === OpCode.createSession;
 }
 
@@ -257,5 +257,5 @@ export const LOG_TAIL_BYTES = 4_096;
  */
 export function mayBeTruncated(tail: Uint8Array): boolean {
   const lastNonZeroIndex = tail.findLastIndex((byte) => byte !== 0);
-  return lastNonZeroIndex >= 0 && tail[lastNonZeroIndex] !== END_OF_RECORD;
+  return lastNonZeroIndex >= 0 && tail[lastNonZeroIndex] !== END_OF_RECORD_BYTE;
 }

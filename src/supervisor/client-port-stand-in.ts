@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { getPlaintextAddress } from '../config/settings/tls.ts';
-import { type ConnectionOptions, HealthConnection } from '../health/io/http-connection.ts';
+import { HealthConnection, type HealthConnectionOptions } from '../health/io/http-connection.ts';
 import { createTextResponse, matchRoute } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { sleepUnlessAborted } from '../platform/poll.ts';
@@ -19,10 +19,10 @@ const POLL_INTERVAL_MS = 1_000;
  */
 const MAX_WAIT_FOR_PEERS_MS = 20_000;
 
-type RequestHandler = ConnectionOptions['handleRequest'];
+type RequestHandler = HealthConnectionOptions['handleRequest'];
 
 /** A temporary listener that takes the place of ZooKeeper on the client port. */
-export interface StandIn {
+export interface ClientPortStandIn {
   /** Frees the port for the JVM. */
   close(): Promise<void>;
 }
@@ -32,10 +32,10 @@ export interface StandIn {
  * `ruok`, so that Docker health checks pass. It also serves /status, because a peer that cannot reach the health port
  * needs that status to decide whether to bootstrap.
  */
-export async function startStandIn(
+export async function startClientPortStandIn(
   { state, signal }: Pick<MemberContext, 'state' | 'signal'>,
   handleRequest: RequestHandler,
-): Promise<StandIn | undefined> {
+): Promise<ClientPortStandIn | undefined> {
   const { settings } = state.member.config;
   let wasStatusRequested = false;
   const handleStatusRequest: RequestHandler = async (request) => {
@@ -88,7 +88,7 @@ async function listenOnClientPort(
   address: string | undefined,
   port: number,
   handleRequest: RequestHandler | undefined,
-): Promise<StandIn | undefined> {
+): Promise<ClientPortStandIn | undefined> {
   const sockets = new Set<Socket>();
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);

@@ -26,13 +26,13 @@ import type { PendingStop } from '../quorum/member-status.ts';
 import type { VolumeLock } from '../storage/io/volume-lock.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
-import { readSrvr, type SrvrResult } from '../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, type SrvrResult } from '../zookeeper/four-letter/responses.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
-import { type StandIn, startStandIn } from './client-port-stand-in.ts';
+import { type ClientPortStandIn, startClientPortStandIn } from './client-port-stand-in.ts';
 import type { MemberContext } from './context.ts';
 import type { Lifecycle } from './lifecycle/lifecycle.ts';
 import { buildMemberStatus } from './member-status.ts';
-import { isFresh } from './startup/observation.ts';
+import { hasNoEnsembleData } from './startup/observation.ts';
 import type { WaitReporter } from './startup/waiting.ts';
 import type { BackgroundTasks } from './tasks/background-tasks.ts';
 import type { WebPageHandler } from './web-page-handler.ts';
@@ -84,7 +84,7 @@ export class HealthEndpoint {
   #noQuorumSinceMs: number | undefined;
   #configFingerprint: string | undefined;
   /** The temporary listener that answers on the client port until the JVM starts. */
-  #standIn: StandIn | undefined;
+  #standIn: ClientPortStandIn | undefined;
   #mayStartStandIn = true;
   #webPageHandler: WebPageHandler | undefined;
 
@@ -131,8 +131,12 @@ export class HealthEndpoint {
       const { state } = member;
       // The stand-in is a temporary listener that answers `ruok` and /status on the client port until the JVM starts.
       // It is not needed in Kubernetes, where peers and probes can always reach the health port.
-      if (state.member.peers.length > 0 && isFresh(state.volume) && detectPlatform() !== 'kubernetes')
-        this.#standIn = await startStandIn(member, this.#handleRequest);
+      if (
+        state.member.peers.length > 0 &&
+        hasNoEnsembleData(state.volume) &&
+        detectPlatform() !== 'kubernetes'
+      )
+        this.#standIn = await startClientPortStandIn(member, this.#handleRequest);
     }
     return attempts.flatMap(({ findings }) => findings);
   }
@@ -222,7 +226,11 @@ export class HealthEndpoint {
     const result = await queryLocalServer(this.#resolution.settings, command, QUERY_TIMEOUT_MS);
     incrementCounter(this.#counters.commands, { word: command, ending: result.kind }, result.tookMs);
     if (command === 'srvr') {
-      this.#noQuorumSinceMs = updateNoQuorumSince(this.#noQuorumSinceMs, readSrvr(result), Date.now());
+      this.#noQuorumSinceMs = updateNoQuorumSince(
+        this.#noQuorumSinceMs,
+        interpretSrvrResult(result),
+        Date.now(),
+      );
       if (this.#noQuorumSinceMs !== undefined) this.#sources.monitors.resumeSyncMonitor();
     }
     return result;

@@ -10,7 +10,12 @@ import { monotonicMs } from '../platform/clock.ts';
 import type { MemberStatus } from '../quorum/member-status.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { MembershipStatus, ScaleOperation } from './membership-tracker.ts';
-import { getLastServedVoters, getRestoreEpoch, isFresh, type Observation } from './startup/observation.ts';
+import {
+  getLastServedVoters,
+  getRestoreEpoch,
+  hasNoEnsembleData,
+  type Observation,
+} from './startup/observation.ts';
 
 /**
  * Builds the `member` object of /status, from which the peers decide how they can start. The object is built from state
@@ -34,7 +39,7 @@ export function buildMemberStatus(
     domain: ensembleName.domain,
     servers: ensemble.members.map(formatServer),
     voters,
-    volume: isFresh(volume) ? 'empty' : 'data',
+    volume: hasNoEnsembleData(volume) ? 'empty' : 'data',
     known: getLastServedVoters(observation),
     waiting: isWaiting,
     ...describeMembership(observation, reconfigAvailability),

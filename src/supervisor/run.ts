@@ -16,7 +16,7 @@ import { HealthEndpoint } from './health-endpoint.ts';
 import { JsonLogConverter } from './jvm/json-log-converter.ts';
 import { launchJvm, writeStartupFiles } from './jvm/launch.ts';
 import { createFailedJvm } from './jvm/spawn.ts';
-import { type ExitReason, internalErrorExitReason, type StopCause } from './lifecycle/exit-reason.ts';
+import { createInternalErrorExitReason, type ExitReason, type StopCause } from './lifecycle/exit-reason.ts';
 import { type Jvm, Lifecycle, type StopTimeouts } from './lifecycle/lifecycle.ts';
 import type { SupervisorScope } from './scope.ts';
 import { exitContainer } from './shutdown/exit-container.ts';
@@ -214,7 +214,7 @@ class Supervisor {
     } catch (error) {
       // Return a placeholder JVM that has already exited. The lifecycle waits for a JVM exit, and would otherwise never
       // finish.
-      return createFailedJvm(internalErrorExitReason(getErrorMessage(error)));
+      return createFailedJvm(createInternalErrorExitReason(getErrorMessage(error)));
     }
   }
 

@@ -10,7 +10,7 @@ import {
 } from '../health/ensemble/members.ts';
 import { buildStatusView } from '../health/ensemble/status-view.ts';
 import { PAGE_STYLE, renderStatusPage } from '../health/ensemble/web-page.ts';
-import { locateMembers } from '../health/io/locate-members.ts';
+import { discoverMemberPorts } from '../health/io/locate-members.ts';
 import { queryMemberStatus } from '../health/io/query-member.ts';
 import { cacheWithTtl } from '../health/request-handler.ts';
 import type { HealthResponse } from '../health/routes.ts';
@@ -105,7 +105,7 @@ async function queryEnsembleForPage(
   const committed = localReport?.member?.committed ?? undefined;
   const { myid } = config.ensemble;
   const memberList = listMemberTargets(config, findNewestConfiguration(committed ? [committed] : []));
-  const members = await locateMembers(memberList.members, config, PEER_TIMEOUT_MS);
+  const members = await discoverMemberPorts(memberList.members, config, PEER_TIMEOUT_MS);
   return collectEnsembleStatus({ ...memberList, members }, async (member) =>
     member.id === myid ? localResponses : queryMember(member),
   );

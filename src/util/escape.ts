@@ -40,7 +40,7 @@ export function escapeAndJoinLines(lines: readonly string[]): string {
 /** Serializes a value as JSON with all invisible characters escaped. The result parses to the same value. */
 export function stringifyEscapedJson(value: unknown, indent = 2): string {
   return JSON.stringify(value, null, indent).replace(INVISIBLE_CHARACTERS, (character) =>
-    character === '\n' ? character : character.split('').map(unicodeEscape).join(''),
+    character === '\n' ? character : character.split('').map(formatUnicodeEscape).join(''),
   );
 }
 
@@ -55,7 +55,7 @@ function escapeCharacter(character: string): string {
 }
 
 /** Returns the JSON escape of one UTF-16 code unit, such as `\u2028`. */
-export function unicodeEscape(codeUnit: string): string {
+export function formatUnicodeEscape(codeUnit: string): string {
   return `\\u${codeUnit.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 

@@ -8,7 +8,7 @@ export interface Mount {
    */
   readonly root: string;
   /** The mount point. */
-  readonly point: string;
+  readonly mountPoint: string;
   /** The file system type. */
   readonly type: string;
 }
@@ -22,7 +22,7 @@ export function parseMountInfo(mountinfo: string): Mount[] {
     const [mountFields = '', fileSystemFields] = line.split(' - ');
     const [, , , root, point] = mountFields.split(' ');
     const [type] = fileSystemFields?.split(' ') ?? [];
-    return root && point && type ? [{ root: unescapePath(root), point: unescapePath(point), type }] : [];
+    return root && point && type ? [{ root: unescapePath(root), mountPoint: unescapePath(point), type }] : [];
   });
 }
 
@@ -32,7 +32,7 @@ export function parseMountInfo(mountinfo: string): Mount[] {
  */
 export function classifyPlatform(mounts: readonly Mount[], kubernetesHost: string | undefined): Platform {
   if (kubernetesHost !== undefined && kubernetesHost !== '') return 'kubernetes';
-  const rootMount = mounts.findLast(({ point }) => point === '/');
+  const rootMount = mounts.findLast(({ mountPoint }) => mountPoint === '/');
   return rootMount !== undefined && OVERLAY_FILE_SYSTEM_PATTERN.test(rootMount.type)
     ? 'container'
     : 'machine';
@@ -44,8 +44,10 @@ export function classifyPlatform(mounts: readonly Mount[], kubernetesHost: strin
  * returned.
  */
 export function findMountForPath(mounts: readonly Mount[], path: string): Mount | undefined {
-  const containingMounts = mounts.filter(({ point }) => point === '/' || `${path}/`.startsWith(`${point}/`));
-  return containingMounts.toSorted((a, b) => a.point.length - b.point.length).at(-1);
+  const containingMounts = mounts.filter(
+    ({ mountPoint }) => mountPoint === '/' || `${path}/`.startsWith(`${mountPoint}/`),
+  );
+  return containingMounts.toSorted((a, b) => a.mountPoint.length - b.mountPoint.length).at(-1);
 }
 
 /** Decodes the octal escapes that mountinfo uses for spaces and other special characters. */

@@ -2,7 +2,7 @@ import type { VALUE_TYPES } from './config-key-types.ts';
 
 type ValueTypeName = keyof typeof VALUE_TYPES;
 
-export interface KeyDefinition {
+export interface ConfigKeyDefinition {
   /**
    * Where ZooKeeper reads the key. `zoo.cfg` means that its QuorumPeerConfig class parses the key. `property` means
    * that the server reads the system property `zookeeper.<key>`.
@@ -306,19 +306,19 @@ const PROPERTY_KEYS: KeysByVersion = {
 };
 
 function toDefinitions(
-  source: KeyDefinition['source'],
+  source: ConfigKeyDefinition['source'],
   keys: KeysByVersion,
-): [name: string, definition: KeyDefinition][] {
+): [name: string, definition: ConfigKeyDefinition][] {
   return Object.entries(keys).flatMap(([since, keysByType]) =>
     Object.entries(keysByType).flatMap(([valueType, names]) =>
-      names.map((name): [string, KeyDefinition] => {
+      names.map((name): [string, ConfigKeyDefinition] => {
         return [name, { source, since: since.split(' '), valueType: valueType as ValueTypeName }];
       }),
     ),
   );
 }
 
-export const KEY_DEFINITIONS: ReadonlyMap<string, KeyDefinition> = new Map([
+export const CONFIG_KEY_DEFINITIONS: ReadonlyMap<string, ConfigKeyDefinition> = new Map([
   ...toDefinitions('zoo.cfg', ZOO_CFG_KEYS),
   ...toDefinitions('property', PROPERTY_KEYS),
 ]);
@@ -327,7 +327,7 @@ export const KEY_DEFINITIONS: ReadonlyMap<string, KeyDefinition> = new Map([
  * The keys whose names have a variable part, such as `server.1`. Each definition applies to every key that matches
  * `names`.
  */
-export const KEY_PATTERNS: readonly (KeyDefinition & { readonly names: RegExp })[] = [
+export const CONFIG_KEY_PATTERNS: readonly (ConfigKeyDefinition & { readonly names: RegExp })[] = [
   { names: /^(server|group|weight)\.\d+$/, source: 'zoo.cfg', since: ['3.0.0'], valueType: 'text' },
   { names: /^authProvider\.[^.]/, source: 'property', since: ['3.0.0'], valueType: 'provider' },
   { names: /^superUser\.[^.]/, source: 'property', since: ['3.0.0'], valueType: 'text' },

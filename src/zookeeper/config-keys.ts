@@ -1,14 +1,14 @@
 import {
+  CONFIG_KEY_DEFINITIONS,
+  CONFIG_KEY_PATTERNS,
+  type ConfigKeyDefinition,
   JVM_ONLY_PROPERTIES,
-  KEY_DEFINITIONS,
-  KEY_PATTERNS,
-  type KeyDefinition,
 } from './config-key-table.ts';
 import { VALUE_TYPES } from './config-key-types.ts';
 import { includesChange, type ZooKeeperVersion } from './version.ts';
 
-function findKeyDefinition(key: string): KeyDefinition | undefined {
-  return KEY_DEFINITIONS.get(key) ?? KEY_PATTERNS.find(({ names }) => names.test(key));
+function findKeyDefinition(key: string): ConfigKeyDefinition | undefined {
+  return CONFIG_KEY_DEFINITIONS.get(key) ?? CONFIG_KEY_PATTERNS.find(({ names }) => names.test(key));
 }
 
 /** Returns the versions that introduced a key, one per release line, or undefined for an unknown key. */
@@ -58,10 +58,10 @@ export function restrictsAccess(key: string, value: string): boolean {
   return SECURITY_KEY_PATTERN.test(name) && !turnsProtectionOff;
 }
 
-export const knownKeys: readonly string[] = [...KEY_DEFINITIONS.keys()];
+export const KNOWN_CONFIG_KEYS: readonly string[] = [...CONFIG_KEY_DEFINITIONS.keys()];
 
 /** Returns advice for a key that looks valid but has no effect in zoo.cfg. Returns undefined for any other key. */
-export function remedyForIneffectiveKey(key: string): string | undefined {
+export function suggestFixForIneffectiveKey(key: string): string | undefined {
   // ZooKeeper's QuorumPeerConfig prepends `zookeeper.` when it turns a key into a system property. A key that already
   // has the prefix would become `zookeeper.zookeeper.<key>`.
   if (key.startsWith('zookeeper.')) return `write ${key.slice('zookeeper.'.length)}, without the prefix`;

@@ -69,6 +69,6 @@ export function includesChange(version: ZooKeeperVersion, firstVersions: readonl
  * Checks whether `a` is from a later release line than `b`, as 3.9.x is later than 3.8.x. An older release line may
  * be unable to read the data that a later release line wrote.
  */
-export function isNewerLine(a: ZooKeeperVersion, b: ZooKeeperVersion): boolean {
+export function isNewerReleaseLine(a: ZooKeeperVersion, b: ZooKeeperVersion): boolean {
   return compareZooKeeperVersions({ ...a, patch: 0 }, { ...b, patch: 0 }) > 0;
 }

@@ -7,7 +7,7 @@ import type { Readable, Writable } from 'node:stream';
 /** The viewport width and color scheme to emulate. */
 export interface ViewportOptions {
   readonly width: number;
-  readonly scheme: 'light' | 'dark';
+  readonly colorScheme: 'light' | 'dark';
 }
 
 /** A page that is loaded in the browser. */
@@ -69,7 +69,7 @@ export class Browser {
   }
 
   /** Opens a URL in a new tab and waits for the load event. */
-  async open(url: string, { width, scheme }: ViewportOptions): Promise<OpenPage> {
+  async open(url: string, { width, colorScheme }: ViewportOptions): Promise<OpenPage> {
     const { targetId } = await this.#call<{ targetId: string }>('Target.createTarget', {
       url: 'about:blank',
     });
@@ -96,7 +96,7 @@ export class Browser {
       deviceScaleFactor: 1,
       mobile: true,
     });
-    const features = [{ name: 'prefers-color-scheme', value: scheme }];
+    const features = [{ name: 'prefers-color-scheme', value: colorScheme }];
     await call('Emulation.setEmulatedMedia', { features });
     await call('Page.navigate', { url });
     await pageLoaded;

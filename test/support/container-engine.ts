@@ -49,7 +49,7 @@ export function eventually<T>(check: () => Promise<T>): Promise<T> {
 export interface Network {
   readonly name: string;
   /** A temporary directory for files that are mounted into the containers. */
-  readonly folder: string;
+  readonly directory: string;
   /** Allocates an unused IP address. */
   allocateAddress(): string;
   /** The IP address of the network's DNS server. */
@@ -78,17 +78,17 @@ async function createNetwork(name: string): Promise<Network> {
   // the test's DNS server.
   await runEngine('network', 'create', ...(engine.endsWith('podman') ? ['--disable-dns'] : []), name);
   const subnet = /\d+\.\d+\.\d+(?=\.0\/)/.exec(await runEngine('network', 'inspect', name))?.[0];
-  const folder = resolveNetworkDir(name);
-  mkdirSync(folder);
+  const directory = resolveNetworkDir(name);
+  mkdirSync(directory);
   let lastOctet = 9;
   const allocateAddress = () => {
     lastOctet += 1;
     return `${subnet}.${lastOctet}`;
   };
   const dnsAddress = allocateAddress();
-  const addDnsRecord = createDnsPublisher(folder);
-  await startDns({ name, folder, dns: dnsAddress });
-  return { name, folder, allocateAddress, dnsAddress, addDnsRecord };
+  const addDnsRecord = createDnsPublisher(directory);
+  await startDns({ name, folder: directory, dns: dnsAddress });
+  return { name, directory, allocateAddress, dnsAddress, addDnsRecord };
 }
 
 function createDnsPublisher(directory: string) {

@@ -42,13 +42,13 @@ export type Values = Readonly<Record<string, unknown>>;
 /** Runs `helm template` with these values, for the release `zoo` in the namespace `default`. */
 export async function tryRenderChart(
   values: Values,
-  { of = CHART_PATH, more: extraArgs = [] }: { of?: string; more?: readonly string[] } = {},
+  { chartPath = CHART_PATH, extraArgs = [] }: { chartPath?: string; extraArgs?: readonly string[] } = {},
 ): Promise<HelmResult> {
   const directory = mkdtempSync(join(tmpdir(), 'zk-chart-'));
   try {
     const file = join(directory, 'values.yaml');
     writeFileSync(file, stringify(values));
-    return await runHelm('template', 'zoo', of, '--namespace', 'default', '-f', file, ...extraArgs);
+    return await runHelm('template', 'zoo', chartPath, '--namespace', 'default', '-f', file, ...extraArgs);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -65,7 +65,7 @@ export function renderChartTemplates(values: Values, extraArgs: readonly string[
 }
 
 async function render(values: Values, extraArgs: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await tryRenderChart(values, { more: extraArgs });
+  const { exitCode, stdout, stderr } = await tryRenderChart(values, { extraArgs });
   if (exitCode !== 0) throw new Error(stderr);
   return `${stdout}\n`;
 }
@@ -77,7 +77,7 @@ export const CHART_VALUE_SETS = readdirSync(VALUE_SETS_DIR).map((name) => {
   const directory = join(VALUE_SETS_DIR, name);
   return {
     name,
-    folder: directory,
+    directory,
     values: parse(readFileSync(join(directory, 'values.yaml'), 'utf8')) as Values,
   };
 });

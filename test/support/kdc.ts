@@ -11,7 +11,7 @@ export const REALM = 'ZK.TEST';
 
 /** A real MIT Kerberos KDC with a temporary database, listening on loopback. */
 export class Kdc {
-  readonly folder: string;
+  readonly directory: string;
   /** The path of the krb5.conf for servers and clients. */
   readonly krb5ConfPath: string;
   readonly #toolsDir: string;
@@ -19,10 +19,10 @@ export class Kdc {
   readonly #env: Readonly<Record<string, string>>;
 
   private constructor(toolsDir: string, port: number) {
-    this.folder = mkdtempSync(join(tmpdir(), 'zk-kdc-'));
+    this.directory = mkdtempSync(join(tmpdir(), 'zk-kdc-'));
     this.#toolsDir = toolsDir;
-    this.krb5ConfPath = join(this.folder, 'krb5.conf');
-    const kdcConfPath = join(this.folder, 'kdc.conf');
+    this.krb5ConfPath = join(this.directory, 'krb5.conf');
+    const kdcConfPath = join(this.directory, 'kdc.conf');
     writeFileSync(
       this.krb5ConfPath,
       `[libdefaults]
@@ -43,13 +43,13 @@ export class Kdc {
       kdcConfPath,
       `[realms]
   ${REALM} = {
-    database_name = ${join(this.folder, 'principal')}
-    key_stash_file = ${join(this.folder, 'stash')}
+    database_name = ${join(this.directory, 'principal')}
+    key_stash_file = ${join(this.directory, 'stash')}
     kdc_listen = 127.0.0.1:${port}
     kdc_tcp_listen = 127.0.0.1:${port}
   }
 [logging]
-  kdc = FILE:${join(this.folder, 'kdc.log')}
+  kdc = FILE:${join(this.directory, 'kdc.log')}
 `,
     );
     this.#env = {
@@ -77,7 +77,7 @@ export class Kdc {
 
   /** Creates the principals with random keys, exports them to a keytab, and returns the path of the keytab. */
   createKeytab(name: string, ...principals: readonly string[]): string {
-    const path = join(this.folder, name);
+    const path = join(this.directory, name);
     for (const principal of principals) {
       this.#run('kadmin.local', '-r', REALM, 'addprinc', '-randkey', principal);
       this.#run('kadmin.local', '-r', REALM, 'ktadd', '-k', path, principal);
@@ -88,7 +88,7 @@ export class Kdc {
   /** Kills the KDC and removes its files. */
   close(): void {
     this.#process.kill('SIGKILL');
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   #run(tool: string, ...args: readonly string[]): void {

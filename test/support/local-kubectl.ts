@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import type { LocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launch } from '../../scripts/lib/local-ensemble/launch.ts';
+import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
 
 const KUBECTL_ZK_PATH = join(import.meta.dirname, '../../bin/kubectl-zk');
 const shellQuote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
@@ -37,25 +37,25 @@ interface KubectlZkOptions {
  * pattern that selects the `kubectl exec` calls that must fail.
  */
 export function createKubectlZk(
-  { folder, members, all }: LocalEnsemble,
-  launch: Launch,
+  { directory, members, memberAddresses }: LocalEnsemble,
+  launch: Launcher,
   { plugin = KUBECTL_ZK_PATH, stdoutFile }: KubectlZkOptions = {},
 ) {
-  mkdirSync(join(folder, 'bin'), { recursive: true });
-  writeFileSync(join(folder, 'bin/kubectl'), `#!/bin/sh${FAKE_KUBECTL_SCRIPT}\n`, { mode: 0o755 });
+  mkdirSync(join(directory, 'bin'), { recursive: true });
+  writeFileSync(join(directory, 'bin/kubectl'), `#!/bin/sh${FAKE_KUBECTL_SCRIPT}\n`, { mode: 0o755 });
   for (const member of members) {
-    const { file, env } = launch({ id: member.id, folder: member.folder, all });
+    const { file, env } = launch({ id: member.id, directory: member.directory, memberAddresses });
     const variables = Object.entries(env).map(([name, value]) => shellQuote(`${name}=${value}`));
     writeFileSync(
-      join(folder, `exec-${member.name}`),
+      join(directory, `exec-${member.name}`),
       `#!/bin/sh\nexec env -i ${variables.join(' ')} ${shellQuote(file)} "$@"\n`,
       { mode: 0o755 },
     );
   }
   return async (args: readonly string[], failAt = 'never') => {
     const env = {
-      PATH: `${folder}/bin:${process.env['PATH']}`,
-      ROOT: folder,
+      PATH: `${directory}/bin:${process.env['PATH']}`,
+      ROOT: directory,
       PODS: members.map(({ name }) => name).join(' '),
       RUNNING: members.flatMap(({ name, pid }) => (pid === undefined ? [] : [name])).join(' '),
       FAIL_AT: failAt,

@@ -19,19 +19,19 @@ export const TEST_KEY_PASSWORD = 'correct horse battery staple';
 
 /** A test CA that issues certificates with openssl in its own temporary directory. */
 export class TestCertificateAuthority {
-  readonly folder = mkdtempSync(join(tmpdir(), 'authority-'));
+  readonly directory = mkdtempSync(join(tmpdir(), 'authority-'));
   readonly name: string;
 
   constructor(name = 'ca') {
     this.name = name;
     runOpenssl(
-      this.folder,
+      this.directory,
       `req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -subj /CN=${name} -days 90`,
     );
   }
 
   get certificate(): string {
-    return readFileSync(join(this.folder, 'ca.crt'), 'utf8');
+    return readFileSync(join(this.directory, 'ca.crt'), 'utf8');
   }
 
   /**
@@ -43,8 +43,8 @@ export class TestCertificateAuthority {
     format: PrivateKeyFormat = 'pkcs8',
     { days = 60, password = TEST_KEY_PASSWORD } = {},
   ): Record<'tls.crt' | 'tls.key', string> {
-    const run = (commandLine: string) => runOpenssl(this.folder, commandLine);
-    writeFileSync(join(this.folder, 'names'), `subjectAltName=${subjectAltNames}\n`);
+    const run = (commandLine: string) => runOpenssl(this.directory, commandLine);
+    writeFileSync(join(this.directory, 'names'), `subjectAltName=${subjectAltNames}\n`);
     if (format === 'ec') run('ecparam -name prime256v1 -genkey -noout -out plain.key');
     else run('genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out plain.key');
     run('req -new -key plain.key -out csr -subj /CN=zk');
@@ -57,17 +57,17 @@ export class TestCertificateAuthority {
         'openssl',
         ['pkcs8', '-topk8', '-in', 'plain.key', '-out', 'tls.key', '-passout', `pass:${password}`],
         {
-          cwd: this.folder,
+          cwd: this.directory,
           stdio: 'ignore',
         },
       );
     else run(format === 'ec' ? 'ec -in plain.key -out tls.key' : 'pkey -in plain.key -out tls.key');
-    const readText = (name: string) => readFileSync(join(this.folder, name), 'utf8');
+    const readText = (name: string) => readFileSync(join(this.directory, name), 'utf8');
     return { 'tls.crt': readText('tls.crt'), 'tls.key': readText('tls.key') };
   }
 
   remove(): void {
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

@@ -14,11 +14,11 @@ export interface Mutation {
   /** The path of the changed file, relative to the repository root. */
   readonly path: string;
   /** Applies the patch to the content of the file, and throws if it no longer applies. */
-  change(text: string): string;
+  applyPatch(text: string): string;
 }
 
 /** Returns the names of all mutation patches. */
-export function mutationNames(): string[] {
+export function listMutationNames(): string[] {
   return readdirSync(PATCH_DIR).flatMap((file) => /^(.+)\.patch$/.exec(file)?.[1] ?? []);
 }
 
@@ -33,7 +33,7 @@ export function readMutation(name: string): Mutation {
   if (path === '')
     throw new Error(`${name}.patch needs a line that says what breaks, "Caught by: TEST", and a diff`);
   const [, ...hunks] = patch.split(/^@@.*\n/m);
-  return { name, harm, tests: tests.split(' '), path, change: (text) => hunks.reduce(applyHunk, text) };
+  return { name, harm, tests: tests.split(' '), path, applyPatch: (text) => hunks.reduce(applyHunk, text) };
 }
 
 /**

@@ -21,17 +21,17 @@ export const CA_EXTENSION = 'basicConstraints=critical,CA:TRUE';
 
 /** Creates a directory for generating real keys and certificates with openssl. It is removed after the test file. */
 export function createOpensslWorkspace() {
-  const folder = mkdtempSync(join(tmpdir(), 'tls-'));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
-  const run = (args: readonly string[]) => execFileSync('openssl', args, { cwd: folder, stdio: 'ignore' });
-  const text = (name: string) => readFileSync(join(folder, name), 'utf8');
+  const directory = mkdtempSync(join(tmpdir(), 'tls-'));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  const run = (args: readonly string[]) => execFileSync('openssl', args, { cwd: directory, stdio: 'ignore' });
+  const text = (name: string) => readFileSync(join(directory, name), 'utf8');
   // The default openssl configuration would mark every self-signed certificate as a CA.
-  writeFileSync(join(folder, 'bare.cnf'), '[req]\ndistinguished_name=names\n[names]\n');
+  writeFileSync(join(directory, 'bare.cnf'), '[req]\ndistinguished_name=names\n[names]\n');
   return {
-    folder,
+    directory,
     text,
     openssl: (args: string) => run(args.split(' ')),
-    write: (name: string, content: string) => writeFileSync(join(folder, name), content),
+    write: (name: string, content: string) => writeFileSync(join(directory, name), content),
     /** Creates NAME.crt and NAME.key. */
     issue(name: string, options: CertificateOptions = {}): void {
       const {

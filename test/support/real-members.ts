@@ -6,7 +6,7 @@ import { startEnsemble, waitUntilServing } from '../../scripts/lib/local-ensembl
 import {
   createEntrypointLauncher,
   createPlainLauncher,
-  type Launch,
+  type Launcher,
 } from '../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember, StartOverrides } from '../../scripts/lib/local-ensemble/member.ts';
 import { stop, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
@@ -36,7 +36,7 @@ export function getTestJavaHome(): string {
 }
 
 /** Returns a function that builds the command to start a member as plain ZooKeeper, without zk-entrypoint. */
-export function createPlainZooKeeperLaunch(): Launch {
+export function createPlainZooKeeperLaunch(): Launcher {
   return createPlainLauncher({ zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() });
 }
 
@@ -47,7 +47,7 @@ const FAST_STARTUP_FLAGS = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
  * Returns a function that builds the command to start a member with `bin/zk-entrypoint start`. `env` adds or
  * overrides environment variables.
  */
-export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {}): Launch {
+export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {}): Launcher {
   return createLauncher(resolveInRepository('bin/zk-entrypoint'), env);
 }
 
@@ -58,17 +58,17 @@ export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {
 export function createEarlierEntrypointLaunch(
   commit: string,
   env: Readonly<Record<string, string>> = {},
-): Launch {
+): Launcher {
   return createLauncher(runProjectScript('earlier-build', commit), env);
 }
 
-function createLauncher(program: string, env: Readonly<Record<string, string>>): Launch {
+function createLauncher(program: string, env: Readonly<Record<string, string>>): Launcher {
   const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome(), program };
   return createEntrypointLauncher(installation, { JVMFLAGS: FAST_STARTUP_FLAGS, ...env });
 }
 
 /** Starts an ensemble and waits until all members are serving. The caller must close the ensemble. */
-export async function startMembers<Size extends number>(options: { size: Size; launch: Launch }) {
+export async function startMembers<Size extends number>(options: { size: Size; launch: Launcher }) {
   const ensemble = await startEnsemble(options);
   try {
     await waitForServingMembers(...(ensemble.members as readonly LocalMember[]));
@@ -86,7 +86,7 @@ export async function waitForServingMembers(...members: readonly LocalMember[]):
 
 /** Waits until the member's log matches the pattern. */
 export async function waitForMemberLog(member: LocalMember, pattern: string | RegExp): Promise<void> {
-  await expect.poll(() => member.log()).toMatch(pattern);
+  await expect.poll(() => member.readLog()).toMatch(pattern);
 }
 
 /** Stops a member as the kubelet would, starts it again on the same volume, and waits until it is serving. */
@@ -106,8 +106,8 @@ export async function expectNoLostWritesDuring(
   const writer = new Writer(members, parent, { pauseMs: 2 });
   try {
     await action();
-    const countAfterAction = writer.count;
-    await expect.poll(() => writer.count).toBeGreaterThan(countAfterAction);
+    const countAfterAction = writer.acknowledgedCount;
+    await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(countAfterAction);
   } finally {
     await writer.end();
   }

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { makeEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
 import {
   mountSecret,
@@ -27,20 +27,20 @@ const CLIENT_SANS = 'DNS:client,IP:127.0.0.1';
  */
 export async function createSecureMembers(variables: Readonly<Record<string, string>> = {}) {
   const authority = new TestCertificateAuthority();
-  const work = join('/dev/shm', `zk-secure-${process.pid}`);
+  const tlsWorkParentDir = join('/dev/shm', `zk-secure-${process.pid}`);
   const resolveSecretFile = (memberDirectory: string, name: string) => join(memberDirectory, 'secrets', name);
-  const ensemble = await makeEnsemble({
+  const ensemble = await createLocalEnsemble({
     size: 3,
     launch: (spec) => {
       const memberVariables = Object.entries(variables).map(([name, value]) => [
         name,
-        name.endsWith('_FILE') ? resolveSecretFile(spec.folder, value) : value,
+        name.endsWith('_FILE') ? resolveSecretFile(spec.directory, value) : value,
       ]);
       return createEntrypointLaunch({
-        ZK_TLS_DIR: join(spec.folder, 'certificates'),
-        ZK_TLS_WORK_DIR: join(work, String(spec.id)),
+        ZK_TLS_DIR: join(spec.directory, 'certificates'),
+        ZK_TLS_WORK_DIR: join(tlsWorkParentDir, String(spec.id)),
         ...(spec.id === 3
-          ? { ZK_TLS_KEY_PASSWORD_FILE: resolveSecretFile(spec.folder, 'key-password') }
+          ? { ZK_TLS_KEY_PASSWORD_FILE: resolveSecretFile(spec.directory, 'key-password') }
           : {}),
         ...Object.fromEntries(memberVariables),
       })(spec);
@@ -49,25 +49,25 @@ export async function createSecureMembers(variables: Readonly<Record<string, str
 
   /** Writes a secret file with mode 0400 for the given members (default: all). */
   const mount = (name: string, text: string, members: readonly LocalMember[] = ensemble.members) => {
-    for (const { folder } of members) {
-      mkdirSync(resolveSecretFile(folder, ''), { recursive: true });
-      rmSync(resolveSecretFile(folder, name), { force: true });
-      writeFileSync(resolveSecretFile(folder, name), `${text}\n`, { mode: 0o400 });
+    for (const { directory } of members) {
+      mkdirSync(resolveSecretFile(directory, ''), { recursive: true });
+      rmSync(resolveSecretFile(directory, name), { force: true });
+      writeFileSync(resolveSecretFile(directory, name), `${text}\n`, { mode: 0o400 });
     }
   };
 
   /** Issues a new certificate for a member and mounts it. `fileOverrides` replaces individual files of the Secret. */
   const certify = (
-    { id, folder }: LocalMember,
+    { id, directory }: LocalMember,
     { issuer = authority, trusted = [issuer], fileOverrides = {} }: CertificateOptions = {},
   ) => {
     const keyPair = issuer.issue(
       `IP:127.0.0.${id},IP:127.0.0.1,DNS:zk-${id - 1}.zk.svc`,
       KEY_FORMATS[id - 1],
     );
-    mkdirSync(join(folder, 'certificates'), { recursive: true });
+    mkdirSync(join(directory, 'certificates'), { recursive: true });
     const caBundle = trusted.map(({ certificate }) => certificate).join('');
-    mountSecret(join(folder, 'certificates'), { ...keyPair, 'ca.crt': caBundle, ...fileOverrides });
+    mountSecret(join(directory, 'certificates'), { ...keyPair, 'ca.crt': caBundle, ...fileOverrides });
   };
 
   mount('key-password', TEST_KEY_PASSWORD);
@@ -79,13 +79,13 @@ export async function createSecureMembers(variables: Readonly<Record<string, str
      * The directory that contains the ZK_TLS_WORK_DIR of each member. zk-entrypoint writes the files that it
      * generates from the secrets there.
      */
-    work,
+    tlsWorkParentDir,
     mount,
     certify,
     async close() {
       await ensemble.close();
       authority.remove();
-      rmSync(work, { recursive: true, force: true });
+      rmSync(tlsWorkParentDir, { recursive: true, force: true });
     },
   };
 }
@@ -105,15 +105,18 @@ interface CertificateOptions {
 export function sendRuokOverTls(
   host: string,
   port: number,
-  { by, hasClientCertificate = true }: { by: TestCertificateAuthority; hasClientCertificate?: boolean },
+  {
+    authority,
+    hasClientCertificate = true,
+  }: { authority: TestCertificateAuthority; hasClientCertificate?: boolean },
 ): Promise<{ answer: string; serial: string }> {
-  const client = hasClientCertificate ? by.issue(CLIENT_SANS) : undefined;
+  const client = hasClientCertificate ? authority.issue(CLIENT_SANS) : undefined;
   const keyPair = client && { cert: client['tls.crt'], key: client['tls.key'] };
   return new Promise((resolve, reject) => {
     const socket = connect({
       host,
       port,
-      ca: by.certificate,
+      ca: authority.certificate,
       ...keyPair,
       checkServerIdentity: () => undefined,
     });

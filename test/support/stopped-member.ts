@@ -14,20 +14,20 @@ export async function createStoppedMember(
   files: Record<string, Buffer | string>,
   overrides: Record<string, string> = {},
 ) {
-  const folder = createTempDirectory();
-  writeVolume(getDataDirectories(folder), files);
-  const env = buildStandaloneEnv(folder, { ZK_CLIENT_PORT: await findFreePortString(), ...overrides });
+  const directory = createTempDirectory();
+  writeVolume(getDataDirectories(directory), files);
+  const env = buildStandaloneEnv(directory, { ZK_CLIENT_PORT: await findFreePortString(), ...overrides });
   const command = `'${process.execPath}' -- '${LAUNCHER_PATH}'`;
   return {
-    folder,
-    archive: join(folder, 'zk.tar'),
+    directory,
+    archive: join(directory, 'zk.tar'),
     run: (...args: string[]) => runEntrypoint(args, env),
     /** Runs a shell command. `$ZK` in the command is replaced with the command line of zk-entrypoint. */
     shell: (script: string) =>
       execa('bash', ['--norc', '-o', 'pipefail', '-c', script.replaceAll('$ZK', command)], {
         env,
         extendEnv: false,
-        cwd: folder,
+        cwd: directory,
         reject: false,
       }),
   };

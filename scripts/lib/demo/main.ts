@@ -1,5 +1,5 @@
 import { basename, join, relative } from 'node:path';
-import { type LocalEnsemble, type Roles, startEnsemble } from '../local-ensemble/ensemble.ts';
+import { type LocalEnsemble, type MemberRoles, startEnsemble } from '../local-ensemble/ensemble.ts';
 import { createEntrypointLauncher } from '../local-ensemble/launch.ts';
 import type { LocalMember } from '../local-ensemble/member.ts';
 import { read, write } from '../local-ensemble/member-actions.ts';
@@ -33,7 +33,7 @@ async function runDemo(): Promise<void> {
   });
   runningEnsemble = ensemble;
   printLine('bin/zk-entrypoint start runs once per member, configured by ZK_* variables', 'start');
-  printLine(`working directory: ${ensemble.folder}`);
+  printLine(`working directory: ${ensemble.directory}`);
   const quorumTimeText = await waitForQuorum(ensemble);
 
   const [firstMember, , thirdMember] = ensemble.members;
@@ -64,9 +64,9 @@ async function runDemo(): Promise<void> {
 /** Shows progress until the members serve clients. Returns the elapsed time as text, such as `2.9 s`. */
 async function waitForQuorum(ensemble: LocalEnsemble, members = ensemble.members): Promise<string> {
   const waitStartMs = performance.now();
-  const formatRoles = (roles: Roles) =>
+  const formatRoles = (roles: MemberRoles) =>
     [...roles].map(([{ name }, mode]) => `${name} ${mode.replace('-', 'waiting').padEnd(8)}`).join('  ');
-  const onPoll = (roles: Roles) => {
+  const onPoll = (roles: MemberRoles) => {
     const rolesText = formatRoles(roles);
     if (rolesText.includes('waiting'))
       printProgress(`${rolesText}  ${formatElapsed(waitStartMs)}`, rolesText);
@@ -140,7 +140,7 @@ async function stopMembers(ensemble: LocalEnsemble): Promise<void> {
 
 /** Returns the member's last log line without the timestamp. */
 function readLastLogLine(member: LocalMember): string {
-  const lastLine = member.log().trimEnd().split('\n').at(-1) ?? '';
+  const lastLine = member.readLog().trimEnd().split('\n').at(-1) ?? '';
   return lastLine.replace(/^\S+ \S+ (?=\[myid)/, '');
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Launch, MemberPorts } from './launch.ts';
+import type { Launcher, LocalMemberAddress } from './launch.ts';
 import { LocalMember } from './member.ts';
 import { reservePortBlock } from './ports.ts';
 import { cleanUpEnsemble, listOwnedProcesses, type OwnedProcess } from './processes.ts';
@@ -12,7 +12,7 @@ import { startWatchdog } from './start-watchdog.ts';
  * The mode that each member reports to the `srvr` command, such as `leader`. It is "-" while the member is
  * not serving clients.
  */
-export type Roles = ReadonlyMap<LocalMember, string>;
+export type MemberRoles = ReadonlyMap<LocalMember, string>;
 
 /** The options for waiting until members serve clients. */
 export interface ServingWaitOptions {
@@ -20,7 +20,7 @@ export interface ServingWaitOptions {
   /** The members that must serve clients. Default: all members. */
   readonly members?: readonly LocalMember[];
   /** Called each time that the members have been asked for their roles. */
-  onPoll?(roles: Roles): void;
+  onPoll?(roles: MemberRoles): void;
 }
 
 /**
@@ -38,15 +38,15 @@ type MemberTuple<
 
 /** An ensemble whose members run on loopback addresses and share one temporary directory. */
 export interface LocalEnsemble<Members = readonly LocalMember[]> {
-  readonly folder: string;
+  readonly directory: string;
   readonly members: Members;
   /** The addresses of all members, from which a test can build a partial server list. */
-  readonly all: readonly MemberPorts[];
+  readonly memberAddresses: readonly LocalMemberAddress[];
   /** The connect string for clients, such as `127.0.0.1:20001,127.0.0.2:20001`. */
   readonly connectString: string;
-  roles(): Promise<Roles>;
+  roles(): Promise<MemberRoles>;
   /** Waits until the members serve clients. After the timeout, throws with the end of their logs. */
-  waitUntilServing(waitOptions: ServingWaitOptions): Promise<Roles>;
+  waitUntilServing(waitOptions: ServingWaitOptions): Promise<MemberRoles>;
   leader(): Promise<LocalMember>;
   processes(): OwnedProcess[];
   /**
@@ -63,50 +63,51 @@ const LOG_TAIL_LINES = 15;
 /** Creates an ensemble and starts all members. A watchdog process cleans up even if this process is killed. */
 export async function startEnsemble<Size extends number>(options: {
   size: Size;
-  launch: Launch;
+  launch: Launcher;
 }): Promise<LocalEnsemble<MemberTuple<Size>>> {
-  const ensemble = await makeEnsemble(options);
+  const ensemble = await createLocalEnsemble(options);
   for (const member of ensemble.members as readonly LocalMember[]) member.start();
   return ensemble;
 }
 
 /** Creates an ensemble without starting any member. */
-export async function makeEnsemble<Size extends number>({
+export async function createLocalEnsemble<Size extends number>({
   size,
   launch,
 }: {
   size: Size;
-  launch: Launch;
+  launch: Launcher;
 }): Promise<LocalEnsemble<MemberTuple<Size>>> {
   const { ports, release } = await reservePortBlock(PORTS_PER_MEMBER);
-  const folder = mkdtempSync(join(tmpdir(), 'zk-ensemble-'));
-  const stopWatchdog = startWatchdog(folder);
-  const all = Array.from({ length: size }, (_, index) => {
+  const directory = mkdtempSync(join(tmpdir(), 'zk-ensemble-'));
+  const stopWatchdog = startWatchdog(directory);
+  const memberAddresses = Array.from({ length: size }, (_, index) => {
     const [clientPort = 0, serverPort = 0, electionPort = 0, healthPort = 0] = ports;
     return { id: index + 1, host: `127.0.0.${index + 1}`, clientPort, serverPort, electionPort, healthPort };
   });
-  const members = all.map(
-    (memberPorts) => new LocalMember({ ports: memberPorts, all, parent: folder, launch }),
+  const members = memberAddresses.map(
+    (memberPorts) =>
+      new LocalMember({ ports: memberPorts, memberAddresses, ensembleDirectory: directory, launch }),
   );
   return {
-    folder,
+    directory,
     members: members as unknown as MemberTuple<Size>,
-    all,
+    memberAddresses,
     connectString: members.map(({ host, port }) => `${host}:${port}`).join(','),
     roles: () => queryRoles(members),
     waitUntilServing: (waitOptions) => waitUntilServing(members, waitOptions),
     leader: () => findLeader(members),
-    processes: () => listOwnedProcesses(folder),
+    processes: () => listOwnedProcesses(directory),
     async close() {
-      await cleanUpEnsemble(folder);
+      await cleanUpEnsemble(directory);
       stopWatchdog();
       release();
     },
   };
 }
 
-async function queryRoles(members: readonly LocalMember[]): Promise<Roles> {
-  const responses = await Promise.all(members.map((member) => member.srvr()));
+async function queryRoles(members: readonly LocalMember[]): Promise<MemberRoles> {
+  const responses = await Promise.all(members.map((member) => member.querySrvr()));
   return new Map(
     members.map((member, index) => {
       const response = responses[index];
@@ -119,7 +120,7 @@ async function queryRoles(members: readonly LocalMember[]): Promise<Roles> {
 export async function waitUntilServing(
   allMembers: readonly LocalMember[],
   waitOptions: ServingWaitOptions,
-): Promise<Roles> {
+): Promise<MemberRoles> {
   const { timeoutMs, members = allMembers, onPoll } = waitOptions;
   const deadlineMs = Date.now() + timeoutMs;
   for (;;) {
@@ -131,10 +132,11 @@ export async function waitUntilServing(
   }
 }
 
-function formatTimeoutError(roles: Roles, timeoutMs: number): string {
+function formatTimeoutError(roles: MemberRoles, timeoutMs: number): string {
   const nonServingMembers = [...roles].filter(([, mode]) => mode === '-').map(([member]) => member);
   const logTails = nonServingMembers.map(
-    (member) => `${member.name}:\n${member.log().trimEnd().split('\n').slice(-LOG_TAIL_LINES).join('\n')}`,
+    (member) =>
+      `${member.name}:\n${member.readLog().trimEnd().split('\n').slice(-LOG_TAIL_LINES).join('\n')}`,
   );
   const memberNames = nonServingMembers.map(({ name }) => name).join(', ');
   return `these members are not serving after ${timeoutMs / 1_000} s: ${memberNames}\n${logTails.join('\n')}`;

@@ -19,7 +19,7 @@ export function buildHangingVolumeLibrary(
  */
 export function buildHangingVolumeEnv(
   libraryPath: string,
-  { volume, sign }: { volume: string; sign: string },
+  { volume, triggerFile }: { volume: string; triggerFile: string },
 ) {
-  return { LD_PRELOAD: libraryPath, HANGS_BELOW: volume, HANGS: sign };
+  return { LD_PRELOAD: libraryPath, HANGS_BELOW: volume, HANGS: triggerFile };
 }

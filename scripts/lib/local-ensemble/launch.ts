@@ -3,7 +3,7 @@ import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 
 /** The address of one member. As with pods, each member has its own IP address and all use the same ports. */
-export interface MemberPorts {
+export interface LocalMemberAddress {
   readonly id: number;
   /** A loopback address. On Linux, all of 127.0.0.0/8 is loopback. */
   readonly host: string;
@@ -17,9 +17,9 @@ export interface MemberPorts {
 export interface MemberSpec {
   readonly id: number;
   /** The member's directory, which already exists. */
-  readonly folder: string;
+  readonly directory: string;
   /** The addresses of all members, ordered by id. */
-  readonly all: readonly MemberPorts[];
+  readonly memberAddresses: readonly LocalMemberAddress[];
 }
 
 /** A command with its complete environment. */
@@ -30,7 +30,7 @@ export interface Command {
 }
 
 /** A function that builds the command to start a member. It is called again for every restart. */
-export type Launch = (spec: MemberSpec) => Command;
+export type Launcher = (spec: MemberSpec) => Command;
 
 /** A short tickTime makes elections fast. The small heap is enough for test data. */
 const TICK_TIME_MS = 500;
@@ -49,21 +49,21 @@ export interface Installation {
 export function createEntrypointLauncher(
   { zkHome, javaHome, program }: Installation & { program: string },
   env: Readonly<Record<string, string>> = {},
-): Launch {
-  return ({ id, folder, all }) => {
-    const ports = findMemberPorts(id, all);
+): Launcher {
+  return ({ id, directory, memberAddresses }) => {
+    const ports = findMemberPorts(id, memberAddresses);
     const variables = {
       ZK_HOME: zkHome,
-      ZK_ENSEMBLE: all
+      ZK_ENSEMBLE: memberAddresses
         .map((member) => `${member.host}:${member.serverPort}:${member.electionPort}`)
         .join(';'),
       ZK_MYID: String(id),
       ZK_CLIENT_PORT: String(ports.clientPort),
       ZK_CLIENT_ADDRESS: ports.host,
-      ZK_DATA_DIR: join(folder, 'data'),
-      ZK_DATA_LOG_DIR: join(folder, 'datalog'),
-      ZK_LOG_DIR: join(folder, 'log'),
-      ZK_CONF_DIR: join(folder, 'conf'),
+      ZK_DATA_DIR: join(directory, 'data'),
+      ZK_DATA_LOG_DIR: join(directory, 'datalog'),
+      ZK_LOG_DIR: join(directory, 'log'),
+      ZK_CONF_DIR: join(directory, 'conf'),
       ZK_HEAP_SIZE: HEAP_SIZE,
       ZK_TICK_TIME: String(TICK_TIME_MS),
       ZK_USER: userInfo().username,
@@ -71,7 +71,7 @@ export function createEntrypointLauncher(
       ZK_HEALTH_ADDRESS: ports.host,
       // Tests often stop all members at once, so a stopping member must not wait for the other members.
       ZK_STOP_WAIT: '0',
-      ZK_TERMINATION_LOG: join(folder, 'termination-log'),
+      ZK_TERMINATION_LOG: join(directory, 'termination-log'),
     };
     return { file: program, args: ['start'], env: { ...buildMinimalEnv(javaHome), ...variables, ...env } };
   };
@@ -81,13 +81,13 @@ export function createEntrypointLauncher(
  * Returns a function that builds the command to run a member as plain ZooKeeper, without zk-entrypoint. Tests
  * and benchmarks use it for comparison.
  */
-export function createPlainLauncher(installation: Installation): Launch {
-  return ({ id, folder, all }) => {
-    const dataDir = join(folder, 'data');
+export function createPlainLauncher(installation: Installation): Launcher {
+  return ({ id, directory, memberAddresses }) => {
+    const dataDir = join(directory, 'data');
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'myid'), `${id}\n`);
-    const zooCfgPath = join(folder, 'zoo.cfg');
-    writeFileSync(zooCfgPath, renderZooCfg({ id, data: dataDir, all }));
+    const zooCfgPath = join(directory, 'zoo.cfg');
+    writeFileSync(zooCfgPath, renderZooCfg({ id, data: dataDir, memberAddresses }));
     return buildPlainServerCommand(installation, zooCfgPath);
   };
 }
@@ -106,14 +106,18 @@ export function buildPlainServerCommand({ zkHome, javaHome }: Installation, zooC
   return { file: join(javaHome, 'bin', 'java'), args, env: buildMinimalEnv(javaHome) };
 }
 
-function renderZooCfg({ id, data, all }: Pick<MemberSpec, 'id' | 'all'> & { data: string }): string {
-  const serverLines = all.map(
+function renderZooCfg({
+  id,
+  data,
+  memberAddresses,
+}: Pick<MemberSpec, 'id' | 'memberAddresses'> & { data: string }): string {
+  const serverLines = memberAddresses.map(
     (member) => `server.${member.id}=${member.host}:${member.serverPort}:${member.electionPort}`,
   );
   return [
     `dataDir=${data}`,
-    `clientPort=${findMemberPorts(id, all).clientPort}`,
-    `clientPortAddress=${findMemberPorts(id, all).host}`,
+    `clientPort=${findMemberPorts(id, memberAddresses).clientPort}`,
+    `clientPortAddress=${findMemberPorts(id, memberAddresses).host}`,
     `tickTime=${TICK_TIME_MS}`,
     'initLimit=20',
     'syncLimit=10',
@@ -124,7 +128,7 @@ function renderZooCfg({ id, data, all }: Pick<MemberSpec, 'id' | 'all'> & { data
   ].join('\n');
 }
 
-function findMemberPorts(id: number, memberAddresses: readonly MemberPorts[]): MemberPorts {
+function findMemberPorts(id: number, memberAddresses: readonly LocalMemberAddress[]): LocalMemberAddress {
   const ports = memberAddresses.find((member) => member.id === id);
   if (ports === undefined) throw new RangeError(`there is no member with id ${id}`);
   return ports;

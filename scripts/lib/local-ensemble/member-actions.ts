@@ -21,15 +21,18 @@ export async function cutPower(...members: readonly LocalMember[]): Promise<void
 }
 
 /** Deletes the member's data, which simulates a replaced volume. */
-export function wipeMemberVolume({ folder }: LocalMember): void {
+export function wipeMemberVolume({ directory }: LocalMember): void {
   for (const directoryName of ['data', 'datalog'])
-    rmSync(join(folder, directoryName), { recursive: true, force: true });
+    rmSync(join(directory, directoryName), { recursive: true, force: true });
 }
 
 /** Exchanges the volumes of two stopped members. */
 export function swapVolumes(first: LocalMember, second: LocalMember): void {
   for (const directoryName of ['data', 'datalog']) {
-    const [firstPath, secondPath] = [join(first.folder, directoryName), join(second.folder, directoryName)];
+    const [firstPath, secondPath] = [
+      join(first.directory, directoryName),
+      join(second.directory, directoryName),
+    ];
     // A server that runs without zk-entrypoint has no separate transaction log directory.
     if (!existsSync(firstPath) && !existsSync(secondPath)) continue;
     const temporaryPath = `${firstPath}.aside`;
@@ -40,16 +43,16 @@ export function swapVolumes(first: LocalMember, second: LocalMember): void {
 }
 
 /** Returns the paths of a member's snapshots. */
-export function listMemberSnapshots({ folder }: LocalMember): string[] {
-  const snapshotDir = join(folder, 'data/version-2');
+export function listMemberSnapshots({ directory }: LocalMember): string[] {
+  const snapshotDir = join(directory, 'data/version-2');
   return readdirSync(snapshotDir)
     .filter((name) => name.startsWith('snapshot.'))
     .map((name) => join(snapshotDir, name));
 }
 
 /** Reads the member's state file, zk-entrypoint.json. */
-export function readMemberStateFile({ folder }: LocalMember) {
-  return JSON.parse(readFileSync(join(folder, 'data/zk-entrypoint.json'), 'utf8'));
+export function readMemberStateFile({ directory }: LocalMember) {
+  return JSON.parse(readFileSync(join(directory, 'data/zk-entrypoint.json'), 'utf8'));
 }
 
 /** Opens a client session with the member, or throws if that fails. */

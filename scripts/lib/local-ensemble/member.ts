@@ -3,30 +3,30 @@ import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { readSrvr, type SrvrResult } from '../../../src/zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, type SrvrResult } from '../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
-import type { Command, Launch, MemberPorts } from './launch.ts';
+import type { Command, Launcher, LocalMemberAddress } from './launch.ts';
 import { buildProcessTags, listOwnedProcesses, type OwnedProcess, sendSignal } from './processes.ts';
 
 /** How a process ended. `status` is the exit code, or null if a signal killed the process. */
-export interface Exit {
+export interface ProcessExit {
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
 interface MemberOptions {
-  readonly ports: MemberPorts;
-  readonly all: readonly MemberPorts[];
+  readonly ports: LocalMemberAddress;
+  readonly memberAddresses: readonly LocalMemberAddress[];
   /** The directory of the ensemble. */
-  readonly parent: string;
-  readonly launch: Launch;
+  readonly ensembleDirectory: string;
+  readonly launch: Launcher;
 }
 
 /**
  * Options that apply to one start of a member only: another server list, another start command, or additional
  * environment variables.
  */
-export interface StartOverrides extends Partial<Pick<MemberOptions, 'all' | 'launch'>> {
+export interface StartOverrides extends Partial<Pick<MemberOptions, 'memberAddresses' | 'launch'>> {
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -40,24 +40,24 @@ export class LocalMember {
   /** The client port. */
   readonly port: number;
   readonly healthPort: number;
-  readonly folder: string;
+  readonly directory: string;
   /** The file to which the stdout and stderr of every start are appended. */
   readonly logFile: string;
   readonly #options: MemberOptions;
   #childProcess: ChildProcess | undefined;
-  #exited: Promise<Exit> = Promise.resolve({ status: 0, signal: null });
+  #exited: Promise<ProcessExit> = Promise.resolve({ status: 0, signal: null });
 
   constructor(options: MemberOptions) {
-    const { ports, parent } = options;
+    const { ports, ensembleDirectory } = options;
     this.#options = options;
     this.id = ports.id;
     this.name = `zk-${ports.id - 1}`;
     this.host = ports.host;
     this.port = ports.clientPort;
     this.healthPort = ports.healthPort;
-    this.folder = join(parent, this.name);
-    this.logFile = join(this.folder, 'output.log');
-    mkdirSync(this.folder, { recursive: true });
+    this.directory = join(ensembleDirectory, this.name);
+    this.logFile = join(this.directory, 'output.log');
+    mkdirSync(this.directory, { recursive: true });
   }
 
   /** Starts the member in its own process group, so that Ctrl-C in the terminal does not reach it. */
@@ -65,9 +65,9 @@ export class LocalMember {
     const { file, args, env } = this.#buildCommand(overrides);
     const outputFd = this.openOutput();
     const child = spawn(file, args, {
-      cwd: this.folder,
+      cwd: this.directory,
       detached: true,
-      env: { ...env, ...buildProcessTags(this.#options.parent, this.name) },
+      env: { ...env, ...buildProcessTags(this.#options.ensembleDirectory, this.name) },
       stdio: ['ignore', outputFd, outputFd],
     });
     closeSync(outputFd);
@@ -87,7 +87,7 @@ export class LocalMember {
   /** Runs a zk-entrypoint command with the member's environment, as `kubectl exec` does. */
   async run(commandArgs: readonly string[], overrides?: StartOverrides) {
     const { file, args, env } = this.#buildCommand(overrides);
-    const taggedEnv = { ...env, ...buildProcessTags(this.#options.parent) };
+    const taggedEnv = { ...env, ...buildProcessTags(this.#options.ensembleDirectory) };
     const options = { env: taggedEnv, extendEnv: false, reject: false } as const;
     // The command that starts the member ends with the argument `start`. Replace that argument with
     // `commandArgs`.
@@ -95,12 +95,12 @@ export class LocalMember {
     return { exitCode, stdout, stderr };
   }
 
-  #buildCommand({ all, launch, env }: StartOverrides = {}): Command {
+  #buildCommand({ memberAddresses, launch, env }: StartOverrides = {}): Command {
     const options = this.#options;
     const command = (launch ?? options.launch)({
       id: this.id,
-      folder: this.folder,
-      all: all ?? options.all,
+      directory: this.directory,
+      memberAddresses: memberAddresses ?? options.memberAddresses,
     });
     return { ...command, env: { ...command.env, ...env } };
   }
@@ -111,7 +111,7 @@ export class LocalMember {
   }
 
   /** Resolves when the most recently started process has exited. */
-  get exited(): Promise<Exit> {
+  get exited(): Promise<ProcessExit> {
     return this.#exited;
   }
 
@@ -123,7 +123,7 @@ export class LocalMember {
 
   /** Lists the running processes of this member, including orphans whose parent process has exited. */
   processes(): OwnedProcess[] {
-    return listOwnedProcesses(this.#options.parent, this.name);
+    return listOwnedProcesses(this.#options.ensembleDirectory, this.name);
   }
 
   /** Returns the pid of the member's JVM, or undefined if none is running. */
@@ -137,9 +137,9 @@ export class LocalMember {
   }
 
   /** Sends the `srvr` command and returns the parsed response. */
-  async srvr(): Promise<SrvrResult> {
+  async querySrvr(): Promise<SrvrResult> {
     const address = { host: this.host, port: this.port };
-    return readSrvr(
+    return interpretSrvrResult(
       await sendFourLetterCommand({
         ...address,
         command: 'srvr',
@@ -150,7 +150,7 @@ export class LocalMember {
   }
 
   /** Returns the output of all starts so far. */
-  log(): string {
+  readLog(): string {
     return readFileSync(this.logFile, 'utf8');
   }
 }

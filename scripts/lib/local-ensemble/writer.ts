@@ -32,7 +32,7 @@ export class Writer {
   }
 
   /** The number of acknowledged writes so far. */
-  get count(): number {
+  get acknowledgedCount(): number {
     return this.#acknowledgedNumbers.length;
   }
 

@@ -1,18 +1,18 @@
 /** Backs up a random member while clients write, restores the archive into a scratch server, and checks the result. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeEnsemble } from '../../lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../lib/local-ensemble/ensemble.ts';
 import { createEntrypointLauncher } from '../../lib/local-ensemble/launch.ts';
-import { pick, type Random } from '../plan/random.ts';
+import { pickRandom, type RandomGenerator } from '../plan/random.ts';
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
-import { COUNTER } from '../workload/client.ts';
-import type { History, Write } from '../workload/history.ts';
+import { COUNTER_PATH } from '../workload/client.ts';
+import type { Write, WriteHistory } from '../workload/history.ts';
 import { WorkloadSession } from '../workload/session.ts';
-import { ROOT } from '../workload/workload.ts';
+import { WORKLOAD_ROOT_PATH } from '../workload/workload.ts';
 import { findLostWrites } from './check-writes.ts';
 import { readTree } from './read-tree.ts';
-import { digestTree, type Tree } from './tree.ts';
+import { digestTree, type ZnodeTree } from './tree.ts';
 import type { Violation } from './violation.ts';
 
 /**
@@ -29,16 +29,16 @@ const EXIT_UNAVAILABLE = 69;
 const SERVING_TIMEOUT_MS = 120_000;
 
 export class BackupCheck {
-  readonly counts = { restored: 0, refused: 0 };
+  readonly backupCounts = { restored: 0, refused: 0 };
   /** The time spent on backups and restores. It does not count against the time limit of the torture run. */
   elapsedMs = 0;
   readonly #cluster: TestCluster;
-  readonly #history: History;
-  readonly #random: Random;
+  readonly #history: WriteHistory;
+  readonly #random: RandomGenerator;
   readonly #startedMs = Date.now();
   readonly #restoredBackups: RestoredBackupSummary[] = [];
 
-  constructor(cluster: TestCluster, history: History, random: Random) {
+  constructor(cluster: TestCluster, history: WriteHistory, random: RandomGenerator) {
     this.#cluster = cluster;
     this.#history = history;
     this.#random = random;
@@ -48,14 +48,14 @@ export class BackupCheck {
     const checkStartMs = Date.now();
     // Skip members that a rollout has switched to an earlier zk-entrypoint version, which has no `backup`
     // command.
-    const membersWithBackupCommand = this.#cluster.present.filter(
+    const membersWithBackupCommand = this.#cluster.membersWithPods.filter(
       ({ program }) => program === this.#cluster.environment.program,
     );
-    const archivePath = join(this.#cluster.environment.folder, 'backup.tar');
+    const archivePath = join(this.#cluster.environment.directory, 'backup.tar');
     try {
       return membersWithBackupCommand.length === 0
         ? []
-        : await this.#backUpAndVerify(pick(this.#random, membersWithBackupCommand), archivePath);
+        : await this.#backUpAndVerify(pickRandom(this.#random, membersWithBackupCommand), archivePath);
     } finally {
       this.elapsedMs += Date.now() - checkStartMs;
     }
@@ -66,7 +66,7 @@ export class BackupCheck {
    * zxid. The final tree shows which znodes those are, because clients never delete or change any znode
    * except the counter.
    */
-  compareWith(finalTree: Tree): Violation[] {
+  compareWith(finalTree: ZnodeTree): Violation[] {
     return this.#restoredBackups
       .filter(({ zxid, digest }) => hashTreeUpToZxid(finalTree, zxid) !== digest)
       .map(({ description, zxid }) => ({
@@ -101,7 +101,7 @@ export class BackupCheck {
     rmSync(archivePath, { force: true });
     const backupResult = await member.run(['backup', '--to', archivePath, ...sinceFlags]);
     if (backupResult.exitCode === EXIT_UNAVAILABLE && sinceMs !== undefined) {
-      this.counts.refused += 1;
+      this.backupCounts.refused += 1;
       return [];
     }
     if (backupResult.exitCode !== 0) return reportBadBackup(backupResult.stderr);
@@ -110,13 +110,13 @@ export class BackupCheck {
     );
     if (restoreResult instanceof Error) return reportBadBackup(restoreResult.message);
     const { tree, zxid } = restoreResult;
-    this.counts.restored += 1;
+    this.backupCounts.restored += 1;
     this.#restoredBackups.push({ description, zxid, digest: hashTreeUpToZxid(tree, undefined) });
     const expectedWrites = acknowledgedWrites.filter(
       (write) => restorePointMs === undefined || (write.atMs as number) < Math.floor(restorePointMs),
     );
     const incrementCount = expectedWrites.filter(({ kind }: Write) => kind === 'increment').length;
-    const counterValue = Number(tree.get(COUNTER)?.value ?? 0);
+    const counterValue = Number(tree.get(COUNTER_PATH)?.value ?? 0);
     if (counterValue < incrementCount)
       return reportBadBackup(
         `the counter is ${counterValue} after ${incrementCount} acknowledged increments`,
@@ -127,8 +127,8 @@ export class BackupCheck {
   async #restoreIntoScratchServer(
     archivePath: string,
     restoreFlags: readonly string[],
-  ): Promise<{ tree: Tree; zxid: bigint }> {
-    const scratchEnsemble = await makeEnsemble({
+  ): Promise<{ tree: ZnodeTree; zxid: bigint }> {
+    const scratchEnsemble = await createLocalEnsemble({
       size: 1,
       launch: createEntrypointLauncher(this.#cluster.environment, { ZK_HEAP_SIZE: '256m' }),
     });
@@ -143,7 +143,7 @@ export class BackupCheck {
       server.start();
       await scratchEnsemble.waitUntilServing({ timeoutMs: SERVING_TIMEOUT_MS });
       return {
-        tree: await readTree(server, [ROOT]),
+        tree: await readTree(server, [WORKLOAD_ROOT_PATH]),
         zxid: BigInt(/zxid (0x[0-9a-f]+)/.exec(output)?.[1] ?? 'none'),
       };
     } finally {
@@ -153,9 +153,9 @@ export class BackupCheck {
 }
 
 /** Hashes the znodes that were created up to a zxid, excluding the counter. */
-function hashTreeUpToZxid(tree: Tree, zxid: bigint | undefined): string {
+function hashTreeUpToZxid(tree: ZnodeTree, zxid: bigint | undefined): string {
   const entries = [...tree].filter(
-    ([path, { czxid }]) => path !== COUNTER && (zxid === undefined || BigInt(`0x${czxid}`) <= zxid),
+    ([path, { czxid }]) => path !== COUNTER_PATH && (zxid === undefined || BigInt(`0x${czxid}`) <= zxid),
   );
   return digestTree(new Map(entries));
 }

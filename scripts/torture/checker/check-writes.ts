@@ -1,5 +1,5 @@
 import type { Write } from '../workload/history.ts';
-import { digestTree, type Tree } from './tree.ts';
+import { digestTree, type ZnodeTree } from './tree.ts';
 import type { Violation } from './violation.ts';
 
 /** When members have different znodes, the error message lists at most this many paths. */
@@ -10,7 +10,7 @@ const MAX_LISTED_PATHS = 5;
  */
 export interface WriteCheckInput {
   readonly writes: readonly Write[];
-  readonly trees: ReadonlyMap<string, Tree>;
+  readonly trees: ReadonlyMap<string, ZnodeTree>;
   readonly counterPath: string;
 }
 
@@ -27,7 +27,7 @@ export function checkWrites({ writes, trees, counterPath }: WriteCheckInput): Vi
   return [...violations, ...compareTrees(trees)];
 }
 
-export function findLostWrites(writes: readonly Write[], tree: Tree, memberName: string): Violation[] {
+export function findLostWrites(writes: readonly Write[], tree: ZnodeTree, memberName: string): Violation[] {
   return writes.flatMap((write): Violation[] => {
     if (write.kind === 'increment') return [];
     const missingPaths = listCreatedPaths(write).filter((path) => tree.get(path)?.value !== write.id);
@@ -61,7 +61,7 @@ interface MemberContext {
 
 function findUnexpectedZnodes(
   writes: readonly Write[],
-  tree: Tree,
+  tree: ZnodeTree,
   { member, counterPath }: MemberContext,
 ): Violation[] {
   const writesById = new Map(writes.map((write) => [write.id, write]));
@@ -85,7 +85,7 @@ function couldHaveCreated({ kind, createdPath, paths }: Write, path: string): bo
 
 function checkCounter(
   writes: readonly Write[],
-  tree: Tree,
+  tree: ZnodeTree,
   { member, counterPath }: MemberContext,
 ): Violation[] {
   const incrementWrites = writes.filter(({ kind }) => kind === 'increment');
@@ -108,7 +108,7 @@ function checkCounter(
   return [{ guarantee: 'wrong counter', text }];
 }
 
-function compareTrees(trees: ReadonlyMap<string, Tree>): Violation[] {
+function compareTrees(trees: ReadonlyMap<string, ZnodeTree>): Violation[] {
   const digests = [...trees].map(([member, tree]) => ({ member, digest: digestTree(tree) }));
   if (new Set(digests.map(({ digest }) => digest)).size <= 1) return [];
   const text = digests.map(({ member, digest }) => `${member} ${digest}`).join(', ');
@@ -116,7 +116,7 @@ function compareTrees(trees: ReadonlyMap<string, Tree>): Violation[] {
 }
 
 /** Describes the first few paths that are missing or different on some members. */
-function describeDifferences(trees: ReadonlyMap<string, Tree>): string {
+function describeDifferences(trees: ReadonlyMap<string, ZnodeTree>): string {
   const allPaths = new Set([...trees.values()].flatMap((tree) => [...tree.keys()]));
   const differingPaths = [...allPaths].filter((path) => {
     const [firstCopy, ...otherCopies] = [...trees.values()].map((tree) => JSON.stringify(tree.get(path)));

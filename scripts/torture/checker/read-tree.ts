@@ -1,6 +1,6 @@
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { WorkloadSession } from '../workload/session.ts';
-import type { Tree, Znode } from './tree.ts';
+import type { Znode, ZnodeTree } from './tree.ts';
 
 const REQUEST_TIMEOUT_MS = 20_000;
 const CONCURRENT_READS = 100;
@@ -10,7 +10,7 @@ const MAX_READ_ATTEMPTS = 5;
  * Reads the subtrees at the given paths from one member, after a sync.
  * @throws if every attempt fails.
  */
-export async function readTree(address: ClientAddress, rootPaths: readonly string[]): Promise<Tree> {
+export async function readTree(address: ClientAddress, rootPaths: readonly string[]): Promise<ZnodeTree> {
   let lastError: unknown;
   for (let attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt += 1) {
     const session = await WorkloadSession.open(address, REQUEST_TIMEOUT_MS);
@@ -28,7 +28,7 @@ export async function readTree(address: ClientAddress, rootPaths: readonly strin
 async function syncAndReadTree(
   session: WorkloadSession | undefined,
   rootPaths: readonly string[],
-): Promise<Tree> {
+): Promise<ZnodeTree> {
   if (session === undefined || !(await session.sync()))
     throw new Error('could not open and sync a session to read the tree of a member');
   const tree = new Map<string, Znode>();

@@ -10,10 +10,10 @@ export interface Znode {
 }
 
 /** The znodes of the test workload as read from one member, keyed by path. */
-export type Tree = ReadonlyMap<string, Znode>;
+export type ZnodeTree = ReadonlyMap<string, Znode>;
 
 /** Hashes a tree. The result does not depend on the order in which the znodes were read. */
-export function digestTree(tree: Tree): string {
+export function digestTree(tree: ZnodeTree): string {
   const hash = createHash('sha256');
   for (const [path, node] of [...tree].sort(([a], [b]) => (a < b ? -1 : 1))) {
     hash.update(JSON.stringify([path, node.value, node.version, node.czxid, node.mzxid]));

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import type { Violation } from '../checker/violation.ts';
 import { getFault } from '../faults/all.ts';
-import { createSeededRandom, pick, type Random } from '../plan/random.ts';
+import { createSeededRandom, pickRandom, type RandomGenerator } from '../plan/random.ts';
 import { TestCluster, waitUntil } from '../runner/cluster.ts';
 import type { ClusterMember, RunEnvironment } from '../runner/cluster-member.ts';
 import { verifyMembers } from '../runner/verify-members.ts';
-import type { History } from '../workload/history.ts';
-import { ROOT, type Workload } from '../workload/workload.ts';
+import type { WriteHistory } from '../workload/history.ts';
+import { WORKLOAD_ROOT_PATH, type Workload } from '../workload/workload.ts';
 import { watchLeaders } from './watch-leaders.ts';
 
 /** The run scales the ensemble to each of these sizes in turn, and then repeats the sequence. */
@@ -36,7 +36,7 @@ const PARTITION_DURATION_MS = 12_000;
 interface ElasticRunOptions {
   readonly cluster: TestCluster;
   readonly workload: Workload;
-  readonly history: History;
+  readonly history: WriteHistory;
   readonly faults: number;
   readonly seed: number;
   /** The time that the members may take to agree on the membership. */
@@ -60,7 +60,7 @@ interface ElasticRunResult {
 /** Creates a cluster with dynamic membership, in which no pod runs yet. */
 export function createElasticCluster(environment: Omit<RunEnvironment, 'onExit'>): TestCluster {
   return new TestCluster(environment, {
-    present: 0,
+    initialPodCount: 0,
     extraEnv: { ZK_MEMBERSHIP: 'dynamic', ZK_STOP_WAIT: '2s' },
   });
 }
@@ -69,7 +69,7 @@ export function createElasticCluster(environment: Omit<RunEnvironment, 'onExit'>
 export class ElasticRun {
   readonly #options: ElasticRunOptions;
   readonly #violations: Violation[];
-  readonly #random: Random;
+  readonly #random: RandomGenerator;
   readonly #convergeTimeoutMs: number;
   #faultCount = 0;
   #resizeCount = 0;
@@ -89,11 +89,11 @@ export class ElasticRun {
     abortController.abort();
     this.#violations.push(...(await twoLeaderViolations));
     await cluster.shutDown();
-    const { acknowledged } = history;
+    const { acknowledgedCount } = history;
     return {
       faults: this.#faultCount,
       changes: this.#resizeCount,
-      acknowledged,
+      acknowledged: acknowledgedCount,
       violations: this.#violations,
     };
   }
@@ -132,7 +132,7 @@ export class ElasticRun {
     await this.#joinWhilePartitioned();
     await this.#waitForVoters(3);
     if (this.#violations.length > 0) return;
-    const [, ...otherMembers] = cluster.present;
+    const [, ...otherMembers] = cluster.membersWithPods;
     await this.#shrink(1, new AbortController().signal);
     for (const member of otherMembers) await member.scaleDown();
     await this.#joinWhilePartitioned();
@@ -156,7 +156,7 @@ export class ElasticRun {
     const deadlineMs = Date.now() + PARTITION_DURATION_MS;
     while (Date.now() < deadlineMs && this.#violations.length === 0) {
       for (const member of joiningMembers) {
-        const srvrResponse = await member.srvr();
+        const srvrResponse = await member.querySrvr();
         if (srvrResponse.serving && srvrResponse.mode === 'leader')
           this.#violations.push({
             guarantee: 'two leaders',
@@ -170,8 +170,8 @@ export class ElasticRun {
 
   async #resize(size: number): Promise<void> {
     const { cluster, print, history } = this.#options;
-    const previousSize = cluster.present.length;
-    const acknowledgedCountBefore = history.acknowledged;
+    const previousSize = cluster.membersWithPods.length;
+    const acknowledgedCountBefore = history.acknowledgedCount;
     const startedMs = Date.now();
     const abortController = new AbortController();
     for (const member of cluster.members.slice(previousSize, size)) member.scaleUp();
@@ -188,7 +188,7 @@ export class ElasticRun {
     this.#resizeCount += 1;
     const elapsedSecondsText = ((Date.now() - startedMs) / 1_000).toFixed(1);
     print(
-      `${String(this.#faultCount).padStart(4)} ${previousSize} to ${size} in ${elapsedSecondsText} s, ${history.acknowledged - acknowledgedCountBefore} writes: ${injectedFaultNames.join(', ')}`,
+      `${String(this.#faultCount).padStart(4)} ${previousSize} to ${size} in ${elapsedSecondsText} s, ${history.acknowledgedCount - acknowledgedCountBefore} writes: ${injectedFaultNames.join(', ')}`,
     );
   }
 
@@ -198,13 +198,13 @@ export class ElasticRun {
    */
   async #shrink(size: number, signal: AbortSignal): Promise<void> {
     const { cluster } = this.#options;
-    const surplusMembers = cluster.present.filter(({ id }) => id > size);
+    const surplusMembers = cluster.membersWithPods.filter(({ id }) => id > size);
     // In 30% of cases, delete one surplus pod too early, while its member is still in the ensemble's
     // configuration.
     const lastSurplusMember = surplusMembers.at(-1);
     if (lastSurplusMember !== undefined && this.#random() < 0.3) await lastSurplusMember.scaleDown();
     while (!signal.aborted) {
-      const member = pick(this.#random, cluster.present);
+      const member = pickRandom(this.#random, cluster.membersWithPods);
       const { exitCode } = await member.run(['scale', String(size), '--timeout', '20s']);
       if (exitCode === 0) break;
       await sleep(500);
@@ -214,16 +214,18 @@ export class ElasticRun {
 
   async #injectRandomFault(): Promise<string> {
     const { cluster, unsupported } = this.#options;
-    const kind = pick(
+    const kind = pickRandom(
       this.#random,
       FAULT_KINDS.filter((name) => !unsupported.has(name)),
     );
     const fault = getFault(kind);
     const shouldTargetLeader = this.#random() < 0.5;
-    const target = shouldTargetLeader ? await cluster.leader() : pick(this.#random, cluster.present);
-    const affectedMembers = fault.scope === 'all' ? cluster.present : [target];
+    const target = shouldTargetLeader
+      ? await cluster.leader()
+      : pickRandom(this.#random, cluster.membersWithPods);
+    const affectedMembers = fault.scope === 'all' ? cluster.membersWithPods : [target];
     const undoFault = await fault.inject(cluster, affectedMembers);
-    await sleep(Math.min(3_500, pick(this.#random, fault.durationsMs)));
+    await sleep(Math.min(3_500, pickRandom(this.#random, fault.durationsMs)));
     await undoFault();
     this.#faultCount += 1;
     return `${kind} ${affectedMembers.map(({ name }) => name).join(' ')}`;
@@ -239,7 +241,7 @@ export class ElasticRun {
     const deadlineMs = Date.now() + this.#convergeTimeoutMs;
     let reportedVoters: string[] = [];
     while (Date.now() < deadlineMs) {
-      reportedVoters = await Promise.all(cluster.present.map(queryVoters));
+      reportedVoters = await Promise.all(cluster.membersWithPods.map(queryVoters));
       const configVersions = new Set(reportedVoters.map((voters) => voters.split(' ')[0]));
       if (
         configVersions.size === 1 &&
@@ -250,7 +252,9 @@ export class ElasticRun {
       }
       await sleep(200);
     }
-    const text = cluster.present.map(({ name }, index) => `${name}: ${reportedVoters[index]}`).join('; ');
+    const text = cluster.membersWithPods
+      .map(({ name }, index) => `${name}: ${reportedVoters[index]}`)
+      .join('; ');
     this.#violations.push({
       guarantee: 'not converged',
       text: `expected the voters ${expectedVoterIds}, but found ${text}`,
@@ -267,7 +271,7 @@ export class ElasticRun {
     const phaseWrites = await workload.finishPhase();
     if (this.#violations.length > 0) return;
     const [roots, writes] = isLast
-      ? [[ROOT], history.writes]
+      ? [[WORKLOAD_ROOT_PATH], history.writes]
       : [[phasePath], phaseWrites.filter(({ kind }) => kind !== 'increment')];
     this.#violations.push(...(await verifyMembers(cluster, { roots, writes })));
     if (!isLast && this.#violations.length === 0) await workload.startPhase();

@@ -14,8 +14,8 @@ export async function watchLeaders(cluster: TestCluster, signal: AbortSignal): P
   while (!signal.aborted) {
     const leaderZxids = new Map<string, bigint>();
     await Promise.all(
-      cluster.present.map(async (member) => {
-        const srvrResponse = await member.srvr();
+      cluster.membersWithPods.map(async (member) => {
+        const srvrResponse = await member.querySrvr();
         if (srvrResponse.serving && srvrResponse.mode === 'leader')
           leaderZxids.set(member.name, BigInt(srvrResponse.zxid ?? '0x0'));
       }),

@@ -30,8 +30,8 @@ export function getFault(kind: string): Fault {
 
 /** Returns the kinds of fault that this machine cannot inject, each with the reason. */
 export function findUnsupportedFaults(missingCapabilities: MissingCapabilities): Map<string, string> {
-  const entries = knownFaults.flatMap(({ name, requires }) => {
-    const [missingCapability] = requires.filter((required) => missingCapabilities.has(required));
+  const entries = knownFaults.flatMap(({ name, requiredCapabilities }) => {
+    const [missingCapability] = requiredCapabilities.filter((required) => missingCapabilities.has(required));
     return missingCapability === undefined
       ? []
       : [[name, missingCapabilities.get(missingCapability) ?? ''] as const];

@@ -4,7 +4,7 @@ import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 
 /** A function that undoes a fault. */
-export type Heal = () => Promise<void> | void;
+export type UndoFault = () => Promise<void> | void;
 
 /** A kind of fault, with the code that injects it. */
 export interface Fault extends FaultKind {
@@ -12,7 +12,7 @@ export interface Fault extends FaultKind {
    * What the test machine must support to inject this fault, such as network namespaces. If anything is
    * missing, the fault is skipped.
    */
-  readonly requires: readonly Capability[];
+  readonly requiredCapabilities: readonly Capability[];
   /** Whether the containers of the affected members are allowed to exit. */
   readonly mayExit: boolean;
   /** Whether the fault sends SIGKILL to a supervisor. */
@@ -22,21 +22,21 @@ export interface Fault extends FaultKind {
   /** Chooses the members to inject the fault into. Without this method, the members are chosen at random. */
   chooseTargets?(cluster: TestCluster): Promise<readonly ClusterMember[]>;
   /** Injects the fault into the given members and returns the function that undoes it. */
-  inject(cluster: TestCluster, targets: readonly ClusterMember[]): Promise<Heal> | Heal;
+  inject(cluster: TestCluster, targets: readonly ClusterMember[]): Promise<UndoFault> | UndoFault;
 }
 
 /**
  * The undo function for faults that need no undoing, such as killing a process. The simulated kubelet
  * restarts the container.
  */
-export const nothingToHeal: Heal = () => {};
+export const nothingToUndo: UndoFault = () => {};
 
 /**
  * The default properties of faults that are administrative operations on the whole ensemble, such as a
  * restore or a resize.
  */
 export const ENSEMBLE_FAULT_DEFAULTS = {
-  requires: [],
+  requiredCapabilities: [],
   mayExit: true,
   scope: 'all',
   canOverlap: false,

@@ -1,11 +1,16 @@
 import { saturateCpus } from '../machine/load.ts';
-import { type Fault, nothingToHeal } from './fault.ts';
+import { type Fault, nothingToUndo } from './fault.ts';
 import { signalJvm } from './processes.ts';
 
 /** The CPU load lasts long enough for a leader election and for the old leader to rejoin. */
 const CPU_LOAD_DURATION_MS = 8_000;
 
-const LEADER_FAULT_DEFAULTS = { requires: [], mayExit: true, scope: 'all', canOverlap: false } as const;
+const LEADER_FAULT_DEFAULTS = {
+  requiredCapabilities: [],
+  mayExit: true,
+  scope: 'all',
+  canOverlap: false,
+} as const;
 
 const leaderChangeFaults: readonly Fault[] = [
   {
@@ -26,7 +31,7 @@ const leaderChangeFaults: readonly Fault[] = [
         await pod.restart();
         await cluster.waitUntilAllReady(Date.now());
       }
-      return nothingToHeal;
+      return nothingToUndo;
     },
   },
 ];
@@ -47,7 +52,7 @@ function addCpuLoad(fault: Fault): Fault {
     durationsMs: [CPU_LOAD_DURATION_MS],
     extraTimeMs: 2 * (fault.extraTimeMs ?? 10_000),
     inject: async (cluster, members) => {
-      const stopCpuLoad = saturateCpus(cluster.environment.folder);
+      const stopCpuLoad = saturateCpus(cluster.environment.directory);
       const undoFault = await fault.inject(cluster, members);
       return async () => {
         await undoFault();

@@ -1,6 +1,6 @@
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
-import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToHeal } from './fault.ts';
+import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';
 
 /** Sets the server list that the member uses from its next startup. */
 function setServerList(member: ClusterMember, ensembleSize: number): void {
@@ -31,7 +31,7 @@ const createRollingResizeFault = (ensembleSize: number): Fault => ({
   inject: async (cluster) => {
     await Promise.all(cluster.members.slice(ensembleSize).map((member) => member.scaleDown()));
     await rollOutServerList(cluster, cluster.members.slice(0, ensembleSize), ensembleSize);
-    return nothingToHeal;
+    return nothingToUndo;
   },
 });
 
@@ -47,7 +47,7 @@ const createOfflineResizeFault = (ensembleSize: number): Fault => ({
       setServerList(member, ensembleSize);
       member.scaleUp();
     }
-    return nothingToHeal;
+    return nothingToUndo;
   },
 });
 
@@ -71,10 +71,10 @@ export const membershipFaults: readonly Fault[] = [
   {
     ...ENSEMBLE_FAULT_DEFAULTS,
     name: 'upgraded',
-    requires: ['other release'],
+    requiredCapabilities: ['other release'],
     inject: async (cluster) => {
       await cluster.rollOutVersion(cluster.environment.otherZkHome ?? cluster.environment.zkHome);
-      return nothingToHeal;
+      return nothingToUndo;
     },
   },
 ];

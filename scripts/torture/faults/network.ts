@@ -15,7 +15,7 @@ function createNetworkFault(name: string, effect: NetworkFault): Fault {
   return {
     ...NETWORK_FAULT_DEFAULTS,
     name,
-    requires: [effect === 'slow' ? 'slow network' : 'network'],
+    requiredCapabilities: [effect === 'slow' ? 'slow network' : 'network'],
     durationsMs: PARTITION_DURATIONS_MS,
     inject: ({ environment: { network } }, [target]) => {
       if (target !== undefined) network.disrupt(target.id, effect);
@@ -35,14 +35,14 @@ export const networkFaults: readonly Fault[] = [
   {
     ...NETWORK_FAULT_DEFAULTS,
     name: 'health port flooded',
-    requires: [],
+    requiredCapabilities: [],
     durationsMs: [2_000, 4_000],
     inject: (_, [target]) => startFloodingClients(target?.host ?? ''),
   },
   {
     ...NETWORK_FAULT_DEFAULTS,
     name: 'health port pipelined',
-    requires: [],
+    requiredCapabilities: [],
     durationsMs: [2_000, 4_000],
     inject: (_, [target]) => startPipeliningClients(target?.host ?? ''),
   },

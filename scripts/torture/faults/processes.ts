@@ -1,6 +1,6 @@
 import { sendSignal } from '../../lib/local-ensemble/processes.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
-import { type Fault, type Heal, nothingToHeal } from './fault.ts';
+import { type Fault, nothingToUndo, type UndoFault } from './fault.ts';
 
 /**
  * Faults that terminate a process are short. The signal takes effect immediately, and the simulated kubelet
@@ -12,7 +12,12 @@ const KILL_FAULT_DURATIONS_MS = [200];
  */
 const PAUSE_DURATIONS_MS = [1_500, 2_500, 3_500, 11_000];
 
-const PROCESS_FAULT_DEFAULTS = { requires: [], mayExit: true, scope: 'one', canOverlap: true } as const;
+const PROCESS_FAULT_DEFAULTS = {
+  requiredCapabilities: [],
+  mayExit: true,
+  scope: 'one',
+  canOverlap: true,
+} as const;
 
 /** Faults that send signals to the JVM, to the supervisor, or to all processes of a member. */
 export const processFaults: readonly Fault[] = [
@@ -57,7 +62,7 @@ export const processFaults: readonly Fault[] = [
     ...PROCESS_FAULT_DEFAULTS,
     name: 'stderr not read',
     durationsMs: PAUSE_DURATIONS_MS,
-    inject: (_, [target]) => target?.stopReading() ?? nothingToHeal,
+    inject: (_, [target]) => target?.stopReading() ?? nothingToUndo,
   },
   {
     ...PROCESS_FAULT_DEFAULTS,
@@ -83,13 +88,13 @@ export const processFaults: readonly Fault[] = [
     durationsMs: KILL_FAULT_DURATIONS_MS,
     inject: (_, targets) => {
       for (const { pid } of targets) signalIfRunning(pid, 'SIGTERM');
-      return nothingToHeal;
+      return nothingToUndo;
     },
   },
 ];
 
 /** Sends a signal to the JVM of a member, if it has one. */
-export function signalJvm(member: ClusterMember | undefined, signal: NodeJS.Signals): Heal {
+export function signalJvm(member: ClusterMember | undefined, signal: NodeJS.Signals): UndoFault {
   return signalIfRunning(member?.jvmPid(), signal);
 }
 
@@ -97,19 +102,19 @@ export function signalJvm(member: ClusterMember | undefined, signal: NodeJS.Sign
  * Sends a signal if the process still exists. Another fault that is active at the same time may already have
  * killed the process.
  */
-function signalIfRunning(pid: number | undefined, signal: NodeJS.Signals): Heal {
+function signalIfRunning(pid: number | undefined, signal: NodeJS.Signals): UndoFault {
   if (pid !== undefined) sendSignal(pid, signal);
-  return nothingToHeal;
+  return nothingToUndo;
 }
 
-function pauseProcess(pid: number | undefined): Heal {
+function pauseProcess(pid: number | undefined): UndoFault {
   signalIfRunning(pid, 'SIGSTOP');
   return () => {
     signalIfRunning(pid, 'SIGCONT');
   };
 }
 
-function killAllProcesses(targets: readonly ClusterMember[]): Heal {
+function killAllProcesses(targets: readonly ClusterMember[]): UndoFault {
   for (const { pid } of targets.flatMap((member) => member.processes())) signalIfRunning(pid, 'SIGKILL');
-  return nothingToHeal;
+  return nothingToUndo;
 }

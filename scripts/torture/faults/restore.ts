@@ -2,9 +2,9 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QUARANTINE_DIR } from '../../../src/storage/io/marker-files.ts';
-import { pick } from '../plan/random.ts';
+import { pickRandom } from '../plan/random.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
-import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToHeal } from './fault.ts';
+import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';
 
 const HOLD_TIMEOUT_MS = 30_000;
 
@@ -21,7 +21,7 @@ export const restoreFault: Fault = {
     for (const member of members) await waitUntilOnHold(member);
     const backups = [];
     for (const member of members) {
-      const archive = join(member.folder, 'backup.tar');
+      const archive = join(member.directory, 'backup.tar');
       const output = await runCommandOrThrow(member, 'backup', '--to', archive);
       const [, zxid] = /zxid (?:0x)?([0-9a-f]+)/.exec(output) ?? [];
       if (zxid === undefined) throw new Error(`${member.name}: backup did not report a zxid: ${output}`);
@@ -30,7 +30,7 @@ export const restoreFault: Fault = {
     const newestBackup = backups.reduce((newestSoFar, backup) =>
       backup.zxid > newestSoFar.zxid ? backup : newestSoFar,
     );
-    const memberToRestore = pick(random, members);
+    const memberToRestore = pickRandom(random, members);
     await runCommandOrThrow(memberToRestore, 'restore', newestBackup.archive);
     for (const member of members)
       if (member !== memberToRestore) await runCommandOrThrow(member, 'restore', '--join');
@@ -40,7 +40,7 @@ export const restoreFault: Fault = {
       await runCommandOrThrow(member, 'release');
     }
     for (const { archive } of backups) rmSync(archive);
-    return nothingToHeal;
+    return nothingToUndo;
   },
 };
 

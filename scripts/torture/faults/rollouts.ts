@@ -6,20 +6,20 @@ import type { Fault } from './fault.ts';
 export const rolloutFaults: readonly Fault[] = [
   {
     name: 'conf emptied',
-    requires: [],
+    requiredCapabilities: [],
     mayExit: true,
     scope: 'one',
     canOverlap: true,
     durationsMs: [200],
     inject: (_, [target]) => {
-      const confDir = join(target?.folder ?? '', 'conf');
+      const confDir = join(target?.directory ?? '', 'conf');
       for (const entry of readdirSync(confDir)) rmSync(join(confDir, entry), { recursive: true });
       return () => target?.pod.restart();
     },
   },
   {
     name: 'bad setting',
-    requires: [],
+    requiredCapabilities: [],
     mayExit: true,
     scope: 'one',
     canOverlap: true,
@@ -36,7 +36,7 @@ export const rolloutFaults: readonly Fault[] = [
   },
   {
     name: 'list rolled out halfway',
-    requires: [],
+    requiredCapabilities: [],
     mayExit: true,
     scope: 'one',
     // Do not inject another fault at the same time. The member can detect that its server list is wrong only
@@ -55,7 +55,7 @@ export const rolloutFaults: readonly Fault[] = [
   },
   {
     name: 'other release',
-    requires: ['other release'],
+    requiredCapabilities: ['other release'],
     mayExit: true,
     scope: 'all',
     canOverlap: false,
@@ -70,7 +70,7 @@ export const rolloutFaults: readonly Fault[] = [
   },
   {
     name: 'update halfway',
-    requires: ['earlier build'],
+    requiredCapabilities: ['earlier build'],
     mayExit: true,
     scope: 'one',
     // Other faults may be injected at the same time. They then test an ensemble in which one member runs the

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from '
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QUARANTINE_DIR } from '../../../src/storage/io/marker-files.ts';
-import { pick, type Random } from '../plan/random.ts';
+import { pickRandom, type RandomGenerator } from '../plan/random.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import type { Fault } from './fault.ts';
 
@@ -15,7 +15,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'volume full',
-    requires: ['volume'],
+    requiredCapabilities: ['volume'],
     durationsMs: [3_000, 8_000],
     inject: (_, [target]) => {
       target?.volume.fill();
@@ -25,7 +25,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'volume read-only',
-    requires: ['volume'],
+    requiredCapabilities: ['volume'],
     durationsMs: [3_000, 8_000],
     inject: (_, [target]) => {
       target?.volume.makeReadOnly();
@@ -35,7 +35,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'disk hung',
-    requires: ['frozen volume'],
+    requiredCapabilities: ['frozen volume'],
     durationsMs: [1_500, 4_000],
     inject: (_, [target]) => {
       target?.volume.freeze();
@@ -44,7 +44,7 @@ export const volumeFaults: readonly Fault[] = [
   },
   {
     name: 'volume hung while scraped',
-    requires: ['hanging volume'],
+    requiredCapabilities: ['hanging volume'],
     mayExit: true,
     scope: 'one',
     canOverlap: true,
@@ -71,7 +71,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'volume lost',
-    requires: [],
+    requiredCapabilities: [],
     // Do not inject another fault at the same time. Two faults could destroy the data of two of the three
     // members, and then losing writes would be unavoidable.
     canOverlap: false,
@@ -84,7 +84,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'data damaged',
-    requires: [],
+    requiredCapabilities: [],
     // Do not inject another fault at the same time. The damaged member resynchronizes from the other members,
     // so those members must keep their quorum.
     canOverlap: false,
@@ -109,7 +109,7 @@ export const volumeFaults: readonly Fault[] = [
     // The running member must not exit when a second server tries to use its volume.
     mayExit: false,
     canOverlap: false,
-    requires: [],
+    requiredCapabilities: [],
     durationsMs: [200],
     inject: async (cluster, [target]) => {
       if (target !== undefined) await cluster.expectVolumeLocked(target);
@@ -121,7 +121,7 @@ export const volumeFaults: readonly Fault[] = [
     name: 'volumes swapped',
     scope: 'two',
     canOverlap: false,
-    requires: ['volume'],
+    requiredCapabilities: ['volume'],
     durationsMs: [200],
     inject: async (cluster, targets) => {
       await swapVolumes(targets);
@@ -148,7 +148,7 @@ async function withPodsDeleted(
 }
 
 /** Truncates a random data file, or flips one bit in it. */
-function corruptRandomFile(directories: readonly string[], random: Random): void {
+function corruptRandomFile(directories: readonly string[], random: RandomGenerator): void {
   const files = directories.flatMap((directory) => {
     const versionDir = join(directory, 'version-2');
     // Never corrupt the acceptedEpoch file. A flipped bit could produce a higher epoch number, which looks
@@ -156,7 +156,7 @@ function corruptRandomFile(directories: readonly string[], random: Random): void
     const fileNames = readdirSync(versionDir).filter((name) => name !== 'acceptedEpoch');
     return fileNames.map((name) => join(versionDir, name));
   });
-  const file = pick(random, files);
+  const file = pickRandom(random, files);
   const content = readFileSync(file);
   // Transaction logs are preallocated with zeros, so corrupt only the part that has been written.
   const writtenBytes = content.findLastIndex((byte) => byte !== 0) + 1;

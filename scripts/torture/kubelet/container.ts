@@ -25,7 +25,7 @@ export class Container {
 
   constructor(member: PipedMember) {
     this.#member = member;
-    writeFileSync(join(member.folder, 'termination-log'), '');
+    writeFileSync(join(member.directory, 'termination-log'), '');
     member.start();
   }
 
@@ -56,7 +56,7 @@ export class Container {
 
   /** Waits until the container has exited, and returns the record of the exit. */
   async waitForExit(startNumber: number): Promise<ContainerExit> {
-    const { folder, name: member, exited } = this.#member;
+    const { directory, name: member, exited } = this.#member;
     const exit = await exited;
     this.#hasExited = true;
     const leakedProcesses = await this.#killLeakedProcesses();
@@ -69,7 +69,7 @@ export class Container {
       uptimeMs: atMs - this.#startedAtMs,
       exitCode: exit.status,
       signal: exit.signal,
-      reason: readFileSync(join(folder, 'termination-log'), 'utf8'),
+      reason: readFileSync(join(directory, 'termination-log'), 'utf8'),
       stopReason: this.#stopReason,
       killedByKubelet: this.#wasKilledByKubelet,
       leakedProcesses,

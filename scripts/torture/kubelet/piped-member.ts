@@ -14,7 +14,7 @@ export class PipedMember extends LocalMember {
   #readWriteFd = -1;
 
   protected override openOutput(): number {
-    const fifoPath = join(this.folder, 'output.pipe');
+    const fifoPath = join(this.directory, 'output.pipe');
     if (!existsSync(fifoPath)) execFileSync('mkfifo', [fifoPath]);
     // Opening one end of a FIFO blocks until the other end is open. Open the FIFO for both reading and
     // writing first, so that the following calls do not block.
@@ -23,7 +23,7 @@ export class PipedMember extends LocalMember {
     const [pipeReadFd, logFileFd] = [openSync(fifoPath, constants.O_RDONLY), super.openOutput()];
     // Tag the reader process as part of the test run, but not as part of this member. The reader outlives the
     // member's processes, so it would otherwise be reported as a leaked process.
-    const env = { ...process.env, ...buildProcessTags(join(this.folder, '..')) };
+    const env = { ...process.env, ...buildProcessTags(join(this.directory, '..')) };
     this.#logReader = spawn('cat', [], { detached: true, env, stdio: [pipeReadFd, logFileFd, 'ignore'] });
     for (const descriptor of [pipeReadFd, logFileFd]) closeSync(descriptor);
     return pipeWriteFd;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Container } from './container.ts';
 import type { ContainerExit } from './container-exit.ts';
 import type { PipedMember } from './piped-member.ts';
-import { type ProbeResult, probe } from './probe.ts';
+import { type ProbeResult, sendHttpProbe } from './probe.ts';
 
 interface PodOptions {
   readonly member: PipedMember;
@@ -153,7 +153,7 @@ export class Pod {
   /** Sends one probe to the health endpoint. */
   probe(path: string): Promise<ProbeResult> {
     const { member, kubeletAddress } = this.#options;
-    return probe({
+    return sendHttpProbe({
       host: member.host,
       port: HEALTH_PORT,
       path,

@@ -20,7 +20,13 @@ interface ProbeRequest {
 }
 
 /** Sends one HTTP probe on a new connection, as the kubelet does. Never rejects. */
-export function probe({ host, port, path, sourceAddress, timeoutMs }: ProbeRequest): Promise<ProbeResult> {
+export function sendHttpProbe({
+  host,
+  port,
+  path,
+  sourceAddress,
+  timeoutMs,
+}: ProbeRequest): Promise<ProbeResult> {
   return new Promise((resolve) => {
     const options = {
       host,

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildHangingVolumeLibrary } from '../../lib/local-ensemble/hanging-volume.ts';
-import { tryRun } from './command.ts';
+import { tryRunSystemCommand } from './command.ts';
 import { createNamespaceNetwork, removeNetwork } from './network.ts';
 import { Volume } from './volume.ts';
 
@@ -23,11 +23,11 @@ export type MissingCapabilities = Map<Capability, string>;
  * compiler. Everything is cleaned up afterwards, except the compiled library that simulates a hung volume.
  */
 export function findMissingCapabilities({
-  folder,
-  run: runId,
+  directory,
+  runId,
 }: {
-  folder: string;
-  run: number;
+  directory: string;
+  runId: number;
 }): MissingCapabilities {
   const missingCapabilities: MissingCapabilities = new Map();
   const tryCapabilities = (capabilities: readonly Capability[], useCapabilities: () => void) => {
@@ -46,7 +46,7 @@ export function findMissingCapabilities({
   removeNetwork(runId);
   const trialVolumeName = 'trial';
   tryCapabilities(['volume', 'frozen volume'], () => {
-    const volume = new Volume({ folder, name: trialVolumeName, mounted: true });
+    const volume = new Volume({ directory, name: trialVolumeName, isMounted: true });
     tryCapabilities(['frozen volume'], () => {
       volume.freeze();
       volume.thaw();
@@ -54,10 +54,10 @@ export function findMissingCapabilities({
     volume.makeReadOnly();
     volume.repair();
   });
-  tryRun('umount', '-l', join(folder, trialVolumeName, 'volume'));
+  tryRunSystemCommand('umount', '-l', join(directory, trialVolumeName, 'volume'));
   for (const entry of [trialVolumeName, `${trialVolumeName}.ext4`])
-    rmSync(join(folder, entry), { recursive: true, force: true });
-  const hangingVolumeLibrary = buildHangingVolumeLibrary(folder);
+    rmSync(join(directory, entry), { recursive: true, force: true });
+  const hangingVolumeLibrary = buildHangingVolumeLibrary(directory);
   if ('problem' in hangingVolumeLibrary)
     missingCapabilities.set('hanging volume', hangingVolumeLibrary.problem);
   return missingCapabilities;

@@ -10,7 +10,7 @@ const MAX_OUTPUT_BYTES = 67_108_864;
  * Runs a system command and returns its stdout.
  * @throws with the command's stderr if it fails.
  */
-export function run(file: string, ...args: string[]): string {
+export function runSystemCommand(file: string, ...args: string[]): string {
   const { error, status, stdout, stderr } = spawnSync(file, args, {
     encoding: 'utf8',
     timeout: 20_000,
@@ -23,6 +23,6 @@ export function run(file: string, ...args: string[]): string {
 }
 
 /** Runs a system command that is allowed to fail, such as a cleanup step. Returns whether it succeeded. */
-export function tryRun(file: string, ...args: string[]): boolean {
+export function tryRunSystemCommand(file: string, ...args: string[]): boolean {
   return spawnSync(file, args, { stdio: 'ignore', timeout: 20_000 }).status === 0;
 }

@@ -1,4 +1,4 @@
-import { run, tryRun } from './command.ts';
+import { runSystemCommand, tryRunSystemCommand } from './command.ts';
 import { parseListeningPorts } from './listening-ports.ts';
 
 /** A network fault of one member: dropped packets in one or both directions, or limited bandwidth. */
@@ -7,12 +7,12 @@ export type NetworkFault = 'both' | 'in' | 'out' | 'slow';
 /** The network that connects the members of a torture run, and that can inject network faults. */
 export interface Network {
   /** Returns the IP address of a member. */
-  addressOf(id: number): string;
+  getMemberAddress(id: number): string;
   /**
    * The IP address that the kubelet's probes are sent from. Network partitions let its packets through,
    * because a real kubelet runs on the pod's own node.
    */
-  readonly kubelet: string | undefined;
+  readonly kubeletAddress: string | undefined;
   /** Returns a command line that runs the given command in the member's network namespace. */
   wrapCommand(id: number, command: readonly string[]): string[];
   /** Injects a network fault into the member with the given id. */
@@ -31,8 +31,8 @@ export function createLoopbackNetwork(runId: number): Network {
     throw new Error('network faults need network namespaces');
   };
   return {
-    addressOf: (id) => `127.${100 + (runId % 100)}.${(runId >> 8) % 250}.${10 + id}`,
-    kubelet: undefined,
+    getMemberAddress: (id) => `127.${100 + (runId % 100)}.${(runId >> 8) % 250}.${10 + id}`,
+    kubeletAddress: undefined,
     wrapCommand: (_, command) => [...command],
     disrupt: throwUnsupported,
     heal: throwUnsupported,
@@ -55,17 +55,17 @@ export function createNamespaceNetwork(runId: number, memberCount: number): Netw
     attachMember({ name: networkName, subnet: subnetPrefix, memberId });
   const buildNsenterArgs = (memberId: number) => ['nsenter', `--net=/run/netns/${networkName}-${memberId}`];
   const runInNamespace = (memberId: number, command: string) =>
-    run('nsenter', ...buildNsenterArgs(memberId).slice(1), ...command.split(' '));
+    runSystemCommand('nsenter', ...buildNsenterArgs(memberId).slice(1), ...command.split(' '));
   return {
-    addressOf: (memberId) => `${subnetPrefix}.${10 + memberId}`,
-    kubelet: kubeletAddress,
+    getMemberAddress: (memberId) => `${subnetPrefix}.${10 + memberId}`,
+    kubeletAddress,
     wrapCommand: (memberId, command) => [...buildNsenterArgs(memberId), ...command],
     disrupt(memberId, fault) {
       for (const command of buildFaultCommands(fault, kubeletAddress)) runInNamespace(memberId, command);
     },
     heal(memberId) {
       runInNamespace(memberId, 'iptables -w -F');
-      tryRun(
+      tryRunSystemCommand(
         'nsenter',
         ...buildNsenterArgs(memberId).slice(1),
         'tc',
@@ -96,29 +96,50 @@ function buildFaultCommands(fault: NetworkFault, kubeletAddress: string): string
 }
 
 function createBridge(networkName: string, subnetPrefix: string, kubeletAddress: string): void {
-  run('ip', 'link', 'add', networkName, 'type', 'bridge');
+  runSystemCommand('ip', 'link', 'add', networkName, 'type', 'bridge');
   // The test clients connect from the first address of the bridge, and the probes are sent from the second.
-  run('ip', 'address', 'add', `${subnetPrefix}.1/24`, 'dev', networkName);
-  run('ip', 'address', 'add', `${kubeletAddress}/24`, 'dev', networkName);
-  run('ip', 'link', 'set', networkName, 'up');
+  runSystemCommand('ip', 'address', 'add', `${subnetPrefix}.1/24`, 'dev', networkName);
+  runSystemCommand('ip', 'address', 'add', `${kubeletAddress}/24`, 'dev', networkName);
+  runSystemCommand('ip', 'link', 'set', networkName, 'up');
 }
 
 function attachMember({ name, subnet, memberId }: { name: string; subnet: string; memberId: number }): void {
   const namespace = `${name}-${memberId}`;
-  run('ip', 'netns', 'add', namespace);
-  run('ip', 'link', 'add', namespace, 'type', 'veth', 'peer', 'name', MEMBER_INTERFACE, 'netns', namespace);
-  run('ip', 'link', 'set', namespace, 'master', name, 'up');
-  run('ip', '-n', namespace, 'address', 'add', `${subnet}.${10 + memberId}/24`, 'dev', MEMBER_INTERFACE);
-  run('ip', '-n', namespace, 'link', 'set', 'lo', 'up');
-  run('ip', '-n', namespace, 'link', 'set', MEMBER_INTERFACE, 'up');
+  runSystemCommand('ip', 'netns', 'add', namespace);
+  runSystemCommand(
+    'ip',
+    'link',
+    'add',
+    namespace,
+    'type',
+    'veth',
+    'peer',
+    'name',
+    MEMBER_INTERFACE,
+    'netns',
+    namespace,
+  );
+  runSystemCommand('ip', 'link', 'set', namespace, 'master', name, 'up');
+  runSystemCommand(
+    'ip',
+    '-n',
+    namespace,
+    'address',
+    'add',
+    `${subnet}.${10 + memberId}/24`,
+    'dev',
+    MEMBER_INTERFACE,
+  );
+  runSystemCommand('ip', '-n', namespace, 'link', 'set', 'lo', 'up');
+  runSystemCommand('ip', '-n', namespace, 'link', 'set', MEMBER_INTERFACE, 'up');
 }
 
 /** Deletes the namespaces and the bridge of a run, if they exist. */
 export function removeNetwork(runId: number): void {
   const networkName = formatNetworkName(runId);
   for (let memberId = 1; memberId <= 9; memberId += 1) {
-    tryRun('ip', 'link', 'del', `${networkName}-${memberId}`);
-    tryRun('ip', 'netns', 'del', `${networkName}-${memberId}`);
+    tryRunSystemCommand('ip', 'link', 'del', `${networkName}-${memberId}`);
+    tryRunSystemCommand('ip', 'netns', 'del', `${networkName}-${memberId}`);
   }
-  tryRun('ip', 'link', 'del', networkName);
+  tryRunSystemCommand('ip', 'link', 'del', networkName);
 }

@@ -1,6 +1,6 @@
 import { closeSync, ftruncateSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { run, tryRun } from './command.ts';
+import { runSystemCommand, tryRunSystemCommand } from './command.ts';
 
 /**
  * The size of each volume's ext4 image. The image is a sparse file, so only written blocks use disk space.
@@ -14,17 +14,17 @@ const FILLER_FILE = 'filler';
 export class Volume {
   /** The mount point. */
   readonly path: string;
-  readonly mounted: boolean;
+  readonly isMounted: boolean;
   /** True once the volume has been filled. ZooKeeper may then have left a partial record in its transaction log. */
   hasBeenFull = false;
   #imagePath: string;
 
-  constructor({ folder, name, mounted }: { folder: string; name: string; mounted: boolean }) {
-    this.path = join(folder, name, 'volume');
-    this.mounted = mounted;
-    this.#imagePath = join(folder, `${name}.ext4`);
+  constructor({ directory, name, isMounted }: { directory: string; name: string; isMounted: boolean }) {
+    this.path = join(directory, name, 'volume');
+    this.isMounted = isMounted;
+    this.#imagePath = join(directory, `${name}.ext4`);
     mkdirSync(this.path, { recursive: true });
-    if (!mounted) return;
+    if (!isMounted) return;
     createImage(this.#imagePath);
     this.#mount();
   }
@@ -32,7 +32,7 @@ export class Volume {
   fill(): void {
     this.hasBeenFull = true;
     // Ask for more space than is free. fallocate fails, but only after it has filled the volume.
-    tryRun('fallocate', '-l', String(VOLUME_SIZE_BYTES), join(this.path, FILLER_FILE));
+    tryRunSystemCommand('fallocate', '-l', String(VOLUME_SIZE_BYTES), join(this.path, FILLER_FILE));
   }
 
   freeSpace(): void {
@@ -45,23 +45,23 @@ export class Volume {
    * snapshot, ZooKeeper would refuse to start again.
    */
   makeReadOnly(): void {
-    run('sync', '-f', this.path);
-    run('mount', '-o', 'remount,abort', this.path);
+    runSystemCommand('sync', '-f', this.path);
+    runSystemCommand('mount', '-o', 'remount,abort', this.path);
   }
 
   freeze(): void {
-    run('fsfreeze', '-f', this.path);
+    runSystemCommand('fsfreeze', '-f', this.path);
   }
 
   thaw(): void {
-    tryRun('fsfreeze', '-u', this.path);
+    tryRunSystemCommand('fsfreeze', '-u', this.path);
   }
 
   /** Runs fsck and remounts the volume, as another node would. The volume must not be in use. */
   repair(): void {
-    run('umount', this.path);
+    runSystemCommand('umount', this.path);
     // fsck.ext4 exits with code 1 when it has corrected errors.
-    tryRun('fsck.ext4', '-p', this.#imagePath);
+    tryRunSystemCommand('fsck.ext4', '-p', this.#imagePath);
     this.#mount();
   }
 
@@ -72,7 +72,7 @@ export class Volume {
 
   /** Exchanges the contents of two volumes. Neither may be in use. */
   swapWith(other: Volume): void {
-    for (const { path } of [this, other]) run('umount', path);
+    for (const { path } of [this, other]) runSystemCommand('umount', path);
     const imagePath = this.#imagePath;
     this.#imagePath = other.#imagePath;
     other.#imagePath = imagePath;
@@ -80,7 +80,7 @@ export class Volume {
   }
 
   #mount(): void {
-    run('mount', '-o', 'loop', this.#imagePath, this.path);
+    runSystemCommand('mount', '-o', 'loop', this.#imagePath, this.path);
   }
 }
 
@@ -88,7 +88,7 @@ function createImage(imagePath: string): void {
   const descriptor = openSync(imagePath, 'w');
   ftruncateSync(descriptor, VOLUME_SIZE_BYTES);
   closeSync(descriptor);
-  run(
+  runSystemCommand(
     'mkfs.ext4',
     '-q',
     '-m',

@@ -11,5 +11,5 @@ process.stdin.on('data', () => {
 });
 process.stdin.once('close', () => {
   if (directory !== undefined && !hasRunCleanedUp)
-    void cleanUpWorkspace({ folder: directory, run: Number(runId) }, { keep: false });
+    void cleanUpWorkspace({ directory, runId: Number(runId) }, { keep: false });
 });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { killAll } from '../../lib/local-ensemble/processes.ts';
 import { startWatchdog } from '../../lib/local-ensemble/start-watchdog.ts';
-import { tryRun } from './command.ts';
+import { tryRunSystemCommand } from './command.ts';
 import { removeNetwork } from './network.ts';
 
 /**
@@ -11,8 +11,8 @@ import { removeNetwork } from './network.ts';
  * unique.
  */
 export interface Workspace {
-  readonly folder: string;
-  readonly run: number;
+  readonly directory: string;
+  readonly runId: number;
 }
 
 /** The options for the output and the cleanup of a run. */
@@ -32,19 +32,19 @@ export interface ReportOptions {
 export async function withWorkspace<Outcome extends { readonly violations: readonly unknown[] }>(
   { alwaysCleanUp, print }: ReportOptions,
   action: (workspace: Workspace) => Promise<Outcome>,
-): Promise<Outcome & { readonly folder: string | undefined }> {
-  const workspace = { folder: mkdtempSync(join(tmpdir(), 'zk-torture-')), run: process.pid & 0xffff };
+): Promise<Outcome & { readonly directory: string | undefined }> {
+  const workspace = { directory: mkdtempSync(join(tmpdir(), 'zk-torture-')), runId: process.pid & 0xffff };
   const stopWatchdog = startWatchdog(
-    workspace.folder,
+    workspace.directory,
     new URL('watchdog.ts', import.meta.url),
-    String(workspace.run),
+    String(workspace.runId),
   );
-  print(`working directory: ${workspace.folder}`);
+  print(`working directory: ${workspace.directory}`);
   let shouldKeepDirectory = !alwaysCleanUp;
   try {
     const outcome = await action(workspace);
     shouldKeepDirectory &&= outcome.violations.length > 0;
-    return { ...outcome, folder: shouldKeepDirectory ? workspace.folder : undefined };
+    return { ...outcome, directory: shouldKeepDirectory ? workspace.directory : undefined };
   } finally {
     await cleanUpWorkspace(workspace, { keep: shouldKeepDirectory });
     stopWatchdog();
@@ -53,17 +53,18 @@ export async function withWorkspace<Outcome extends { readonly violations: reado
 
 /** Kills the processes of a run and removes its mounts and network. The directory is removed unless `keep` is set. */
 export async function cleanUpWorkspace(
-  { folder, run }: Workspace,
+  { directory, runId }: Workspace,
   { keep }: { keep: boolean },
 ): Promise<void> {
-  const mountPoints = listMountsBelow(folder);
+  const mountPoints = listMountsBelow(directory);
   // Unfreeze the file systems first, because a process that is blocked on a frozen file system cannot be
   // killed.
-  for (const path of mountPoints) tryRun('fsfreeze', '-u', path);
-  await killAll(folder);
-  for (const path of mountPoints) tryRun('umount', path) || tryRun('umount', '-l', path);
-  removeNetwork(run);
-  if (!keep) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  for (const path of mountPoints) tryRunSystemCommand('fsfreeze', '-u', path);
+  await killAll(directory);
+  for (const path of mountPoints)
+    tryRunSystemCommand('umount', path) || tryRunSystemCommand('umount', '-l', path);
+  removeNetwork(runId);
+  if (!keep) rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
 }
 
 function listMountsBelow(directory: string): string[] {

@@ -1,4 +1,4 @@
-import { createSeededRandom, pick, type Random, shuffle } from './random.ts';
+import { createSeededRandom, pickRandom, type RandomGenerator, shuffle } from './random.ts';
 
 /** The number of members that a kind of fault affects. */
 type FaultScope = 'one' | 'two' | 'all';
@@ -27,13 +27,13 @@ export interface PlannedFault {
  * One step of a torture run: one fault, or two faults that are active at the same time. All members must
  * recover before the next round.
  */
-export type Round = readonly PlannedFault[];
+export type FaultRound = readonly PlannedFault[];
 
 interface PlanOptions {
   readonly seed: number;
   /** The total number of faults to plan. */
-  readonly faults: number;
-  readonly members: number;
+  readonly faultCount: number;
+  readonly memberCount: number;
   readonly kinds: readonly FaultKind[];
 }
 
@@ -43,15 +43,15 @@ const OVERLAP_PROBABILITY = 0.4;
  * Generates the random sequence of faults for a seed. All kinds of fault are equally frequent, because every
  * kind is used once before any kind is repeated.
  */
-export function makePlan({ seed, faults, members, kinds }: PlanOptions): Round[] {
+export function planRandomFaults({ seed, faultCount, memberCount, kinds }: PlanOptions): FaultRound[] {
   if (kinds.length === 0) throw new RangeError('none of the selected faults is supported on this machine');
   const random = createSeededRandom(seed);
   const drawFaultKinds = createFaultKindPicker(random, kinds);
-  const rounds: Round[] = [];
+  const rounds: FaultRound[] = [];
   let plannedFaultCount = 0;
-  while (plannedFaultCount < faults) {
-    const shouldOverlap = random() < OVERLAP_PROBABILITY && faults - plannedFaultCount > 1;
-    const round = assignMembers(random, drawFaultKinds(shouldOverlap), members);
+  while (plannedFaultCount < faultCount) {
+    const shouldOverlap = random() < OVERLAP_PROBABILITY && faultCount - plannedFaultCount > 1;
+    const round = assignMembers(random, drawFaultKinds(shouldOverlap), memberCount);
     rounds.push(round);
     plannedFaultCount += round.length;
   }
@@ -63,7 +63,7 @@ export function makePlan({ seed, faults, members, kinds }: PlanOptions): Round[]
  * have been picked.
  */
 function createFaultKindPicker(
-  random: Random,
+  random: RandomGenerator,
   kinds: readonly FaultKind[],
 ): (shouldDrawTwo: boolean) => FaultKind[] {
   let undrawnKinds: FaultKind[] = [];
@@ -80,7 +80,11 @@ function createFaultKindPicker(
   };
 }
 
-function assignMembers(random: Random, kinds: readonly FaultKind[], memberCount: number): PlannedFault[] {
+function assignMembers(
+  random: RandomGenerator,
+  kinds: readonly FaultKind[],
+  memberCount: number,
+): PlannedFault[] {
   const shuffledMemberIndexes = shuffle(
     random,
     Array.from({ length: memberCount }, (_, index) => index),
@@ -90,7 +94,7 @@ function assignMembers(random: Random, kinds: readonly FaultKind[], memberCount:
     return {
       kind: name,
       members: shuffledMemberIndexes.splice(0, affectedCount).sort(),
-      durationMs: pick(random, durationsMs),
+      durationMs: pickRandom(random, durationsMs),
     };
   });
 }

@@ -1,8 +1,8 @@
 /** A seeded random number generator (mulberry32) that returns numbers in [0, 1). */
-export type Random = () => number;
+export type RandomGenerator = () => number;
 
 /** Creates a generator from an integer seed. The same seed gives the same sequence on every machine. */
-export function createSeededRandom(seed: number): Random {
+export function createSeededRandom(seed: number): RandomGenerator {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -13,14 +13,14 @@ export function createSeededRandom(seed: number): Random {
 }
 
 /** Returns a random item of a non-empty array. */
-export function pick<T>(random: Random, items: readonly T[]): T {
+export function pickRandom<T>(random: RandomGenerator, items: readonly T[]): T {
   const pickedItem = items[Math.floor(random() * items.length)];
   if (pickedItem === undefined) throw new RangeError('cannot pick from an empty array');
   return pickedItem;
 }
 
 /** Returns the items in random order (Fisher-Yates shuffle). */
-export function shuffle<T>(random: Random, items: readonly T[]): T[] {
+export function shuffle<T>(random: RandomGenerator, items: readonly T[]): T[] {
   const remainingItems = [...items];
   const shuffledItems: T[] = [];
   while (remainingItems.length > 0)

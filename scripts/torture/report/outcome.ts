@@ -4,7 +4,7 @@ import type { ContainerExit } from '../kubelet/container-exit.ts';
 import type { WipedVolume } from '../runner/defects.ts';
 
 /** The result of a torture run. */
-export interface Outcome {
+export interface TortureResult {
   readonly violations: readonly Violation[];
   readonly faults: readonly InjectedFault[];
   readonly exits: readonly ContainerExit[];
@@ -19,5 +19,5 @@ export interface Outcome {
   /** The time at which each successful write was acknowledged, in milliseconds since the Unix epoch. */
   readonly acknowledgedAtMs: readonly number[];
   /** The directory with the logs and volumes. It is kept only after a violation. */
-  readonly folder: string | undefined;
+  readonly directory: string | undefined;
 }

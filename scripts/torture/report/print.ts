@@ -3,13 +3,13 @@ import { basename, join } from 'node:path';
 import type { Flags } from '../flags.ts';
 import type { ReportOptions } from '../machine/workspace.ts';
 import type { ZooKeeperDefect } from '../runner/defects.ts';
-import type { Outcome } from './outcome.ts';
+import type { TortureResult } from './outcome.ts';
 import { formatFaultTable } from './table.ts';
 
 type PrintOptions = Flags & Pick<ReportOptions, 'print'>;
 
 /** Prints the summary of a run and returns the exit code. */
-export function printOutcome(outcome: Outcome, flags: PrintOptions): number {
+export function printOutcome(outcome: TortureResult, flags: PrintOptions): number {
   const { print } = flags;
   print(`\n${formatSummary(outcome, flags)}\n\n${formatFaultTable(outcome)}`);
   if (outcome.violations.length === 0) return 0;
@@ -19,7 +19,7 @@ export function printOutcome(outcome: Outcome, flags: PrintOptions): number {
 }
 
 /** Writes table.md and torture.json to the directory of `--out`, if one was given. */
-export function writeReportFiles(outcome: Outcome, flags: PrintOptions): void {
+export function writeReportFiles(outcome: TortureResult, flags: PrintOptions): void {
   const { out, docs, print, ...options } = flags;
   if (out === undefined) return;
   const { violations, writes, fromMs, toMs, faults: injectedFaults, exits, wipedVolumes } = outcome;
@@ -43,13 +43,13 @@ export function writeReportFiles(outcome: Outcome, flags: PrintOptions): void {
 
 /** Prints the violations and the location of the logs, and returns the exit code. */
 export function printViolations(
-  { violations, folder }: Pick<Outcome, 'violations' | 'folder'>,
+  { violations, directory }: Pick<TortureResult, 'violations' | 'directory'>,
   print: ReportOptions['print'],
 ): number {
   print(`\n${violations.length} violations:`);
   for (const { guarantee, text } of violations.slice(0, 20)) print(`  ${guarantee}: ${text}`);
   print(
-    `the logs, history.jsonl and the volumes are kept in ${folder} (to inspect a volume: mount -o loop zk-0.ext4 DIR)`,
+    `the logs, history.jsonl and the volumes are kept in ${directory} (to inspect a volume: mount -o loop zk-0.ext4 DIR)`,
   );
   return 1;
 }
@@ -81,13 +81,13 @@ function formatRepeatCommand({ mode, faults, seed, members, release, only }: Fla
 const readZooKeeperVersion = () => basename(process.env['ZK_HOME'] ?? '');
 
 /** Describes the known ZooKeeper bugs that occurred. They are reported, but do not count as violations. */
-function describeDefects({ wipedVolumes }: Outcome): string {
+function describeDefects({ wipedVolumes }: TortureResult): string {
   if (wipedVolumes.length === 0) return '';
   const countDefects = (kind: ZooKeeperDefect) => wipedVolumes.filter(({ defect }) => defect === kind).length;
   return `\nVolumes wiped and resynchronized because of known ZooKeeper bugs: ${countDefects('gap')} with a gap in the transaction log (ZOOKEEPER-4712), ${countDefects('corrupt log')} with a transaction log that a full disk corrupted, ${countDefects('dirty snapshot')} with a snapshot of uncommitted writes.`;
 }
 
-function formatSummary(outcome: Outcome, { seed, members }: Flags): string {
+function formatSummary(outcome: TortureResult, { seed, members }: Flags): string {
   const { writes, faults, exits, fromMs, toMs, violations } = outcome;
   const minutesText = ((toMs - fromMs) / 60_000).toFixed(1);
   const formatCount = (value: number) => value.toLocaleString('en');

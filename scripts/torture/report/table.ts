@@ -2,7 +2,7 @@ import { median } from '../../benchmark/statistics.ts';
 import { formatMarkdownTable } from '../../lib/markdown-table.ts';
 import { EXIT_REFUSED, type InjectedFault } from '../checker/check-exits.ts';
 import { knownFaults } from '../faults/all.ts';
-import type { Outcome } from './outcome.ts';
+import type { TortureResult } from './outcome.ts';
 
 const COLUMN_HEADERS = [
   'fault',
@@ -15,7 +15,7 @@ const COLUMN_HEADERS = [
 ];
 
 /** Formats a Markdown table with one row for each kind of fault that was injected. */
-export function formatFaultTable({ faults, exits, acknowledgedAtMs }: Outcome): string {
+export function formatFaultTable({ faults, exits, acknowledgedAtMs }: TortureResult): string {
   const sortedAckTimesMs = acknowledgedAtMs.toSorted((a, b) => a - b);
   const rows = knownFaults.flatMap(({ name }) => {
     const faultsOfKind = faults.filter(({ kind }) => kind === name);

@@ -4,7 +4,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
 import { buildHangingVolumeEnv } from '../../lib/local-ensemble/hanging-volume.ts';
-import { type Command, createEntrypointLauncher, type MemberPorts } from '../../lib/local-ensemble/launch.ts';
+import {
+  type Command,
+  createEntrypointLauncher,
+  type LocalMemberAddress,
+} from '../../lib/local-ensemble/launch.ts';
 import { buildProcessTags } from '../../lib/local-ensemble/processes.ts';
 import type { ContainerExit } from '../kubelet/container-exit.ts';
 import { PipedMember } from '../kubelet/piped-member.ts';
@@ -14,12 +18,12 @@ import { Volume } from '../machine/volume.ts';
 
 /** The resources and programs that all members of a torture run share. */
 export interface RunEnvironment {
-  readonly folder: string;
+  readonly directory: string;
   readonly network: Network;
   /** The maximum number of members. */
   readonly members: number;
   /** Whether the volumes are loop-mounted ext4 images. Otherwise they are plain directories. */
-  readonly mounted: boolean;
+  readonly hasMountedVolumes: boolean;
   /** The path of the zk-entrypoint executable under test. */
   readonly program: string;
   readonly javaHome: string;
@@ -66,21 +70,21 @@ export class ClusterMember extends PipedMember {
    */
   #podGeneration = 1;
   readonly #environment: RunEnvironment;
-  readonly #memberAddresses: readonly MemberPorts[];
+  readonly #memberAddresses: readonly LocalMemberAddress[];
 
   constructor(
     id: number,
     environment: RunEnvironment,
     { isScaledDown, extraEnv }: { isScaledDown: boolean; extraEnv: ClusterMember['extraEnv'] },
   ) {
-    const { folder, network, mounted, onExit } = environment;
+    const { directory, network, hasMountedVolumes, onExit } = environment;
     const memberAddresses = Array.from({ length: environment.members }, (_, index) =>
       getMemberPorts(network, index + 1),
     );
     super({
       ports: getMemberPorts(network, id),
-      all: memberAddresses,
-      parent: folder,
+      memberAddresses,
+      ensembleDirectory: directory,
       launch: () => this.#buildCommand(),
     });
     this.#memberAddresses = memberAddresses;
@@ -89,8 +93,8 @@ export class ClusterMember extends PipedMember {
     this.program = environment.program;
     this.zkHome = environment.zkHome;
     this.isScaledDown = isScaledDown;
-    this.volume = new Volume({ folder, name: this.name, mounted });
-    this.pod = new Pod({ member: this, kubeletAddress: network.kubelet, isScaledDown, onExit });
+    this.volume = new Volume({ directory, name: this.name, isMounted: hasMountedVolumes });
+    this.pod = new Pod({ member: this, kubeletAddress: network.kubeletAddress, isScaledDown, onExit });
   }
 
   /** Creates the pod, as scaling up the StatefulSet does. */
@@ -108,13 +112,13 @@ export class ClusterMember extends PipedMember {
 
   /** Blocks the member's file system calls on its volume. Returns a function that unblocks them. */
   hangVolume(): () => void {
-    const { sign } = this.#getHangPaths();
-    writeFileSync(sign, '');
-    return () => rmSync(sign, { force: true });
+    const { triggerFile } = this.#getHangPaths();
+    writeFileSync(triggerFile, '');
+    return () => rmSync(triggerFile, { force: true });
   }
 
   #getHangPaths() {
-    return { volume: this.volume.path, sign: join(this.folder, 'hangs') };
+    return { volume: this.volume.path, triggerFile: join(this.directory, 'hangs') };
   }
 
   /**
@@ -141,7 +145,7 @@ export class ClusterMember extends PipedMember {
 
   /** Starts a second server on this member's volume, and returns its exit code and termination message. */
   async startSecondServer(): Promise<{ readonly exitCode: number | null; readonly reason: string }> {
-    const secondServerDir = join(this.folder, 'second');
+    const secondServerDir = join(this.directory, 'second');
     const terminationLogPath = join(secondServerDir, 'termination-log');
     mkdirSync(secondServerDir, { recursive: true });
     writeFileSync(terminationLogPath, '');
@@ -149,7 +153,7 @@ export class ClusterMember extends PipedMember {
     // Tag the second server as part of the test run, but not as part of this member, because it does not run
     // in the member's pod.
     const envOverrides = {
-      ...buildProcessTags(this.#environment.folder),
+      ...buildProcessTags(this.#environment.directory),
       ZK_CONF_DIR: join(secondServerDir, 'conf'),
       ZK_TERMINATION_LOG: terminationLogPath,
     };
@@ -159,19 +163,19 @@ export class ClusterMember extends PipedMember {
   }
 
   #buildCommand(): Command {
-    const { zkHome, program, id, folder } = this;
+    const { zkHome, program, id, directory } = this;
     const { network, javaHome } = this.#environment;
     const launch = createEntrypointLauncher({ zkHome, javaHome, program }, this.#buildEnv());
-    const command = launch({ id, folder, all: this.#memberAddresses });
+    const command = launch({ id, directory, memberAddresses: this.#memberAddresses });
     const [file = '', ...args] = network.wrapCommand(id, [command.file, ...command.args]);
     return { ...command, file, args };
   }
 
   #buildEnv(): Record<string, string> {
-    const { network, folder, members } = this.#environment;
+    const { network, directory, members } = this.#environment;
     // Members that share the loopback interface must each bind to their own address.
-    const bindAddress = network.kubelet === undefined ? this.host : '';
-    const hangingVolumeLibraryPath = join(folder, 'hangs.so');
+    const bindAddress = network.kubeletAddress === undefined ? this.host : '';
+    const hangingVolumeLibraryPath = join(directory, 'hangs.so');
     return {
       ...MEMBER_ENV,
       ...(existsSync(hangingVolumeLibraryPath)
@@ -193,10 +197,10 @@ export class ClusterMember extends PipedMember {
 export function formatServerList(network: Network, memberCount: number): string {
   const memberIds = Array.from({ length: memberCount }, (_, index) => index + 1);
   return memberIds
-    .map((id) => `${network.addressOf(id)}:${MEMBER_PORTS.serverPort}:${MEMBER_PORTS.electionPort}`)
+    .map((id) => `${network.getMemberAddress(id)}:${MEMBER_PORTS.serverPort}:${MEMBER_PORTS.electionPort}`)
     .join(';');
 }
 
-function getMemberPorts(network: Network, id: number): MemberPorts {
-  return { id, host: network.addressOf(id), ...MEMBER_PORTS };
+function getMemberPorts(network: Network, id: number): LocalMemberAddress {
+  return { id, host: network.getMemberAddress(id), ...MEMBER_PORTS };
 }

@@ -4,8 +4,8 @@ import { waitUntilServing } from '../../lib/local-ensemble/ensemble.ts';
 import { EXIT_REFUSED } from '../checker/check-exits.ts';
 import type { Violation } from '../checker/violation.ts';
 import type { ContainerExit } from '../kubelet/container-exit.ts';
-import { createSeededRandom, type Random } from '../plan/random.ts';
-import type { History } from '../workload/history.ts';
+import { createSeededRandom, type RandomGenerator } from '../plan/random.ts';
+import type { WriteHistory } from '../workload/history.ts';
 import { ClusterMember, formatServerList, type RunEnvironment } from './cluster-member.ts';
 import {
   DirtySnapshotDetector,
@@ -29,7 +29,7 @@ const POLL_INTERVAL_MS = 50;
 
 interface TestClusterOptions {
   /** The number of members that get a pod immediately. The other members start scaled down. */
-  readonly present?: number;
+  readonly initialPodCount?: number;
   /** Additional environment variables for all members. */
   readonly extraEnv?: ClusterMember['extraEnv'];
   readonly seed?: number;
@@ -47,7 +47,7 @@ export class TestCluster {
    * The random generator for choices that a fault makes while it is injected, such as which file to corrupt.
    * It is separate from the generator that plans the sequence of faults.
    */
-  readonly random: Random;
+  readonly random: RandomGenerator;
   /** The factor by which all timeouts are multiplied. */
   readonly timeoutFactor: number;
   readonly #dirtySnapshots = new DirtySnapshotDetector();
@@ -55,7 +55,12 @@ export class TestCluster {
 
   constructor(
     environment: Omit<RunEnvironment, 'onExit'>,
-    { present = environment.members, extraEnv = {}, seed = 0, timeoutFactor = 1 }: TestClusterOptions = {},
+    {
+      initialPodCount = environment.members,
+      extraEnv = {},
+      seed = 0,
+      timeoutFactor = 1,
+    }: TestClusterOptions = {},
   ) {
     this.random = createSeededRandom(seed);
     this.timeoutFactor = timeoutFactor;
@@ -63,20 +68,20 @@ export class TestCluster {
     const onExit = (exit: ContainerExit) => void this.exits.push(exit);
     // The initial server list contains only the members that start with a pod.
     const serverListEnv =
-      present === 0 ? {} : { ZK_ENSEMBLE: formatServerList(environment.network, present) };
+      initialPodCount === 0 ? {} : { ZK_ENSEMBLE: formatServerList(environment.network, initialPodCount) };
     this.members = Array.from(
       { length: environment.members },
       (_, index) =>
         new ClusterMember(
           index + 1,
           { ...environment, onExit },
-          { isScaledDown: index >= present, extraEnv: { ...extraEnv, ...serverListEnv } },
+          { isScaledDown: index >= initialPodCount, extraEnv: { ...extraEnv, ...serverListEnv } },
         ),
     );
   }
 
   /** The members that have a pod. */
-  get present(): readonly ClusterMember[] {
+  get membersWithPods(): readonly ClusterMember[] {
     return this.members.filter(({ isScaledDown }) => !isScaledDown);
   }
 
@@ -86,9 +91,9 @@ export class TestCluster {
 
   /** The current leader, or the first member if there is none. */
   async leader(): Promise<ClusterMember> {
-    const responses = await Promise.all(this.present.map((member) => member.srvr()));
+    const responses = await Promise.all(this.membersWithPods.map((member) => member.querySrvr()));
     const leaderIndex = responses.findIndex((response) => response.serving && response.mode === 'leader');
-    const leader = this.present[Math.max(0, leaderIndex)];
+    const leader = this.membersWithPods[Math.max(0, leaderIndex)];
     if (leader === undefined) throw new Error('the cluster has no running member');
     return leader;
   }
@@ -100,7 +105,9 @@ export class TestCluster {
   async waitUntilAllReady(sinceMs: number): Promise<number | undefined> {
     const settledAtMs = sinceMs + SETTLE_DELAY_MS;
     const areAllReady = () =>
-      this.present.every(({ pod: { readiness } }) => readiness.isReady && readiness.probedAtMs > settledAtMs);
+      this.membersWithPods.every(
+        ({ pod: { readiness } }) => readiness.isReady && readiness.probedAtMs > settledAtMs,
+      );
     let memberWithDefect: { member: ClusterMember; defect: ZooKeeperDefect } | undefined;
     const isReadyOrDefective = () => {
       memberWithDefect = this.#findExitDueToDefect();
@@ -112,14 +119,14 @@ export class TestCluster {
       // A known ZooKeeper bug can leave uncommitted writes in a snapshot. If a member's log shows that bug,
       // replace its volume. Replace only one volume at a time, and check the other members when that member
       // is ready again.
-      const memberWithDirtySnapshot = this.present.find((member) =>
+      const memberWithDirtySnapshot = this.membersWithPods.find((member) =>
         this.#dirtySnapshots.hasLoggedDirtySnapshot(member),
       );
       if (memberWithDirtySnapshot !== undefined)
         return this.#replaceVolume(memberWithDirtySnapshot, 'dirty snapshot');
-      return Math.max(sinceMs, ...this.present.map(({ pod }) => pod.readiness.sinceMs));
+      return Math.max(sinceMs, ...this.membersWithPods.map(({ pod }) => pod.readiness.sinceMs));
     }
-    const unreadyMemberNames = this.present
+    const unreadyMemberNames = this.membersWithPods
       .filter(({ pod }) => !pod.readiness.isReady)
       .map(({ name }) => name);
     this.violations.push({
@@ -146,7 +153,7 @@ export class TestCluster {
 
   /** Rolls out a ZooKeeper version one member at a time, waiting for readiness after each. */
   async rollOutVersion(zkHome: string): Promise<void> {
-    for (const member of this.present) {
+    for (const member of this.membersWithPods) {
       await member.pod.delete();
       member.zkHome = zkHome;
       member.hasChangedVersion = true;
@@ -215,16 +222,16 @@ export class TestCluster {
   async expectServing(): Promise<void> {
     const recordViolation = (error: Error) =>
       this.violations.push({ guarantee: 'not ready', text: error.message });
-    await waitUntilServing(this.present, { timeoutMs: READY_TIMEOUT_MS * this.timeoutFactor }).catch(
+    await waitUntilServing(this.membersWithPods, { timeoutMs: READY_TIMEOUT_MS * this.timeoutFactor }).catch(
       recordViolation,
     );
   }
 
   /** Records a violation unless `writeCount` more writes are acknowledged before the timeout. */
-  async expectProgress(history: History, writeCount = 1): Promise<void> {
-    const targetAcknowledgedCount = history.acknowledged + writeCount;
+  async expectProgress(history: WriteHistory, writeCount = 1): Promise<void> {
+    const targetAcknowledgedCount = history.acknowledgedCount + writeCount;
     const timeoutMs = WRITE_PROGRESS_TIMEOUT_MS * this.timeoutFactor;
-    if (await waitUntil(() => history.acknowledged >= targetAcknowledgedCount, timeoutMs)) return;
+    if (await waitUntil(() => history.acknowledgedCount >= targetAcknowledgedCount, timeoutMs)) return;
     const text = `all members are ready, but fewer than ${writeCount} writes were acknowledged in ${timeoutMs / 1_000} s`;
     this.violations.push({ guarantee: 'no progress', text });
   }

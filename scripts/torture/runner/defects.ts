@@ -47,7 +47,7 @@ export function hasLogGap({ volume }: ClusterMember): boolean {
  */
 export function exitedDueToLogGap(member: ClusterMember, { exitCode }: ContainerExit): boolean {
   if (exitCode !== 1 || !member.hasChangedVersion) return false;
-  return reportsLogGap(readFileSync(join(member.folder, 'output.log'), 'utf8').slice(-LOG_TAIL_CHARS));
+  return reportsLogGap(readFileSync(join(member.directory, 'output.log'), 'utf8').slice(-LOG_TAIL_CHARS));
 }
 
 /**
@@ -57,7 +57,7 @@ export function exitedDueToLogGap(member: ClusterMember, { exitCode }: Container
  */
 export function exitedDueToCorruptLog(member: ClusterMember, { exitCode }: ContainerExit): boolean {
   if (exitCode !== 1 || !member.volume.hasBeenFull) return false;
-  return reportsCorruptLog(readFileSync(join(member.folder, 'output.log'), 'utf8').slice(-LOG_TAIL_CHARS));
+  return reportsCorruptLog(readFileSync(join(member.directory, 'output.log'), 'utf8').slice(-LOG_TAIL_CHARS));
 }
 
 /** Matches the error that `BinaryInputArchive.checkLength` throws for a transaction log record. */
@@ -79,8 +79,8 @@ export class DirtySnapshotDetector {
   #readOffsets = new Map<string, number>();
 
   /** Checks the output that the member has written since the previous call. */
-  hasLoggedDirtySnapshot({ name, folder }: Pick<ClusterMember, 'name' | 'folder'>): boolean {
-    const output = readFileSync(join(folder, 'output.log'));
+  hasLoggedDirtySnapshot({ name, directory }: Pick<ClusterMember, 'name' | 'directory'>): boolean {
+    const output = readFileSync(join(directory, 'output.log'));
     const readOffset = this.#readOffsets.get(name) ?? 0;
     this.#readOffsets.set(name, output.length);
     return reportsDirtySnapshot(output.subarray(readOffset).toString('latin1'));

@@ -7,12 +7,12 @@ import { readTree } from '../checker/read-tree.ts';
 import type { Violation } from '../checker/violation.ts';
 import { getFault } from '../faults/all.ts';
 import type { Workspace } from '../machine/workspace.ts';
-import type { Round } from '../plan/plan.ts';
+import type { FaultRound } from '../plan/plan.ts';
 import { createSeededRandom } from '../plan/random.ts';
-import type { Outcome } from '../report/outcome.ts';
-import { COUNTER } from '../workload/client.ts';
-import type { History } from '../workload/history.ts';
-import { ROOT, type Workload } from '../workload/workload.ts';
+import type { TortureResult } from '../report/outcome.ts';
+import { COUNTER_PATH } from '../workload/client.ts';
+import type { WriteHistory } from '../workload/history.ts';
+import { WORKLOAD_ROOT_PATH, type Workload } from '../workload/workload.ts';
 import type { TestCluster } from './cluster.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { runRound } from './round.ts';
@@ -20,9 +20,9 @@ import { verifyMembers } from './verify-members.ts';
 
 interface FaultRunOptions {
   readonly cluster: TestCluster;
-  readonly history: History;
+  readonly history: WriteHistory;
   readonly workload: Workload;
-  readonly plan: readonly Round[];
+  readonly plan: readonly FaultRound[];
   /** True if the run performs only normal operations. A member that refuses to start then fails the test. */
   readonly isHealthy: boolean;
   readonly workspace: Workspace;
@@ -70,10 +70,10 @@ export class FaultRun {
   }
 
   /** Executes the plan. Stops at the first violation, because later faults could hide its cause. */
-  async execute(): Promise<Omit<Outcome, 'folder'>> {
+  async execute(): Promise<Omit<TortureResult, 'directory'>> {
     const { cluster, workload, history, plan, print } = this.#options;
     if ((await cluster.waitUntilAllReady(Date.now())) !== undefined) {
-      print(`${cluster.present.length} members are ready; starting ${plan.length} rounds of faults`);
+      print(`${cluster.membersWithPods.length} members are ready; starting ${plan.length} rounds of faults`);
       await workload.startPhase();
       await cluster.expectProgress(history, INITIAL_WRITE_COUNT);
       for (const [index, round] of plan.entries()) {
@@ -82,16 +82,16 @@ export class FaultRun {
         if (isBackupDue) this.#violations.push(...(await this.#backupCheck.run()));
         if (this.#violations.length > 0) break;
       }
-      await this.#verifyPhase([ROOT]);
+      await this.#verifyPhase([WORKLOAD_ROOT_PATH]);
       if (this.#violations.length === 0) await this.#compareBackups();
     }
     await this.#shutDownAndCheckLeaks();
     return this.#buildOutcome();
   }
 
-  async #runAndCheckRound(round: Round): Promise<void> {
+  async #runAndCheckRound(round: FaultRound): Promise<void> {
     const { cluster, history, isHealthy, print } = this.#options;
-    const acknowledgedCountBefore = history.acknowledged;
+    const acknowledgedCountBefore = history.acknowledgedCount;
     const injectedFaults = await runRound(cluster, round);
     this.#injectedFaults.push(...injectedFaults);
     this.#faultCountInPhase += injectedFaults.length;
@@ -101,7 +101,9 @@ export class FaultRun {
     if (isHealthy) this.#violations.push(...checkNoRefusals(cluster.exits));
     this.#checkTimeLimit();
     const progressText = `${String(this.#injectedFaults.length).padStart(4)}/${this.#plannedFaultCount}`;
-    print(`${progressText}  ${formatRound(injectedFaults, history.acknowledged - acknowledgedCountBefore)}`);
+    print(
+      `${progressText}  ${formatRound(injectedFaults, history.acknowledgedCount - acknowledgedCountBefore)}`,
+    );
     if (this.#faultCountInPhase >= FAULTS_PER_WRITE_CHECK && this.#violations.length === 0)
       await this.#startNextPhase();
   }
@@ -127,7 +129,7 @@ export class FaultRun {
 
   async #startNextPhase(): Promise<void> {
     const { workload } = this.#options;
-    await this.#verifyPhase([workload.phasePath, COUNTER]);
+    await this.#verifyPhase([workload.phasePath, COUNTER_PATH]);
     this.#faultCountInPhase = 0;
     if (this.#violations.length === 0) await workload.startPhase();
   }
@@ -139,7 +141,7 @@ export class FaultRun {
   async #verifyPhase(rootPaths: readonly string[]): Promise<void> {
     const { cluster, history, workload, print } = this.#options;
     const phaseWrites = await workload.finishPhase();
-    const writes = rootPaths.includes(ROOT) ? history.writes : phaseWrites;
+    const writes = rootPaths.includes(WORKLOAD_ROOT_PATH) ? history.writes : phaseWrites;
     try {
       const violations = await verifyMembers(cluster, { roots: rootPaths, writes });
       this.#violations.push(...violations);
@@ -153,9 +155,11 @@ export class FaultRun {
 
   async #compareBackups(): Promise<void> {
     const { cluster, print } = this.#options;
-    const violations = this.#backupCheck.compareWith(await readTree(await cluster.leader(), [ROOT]));
+    const violations = this.#backupCheck.compareWith(
+      await readTree(await cluster.leader(), [WORKLOAD_ROOT_PATH]),
+    );
     this.#violations.push(...violations);
-    const { restored, refused } = this.#backupCheck.counts;
+    const { restored, refused } = this.#backupCheck.backupCounts;
     print(
       `         backups: ${restored} restored, ${violations.length} of them not a prefix of the history; ${refused} with --since refused`,
     );
@@ -169,7 +173,7 @@ export class FaultRun {
       ({ text }) => !reportedTexts.has(text),
     );
     this.#violations.push(...newExitViolations);
-    const leakedProcesses = listOwnedProcesses(workspace.folder).map(
+    const leakedProcesses = listOwnedProcesses(workspace.directory).map(
       ({ pid, name }) => `process ${name} (${pid})`,
     );
     for (const description of [
@@ -181,7 +185,7 @@ export class FaultRun {
     }
   }
 
-  #buildOutcome(): Omit<Outcome, 'folder'> {
+  #buildOutcome(): Omit<TortureResult, 'directory'> {
     const { cluster, history } = this.#options;
     const countWrites = (outcome: string) =>
       history.writes.filter((write) => write.outcome === outcome).length;
@@ -215,10 +219,10 @@ function formatRound(injectedFaults: readonly InjectedFault[], acknowledgedCount
 
 /** Returns a message for each member that has leaked temporary files. */
 function findLeakedFiles(members: readonly ClusterMember[]): string[] {
-  return members.flatMap(({ name, folder }) => {
-    const temporaryFiles = readdirSync(folder, { recursive: true, withFileTypes: true })
+  return members.flatMap(({ name, directory }) => {
+    const temporaryFiles = readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && TEMPORARY_FILE_PATTERN.test(entry.name))
-      .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
+      .map((entry) => relative(directory, join(entry.parentPath, entry.name)));
     return temporaryFiles.length > MAX_TEMPORARY_FILES
       ? [`${name} has temporary files: ${temporaryFiles.join(', ')}`]
       : [];

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { InjectedFault } from '../checker/check-exits.ts';
 import { getFault } from '../faults/all.ts';
-import type { PlannedFault, Round } from '../plan/plan.ts';
+import type { FaultRound, PlannedFault } from '../plan/plan.ts';
 import type { TestCluster } from './cluster.ts';
 
 /** When two faults overlap, the second is injected this long after the first. */
 const OVERLAP_DELAY_MS = 400;
 
 /** Injects one fault or two overlapping faults, undoes them, and waits until every member is ready again. */
-export async function runRound(cluster: TestCluster, round: Round): Promise<InjectedFault[]> {
+export async function runRound(cluster: TestCluster, round: FaultRound): Promise<InjectedFault[]> {
   const injectedFaults = await Promise.all(
     round.map(async (plannedFault, index) => {
       await sleep(index * OVERLAP_DELAY_MS);

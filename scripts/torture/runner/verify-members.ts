@@ -1,8 +1,8 @@
 import { checkWrites } from '../checker/check-writes.ts';
 import { readTree } from '../checker/read-tree.ts';
-import type { Tree } from '../checker/tree.ts';
+import type { ZnodeTree } from '../checker/tree.ts';
 import type { Violation } from '../checker/violation.ts';
-import { COUNTER } from '../workload/client.ts';
+import { COUNTER_PATH } from '../workload/client.ts';
 import type { Write } from '../workload/history.ts';
 import type { TestCluster } from './cluster.ts';
 
@@ -11,9 +11,9 @@ export async function verifyMembers(
   cluster: TestCluster,
   { roots, writes }: { roots: readonly string[]; writes: readonly Write[] },
 ): Promise<Violation[]> {
-  const treesByMember = new Map<string, Tree>();
+  const treesByMember = new Map<string, ZnodeTree>();
   const violations: Violation[] = [];
-  for (const member of cluster.present) {
+  for (const member of cluster.membersWithPods) {
     treesByMember.set(member.name, await readTree(member, roots));
     const serverId = await member.queryServerId();
     if (serverId !== member.id)
@@ -22,5 +22,5 @@ export async function verifyMembers(
         text: `${member.name} should have the server id ${member.id}, but has ${serverId}`,
       });
   }
-  return [...violations, ...checkWrites({ writes, trees: treesByMember, counterPath: COUNTER })];
+  return [...violations, ...checkWrites({ writes, trees: treesByMember, counterPath: COUNTER_PATH })];
 }

@@ -1,11 +1,11 @@
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
-import type { Reply } from '../../../src/zookeeper/io/protocol.ts';
-import { pick, type Random } from '../plan/random.ts';
-import type { History, Outcome, Write, WriteKind } from './history.ts';
+import type { RequestReply } from '../../../src/zookeeper/io/protocol.ts';
+import { pickRandom, type RandomGenerator } from '../plan/random.ts';
+import type { Write, WriteHistory, WriteKind, WriteOutcome } from './history.ts';
 import { WorkloadSession } from './session.ts';
 
 /** The znode that all clients increment by compare-and-set. */
-export const COUNTER = '/torture/counter';
+export const COUNTER_PATH = '/torture/counter';
 
 const REQUEST_TIMEOUT_MS = 2_500;
 const WRITE_PAUSE_MS = 40;
@@ -13,10 +13,10 @@ const WRITE_KINDS: readonly WriteKind[] = ['plain', 'plain', 'sequential', 'mult
 
 interface ClientOptions {
   /** The index of the client, which is part of the id of each of its writes. */
-  readonly number: number;
+  readonly clientIndex: number;
   readonly addresses: readonly ClientAddress[];
-  readonly history: History;
-  readonly random: Random;
+  readonly history: WriteHistory;
+  readonly random: RandomGenerator;
 }
 
 /** A client that sends one write at a time, with a short pause after each, until it is stopped. */
@@ -54,13 +54,13 @@ export class WritingClient {
   /** Returns the current session or opens a new one. A session is reused until a request gets no response. */
   async #getSession(): Promise<WorkloadSession | undefined> {
     const { addresses, random } = this.#options;
-    this.#session ??= await WorkloadSession.open(pick(random, addresses), REQUEST_TIMEOUT_MS);
+    this.#session ??= await WorkloadSession.open(pickRandom(random, addresses), REQUEST_TIMEOUT_MS);
     return this.#session;
   }
 
   async #writeOne(session: WorkloadSession): Promise<void> {
-    const kind = pick(this.#options.random, WRITE_KINDS);
-    const writeId = `c${this.#options.number}-${this.#writeCount++}`;
+    const kind = pickRandom(this.#options.random, WRITE_KINDS);
+    const writeId = `c${this.#options.clientIndex}-${this.#writeCount++}`;
     const reply = await this.#send(session, kind, writeId);
     if (reply === undefined || classifyReply(reply) !== 'unknown') return;
     await session.close();
@@ -71,7 +71,7 @@ export class WritingClient {
     session: WorkloadSession,
     kind: WriteKind,
     writeId: string,
-  ): Promise<Reply<unknown> | undefined> {
+  ): Promise<RequestReply<unknown> | undefined> {
     const path = `${this.#parentPath}/${writeId}`;
     if (kind === 'increment') return this.#increment(session, writeId);
     const paths = kind === 'multi' ? [`${path}-a`, `${path}-b`] : [path];
@@ -82,22 +82,22 @@ export class WritingClient {
     return this.#recordReply(recordedWrite, reply, reply.kind === 'done' ? reply.value : undefined);
   }
 
-  async #increment(session: WorkloadSession, writeId: string): Promise<Reply<unknown>> {
-    const counterReply = await session.get(COUNTER);
+  async #increment(session: WorkloadSession, writeId: string): Promise<RequestReply<unknown>> {
+    const counterReply = await session.get(COUNTER_PATH);
     if (counterReply.kind !== 'done') return counterReply;
     const recordedWrite = this.#options.history.recordSent({
       id: writeId,
       kind: 'increment',
-      paths: [COUNTER],
+      paths: [COUNTER_PATH],
     });
     const nextCounterValue = String(Number(counterReply.value.value) + 1);
     return this.#recordReply(
       recordedWrite,
-      await session.set({ path: COUNTER, value: nextCounterValue }, counterReply.value.stat.version),
+      await session.set({ path: COUNTER_PATH, value: nextCounterValue }, counterReply.value.stat.version),
     );
   }
 
-  #recordReply(write: Write, reply: Reply<unknown>, createdPath?: string): Reply<unknown> {
+  #recordReply(write: Write, reply: RequestReply<unknown>, createdPath?: string): RequestReply<unknown> {
     this.#options.history.recordOutcome(write, classifyReply(reply), createdPath);
     return reply;
   }
@@ -107,7 +107,7 @@ export class WritingClient {
  * Decides from the reply whether a write was applied. An error code from the server means that nothing was
  * written. After a lost connection or no response, the outcome is unknown.
  */
-function classifyReply(reply: Reply<unknown>): Exclude<Outcome, 'pending'> {
+function classifyReply(reply: RequestReply<unknown>): Exclude<WriteOutcome, 'pending'> {
   if (reply.kind === 'done') return 'acknowledged';
   return reply.code === undefined || reply.reason === 'lost' ? 'unknown' : 'refused';
 }
@@ -118,7 +118,7 @@ function toZnodes(paths: readonly string[], value: string): { path: string; valu
 
 interface ParentZnodeOptions {
   readonly addresses: readonly ClientAddress[];
-  readonly history: History;
+  readonly history: WriteHistory;
   readonly paths: readonly string[];
   readonly timeoutMs: number;
 }
@@ -136,7 +136,7 @@ export async function createParentZnodes({
 }: ParentZnodeOptions): Promise<void> {
   const deadlineMs = Date.now() + timeoutMs;
   const writes = paths
-    .filter((path) => path !== COUNTER)
+    .filter((path) => path !== COUNTER_PATH)
     .map((path) => history.recordSent({ id: path, kind: 'plain', paths: [path] }));
   for (let attempt = 0; Date.now() < deadlineMs; attempt += 1) {
     const session = await WorkloadSession.open(
@@ -156,7 +156,7 @@ export async function createParentZnodes({
 
 async function createAllIfMissing(session: WorkloadSession, paths: readonly string[]): Promise<boolean> {
   for (const path of paths) {
-    const reply = await session.create({ path, value: path === COUNTER ? '0' : path });
+    const reply = await session.create({ path, value: path === COUNTER_PATH ? '0' : path });
     if (reply.kind === 'failed' && reply.reason !== 'node-exists') return false;
   }
   return true;

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 
 /** The outcome of a write. It is `unknown` without a response, and `refused` if the server rejected the write. */
-export type Outcome = 'pending' | 'acknowledged' | 'refused' | 'unknown';
+export type WriteOutcome = 'pending' | 'acknowledged' | 'refused' | 'unknown';
 
 export type WriteKind = 'plain' | 'sequential' | 'multi' | 'increment';
 
@@ -17,7 +17,7 @@ export interface Write {
    * the path of the counter.
    */
   readonly paths: readonly string[];
-  outcome: Outcome;
+  outcome: WriteOutcome;
   /** The path that the server assigned to a sequential znode. */
   createdPath?: string;
   /** The time at which the outcome became known. */
@@ -28,10 +28,10 @@ export interface Write {
  * Records all writes of a torture run, in memory and in a JSON Lines file. The file is not on a member's
  * volume, so injected faults do not affect it.
  */
-export class History {
+export class WriteHistory {
   readonly #filePath: string;
   readonly #writes: Write[] = [];
-  acknowledged = 0;
+  acknowledgedCount = 0;
 
   constructor(filePath: string) {
     this.#filePath = filePath;
@@ -53,11 +53,11 @@ export class History {
   }
 
   /** Records the outcome of a write. Call this before the client's next write. */
-  recordOutcome(write: Write, outcome: Exclude<Outcome, 'pending'>, createdPath?: string): void {
+  recordOutcome(write: Write, outcome: Exclude<WriteOutcome, 'pending'>, createdPath?: string): void {
     write.outcome = outcome;
     write.atMs = Date.now();
     if (createdPath !== undefined) write.createdPath = createdPath;
-    if (outcome === 'acknowledged') this.acknowledged += 1;
+    if (outcome === 'acknowledged') this.acknowledgedCount += 1;
     this.#append({ id: write.id, outcome, createdPath, atMs: write.atMs });
   }
 

@@ -2,7 +2,7 @@ import { CreateMode, type Stat } from 'node-zookeeper-client';
 import jute from 'node-zookeeper-client/lib/jute/index.js';
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { OPEN_ACL_UNSAFE, sync } from '../../../src/zookeeper/io/client.ts';
-import { type Reply, readJuteString } from '../../../src/zookeeper/io/protocol.ts';
+import { type RequestReply, readJuteString } from '../../../src/zookeeper/io/protocol.ts';
 import { Session } from '../../../src/zookeeper/io/session.ts';
 
 const { OP_CODES, protocol } = jute;
@@ -32,14 +32,14 @@ export class WorkloadSession {
   }
 
   /** Creates a znode and returns the path that the server assigned. */
-  create({ path, value }: NewZnode, isSequential = false): Promise<Reply<string>> {
+  create({ path, value }: NewZnode, isSequential = false): Promise<RequestReply<string>> {
     const mode = isSequential ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
     const createRequest = new protocol.CreateRequest(path, Buffer.from(value), OPEN_ACL_UNSAFE, mode);
     return this.#session.request(OP_CODES.CREATE, createRequest, readJuteString);
   }
 
   /** Creates several znodes in one atomic transaction. */
-  createAll(znodes: readonly NewZnode[]): Promise<Reply<void>> {
+  createAll(znodes: readonly NewZnode[]): Promise<RequestReply<void>> {
     const acls = OPEN_ACL_UNSAFE.map((acl) => ({ toRecord: () => acl }));
     const createOperations = znodes.map(({ path, value }) => ({
       type: OP_CODES.CREATE,
@@ -56,12 +56,12 @@ export class WorkloadSession {
     });
   }
 
-  set({ path, value }: NewZnode, version: number): Promise<Reply<void>> {
+  set({ path, value }: NewZnode, version: number): Promise<RequestReply<void>> {
     const setDataRequest = new protocol.SetDataRequest(path, Buffer.from(value), version);
     return this.#session.request(OP_CODES.SET_DATA, setDataRequest, () => undefined);
   }
 
-  get(path: string): Promise<Reply<{ value: string; stat: Stat }>> {
+  get(path: string): Promise<RequestReply<{ value: string; stat: Stat }>> {
     return this.#session.request(OP_CODES.GET_DATA, new protocol.GetDataRequest(path), (body) => {
       const response = new protocol.GetDataResponse();
       response.deserialize(body, 0);
@@ -69,7 +69,7 @@ export class WorkloadSession {
     });
   }
 
-  children(path: string): Promise<Reply<string[]>> {
+  children(path: string): Promise<RequestReply<string[]>> {
     const request = new protocol.GetChildren2Request(path);
     return this.#session.request(OP_CODES.GET_CHILDREN2, request, (body) => {
       const response = new protocol.GetChildren2Response();

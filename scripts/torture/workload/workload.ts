@@ -1,18 +1,18 @@
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { createSeededRandom } from '../plan/random.ts';
-import { COUNTER, createParentZnodes, WritingClient } from './client.ts';
-import type { History, Write } from './history.ts';
+import { COUNTER_PATH, createParentZnodes, WritingClient } from './client.ts';
+import type { Write, WriteHistory } from './history.ts';
 
 const CREATE_PARENTS_TIMEOUT_MS = 30_000;
 
 /** The root znode of all workload data. */
-export const ROOT = '/torture';
+export const WORKLOAD_ROOT_PATH = '/torture';
 
 interface WorkloadOptions {
   readonly addresses: readonly ClientAddress[];
   /** The number of clients. */
-  readonly clients: number;
-  readonly history: History;
+  readonly clientCount: number;
+  readonly history: WriteHistory;
   readonly seed: number;
 }
 
@@ -28,12 +28,12 @@ export class Workload {
 
   constructor(options: WorkloadOptions) {
     this.#options = options;
-    const { addresses, clients, history, seed } = options;
+    const { addresses, clientCount, history, seed } = options;
     this.#clients = Array.from(
-      { length: clients },
+      { length: clientCount },
       (_, clientIndex) =>
         new WritingClient({
-          number: clientIndex,
+          clientIndex,
           addresses,
           history,
           random: createSeededRandom(seed + clientIndex + 1),
@@ -43,14 +43,14 @@ export class Workload {
 
   /** The parent znode of the current phase. */
   get phasePath(): string {
-    return `${ROOT}/phase-${this.#phaseIndex}`;
+    return `${WORKLOAD_ROOT_PATH}/phase-${this.#phaseIndex}`;
   }
 
   async startPhase(): Promise<void> {
     this.#phaseIndex += 1;
     const clientPaths = this.#clients.map((_, clientIndex) => `${this.phasePath}/c${clientIndex}`);
     const { addresses, history } = this.#options;
-    const firstPhasePaths = this.#phaseIndex === 0 ? [ROOT, COUNTER] : [];
+    const firstPhasePaths = this.#phaseIndex === 0 ? [WORKLOAD_ROOT_PATH, COUNTER_PATH] : [];
     const paths = [...firstPhasePaths, this.phasePath, ...clientPaths];
     await createParentZnodes({ addresses, history, paths, timeoutMs: CREATE_PARENTS_TIMEOUT_MS });
     this.#clientsFinished = Promise.all(

@@ -13,7 +13,7 @@ import {
   type LaterSnapshot,
   mayComeFromLeader,
   type RecoveryChain,
-  selectLogs,
+  selectLogsAfterSnapshot,
 } from '../../storage/recovery-chain.ts';
 import { FILE_HEADER_BYTES } from '../../storage/snapshot-header.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
@@ -33,7 +33,7 @@ export class BackupRefusedError extends Error {
   }
 }
 
-export interface SourceOptions {
+export interface BackupSourceOptions {
   listFiles(): VolumeListing;
   /** True if the ensemble has no other member. */
   readonly isSoleMember: boolean;
@@ -69,7 +69,7 @@ const MAX_ATTEMPTS = 4;
  * This works whether or not ZooKeeper is running.
  * @throws BackupRefusedError
  */
-export async function openBackupSource(options: SourceOptions): Promise<BackupSource> {
+export async function openBackupSource(options: BackupSourceOptions): Promise<BackupSource> {
   for (let attempt = 1; ; attempt += 1) {
     const openFiles = new OpenFiles();
     try {
@@ -85,7 +85,7 @@ export async function openBackupSource(options: SourceOptions): Promise<BackupSo
   }
 }
 
-async function selectBackupFiles(options: SourceOptions, openFiles: OpenFiles): Promise<BackupSource> {
+async function selectBackupFiles(options: BackupSourceOptions, openFiles: OpenFiles): Promise<BackupSource> {
   const { sinceMs } = options;
   const { data, log } = options.listFiles();
   const firstTooNewZxid = sinceMs === undefined ? undefined : findFirstLogAfter(sinceMs, log);
@@ -161,7 +161,7 @@ interface ChainOnVolume {
 
 async function readChainFromSnapshot(
   base: BaseSnapshot,
-  options: SourceOptions,
+  options: BackupSourceOptions,
   openFiles: OpenFiles,
 ): Promise<ChainOnVolume> {
   const takenAtMs = Date.now();
@@ -179,7 +179,7 @@ async function readChainFromSnapshot(
     // first listing. ZooKeeper starts a new log with each snapshot (SyncRequestProcessor).
     const listing = options.listFiles();
     const epoch = findHighestEpoch(readEpochs(listing.data.path), listing);
-    const logs = selectLogs(listing.log.logs, base.file.zxid).map((file) => ({
+    const logs = selectLogsAfterSnapshot(listing.log.logs, base.file.zxid).map((file) => ({
       file,
       chunks: openFiles.open(listing.log, file).chunks,
     }));

@@ -15,7 +15,7 @@ import {
   toReadable,
 } from './foreign-data.ts';
 
-export interface InputOptions {
+export interface RestoreInputOptions {
   /**
    * Reads a file or standard input in chunks. Reading a chunk may overwrite the buffer of the previous chunk.
    */
@@ -38,7 +38,7 @@ const TAR_MAGIC_OFFSET = 257;
  */
 export async function withRestoreInput<T>(
   path: string,
-  options: InputOptions,
+  options: RestoreInputOptions,
   use: (input: RestoreInput) => Promise<T>,
 ): Promise<T> {
   const { read, scratchDir } = options;

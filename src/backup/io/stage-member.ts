@@ -13,7 +13,7 @@ import { RESTORE_COMMIT_FILE } from '../../storage/io/marker-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { ArchiveBytes, Manifest } from '../archive.ts';
 import type { LocalMember } from '../local-member.ts';
-import { checkMember, chooseRestoreEpoch } from '../restore-requirements.ts';
+import { checkMemberCanLoadArchive, chooseRestoreEpoch } from '../restore-requirements.ts';
 import { readCommitLogCount, readMemberReport } from './member-report.ts';
 import { discardStagedData, stageArchive, stageNewEpoch } from './stage.ts';
 import type { VerifiedArchive } from './verify.ts';
@@ -49,10 +49,10 @@ export async function stageMember(
       checkManifest: (manifest) =>
         assertNoRestoreProblems([
           ...(checkManifest?.(manifest) ?? []),
-          ...checkMember(manifest, undefined, memberReport),
+          ...checkMemberCanLoadArchive(manifest, undefined, memberReport),
         ]),
     });
-    assertNoRestoreProblems(checkMember(archive.manifest, archive.contents, memberReport));
+    assertNoRestoreProblems(checkMemberCanLoadArchive(archive.manifest, archive.contents, memberReport));
     if (expected !== undefined && expected.id !== archive.id)
       assertNoRestoreProblems([
         'the other members were restored from a different archive; use the same archive for every member',
@@ -93,7 +93,7 @@ export async function lockStaging({ dataDir }: DataDirs): Promise<void> {
  * restore would overwrite that data in the staging directory.
  * @throws CliError
  */
-export function assertNoSwitchPending({ dataDir }: DataDirs): void {
+export function assertNoReplacementPending({ dataDir }: DataDirs): void {
   if (existsSync(join(dataDir, RESTORE_COMMIT_FILE))) throw createRestoreInProgressError();
 }
 

@@ -13,7 +13,7 @@ import { readStateFile } from '../../storage/io/marker-files.ts';
 import { describeConfiguredMember, isSoleMember } from '../../supervisor/startup/observation.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatSize } from '../../util/units.ts';
-import { readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { formatCaveats, readRestoreInput, showProgress } from '../archive-input.ts';
 import { type ArchiveOutput, openArchiveOutput } from '../archive-output.ts';
@@ -90,7 +90,7 @@ function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined
     ),
     sinceMs,
     async queryCommittedZxid() {
-      const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
+      const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
       // The zxid of a server in read-only mode is not used. Such a server is cut off from the quorum, and may
       // have applied proposals that were never committed.
       const isInQuorum = srvr.serving && srvr.mode !== 'read-only';

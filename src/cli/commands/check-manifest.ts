@@ -9,7 +9,7 @@ import { extractObjects } from '../../manifest/objects/objects.ts';
 import {
   explainPastedText,
   explainUnsupportedDocuments,
-  isCompose,
+  isComposeDocument,
   parseManifest,
 } from '../../manifest/objects/parse.ts';
 import type { YamlValue } from '../../manifest/objects/yaml-value.ts';
@@ -51,7 +51,7 @@ export async function checkManifest(
       readOwnership: (relativePath: string) => readOwnership(resolve(directory, relativePath)),
     };
     for (const document of await readDocuments(path)) {
-      if (isCompose(document))
+      if (isComposeDocument(document))
         composeFiles.push({ name: basename(path), document, images, read, ...ownershipReader });
       else documents.push(document);
     }

@@ -8,7 +8,7 @@ import { explainCode, explainRetiredCode, listAllCodes, toJsonFinding } from '..
 import { type Finding, formatFindingLine, resolveFindingCode } from '../../findings/finding.ts';
 import { sortBySeverity } from '../../findings/sort-by-severity.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
-import { getAccessError, realPath } from '../../platform/fs/paths.ts';
+import { getAccessError, resolveRealPath } from '../../platform/fs/paths.ts';
 import { isRoot } from '../../platform/process/accounts.ts';
 import { getJavaStartupError, getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
@@ -167,7 +167,7 @@ async function checkJvmFlags({ input, plan }: ResolvedConfig, resolution: Config
     plannedPaths.some((plannedPath) => `${plannedPath}/`.startsWith(`${path}/`)) ||
     getAccessError(path, constants.R_OK) === undefined;
   findingStore.report([
-    ...findMissingFlagFiles(resolution.validationInput, { java: realPath(input.java), isAvailable }),
+    ...findMissingFlagFiles(resolution.validationInput, { java: resolveRealPath(input.java), isAvailable }),
   ]);
   findingStore.report(
     await findRejectedFlags(resolution.validationInput, (args) => getJavaVersionOutput(input.java, args)),

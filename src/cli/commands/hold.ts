@@ -3,7 +3,7 @@ import type { ResolvedConfig } from '../../config/resolve.ts';
 import { RESPONSE_CACHE_MS } from '../../health/request-handler.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { formatQuorum } from '../../quorum/count-quorum.ts';
-import { announceHold, HOLD_REQUEST_TTL_MS, withdrawHold } from '../../quorum/io/hold-request.ts';
+import { announceHold, HOLD_REQUEST_TTL_MS, withdrawHoldAnnouncement } from '../../quorum/io/hold-request.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
 import { decideHold } from '../../quorum/safe-stop.ts';
@@ -11,8 +11,8 @@ import { deleteHoldFile, readHoldFile, writeHoldFile } from '../../storage/io/ma
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { readInitialObservation } from '../../supervisor/startup/start-mode.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { advise } from '../../util/platform-advice.ts';
-import { isVoting, readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
+import { interpretSrvrResult, isVotingMode } from '../../zookeeper/four-letter/responses.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { print, printToStderr } from '../output.ts';
@@ -41,10 +41,10 @@ export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'h
     else await requireQuorumWithoutMember(config);
     writeHoldFile(dataDir, reason.replaceAll(/\s+/g, ' ').trim());
   } catch (error) {
-    withdrawHold(confDir);
+    withdrawHoldAnnouncement(confDir);
     throw error;
   }
-  const afterStopHint = advise({
+  const afterStopHint = selectPlatformAdvice({
     kubernetes: 'the container restarts but does not start ZooKeeper',
     docker:
       'the container exits; unless its restart policy is always or unless-stopped, run docker start to continue',
@@ -66,7 +66,7 @@ export async function release(flags: FlagsOf<'release'>): Promise<number> {
   ).settings;
   const isOnHold = readHoldFile(dataDir) !== undefined;
   if (isOnHold) {
-    withdrawHold(confDir);
+    withdrawHoldAnnouncement(confDir);
     deleteHoldFile(dataDir);
   }
   print(isOnHold ? 'released: startup continues within a few seconds' : 'this member is not on hold');
@@ -79,7 +79,7 @@ export async function release(flags: FlagsOf<'release'>): Promise<number> {
  */
 async function requireQuorumWithoutMember(config: ResolvedConfig): Promise<void> {
   const response = await queryLocalServer(config.settings, 'srvr', QUERY_TIMEOUT_MS);
-  const srvr = readSrvr(response);
+  const srvr = interpretSrvrResult(response);
   const mode = srvr.serving ? srvr.mode : undefined;
   const hasNoVote = response.kind === 'refused' || mode === 'observer' || mode === 'standalone';
   if (hasNoVote) return;
@@ -89,7 +89,7 @@ async function requireQuorumWithoutMember(config: ResolvedConfig): Promise<void>
   const thisMember = {
     myid: ensemble.myid,
     isLeader: mode === 'leader',
-    isServing: isVoting(mode),
+    isServing: isVotingMode(mode),
     voters: member.voters,
   };
   // A `hold` command on a peer may have been killed after it announced that the peer would stop. The deadline

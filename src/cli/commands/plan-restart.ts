@@ -8,7 +8,7 @@ import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import type { MemberDescription } from '../../supervisor/startup/observation.ts';
 import { readInitialObservation } from '../../supervisor/startup/start-mode.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { printLines } from '../output.ts';
@@ -33,7 +33,7 @@ export async function printRestartStep(flags: FlagsOf<'plan-restart'>): Promise<
     listing,
     statefulSets: flags.statefulset,
     onlyPod: flags.pod,
-    without: flags.without ?? [],
+    skippedPods: flags.without ?? [],
     outdatedOnly: flags.outdated === true,
     withoutQuorum: flags.withoutQuorum === true,
     voters: member.voters,
@@ -86,7 +86,7 @@ async function queryPod(
 ): Promise<Peer | 'foreign' | 'unknown'> {
   const { settings, ensemble } = localMember.config;
   const configuredMember = ensemble.members.find((member) => isPodOf(member, pod));
-  const host = pod.name === ensemble.name ? localProbeAddress(settings.healthAddress) : pod.ip;
+  const host = pod.name === ensemble.name ? getLocalConnectAddress(settings.healthAddress) : pod.ip;
   const queryTarget = { ...(configuredMember ?? { ...ensemble.self, id: -1 }), host };
   const [peer = { member: queryTarget, noStatusReason: 'has no IP address' }] =
     host === '' ? [] : await queryPeers([queryTarget], settings, QUERY_TIMEOUT_MS);

@@ -11,8 +11,8 @@ import { readTextWithReason } from '../../platform/fs/read.ts';
 import { querySupervisor } from '../../quorum/io/supervisor-client.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import type { FileText } from '../../util/input.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
-import { evaluateRuok, isAlive, readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
+import { evaluateRuok, interpretSrvrResult, isServerAlive } from '../../zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 
 export type ProbeName = 'live' | 'ready';
@@ -41,7 +41,7 @@ async function probeSupervisor(name: ProbeName, timeoutMs: number): Promise<Prob
     confDir: process.env['ZK_CONF_DIR'] || DEFAULT_DIRECTORIES.ZK_CONF_DIR,
   });
   if (port === 0) return undefined;
-  const host = localProbeAddress(readSetting(probeSettingDefinitions.healthAddress, undefined));
+  const host = getLocalConnectAddress(readSetting(probeSettingDefinitions.healthAddress, undefined));
   const response = await querySupervisor({
     host,
     port,
@@ -62,14 +62,14 @@ async function probeZooKeeper(name: ProbeName, timeoutMs: number): Promise<Probe
   const requiresServing =
     name === 'ready' && readSetting(probeSettingDefinitions.readiness, 'ruok') === 'serving';
   const response = await sendFourLetterCommand({
-    host: localProbeAddress(readSetting(networkSettings.clientAddress, undefined)),
+    host: getLocalConnectAddress(readSetting(networkSettings.clientAddress, undefined)),
     port: readSetting(networkSettings.clientPort, 2181),
     command: requiresServing ? 'srvr' : 'ruok',
     timeoutMs,
     maxBytes: MAX_RESPONSE_BYTES,
   });
   if (requiresServing) {
-    const srvr = readSrvr(response);
+    const srvr = interpretSrvrResult(response);
     const problem = explainNotServing(srvr);
     const mode = srvr.serving ? srvr.mode : '';
     return { ok: problem === undefined, message: problem ?? `ZooKeeper serves as ${mode}` };
@@ -77,7 +77,7 @@ async function probeZooKeeper(name: ProbeName, timeoutMs: number): Promise<Probe
   const ruokResult = evaluateRuok(response);
   if (ruokResult.ok) return { ok: true, message: 'imok' };
   return {
-    ok: isAlive(ruokResult),
+    ok: isServerAlive(ruokResult),
     message: ruokResult.alive ? formatAliveNote(ruokResult) : ruokResult.message,
   };
 }

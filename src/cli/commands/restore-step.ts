@@ -11,8 +11,8 @@ import { openQuarantine, reportNewestQuarantine } from '../../backup/io/quaranti
 import { commitReplacement } from '../../backup/io/replace-data.ts';
 import { discardStagedData } from '../../backup/io/stage.ts';
 import {
+  assertNoReplacementPending,
   assertNoRestoreProblems,
-  assertNoSwitchPending,
   lockStaging,
   stageMember,
 } from '../../backup/io/stage-member.ts';
@@ -22,12 +22,12 @@ import {
   checkParticipants,
   chooseUndoSource,
   findMembership,
+  getMemberPodName,
   listVoterIds,
   type MemberReport,
-  type PlanResult,
   planRestore,
-  podNameOf,
   type RestorePlan,
+  type RestorePlanResult,
   selectParticipants,
 } from '../../backup/restore-plan.ts';
 import { parseReportedConfig } from '../../config/ensemble/dynamic-config.ts';
@@ -84,7 +84,7 @@ async function printReport(
   const report: MemberReport = { ...readMemberReport(localMember), pod, quarantine };
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
-  for (const member of localMember.members) print(`member ${member.id}:${podNameOf(member)}`);
+  for (const member of localMember.members) print(`member ${member.id}:${getMemberPodName(member)}`);
 }
 
 async function printUndoSource(_local: LocalMember, flags: StepFlags): Promise<void> {
@@ -153,20 +153,22 @@ async function assertExcludedAreDown(
       .filter(({ mode, isElecting }) => mode !== undefined || isElecting)
       .map(
         ({ member }) =>
-          `${podNameOf(member)} is excluded, but its ZooKeeper is running; remove it from --without, or stop it with kubectl zk hold`,
+          `${getMemberPodName(member)} is excluded, but its ZooKeeper is running; remove it from --without, or stop it with kubectl zk hold`,
       ),
   );
 }
 
 function describePlan(
-  { plan, pending, isResumed }: PlanResult,
+  { plan, pending, isResumed }: RestorePlanResult,
   archive: VerifiedArchive,
   reports: readonly MemberReport[],
 ): string[] {
   const { files, member } = archive.manifest;
   const formattedSize = formatSize(files.reduce((sum, { bytes }) => sum + bytes, 0));
   const pods = plan.pods.map(({ pod }) => pod);
-  const excluded = plan.members.filter(({ id }) => !plan.pods.some((pod) => pod.id === id)).map(podNameOf);
+  const excluded = plan.members
+    .filter(({ id }) => !plan.pods.some((pod) => pod.id === id))
+    .map(getMemberPodName);
   const podsOnHold = reports
     .filter(({ pod, isOnHold }) => isOnHold && pods.includes(pod))
     .map(({ pod }) => pod);
@@ -193,7 +195,7 @@ async function stageArchive(localMember: LocalMember, flags: StepFlags): Promise
   const plan = readPlan(flags);
   const { settings } = localMember.config;
   await lockStaging(settings);
-  assertNoSwitchPending(settings);
+  assertNoReplacementPending(settings);
   setPriority(19);
   await readRestoreInput('-', localMember, ({ chunks }) =>
     stageMember(chunks, localMember, { atMs: plan.atMs, members: plan.members, expected: plan }),

@@ -9,15 +9,15 @@ import { deleteQuarantine } from '../../backup/io/quarantine.ts';
 import { recoverReplacement, requestReplacement } from '../../backup/io/replace-data.ts';
 import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
 import {
+  assertNoReplacementPending,
   assertNoRestoreProblems,
-  assertNoSwitchPending,
   lockStaging,
   stageMember,
 } from '../../backup/io/stage-member.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import { createRestoredStateFile, type LocalMember } from '../../backup/local-member.ts';
-import { podNameOf } from '../../backup/restore-plan.ts';
-import { checkEnsemble, checkMember } from '../../backup/restore-requirements.ts';
+import { getMemberPodName } from '../../backup/restore-plan.ts';
+import { checkArchiveEnsemble, checkMemberCanLoadArchive } from '../../backup/restore-requirements.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import type { Member } from '../../config/ensemble/member.ts';
 import { findSupervisor } from '../../quorum/io/find-supervisor.ts';
@@ -27,7 +27,7 @@ import { readHoldFile } from '../../storage/io/marker-files.ts';
 import { runIfUnlocked } from '../../storage/io/volume-lock.ts';
 import type { StateFileData } from '../../storage/state-file.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import { describeRestorePoint, formatCaveats, loadLocalMember, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { queryLocalSupervisor } from '../local-supervisor.ts';
@@ -67,7 +67,7 @@ export async function restore(file: string | undefined, flags: FlagsOf<'restore'
   const options = {
     atMs,
     checkManifest: (manifest: Manifest) =>
-      checkEnsemble(manifest, deriveEnsembleName(settings, ensemble), of),
+      checkArchiveEnsemble(manifest, deriveEnsembleName(settings, ensemble), of),
   };
   if (file === undefined)
     await (shouldDeleteQuarantine ? deleteQuarantinedData(localMember) : joinRestoredMember(localMember));
@@ -93,7 +93,7 @@ async function checkArchive(
     const archive = await verifyArchive(chunks, { atMs });
     assertNoRestoreProblems([
       ...checkManifest(archive.manifest),
-      ...checkMember(archive.manifest, archive.contents, readMemberReport(localMember)),
+      ...checkMemberCanLoadArchive(archive.manifest, archive.contents, readMemberReport(localMember)),
     ]);
     const successMessage = `this member can restore the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
     printLines([successMessage, ...formatCaveats(caveats)]);
@@ -150,7 +150,7 @@ async function joinRestoredMember(localMember: LocalMember): Promise<void> {
 
 /** Deletes the old data that earlier restores moved aside. It refuses unless this member is serving. */
 async function deleteQuarantinedData({ config: { settings } }: LocalMember): Promise<void> {
-  const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
+  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
   if (!srvr.serving || srvr.mode === 'read-only')
     throw new CliError(
       ExitCode.noAnswer,
@@ -173,7 +173,7 @@ function describeQuarantine(paths: readonly string[]): string[] {
 async function prepareStaging({ config: { settings } }: LocalMember): Promise<void> {
   await lockStaging(settings);
   await runIfUnlocked(settings, recoverReplacement);
-  assertNoSwitchPending(settings);
+  assertNoReplacementPending(settings);
 }
 
 async function replaceData(localMember: LocalMember, stateData: StateFileData): Promise<string[]> {
@@ -233,14 +233,14 @@ async function queryPeer(
  * majority with the old data could form a quorum and serve that data again.
  */
 async function assertPeersOnHold(localMember: LocalMember, without: readonly string[]): Promise<void> {
-  const peers = listPeers(localMember).filter((peer) => !without.includes(podNameOf(peer)));
+  const peers = listPeers(localMember).filter((peer) => !without.includes(getMemberPodName(peer)));
   const reports = await Promise.all(peers.map((peer) => queryPeer(localMember, peer)));
   const problems = peers.flatMap((peer, index) => {
     const report = reports[index];
-    if (report === undefined) return [`${podNameOf(peer)} is unreachable`];
+    if (report === undefined) return [`${getMemberPodName(peer)} is unreachable`];
     return report.waiting?.kind === 'held' || report.member?.volume === 'empty'
       ? []
-      : [`${podNameOf(peer)} is not on hold`];
+      : [`${getMemberPodName(peer)} is not on hold`];
   });
   if (problems.length > 0)
     throw new CliError(

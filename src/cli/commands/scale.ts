@@ -4,7 +4,7 @@ import { monotonicMs } from '../../platform/clock.ts';
 import { CONTROL_SOCKET, sendControlRequest } from '../../quorum/io/control-socket.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalConfig } from '../load-config.ts';
 import { queryLocalSupervisor } from '../local-supervisor.ts';
@@ -59,7 +59,7 @@ export async function scale(
     )
       throw new CliError(
         ExitCode.noAnswer,
-        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${advise({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint scale ${replicas}`,
+        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${selectPlatformAdvice({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint scale ${replicas}`,
       );
     if (!isRestarting) printProgress('waiting for this member to start serving');
     await sleep(250);

@@ -2,13 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters, styleText } from 'node:util';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import type { MemberTarget } from '../../health/ensemble/member-state.ts';
-import { areAllHealthy } from '../../health/ensemble/quorum-verdict.ts';
+import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
 import { type Colorize, formatCompactStatus, formatWideStatus } from '../../health/ensemble/status-text.ts';
 import { buildStatusView } from '../../health/ensemble/status-view.ts';
 import { queryMemberStatus } from '../../health/io/query-member.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
-import { adviseForDocker } from '../../util/platform-advice.ts';
+import { setUsesDockerAdvice } from '../../util/platform-advice.ts';
 import { listCurrentMembers } from '../current-members.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadClientConfig } from '../load-config.ts';
@@ -29,7 +29,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   // the others. libuv uses at most half of the pool for DNS lookups.
   process.env['UV_THREADPOOL_SIZE'] ??= '64';
   const { connect, timeout: timeoutMs, output, watch: shouldWatch, ...configFlags } = flags;
-  adviseForDocker(detectPlatform() === 'container');
+  setUsesDockerAdvice(detectPlatform() === 'container');
   const config = connect === undefined ? await loadClientConfig(configFlags) : undefined;
   const fetchStatus = async () => {
     // The member list is read on every refresh, because members can join or leave during --watch.
@@ -46,7 +46,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   if (output === 'json') printJson(ensembleStatus);
   else print(formatStatus(ensembleStatus, output));
   if (!ensembleStatus.quorum.exists) return ExitCode.noAnswer;
-  return areAllHealthy(ensembleStatus.members) ? 0 : 1;
+  return areAllMembersHealthy(ensembleStatus.members) ? 0 : 1;
 }
 
 /**

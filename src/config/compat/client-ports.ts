@@ -1,5 +1,5 @@
 import { isVariableSet } from './detect.ts';
-import { createForeignValue, type TranslatedValues, type TranslationInput } from './image-profile.ts';
+import { createTranslatedValue, type TranslatedValues, type TranslationInput } from './image-profile.ts';
 
 /**
  * Derives ZK_CLIENT_TLS from the client ports in a configuration that was written for another ZooKeeper image.
@@ -24,11 +24,11 @@ export function setClientTlsMode(
   if (values.has('clientPort') || plaintextPortSource === 'explicit')
     values.set(
       'ZK_CLIENT_TLS',
-      createForeignValue('both', `${securePort.origin.label}, with a plaintext client port`),
+      createTranslatedValue('both', `${securePort.origin.label}, with a plaintext client port`),
     );
   else if (isPlaintextPortDisabled || plaintextPortSource === undefined)
     values.set(
       'ZK_CLIENT_TLS',
-      createForeignValue('tls', `${securePort.origin.label}, without a plaintext client port`),
+      createTranslatedValue('tls', `${securePort.origin.label}, without a plaintext client port`),
     );
 }

@@ -38,7 +38,7 @@ export function isKafkaVariable(name: string): boolean {
 }
 
 /** Returns the variables that look like those of another ZooKeeper image, with their values. Empty variables are skipped. */
-export function listForeignVariables(variables: Variables): (readonly [name: string, value: string])[] {
+export function listOtherImageVariables(variables: Variables): (readonly [name: string, value: string])[] {
   const entries: [string, string][] = [];
   for (const name of Object.keys(variables)) {
     if (!(name.startsWith('ZOO_') || name.startsWith('ZOOKEEPER_') || UNPREFIXED_VARIABLE_PATTERN.test(name)))
@@ -51,7 +51,7 @@ export function listForeignVariables(variables: Variables): (readonly [name: str
 }
 
 /** Checks whether a variable of another image may contain a password, in which case the JVM must not inherit it. */
-export function isForeignSecret(name: string): boolean {
+export function isOtherImageSecret(name: string): boolean {
   return /^(ZOO(KEEPER)?_\w*PASSWORDS?|ZOO_CFG_.*|KAFKA_(HEAP_|JMX_|JVM_PERFORMANCE_)?OPTS|EXTRA_ARGS)$/s.test(
     name,
   );
@@ -84,7 +84,7 @@ export const IMAGE_DATA_DIRS = {
  * The directories of ZooKeeper images that can be recognized only by their data path. A standalone server needs no
  * environment variables in these images, so there are none to detect.
  */
-export const PATH_ONLY_IMAGES = [
+export const IMAGES_DETECTED_BY_PATH = [
   { displayName: 'Debezium image', data: '/zookeeper/data', log: '/zookeeper/txns' },
   {
     displayName: 'wurstmeister image',
@@ -95,10 +95,10 @@ export const PATH_ONLY_IMAGES = [
 ] as const;
 
 /** The data directories of other images that differ from zk-entrypoint's default. */
-export const FOREIGN_DATA_DIRS: readonly string[] = [
+export const OTHER_IMAGE_DATA_DIRS: readonly string[] = [
   IMAGE_DATA_DIRS.bitnami.data,
   IMAGE_DATA_DIRS['docker-library'].data,
-  ...PATH_ONLY_IMAGES.map(({ data }) => data),
+  ...IMAGES_DETECTED_BY_PATH.map(({ data }) => data),
 ];
 
 /** The paths from which other images read a mounted zoo.cfg. */

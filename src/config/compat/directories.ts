@@ -1,14 +1,14 @@
 import { DEFAULT_DIRECTORIES } from '../settings/data-directories.ts';
 import {
   type DirectoryInspector,
-  FOREIGN_DATA_DIRS,
   IMAGE_DATA_DIRS,
+  IMAGES_DETECTED_BY_PATH,
   isUnsetOrDefault,
-  PATH_ONLY_IMAGES,
+  OTHER_IMAGE_DATA_DIRS,
 } from './detect.ts';
 import {
   type CompatFinding,
-  createForeignValue,
+  createTranslatedValue,
   type ImageProfile,
   type TranslatedValues,
   type TranslationInput,
@@ -65,7 +65,7 @@ export function resolveDataDirs(
       displayName: image.displayName,
       ...IMAGE_DATA_DIRS[image.id],
     })),
-    ...PATH_ONLY_IMAGES.map((imageLayout) => ({ image: null, ...imageLayout })),
+    ...IMAGES_DETECTED_BY_PATH.map((imageLayout) => ({ image: null, ...imageLayout })),
   ];
   const [dirWithData, ...otherDirsWithData] = imageLayouts.map(({ data }) => data).filter(hasData);
   if (configuredDataDir === undefined && dirWithData !== undefined && otherDirsWithData.length > 0)
@@ -117,7 +117,7 @@ function resolveConfluentLogDir(
 }
 
 function createDirectoryValue(directory: string, { displayName }: { displayName: string }) {
-  return createForeignValue(directory, `${directory} (path of the ${displayName})`);
+  return createTranslatedValue(directory, `${directory} (path of the ${displayName})`);
 }
 
 /**
@@ -129,7 +129,7 @@ function chooseDataDirForNewServer(
   { findData, isMounted }: DirectoryInspector,
 ): string {
   const preferredDirs = profile === undefined ? [] : [IMAGE_DATA_DIRS[profile.id].data];
-  const mountedDir = [...preferredDirs, DEFAULT_DATA_DIR, ...FOREIGN_DATA_DIRS].find((directory) =>
+  const mountedDir = [...preferredDirs, DEFAULT_DATA_DIR, ...OTHER_IMAGE_DATA_DIRS].find((directory) =>
     isMounted?.(directory),
   );
   // Without a mounted volume, an empty /bitnami/zookeeper/data is used, because only the user can have created it. The
@@ -144,7 +144,7 @@ function chooseDataDirForNewServer(
  * zk-entrypoint's default directory, and that directory is not on a mounted volume.
  */
 function findUnusedVolumes({ isMounted }: DirectoryInspector): CompatFinding[] {
-  const unusedVolumeDir = FOREIGN_DATA_DIRS.find((directory) => isMounted?.(directory));
+  const unusedVolumeDir = OTHER_IMAGE_DATA_DIRS.find((directory) => isMounted?.(directory));
   if (unusedVolumeDir === undefined || isMounted?.(DEFAULT_DATA_DIR)) return [];
   return [
     {
@@ -196,6 +196,6 @@ export function resolveWritableDirs(
   )
     values.set(
       'ZK_CONF_DIR',
-      createForeignValue(FALLBACK_CONF_DIR, `${configPath}, which must not be overwritten`),
+      createTranslatedValue(FALLBACK_CONF_DIR, `${configPath}, which must not be overwritten`),
     );
 }

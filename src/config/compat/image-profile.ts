@@ -84,7 +84,7 @@ export type TranslatedValues = Map<string, RawValue>;
  * Creates a setting value that was translated from another ZooKeeper image. `source` is shown to the user, and names
  * the variable or path that the value came from.
  */
-export function createForeignValue(text: string, source: string): RawValue {
+export function createTranslatedValue(text: string, source: string): RawValue {
   return { text, origin: { kind: 'foreign', label: source } };
 }
 

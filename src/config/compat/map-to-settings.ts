@@ -1,12 +1,12 @@
 import { formatPropertyLine } from '../render/properties.ts';
-import type { ForeignSettingValues, RawValue } from '../settings/read-setting.ts';
+import type { RawValue, TranslatedSettingValues } from '../settings/read-setting.ts';
 import { settingEntries } from '../settings/table.ts';
 
 /**
  * Converts the values translated from another image to zk-entrypoint settings. For example, the zoo.cfg key `tickTime`
  * becomes ZK_TICK_TIME. A key without a setting of its own becomes a line of ZK_EXTRA_CONFIG.
  */
-export function mapValuesToSettings(values: ReadonlyMap<string, RawValue>): ForeignSettingValues {
+export function mapValuesToSettings(values: ReadonlyMap<string, RawValue>): TranslatedSettingValues {
   const valuesByVariable = new Map<string, RawValue>();
   const extraConfigLines: RawValue[] = [];
   for (const [target, value] of values) {

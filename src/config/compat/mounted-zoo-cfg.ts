@@ -1,5 +1,5 @@
 import type { FileText } from '../../util/input.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { RENDERED_FILE_HEADER } from '../render/properties.ts';
 import { parseJavaProperties } from '../settings/types/extra-config.ts';
 import {
@@ -135,7 +135,7 @@ function createUnreadableFinding(
     code: 'ZK-DIALECT-010',
     subject: path,
     problem: `the file ${problem}, and it may be needed for ${neededFor}`,
-    remedy: `make it readable by the container's user (${advise({ kubernetes: 'defaultMode, fsGroup', docker: 'chmod on the host' })}), correct it, or remove the mount`,
+    remedy: `make it readable by the container's user (${selectPlatformAdvice({ kubernetes: 'defaultMode, fsGroup', docker: 'chmod on the host' })}), correct it, or remove the mount`,
   };
 }
 

@@ -1,14 +1,14 @@
 import {
-  FOREIGN_DATA_DIRS,
   IMAGE_DATA_DIRS,
   isKafkaVariable,
   isUnsetOrDefault,
   isVariableSet,
+  OTHER_IMAGE_DATA_DIRS,
 } from './detect.ts';
 import { resolveDataDirs, resolveWritableDirs } from './directories.ts';
 import {
   type CompatFinding,
-  createForeignValue,
+  createTranslatedValue,
   type ImageProfile,
   type TranslatedValues,
   type TranslationInput,
@@ -74,12 +74,12 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
     const dataDir = values.get('dataDir')?.text;
     const isSupportedImage =
       profile !== undefined || imageProfiles.some(({ id }) => IMAGE_DATA_DIRS[id].data === dataDir);
-    const looksLikeOtherImage = FOREIGN_DATA_DIRS.includes(dataDir ?? '') || reliesOnImageDefaults(input);
+    const looksLikeOtherImage = OTHER_IMAGE_DATA_DIRS.includes(dataDir ?? '') || reliesOnImageDefaults(input);
     if (ignoredServerListFinding !== undefined) findings.push(ignoredServerListFinding);
     // The other ZooKeeper images run a standalone server if no server list is set, so zk-entrypoint does the same.
     else if (isSupportedImage || (looksLikeOtherImage && !suggestsEnsemble(variables))) {
       const standaloneEntry = `server.${values.get('ZK_MYID')?.text ?? 1}=0.0.0.0`;
-      values.set('ZK_ENSEMBLE', createForeignValue(standaloneEntry, 'no server list, so standalone'));
+      values.set('ZK_ENSEMBLE', createTranslatedValue(standaloneEntry, 'no server list, so standalone'));
     }
   }
   return { values, findings };
@@ -105,7 +105,7 @@ function readImageVariables(
     } else if (name === fullName) {
       // As in Bitnami's scripts, NAME_FILE takes precedence over NAME.
       if (!values.has(name))
-        values.set(name, createForeignValue(value, `${fullName} (${profile.displayName})`));
+        values.set(name, createTranslatedValue(value, `${fullName} (${profile.displayName})`));
     } else {
       const file = readText(value);
       if (!file.ok)

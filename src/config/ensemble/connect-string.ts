@@ -1,7 +1,7 @@
 import type { ClientAddress } from '../../zookeeper/client-types.ts';
 import { defineValueType, type ValueType } from '../settings/setting.ts';
 import { isHost, isIPv6 } from '../settings/types/hosts.ts';
-import { port } from '../settings/types/numbers.ts';
+import { portType } from '../settings/types/numbers.ts';
 import { bracketIPv6 } from '../settings/types/server-list.ts';
 
 const HOST_AND_PORT_PATTERN = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/;
@@ -19,7 +19,7 @@ export const connectStringType: ValueType<readonly NamedClientAddress[]> = defin
 function parseAddress(address: string): NamedClientAddress | undefined {
   // The default port is that of zkCli.sh (ConnectStringParser.DEFAULT_PORT).
   const [, ipv6Address, name = '', portText = '2181'] = HOST_AND_PORT_PATTERN.exec(address) ?? [];
-  const parsedPort = port.parse(portText);
+  const parsedPort = portType.parse(portText);
   if (!parsedPort.ok || !(ipv6Address === undefined ? isHost(name) : isIPv6(ipv6Address))) return undefined;
   const host = ipv6Address ?? name;
   return { name: `${bracketIPv6(host)}:${parsedPort.value}`, host, port: parsedPort.value };

@@ -1,5 +1,5 @@
 import { createFinding, type Finding, hasErrors } from '../../findings/finding.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { Settings } from '../settings/table.ts';
 import { createJoiningMember, resolveLocalMember } from './local-member.ts';
 import {
@@ -8,7 +8,7 @@ import {
   checkServerList,
   type Ensemble,
   getIdOffset,
-  type LocalName,
+  type LocalHostName,
   type Member,
   needsDomain,
   parsePodOrdinal,
@@ -44,7 +44,7 @@ export function deriveEnsemble(settings: Settings, host: HostIdentity): Identity
     const missingServerListFinding = createFinding('ZK-SETTING-006', {
       subject: 'ZK_REPLICAS',
       problem: 'the variable is not set, and neither is ZK_ENSEMBLE',
-      remedy: advise({
+      remedy: selectPlatformAdvice({
         kubernetes: "set ZK_REPLICAS to the StatefulSet's number of replicas (1 for a standalone server)",
         docker: `set ZK_REPLICAS=1 for a standalone server (with ZK_DATA_DIR and ZK_DATA_LOG_DIR on a mounted volume), or for an ensemble set ZK_MYID and ${COMPOSE_SERVER_LIST_EXAMPLE}`,
       }),
@@ -94,7 +94,7 @@ export function deriveEnsemble(settings: Settings, host: HostIdentity): Identity
  * Determines this member's short name and DNS domain. If POD_NAME is set, it is used instead of the host name. The
  * host's domain is used only if the member's name equals the host name.
  */
-function resolveLocalName({ podName, domain }: Settings, host: HostIdentity): LocalName {
+function resolveLocalName({ podName, domain }: Settings, host: HostIdentity): LocalHostName {
   const parsedHostName = splitHostName(host.hostName);
   const localName = podName === undefined ? parsedHostName : parsePodName(podName);
   const hostDomain =
@@ -106,7 +106,7 @@ function resolveLocalName({ podName, domain }: Settings, host: HostIdentity): Lo
  * Splits POD_NAME into a name and a domain. A plain pod name can contain dots too, as in `my.zk-0`. The value is
  * therefore split only if the ordinal is in its first label and not at its end, as in `zk-0.zk-headless`.
  */
-function parsePodName(podName: string): LocalName {
+function parsePodName(podName: string): LocalHostName {
   const qualifiedName = splitHostName(podName);
   const isQualified =
     parsePodOrdinal(podName) === undefined && parsePodOrdinal(qualifiedName.name) !== undefined;
@@ -123,7 +123,7 @@ function parsePodName(podName: string): LocalName {
  */
 function resolveStandaloneServer(
   settings: Settings,
-  localName: LocalName,
+  localName: LocalHostName,
   host: HostIdentity,
 ): Member | undefined {
   const { ensemble, membership, myid, observerOf, ordinalsStart, replicas } = settings;
@@ -154,7 +154,7 @@ function* checkPeerType({ peerType }: Settings, { id, role }: Member): Generator
 function* checkDomain(
   { ensemble = [], podName }: Settings,
   { hostName }: HostIdentity,
-  { localName, members }: { localName: LocalName; members: readonly Member[] },
+  { localName, members }: { localName: LocalHostName; members: readonly Member[] },
 ): Generator<Finding> {
   // If the entries have explicit ids (`server.1=zk1`), their host names are used as written, so no domain is needed.
   const hasExplicitIds = ensemble.some(({ id }) => id !== undefined);
@@ -167,7 +167,7 @@ function* checkDomain(
     problem: `the variable is not set and the host ${hostName} ${podNameDiffersFromHost ? `is not ${podName}` : 'has no domain'}, so peers could not resolve the short name ${localName.name}`,
     remedy:
       firstEntry === undefined
-        ? advise({
+        ? selectPlatformAdvice({
             kubernetes:
               'set serviceName in the StatefulSet, or ZK_DOMAIN=zk-headless.default.svc.cluster.local',
             docker: `replace ZK_REPLICAS with a list of the service names, as in ${COMPOSE_SERVER_LIST_EXAMPLE}`,

@@ -1,11 +1,11 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { Settings } from '../settings/table.ts';
 import {
   COMPOSE_SERVER_LIST_EXAMPLE,
   DEFAULT_OBSERVER_ID_OFFSET,
   getIdOffset,
-  type LocalName,
+  type LocalHostName,
   type Member,
   parsePodOrdinal,
 } from './member.ts';
@@ -19,7 +19,7 @@ const createIdentityFinding = (subject: string, problem: string, remedy: string)
  */
 export function resolveLocalMember(
   settings: Settings,
-  localName: LocalName,
+  localName: LocalHostName,
   {
     listedMembers,
     readIdFromVolume,
@@ -98,7 +98,7 @@ export function resolveLocalMember(
  * domain. A list that has one Service name per pod, such as zk-svc-0 for the pod zk-0, is accepted.
  */
 function checkOrdinalMatch(
-  localName: LocalName,
+  localName: LocalHostName,
   memberByOrdinal: Member,
   members: readonly Member[],
 ): Finding | undefined {
@@ -130,13 +130,13 @@ function checkOrdinalMatch(
  * Creates the server list entry for a member that is about to join the ensemble. The member starts as an observer, and
  * may be promoted to a voter later.
  */
-export function createJoiningMember(settings: Settings, { name, domain }: LocalName, id: number): Member {
+export function createJoiningMember(settings: Settings, { name, domain }: LocalHostName, id: number): Member {
   const { serverPort, electionPort } = settings;
   const host = domain === undefined ? name : `${name}.${domain}`;
   return { id, host, serverPort, electionPort, role: 'observer' };
 }
 
-function findMemberByName({ name, domain }: LocalName, members: readonly Member[]): Member | undefined {
+function findMemberByName({ name, domain }: LocalHostName, members: readonly Member[]): Member | undefined {
   const qualifiedName = `${name}.${domain}`.toLowerCase();
   // A server list may use partially qualified names, such as zk-0.zk-headless.
   const matches = members.filter(({ host }) => {
@@ -158,7 +158,7 @@ function createMissingOrdinalFinding(name: string): Finding {
   return createFinding('ZK-IDENTITY-001', {
     subject: 'POD_NAME',
     problem: `the name "${name}" does not end in an ordinal (as in zk-0), so the server id and the member names cannot be derived`,
-    remedy: advise({
+    remedy: selectPlatformAdvice({
       kubernetes:
         'run as a StatefulSet pod, set POD_NAME from metadata.name, or list all members in ZK_ENSEMBLE and set ZK_MYID',
       docker: `set a unique ZK_MYID in each container, and the same server list in all of them, as in ${COMPOSE_SERVER_LIST_EXAMPLE}`,

@@ -74,13 +74,13 @@ export function parsePodOrdinal(
 }
 
 /** The short name of this member, and the DNS domain of the members if it is known. */
-export interface LocalName {
+export interface LocalHostName {
   readonly name: string;
   readonly domain: string | undefined;
 }
 
 /** Splits a host name at its first dot: `zk-1.zk-headless.default` has the domain `zk-headless.default`. */
-export function splitHostName(hostName: string): LocalName {
+export function splitHostName(hostName: string): LocalHostName {
   const trimmed = hostName.trim().replace(/\.$/, '');
   const dot = trimmed.indexOf('.');
   return dot < 0
@@ -105,7 +105,7 @@ export function getFirstOrdinal({ ordinalsStart, observerOf }: Settings): number
 }
 
 /** Builds the server list from ZK_ENSEMBLE or ZK_REPLICAS. */
-export function buildServerList(settings: Settings, localName: LocalName, isPod = true): Member[] {
+export function buildServerList(settings: Settings, localName: LocalHostName, isPod = true): Member[] {
   const entries = settings.ensemble ?? listReplicaEntries(settings, localName.name);
   // With ZK_OBSERVER_OF, the entries describe the voters, whose ids use the default offset of 1. ZK_MYID_OFFSET then
   // applies only to the ids of the observers.
@@ -152,7 +152,7 @@ function listReplicaEntries(
  * Returns the host name of a server list entry. The server lists of other ZooKeeper images give the local member a
  * wildcard address (0.0.0.0), which is replaced here with the local member's name.
  */
-function resolveHost(entry: EnsembleEntry, localName: LocalName): string {
+function resolveHost(entry: EnsembleEntry, localName: LocalHostName): string {
   return isWildcard(entry)
     ? qualifyHost(localName.name, localName.domain)
     : resolveListedHost(entry, localName);
@@ -162,7 +162,7 @@ function isWildcard({ host }: EnsembleEntry): boolean {
   return host === '0.0.0.0' || normalizeHost(host) === '::';
 }
 
-function resolveListedHost({ host, id }: EnsembleEntry, localName: LocalName): string {
+function resolveListedHost({ host, id }: EnsembleEntry, localName: LocalHostName): string {
   return id === undefined ? qualifyHost(host, localName.domain) : host;
 }
 

@@ -2,7 +2,7 @@ import type { Finding } from '../../findings/finding.ts';
 import type { Machine } from '../machine.ts';
 import type { ParsedSettings } from '../settings/read.ts';
 import type { SettingKey, Settings } from '../settings/table.ts';
-import { areKnown, type UnknownSettings } from '../validation/unknown-values.ts';
+import { areValuesKnown, type UnknownSettings } from '../validation/unknown-values.ts';
 import { deriveEnsemble, type IdentityResult } from './derive-myid.ts';
 import { splitHostName } from './member.ts';
 
@@ -30,7 +30,7 @@ export async function resolveIdentity(
   }
   const result = deriveEnsemble(settings, host);
   const findings = result.findings.filter((finding) =>
-    areKnown({ unknown }, ...listSettingsBehindFinding(finding, settings)),
+    areValuesKnown({ unknown }, ...listSettingsBehindFinding(finding, settings)),
   );
   // If this member's entry in the server list has a client port, that port is used unless ZK_CLIENT_PORT is set.
   const isClientPortUnset = ['default', 'foreign'].includes(origins.get('clientPort')?.kind ?? 'default');

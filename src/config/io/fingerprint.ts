@@ -1,4 +1,4 @@
-import { shortDigest } from '../../platform/crypto.ts';
+import { computeShortDigest } from '../../platform/crypto.ts';
 import type { Plan } from '../render/plan.ts';
 
 /**
@@ -8,5 +8,5 @@ import type { Plan } from '../render/plan.ts';
  */
 export function computeConfigFingerprint({ files, java }: Pick<Plan, 'files' | 'java'>): string {
   const zooCfgContents = files.filter(({ path }) => path.endsWith('/zoo.cfg')).map(({ content }) => content);
-  return shortDigest(zooCfgContents.join('') + java.args.join('\0'), 12);
+  return computeShortDigest(zooCfgContents.join('') + java.args.join('\0'), 12);
 }

@@ -12,7 +12,7 @@ export function mayUseFallbackHealthPort(healthPort: number): boolean {
   return healthPort === DEFAULT_HEALTH_PORT && !process.env['KUBERNETES_SERVICE_HOST'];
 }
 
-export async function isThisHost(host: string): Promise<boolean> {
+export async function resolvesToThisHost(host: string): Promise<boolean> {
   return (await lookUpLocalName(host, LOOKUP_TIMEOUT_MS)).kind === 'local';
 }
 
@@ -30,6 +30,6 @@ export async function isLocalClientPort(
     mayUseFallbackHealthPort(settings.healthPort) &&
     listensOnAllAddresses &&
     port === settings.clientPort &&
-    isThisHost(host)
+    resolvesToThisHost(host)
   );
 }

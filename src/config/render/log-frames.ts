@@ -6,26 +6,26 @@
  * The logging library cannot write the JSON itself, because log4j 1 and some logback versions cannot escape text. Each
  * process uses a new marker, so that clients cannot forge log records.
  */
-export const FRAME_PROPERTY = 'zkEntrypoint.frame';
+export const LOG_MARKER_PROPERTY = 'zkEntrypoint.frame';
 
 /** The fields of a log event, in the order in which ZooKeeper writes them for JSON logging. */
-export const FRAME_PARTS = ['time', 'level', 'logger', 'thread', 'message', 'stack'] as const;
+export const LOG_EVENT_FIELDS = ['time', 'level', 'logger', 'thread', 'message', 'stack'] as const;
 
 /**
  * Returns the delimiter that precedes the log field with this index. The index after the last field ends the event.
  * Without the `|` characters, the logging library could read the marker as part of a conversion specifier such as `%p`.
  */
-export function formatFrameDelimiter(marker: string, index: number): string {
+export function formatLogFieldDelimiter(marker: string, index: number): string {
   return `|${marker}${index}|`;
 }
 
 /** Returns the log4j or logback pattern that writes the fields of each log event with delimiters between them. */
-export function buildFramedPattern(backend: 'log4j' | 'logback'): string {
+export function buildDelimitedLogPattern(backend: 'log4j' | 'logback'): string {
   const dateFormat = "yyyy-MM-dd'T'HH:mm:ss.SSS'Z'";
   const fieldPatterns =
     backend === 'log4j'
       ? [`%d{${dateFormat}}{UTC}`, '%p', '%c', '%t', '%m', '%throwable']
       : [`%d{${dateFormat}, UTC}`, '%p', '%c', '%t', '%m', '%ex'];
-  const markerReference = `\${${FRAME_PROPERTY}}`;
-  return `${fieldPatterns.map((fieldPattern, index) => `${formatFrameDelimiter(markerReference, index)}${fieldPattern}`).join('')}${formatFrameDelimiter(markerReference, fieldPatterns.length)}%n`;
+  const markerReference = `\${${LOG_MARKER_PROPERTY}}`;
+  return `${fieldPatterns.map((fieldPattern, index) => `${formatLogFieldDelimiter(markerReference, index)}${fieldPattern}`).join('')}${formatLogFieldDelimiter(markerReference, fieldPatterns.length)}%n`;
 }

@@ -2,7 +2,7 @@ import type { RenderedFile } from '../../util/rendered-file.ts';
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { getUserValue } from './entry.ts';
-import { buildFramedPattern } from './log-frames.ts';
+import { buildDelimitedLogPattern } from './log-frames.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
 import { formatPropertyLine } from './properties.ts';
 
@@ -77,7 +77,7 @@ function resolveLoggingOptions(input: PlanInput) {
     threshold: isAuditEnabled && ['WARN', 'ERROR', 'OFF'].includes(level) ? 'INFO' : level,
     isJson,
     pattern: isJson
-      ? buildFramedPattern(logging)
+      ? buildDelimitedLogPattern(logging)
       : `%d{ISO8601} [myid:${ensemble.myid}] - %-5p [%t:%C{1}@%L] - %m%n`,
     loggers: new Map([
       // Make sure that the errors for severe.log are logged even if ZK_LOG_LEVEL would suppress them. Standard output

@@ -1,9 +1,9 @@
-import { knownKeys } from '../../zookeeper/config-keys.ts';
+import { KNOWN_CONFIG_KEYS } from '../../zookeeper/config-keys.ts';
 import { MASK, maskUrlCredentials } from '../settings/mask.ts';
 import { isSecretKey } from '../settings/types/extra-config.ts';
 
 /**
- * Matches the zoo.cfg keys that are safe to display although `knownKeys` does not list them, such as `server.1`. Their
+ * Matches the zoo.cfg keys that are safe to display although `KNOWN_CONFIG_KEYS` does not list them, such as `server.1`. Their
  * values are numbers, addresses or class names.
  */
 const NON_SECRET_KEY_PATTERN = /^(server|group|weight)\.\d+$|^authProvider\.\w+$|^version$/;
@@ -13,7 +13,7 @@ const NON_SECRET_KEY_PATTERN = /^(server|group|weight)\.\d+$|^authProvider\.\w+$
  * password. An unknown key could hold a secret, so its value is not displayed.
  */
 export function isNonSecretKey(key: string): boolean {
-  return !isSecretKey(key) && (knownKeys.includes(key) || NON_SECRET_KEY_PATTERN.test(key));
+  return !isSecretKey(key) && (KNOWN_CONFIG_KEYS.includes(key) || NON_SECRET_KEY_PATTERN.test(key));
 }
 
 /**

@@ -14,7 +14,7 @@ export interface RawValue {
  * Values that were translated from the variables and files of another ZooKeeper image. Each key is the name of the
  * equivalent zk-entrypoint variable, such as ZK_TICK_TIME for ZOO_TICK_TIME.
  */
-export type ForeignSettingValues = ReadonlyMap<string, RawValue>;
+export type TranslatedSettingValues = ReadonlyMap<string, RawValue>;
 
 /** Everything that settings are read from, as plain data, so that parsing needs no I/O. */
 export interface SettingSources {
@@ -27,7 +27,7 @@ export interface SettingSources {
   };
   /** The contents of the files that NAME_FILE variables point to, by path. */
   readonly files: ReadonlyMap<string, FileText>;
-  readonly foreign?: ForeignSettingValues;
+  readonly foreign?: TranslatedSettingValues;
   /** Defaults that replace the built-in defaults on this machine, by variable name. */
   readonly defaults?: ReadonlyMap<string, string>;
 }

@@ -85,7 +85,7 @@ export function writeUnchanged<T extends ZooCfgValue | undefined>(value: T): T {
  * A converter for the `zooCfg` option that writes nothing, but still keeps the key out of ZK_EXTRA_CONFIG. It is used
  * for a key whose value config/render/ derives from the server list.
  */
-export function reserveKey(): undefined {
+export function reserveKeyWithoutWriting(): undefined {
   return undefined;
 }
 

@@ -1,7 +1,7 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { listNonDefaultVariables, type SettingKey, settingDefinitions } from '../settings/table.ts';
 import type { ValidationInput } from './input.ts';
-import { areKnown } from './unknown-values.ts';
+import { areValuesKnown } from './unknown-values.ts';
 
 /** A group of settings that have no effect unless another setting is set. */
 interface SettingDependency {
@@ -29,7 +29,10 @@ const SETTING_DEPENDENCIES: readonly SettingDependency[] = [
 export function* checkDependentSettings(input: ValidationInput): Generator<Finding> {
   const { settings } = input;
   for (const { dependents, requiresOneOf } of SETTING_DEPENDENCIES) {
-    if (!areKnown(input, ...requiresOneOf) || listNonDefaultVariables(settings, requiresOneOf).length > 0)
+    if (
+      !areValuesKnown(input, ...requiresOneOf) ||
+      listNonDefaultVariables(settings, requiresOneOf).length > 0
+    )
       continue;
     const { variable: requiredVariable } = settingDefinitions[requiresOneOf[0]];
     for (const dependentVariable of listNonDefaultVariables(settings, dependents))

@@ -6,7 +6,7 @@ import { listVotingMembers, quorumSize } from '../ensemble/member.ts';
 import { isLoopback } from '../settings/types/hosts.ts';
 import { getEffectiveValue, isKeyEnabled } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
-import { areKnown } from './unknown-values.ts';
+import { areValuesKnown } from './unknown-values.ts';
 
 const WILDCARD_ADDRESS = /^(0\.0\.0\.0|::)$/;
 
@@ -35,7 +35,7 @@ export function* checkMemberAddresses(input: ValidationInput): Generator<Finding
  */
 export function* checkVoterCount(input: ValidationInput): Generator<Finding> {
   const { ensemble, machine } = input;
-  if (ensemble === undefined || !areKnown(input, 'ensemble')) return;
+  if (ensemble === undefined || !areValuesKnown(input, 'ensemble')) return;
   const voterCount = listVotingMembers(ensemble).length;
   // Skip the check if the ensemble has been scaled with dynamic membership. The settings then describe only the initial
   // members, not the current voters.
@@ -62,7 +62,7 @@ export function* checkQuorumGroups(input: ValidationInput): Generator<Finding> {
   if (
     groupAndWeightEntries.length === 0 ||
     ensemble === undefined ||
-    !areKnown(input, 'ensemble', 'myidOffset', 'ordinalsStart')
+    !areValuesKnown(input, 'ensemble', 'myidOffset', 'ordinalsStart')
   )
     return;
   const isStandalone = ensemble.members.length === 1;

@@ -5,9 +5,9 @@ import {
   describeExpectedValue,
   getKeyFirstVersions,
   isKeySupportedBy,
-  knownKeys,
-  remedyForIneffectiveKey,
+  KNOWN_CONFIG_KEYS,
   restrictsAccess,
+  suggestFixForIneffectiveKey,
 } from '../../zookeeper/config-keys.ts';
 import {
   compareZooKeeperVersions,
@@ -20,7 +20,7 @@ import { findVariableForZooCfgKey } from '../settings/table.ts';
 import { getEffectiveValue, isKeyDisabled, isKeyEnabled } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
 import {
-  areKnown,
+  areValuesKnown,
   CLIENT_SASL_SETTINGS,
   CLIENT_TLS_SETTINGS,
   JVM_FLAG_SETTINGS,
@@ -67,7 +67,7 @@ export function* checkExtraConfig({ settings, entries, distribution }: Validatio
  */
 function createIgnoredKeyFinding(key: string, value: string, reason: IgnoredKeyReason): Finding {
   const isSecurityKey = restrictsAccess(key, value);
-  if (isSecurityKey && (getKeyFirstVersions(key) ?? remedyForIneffectiveKey(key)) !== undefined)
+  if (isSecurityKey && (getKeyFirstVersions(key) ?? suggestFixForIneffectiveKey(key)) !== undefined)
     return createFinding('ZK-CONFIG-002', {
       ...reason,
       subject: EXTRA_CONFIG_VARIABLE,
@@ -101,7 +101,7 @@ export function* checkDependentKeys(input: ValidationInput): Generator<Finding> 
   // Skip the check if the value of one of these settings is unknown, because that setting could supply the required
   // key.
   if (
-    !areKnown(
+    !areValuesKnown(
       input,
       ...JVM_FLAG_SETTINGS,
       ...CLIENT_TLS_SETTINGS,
@@ -135,7 +135,7 @@ interface IgnoredKeyReason extends ProblemAndRemedy {
 
 /** Explains why ZooKeeper ignores a key. Returns undefined if the key takes effect. */
 function explainIgnoredKey(key: string, version: ZooKeeperVersion | undefined): IgnoredKeyReason | undefined {
-  const ineffectiveKeyRemedy = remedyForIneffectiveKey(key);
+  const ineffectiveKeyRemedy = suggestFixForIneffectiveKey(key);
   if (ineffectiveKeyRemedy !== undefined)
     return {
       problem: `${key} in zoo.cfg has no effect`,
@@ -153,7 +153,7 @@ function explainIgnoredKey(key: string, version: ZooKeeperVersion | undefined): 
       isLikelyMistake: true,
     };
   }
-  const similarKey = suggestSimilar(key, knownKeys);
+  const similarKey = suggestSimilar(key, KNOWN_CONFIG_KEYS);
   const isNewerThanTested =
     version !== undefined && compareZooKeeperVersions(version, NEWEST_TESTED_VERSION) > 0;
   return {

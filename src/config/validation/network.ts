@@ -6,7 +6,12 @@ import { isIPv6, isLoopback } from '../settings/types/hosts.ts';
 import { getEffectiveValue, getSystemProperty, isKeyEnabled } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
 import { listJvmArguments } from './jvm/command-line.ts';
-import { areKnown, CLIENT_SASL_SETTINGS, CLIENT_TLS_SETTINGS, OVERRIDE_SETTINGS } from './unknown-values.ts';
+import {
+  areValuesKnown,
+  CLIENT_SASL_SETTINGS,
+  CLIENT_TLS_SETTINGS,
+  EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
+} from './unknown-values.ts';
 
 /** The default port of ZooKeeper's PrometheusMetricsProvider. */
 const DEFAULT_METRICS_PROVIDER_PORT = 7_000;
@@ -72,9 +77,10 @@ export function* checkPortConflicts(input: ValidationInput): Generator<Finding> 
 
 /** Checks whether the settings that determine a listener's port are known. `name` is a variable or a zoo.cfg key. */
 function isPortKnown(input: ValidationInput, name: string): boolean {
-  if (name === 'secureClientPort') return areKnown(input, 'secureClientPort', 'clientTls');
-  if (name === settingDefinitions.jmxPort.variable) return areKnown(input, 'jmxPort', 'jmxDisable');
-  if (name === 'metricsProvider.className') return areKnown(input, ...OVERRIDE_SETTINGS);
+  if (name === 'secureClientPort') return areValuesKnown(input, 'secureClientPort', 'clientTls');
+  if (name === settingDefinitions.jmxPort.variable) return areValuesKnown(input, 'jmxPort', 'jmxDisable');
+  if (name === 'metricsProvider.className')
+    return areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS);
   return ![...input.unknown].some((key) => settingDefinitions[key].variable === name);
 }
 
@@ -106,7 +112,7 @@ export function* checkAdminServerExposure(input: ValidationInput): Generator<Fin
   const { adminPort } = input.settings;
   // ZooKeeper 3.4 has no AdminServer, so its zoo.cfg has no such entry.
   if (adminPort === 0 || getEffectiveValue(input, 'admin.serverPort') === undefined) return;
-  if (!areKnown(input, ...OVERRIDE_SETTINGS)) return;
+  if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS)) return;
   if (WILDCARD_ADDRESSES.includes(getEffectiveValue(input, 'admin.serverAddress')?.value ?? '0.0.0.0'))
     yield createFinding('ZK-CLIENT-004', {
       subject: 'ZK_ADMIN_PORT',
@@ -124,7 +130,13 @@ export function* checkPlaintextPort(input: ValidationInput): Generator<Finding> 
   if (getEffectiveValue(input, 'secureClientPort') === undefined || !usesClientKeyStores(settings)) return;
   if (settings.clientTls !== undefined) return;
   if (
-    !areKnown(input, ...OVERRIDE_SETTINGS, ...CLIENT_TLS_SETTINGS, ...CLIENT_SASL_SETTINGS, 'clientAddress')
+    !areValuesKnown(
+      input,
+      ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
+      ...CLIENT_TLS_SETTINGS,
+      ...CLIENT_SASL_SETTINGS,
+      'clientAddress',
+    )
   )
     return;
   // If ssl.clientAuth is not set, ZooKeeper requires client certificates (X509Util.ClientAuth).
@@ -145,7 +157,7 @@ export function* checkPlaintextPort(input: ValidationInput): Generator<Finding> 
  * plaintext port, but the address applies to the TLS port too.
  */
 export function* checkLoopbackTlsPort(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, 'clientTls', 'secureClientPort')) return;
+  if (!areValuesKnown(input, 'clientTls', 'secureClientPort')) return;
   const { settings, ensemble } = input;
   const { clientAddress = '', secureClientPort } = settings;
   const isLocalEnsemble =
@@ -165,7 +177,7 @@ export function* checkLoopbackTlsPort(input: ValidationInput): Generator<Finding
 
 /** Reports a health endpoint on loopback, which the other members cannot query. */
 export function* checkHealthAddress(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, 'healthPort')) return;
+  if (!areValuesKnown(input, 'healthPort')) return;
   const { settings, ensemble } = input;
   const { healthAddress = '', healthPort } = settings;
   if (ensemble === undefined || ensemble.members.length < 2 || healthPort === 0) return;

@@ -1,14 +1,14 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { getEffectiveValue, isKeyEnabled } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
-import { areKnown } from './unknown-values.ts';
+import { areValuesKnown } from './unknown-values.ts';
 
 /**
  * Reports timeouts that overflow a Java int. Learner and QuorumCnxManager multiply the number of ticks by tickTime, and
  * an overflow makes the timeout negative.
  */
 export function* checkTimeoutOverflow(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, 'tickTimeMs')) return;
+  if (!areValuesKnown(input, 'tickTimeMs')) return;
   const { tickTimeMs, initLimitTicks, syncLimitTicks } = input.settings;
   const timeoutsMsByVariable = {
     ZK_INIT_LIMIT: initLimitTicks * tickTimeMs,
@@ -28,7 +28,7 @@ export function* checkTimeoutOverflow(input: ValidationInput): Generator<Finding
 /** Reports a minimum session timeout above the maximum, which ZooKeeper rejects at startup (QuorumPeerConfig). */
 export function* checkSessionTimeouts(input: ValidationInput): Generator<Finding> {
   // Both session timeouts default to a multiple of tickTime, so they cannot be compared if ZK_TICK_TIME is unknown.
-  if (!areKnown(input, 'tickTimeMs', 'maxSessionTimeoutMs')) return;
+  if (!areValuesKnown(input, 'tickTimeMs', 'maxSessionTimeoutMs')) return;
   const { tickTimeMs, minSessionTimeoutMs = 0, maxSessionTimeoutMs = minSessionTimeoutMs } = input.settings;
   if (minSessionTimeoutMs > maxSessionTimeoutMs)
     yield createFinding('ZK-TIMING-002', {
@@ -55,7 +55,7 @@ export function* checkUnsafeKeys(input: ValidationInput): Generator<Finding> {
   // Dynamic reconfiguration is unsafe with static membership, because every startup rewrites zoo.cfg from the settings
   // and would undo a reconfig. With dynamic membership, checkDynamicMembership checks the same keys.
   const dynamicConfigFile = getEffectiveValue(input, 'dynamicConfigFile');
-  const hasStaticMembership = areKnown(input, 'membership') && settings.membership === 'static';
+  const hasStaticMembership = areValuesKnown(input, 'membership') && settings.membership === 'static';
   if (hasStaticMembership && (isKeyEnabled(input, 'reconfigEnabled') || dynamicConfigFile !== undefined))
     yield createFinding('ZK-CONFIG-005', {
       subject: 'ZK_EXTRA_CONFIG',

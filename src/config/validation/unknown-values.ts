@@ -8,14 +8,17 @@ import type { SettingKey } from '../settings/table.ts';
 export type UnknownSettings = ReadonlySet<SettingKey>;
 
 /** Checks that none of these settings has an invalid value, or a value that the checked manifest does not show. */
-export function areKnown({ unknown }: { readonly unknown: UnknownSettings }, ...keys: SettingKey[]): boolean {
+export function areValuesKnown(
+  { unknown }: { readonly unknown: UnknownSettings },
+  ...keys: SettingKey[]
+): boolean {
   return !keys.some((key) => unknown.has(key));
 }
 
 export const JVM_FLAG_SETTINGS = ['jvmFlags', 'serverJvmFlags'] as const;
 
 /** The settings through which the user can set any ZooKeeper configuration key. */
-export const OVERRIDE_SETTINGS = ['extraConfig', ...JVM_FLAG_SETTINGS] as const;
+export const EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS = ['extraConfig', ...JVM_FLAG_SETTINGS] as const;
 
 export const CLIENT_TLS_SETTINGS = ['clientTls', 'clientTlsDir', 'tlsDir'] as const;
 export const QUORUM_TLS_SETTINGS = ['quorumTls', 'quorumTlsDir', 'tlsDir'] as const;

@@ -14,8 +14,8 @@ import { checkDependentKeys, checkExtraConfig } from './extra-config.ts';
 import type { ValidationInput } from './input.ts';
 import {
   checkIgnoredConfigFiles,
+  checkJuteMaxBuffer,
   checkLauncherArguments,
-  checkMaxBuffer,
   checkRemoteAccess,
   checkZooKeeperProperties,
 } from './jvm/flags.ts';
@@ -30,7 +30,7 @@ import {
 } from './network.ts';
 import { checkSessionTimeouts, checkTimeoutOverflow, checkUnsafeKeys } from './server.ts';
 import { checkTlsConfig } from './tls/tls.ts';
-import { checkValueRules } from './values.ts';
+import { checkRiskyValues } from './values.ts';
 
 type Check = (input: ValidationInput) => Iterable<Finding>;
 
@@ -38,7 +38,7 @@ const CHECKS: readonly Check[] = [
   checkPortConflicts,
   checkTimeoutOverflow,
   checkSessionTimeouts,
-  checkValueRules,
+  checkRiskyValues,
   checkDependentSettings,
   checkMemberAddresses,
   checkVoterCount,
@@ -63,7 +63,7 @@ const CHECKS: readonly Check[] = [
   checkLauncherArguments,
   checkRemoteAccess,
   checkZooKeeperProperties,
-  checkMaxBuffer,
+  checkJuteMaxBuffer,
   checkIgnoredConfigFiles,
 ];
 

@@ -1,4 +1,4 @@
-import { valueRuleList } from '../../findings/codes/setting-values.ts';
+import { riskyValueWarningList } from '../../findings/codes/setting-values.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { type SettingKey, settingEntries } from '../settings/table.ts';
 import { type EffectiveValue, getEffectiveValue } from './effective-values.ts';
@@ -8,8 +8,8 @@ import type { ValidationInput } from './input.ts';
  * Reports variables and zoo.cfg keys that have a risky value. findings/codes/setting-values.ts defines which values are
  * risky.
  */
-export function* checkValueRules(input: ValidationInput): Generator<Finding> {
-  for (const [code, { riskyValues, consequence, remedy }] of valueRuleList) {
+export function* checkRiskyValues(input: ValidationInput): Generator<Finding> {
+  for (const [code, { riskyValues, consequence, remedy }] of riskyValueWarningList) {
     for (const [variableOrKey, isRisky] of Object.entries(riskyValues)) {
       const configured = getVariableValue(input, variableOrKey) ?? getEffectiveValue(input, variableOrKey);
       if (configured === undefined || !isRisky(configured.value)) continue;

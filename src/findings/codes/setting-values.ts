@@ -70,7 +70,7 @@ const riskyValueWarnings = {
   },
 } satisfies Partial<Record<FindingCode, RiskyValueWarning>>;
 
-export const valueRuleList = Object.entries(riskyValueWarnings) as readonly (readonly [
+export const riskyValueWarningList = Object.entries(riskyValueWarnings) as readonly (readonly [
   FindingCode,
   RiskyValueWarning,
 ])[];

@@ -1,4 +1,4 @@
-import { countWeakestQuorum } from '../../quorum/count-quorum.ts';
+import { findLeastTolerantQuorum } from '../../quorum/count-quorum.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 import {
   deriveMemberState,
@@ -94,7 +94,9 @@ function countVoters(members: readonly MemberState[]): QuorumCounts {
  * Counts the quorum according to each member's own voter list, and returns the count that tolerates the fewest
  * failures. The voter lists can differ during a rolling update.
  */
-function countLeastTolerantQuorum(members: readonly MemberState[]): ReturnType<typeof countWeakestQuorum> {
+function countLeastTolerantQuorum(
+  members: readonly MemberState[],
+): ReturnType<typeof findLeastTolerantQuorum> {
   // Each member reports its voters as a list of server ids. Those lists are usable only if the id of every serving
   // member is known. The id can be unknown for a member that was specified with --connect, unless its supervisor
   // reports the id.
@@ -107,5 +109,5 @@ function countLeastTolerantQuorum(members: readonly MemberState[]): ReturnType<t
     return toQuorumPeer({ ...member, reported }, member.id ?? reported?.id ?? placeholderId);
   });
   const voterIds = peers.filter((_, index) => members[index]?.votes).map(({ member }) => member.id);
-  return countWeakestQuorum([...new Set(voterIds)], peers);
+  return findLeastTolerantQuorum([...new Set(voterIds)], peers);
 }

@@ -3,11 +3,15 @@ import { explainMissingVote, type QuorumPeer } from '../../quorum/count-quorum.t
 import type { MemberStatus } from '../../quorum/member-status.ts';
 import { explainWrongIdentity } from '../../quorum/peer.ts';
 import type { PeerStatus } from '../../quorum/peer-status.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
-import { isInQuorum, readSrvr, WITHOUT_QUORUM } from '../../zookeeper/four-letter/responses.ts';
-import { isSynced, uptimeSeconds } from '../status-json.ts';
+import {
+  interpretSrvrResult,
+  isInQuorum,
+  WITHOUT_QUORUM_MESSAGE,
+} from '../../zookeeper/four-letter/responses.ts';
+import { isServerInSync, readQuorumUptimeSeconds } from '../status-json.ts';
 import type { MemberDetails } from './details.ts';
 
 /**
@@ -182,7 +186,7 @@ export function toQuorumPeer(
  * Checks whether the supervisor's /status response already says that ZooKeeper is serving, or why it is not. In that
  * case the caller does not have to query ZooKeeper directly.
  */
-export function isReportSufficient(
+export function isSupervisorReportSufficient(
   member: MemberTarget,
   responses: Pick<MemberResponses, 'address' | 'report'>,
 ): boolean {
@@ -209,7 +213,7 @@ function readSupervisorState(
   responses: MemberResponses,
   ensembleSize: number,
 ): Partial<ObservedState> | undefined {
-  const srvr = responses.srvr && readSrvr(responses.srvr);
+  const srvr = responses.srvr && interpretSrvrResult(responses.srvr);
   // A direct response from ZooKeeper takes precedence over the report.
   if (srvr?.serving === true || srvr?.cause === 'no-quorum') return undefined;
   const { waiting, mode, server } = getMatchingReport(member, responses) ?? {};
@@ -221,13 +225,14 @@ function readSupervisorState(
   if (mode !== undefined) return buildRunningServerState(mode, server, ensembleSize);
   const { version } = server;
   const isWithoutQuorum = server.withoutQuorumSeconds !== undefined;
-  const problem = server.problem ?? (isWithoutQuorum ? WITHOUT_QUORUM : undefined);
+  const problem = server.problem ?? (isWithoutQuorum ? WITHOUT_QUORUM_MESSAGE : undefined);
   if (problem === undefined) return undefined;
   // Use the `cause` field to decide whether the server is in a leader election. `withoutQuorumSeconds` does not prove
   // an election, because the JVM may have frozen after it lost quorum. Versions of zk-entrypoint up to commit
   // 9e4596ff do not send `cause`. For those versions, compare the problem text with the fixed message for a lost
   // quorum.
-  const elects = server.cause === undefined ? problem === WITHOUT_QUORUM : server.cause === 'no-quorum';
+  const elects =
+    server.cause === undefined ? problem === WITHOUT_QUORUM_MESSAGE : server.cause === 'no-quorum';
   return { answers: isWithoutQuorum, elects, version, problems: [problem] };
 }
 
@@ -239,13 +244,13 @@ function readZooKeeperState(
   { srvr: srvrResult, mntr }: MemberResponses,
   ensembleSize: number,
 ): Partial<ObservedState> | undefined {
-  const srvr = srvrResult && readSrvr(srvrResult);
+  const srvr = srvrResult && interpretSrvrResult(srvrResult);
   if (srvr?.serving === true) {
     const metrics = parseMntr(mntr?.kind === 'answer' ? mntr.text : '');
-    const synced = isSynced(srvr.mode, metrics);
+    const synced = isServerInSync(srvr.mode, metrics);
     return buildRunningServerState(
       srvr.mode,
-      { ...srvr, synced, uptimeSeconds: uptimeSeconds(metrics) },
+      { ...srvr, synced, uptimeSeconds: readQuorumUptimeSeconds(metrics) },
       ensembleSize,
     );
   }
@@ -263,7 +268,7 @@ function buildNoResponseState(
   responses: MemberResponses,
 ): Partial<ObservedState> {
   const { address, srvr, report } = responses;
-  const parsedSrvr = srvr && readSrvr(srvr);
+  const parsedSrvr = srvr && interpretSrvrResult(srvr);
   const isSupervisorDown = report === undefined && healthPort !== 0;
   const isConnectFailure =
     srvr?.kind === 'unreachable' || (srvr?.kind === 'timeout' && srvr.stage === 'connect');
@@ -282,7 +287,7 @@ function buildNoResponseState(
 }
 
 function suggestContainerCheck(): string {
-  const command = advise({
+  const command = selectPlatformAdvice({
     kubernetes: 'kubectl describe pod',
     docker: 'docker ps -a and docker logs',
   });

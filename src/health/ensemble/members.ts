@@ -11,7 +11,7 @@ import { requiresClientCertificate } from '../../config/settings/sasl.ts';
 import { getClientTlsMode, getPlaintextAddress } from '../../config/settings/tls.ts';
 import { getReportedHost, type Peer } from '../../quorum/peer.ts';
 import { escapeControlChars } from '../../util/escape.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { MemberTarget } from './member-state.ts';
 
 /** A committed dynamic configuration: its hexadecimal version and its server ids. */
@@ -56,13 +56,15 @@ export function listConfiguredMembers({ ensemble, settings }: LocalEnsembleConfi
       id: member.id,
       host:
         isStandalone || (isLocal && !needsClientCertificate && plaintextAddress !== undefined)
-          ? localProbeAddress(plaintextAddress)
+          ? getLocalConnectAddress(plaintextAddress)
           : member.host,
       port: (!isLocal && member.clientPort) || port,
       votes: votingMembers.includes(member),
       healthPort,
       ...(requiresTls ? { securePort: secureClientPort } : {}),
-      ...(isLocal && healthAddress !== undefined ? { healthHost: localProbeAddress(healthAddress) } : {}),
+      ...(isLocal && healthAddress !== undefined
+        ? { healthHost: getLocalConnectAddress(healthAddress) }
+        : {}),
     };
   });
 }

@@ -1,5 +1,5 @@
 import { DEFAULT_OBSERVER_ID_OFFSET, quorumSize } from '../../config/ensemble/member.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
 import type { MemberState } from './member-state.ts';
 import { type CommittedMembers, isCommittedMember } from './members.ts';
@@ -88,7 +88,7 @@ function describeMembership(comparison: MembershipComparison, hasQuorum: boolean
     );
   }
   if (removed.length > 0) {
-    const remedy = advise({
+    const remedy = selectPlatformAdvice({
       kubernetes: 'reduce the replicas with kubectl scale, or delete the pod to let it rejoin',
       docker: 'remove the container, or restart it to let it rejoin',
     });

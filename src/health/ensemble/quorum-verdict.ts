@@ -22,7 +22,7 @@ interface QuorumVerdict {
 }
 
 /** Checks whether the ensemble has at most one leader and no member has a problem. */
-export function areAllHealthy(members: readonly MemberState[]): boolean {
+export function areAllMembersHealthy(members: readonly MemberState[]): boolean {
   const leaderCount = members.filter(({ mode }) => mode === 'leader').length;
   return leaderCount <= 1 && members.every(({ problems }) => problems.length === 0);
 }
@@ -145,7 +145,7 @@ function suggestRecovery(members: readonly MemberState[], quorumSize: number): s
 }
 
 function formatHealth(members: readonly MemberState[]): string {
-  return areAllHealthy(members) ? 'healthy' : 'degraded';
+  return areAllMembersHealthy(members) ? 'healthy' : 'degraded';
 }
 
 function formatServingVoters({ serving, voters }: QuorumCounts): string {

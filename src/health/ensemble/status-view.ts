@@ -4,7 +4,7 @@ import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../..
 import type { ReportedFinding, ResourceUsageReport } from '../supervisor-state.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import type { MemberState } from './member-state.ts';
-import { areAllHealthy, describeQuorum } from './quorum-verdict.ts';
+import { areAllMembersHealthy, describeQuorum } from './quorum-verdict.ts';
 
 /**
  * How a text is highlighted, usually with a color. The color is only an aid: the text alone must carry the meaning.
@@ -51,7 +51,7 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     host: stripDomain(member.host),
   }));
   const { headline, advice } = describeQuorum(members, quorum);
-  const toneWithQuorum = areAllHealthy(members) ? 'good' : 'warn';
+  const toneWithQuorum = areAllMembersHealthy(members) ? 'good' : 'warn';
   const tone = quorum.exists ? toneWithQuorum : 'bad';
   const [configurationSummary, ...membershipChanges] = membership?.sentences.map(stripDomain) ?? [];
   const attention: StatusEntry[] = [

@@ -3,7 +3,7 @@ import { collectGarbagePeriodically } from '../../platform/process/limit-memory.
 import { type HealthRequest, parseRequestHead } from '../parse-request.ts';
 import { createTextResponse, type HealthResponse } from '../routes.ts';
 
-export interface ConnectionOptions {
+export interface HealthConnectionOptions {
   handleRequest(request: HealthRequest): Promise<HealthResponse>;
   /** The time limit for receiving the request line and all headers. A slower client is disconnected. */
   readonly requestTimeoutMs?: number;
@@ -20,7 +20,7 @@ export interface ConnectionOptions {
  */
 export class HealthConnection {
   readonly #socket: Socket;
-  readonly #handler: ConnectionOptions['handleRequest'];
+  readonly #handler: HealthConnectionOptions['handleRequest'];
   readonly #responseTimeoutMs: number;
   #step: 'reading' | 'handling' | 'closing' = 'reading';
   #receivedText = '';
@@ -28,7 +28,7 @@ export class HealthConnection {
 
   constructor(
     socket: Socket,
-    { handleRequest, requestTimeoutMs = 3_000, responseTimeoutMs = 5_000 }: ConnectionOptions,
+    { handleRequest, requestTimeoutMs = 3_000, responseTimeoutMs = 5_000 }: HealthConnectionOptions,
   ) {
     this.#socket = socket;
     this.#handler = handleRequest;

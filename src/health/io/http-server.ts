@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { type ConnectionOptions, HealthConnection } from './http-connection.ts';
+import { HealthConnection, type HealthConnectionOptions } from './http-connection.ts';
 
-export interface HealthServerOptions extends ConnectionOptions {
+export interface HealthServerOptions extends HealthConnectionOptions {
   /** The listen address. If it is undefined, the server listens on all IPv4 and IPv6 addresses. */
   readonly address: string | undefined;
   readonly port: number;

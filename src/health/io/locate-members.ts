@@ -14,7 +14,7 @@ const MAX_PORT_LOOKUP_TIMEOUT_MS = 1_000;
  * each member's server id is appended to its name, to tell the members apart. In Kubernetes all pods use the same
  * ports, so no query is sent.
  */
-export function locateMembers(
+export function discoverMemberPorts(
   members: readonly MemberTarget[],
   config: LocalEnsembleConfig,
   timeoutMs: number,

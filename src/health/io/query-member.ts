@@ -8,7 +8,11 @@ import {
 } from '../../quorum/io/supervisor-client.ts';
 import { fetchMntr, sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 import { parseMemberDetails } from '../ensemble/details.ts';
-import { isReportSufficient, type MemberResponses, type MemberTarget } from '../ensemble/member-state.ts';
+import {
+  isSupervisorReportSufficient,
+  type MemberResponses,
+  type MemberTarget,
+} from '../ensemble/member-state.ts';
 
 const MAX_RESPONSE_BYTES = 262_144;
 
@@ -57,7 +61,10 @@ export async function queryMemberStatus(
     pendingReport,
     undefined,
   );
-  if (reportBeforeFallback !== undefined && isReportSufficient(member, { address, ...reportBeforeFallback }))
+  if (
+    reportBeforeFallback !== undefined &&
+    isSupervisorReportSufficient(member, { address, ...reportBeforeFallback })
+  )
     return { address, ...reportBeforeFallback };
   const target = { host: address, port, timeoutMs: getRemainingMs(), maxBytes: MAX_RESPONSE_BYTES };
   const [srvr, mntr, reportAfterFallback] = await Promise.all([

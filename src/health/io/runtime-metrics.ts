@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readCpu } from '../../platform/cgroup.ts';
+import { readCpuStats } from '../../platform/cgroup.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { listDirectory, parseNamedNumber, readBytes, tryReadText } from '../../platform/fs/read.ts';
 import {
@@ -14,7 +14,7 @@ import { parsePerfData } from '../metrics/perf-data.ts';
 /** Collects the CPU, JVM and backup metrics from files. `pid` is the process id of the JVM. */
 export function collectRuntimeMetrics(pid: number, settings: BackupSettings): readonly MetricFamily[] {
   return [
-    ...buildCpuMetrics(readCpu()),
+    ...buildCpuMetrics(readCpuStats()),
     ...buildJvmMetrics(readJvmStats(pid)),
     ...buildBackupMetrics(readLastBackupTime(settings), readBackupExpectedSince(settings)),
   ];

@@ -8,8 +8,8 @@ import { listDirectory, tryReadText } from '../../platform/fs/read.ts';
 import type { JvmSample } from '../sync-progress.ts';
 
 export interface QuorumPorts {
-  readonly own: number;
-  readonly ofPeers: readonly number[];
+  readonly localPort: number;
+  readonly peerPorts: readonly number[];
 }
 
 const DATA_FILE_PATTERN = /\/version-2\/((?:snapshot|log)\.[^/]+)$/;
@@ -78,14 +78,14 @@ function findQuorumSocket(
     .filter(({ inode }) => descriptorTargets.has(`socket:[${inode}]`));
   const establishedSockets = sockets.filter(({ state }) => state === TCP_STATE_ESTABLISHED);
   const listeningSocket = sockets.find(
-    ({ state, local }) => state === TCP_STATE_LISTEN && local === ports.own,
+    ({ state, local }) => state === TCP_STATE_LISTEN && local === ports.localPort,
   );
   if (listeningSocket !== undefined)
     return {
       role: 'leader',
       inode: listeningSocket.inode,
-      isConnected: establishedSockets.some(({ local }) => local === ports.own),
+      isConnected: establishedSockets.some(({ local }) => local === ports.localPort),
     };
-  const leaderConnection = establishedSockets.find(({ remote }) => ports.ofPeers.includes(remote));
+  const leaderConnection = establishedSockets.find(({ remote }) => ports.peerPorts.includes(remote));
   return leaderConnection && { role: 'learner', inode: leaderConnection.inode, isConnected: true };
 }

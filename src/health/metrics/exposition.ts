@@ -6,10 +6,10 @@ export interface MetricFamily {
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'summary' | 'untyped';
   readonly help: string;
-  readonly samples: readonly Sample[];
+  readonly samples: readonly MetricSample[];
 }
 
-export interface Sample {
+export interface MetricSample {
   /** The suffix to append to the metric name. Only the sum and the count of a summary have a suffix. */
   readonly suffix?: '_sum' | '_count';
   readonly labels?: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ type MetricValue =
   | number
   | boolean
   | undefined
-  | readonly (Omit<Sample, 'value'> & { readonly value: number | undefined })[];
+  | readonly (Omit<MetricSample, 'value'> & { readonly value: number | undefined })[];
 
 /**
  * Builds metric families from a table of names, values and help texts. A family is a summary if a sample has a suffix,
@@ -33,7 +33,7 @@ export function defineMetrics(
   return Object.entries(definitions).map(([name, [metricValue, help]]) => {
     const samples = typeof metricValue === 'object' ? metricValue : [{ value: Number(metricValue) }];
     const isSummary = samples.some((sample) => 'suffix' in sample);
-    const hasValue = (sample: (typeof samples)[number]): sample is Sample =>
+    const hasValue = (sample: (typeof samples)[number]): sample is MetricSample =>
       !Number.isNaN(Number(sample.value ?? Number.NaN));
     return {
       name,
@@ -44,7 +44,11 @@ export function defineMetrics(
   });
 }
 
-export function toSummarySamples(labels: Sample['labels'] & object, sum: number, count: number): Sample[] {
+export function toSummarySamples(
+  labels: MetricSample['labels'] & object,
+  sum: number,
+  count: number,
+): MetricSample[] {
   return [
     { suffix: '_sum', labels, value: sum },
     { suffix: '_count', labels, value: count },
@@ -55,7 +59,7 @@ export function toSummarySamples(labels: Sample['labels'] & object, sum: number,
  * Returns the single sample of a Prometheus info metric, whose value is always 1 and whose labels carry the
  * information. Undefined labels are omitted. If all labels are undefined, no sample is returned.
  */
-export function toInfoSamples(labels: Readonly<Record<string, string | undefined>>): Sample[] {
+export function toInfoSamples(labels: Readonly<Record<string, string | undefined>>): MetricSample[] {
   const definedLabels = Object.entries(labels).filter(
     (pair): pair is [string, string] => pair[1] !== undefined,
   );
@@ -94,7 +98,7 @@ function formatFamily({ name, type, help, samples }: MetricFamily): string {
   return helpAndTypeLines + [...linesBySeries.values()].join('');
 }
 
-function formatLabels(labels: Sample['labels'] = {}): string {
+function formatLabels(labels: MetricSample['labels'] = {}): string {
   const labelPairs = Object.entries(labels).map(([name, value]) => `${name}="${escapeLabel(value)}"`);
   return labelPairs.length === 0 ? '' : `{${labelPairs.join(',')}}`;
 }

@@ -1,5 +1,5 @@
 import type { CpuStats, OptionalNumbers } from '../../util/resources.ts';
-import { defineMetrics, type MetricFamily, type Sample, toSummarySamples } from './exposition.ts';
+import { defineMetrics, type MetricFamily, type MetricSample, toSummarySamples } from './exposition.ts';
 import type { JvmCounters } from './perf-data.ts';
 
 /** The HotSpot performance counters of a JVM, and its process statistics from /proc. */
@@ -141,7 +141,7 @@ function detectGarbageCollector(counters: JvmCounters): GarbageCollector | undef
   return GARBAGE_COLLECTORS.find(({ namePattern }) => names.some((name) => namePattern.test(name)));
 }
 
-function buildPoolSamples(counters: JvmCounters): Sample[] {
+function buildPoolSamples(counters: JvmCounters): MetricSample[] {
   const readUsedBytes = (name: string) => readNumber(counters, `sun.gc.${name}.used`);
   const sumUsedBytes = (spaces: readonly string[]) =>
     sumNumbers(spaces.map((space) => readUsedBytes(`generation.${space}`)));
@@ -170,10 +170,10 @@ const GC_BEAN_NAMES: readonly (readonly [RegExp, string])[] = [
   [/^G1 concurrent cycle pauses$/, G1_CONCURRENT_BEAN],
 ];
 
-function buildGcSamples(counters: JvmCounters): Sample[] {
+function buildGcSamples(counters: JvmCounters): MetricSample[] {
   const timerTicksPerSecond = readNumber(counters, 'sun.os.hrt.frequency');
   const isJava20OrLater = Number(counters.get('java.property.java.vm.specification.version')) >= 20;
-  return [0, 1, 2].flatMap((index): Sample[] => {
+  return [0, 1, 2].flatMap((index): MetricSample[] => {
     const readCollectorCounter = (field: string) =>
       readNumber(counters, `sun.gc.collector.${index}.${field}`);
     const name = String(counters.get(`sun.gc.collector.${index}.name`));

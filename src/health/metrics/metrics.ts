@@ -11,7 +11,7 @@ import {
   defineMetrics,
   formatExposition,
   type MetricFamily,
-  type Sample,
+  type MetricSample,
   toInfoSamples,
   toSummarySamples,
 } from './exposition.ts';
@@ -137,7 +137,7 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
  * Returns one sample per possible state, with the value 1 for `currentState` and 0 for the others. A query can then
  * count the members in each state with a sum. All samples are 0 if `currentState` is empty.
  */
-function toStateSetSamples(label: string, currentState: string, states: readonly string[]): Sample[] {
+function toStateSetSamples(label: string, currentState: string, states: readonly string[]): MetricSample[] {
   const allStates = states.includes(currentState) || currentState === '' ? states : [...states, currentState];
   return allStates.map((value) => ({ labels: { [label]: value }, value: Number(value === currentState) }));
 }
@@ -191,7 +191,7 @@ function buildResourceMetrics(usage: ResourceUsageReport | undefined): MetricFam
   });
 }
 
-function toDurationSamples(entries: readonly LabeledCounter[]): Sample[] {
+function toDurationSamples(entries: readonly LabeledCounter[]): MetricSample[] {
   return entries.flatMap(({ labels, count, totalMs }) => toSummarySamples(labels, totalMs / 1_000, count));
 }
 

@@ -6,11 +6,11 @@ import {
 } from '../../zookeeper/four-letter/mntr.ts';
 import {
   BYTE_SIZE_SUMMARIES,
-  isServerCounter,
+  isRegisteredAsCounter,
   MNTR_METRIC_NAMES,
   NORMALIZED_SUMMARY_NAMES,
 } from '../../zookeeper/four-letter/mntr-names.ts';
-import { defineMetrics, type MetricFamily, type Sample, toInfoSamples } from './exposition.ts';
+import { defineMetrics, type MetricFamily, type MetricSample, toInfoSamples } from './exposition.ts';
 
 type MntrValues = ReadonlyMap<string, string>;
 
@@ -50,7 +50,7 @@ function parseMntrEntry(key: string, value: number): MntrEntry {
 
 /** The Prometheus series for an `mntr` entry: its family, suffix and labels, and a divisor that converts its unit. */
 type PrometheusSeries = Pick<MetricFamily, 'name' | 'type'> &
-  Omit<Sample, 'value'> & { readonly divisor?: number };
+  Omit<MetricSample, 'value'> & { readonly divisor?: number };
 
 /**
  * Converts the numeric `mntr` entries to metric families. An entry is omitted if `toSeries` returns undefined for it.
@@ -87,7 +87,7 @@ const METRIC_NAME_PATTERN = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 function toSummarySeries(
   name: string,
   statistic: string,
-  labels: Sample['labels'] = {},
+  labels: MetricSample['labels'] = {},
 ): PrometheusSeries | undefined {
   const type = 'summary';
   if (statistic === 'sum') return { name, type, suffix: '_sum', labels };
@@ -181,7 +181,7 @@ export function buildProviderMetrics(mntr: MntrValues): MetricFamily[] {
     const [, jvmName, label = '', text = ''] = JVM_METRIC_KEY_PATTERN.exec(name) ?? [];
     if (jvmName !== undefined) return { name: jvmName, type: 'gauge', labels: { [label]: text } };
     if (statistic === undefined)
-      return { name, type: isServerCounter(name) ? 'counter' : 'gauge', ...(labels && { labels }) };
+      return { name, type: isRegisteredAsCounter(name) ? 'counter' : 'gauge', ...(labels && { labels }) };
     const summarySeries = toSummarySeries(name, statistic, labels);
     if (METRICS_WITH_STATISTIC_GAUGES.includes(name) && summarySeries === undefined)
       return { name: `${statistic}_${name}`, type: 'gauge' };

@@ -5,7 +5,7 @@ import { countAt, hasValueAt, listAt, stringAt, valueAt, type YamlValue } from '
 import type { ResolvedWorkload } from '../pods/pods.ts';
 
 /** Reports manifests in which a single node drain or node failure can cause quorum loss. */
-export function* disruptionFindings(workload: ResolvedWorkload): Iterable<Finding> {
+export function* checkDisruptions(workload: ResolvedWorkload): Iterable<Finding> {
   const { pods, replicas } = workload;
   const ensemble = pods.find((pod) => pod.ensemble !== undefined)?.ensemble;
   const voterCount = ensemble === undefined ? replicas : listVotingMembers(ensemble).length;

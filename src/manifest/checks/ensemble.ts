@@ -6,7 +6,7 @@ import { toWorkload } from '../pods/workload.ts';
  * Reports mismatches between the pods of a workload and the server list. It does not check whether all pods have the
  * same server list, because the members detect that themselves at runtime.
  */
-export function* ensembleFindings(workload: ResolvedWorkload): Iterable<Finding> {
+export function* checkPodsAgainstServerList(workload: ResolvedWorkload): Iterable<Finding> {
   const { title, replicas, objects } = workload;
   const firstPod = workload.pods.find(({ ensemble }) => ensemble !== undefined);
   if (firstPod?.ensemble === undefined) return;

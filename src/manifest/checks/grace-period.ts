@@ -6,7 +6,7 @@ import type { ResolvedWorkload } from '../pods/pods.ts';
  * Reports a termination grace period that is too short for a clean shutdown. The kubelet would kill the container in
  * the middle of the shutdown, without any message.
  */
-export function* gracePeriodFindings({
+export function* checkGracePeriod({
   pod,
   container,
   title,

@@ -16,7 +16,7 @@ const MIN_STARTUP_SECONDS = 60;
  * - The probe keeps a new ensemble from starting.
  * - The probe lets a rolling update continue before the restarted member is back.
  */
-export function* probeFindings(workload: ResolvedWorkload): Iterable<Finding> {
+export function* checkProbes(workload: ResolvedWorkload): Iterable<Finding> {
   const { container, title, isOrderedReady, replicas, pods } = workload;
   const hasPeers = replicas > 1 && (pods[0]?.ensemble?.members.length ?? 1) > 1;
   let hasStartupDeadline = false;

@@ -9,7 +9,7 @@ import { findVolume } from '../pods/volumes.ts';
  * Reports a headless Service that publishes DNS names only for ready pods. A missing Service is not reported here,
  * because a member reports at runtime that its DNS name does not resolve.
  */
-export function* headlessServiceFindings(workload: ResolvedWorkload): Iterable<Finding> {
+export function* checkHeadlessService(workload: ResolvedWorkload): Iterable<Finding> {
   const { serviceName, object, objects, replicas, pods } = workload;
   const memberCounts = pods.map(({ ensemble }) => ensemble?.members.length ?? 1);
   if (serviceName === '' || Math.max(replicas, ...memberCounts) < 2) return;
@@ -32,7 +32,7 @@ export function* headlessServiceFindings(workload: ResolvedWorkload): Iterable<F
  * Reports a cert-manager Certificate for quorum TLS that does not cover the host names of the members, for example after a namespace
  * change.
  */
-export function* certificateFindings(workload: ResolvedWorkload): Iterable<Finding> {
+export function* checkCertificateDnsNames(workload: ResolvedWorkload): Iterable<Finding> {
   const [firstPod] = workload.pods;
   const tlsDir = firstPod?.resolution.settings.quorumTlsDir ?? firstPod?.resolution.settings.tlsDir;
   const memberHosts = firstPod?.ensemble?.members.map(({ host }) => host) ?? [];

@@ -3,7 +3,7 @@ import { IMAGE_VOLUME } from '../../config/settings/data-directories.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { listAt, stringAt } from '../objects/yaml-value.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
-import type { Pod } from '../pods/resolve-pod.ts';
+import type { ResolvedPod } from '../pods/resolve-pod.ts';
 import { findVolume, isWithin } from '../pods/volumes.ts';
 
 /** The volume types whose contents are lost when the pod is deleted (Kubernetes docs, "Volumes"). */
@@ -18,12 +18,12 @@ const EPHEMERAL_VOLUME_TYPES = [
 ];
 
 /** Reports data directories that are not on persistent storage. Unwritable directories are reported at startup instead. */
-export function* volumeFindings(workload: ResolvedWorkload): Iterable<Finding> {
+export function* checkDataVolumes(workload: ResolvedWorkload): Iterable<Finding> {
   const { title, container, pods } = workload;
   const [firstPod] = pods;
   if (firstPod === undefined) return;
   const mountPaths = listAt(container, 'volumeMounts').map((mount) => stringAt(mount, 'mountPath') ?? '');
-  yield* strandedDataFindings(workload, firstPod, { mounts: mountPaths, platform: 'kubernetes' });
+  yield* checkDataLeftInOldContainer(workload, firstPod, { mounts: mountPaths, platform: 'kubernetes' });
   if (!firstPod.hasKnownDataDirs) return;
   const { dataDir, dataLogDir } = firstPod.resolution.settings;
   for (const [variable, path] of Object.entries({ ZK_DATA_DIR: dataDir, ZK_DATA_LOG_DIR: dataLogDir })) {
@@ -59,9 +59,9 @@ export function* volumeFindings(workload: ResolvedWorkload): Iterable<Finding> {
  * A data directory without any mount is reported only for Compose, which keeps anonymous volumes. Kubernetes discards
  * them with each container, so there a change of image loses no more data than any restart does.
  */
-export function* strandedDataFindings(
+export function* checkDataLeftInOldContainer(
   { title, imageProfile }: Pick<ResolvedWorkload, 'title' | 'imageProfile'>,
-  { variables, hasKnownDataDirs }: Pod,
+  { variables, hasKnownDataDirs }: ResolvedPod,
   { mounts, platform }: { readonly mounts: readonly string[]; readonly platform: 'kubernetes' | 'compose' },
 ): Iterable<Finding> {
   if (imageProfile === undefined || !hasKnownDataDirs) return;

@@ -2,8 +2,8 @@ import { parse } from 'dotenv';
 import { IMAGE_VOLUME } from '../../config/settings/data-directories.ts';
 import type { VersionAssumption } from '../../config/sources.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { adviseForDocker } from '../../util/platform-advice.ts';
-import { strandedDataFindings } from '../checks/volumes.ts';
+import { setUsesDockerAdvice } from '../../util/platform-advice.ts';
+import { checkDataLeftInOldContainer } from '../checks/volumes.ts';
 import {
   countAt,
   entriesAt,
@@ -19,19 +19,24 @@ import {
   looksLikeZooKeeper,
   resolveImage,
   splitShellWords,
-  startsServer,
+  startsZooKeeperServer,
 } from '../pods/command.ts';
-import { type Environment, SETTING_NAME, unknownValueFinding, type Variable } from '../pods/environment.ts';
+import {
+  type ContainerEnvironment,
+  type ContainerVariable,
+  createUnknownValueFinding,
+  SETTING_NAME_PATTERN,
+} from '../pods/environment.ts';
 import { resolvePod } from '../pods/resolve-pod.ts';
 import { findShellAssignments } from '../pods/shell-line.ts';
 import { isWithin } from '../pods/volumes.ts';
 import { buildCheckResult, buildSkippedResult, type CheckResult } from '../result.ts';
-import { unmountedDataFindings, unwritableFindings } from './directories.ts';
-import { bootstrapFindings, findPeers, separateServerFindings } from './ensemble.ts';
-import { healthcheckFindings } from './healthcheck.ts';
+import { checkDirectoryPermissions, checkUnmountedData } from './directories.ts';
+import { checkMissingServerList, checkPeerConnectivity, findPeers } from './ensemble.ts';
+import { checkHealthcheck } from './healthcheck.ts';
 import { interpolate } from './interpolate.ts';
 import { listMounts } from './mounts.ts';
-import type { ComposeContext, ComposeFile, Service } from './service.ts';
+import type { ComposeContext, ComposeFile, ComposeService } from './service.ts';
 
 /** A placeholder for the container id, which Docker uses as the default host name. */
 const PLACEHOLDER_CONTAINER_ID = '0123456789ab';
@@ -41,11 +46,11 @@ export async function checkComposeFile(
   file: ComposeFile,
   versionAssumption: VersionAssumption,
 ): Promise<CheckResult[]> {
-  adviseForDocker(true);
+  setUsesDockerAdvice(true);
   try {
     return await checkServices(file, versionAssumption);
   } finally {
-    adviseForDocker(false);
+    setUsesDockerAdvice(false);
   }
 }
 
@@ -55,10 +60,10 @@ async function checkServices(
 ): Promise<CheckResult[]> {
   const dotenvFile = file.read('.env');
   const context = { ...file, dotenv: dotenvFile.ok ? parse(dotenvFile.text) : {} };
-  const entries: (Service | CheckResult)[] = [];
+  const entries: (ComposeService | CheckResult)[] = [];
   for (const [name, service] of entriesAt(file.document, 'services')) {
     const container = toContainer(service, context);
-    if (startsServer(container))
+    if (startsZooKeeperServer(container))
       entries.push(await resolveService({ name, service, container }, context, versionAssumption));
     else if (looksLikeZooKeeper(container, name))
       entries.push(buildSkippedResult(`service/${name}`, container));
@@ -75,7 +80,7 @@ async function resolveService(
   }: { readonly name: string; readonly service: YamlValue; readonly container: YamlValue },
   context: ComposeContext,
   versionAssumption: VersionAssumption,
-): Promise<Service> {
+): Promise<ComposeService> {
   const title = `service/${name}`;
   const imageProfile = detectOtherImage(container);
   const mounts = listMounts(service, context);
@@ -130,11 +135,15 @@ async function resolveService(
   return { name, title, tree: service, container, imageProfile, mounts, pod };
 }
 
-function checkService(service: Service, services: readonly Service[], context: ComposeContext): CheckResult {
+function checkService(
+  service: ComposeService,
+  services: readonly ComposeService[],
+  context: ComposeContext,
+): CheckResult {
   const { title, tree, container, imageProfile, mounts, pod } = service;
   const mountInfo = { mounts: mounts.map(({ target }) => target), platform: 'compose' } as const;
-  const findings = [...strandedDataFindings({ title, imageProfile }, pod, mountInfo)];
-  if (findings.length === 0 && hasValueAt(tree, 'volumes')) findings.push(...unmountedDataFindings(service));
+  const findings = [...checkDataLeftInOldContainer({ title, imageProfile }, pod, mountInfo)];
+  if (findings.length === 0 && hasValueAt(tree, 'volumes')) findings.push(...checkUnmountedData(service));
   const replicas = countAt(tree, countAt(tree, 1, 'deploy', 'replicas'), 'scale');
   if (replicas > 1 && pod.ensemble?.members.length === 1)
     findings.push(
@@ -146,10 +155,10 @@ function checkService(service: Service, services: readonly Service[], context: C
     );
   const peers = findPeers(service, services);
   findings.push(
-    ...unwritableFindings(service, context),
-    ...healthcheckFindings(service, peers),
-    ...bootstrapFindings(service, peers, context),
-    ...separateServerFindings(service, services),
+    ...checkDirectoryPermissions(service, context),
+    ...checkHealthcheck(service, peers),
+    ...checkPeerConnectivity(service, peers, context),
+    ...checkMissingServerList(service, services),
   );
   return buildCheckResult({ title, isComposeService: true, container, imageProfile, pods: [pod], findings });
 }
@@ -172,8 +181,8 @@ function resolveServiceEnvironment(
   service: YamlValue,
   commandLine: string,
   { name: composeFileName, document, dotenv, read }: ComposeContext,
-): Environment {
-  const variables = new Map<string, Variable>();
+): ContainerEnvironment {
+  const variables = new Map<string, ContainerVariable>();
   const unknownVariables: string[] = [];
   const findings: Finding[] = [];
   const overrideFileName = composeFileName.replace(/\.ya?ml$/, '.override$&');
@@ -198,7 +207,7 @@ function resolveServiceEnvironment(
     if (file?.ok) return Object.entries(parse(file.text));
     if (file !== undefined && stringAt(entry, 'required') !== 'false') {
       hasMissingSource = true;
-      findings.push(unknownValueFinding(`${title} env_file`, `${path} ${file.problem}`));
+      findings.push(createUnknownValueFinding(`${title} env_file`, `${path} ${file.problem}`));
     }
     return [];
   });
@@ -211,14 +220,14 @@ function resolveServiceEnvironment(
     if (missing.length === 0) variables.set(key, { text: value, origin: '', secret: /PASSWORD/.test(key) });
     else {
       findings.push(
-        unknownValueFinding(`${title} environment.${key}`, `the value refers to ${missing.join(', ')}`),
+        createUnknownValueFinding(`${title} environment.${key}`, `the value refers to ${missing.join(', ')}`),
       );
       unknownVariables.push(key);
     }
   }
   for (const [key, isExported] of findShellAssignments(commandLine))
-    if (SETTING_NAME.test(key) && (variables.delete(key) || isExported)) {
-      findings.push(unknownValueFinding(`${title} ${key}`, 'the shell command sets the variable'));
+    if (SETTING_NAME_PATTERN.test(key) && (variables.delete(key) || isExported)) {
+      findings.push(createUnknownValueFinding(`${title} ${key}`, 'the shell command sets the variable'));
       unknownVariables.push(key);
     }
   return { variables, unknown: unknownVariables, hasMissingSource, findings };

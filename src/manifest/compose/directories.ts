@@ -1,4 +1,4 @@
-import { FOREIGN_DATA_DIRS, PATH_ONLY_IMAGES } from '../../config/compat/detect.ts';
+import { IMAGES_DETECTED_BY_PATH, OTHER_IMAGE_DATA_DIRS } from '../../config/compat/detect.ts';
 import { DEFAULT_DIRECTORIES, IMAGE_VOLUME } from '../../config/settings/data-directories.ts';
 import { createFinding, type Finding, type ProblemAndRemedy } from '../../findings/finding.ts';
 import { suggestDockerOwnershipRemedy, suggestWriteRemedy } from '../../storage/write-errors.ts';
@@ -6,10 +6,10 @@ import type { UserIds } from '../../util/user-ids.ts';
 import { stringAt, valueAt } from '../objects/yaml-value.ts';
 import { isWithin } from '../pods/volumes.ts';
 import { interpolate } from './interpolate.ts';
-import type { ComposeContext, Ownership, Service } from './service.ts';
+import type { ComposeContext, ComposeService, Ownership } from './service.ts';
 
 /** Reports data directories that are not on a named volume or bind mount, for example because of a mistyped mount path. */
-export function unmountedDataFindings({ title, pod, mounts }: Service): Finding[] {
+export function checkUnmountedData({ title, pod, mounts }: ComposeService): Finding[] {
   const { dataDir, dataLogDir } = pod.resolution.settings;
   const unmountedDirectories = [...new Set([dataDir, dataLogDir])].filter((directory) => {
     const mount = mounts.find(({ target }) => isWithin(directory, target));
@@ -35,8 +35,8 @@ export function unmountedDataFindings({ title, pod, mounts }: Service): Finding[
 const WRITABLE_IMAGE_DIRECTORIES = [
   IMAGE_VOLUME,
   ...Object.values(DEFAULT_DIRECTORIES),
-  ...FOREIGN_DATA_DIRS,
-  ...PATH_ONLY_IMAGES.map(({ log }) => log),
+  ...OTHER_IMAGE_DATA_DIRS,
+  ...IMAGES_DETECTED_BY_PATH.map(({ log }) => log),
   '/bitnami/zookeeper',
   '/opt/bitnami/zookeeper/conf',
   '/conf',
@@ -55,7 +55,10 @@ const FIRST_SUBORDINATE_UID = 100_000;
  * Reports directories that the container's user could not write to on this host. Nothing is reported for a container
  * that starts as root, because zk-entrypoint then chowns the directories.
  */
-export function* unwritableFindings(service: Service, context: ComposeContext): Generator<Finding> {
+export function* checkDirectoryPermissions(
+  service: ComposeService,
+  context: ComposeContext,
+): Generator<Finding> {
   const { title, tree, container, pod } = service;
   const imageUser = /-root(@|$)/.test(stringAt(container, 'image') ?? '') ? 'root' : '';
   const user = parseUser(interpolate(stringAt(tree, 'user') ?? imageUser, context.dotenv).value);
@@ -89,7 +92,7 @@ function canWrite(user: UserIds, { uid, gid, mode }: Ownership): boolean {
 function explainUnwritable(
   directory: string,
   user: UserIds,
-  { tree, mounts }: Service,
+  { tree, mounts }: ComposeService,
   context: ComposeContext,
 ): ProblemAndRemedy | undefined {
   const tmpfsPaths = [valueAt(tree, 'tmpfs'), '/dev/shm']

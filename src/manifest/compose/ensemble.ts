@@ -13,10 +13,13 @@ import {
   type YamlValue,
 } from '../objects/yaml-value.ts';
 import { interpolate } from './interpolate.ts';
-import type { ComposeContext, Service } from './service.ts';
+import type { ComposeContext, ComposeService } from './service.ts';
 
 /** Returns the other services of the file that are members of the same ensemble. */
-export function findPeers({ pod: { ensemble } }: Service, services: readonly Service[]): Service[] {
+export function findPeers(
+  { pod: { ensemble } }: ComposeService,
+  services: readonly ComposeService[],
+): ComposeService[] {
   return services.filter(({ pod: { ensemble: otherEnsemble } }) => {
     const listedMember = ensemble?.members.find(({ id }) => id === otherEnsemble?.myid);
     return (
@@ -31,11 +34,11 @@ export function findPeers({ pod: { ensemble } }: Service, services: readonly Ser
  * Warns about a Compose service that has a server id but no server list, while other services have different ids. The
  * user probably wanted one ensemble, but each service would run standalone.
  */
-export function* separateServerFindings(
-  { title, pod }: Service,
-  services: readonly Service[],
+export function* checkMissingServerList(
+  { title, pod }: ComposeService,
+  services: readonly ComposeService[],
 ): Generator<Finding> {
-  const getStandaloneId = ({ ensemble }: Service['pod']) =>
+  const getStandaloneId = ({ ensemble }: ComposeService['pod']) =>
     ensemble?.members.length === 1 ? ensemble.myid : undefined;
   const otherStandaloneServices = services.filter(
     (other) => ![undefined, getStandaloneId(pod)].includes(getStandaloneId(other.pod)),
@@ -53,9 +56,9 @@ export function* separateServerFindings(
  * Reports network problems that would keep a new ensemble from starting. Before the first start, each member asks the
  * others whether they have data. If those queries cannot get through, the members wait forever.
  */
-export function* bootstrapFindings(
-  service: Service,
-  peers: readonly Service[],
+export function* checkPeerConnectivity(
+  service: ComposeService,
+  peers: readonly ComposeService[],
   context: ComposeContext,
 ): Generator<Finding> {
   const { title, tree, pod } = service;
@@ -163,7 +166,7 @@ function matchesContainerName(host: string, names: readonly string[]): boolean {
  * - This file defines at least one other member. A file with a single member usually describes one of several machines,
  *   and that machine's DNS may resolve the names of the others.
  */
-function isUnresolvable({ host }: Member, { tree, pod }: Service, context: ComposeContext): boolean {
+function isUnresolvable({ host }: Member, { tree, pod }: ComposeService, context: ComposeContext): boolean {
   const { document } = context;
   const containerNames = listContainerNames(context);
   const usesOnlyLocalNames =

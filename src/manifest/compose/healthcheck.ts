@@ -1,9 +1,9 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { classifyProbeCommand, type ProbeClassification } from '../checks/probe-commands.ts';
 import { entriesAt, stringAt, stringsAt, valueAt } from '../objects/yaml-value.ts';
-import type { Service } from './service.ts';
+import type { ComposeService } from './service.ts';
 
-function classifyHealthcheck({ tree, pod, container }: Service): ProbeClassification | undefined {
+function classifyHealthcheck({ tree, pod, container }: ComposeService): ProbeClassification | undefined {
   if (valueAt(tree, 'healthcheck', 'disable') === true) return undefined;
   const commandLine =
     stringAt(tree, 'healthcheck', 'test') ?? stringsAt(tree, 'healthcheck', 'test').slice(1).join(' ');
@@ -14,7 +14,10 @@ function classifyHealthcheck({ tree, pod, container }: Service): ProbeClassifica
  * Reports a Compose healthcheck that can never pass. It also reports a deadlock: the healthcheck needs a quorum, but
  * another member starts only after the healthcheck has passed.
  */
-export function* healthcheckFindings(service: Service, peers: readonly Service[]): Generator<Finding> {
+export function* checkHealthcheck(
+  service: ComposeService,
+  peers: readonly ComposeService[],
+): Generator<Finding> {
   const { kind, target, failureReason } = classifyHealthcheck(service) ?? {};
   const subject = `${service.title} healthcheck`;
   if (kind === 'never')

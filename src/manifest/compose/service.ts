@@ -1,7 +1,7 @@
 import type { ImageProfile } from '../../config/compat/image-profile.ts';
 import type { FileText, Variables } from '../../util/input.ts';
 import type { YamlValue } from '../objects/yaml-value.ts';
-import type { Pod, PodDescription } from '../pods/resolve-pod.ts';
+import type { PodDescription, ResolvedPod } from '../pods/resolve-pod.ts';
 
 /** A Compose file, with access to the files that it refers to. All paths are relative to the Compose file. */
 export interface ComposeFile {
@@ -40,7 +40,7 @@ export interface ComposeMount {
 }
 
 /** A service that runs ZooKeeper, with its resolved settings. */
-export interface Service {
+export interface ComposeService {
   readonly name: string;
   /** The name of the service in messages, such as `service/zk`. */
   readonly title: string;
@@ -51,5 +51,5 @@ export interface Service {
   readonly imageProfile: ImageProfile['id'] | undefined;
   readonly mounts: readonly ComposeMount[];
   /** The configuration with which the service's container would start. It is resolved like that of a Kubernetes pod. */
-  readonly pod: Pod;
+  readonly pod: ResolvedPod;
 }

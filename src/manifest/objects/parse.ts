@@ -11,7 +11,7 @@ export function parseManifest(
 ): { ok: true; documents: YamlValue[] } | { ok: false; problem: string } {
   try {
     const documents = parseDocuments(text, '1.1');
-    if (!documents.some(isCompose)) return { ok: true, documents };
+    if (!documents.some(isComposeDocument)) return { ok: true, documents };
     return { ok: true, documents: parseDocuments(text, '1.2') };
   } catch (error) {
     // Three kinds of input end up here: syntax errors, too many YAML aliases (ten lines can expand to gigabytes), and
@@ -82,7 +82,7 @@ function formatYamlError({ message, linePos }: YAMLError): string {
 }
 
 /** Checks whether a document is a Compose file, which has `services` and no `kind`. */
-export function isCompose(document: YamlValue): boolean {
+export function isComposeDocument(document: YamlValue): boolean {
   return valueAt(document, 'kind') === undefined && entriesAt(document, 'services').length > 0;
 }
 
@@ -91,7 +91,7 @@ export function explainUnsupportedDocuments(documents: readonly YamlValue[]): st
   return documents.flatMap((tree, index) => {
     const kind = stringAt(tree, 'kind');
     if (kind === 'Template') return `document ${index + 1} is an OpenShift template`;
-    if (tree === null || tree === undefined || kind || isCompose(tree)) return [];
+    if (tree === null || tree === undefined || kind || isComposeDocument(tree)) return [];
     return `document ${index + 1} is neither a Kubernetes object (no kind) nor a Compose file (no services)`;
   });
 }

@@ -95,7 +95,7 @@ export function getCommandLine(container: YamlValue): string {
  * /entrypoint.sh. Such a script therefore counts only in the zk-entrypoint image and in the ZooKeeper images that it
  * replaces.
  */
-export function startsServer(container: YamlValue): boolean {
+export function startsZooKeeperServer(container: YamlValue): boolean {
   const commandLine = getCommandLine(container);
   if (SERVER_COMMAND_PATTERN.test(commandLine)) return true;
   return (

@@ -1,5 +1,5 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { findKubernetesObject } from '../objects/objects.ts';
 import { entriesAt, hasValueAt, listAt, stringAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
 import { findShellAssignments } from './shell-line.ts';
@@ -7,7 +7,7 @@ import type { Workload } from './workload.ts';
 
 type ContainerContext = Pick<Workload, 'object' | 'objects' | 'container'> & { readonly podName: string };
 
-export interface Variable {
+export interface ContainerVariable {
   readonly text: string;
   /** Describes the object that the value comes from, such as `ConfigMap/zk-config data.tick`. Empty for a literal value. */
   readonly origin: string;
@@ -15,8 +15,8 @@ export interface Variable {
   readonly secret: boolean;
 }
 
-export interface Environment {
-  readonly variables: ReadonlyMap<string, Variable>;
+export interface ContainerEnvironment {
+  readonly variables: ReadonlyMap<string, ContainerVariable>;
   /**
    * The names of the variables that are set in the pod, but whose values cannot be determined from the checked files.
    */
@@ -32,7 +32,7 @@ export interface Environment {
  * Matches the names of the variables that zk-entrypoint reads, including those of other ZooKeeper images. The manifest
  * check reports nothing about any other variable.
  */
-export const SETTING_NAME =
+export const SETTING_NAME_PATTERN =
   /^(ZK|ZOO|ZOOKEEPER|KAFKA|ALLOW)_|JVMFLAGS$|^JMX|^(POD_NAME|JAVA_HOME|EXTRA_ARGS)$/;
 
 /** Matches the variables that Kubernetes injects for Services (service links). */
@@ -45,10 +45,10 @@ const SERVICE_LINK_NAME_PATTERN = /_SERVICE_(HOST|PORT\w*)$|_PORT(_\d+_\w+)?$/;
 export function resolveContainerEnvironment(
   containerContext: ContainerContext,
   commandLine = '',
-): Environment {
+): ContainerEnvironment {
   const { object, container } = containerContext;
   const title = `${object.kind}/${object.name}`;
-  const variables = new Map<string, Variable>();
+  const variables = new Map<string, ContainerVariable>();
   const unknownVariables = new Set<string>();
   const findings: Finding[] = [];
   let areAllEnvFromSourcesKnown = true;
@@ -56,14 +56,14 @@ export function resolveContainerEnvironment(
   const markUnknown = (name: string, reason: string) => {
     variables.delete(name);
     unknownVariables.add(name);
-    if (SETTING_NAME.test(name)) findings.push(unknownValueFinding(`${title} ${name}`, reason));
+    if (SETTING_NAME_PATTERN.test(name)) findings.push(createUnknownValueFinding(`${title} ${name}`, reason));
   };
   for (const entry of listAt(container, 'envFrom')) {
     const { name, data, secret, isOptional } = resolveReference(entry, 'Ref', containerContext);
     if (data === undefined) areAllEnvFromSourcesKnown = false;
     if (data === undefined && !isOptional) {
       hasMissingSource = true;
-      findings.push(unknownValueFinding(`${title} envFrom`, `${name} is not in the input`));
+      findings.push(createUnknownValueFinding(`${title} envFrom`, `${name} is not in the input`));
     }
     for (const [key, text] of data ?? [])
       variables.set(`${stringAt(entry, 'prefix') ?? ''}${key}`, {
@@ -128,7 +128,7 @@ export function resolveContainerEnvironment(
     if (isExported || variables.has(name)) markUnknown(name, 'the shell command sets the variable');
   return {
     variables,
-    unknown: [...unknownVariables].filter((name) => SETTING_NAME.test(name)),
+    unknown: [...unknownVariables].filter((name) => SETTING_NAME_PATTERN.test(name)),
     hasMissingSource,
     findings,
   };
@@ -177,11 +177,11 @@ function resolveFieldRef(source: YamlValue, { object, podName }: ContainerContex
 }
 
 /** Creates the note that tells the user that a value cannot be determined from the checked files. */
-export function unknownValueFinding(subject: string, reason: string): Finding {
+export function createUnknownValueFinding(subject: string, reason: string): Finding {
   return createFinding('ZK-MANIFEST-018', {
     subject,
     problem: `${reason}, so the value is unknown and is checked as if it were not set`,
-    remedy: advise({
+    remedy: selectPlatformAdvice({
       kubernetes:
         'pass the missing object with another --manifest, or check the running pod: kubectl exec zk-0 -- zk-entrypoint check',
       docker: 'check the container: docker compose run --rm SERVICE zk-entrypoint check',

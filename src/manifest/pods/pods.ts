@@ -2,12 +2,12 @@ import type { VersionAssumption } from '../../config/sources.ts';
 import { listAt, valueAt } from '../objects/yaml-value.ts';
 import { getCommandLine } from './command.ts';
 import { resolveContainerEnvironment } from './environment.ts';
-import { type Pod, resolvePod } from './resolve-pod.ts';
-import { findVolume, inlineScripts, readMountedFile } from './volumes.ts';
+import { type ResolvedPod, resolvePod } from './resolve-pod.ts';
+import { appendMountedScripts, findVolume, readMountedFile } from './volumes.ts';
 import { getMemoryLimit, type Workload } from './workload.ts';
 
 export interface ResolvedWorkload extends Workload {
-  readonly pods: readonly Pod[];
+  readonly pods: readonly ResolvedPod[];
 }
 
 /**
@@ -31,11 +31,11 @@ export async function resolvePods(
   workload: Workload,
   versionAssumption: VersionAssumption,
 ): Promise<ResolvedWorkload> {
-  const pods: Pod[] = [];
+  const pods: ResolvedPod[] = [];
   const { title, container, imageProfile, pod } = workload;
   // Init containers are included because they may write zoo.cfg.
   const commandLines = [container, ...listAt(pod, 'initContainers')].map((podContainer) =>
-    inlineScripts({ ...workload, container: podContainer ?? null }, getCommandLine(podContainer)),
+    appendMountedScripts({ ...workload, container: podContainer ?? null }, getCommandLine(podContainer)),
   );
   for (const name of listPodNames(workload)) {
     const podDescription = {

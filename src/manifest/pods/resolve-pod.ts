@@ -13,13 +13,18 @@ import type { Finding } from '../../findings/finding.ts';
 import type { Variables } from '../../util/input.ts';
 import { NEWEST_TESTED_VERSION } from '../../zookeeper/version.ts';
 import { parseMemoryQuantity } from '../objects/yaml-value.ts';
-import { type Environment, SETTING_NAME, unknownValueFinding, type Variable } from './environment.ts';
-import { writesConfig } from './shell-line.ts';
+import {
+  type ContainerEnvironment,
+  type ContainerVariable,
+  createUnknownValueFinding,
+  SETTING_NAME_PATTERN,
+} from './environment.ts';
+import { writesZooCfg } from './shell-line.ts';
 import { parseStartZookeeperFlags } from './start-zookeeper.ts';
 import { findZkServerCall } from './zk-server.ts';
 
 /** Everything that a manifest or Compose file specifies about one pod or service. */
-export interface PodDescription extends Environment {
+export interface PodDescription extends ContainerEnvironment {
   /** The kind and name of the workload or service, such as `StatefulSet/zk` or `service/zk`. */
   readonly title: string;
   readonly name: string;
@@ -36,11 +41,11 @@ export interface PodDescription extends Environment {
    * Returns the file that is mounted at a path. The result is `unavailable` if the checked files do not include its
    * content, and undefined if no file is mounted there.
    */
-  readMountedFile(path: string): Pick<Variable, 'text' | 'secret'> | 'unavailable' | undefined;
+  readMountedFile(path: string): Pick<ContainerVariable, 'text' | 'secret'> | 'unavailable' | undefined;
 }
 
 /** The configuration with which one pod or Compose service would start. */
-export interface Pod extends Pick<PodDescription, 'name' | 'variables'> {
+export interface ResolvedPod extends Pick<PodDescription, 'name' | 'variables'> {
   readonly resolution: ConfigResolution;
   /**
    * The server list and this pod's id. It is undefined if the settings are invalid, or if the server list is known only
@@ -73,7 +78,7 @@ const SETTING_VARIABLES = new Set(settingEntries.map(([, { variable }]) => varia
  * value.
  */
 const isFileVariable = (name: string) =>
-  SETTING_NAME.test(name) && /(?<!STORE)_FILE$/.test(name) && !SETTING_VARIABLES.has(name);
+  SETTING_NAME_PATTERN.test(name) && /(?<!STORE)_FILE$/.test(name) && !SETTING_VARIABLES.has(name);
 
 /**
  * Resolves the configuration of a pod in the same way as the `start` command does. A problem is not reported if it
@@ -82,7 +87,7 @@ const isFileVariable = (name: string) =>
 export async function resolvePod(
   description: PodDescription,
   versionAssumption: VersionAssumption,
-): Promise<Pod> {
+): Promise<ResolvedPod> {
   const {
     title,
     name,
@@ -112,16 +117,18 @@ export async function resolvePod(
     // Tell the user that the file could not be checked, unless it is a mounted password or key. Secrets are rarely
     // stored with the manifests, so their absence is expected.
     if (file === undefined || !listSecretVariables().includes(variable.replace(/_FILE$/, '')))
-      findings.push(unknownValueFinding(`${title} ${variable}`, `the file ${text} is not in the input`));
+      findings.push(
+        createUnknownValueFinding(`${title} ${variable}`, `the file ${text} is not in the input`),
+      );
   }
   const configFile = findZkServerCall(commandLine, variables.get('ZOOCFG')?.text)?.configFile;
   if (configFile !== undefined) variables.set('ZK_ZOO_CFG', { text: configFile, origin: '', secret: false });
   const hasUnknownZooCfg =
-    writesConfig(commandLine) || isConfigUnknown(description, toPlainVariables(variables));
+    writesZooCfg(commandLine) || isConfigUnknown(description, toPlainVariables(variables));
   if (hasUnknownZooCfg) {
     variables.delete('ZK_ZOO_CFG');
     findings.push(
-      unknownValueFinding(
+      createUnknownValueFinding(
         `${title} zoo.cfg`,
         'the command provides its own zoo.cfg, including the server list',
       ),
@@ -195,7 +202,7 @@ export async function resolvePod(
     const subject = `${title} ${finding.subject}${origin ? ` (${origin})` : ''}`;
     findings.push(
       isAboutUnavailableFile(finding)
-        ? unknownValueFinding(subject, 'the file is not in the input')
+        ? createUnknownValueFinding(subject, 'the file is not in the input')
         : { ...finding, subject },
     );
   }
@@ -225,7 +232,7 @@ function parseMyid(myid: ReturnType<PodDescription['readMountedFile']>): number 
   return typeof myid === 'object' && /^\d{1,3}\s*$/.test(myid.text) ? Number(myid.text) : undefined;
 }
 
-function toPlainVariables(variables: ReadonlyMap<string, Variable>): Variables {
+function toPlainVariables(variables: ReadonlyMap<string, ContainerVariable>): Variables {
   return Object.fromEntries([...variables].map(([name, { text }]) => [name, text]));
 }
 

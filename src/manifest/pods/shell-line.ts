@@ -25,5 +25,5 @@ const CONFIG_FILE_WRITE_PATTERN =
 const CONF_DIR_COPY_PATTERN = /\b(cp|mv)\b[^\n;&|]*\/conf\/?["']?\s*($|[\n;&|])/;
 
 /** Checks whether a shell command writes its own zoo.cfg. The server list is then known only at runtime. */
-export const writesConfig = (commandLine: string) =>
+export const writesZooCfg = (commandLine: string) =>
   CONFIG_FILE_WRITE_PATTERN.test(commandLine) || CONF_DIR_COPY_PATTERN.test(commandLine);

@@ -86,7 +86,7 @@ export function readMountedFile(
  * Returns a command line followed by the content of each mounted script that it refers to. Scripts whose content is not
  * in the checked files are left out.
  */
-export function inlineScripts(workload: Workload, commandLine: string): string {
+export function appendMountedScripts(workload: Workload, commandLine: string): string {
   const files = (commandLine.match(/\/[\w./-]+/g) ?? []).map((path) => readMountedFile(workload, path));
   return [commandLine, ...files.flatMap((file) => (typeof file === 'object' ? file.text : []))].join('\n');
 }

@@ -1,6 +1,6 @@
 import { type KubernetesObject, labelsAt } from '../objects/objects.ts';
 import { countAt, listAt, stringAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
-import { detectOtherImage, resolveImage, startsServer } from './command.ts';
+import { detectOtherImage, resolveImage, startsZooKeeperServer } from './command.ts';
 
 export type Workload = NonNullable<ReturnType<typeof toWorkload>>;
 
@@ -17,7 +17,7 @@ export const WORKLOAD_KINDS =
  */
 export function toWorkload(object: KubernetesObject, objects: readonly KubernetesObject[]) {
   const podSpec = valueAt(object.tree, 'spec', ...(object.kind === 'Pod' ? [] : ['template', 'spec']));
-  const container = listAt(podSpec, 'containers').find(startsServer);
+  const container = listAt(podSpec, 'containers').find(startsZooKeeperServer);
   if (container === undefined || !WORKLOAD_KINDS.test(object.kind)) return undefined;
   return {
     object,

@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { baseOptions, inheritDescriptors } from '../process/subprocess.ts';
+import { getBaseExecaOptions, inheritDescriptors } from '../process/subprocess.ts';
 
 /**
  * The result of a lock attempt: `locked` if this process got the lock, `held` if another process has it, or
@@ -47,7 +47,7 @@ async function runFlock(
   waitOptions?: WaitOptions,
 ): Promise<FlockResult> {
   const result = await execa('flock', [...flags, '3'], {
-    ...baseOptions(),
+    ...getBaseExecaOptions(),
     stdio: ['ignore', 'ignore', 'pipe', ...inheritDescriptors([descriptor])],
     // Run flock in its own session, so that Ctrl-C in a terminal reaches only the supervisor.
     detached: true,

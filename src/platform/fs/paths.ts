@@ -40,7 +40,7 @@ export function nearestExistingPath(path: string): string {
  * Resolves the symlinks in a path, so that the result can be compared with mount points. If the path does not
  * exist, its closest existing ancestor is resolved instead.
  */
-export function realPath(directory: string): string {
+export function resolveRealPath(directory: string): string {
   return realpathSync(nearestExistingPath(directory));
 }
 
@@ -66,8 +66,8 @@ export function readMountTable(): Mount[] {
 }
 
 /** Checks whether a directory is on a mounted volume instead of the root file system. */
-export function isOnMountedVolume(directory: string, resolvedPath = realPath(directory)): boolean {
-  return (findMountForPath(readMountTable(), resolvedPath)?.point ?? '/') !== '/';
+export function isOnMountedVolume(directory: string, resolvedPath = resolveRealPath(directory)): boolean {
+  return (findMountForPath(readMountTable(), resolvedPath)?.mountPoint ?? '/') !== '/';
 }
 
 /**

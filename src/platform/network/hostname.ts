@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { withTimeout } from '../clock.ts';
 import { errorCode } from '../errors.ts';
 import { tryReadText } from '../fs/read.ts';
-import { baseOptions } from '../process/subprocess.ts';
+import { getBaseExecaOptions } from '../process/subprocess.ts';
 
 const RESOLVER_TIMEOUT_MS = 5_000;
 
@@ -18,7 +18,7 @@ export async function findDomain(hostName: string): Promise<string | undefined> 
   const domain = findDomainInHostsFile(hostsFileText, hostName);
   if (domain !== undefined) return domain;
   const { stdout = '' } = await execa('hostname', ['-f'], {
-    ...baseOptions(),
+    ...getBaseExecaOptions(),
     stdin: 'ignore',
     timeout: RESOLVER_TIMEOUT_MS,
   });

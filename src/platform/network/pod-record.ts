@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 
 /** The DNS record that Kubernetes publishes for a pod of a StatefulSet. */
-export interface PodRecord {
+export interface PodDnsRecord {
   /** The fully qualified name, for example `zk-0.zk-headless.default.svc.cluster.local`. */
   readonly name: string;
   readonly address: string;
@@ -17,7 +17,7 @@ const KUBELET_HOSTS_FILE_HEADER = '# Kubernetes-managed hosts file.';
  * `host` may be a short name, such as `zk-0.zk-headless`. Returns undefined outside Kubernetes, and for any
  * other name, such as that of a Service.
  */
-export function findPodRecord(hostsFile: string, host: string): PodRecord | undefined {
+export function findPodRecord(hostsFile: string, host: string): PodDnsRecord | undefined {
   if (!hostsFile.startsWith(KUBELET_HOSTS_FILE_HEADER)) return undefined;
   // The kubelet writes the pod's own entries first. Entries from `hostAliases` follow after an empty line.
   const [podEntriesText = ''] = hostsFile.split('\n\n');

@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { baseOptions } from './subprocess.ts';
+import { getBaseExecaOptions } from './subprocess.ts';
 
 const JAVA_TIMEOUT_MS = 5_000;
 const MAX_OUTPUT_BYTES = 1_048_576;
@@ -31,7 +31,7 @@ async function runJava(
   // flags.
   const { PATH, LD_LIBRARY_PATH } = process.env;
   const { exitCode, stdout, stderr } = await execa(javaPath, [...flags, '-version'], {
-    ...baseOptions(),
+    ...getBaseExecaOptions(),
     env: { PATH, LD_LIBRARY_PATH, LC_ALL: 'C' },
     extendEnv: false,
     stdin: 'ignore',

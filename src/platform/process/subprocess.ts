@@ -8,7 +8,7 @@ import { getAccessError } from '../fs/paths.ts';
 // Code that uses the descriptors 0 to 2 directly must therefore handle EAGAIN, as logging/stream-writer.ts does.
 
 /** Returns the execa options that every child process needs. */
-export function baseOptions() {
+export function getBaseExecaOptions() {
   return {
     cwd: findUsableWorkingDirectory(),
     // Do not throw on a non-zero exit code, because the callers inspect the exit code themselves.

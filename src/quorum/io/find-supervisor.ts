@@ -1,6 +1,6 @@
 import type { Member } from '../../config/ensemble/member.ts';
 import { getFallbackHealthPort } from '../../config/health-port.ts';
-import { isThisHost, mayUseFallbackHealthPort } from '../../config/io/shared-host.ts';
+import { mayUseFallbackHealthPort, resolvesToThisHost } from '../../config/io/shared-host.ts';
 import {
   fetchSignedStatus,
   type PeerKeySettings,
@@ -73,5 +73,5 @@ async function isFromOtherLocalServer(
   const responderServerEntry = servers.find((line) => line.startsWith(`${id}=`)) ?? '';
   const hasSameElectionPort =
     servers.length > 1 && responderServerEntry.replace(/:observer$/, '').endsWith(`:${electionPort}`);
-  return !hasSameElectionPort && isThisHost(host);
+  return !hasSameElectionPort && resolvesToThisHost(host);
 }

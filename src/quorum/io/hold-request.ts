@@ -31,7 +31,7 @@ export function announceHold(confDir: string): boolean {
 }
 
 /** Withdraws the announcement that the `hold` command is about to stop this member. */
-export function withdrawHold(confDir: string): void {
+export function withdrawHoldAnnouncement(confDir: string): void {
   tryOrUndefined(() => rmSync(join(confDir, HOLD_REQUEST_FILE), { force: true }));
 }
 

@@ -1,10 +1,10 @@
 import type { Settings } from '../../config/settings/table.ts';
 import { getPlaintextAddress } from '../../config/settings/tls.ts';
 import { pollWithBackoff } from '../../platform/poll.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import type { FourLetterCommand } from '../../zookeeper/four-letter/query-result.ts';
-import { evaluateRuok, isAlive } from '../../zookeeper/four-letter/responses.ts';
+import { evaluateRuok, isServerAlive } from '../../zookeeper/four-letter/responses.ts';
 import { fetchMntr, sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 
 const DEFAULT_TIMEOUT_MS = 1_000;
@@ -20,11 +20,11 @@ export function queryLocalServer(
   command: FourLetterCommand | 'conf',
   timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<RequestResult> {
-  const host = localProbeAddress(getPlaintextAddress(settings));
+  const host = getLocalConnectAddress(getPlaintextAddress(settings));
   const requestOptions = { host, port: settings.clientPort, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
   return command === 'mntr'
     ? fetchMntr(requestOptions)
-    : sendFourLetterCommand({ ...requestOptions, command: command });
+    : sendFourLetterCommand({ ...requestOptions, command });
 }
 
 /**
@@ -38,6 +38,6 @@ export function waitForLocalServer(
 ): Promise<boolean> {
   return pollWithBackoff(signal, { firstMs: 50, longestMs: 250 }, async () => {
     const result = await queryLocalServer(settings, 'ruok');
-    return result.kind !== 'reset' && isAlive(evaluateRuok(result));
+    return result.kind !== 'reset' && isServerAlive(evaluateRuok(result));
   });
 }

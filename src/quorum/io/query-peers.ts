@@ -5,8 +5,8 @@ import { isLocalClientPort } from '../../config/io/shared-host.ts';
 import type { Settings } from '../../config/settings/table.ts';
 import { withTimeout } from '../../platform/clock.ts';
 import { hasLocalAddress, lookUpAddresses } from '../../platform/network/hostname.ts';
-import { advise } from '../../util/platform-advice.ts';
-import { readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 import { type Peer, verifyPeerIdentity } from '../peer.ts';
 import type { PeerStatus } from '../peer-status.ts';
@@ -149,7 +149,7 @@ async function queryServerState(
   const result = await sendFourLetterCommand({ host, port, command: 'srvr', timeoutMs, maxBytes: 65_536 });
   if (result.kind === 'answer' && (await isLocalClientPort({ host, port }, settings)))
     return UNKNOWN_SERVER_STATE;
-  const srvr = readSrvr(result);
+  const srvr = interpretSrvrResult(result);
   return {
     mode: srvr.serving ? srvr.mode : undefined,
     hasTimedOut: result.kind === 'timeout' && result.stage === 'answer',
@@ -167,7 +167,7 @@ function explainMissingStatus(
   if (result === undefined) return 'cannot be queried because ZK_HEALTH_PORT is 0';
   const { answer: response, signature } = result;
   if (response.kind === 'refused')
-    return `does not listen on port ${healthPort} (${advise({ kubernetes: 'it has not started, or it uses a different ZK_HEALTH_PORT', docker: 'it has not started, the port is not published, or it uses a different ZK_HEALTH_PORT' })})`;
+    return `does not listen on port ${healthPort} (${selectPlatformAdvice({ kubernetes: 'it has not started, or it uses a different ZK_HEALTH_PORT', docker: 'it has not started, the port is not published, or it uses a different ZK_HEALTH_PORT' })})`;
   if (signature === 'none' || signature === 'wrong') return describeSignatureProblem(signature);
   if (response.kind === 'answer') return `answers on port ${healthPort} with HTTP status ${response.status}`;
   if (response.kind === 'unreachable')

@@ -2,8 +2,8 @@ import jute from 'node-zookeeper-client/lib/jute/index.js';
 import { type CommittedConfiguration, parseDynamicConfig } from '../../config/ensemble/dynamic-config.ts';
 import {
   buildJuteRecord,
-  INVALID_RESPONSE,
-  type Reply,
+  INVALID_RESPONSE_FAILURE,
+  type RequestReply,
   readJuteString,
 } from '../../zookeeper/io/protocol.ts';
 import { Session, type SessionOptions } from '../../zookeeper/io/session.ts';
@@ -52,14 +52,14 @@ export function fetchCommittedConfig(
 export function sendReconfig(
   options: SessionOptions & { readonly change: ReconfigRequest; readonly password: string },
 ): Promise<ReconfigResult> {
-  const { members, ifVersion } = options.change;
+  const { members, expectedVersion } = options.change;
   // The four values are the fields of ZooKeeper's ReconfigRequest record: joiningServers, leavingServers,
   // newMembers and curConfigId.
   const request = buildJuteRecord(
     ['ustring', undefined],
     ['ustring', undefined],
     ['ustring', members.join('\n')],
-    ['long', Buffer.from(ifVersion.toString(16).padStart(16, '0'), 'hex')],
+    ['long', Buffer.from(expectedVersion.toString(16).padStart(16, '0'), 'hex')],
   );
   return runConfigRequest(options, (session) => session.request(RECONFIG_OPCODE, request, readJuteString));
 }
@@ -70,7 +70,7 @@ export function sendReconfig(
  */
 async function runConfigRequest(
   options: SessionOptions & { readonly password?: string },
-  sendRequest: (session: Session) => Promise<Reply<string>>,
+  sendRequest: (session: Session) => Promise<RequestReply<string>>,
 ): Promise<ReconfigResult> {
   const session = await Session.open(options);
   if ('kind' in session) return toFailedResult(session);
@@ -93,9 +93,9 @@ async function runConfigRequest(
       };
 }
 
-function toFailedResult(failure: Extract<Reply<string>, { kind: 'failed' }>): ReconfigResult {
+function toFailedResult(failure: Extract<RequestReply<string>, { kind: 'failed' }>): ReconfigResult {
   const { code, message } = failure;
-  const isRetryable = code === undefined && failure !== INVALID_RESPONSE;
+  const isRetryable = code === undefined && failure !== INVALID_RESPONSE_FAILURE;
   return {
     kind: 'failed',
     ...(describeReconfigRejection(code) ?? { isRetryable, message }),

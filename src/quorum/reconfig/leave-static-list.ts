@@ -70,7 +70,7 @@ interface StaticStartInput extends Omit<StartModeInput, 'initialIds' | 'epoch'> 
  * - `wait`: the others use a static list without this member, so it can join only after they have switched.
  */
 export function decideStaticListStart(input: StaticStartInput): 'static-list' | 'wait' | 'no' {
-  const { myid, localConfig, isFresh, members, peers } = input;
+  const { myid, localConfig, hasNeverServed, members, peers } = input;
   // A serving peer without zk-entrypoint also counts as responding, although it does not report its server
   // list.
   const respondingPeers = peers.filter((peer) => peer.status !== undefined || isPeerServing(peer));
@@ -88,7 +88,7 @@ export function decideStaticListStart(input: StaticStartInput): 'static-list' | 
   if (peersWithData.some((peer) => !getMemberIds(peer).includes(myid))) return 'wait';
   if (allSupportReconfig && (peerReadiness.includes('soon') || peerReadiness.includes('now'))) return 'no';
   // A single server can switch at once, because it has no peers that could be left behind.
-  return members.length > 1 && (!isFresh || peersWithData.length > 0) ? 'static-list' : 'no';
+  return members.length > 1 && (!hasNeverServed || peersWithData.length > 0) ? 'static-list' : 'no';
 }
 
 /**

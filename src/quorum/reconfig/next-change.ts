@@ -7,7 +7,7 @@ import type { Member } from '../../config/ensemble/member.ts';
 import { countQuorum, formatQuorum, type QuorumPeer } from '../count-quorum.ts';
 
 /**
- * A reconfig request. The leader applies it only if `ifVersion` is still the current configuration version.
+ * A reconfig request. The leader applies it only if `expectedVersion` is still the current configuration version.
  */
 export interface ReconfigRequest {
   /**
@@ -15,7 +15,7 @@ export interface ReconfigRequest {
    * in each line (ZOOKEEPER-3577).
    */
   readonly members: readonly string[];
-  readonly ifVersion: bigint;
+  readonly expectedVersion: bigint;
 }
 
 /** Why reading or changing the dynamic configuration failed. */
@@ -71,7 +71,7 @@ export function buildNoOpReconfig(committed: CommittedConfiguration): ReconfigRe
 }
 
 function buildReconfig(members: readonly Member[], { version }: CommittedConfiguration): ReconfigRequest {
-  return { members: formatServerLines({ members }), ifVersion: version };
+  return { members: formatServerLines({ members }), expectedVersion: version };
 }
 
 /**

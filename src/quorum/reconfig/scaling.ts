@@ -5,7 +5,7 @@ import type { MemberStatus } from '../member-status.ts';
  * Returns a predicate that tells which members remain after the StatefulSet of `self` is scaled to
  * `replicas`. Members of other StatefulSets always remain, and so do members whose host name has no ordinal.
  */
-export function remainsAfterScaling(
+export function createRemainingMemberFilter(
   replicas: number,
   { self, ordinalsStart, members }: { self: Member; ordinalsStart: number; members: readonly Member[] },
 ): (id: number) => boolean {
@@ -30,12 +30,12 @@ function keepLowestIds(replicas: number, members: readonly Member[]): (id: numbe
 }
 
 /** A `zk-entrypoint scale` command that a member reports in its status. */
-export type Scale = NonNullable<MemberStatus['scale']>;
+export type ScaleCommandStatus = NonNullable<MemberStatus['scale']>;
 
 interface ReportedScale {
   /** The member on which the command ran. */
   readonly member: Member;
-  readonly scale: Scale;
+  readonly scale: ScaleCommandStatus;
 }
 
 interface JoinInput {
@@ -45,7 +45,7 @@ interface JoinInput {
   readonly members: readonly Member[];
   readonly ordinalsStart: number;
   /** How long this container had been running when the peers were queried. */
-  readonly upMs: number;
+  readonly uptimeMs: number;
   /** The last `scale` command of each member that reports one. */
   readonly scales: readonly ReportedScale[];
 }
@@ -62,12 +62,14 @@ export function decideJoinAfterScaling({
   self,
   members,
   ordinalsStart,
-  upMs: uptimeMs,
+  uptimeMs,
   scales,
 }: JoinInput): 'yes' | 'later' | 'no' {
   const membersAfterJoin = [...members.filter(({ id }) => id !== self.id), self];
   const excludesThisMember = ({ member, scale }: ReportedScale) =>
-    !remainsAfterScaling(scale.replicas, { self: member, ordinalsStart, members: membersAfterJoin })(self.id);
+    !createRemainingMemberFilter(scale.replicas, { self: member, ordinalsStart, members: membersAfterJoin })(
+      self.id,
+    );
   if (scales.some((reported) => reported.scale.endedMsAgo === null && excludesThisMember(reported)))
     return 'later';
   const getAgeMs = ({ scale }: ReportedScale) => scale.endedMsAgo ?? 0;

@@ -46,7 +46,7 @@ export interface StartModeInput {
   /** The newest committed configuration on this member's volume, regardless of the settings. */
   readonly localConfig: CommittedConfiguration | undefined;
   /** True if this member's volume has never served clients. */
-  readonly isFresh: boolean;
+  readonly hasNeverServed: boolean;
   /** The newest epoch of the data on this member's volume. */
   readonly epoch: number;
   /**
@@ -171,12 +171,12 @@ export function findServingConfig(peers: readonly Peer[]): CommittedConfiguratio
  *   quorum. A configuration with the same members is expected while the members switch from a static list one
  *   at a time.
  */
-function decideInitialStart({ myid, initialIds, isFresh, peers }: StartModeInput): StartModeDecision {
+function decideInitialStart({ myid, initialIds, hasNeverServed, peers }: StartModeInput): StartModeDecision {
   const reportsDifferentMembers = ({ committed }: Peer) =>
     committed !== undefined && !hasExactMembers(committed, initialIds);
   if (peers.some(reportsDifferentMembers)) return { kind: 'wait', reason: 'no-quorum' };
   if (!initialIds.includes(myid)) return { kind: 'wait', reason: 'not-bootstrapped' };
-  return isFresh && peers.some(({ status }) => status === undefined)
+  return hasNeverServed && peers.some(({ status }) => status === undefined)
     ? { kind: 'wait', reason: 'peer-unreachable' }
     : { kind: 'bootstrap' };
 }

@@ -1,5 +1,10 @@
 import { pluralize } from '../../util/units.ts';
-import { countQuorumWithout, countWeakestQuorum, explainMissingVote, formatQuorum } from '../count-quorum.ts';
+import {
+  countQuorumWithout,
+  explainMissingVote,
+  findLeastTolerantQuorum,
+  formatQuorum,
+} from '../count-quorum.ts';
 import { isPeerServing, type Peer } from '../peer.ts';
 import type { ListedPod, ListedStatefulSet, PodListing } from './pod-listing.ts';
 
@@ -10,7 +15,7 @@ export interface RestartInput {
   /** Set if only this pod is to be restarted. */
   readonly onlyPod?: string | undefined;
   /** The pods to skip (--without). */
-  readonly without: readonly string[];
+  readonly skippedPods: readonly string[];
   readonly outdatedOnly: boolean;
   readonly withoutQuorum: boolean;
   readonly voters: readonly number[];
@@ -51,15 +56,15 @@ export function planRestart(input: RestartInput): RestartStep {
   const allTargets = findTargets(input);
   const selectionError = validateSelection(input, allTargets);
   if (selectionError !== undefined) return { kind: 'refuse', message: selectionError };
-  const unobservedTarget = allTargets.find(({ set }) => !set.isObserved);
+  const unobservedTarget = allTargets.find(({ set }) => !set.isLatestSpecObserved);
   if (unobservedTarget !== undefined)
     return {
       kind: 'wait',
       message: `the StatefulSet controller has not seen the last change of ${unobservedTarget.set.name}`,
     };
 
-  const { onlyPod, without, listing, voters, peers } = input;
-  const targets = allTargets.filter(({ name }) => (onlyPod ?? name) === name && !without.includes(name));
+  const { onlyPod, skippedPods, listing, voters, peers } = input;
+  const targets = allTargets.filter(({ name }) => (onlyPod ?? name) === name && !skippedPods.includes(name));
   const pendingTargets = sortForRestart(
     targets.filter((target) => needsRestart(target, input)),
     voters,
@@ -144,17 +149,17 @@ function findTargets({ listing, statefulSets, peers, foreignPods }: RestartInput
  * Returns an error message if the selected pods cannot be restarted, for example because a name is unknown.
  */
 function validateSelection(input: RestartInput, targets: readonly RestartTarget[]): string | undefined {
-  const { statefulSets, listing, without, onlyPod, foreignPods } = input;
+  const { statefulSets, listing, skippedPods, onlyPod, foreignPods } = input;
   const unknownSet = statefulSets.find((name) => !listing.statefulSets.some((set) => set.name === name));
   if (unknownSet !== undefined) return `there is no StatefulSet ${unknownSet}`;
   const podNames = targets.map(({ name }) => name);
-  const unknownPod = [...without, ...(onlyPod ? [onlyPod] : [])].find((name) => !podNames.includes(name));
+  const unknownPod = [...skippedPods, ...(onlyPod ? [onlyPod] : [])].find((name) => !podNames.includes(name));
   if (unknownPod !== undefined) return `${unknownPod} is not a pod of this ensemble (${podNames.join(', ')})`;
-  const foreignPodName = podNames.find((name) => foreignPods.includes(name) && !without.includes(name));
+  const foreignPodName = podNames.find((name) => foreignPods.includes(name) && !skippedPods.includes(name));
   if (foreignPodName !== undefined)
     return `${foreignPodName} belongs to another ensemble; name the StatefulSet to restart, or skip the pod with --without ${foreignPodName}`;
   const targetInRollingUpdate = targets.find(
-    (target) => target.set.isObserved && target.set.isRollingUpdate && isOutdated(target),
+    (target) => target.set.isLatestSpecObserved && target.set.isRollingUpdate && isOutdated(target),
   );
   if (targetInRollingUpdate === undefined) return undefined;
   return `Kubernetes is rolling out an update of ${targetInRollingUpdate.set.name} and deletes pods automatically; wait for kubectl rollout status statefulset/${targetInRollingUpdate.set.name}, or set updateStrategy.type to OnDelete and run this command again`;
@@ -167,7 +172,7 @@ function isOutdated({ name, set, pod }: RestartTarget): boolean {
 function needsRestart(target: RestartTarget, { listing, outdatedOnly }: RestartInput): boolean {
   const { name, set, pod } = target;
   if (pod === undefined || pod.isTerminating || !set.podNames.includes(name)) return false;
-  return listing.initialUids.has(pod.uid) && (!outdatedOnly || isOutdated(target));
+  return listing.podUidsBeforeRestart.has(pod.uid) && (!outdatedOnly || isOutdated(target));
 }
 
 /**
@@ -227,7 +232,7 @@ function explainRefusal({ name, peer }: RestartTarget, { voters, peers }: Restar
     return `${name} was removed from the ensemble, and a restart would add it again; scale the StatefulSet down first, or ${skipAdvice}`;
   if (!peer?.isOnHold) return undefined;
   const releaseAdvice = `release it first (kubectl zk release ${name})`;
-  const quorum = countWeakestQuorum(voters, peers);
+  const quorum = findLeastTolerantQuorum(voters, peers);
   return quorum.margin > 0 || !voters.includes(peer.member.id)
     ? `${name} is on hold and would not rejoin; ${releaseAdvice}, or ${skipAdvice}`
     : `the ensemble would have no quorum while another voter restarts (${formatQuorum(quorum)}); ${releaseAdvice}`;
@@ -238,8 +243,8 @@ function describeRole(target: RestartTarget, voters: readonly number[]): string 
   return downReason === undefined ? (target.peer?.mode ?? '') : `already down: it ${downReason}`;
 }
 
-function summarizeRestart({ listing: { deletedPodNames }, without }: RestartInput): string {
-  const skippedNote = without.length === 0 ? '' : `; skipped ${without.join(', ')}`;
+function summarizeRestart({ listing: { deletedPodNames }, skippedPods }: RestartInput): string {
+  const skippedNote = skippedPods.length === 0 ? '' : `; skipped ${skippedPods.join(', ')}`;
   if (deletedPodNames.length === 0) return `no pod needed a restart${skippedNote}`;
   return `${pluralize(deletedPodNames.length, 'pod')} restarted and rejoined: ${deletedPodNames.join(', ')}${skippedNote}`;
 }

@@ -16,7 +16,7 @@ export interface ListedStatefulSet {
    * True if the StatefulSet controller has processed the latest spec (observedGeneration equals generation).
    * Until then, `updateRevision` may be outdated.
    */
-  readonly isObserved: boolean;
+  readonly isLatestSpecObserved: boolean;
 }
 
 /** A pod as `kubectl zk restart` reports it. */
@@ -42,7 +42,7 @@ export interface PodListing {
   readonly statefulSets: readonly ListedStatefulSet[];
   readonly pods: readonly ListedPod[];
   /** The uids of the pods that existed when the restart began. */
-  readonly initialUids: ReadonlySet<string>;
+  readonly podUidsBeforeRestart: ReadonlySet<string>;
   /** The names of the pods that this restart has deleted so far. */
   readonly deletedPodNames: readonly string[];
 }
@@ -64,7 +64,7 @@ export function parsePodListing(text: string): PodListing | undefined {
   return {
     statefulSets: recordsOfKind('set').map(parseStatefulSet),
     pods: recordsOfKind('pod').map(parsePod),
-    initialUids: new Set(valuesOfKind('initial')),
+    podUidsBeforeRestart: new Set(valuesOfKind('initial')),
     deletedPodNames: valuesOfKind('deleted'),
   };
 }
@@ -95,7 +95,7 @@ function parseStatefulSet(fields: readonly string[]): ListedStatefulSet {
     updateRevision,
     isRollingUpdate: strategy !== 'OnDelete',
     minReadyMs: parseCount(minReadySeconds) * 1_000,
-    isObserved: generation === observedGeneration,
+    isLatestSpecObserved: generation === observedGeneration,
   };
 }
 

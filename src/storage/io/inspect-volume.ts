@@ -8,7 +8,7 @@ import {
   isOnMountedVolume,
   nearestExistingPath,
   readMountTable,
-  realPath,
+  resolveRealPath,
 } from '../../platform/fs/paths.ts';
 import { classifyPlatform, findMountForPath } from '../../util/mounts.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
@@ -81,7 +81,7 @@ export function observeVolumeLayout(
     misplaced: findMisplacedFiles(contents.listing, settings, lastDataLogDir),
     lostLogDir: findLostLogDir(contents.listing, settings, lastDataLogDir),
     mounted: [...new Set([settings.dataDir, settings.dataLogDir])].map((path) => {
-      return { path, mount: findMountForPath(allMounts, realPath(path)) };
+      return { path, mount: findMountForPath(allMounts, resolveRealPath(path)) };
     }),
     platform: classifyPlatform(allMounts, process.env['KUBERNETES_SERVICE_HOST']),
   };

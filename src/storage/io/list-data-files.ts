@@ -100,7 +100,7 @@ function listContainerVolumes(): string[] {
   const allMounts = readMountTable();
   if (classifyPlatform(allMounts, process.env['KUBERNETES_SERVICE_HOST']) === 'machine') return [];
   return allMounts
-    .map(({ point }) => point)
+    .map(({ mountPoint }) => mountPoint)
     .filter((point) => point !== '/' && !SYSTEM_MOUNT_POINT.test(point));
 }
 

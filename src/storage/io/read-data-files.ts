@@ -18,19 +18,19 @@ import {
   type SyncEvidence,
 } from '../epochs.ts';
 import {
-  type DataFileEnds,
+  type DataFileHeadAndTail,
   FILE_HEADER_BYTES,
   isSkippedByZooKeeper,
   SNAPSHOT_END_MARKER_BYTES,
 } from '../snapshot-header.ts';
-import { isAllZeros, isIntact, type LogRecord, parseLog } from '../txn-log.ts';
+import { hasValidChecksum, isAllZeros, type LogRecord, parseLog } from '../txn-log.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /**
  * Reads the first and last bytes of a snapshot. Returns undefined if the file cannot be read, because a
  * separate startup check reports that problem.
  */
-function readSnapshotHeadAndTail(directory: string, file: DataFile): DataFileEnds | undefined {
+function readSnapshotHeadAndTail(directory: string, file: DataFile): DataFileHeadAndTail | undefined {
   const path = join(directory, file.name);
   return tryOrUndefined(() => ({
     file,
@@ -40,7 +40,10 @@ function readSnapshotHeadAndTail(directory: string, file: DataFile): DataFileEnd
 }
 
 /** Finds the newest snapshot that ZooKeeper would try to load (FileSnap.findNValidSnapshots). */
-export function findNewestCompleteSnapshot({ path, snapshots }: DataDirListing): DataFileEnds | undefined {
+export function findNewestCompleteSnapshot({
+  path,
+  snapshots,
+}: DataDirListing): DataFileHeadAndTail | undefined {
   for (const file of snapshots) {
     const headAndTail = readSnapshotHeadAndTail(path, file);
     if (headAndTail !== undefined && !isSkippedByZooKeeper(headAndTail)) return headAndTail;
@@ -69,7 +72,7 @@ export function inspectLastSync({ data, log }: VolumeListing) {
       let areRecordsIntact = true;
       const logEnding = readTxnLog(join(log.path, newestLog.name), (record) => {
         lastZxid = record.zxid;
-        areRecordsIntact &&= isIntact(record);
+        areRecordsIntact &&= hasValidChecksum(record);
       });
       // An empty newest log proves nothing if the epoch in its file name is above currentEpoch. The previous
       // log, which is not read here, may then have transactions of that later epoch.

@@ -11,7 +11,7 @@ import {
   findRecoveryChain,
   type IgnoredTransactions,
   mayComeFromLeader,
-  selectLogs,
+  selectLogsAfterSnapshot,
 } from '../recovery-chain.ts';
 import { LOG_TAIL_BYTES, mayBeTruncated } from '../txn-log.ts';
 
@@ -40,7 +40,7 @@ export function findStartupGap(
       mayComeFromLeader(file, isSoleMember),
   );
   const endZxid = maxZxid(newestLog?.zxid ?? 0n, ...newerSnapshots.map(({ zxid }) => zxid));
-  const logFiles = selectLogs(log.logs, baseZxid);
+  const logFiles = selectLogsAfterSnapshot(log.logs, baseZxid);
   const gap = tryOrUndefined(() =>
     scanChainUnlessUnchanged(
       [

@@ -1,5 +1,5 @@
 import { escapeControlChars } from '../../util/escape.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { formatSize } from '../../util/units.ts';
 import type { JvmExit } from '../lifecycle/exit-reason.ts';
 import { adviseAfterHeapExhaustion, adviseAfterOomKill, type JvmExitContext } from './memory-advice.ts';
@@ -45,7 +45,7 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exi
   if (signalNumber > 0 && signalNumber <= MAX_SIGNAL_NUMBER)
     return {
       explanation: `${SIGNAL_NAMES[signalNumber] ?? `signal ${signalNumber}`} was sent directly to the JVM instead of zk-entrypoint`,
-      remedy: advise({
+      remedy: selectPlatformAdvice({
         kubernetes:
           'to stop the container, delete the pod or signal zk-entrypoint; look for kill in preStop hooks and exec sessions',
         docker: 'to stop the container, use docker stop; look for kill in exec sessions',
@@ -58,7 +58,7 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exi
         : `the server failed with "${escapeControlChars(reportedError, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
       findKnownRemedy(reportedError) ??
-      `read the last ERROR in the log (${advise({ kubernetes: 'kubectl logs --previous', docker: 'docker logs' })})`,
+      `read the last ERROR in the log (${selectPlatformAdvice({ kubernetes: 'kubectl logs --previous', docker: 'docker logs' })})`,
   };
 }
 

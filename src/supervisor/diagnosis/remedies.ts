@@ -1,5 +1,5 @@
 import { findSystemErrorRemedy } from '../../storage/write-errors.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 
 /** Returns patterns for errors of Java and ZooKeeper, each with its remedy. The first match applies. */
 const listKnownRemedies = (): readonly (readonly [pattern: RegExp, remedy: string])[] => [
@@ -9,11 +9,11 @@ const listKnownRemedies = (): readonly (readonly [pattern: RegExp, remedy: strin
   ],
   [
     /Permission denied/,
-    `give the ZooKeeper user access to that path: set ${advise({ kubernetes: "fsGroup in the pod's securityContext", docker: 'user: in the service' })}, or change the owner`,
+    `give the ZooKeeper user access to that path: set ${selectPlatformAdvice({ kubernetes: "fsGroup in the pod's securityContext", docker: 'user: in the service' })}, or change the owner`,
   ],
   [
     /unable to create (?:new )?native thread|Could not create \w*Thread|Cannot create [\w ]+ thread/,
-    `raise the process limit: ${advise({ kubernetes: 'podPidsLimit of the kubelet', docker: 'pids_limit' })}, or pids.max or ulimit -u where the container is started`,
+    `raise the process limit: ${selectPlatformAdvice({ kubernetes: 'podPidsLimit of the kubelet', docker: 'pids_limit' })}, or pids.max or ulimit -u where the container is started`,
   ],
   [
     /Port already in use: |JMX connector server communication error/,

@@ -52,4 +52,4 @@ export function explainKillDecision(errorLine: string): string {
  * Matches the line that Java prints when the main thread dies. Other threads can keep the process alive after that. The
  * pattern requires the final newline, because Java writes the line in two parts.
  */
-export const MAIN_THREAD_DIED = /^Exception in thread "main" .+(?=\n)/m;
+export const MAIN_THREAD_DIED_PATTERN = /^Exception in thread "main" .+(?=\n)/m;

@@ -1,7 +1,11 @@
-import { FRAME_PARTS, FRAME_PROPERTY, formatFrameDelimiter } from '../../config/render/log-frames.ts';
+import {
+  formatLogFieldDelimiter,
+  LOG_EVENT_FIELDS,
+  LOG_MARKER_PROPERTY,
+} from '../../config/render/log-frames.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import type { LogContext } from '../../platform/logging/logger.ts';
-import { unicodeEscape } from '../../util/escape.ts';
+import { formatUnicodeEscape } from '../../util/escape.ts';
 
 /**
  * The size limit for a log event whose end has not arrived yet. Beyond this size, the buffered text is written as plain
@@ -33,9 +37,9 @@ export class JsonLogConverter {
 
   constructor(context: LogContext, marker = randomHexDigits(MARKER_DIGITS)) {
     this.#context = context;
-    this.flag = `-D${FRAME_PROPERTY}=${marker}`;
-    const [firstDelimiter = '', ...otherDelimiters] = [...FRAME_PARTS, 'end'].map((_, index) =>
-      formatFrameDelimiter(marker, index).replaceAll('|', '\\|'),
+    this.flag = `-D${LOG_MARKER_PROPERTY}=${marker}`;
+    const [firstDelimiter = '', ...otherDelimiters] = [...LOG_EVENT_FIELDS, 'end'].map((_, index) =>
+      formatLogFieldDelimiter(marker, index).replaceAll('|', '\\|'),
     );
     // A log event starts with the random marker string followed by a timestamp. The timestamp is required, because the
     // marker also appears when Logback cannot parse the logging pattern and prints the pattern itself.
@@ -104,11 +108,11 @@ export class JsonLogConverter {
     const { myid, role } = this.#context;
     const event = { level, time, logger, thread, myid: myid(), role, message, stack: stack || undefined };
     // Unicode's line separators are escaped. JSON allows them, but many log readers treat them as the end of a line.
-    return `${JSON.stringify(event).replace(/[\u2028\u2029\u0085]/g, unicodeEscape)}\n`;
+    return `${JSON.stringify(event).replace(/[\u2028\u2029\u0085]/g, formatUnicodeEscape)}\n`;
   }
 }
 
-type LogEventField = (typeof FRAME_PARTS)[number];
+type LogEventField = (typeof LOG_EVENT_FIELDS)[number];
 
 function decodeUtf8(latin1Text: string): string {
   return Buffer.from(latin1Text, 'latin1').toString();

@@ -1,4 +1,4 @@
-import { isForeignSecret } from '../../config/compat/detect.ts';
+import { isOtherImageSecret } from '../../config/compat/detect.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
 import { applyPlan } from '../../config/io/write-files.ts';
 import { makePlan } from '../../config/render/plan.ts';
@@ -151,9 +151,9 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
     command: plan.java,
     env: buildJvmEnvironment(variables),
     inheritedDescriptors: lockDescriptors,
-    copies: outputForwarder,
-    output: jsonConverter,
-    onError: (text) => fatalErrors.handleStderr(text),
+    outputForwarder,
+    jsonConverter,
+    onStderr: (text) => fatalErrors.handleStderr(text),
   });
 }
 
@@ -177,7 +177,7 @@ export function formatStartMessage({ ensemble, distribution, settings, heapBytes
 export function buildJvmEnvironment(variables: Variables): Record<string, string | undefined> {
   const secretNames = new Set(listSecretVariables());
   const nonSecretEntries = Object.entries(variables).filter(
-    ([name]) => !secretNames.has(name) && !isForeignSecret(name),
+    ([name]) => !secretNames.has(name) && !isOtherImageSecret(name),
   );
   return { ...Object.fromEntries(nonSecretEntries), LC_ALL: 'C.UTF-8' };
 }

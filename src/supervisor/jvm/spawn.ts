@@ -7,7 +7,7 @@ import { errorCode, tryOrUndefined } from '../../platform/errors.ts';
 import { readHeadAndTail } from '../../platform/fs/read.ts';
 import type { OutputForwarder } from '../../platform/logging/output-forwarder.ts';
 import { getExecError, listPathCandidates } from '../../platform/process/executables.ts';
-import { baseOptions, inheritDescriptors } from '../../platform/process/subprocess.ts';
+import { getBaseExecaOptions, inheritDescriptors } from '../../platform/process/subprocess.ts';
 import { explainSpawnFailure } from '../diagnosis/spawn-failure.ts';
 import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
@@ -22,14 +22,14 @@ export interface JvmSpawnOptions {
    */
   readonly inheritedDescriptors: readonly number[];
   /** Forwards the JVM's stderr. It also forwards the JVM's stdout if the output is converted to JSON. */
-  readonly copies: OutputForwarder;
+  readonly outputForwarder: OutputForwarder;
   /** Converts the JVM's output to JSON. Without it, the JVM writes directly to the supervisor's stdout. */
-  readonly output?: JsonLogConverter | undefined;
+  readonly jsonConverter?: JsonLogConverter | undefined;
   /**
    * Receives the text that the JVM writes to stderr. That text comes from the Java runtime itself, because ZooKeeper
    * logs to stdout.
    */
-  onError(text: string): void;
+  onStderr(text: string): void;
 }
 
 /**
@@ -37,7 +37,7 @@ export interface JvmSpawnOptions {
  * when the supervisor is killed.
  */
 export function startJvm(options: JvmSpawnOptions): Jvm {
-  const { command, env, inheritedDescriptors, output } = options;
+  const { command, env, inheritedDescriptors, jsonConverter } = options;
   // Check the java executable before spawning it. The JVM may be started through the setpriv program, which hides the
   // error code of a failed exec.
   const path = command.file;
@@ -48,10 +48,10 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
   const getExecErrorCode = (error: unknown) => (errorCode(error) === 'ENOENT' ? 'ENOEXEC' : errorCode(error));
   const explainFailure = (error: unknown) =>
     explainSpawnFailure({ path, code: getExecErrorCode(error) ?? 'UNKNOWN' });
-  const logFlags = output === undefined ? [] : [output.flag];
+  const logFlags = jsonConverter === undefined ? [] : [jsonConverter.flag];
   const [file = '', ...args] = [...buildSetprivPrefix(env), command.file, ...logFlags, ...command.args];
   const subprocess = execa(file, args, {
-    ...baseOptions(),
+    ...getBaseExecaOptions(),
     env,
     extendEnv: false,
     detached: true,
@@ -59,7 +59,7 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     // Spawning with 'inherit' also puts stdout back into blocking mode, which the JVM relies on (see subprocess.ts).
     stdio: [
       'inherit',
-      output === undefined ? 'inherit' : 'pipe',
+      jsonConverter === undefined ? 'inherit' : 'pipe',
       'pipe',
       ...inheritDescriptors(inheritedDescriptors),
     ],
@@ -101,12 +101,16 @@ function toJvmExit(exitCode: number | null, signal: NodeJS.Signals): JvmExit {
   return exitCode === null ? { exitCode: SIGNAL_BASE + constants.signals[signal], signal } : { exitCode };
 }
 
-function forwardOutput({ stdout, stderr }: ChildProcess, { copies, output, onError }: JvmSpawnOptions): void {
-  if (stdout !== null && output !== undefined) copies.add(stdout, 1, output.createTransform('stdout'));
-  const convertStderr = output?.createTransform('stderr') ?? ((chunk = Buffer.of()) => chunk);
+function forwardOutput(
+  { stdout, stderr }: ChildProcess,
+  { outputForwarder, jsonConverter, onStderr }: JvmSpawnOptions,
+): void {
+  if (stdout !== null && jsonConverter !== undefined)
+    outputForwarder.add(stdout, 1, jsonConverter.createTransform('stdout'));
+  const convertStderr = jsonConverter?.createTransform('stderr') ?? ((chunk = Buffer.of()) => chunk);
   if (stderr === null) return;
-  copies.add(stderr, 2, (chunk) => {
-    if (chunk !== undefined) onError(chunk.toString());
+  outputForwarder.add(stderr, 2, (chunk) => {
+    if (chunk !== undefined) onStderr(chunk.toString());
     return convertStderr(chunk);
   });
 }

@@ -1,6 +1,6 @@
 import { escapeControlChars } from '../../util/escape.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import type { StopSignal } from './signals.ts';
 
@@ -99,7 +99,7 @@ function classifyRequestedExit(
       summary: `ZooKeeper ${describeExit(signal)} during the shutdown requested by ${causeDescription}`,
       exitCode,
     };
-  if (cause === 'hold') return onHoldExitReason('ZooKeeper stopped because this member is on hold');
+  if (cause === 'hold') return createOnHoldExitReason('ZooKeeper stopped because this member is on hold');
   const reason = {
     summary: `ZooKeeper stopped as requested by ${causeDescription}`,
     exitCode: ExitCode.stopped,
@@ -122,11 +122,11 @@ export function describeStopCause(cause: StopCause): string {
  * Returns the exit reason after `zk-entrypoint hold`, which stops a member for maintenance. The container exits. After
  * its restart, it waits for `zk-entrypoint release` before it starts ZooKeeper.
  */
-export function onHoldExitReason(summary: string): ExitReason {
+export function createOnHoldExitReason(summary: string): ExitReason {
   return {
     summary,
     exitCode: ExitCode.stopped,
-    remedy: advise({
+    remedy: selectPlatformAdvice({
       kubernetes:
         'wait for the kubelet to restart the container (outside Kubernetes, start it yourself), and run zk-entrypoint release when ZooKeeper should start again',
       docker:
@@ -136,7 +136,7 @@ export function onHoldExitReason(summary: string): ExitReason {
 }
 
 /** Returns the exit reason for an uncaught error in zk-entrypoint during startup. */
-export function internalErrorExitReason(message: string): ExitReason {
+export function createInternalErrorExitReason(message: string): ExitReason {
   return {
     summary: 'zk-entrypoint failed with an internal error',
     exitCode: ExitCode.bug,

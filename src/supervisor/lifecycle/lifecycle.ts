@@ -1,13 +1,13 @@
-import type { Phase } from '../../health/supervisor-state.ts';
+import type { SupervisorPhase } from '../../health/supervisor-state.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import {
   classifyJvmExit,
+  createInternalErrorExitReason,
+  createOnHoldExitReason,
   describeStopCause,
   type ExitReason,
-  internalErrorExitReason,
   type JvmExit,
-  onHoldExitReason,
   restartsInPlace,
   type StopCause,
   type StopState,
@@ -70,7 +70,7 @@ const KILL_WAIT_MS = 2_000;
  */
 export class Lifecycle {
   readonly #deps: LifecycleDeps;
-  phase: Phase = 'preparing';
+  phase: SupervisorPhase = 'preparing';
   #phaseStartMs: number;
   jvm: Jvm | undefined;
   /** The time from spawning the JVM to its first `imok` response. */
@@ -82,7 +82,7 @@ export class Lifecycle {
    * True once a stop signal has been received, in any phase. The supervisor must then exit, even if it was about to
    * restart in the same process.
    */
-  isSignaled = false;
+  hasReceivedStopSignal = false;
   readonly #abortedStartup = Promise.withResolvers<ExitReason>();
 
   constructor(deps: LifecycleDeps) {
@@ -136,7 +136,7 @@ export class Lifecycle {
       // The switch to dynamic membership only applies to a running server.
       if (cause === 'members') return;
       this.#deps.log('info', `${causeDescription}: aborting startup`);
-      const onHoldReason = onHoldExitReason('startup was aborted because this member is on hold');
+      const onHoldReason = createOnHoldExitReason('startup was aborted because this member is on hold');
       // A requested stop is not a failure, so the exit code is 0.
       const stoppedReason = {
         summary: `stopped by ${causeDescription} before the JVM was started`,
@@ -192,7 +192,7 @@ export class Lifecycle {
   /** Handles a signal to the supervisor. Only stop signals change the state. */
   handleSignal(signal: CaughtSignal): void {
     const { jvm, phase } = this;
-    this.isSignaled ||= isStopSignal(signal);
+    this.hasReceivedStopSignal ||= isStopSignal(signal);
     if (phase === 'stopped') return;
     if (isStopSignal(signal)) return this.stop(signal);
     if (signal === 'SIGUSR1') return this.#deps.log('info', this.#describeState());
@@ -209,7 +209,7 @@ export class Lifecycle {
    */
   handleInternalError(message: string): void {
     if (this.phase === 'stopped') return;
-    if (this.jvm === undefined) this.#abortStartup(internalErrorExitReason(message));
+    if (this.jvm === undefined) this.#abortStartup(createInternalErrorExitReason(message));
     else this.#deps.log('error', `internal error in zk-entrypoint (ZooKeeper keeps running): ${message}`);
   }
 
@@ -221,7 +221,7 @@ export class Lifecycle {
     return `${phaseDescription}, JVM pid ${this.jvm.pid}${cause ? `, requested by ${describeStopCause(cause)}, ${progress}` : ''}`;
   }
 
-  #enterPhase(phase: Phase): void {
+  #enterPhase(phase: SupervisorPhase): void {
     this.phase = phase;
     this.#phaseStartMs = this.#deps.nowMs();
   }

@@ -54,7 +54,7 @@ export async function exitContainer(context: ExitContext, lifecycleResult: Lifec
   );
   const isVolumeResponsive = await withTimeout(VOLUME_RELEASE_TIMEOUT_MS, releaseAttempt, false);
   await context.log.flush(LOG_FLUSH_TIMEOUT_MS);
-  if (reason.startsAgain && !context.lifecycle.isSignaled) restartInPlace();
+  if (reason.startsAgain && !context.lifecycle.hasReceivedStopSignal) restartInPlace();
   if (!isVolumeResponsive) exitViaExecve(reason.exitCode);
   return reason.exitCode;
 }

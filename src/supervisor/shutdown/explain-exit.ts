@@ -6,7 +6,7 @@ import { getPlaintextAddress, usesNetty } from '../../config/settings/tls.ts';
 import { listJvmArguments } from '../../config/validation/jvm/command-line.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { createFinding, type Finding, formatProblem } from '../../findings/finding.ts';
-import { countOomKills, readMemory } from '../../platform/cgroup.ts';
+import { countOomKills, readMemoryLimits } from '../../platform/cgroup.ts';
 import { withTimeout } from '../../platform/clock.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
@@ -15,7 +15,7 @@ import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
 import { listDataDir } from '../../storage/io/list-data-files.ts';
 import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { OomKillBaseline } from '../../util/resources.ts';
 import { formatSize } from '../../util/units.ts';
 import { extractJvmError } from '../../zookeeper/jvm-errors.ts';
@@ -27,7 +27,7 @@ import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import { suggestRepair } from '../startup/gates/repair.ts';
 import {
   createLoadFailureRecord,
-  detectUnsafeFallback,
+  detectUnsafeSnapshotFallback,
   diagnoseLoadFailure,
 } from '../startup/load-failure.ts';
 import { type FatalErrorMonitor, readErrorLog } from '../tasks/fatal-errors.ts';
@@ -84,7 +84,7 @@ export async function diagnoseJvmExit(
   if (/Address already in use/.test(errorMessage ?? ''))
     errorMessage = [errorMessage, ...(await findPortsInUse(config))].join(', ');
 
-  const memory = readMemory();
+  const memory = readMemoryLimits();
   const oomKillCount = countOomKills();
   const oomKilled =
     oomKillCount === undefined || oomKillsAtStart === undefined ? undefined : oomKillCount > oomKillsAtStart;
@@ -126,7 +126,8 @@ async function checkForLoadFailure(
 ): Promise<Finding[]> {
   const { observation } = state;
   const failure =
-    (await detectUnsafeFallback(observation, errorLog)) ?? (await diagnoseLoadFailure(observation, errorLog));
+    (await detectUnsafeSnapshotFallback(observation, errorLog)) ??
+    (await diagnoseLoadFailure(observation, errorLog));
   if (failure === undefined) return [];
   const config = observation.member.config;
   stateFile.setLoadFailure(createLoadFailureRecord(failure, config));
@@ -162,7 +163,7 @@ async function reproduceJvmError({ input, plan }: ResolvedConfig): Promise<strin
 
 /** Lists the ports from zoo.cfg on which another process is listening, now that the server has exited. */
 async function findPortsInUse({ input, settings }: ResolvedConfig): Promise<string[]> {
-  const host = localProbeAddress(getPlaintextAddress(settings));
+  const host = getLocalConnectAddress(getPlaintextAddress(settings));
   const portEntries = buildZooCfgEntries(input).filter(
     ({ key, value }) => /port$/i.test(key) && Number(value) > 0,
   );

@@ -2,9 +2,9 @@ import { readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import { getStatefulSetName, remainsAfterScaling } from '../../quorum/reconfig/scaling.ts';
+import { createRemainingMemberFilter, getStatefulSetName } from '../../quorum/reconfig/scaling.ts';
 import { mayStop } from '../../quorum/safe-stop.ts';
-import { isVoting, readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, isVotingMode } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 import { removeMembers } from '../tasks/reconfig/commit-change.ts';
 
@@ -94,7 +94,9 @@ async function isRemovedByScaleDown({ state, log }: MemberContext, timeoutMs: nu
     return false;
   }
   const { replicas, ordinalsStart } = statefulSet;
-  return replicas > 0 && !remainsAfterScaling(replicas, { self, ordinalsStart, members: [self] })(self.id);
+  return (
+    replicas > 0 && !createRemainingMemberFilter(replicas, { self, ordinalsStart, members: [self] })(self.id)
+  );
 }
 
 async function waitForQuorumOfPeers({ state, log }: MemberContext, signal: AbortSignal): Promise<void> {
@@ -102,9 +104,9 @@ async function waitForQuorumOfPeers({ state, log }: MemberContext, signal: Abort
   const { voters, peers } = member;
   const { settings, ensemble } = member.config;
   if (settings.healthPort === 0) return;
-  const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
+  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
   // A server that is not part of a quorum can stop at once.
-  if (!srvr.serving || !isVoting(srvr.mode)) return;
+  if (!srvr.serving || !isVotingMode(srvr.mode)) return;
   const isLeader = srvr.mode === 'leader';
   const votingPeers = peers.filter(({ id }) => voters.includes(id));
   let hasLoggedWait = false;

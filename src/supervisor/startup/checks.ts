@@ -29,7 +29,7 @@ import { createAccessFinding, observeVolumeLayout } from '../../storage/io/inspe
 import type { ConsentChecker, OverrideResult } from '../../storage/overridable-errors.ts';
 import type { VolumeContents } from '../../storage/snapshot-findings.ts';
 import { type LastStart, validateVolume } from '../../storage/validate-volume.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
 import { formatPatchedVersions } from '../../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { buildMemberStatus } from '../member-status.ts';
@@ -159,7 +159,7 @@ export function* checkPeers(observation: Observation, configuredEnsemble: Ensemb
  */
 export async function checkClientPort(settings: ResolvedConfig['settings']): Promise<Finding[]> {
   const { clientPort } = settings;
-  if (!(await isListening(localProbeAddress(getPlaintextAddress(settings)), clientPort))) return [];
+  if (!(await isListening(getLocalConnectAddress(getPlaintextAddress(settings)), clientPort))) return [];
   return [
     createFinding('ZK-NETWORK-001', {
       subject: 'ZK_CLIENT_PORT',

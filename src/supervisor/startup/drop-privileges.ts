@@ -3,7 +3,7 @@ import { createFinding, type Finding } from '../../findings/finding.ts';
 import { describeErrno } from '../../platform/errors.ts';
 import { chownTree, UnsafeChownError } from '../../platform/fs/chown.ts';
 import { findAccount, isRoot } from '../../platform/process/accounts.ts';
-import { advise } from '../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { UserIds } from '../../util/user-ids.ts';
 
 /**
@@ -68,7 +68,7 @@ function setProcessUser(user: UserIds): Finding[] {
 }
 
 function formatRunAsAdvice({ uid, gid }: UserIds): string {
-  return advise({
+  return selectPlatformAdvice({
     kubernetes: `runAsUser: ${uid} and fsGroup: ${gid} in the pod's securityContext`,
     docker: `user: "${uid}:${gid}" in the service`,
   });

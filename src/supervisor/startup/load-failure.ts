@@ -8,15 +8,15 @@ import type { DataDirListing, DataFile } from '../../storage/data-files.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
-import { diagnoseLoadError, NO_VALID_SNAPSHOT } from '../../storage/load-errors.ts';
+import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
 import { createGapFinding } from '../../storage/snapshot-findings.ts';
 import type { SavedLoadError } from '../../storage/state-file.ts';
-import { isIntact } from '../../storage/txn-log.ts';
+import { hasValidChecksum } from '../../storage/txn-log.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { isSoleMember, type Observation } from './observation.ts';
 
 /** Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. */
-export const DIGEST_MISMATCH = /^First digest mismatch/m;
+export const DIGEST_MISMATCH_PATTERN = /^First digest mismatch/m;
 
 /**
  * Returns a finding with the cause and a remedy if ZooKeeper's error log shows that the server could not load its data.
@@ -29,7 +29,7 @@ export async function diagnoseLoadFailure(
   const txnLogDir = volume.contents.listing.log;
   // Verifying a snapshot takes seconds, so the newest snapshot is verified only if ZooKeeper has logged that it found
   // no valid snapshot.
-  const newestSnapshot = errorLog.includes(NO_VALID_SNAPSHOT)
+  const newestSnapshot = errorLog.includes(NO_VALID_SNAPSHOT_MESSAGE)
     ? findNewestCompleteSnapshot(dataDir)
     : undefined;
   const isSnapshotValid =
@@ -47,7 +47,7 @@ export async function diagnoseLoadFailure(
 function hasIntactRecord(path: string, length: number): boolean {
   let isRecordFound = false;
   readTxnLog(path, (record) => {
-    isRecordFound ||= record.bytes.length === length && isIntact(record);
+    isRecordFound ||= record.bytes.length === length && hasValidChecksum(record);
   });
   return isRecordFound;
 }
@@ -58,7 +58,7 @@ function hasIntactRecord(path: string, length: number): boolean {
  * snapshot. ZooKeeper keeps running in that case, but it logs a digest mismatch (DataTree.compareDigest) before it
  * votes.
  */
-export async function detectUnsafeFallback(
+export async function detectUnsafeSnapshotFallback(
   { volume, member }: Observation,
   errorLog: string,
 ): Promise<Finding | undefined> {
@@ -66,7 +66,7 @@ export async function detectUnsafeFallback(
   const [newestSnapshot, olderSnapshot] = directories.data.snapshots.filter(
     ({ name }) => !name.endsWith('.tmp'),
   );
-  if (newestSnapshot === undefined || olderSnapshot === undefined || !DIGEST_MISMATCH.test(errorLog))
+  if (newestSnapshot === undefined || olderSnapshot === undefined || !DIGEST_MISMATCH_PATTERN.test(errorLog))
     return undefined;
   const transactionGap = findStartupGap(
     directories,

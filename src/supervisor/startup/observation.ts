@@ -207,7 +207,7 @@ export function hasVoterSetChanged(observation: Observation): boolean {
  * Checks whether the volume has no data of the ensemble. An empty database that was bootstrapped but never served also
  * counts as no data, because the server list may have changed since the bootstrap.
  */
-export function isFresh({ data, stateData }: VolumeState): boolean {
+export function hasNoEnsembleData({ data, stateData }: VolumeState): boolean {
   return data === 'empty' || (data === 'created' && (stateData?.members.length ?? 0) === 0);
 }
 

@@ -3,8 +3,8 @@ import type { Settings } from '../../config/settings/table.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { tryReadText } from '../../platform/fs/read.ts';
 import { probeName, resolveName } from '../../platform/network/cluster-dns.ts';
-import { findPodRecord, type PodRecord } from '../../platform/network/pod-record.ts';
-import type { Wait, WaitReporter } from './waiting.ts';
+import { findPodRecord, type PodDnsRecord } from '../../platform/network/pod-record.ts';
+import type { StartupWait, WaitReporter } from './waiting.ts';
 
 const POLL_INTERVAL_MS = 250;
 /**
@@ -47,7 +47,7 @@ export class PodDns {
   readonly #host: string;
   readonly #systemCalls: typeof defaultSystemCalls;
   readonly #hostsFileText: string;
-  readonly #podRecord: PodRecord | undefined;
+  readonly #podRecord: PodDnsRecord | undefined;
   /**
    * True once `probeName` has found this pod's own name in DNS. That success shows that the lookup works in this
    * cluster, so only then is a lookup of a peer's name trusted.
@@ -120,13 +120,13 @@ export class PodDns {
     return (await this.#systemCalls.probeName(name)) === 'missing';
   }
 
-  async #checkPublished({ name }: PodRecord): Promise<string | undefined> {
+  async #checkPublished({ name }: PodDnsRecord): Promise<string | undefined> {
     const nameStatus = await this.#systemCalls.probeName(name);
     this.#isPublished = nameStatus === 'exists';
     return nameStatus === 'missing' ? 'is not published yet' : undefined;
   }
 
-  async #checkAddress({ name, address }: PodRecord): Promise<string | undefined> {
+  async #checkAddress({ name, address }: PodDnsRecord): Promise<string | undefined> {
     for (let queryCount = 0; queryCount < QUERIES_PER_CHECK; queryCount += 1) {
       const addresses = await this.#systemCalls.resolveName(name, isIPv4(address) ? 4 : 6);
       // A DNS server that is down must not prevent ZooKeeper from starting.
@@ -138,7 +138,7 @@ export class PodDns {
   }
 }
 
-function describeWait({ name, address }: PodRecord, problem: string): Wait {
+function describeWait({ name, address }: PodDnsRecord, problem: string): StartupWait {
   return {
     reason: 'dns',
     message: `waiting for the cluster DNS to return this pod's address ${address}: ${name} ${problem}`,

@@ -3,7 +3,7 @@ import { describeFileError, getErrorMessage } from '../../platform/errors.ts';
 import { WriteFailure } from '../../platform/fs/write.ts';
 import { suggestWriteRemedy } from '../../storage/write-errors.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { type ExitReason, internalErrorExitReason } from '../lifecycle/exit-reason.ts';
+import { createInternalErrorExitReason, type ExitReason } from '../lifecycle/exit-reason.ts';
 
 /**
  * Returns the exit code for a startup that is refused because the checks found an error. The first error determines the
@@ -50,7 +50,7 @@ export function describeStartupError(error: unknown): ExitReason {
       suggestWriteRemedy({ errorCode: fileError.code, ...user }),
     );
   }
-  return internalErrorExitReason(getErrorMessage(error));
+  return createInternalErrorExitReason(getErrorMessage(error));
 }
 
 function createRefusalReason(exitCode: number, explanation: string, remedy?: string): ExitReason {

@@ -2,7 +2,7 @@ import type { Finding } from '../../findings/finding.ts';
 import type { MemberState, StartupDecision } from '../member-state.ts';
 import type { Observation } from './observation.ts';
 import type { StartupServices } from './services.ts';
-import type { Wait } from './waiting.ts';
+import type { StartupWait } from './waiting.ts';
 
 const DEFAULT_RETRY_DELAY_MS = 1_000;
 
@@ -15,7 +15,7 @@ const DEFAULT_RETRY_DELAY_MS = 1_000;
  */
 export type GateOutcome =
   | { readonly kind: 'pass' | 'recheck' }
-  | { readonly kind: 'wait'; readonly wait: Wait }
+  | { readonly kind: 'wait'; readonly wait: StartupWait }
   | { readonly kind: 'refuse'; readonly findings: readonly Finding[] };
 
 /**

@@ -4,7 +4,7 @@ import { setImmediate as handlePendingSignals } from 'node:timers/promises';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { checkHeapFitsMemory } from '../../config/validation/jvm/heap.ts';
 import { type Finding, hasErrors } from '../../findings/finding.ts';
-import { readMemory } from '../../platform/cgroup.ts';
+import { readMemoryLimits } from '../../platform/cgroup.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import type { Log } from '../../platform/logging/logger.ts';
 import { findFullDirectories, reclaimDiskSpace } from '../../storage/io/free-space.ts';
@@ -31,7 +31,7 @@ import {
   wasLeftOutOfRestore,
 } from './gates/restore.ts';
 import { createVoteGate } from './gates/vote.ts';
-import { isFresh, type Observation } from './observation.ts';
+import { hasNoEnsembleData, type Observation } from './observation.ts';
 import { refreshObservation } from './observe-peers.ts';
 import { PodDns } from './pod-dns.ts';
 import { reportVolumeFindings, runPreflight } from './preflight.ts';
@@ -157,7 +157,7 @@ export async function runStartup(
     joinRestoreGate,
     createRestoreGate(),
   ];
-  if (settings.restoreFrom !== undefined && isFresh(state.volume)) {
+  if (settings.restoreFrom !== undefined && hasNoEnsembleData(state.volume)) {
     const { createArchiveGate } = await import('./gates/restore-from-archive.ts');
     const localMember = describeLocalMember(state.observation, config, resolution);
     gates.push(createArchiveGate(localMember, settings.restoreFrom, services));
@@ -192,7 +192,7 @@ function registerMemoryRecheck(resolution: ConfigResolution): void {
   const findingStore = resolution.findingStore;
   const findings = findingStore.findings.filter(({ code }) => code.startsWith('ZK-MEMORY-'));
   findingStore.recordCheck('memory', findings, () => [
-    ...checkHeapFitsMemory({ ...resolution.validationInput, memory: readMemory() }),
+    ...checkHeapFitsMemory({ ...resolution.validationInput, memory: readMemoryLimits() }),
   ]);
 }
 

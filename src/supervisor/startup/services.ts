@@ -2,7 +2,7 @@ import { formatEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import type { Member } from '../../config/ensemble/member.ts';
 import type { FindingStore } from '../../findings/store.ts';
 import { monotonicMs } from '../../platform/clock.ts';
-import { shortDigest } from '../../platform/crypto.ts';
+import { computeShortDigest } from '../../platform/crypto.ts';
 import { nearestExistingPath } from '../../platform/fs/paths.ts';
 import { lookUpLocalName } from '../../platform/network/hostname.ts';
 import { discoverPeersByDns, queryPeers } from '../../quorum/io/query-peers.ts';
@@ -91,6 +91,6 @@ export function collectConsentState(member: MemberDescription, volume: VolumeSta
     ensemble: formatEnsembleName(member.ensembleName),
     stateFileText: volume.stateFileText,
     volumeId: readVolumeId(getConsentDirectory(member)),
-    digest: shortDigest,
+    digest: computeShortDigest,
   };
 }

@@ -6,7 +6,7 @@ import { getPreviousStaticEnsemble } from '../../quorum/reconfig/leave-static-li
 import {
   describeConfiguredMember,
   describeMemberInMode,
-  isFresh,
+  hasNoEnsembleData,
   type MemberDescription,
   type Observation,
   readVolumeState,
@@ -42,7 +42,7 @@ export function readInitialObservation(
   // With dynamic membership, a member that has data but no dynamic configuration file keeps the server list that it
   // last used. Members that were added to the settings join later through a reconfig. The same applies to a member
   // whose volume was emptied by a restore.
-  const hasPreviousServerList = !isFresh(volume) || volume.stateData?.restored !== undefined;
+  const hasPreviousServerList = !hasNoEnsembleData(volume) || volume.stateData?.restored !== undefined;
   const shouldKeepPreviousServerList =
     isDynamicMembership && volume.membership.kind === 'none' && hasPreviousServerList;
   const configuredEnsemble = shouldKeepPreviousServerList

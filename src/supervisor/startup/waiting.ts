@@ -9,7 +9,7 @@ import { escapeControlChars } from '../../util/escape.ts';
 import type { SupervisorScope } from '../scope.ts';
 
 /** Describes what the startup is waiting for. */
-export interface Wait extends Omit<WaitingStatus, 'sinceMs'> {
+export interface StartupWait extends Omit<WaitingStatus, 'sinceMs'> {
   /**
    * A short key for the cause of the wait. Consecutive waits with the same key count as one wait and keep the same
    * start time.
@@ -63,7 +63,7 @@ export class WaitReporter {
    * Reports what the startup is waiting for now. The message is logged when it first appears, when it changes, and then
    * every 30 seconds.
    */
-  report(wait: Wait): void {
+  report(wait: StartupWait): void {
     const { reason, remedy, isReady, kind, hasData } = wait;
     const message = escapeControlChars(wait.message, MAX_MESSAGE_LENGTH);
     const previousSinceMs = this.#currentReason === reason ? this.#currentWait?.sinceMs : undefined;

@@ -8,7 +8,7 @@ import { createFinding, type Finding } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
 import { getFileFingerprint } from '../../platform/fs/paths.ts';
 import type { CertificateExpiry } from '../../util/certificate.ts';
-import { localProbeAddress } from '../../util/loopback.ts';
+import { getLocalConnectAddress } from '../../util/loopback.ts';
 
 /** The state of one key store or trust store. */
 interface MonitoredStore {
@@ -109,7 +109,7 @@ function findTlsEndpoint(
     return ensemble && { host: ensemble.self.host, port: ensemble.self.electionPort };
   if (storeKey !== 'ssl.keyStore') return undefined;
   return {
-    host: localProbeAddress(
+    host: getLocalConnectAddress(
       getEffectiveValue(input, 'secureClientPortAddress')?.value ?? settings.clientAddress,
     ),
     port: Number(getEffectiveValue(input, 'secureClientPort')?.value ?? settings.clientPort),

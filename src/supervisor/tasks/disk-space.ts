@@ -3,7 +3,7 @@ import type { ResolvedConfig } from '../../config/resolve.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
 import type { ResourceUsageReport, VolumeUsage } from '../../health/supervisor-state.ts';
-import { countThrottles, readMemory, readWorkingSetBytes } from '../../platform/cgroup.ts';
+import { countMemoryThrottles, readMemoryLimits, readWorkingSetBytes } from '../../platform/cgroup.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { describeErrno } from '../../platform/errors.ts';
 import { isOnMountedVolume, toFileSystemSpace } from '../../platform/fs/paths.ts';
@@ -13,7 +13,7 @@ import {
   computeReserveBytes,
   estimateTimeUntilFullMs,
   type FreeSpace,
-  type VolumeSample,
+  type FreeSpaceSample,
 } from '../../storage/disk-space.ts';
 import {
   createReserveFile,
@@ -39,7 +39,7 @@ const EMPTY_FILE_STATS = { count: 0, bytes: 0, newestBytes: 0 };
 interface MonitoredVolume {
   readonly name: VolumeUsage['name'];
   readonly directory: string;
-  samples: readonly VolumeSample[];
+  samples: readonly FreeSpaceSample[];
   /**
    * True if the reserve file could not be created. The reserve file sets space aside that can be freed when the volume
    * fills up. Creating it is not retried, because under a disk quota each attempt takes space away from the server.
@@ -108,7 +108,7 @@ export class DiskMonitor {
 
   /** Returns the disk usage at the latest check, and the current memory usage. */
   getResourceUsage(): ResourceUsageReport {
-    const memory = readMemory();
+    const memory = readMemoryLimits();
     return {
       volumes: this.#volumes.flatMap(({ name, samples }) => {
         const latestSample = samples.at(-1);
@@ -128,7 +128,7 @@ export class DiskMonitor {
         usedBytes: readWorkingSetBytes(),
         limitBytes: memory.memorySource === 'limit' ? memory.memoryBytes : undefined,
         highBytes: memory.highBytes,
-        throttles: memory.highBytes === undefined ? undefined : countThrottles(),
+        throttles: memory.highBytes === undefined ? undefined : countMemoryThrottles(),
         heapLimitBytes: this.#config.heapBytes,
       },
     };

@@ -7,9 +7,13 @@ import { writeRenderedFile } from '../../platform/fs/write.ts';
 import { writeHoldFile } from '../../storage/io/marker-files.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import type { MemberContext } from '../context.ts';
-import { explainKillDecision, findDeadThreadError, MAIN_THREAD_DIED } from '../diagnosis/zookeeper-errors.ts';
+import {
+  explainKillDecision,
+  findDeadThreadError,
+  MAIN_THREAD_DIED_PATTERN,
+} from '../diagnosis/zookeeper-errors.ts';
 import type { Lifecycle } from '../lifecycle/lifecycle.ts';
-import { DIGEST_MISMATCH, detectUnsafeFallback } from '../startup/load-failure.ts';
+import { DIGEST_MISMATCH_PATTERN, detectUnsafeSnapshotFallback } from '../startup/load-failure.ts';
 
 /** Matches the failure of the thread that writes the transaction log (SyncRequestProcessor). */
 const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
@@ -90,7 +94,7 @@ export class FatalErrorMonitor {
 
   handleStderr(text: string): void {
     this.#stderrTail = (this.#stderrTail + text).slice(-MAX_STDERR_LENGTH);
-    const mainThreadError = MAIN_THREAD_DIED.exec(this.#stderrTail)?.[0];
+    const mainThreadError = MAIN_THREAD_DIED_PATTERN.exec(this.#stderrTail)?.[0];
     if (mainThreadError !== undefined)
       setTimeout(() => this.#killServer(mainThreadError), MAIN_THREAD_GRACE_MS);
   }
@@ -145,9 +149,9 @@ export class FatalErrorMonitor {
   }
 
   async #killIfTransactionsWereLost(errorLog: string): Promise<void> {
-    if (this.#hasStartedSnapshotFallbackCheck || !DIGEST_MISMATCH.test(errorLog)) return;
+    if (this.#hasStartedSnapshotFallbackCheck || !DIGEST_MISMATCH_PATTERN.test(errorLog)) return;
     this.#hasStartedSnapshotFallbackCheck = true;
-    if ((await detectUnsafeFallback(this.#context.state.observation, errorLog)) === undefined) return;
+    if ((await detectUnsafeSnapshotFallback(this.#context.state.observation, errorLog)) === undefined) return;
     this.#hasUnsafeFallback = true;
     this.#lifecycle.jvm?.killGroup();
   }

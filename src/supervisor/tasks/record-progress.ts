@@ -15,7 +15,7 @@ import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
-import { readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 
 /**
@@ -43,7 +43,7 @@ export async function waitUntilServing({ signal, state }: ProgressContext): Prom
   const { settings } = state.member.config;
   const epochFilePath = join(state.volume.contents.listing.data.path, 'currentEpoch');
   await pollWithBackoff(signal, SERVER_POLL_BACKOFF, async (delayMs) => {
-    const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
+    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
     const isServing = srvr.serving && srvr.mode !== 'read-only';
     if (!isServing && delayMs < SERVER_POLL_BACKOFF.longestMs) return false;
     const epoch = parseCurrentEpoch({
@@ -95,7 +95,7 @@ export async function recordServedVoters({ signal, state, stateFile }: ProgressC
       queryLocalServer(settings, 'srvr'),
       queryPeers(peers, settings, PEER_TIMEOUT_MS),
     ]);
-    const srvr = readSrvr(localSrvrResult);
+    const srvr = interpretSrvrResult(localSrvrResult);
     if (srvr.serving && srvr.mode === 'leader') return true;
     const leaderVoters = responses.find(({ mode }) => mode === 'leader')?.status?.voters;
     queryCount += 1;

@@ -7,7 +7,7 @@ import { monotonicMs } from '../../platform/clock.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { listSnapshotSizes, refreshSnapshotBytes } from '../../storage/io/snapshot-sizes.ts';
-import { readSrvr } from '../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 
 const SAMPLE_INTERVAL_MS = 1_000;
@@ -60,14 +60,14 @@ export class SyncMonitor {
   async #measureProgress(): Promise<'serving' | 'not serving'> {
     const { self, peers, config } = this.#memberContext.state.member;
     const sample = sampleJvm(this.#pid, {
-      own: self.serverPort,
-      ofPeers: peers.map(({ serverPort }) => serverPort),
+      localPort: self.serverPort,
+      peerPorts: peers.map(({ serverPort }) => serverPort),
     });
     const nowMs = monotonicMs();
     // Do not send `srvr` while the JVM is only reading a data file, because ZooKeeper accepts no connections while it
     // loads its data at startup. In all other cases, only the `srvr` response can tell a sync from normal operation.
     if (sample.socket !== undefined || sample.file === undefined) {
-      const srvr = readSrvr(await queryLocalServer(config.settings, 'srvr'));
+      const srvr = interpretSrvrResult(await queryLocalServer(config.settings, 'srvr'));
       if (srvr.serving && srvr.mode !== 'read-only') return 'serving';
       const isWithoutQuorum = srvr.serving || srvr.cause === 'no-quorum';
       if (sample.socket !== undefined && !isWithoutQuorum) return 'not serving';

@@ -147,7 +147,7 @@ const COUNTERS_REGISTERED_AS_GAUGES = [
 ];
 
 /** Checks whether ZooKeeper registers a single-valued key (without `zk_`) as a counter. */
-export function isServerCounter(key: string): boolean {
+export function isRegisteredAsCounter(key: string): boolean {
   return (
     !COUNTERS_REGISTERED_AS_GAUGES.includes(key) && MNTR_METRIC_NAMES.get(key)?.endsWith('_total') === true
   );

@@ -112,7 +112,7 @@ export function parseQuotaKey(key: string): LabeledMntrKey | undefined {
  * Removes the per-namespace lines from a `mntr` response. ZooKeeper writes up to 14 such lines for each top-level
  * znode, so a thousand such znodes would crowd out all other metrics.
  */
-export function withoutNamespaces(response: string): string {
+export function removePerNamespaceLines(response: string): string {
   const lines = response.split('\n');
   return lines.filter((line) => !line.includes('_per_namespace')).join('\n');
 }

@@ -18,11 +18,11 @@ const TLS_ONLY_MESSAGE =
   'the port accepts only TLS; set ZK_CLIENT_PORT to a plaintext port for probes, which may be bound to loopback';
 
 /** Explains why a four-letter command got no response, and suggests a remedy. */
-export function explainFailure(
+export function explainFourLetterFailure(
   result: Exclude<RequestResult, { kind: 'answer' }>,
   command: FourLetterCommand,
 ): string {
-  const protocolProblem = explainOtherProtocol('received' in result ? result.received : '');
+  const protocolProblem = explainTlsOrHttpResponse('received' in result ? result.received : '');
   if (protocolProblem !== undefined) return protocolProblem;
   switch (result.kind) {
     case 'refused':
@@ -57,7 +57,7 @@ export function isTlsAlert(text: string): boolean {
  * Explains a response that came from a TLS port or an HTTP server instead of ZooKeeper's plaintext client
  * port.
  */
-export function explainOtherProtocol(text: string): string | undefined {
+export function explainTlsOrHttpResponse(text: string): string | undefined {
   if (isTlsAlert(text)) return TLS_ONLY_MESSAGE;
   return text.startsWith('HTTP/1.')
     ? 'an HTTP server responded, perhaps the AdminServer; ZK_CLIENT_PORT must be the client port, not ZK_ADMIN_PORT'

@@ -1,7 +1,7 @@
 import type { RequestResult } from '../../util/request-result.ts';
 import {
-  explainFailure,
-  explainOtherProtocol,
+  explainFourLetterFailure,
+  explainTlsOrHttpResponse,
   isTlsAlert,
   isWhitelistRefusal,
   quoteResponse,
@@ -22,12 +22,14 @@ export type RuokResult =
 export function evaluateRuok(result: RequestResult): RuokResult {
   if (result.kind === 'answer' && result.text === 'imok') return { ok: true };
   const message =
-    result.kind === 'answer' ? explainUnexpectedResponse(result.text) : explainFailure(result, 'ruok');
+    result.kind === 'answer'
+      ? explainUnexpectedResponse(result.text)
+      : explainFourLetterFailure(result, 'ruok');
   return { ok: false, alive: isProofOfRunningServer(result), message };
 }
 
 /** Checks whether the server is running, even if it did not respond with `imok`. */
-export function isAlive(ruokResult: RuokResult): boolean {
+export function isServerAlive(ruokResult: RuokResult): boolean {
   return ruokResult.ok || ruokResult.alive;
 }
 
@@ -45,9 +47,9 @@ function isProofOfRunningServer(result: RequestResult): boolean {
 function explainUnexpectedResponse(text: string): string {
   if (isWhitelistRefusal(text))
     return 'ZooKeeper rejected ruok because it is not whitelisted; add ruok to ZK_4LW_WHITELIST';
-  if ('imok'.startsWith(text)) return explainFailure({ kind: 'empty', tookMs: 0 }, 'ruok');
+  if ('imok'.startsWith(text)) return explainFourLetterFailure({ kind: 'empty', tookMs: 0 }, 'ruok');
   const unexpectedResponseMessage = `the response to ruok was ${quoteResponse(text)} instead of imok; check which program listens on ZK_CLIENT_PORT`;
-  return explainOtherProtocol(text) ?? unexpectedResponseMessage;
+  return explainTlsOrHttpResponse(text) ?? unexpectedResponseMessage;
 }
 
 /**
@@ -76,7 +78,7 @@ export type SrvrResult = ServingSrvr | NotServingSrvr;
  * The message for a server that is in a leader election. Other versions of zk-entrypoint compare this exact text when
  * they read /status, so do not change it.
  */
-export const WITHOUT_QUORUM = 'ZooKeeper is not serving: it is without a quorum';
+export const WITHOUT_QUORUM_MESSAGE = 'ZooKeeper is not serving: it is without a quorum';
 
 /** Parses a `srvr` response (StatCommand of ZooKeeper 3.4 to 3.9). Never throws. */
 export function parseSrvr(text: string): SrvrResult {
@@ -88,17 +90,17 @@ export function parseSrvr(text: string): SrvrResult {
     message,
   });
   if (text.includes('not currently serving requests'))
-    return createNotServingResult('no-quorum', WITHOUT_QUORUM);
+    return createNotServingResult('no-quorum', WITHOUT_QUORUM_MESSAGE);
   if (isWhitelistRefusal(text))
     return createNotServingResult(
       'whitelist',
       'ZooKeeper rejected srvr because it is not whitelisted; add srvr to ZK_4LW_WHITELIST',
     );
   const unexpectedResponseMessage = `the response to srvr was ${quoteResponse(text)}, which has no Mode line; check which program listens on ZK_CLIENT_PORT`;
-  return createNotServingResult('unrecognised', explainOtherProtocol(text) ?? unexpectedResponseMessage);
+  return createNotServingResult('unrecognised', explainTlsOrHttpResponse(text) ?? unexpectedResponseMessage);
 }
 
-export function isVoting(mode: string | undefined): boolean {
+export function isVotingMode(mode: string | undefined): boolean {
   return mode === 'leader' || mode === 'follower';
 }
 
@@ -106,12 +108,12 @@ export function isVoting(mode: string | undefined): boolean {
  * Checks whether a server in this mode is connected to a working quorum. The result is false for a standalone server.
  */
 export function isInQuorum(mode: string | undefined): boolean {
-  return isVoting(mode) || mode === 'observer';
+  return isVotingMode(mode) || mode === 'observer';
 }
 
-export function readSrvr(result: RequestResult): SrvrResult {
+export function interpretSrvrResult(result: RequestResult): SrvrResult {
   if (result.kind === 'answer') return parseSrvr(result.text);
-  return { serving: false, cause: 'no-answer', message: explainFailure(result, 'srvr') };
+  return { serving: false, cause: 'no-answer', message: explainFourLetterFailure(result, 'srvr') };
 }
 
 function parseSrvrFields(text: string) {

@@ -1,6 +1,6 @@
 import { sendTcpRequest, type TcpRequest } from '../../platform/network/tcp-request.ts';
 import type { RequestResult } from '../../util/request-result.ts';
-import { withoutNamespaces } from '../four-letter/mntr.ts';
+import { removePerNamespaceLines } from '../four-letter/mntr.ts';
 
 type ServerTarget = Omit<TcpRequest, 'payload' | 'mayNotClose'>;
 
@@ -52,5 +52,5 @@ export async function fetchMntr({ maxBytes, ...server }: ServerTarget): Promise<
     maxBytes: MAX_MNTR_BYTES,
   });
   if (result.kind !== 'answer' || result.text.length <= maxBytes) return result;
-  return { ...result, text: withoutNamespaces(result.text), shortened: true };
+  return { ...result, text: removePerNamespaceLines(result.text), shortened: true };
 }

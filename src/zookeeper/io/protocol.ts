@@ -2,7 +2,7 @@ import jute from 'node-zookeeper-client/lib/jute/index.js';
 import type { ClientResult, FailureReason, RequestFailure } from '../client-types.ts';
 
 /** The outcome of a request. If the server rejected it, `code` is the KeeperException.Code. */
-export type Reply<T> = ClientResult<T> & { readonly code?: number };
+export type RequestReply<T> = ClientResult<T> & { readonly code?: number };
 
 /**
  * Builds a record in Jute, ZooKeeper's serialization format, for a request that node-zookeeper-client does not
@@ -48,7 +48,7 @@ export function splitFrames(received: Buffer): { frames: Buffer[]; rest: Buffer 
   return { frames, rest };
 }
 
-export function requestFailure(reason: FailureReason, message: string): RequestFailure {
+export function createRequestFailure(reason: FailureReason, message: string): RequestFailure {
   return { kind: 'failed', reason, message };
 }
 
@@ -71,12 +71,12 @@ const FAILURES_BY_ERROR_CODE: Readonly<Record<number, readonly [FailureReason, s
   [-127]: ['other', 'rejected the request: it is throttling requests'],
 };
 
-export function failureForErrorCode(code: number): RequestFailure & { readonly code: number } {
+export function createFailureFromErrorCode(code: number): RequestFailure & { readonly code: number } {
   const [reason, message] = FAILURES_BY_ERROR_CODE[code] ?? ['other', `responded with error ${code}`];
-  return { ...requestFailure(reason, message), code };
+  return { ...createRequestFailure(reason, message), code };
 }
 
-export const INVALID_RESPONSE = requestFailure(
+export const INVALID_RESPONSE_FAILURE = createRequestFailure(
   'other',
   'sent a response that is not valid in the ZooKeeper protocol',
 );

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto';
 import type { RequestFailure, SaslUser } from '../client-types.ts';
-import { type Reply, requestFailure } from './protocol.ts';
+import { createRequestFailure, type RequestReply } from './protocol.ts';
 
 /**
  * Authenticates a new session with SASL DIGEST-MD5. The `sendToken` callback sends a SASL token and returns the
@@ -8,23 +8,26 @@ import { type Reply, requestFailure } from './protocol.ts';
  */
 export async function authenticateWithSasl(
   user: SaslUser,
-  sendToken: (token: string) => Promise<Reply<string>>,
+  sendToken: (token: string) => Promise<RequestReply<string>>,
 ): Promise<RequestFailure | undefined> {
   const challenge = await sendToken('');
   if (challenge.kind === 'failed') return challenge;
   const cnonce = randomBytes(16).toString('base64');
   const digest = computeDigestResponse(challenge.value, user, { cnonce });
   if (digest === undefined)
-    return requestFailure('not-allowed', 'requires a SASL mechanism other than DIGEST-MD5');
+    return createRequestFailure('not-allowed', 'requires a SASL mechanism other than DIGEST-MD5');
   const serverProof = await sendToken(digest.response);
   if (serverProof.kind === 'done' && serverProof.value === digest.expected) return undefined;
   if (serverProof.kind === 'done')
-    return requestFailure('other', 'could not prove that it knows the password, so it may be an impostor');
+    return createRequestFailure(
+      'other',
+      'could not prove that it knows the password, so it may be an impostor',
+    );
   // Treat every failure except a timeout as bad credentials, because servers do not always report AUTHFAILED.
   // A server that enforces authentication sends another code (AuthenticationHelper), and older servers just
   // close the connection.
   if (serverProof.reason === 'timeout') return serverProof;
-  return requestFailure(
+  return createRequestFailure(
     'not-allowed',
     `rejected the SASL authentication of ${user.name}: the user is unknown, or the password is wrong`,
   );

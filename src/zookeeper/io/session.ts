@@ -5,11 +5,11 @@ import { withTimeout } from '../../platform/clock.ts';
 import type { ClientAddress, RequestFailure, SaslUser } from '../client-types.ts';
 import {
   buildJuteRecord,
-  failureForErrorCode,
-  INVALID_RESPONSE,
-  type Reply,
+  createFailureFromErrorCode,
+  createRequestFailure,
+  INVALID_RESPONSE_FAILURE,
+  type RequestReply,
   readJuteString,
-  requestFailure,
   splitFrames,
 } from './protocol.ts';
 import { authenticateWithSasl } from './sasl.ts';
@@ -36,13 +36,13 @@ const SESSION_TIMEOUT_MS = 10_000;
 /** How long to wait for the response to a close request before dropping the connection. */
 const CLOSE_TIMEOUT_MS = 1_000;
 
-const CONNECTION_CLOSED_FAILURE = requestFailure('lost', 'closed the connection before it responded');
+const CONNECTION_CLOSED_FAILURE = createRequestFailure('lost', 'closed the connection before it responded');
 
 /**
  * The failure for a connection that the server closes during the handshake. ZooKeeper's NIOServerCnxn closes every
  * client connection while the server is not part of a quorum.
  */
-const NOT_SERVING_FAILURE = requestFailure(
+const NOT_SERVING_FAILURE = createRequestFailure(
   'lost',
   'closed the connection immediately: it is not serving (possibly no quorum), accepts no more clients, or requires TLS',
 );
@@ -85,7 +85,7 @@ export class Session {
       .on('data', (chunk: Buffer) => this.#receive(chunk))
       // Fall back to the error code, because the message is empty if Node has tried several addresses.
       .on('error', ({ message, code }: NodeJS.ErrnoException) =>
-        this.#failPendingRequests(requestFailure('lost', `cannot be reached: ${message || code}`)),
+        this.#failPendingRequests(createRequestFailure('lost', `cannot be reached: ${message || code}`)),
       )
       .on('close', () => this.#failPendingRequests(CONNECTION_CLOSED_FAILURE));
   }
@@ -96,7 +96,7 @@ export class Session {
     payload: jute.Row | undefined,
     parseResponse: (body: Buffer) => T,
     xid = ++this.#lastXid,
-  ): Promise<Reply<T>> {
+  ): Promise<RequestReply<T>> {
     const request = new jute.Request(new jute.protocol.RequestHeader(xid, operation), payload);
     return this.#send(request, (frame) => {
       // The frame starts with a 16-byte ReplyHeader: the request id (xid, 4 bytes), the zxid (8 bytes) and the error
@@ -106,7 +106,7 @@ export class Session {
       const code = frame.readInt32BE(12);
       return code === 0
         ? { kind: 'done', value: parseResponse(frame.subarray(16)) }
-        : failureForErrorCode(code);
+        : createFailureFromErrorCode(code);
     });
   }
 
@@ -136,9 +136,9 @@ export class Session {
     );
     if (negotiatedTimeout === CONNECTION_CLOSED_FAILURE) return NOT_SERVING_FAILURE;
     if (this.#socket.connecting)
-      return requestFailure('timeout', `did not accept the connection within ${this.#timeoutMs} ms`);
+      return createRequestFailure('timeout', `did not accept the connection within ${this.#timeoutMs} ms`);
     if (typeof negotiatedTimeout !== 'number') return negotiatedTimeout;
-    if (negotiatedTimeout <= 0) return requestFailure('lost', 'did not grant a session');
+    if (negotiatedTimeout <= 0) return createRequestFailure('lost', 'did not grant a session');
     const pingRequest = new jute.Request(new jute.protocol.RequestHeader(jute.XID_PING, jute.OP_CODES.PING));
     this.#pingTimer = setInterval(() => this.#socket.write(pingRequest.toBuffer()), negotiatedTimeout / 3);
     return undefined;
@@ -157,7 +157,7 @@ export class Session {
     return withTimeout(
       this.#timeoutMs,
       promise,
-      requestFailure('timeout', `did not respond within ${this.#timeoutMs} ms`),
+      createRequestFailure('timeout', `did not respond within ${this.#timeoutMs} ms`),
     );
   }
 
@@ -170,7 +170,7 @@ export class Session {
         this.#pendingRequests.shift();
       }
     } catch {
-      this.#failPendingRequests(INVALID_RESPONSE);
+      this.#failPendingRequests(INVALID_RESPONSE_FAILURE);
       this.#socket.destroy();
     }
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { documentedCommands, stubRegistry } from '../../support/cluster/documentation.ts';
+import { readDocumentedCommands, stubRegistry } from '../../support/cluster/documentation.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { isLongTestRun } from '../../support/long.ts';
@@ -15,7 +15,7 @@ async function heapOfEachMember(ensemble: Ensemble): Promise<(string | undefined
 it('the chart can be installed as its README says, upgraded and rolled back, and the data survives an uninstall and reinstall', async () => {
   const namespace = await useNamespace('helm');
   stubRegistry(namespace);
-  const output = await namespace.shell(documentedCommands('chart/README.md', 'Install'));
+  const output = await namespace.shell(readDocumentedCommands('chart/README.md', 'Install'));
   expect(output).toMatch(/^Phase:\s+Succeeded$/m);
   expect(output).toContain('3 of 3 voters');
 

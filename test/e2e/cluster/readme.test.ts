@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { documentedCommands, stubRegistry } from '../../support/cluster/documentation.ts';
+import { readDocumentedCommands, stubRegistry } from '../../support/cluster/documentation.ts';
 import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 
 it('the commands in the README start three members, which keep every write through a rolling restart', async () => {
   const namespace = await useNamespace('readme');
   stubRegistry(namespace);
-  const output = await namespace.shell(documentedCommands('README.md', 'Three members on Kubernetes'));
+  const output = await namespace.shell(readDocumentedCommands('README.md', 'Three members on Kubernetes'));
   expect(output).toContain('3 of 3 voters');
 
   const ensemble = new Ensemble(namespace);

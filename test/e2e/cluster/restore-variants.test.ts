@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { issueCertificate } from '../../support/cluster/certificates.ts';
 import { eventually } from '../../support/cluster/cluster.ts';
-import { documentedCommands } from '../../support/cluster/documentation.ts';
+import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { collectWrites, expectState, restore, takeBackup } from '../../support/cluster/restore.ts';
+import { collectWrites, expectRestoredState, restore, takeBackup } from '../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 /** The files of the previous version (scripts/lib/cluster/suite.sh). */
@@ -45,7 +45,7 @@ it('kubectl zk restore also restores the observer, and --without excludes a memb
 
   await moveToNodes(null);
   await ensemble.waitUntilHealthy();
-  await expectState(writer, backup);
+  await expectRestoredState(writer, backup);
 });
 
 if (isLongTestRun) {
@@ -59,7 +59,7 @@ if (isLongTestRun) {
     await ensemble.waitUntilHealthy(5);
     await restore(namespace, 'zk.tar');
     await ensemble.waitUntilHealthy(5);
-    await expectState(writer, backup);
+    await expectRestoredState(writer, backup);
   });
 
   it('a single-member ensemble can be restored to a point in time, and --undo reverts that restore', async () => {
@@ -72,17 +72,17 @@ if (isLongTestRun) {
     const undone = await collectWrites(writer);
     await namespace.shell(`kubectl zk backup --since ${at} > zk.tar`);
     await restore(namespace, 'zk.tar', '--at', at);
-    await expectState(writer, { kept, undone });
+    await expectRestoredState(writer, { kept, undone });
     const sinceRestore = await collectWrites(writer);
     await restore(namespace, '--undo');
-    await expectState(writer, { kept: [...kept, ...undone], undone: sinceRestore });
+    await expectRestoredState(writer, { kept: [...kept, ...undone], undone: sinceRestore });
   });
 
   it('kubectl zk restore works on an ensemble with TLS, SASL and a shared key that signs responses between members', async () => {
     const namespace = await useNamespace('restore-secure');
     const tls = issueCertificate(namespace);
-    await namespace.shell(documentedCommands('docs/security.md', 'TLS'));
-    await namespace.shell(documentedCommands('docs/security.md', 'SASL authentication'));
+    await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+    await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
     await namespace.shell(
       'openssl rand -hex 32 >peer-key; kubectl create secret generic zk-peer-key --from-file=peer-key',
     );
@@ -93,7 +93,7 @@ if (isLongTestRun) {
     const writer = await useWriter(ensemble, { port: 2182, tls, user: { name, password } });
     const backup = await takeBackup(ensemble, writer);
     await restore(namespace, 'zk.tar');
-    await expectState(writer, backup);
+    await expectRestoredState(writer, backup);
   });
 
   it.each([3, 5])(
@@ -113,10 +113,10 @@ if (isLongTestRun) {
       await eventually(async () =>
         expect((await ensemble.status()).members.map(({ mode }) => mode)).not.toContain('observer'),
       );
-      await expectState(writer, { kept, undone });
+      await expectRestoredState(writer, { kept, undone });
       await namespace.kubectl('delete', 'pod', 'zk-1');
       await ensemble.waitUntilHealthy(size);
-      await expectState(writer, { kept, undone });
+      await expectRestoredState(writer, { kept, undone });
     },
   );
 }

@@ -6,7 +6,7 @@ import {
   type Checkpoint,
   collectWrites,
   corruptMembers,
-  expectState,
+  expectRestoredState,
   interruptRestore,
   listJvms,
   type RestoreStep,
@@ -67,7 +67,7 @@ describe('kubectl zk restore while a client is writing', () => {
         stderr: expect.stringMatching(new RegExp(`${message}.*nothing was changed`, 's')),
       });
     expect(await listJvms(ensemble)).toEqual(jvms);
-    await expectState(writer, { kept, undone: [] });
+    await expectRestoredState(writer, { kept, undone: [] });
   });
 
   it('a restore that is interrupted at each of its steps in turn still completes, and can then be undone', async () => {
@@ -86,11 +86,11 @@ describe('kubectl zk restore while a client is writing', () => {
       );
     expect(await restore(namespace, 'zk.tar')).toContain('complete an interrupted restore');
     const replaced = [...state.undone, ...lastWrites];
-    await expectState(writer, { kept: state.kept, undone: replaced });
+    await expectRestoredState(writer, { kept: state.kept, undone: replaced });
 
     const undone = await collectWrites(writer);
     await restore(namespace, '--undo');
-    await expectState(writer, { kept: replaced, undone });
+    await expectRestoredState(writer, { kept: replaced, undone });
     expect((await ensemble.pods()).map(({ restarts }) => restarts)).toEqual([0, 0, 0]);
   });
 
@@ -101,7 +101,7 @@ describe('kubectl zk restore while a client is writing', () => {
         const state = await stateOfBackup();
         await interruptRestore(namespace, step, signal, 'zk.tar');
         await restore(namespace, 'zk.tar');
-        await expectState(writer, state);
+        await expectRestoredState(writer, state);
       },
     );
 
@@ -119,7 +119,7 @@ describe('kubectl zk restore while a client is writing', () => {
         const undone = await collectWrites(writer);
         await interruptRestore(namespace, step, signal, '--undo');
         await restore(namespace, '--undo');
-        await expectState(writer, { kept, undone });
+        await expectRestoredState(writer, { kept, undone });
       },
     );
 
@@ -131,9 +131,9 @@ describe('kubectl zk restore while a client is writing', () => {
           exitCode: 69,
           stderr: expect.stringMatching(/staged data is gone.*nothing was changed/s),
         });
-        await expectState(writer, { kept: state.undone, undone: [] });
+        await expectRestoredState(writer, { kept: state.undone, undone: [] });
         await restore(namespace, 'zk.tar');
-        await expectState(writer, state);
+        await expectRestoredState(writer, state);
       },
     );
 
@@ -144,7 +144,7 @@ describe('kubectl zk restore while a client is writing', () => {
         stderr: expect.stringMatching(/staged data is gone.*run the same command again/s),
       });
       await restore(namespace, 'zk.tar');
-      await expectState(writer, state);
+      await expectRestoredState(writer, state);
     });
 
     it('a restore also starts a member that was stopped for maintenance with kubectl zk hold', async () => {
@@ -155,7 +155,7 @@ describe('kubectl zk restore while a client is writing', () => {
       const state = await stateOfBackup();
       expect(await restore(namespace, 'zk.tar')).toContain('zk-0 (will be released)');
       await ensemble.waitUntilHealthy();
-      await expectState(writer, state);
+      await expectRestoredState(writer, state);
     });
 
     it('--delete-quarantine deletes the data that earlier restores set aside, after which --undo is refused', async () => {
@@ -179,7 +179,7 @@ describe('kubectl zk restore while a client is writing', () => {
     // This only skips the kubelet's back-off. The volume stays.
     await namespace.kubectl('delete', 'pod', 'zk-0');
     await ensemble.waitUntilHealthy();
-    await expectState(writer, state);
+    await expectRestoredState(writer, state);
   });
 
   it('an ensemble that was scaled from three to five members still has five voters after an older backup is restored', async () => {
@@ -189,7 +189,7 @@ describe('kubectl zk restore while a client is writing', () => {
     await restore(namespace, 'zk.tar');
     const modes = (await ensemble.status()).members.map(({ mode }) => mode).toSorted();
     expect(modes).toEqual(['follower', 'follower', 'follower', 'follower', 'leader']);
-    await expectState(writer, state);
+    await expectRestoredState(writer, state);
     if (!isLongTestRun) return;
 
     // The three voters that remain are a quorum only if the two new ones really vote.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { documentedCommands } from '../../support/cluster/documentation.ts';
+import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { isLongTestRun } from '../../support/long.ts';
@@ -10,7 +10,7 @@ it('the documented commands scale from 3 members to 5 and back', async () => {
   const namespace = await useNamespace('scaling');
   const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
   const writer = await useWriter(ensemble);
-  const [scaleUp = '', scaleDown = ''] = documentedCommands('docs/operations.md', 'Scale').split('\n');
+  const [scaleUp = '', scaleDown = ''] = readDocumentedCommands('docs/operations.md', 'Scale').split('\n');
 
   await namespace.shell(scaleUp);
   await ensemble.waitUntilHealthy(5);

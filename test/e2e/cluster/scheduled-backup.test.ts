@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { eventually, IMAGE_NAME } from '../../support/cluster/cluster.ts';
-import { documentedCommands } from '../../support/cluster/documentation.ts';
+import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import type { Namespace } from '../../support/cluster/namespace.ts';
 import {
-  checkpoint,
   collectWrites,
   corruptMembers,
-  expectState,
+  expectRestoredState,
+  recordWritesAroundBackup,
   restore,
 } from '../../support/cluster/restore.ts';
 import { useS3Server } from '../../support/cluster/s3.ts';
@@ -21,7 +21,7 @@ const CHART_FLAGS = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--wait'
 const PVC_FLAGS = [...CHART_FLAGS, '--set=backup.enabled=true'];
 
 function runDocumented(namespace: Namespace, heading: string, variables = ''): Promise<string> {
-  return namespace.shell(`${variables}\n${documentedCommands('docs/backup-restore.md', heading)}`);
+  return namespace.shell(`${variables}\n${readDocumentedCommands('docs/backup-restore.md', heading)}`);
 }
 
 const runBackupJob = (namespace: Namespace) => runDocumented(namespace, '4. Take the first backup');
@@ -66,7 +66,7 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
       'for day in $(seq -w 31); do echo old > zk-2020-01-${day}T031700Z.tar; done; echo other > notes.txt',
     );
     await old.kubectl('zk', 'hold', 'zk-0');
-    const backup = await checkpoint(oldWriter, async () =>
+    const backup = await recordWritesAroundBackup(oldWriter, async () =>
       expect(await runBackupJob(old)).toMatch(/skipping zk-0.*backing up zk-1.*stored zk-/s),
     );
     const files = (await s3.shell('ls')).split('\n');
@@ -88,7 +88,7 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     const ensemble = new Ensemble(namespace, { service });
     await ensemble.waitUntilHealthy();
     const writer = await useWriter(ensemble);
-    await expectState(writer, backup);
+    await expectRestoredState(writer, backup);
 
     // The restore is still in the manifest. It must not matter that the bucket and the credentials are gone.
     await s3.stop();
@@ -96,7 +96,7 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     await namespace.kubectl('delete', 'pvc', 'data-zk-0', '--wait=false');
     await namespace.kubectl('delete', 'pod', 'zk-0');
     await ensemble.waitUntilHealthy();
-    await expectState(writer, backup);
+    await expectRestoredState(writer, backup);
     await writer.verifyNoWriteLost();
   },
 );
@@ -106,20 +106,20 @@ it('when every member is in CrashLoopBackOff, uninstalling and reinstalling the 
   await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS);
   const ensemble = new Ensemble(namespace, { service: 'zk' });
   const writer = await useWriter(ensemble);
-  const backup = await checkpoint(writer, () => runBackupJob(namespace));
+  const backup = await recordWritesAroundBackup(writer, () => runBackupJob(namespace));
 
   await corruptMembers(ensemble, 'zk-0', 'zk-1', 'zk-2');
   await runDocumented(namespace, 'Restore when every member is in CrashLoopBackOff');
   expect(await fetchArchive(namespace, 'zk-backup')).toMatch(/ zk-\S+Z\.tar$/m);
   await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS, '--set=restore.from=latest');
   await ensemble.waitUntilHealthy();
-  await expectState(writer, backup);
+  await expectRestoredState(writer, backup);
   expect(await restore(namespace, 'zk.tar', '--dry-run')).toContain('would succeed');
 
   const kept = await collectWrites(writer);
   await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', '--wait', '--wait-for-jobs');
   expect(await readJobLogs(namespace)).toContain('nothing was restored');
-  await expectState(writer, { kept, undone: [] });
+  await expectRestoredState(writer, { kept, undone: [] });
 });
 
 if (isLongTestRun) {
@@ -148,12 +148,12 @@ if (isLongTestRun) {
     await namespace.kubectl('delete', 'pvc', '--selector=app.kubernetes.io/name=zookeeper');
     await namespace.kubectl('apply', '-k', await overlay(['backup-pvc', 'restore'], { ZK_RESTORE_AT: at }));
     await ensemble.waitUntilHealthy();
-    await expectState(writer, { kept, undone });
+    await expectRestoredState(writer, { kept, undone });
   });
 
   it('if the archive in restore.from is missing, the members wait instead of starting with an empty database, and kubectl zk restore can then supply an archive', async () => {
     const old = await Ensemble.install(await useNamespace('restore-source'));
-    const backup = await checkpoint(await useWriter(old), () =>
+    const backup = await recordWritesAroundBackup(await useWriter(old), () =>
       old.namespace.shell('kubectl zk backup > zk.tar'),
     );
     await old.namespace.kubectl('delete', 'namespace', old.namespace.name, '--wait=false');
@@ -176,7 +176,7 @@ if (isLongTestRun) {
     await eventually(() => namespace.exec('zk-observer-100', 'true'));
     await restore(namespace, join(old.namespace.directory, 'zk.tar'));
     await ensemble.waitUntilHealthy();
-    await expectState(await useWriter(ensemble), backup);
+    await expectRestoredState(await useWriter(ensemble), backup);
   });
 
   it('a backup PVC that the previous chart version created keeps its archives through an upgrade to remote storage and a helm rollback', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { issueCertificate } from '../../support/cluster/certificates.ts';
-import { documentedCommands } from '../../support/cluster/documentation.ts';
+import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { isLongTestRun } from '../../support/long.ts';
@@ -8,8 +8,8 @@ import { isLongTestRun } from '../../support/long.ts';
 it('with TLS and SASL, only authenticated clients can write, and no write is lost when the pod of the leader is deleted', async () => {
   const namespace = await useNamespace('security');
   const tls = issueCertificate(namespace);
-  await namespace.shell(documentedCommands('docs/security.md', 'TLS'));
-  await namespace.shell(documentedCommands('docs/security.md', 'SASL authentication'));
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
   const [name = '', password = ''] = (await namespace.shell('cat users')).split(':');
 
   const ensemble = await Ensemble.install(namespace, { components: ['tls-from-secret', 'auth'] });

@@ -17,10 +17,10 @@ if (canRunContainers && !hasCompose)
 
 let projectCount = 0;
 
-/** Starts a Docker API for Podman on a socket in `folder`, and returns the variables that make Compose use it. */
-async function startDockerApi(folder: string): Promise<Record<string, string>> {
+/** Starts a Docker API for Podman on a socket in `directory`, and returns the variables that make Compose use it. */
+async function startDockerApi(directory: string): Promise<Record<string, string>> {
   if (!engine.endsWith('podman')) return {};
-  const socket = join(folder, 'podman.sock');
+  const socket = join(directory, 'podman.sock');
   const service = execa(engine, ['system', 'service', '--time=0', `unix://${socket}`], { reject: false });
   onTestFinished(async () => {
     service.kill();
@@ -36,12 +36,12 @@ async function startDockerApi(folder: string): Promise<Record<string, string>> {
  */
 export async function createProject(text: string, ...files: readonly string[]) {
   const name = `zkep-${process.pid}-compose-${++projectCount}`;
-  const folder = mkdtempSync(join(tmpdir(), 'zk-compose-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const file = join(folder, 'compose.yaml');
+  const directory = mkdtempSync(join(tmpdir(), 'zk-compose-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const file = join(directory, 'compose.yaml');
   writeFileSync(file, text);
-  writeFileSync(join(folder, '.env'), `ZOOKEEPER_IMAGE=${image}\n`);
-  const env = { ...(await startDockerApi(folder)), ZOOKEEPER_IMAGE: image };
+  writeFileSync(join(directory, '.env'), `ZOOKEEPER_IMAGE=${image}\n`);
+  const env = { ...(await startDockerApi(directory)), ZOOKEEPER_IMAGE: image };
   const flags = ['-p', name, ...[...files, file].flatMap((path) => ['-f', path])];
   const compose = async (...args: readonly string[]) =>
     (await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], { env, stdin: 'ignore' })).stdout;
@@ -51,7 +51,7 @@ export async function createProject(text: string, ...files: readonly string[]) {
     runEngine('exec', containerName(service), ...command);
   return {
     file,
-    folder,
+    directory,
     compose,
     containerName,
     exec,

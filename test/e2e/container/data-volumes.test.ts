@@ -103,7 +103,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
   });
 
   it('the container refuses to start on a root-owned host directory, and starts with either suggested fix: --user root or the -root image', async () => {
-    const hostDir = join(network().folder, createName());
+    const hostDir = join(network().directory, createName());
     mkdirSync(hostDir, { mode: 0o755 });
     const refused = await startContainer(['-v', `${hostDir}:/data`, '-e', 'ZOO_MY_ID=1']);
     expect(await runEngine('wait', refused.name)).toBe('78');
@@ -219,7 +219,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
   ])(
     'zkServer.sh with a mounted zoo.cfg runs ZooKeeper under the supervisor, which locks the volume (directory: %s, command: %j)',
     async (directory, command) => {
-      const hostDir = join(network().folder, createName());
+      const hostDir = join(network().directory, createName());
       mkdirSync(hostDir);
       writeFileSync(join(hostDir, 'zoo.cfg'), 'dataDir=/data/custom\nclientPort=2181\n');
       const flags = [...mountNewVolumes('/data'), '-v', `${hostDir}:${directory}:ro`];

@@ -105,7 +105,7 @@ export async function startPodContainer(network: Network, spec: PodContainerSpec
 
 /** Writes the hosts file and the termination log that the kubelet mounts into a pod, and returns their directory. */
 function writeKubeletFiles(network: Network, hosts: string): string {
-  const folder = mkdtempSync(join(network.folder, 'pod-'));
+  const folder = mkdtempSync(join(network.directory, 'pod-'));
   writeFileSync(join(folder, 'hosts'), hosts, { mode: 0o644 });
   writeFileSync(join(folder, 'termination-log'), '');
   chmodSync(join(folder, 'termination-log'), 0o666);

@@ -114,7 +114,7 @@ async function buildMountFlags(
  * https://kubernetes.io/docs/concepts/storage/volumes/#emptydir
  */
 function createEmptyDir(name: string, { pod, network }: { pod: RenderedPod; network: Network }): string {
-  const folder = join(network.folder, `${pod.podName}-${name}`);
+  const folder = join(network.directory, `${pod.podName}-${name}`);
   mkdirSync(folder, { recursive: true });
   chmodSync(folder, 0o777);
   return folder;
@@ -149,7 +149,7 @@ function writeProjectedVolume(
   volume: YamlValue,
   { pod, network }: { pod: RenderedPod; network: Network },
 ): string {
-  const folder = join(network.folder, `${pod.podName}-${stringAt(volume, 'name')}`);
+  const folder = join(network.directory, `${pod.podName}-${stringAt(volume, 'name')}`);
   for (const source of listAt(volume, 'projected', 'sources')) {
     const name = stringAt(source, 'secret', 'name') ?? '';
     const secret = findKubernetesObject(pod.objects, {

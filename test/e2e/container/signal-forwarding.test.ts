@@ -17,7 +17,7 @@ describe.skipIf(!canRunContainers)('a container whose command is a shell script'
 
   // These tests cover only signal forwarding, so any program that exits on SIGTERM can stand in for the JVM.
   beforeAll(() => {
-    const bin = join(network().folder, 'java/bin');
+    const bin = join(network().directory, 'java/bin');
     mkdirSync(bin, { recursive: true });
     writeFileSync(join(bin, 'java'), '#!/bin/sh\necho "the JVM runs"\nexec sleep 600\n');
     for (const path of [bin, join(bin, '..'), join(bin, 'java')]) chmodSync(path, 0o755);
@@ -29,7 +29,7 @@ describe.skipIf(!canRunContainers)('a container whose command is a shell script'
     const pod = await startPod(network(), {
       ordinal: lastOrdinal,
       variables: { POD_NAME: 'zk-0', JAVA_HOME: '/fake/java' },
-      flags: ['-v', `${network().folder}/java:/fake/java:ro`],
+      flags: ['-v', `${network().directory}/java:/fake/java:ro`],
       command: [...command.split(' '), script],
     });
     await eventually(async () => expect(await pod.log()).toContain('the JVM runs'));

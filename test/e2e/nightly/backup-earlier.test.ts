@@ -22,7 +22,7 @@ it.each(['static', 'dynamic'])(
     let launch = previous;
     const ensemble = await startMembers({ size: 3, launch: (spec) => launch(spec) });
     onTestFinished(() => ensemble.close());
-    const { members, folder } = ensemble;
+    const { members, directory } = ensemble;
     const [first] = members;
     const restartWith = async (next: typeof launch) => {
       await stop(...members);
@@ -48,7 +48,7 @@ it.each(['static', 'dynamic'])(
     // Transaction timestamps have millisecond resolution, so the next write must come at least a millisecond later.
     await sleep(2);
     await write(first, '/late', 'late');
-    const [plain, since] = [join(folder, 'plain.tar'), join(folder, 'since.tar')];
+    const [plain, since] = [join(directory, 'plain.tar'), join(directory, 'since.tar')];
     await runMemberCommand(first, 'backup', '--to', plain);
     await runMemberCommand(first, 'backup', '--to', since, '--since', at);
     await write(first, '/unsaved', 'unsaved');

@@ -22,9 +22,13 @@ beforeAll(async () => {
   ensemble = await startMembers({ size: 1, launch });
   const [member] = ensemble.members;
   await write(member, '/written', 'before');
-  [archiveDir, binDir] = [join(ensemble.folder, 'backups'), join(ensemble.folder, 'bin')];
+  [archiveDir, binDir] = [join(ensemble.directory, 'backups'), join(ensemble.directory, 'bin')];
   mkdirSync(binDir);
-  const { file, env } = launch({ id: 1, folder: member.folder, all: ensemble.all });
+  const { file, env } = launch({
+    id: 1,
+    directory: member.directory,
+    memberAddresses: ensemble.memberAddresses,
+  });
   const variables = Object.entries(env).map(([name, value]) => `'${name}=${value}'`);
   writeFileSync(join(binDir, 'zk-entrypoint'), `#!/bin/sh\nexec ${file} "$@"\n`, { mode: 0o755 });
   // Every pod is Ready, as with ZK_READINESS=ruok. With $TRUNCATE, archives end early although kubectl succeeds.

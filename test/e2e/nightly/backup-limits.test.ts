@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launch } from '../../../scripts/lib/local-ensemble/launch.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { createKubectlZk } from '../../support/local-kubectl.ts';
@@ -24,15 +24,15 @@ const VALUE = 'x'.repeat(500_000);
 it.runIf(process.getuid?.() === 0)(
   'a restore is refused if the volume is too small, and changes nothing if the volume fills up while the archive is being unpacked',
   async () => {
-    const volumeOf = ({ folder }: { readonly folder: string }) => join(folder, 'volume');
-    const launch: Launch = (spec) =>
+    const volumeOf = ({ directory }: { readonly directory: string }) => join(directory, 'volume');
+    const launch: Launcher = (spec) =>
       createEntrypointLaunch({
         ZK_DATA_DIR: join(volumeOf(spec), 'data'),
         ZK_DATA_LOG_DIR: join(volumeOf(spec), 'datalog'),
         // The supervisor would take its reserve from the space that the test has just measured.
         ZK_DISK_RESERVE: '0',
       })(spec);
-    const ensemble = await makeEnsemble({ size: 1, launch });
+    const ensemble = await createLocalEnsemble({ size: 1, launch });
     const [member] = ensemble.members;
     const volume = volumeOf(member);
     mkdirSync(volume);
@@ -50,7 +50,7 @@ it.runIf(process.getuid?.() === 0)(
     member.start();
     await waitForServingMembers(member);
     for (let index = 0; index < 40; index += 1) await write(member, `/large-${index}`, VALUE);
-    const archive = join(ensemble.folder, 'zk.tar');
+    const archive = join(ensemble.directory, 'zk.tar');
     await runMemberCommand(member, 'backup', '--to', archive);
     await write(member, '/after', 'backup');
     const kubectlZk = createKubectlZk(ensemble, launch);
@@ -67,7 +67,7 @@ it.runIf(process.getuid?.() === 0)(
 
     // Another program takes the remaining space while the archive is being unpacked.
     rmSync(filler);
-    const exec = join(ensemble.folder, 'exec-zk-0');
+    const exec = join(ensemble.directory, 'exec-zk-0');
     const script = readFileSync(exec, 'utf8');
     writeFileSync(`${exec}.real`, script, { mode: 0o755 });
     const fillMidway = `{ head -c 5M; cat /dev/zero > ${filler}; cat; } | ${exec}.real "$@"`;
@@ -120,7 +120,7 @@ it('an archive with a TTL znode is restored only if extendedTypesEnabled is set'
   onTestFinished(() => source.close());
   const other = await startMembers({ size: 1, launch: withoutTtl });
   onTestFinished(() => other.close());
-  const archive = join(source.folder, 'zk.tar');
+  const archive = join(source.directory, 'zk.tar');
   createTtlZnode(source.members[0]);
   await runMemberCommand(source.members[0], 'backup', '--to', archive);
 

@@ -41,7 +41,7 @@ it('no session survives a restore, so a lock that was released after the backup 
   const first = startLockClient(ensemble.connectString, '/lock');
   const second = startLockClient(ensemble.connectString, '/lock');
   const listSessions = () => Promise.all([first('session'), second('session')]);
-  const archive = join(ensemble.folder, 'zk.tar');
+  const archive = join(ensemble.directory, 'zk.tar');
 
   expect([await first('acquire'), await second('acquire')]).toEqual(['true', 'false']);
   const sessions = await listSessions();

@@ -55,7 +55,7 @@ it(`${BACKUP_COUNT} backups taken at random times under writes each restore the 
   const archives: { path: string; zxid: bigint }[] = [];
   for (let number = 0; number < BACKUP_COUNT; number += 1) {
     await sleep(random() * 300);
-    const path = join(source.folder, `${number}.tar`);
+    const path = join(source.directory, `${number}.tar`);
     const output = await runMemberCommand(number % 2 === 0 ? third : first, 'backup', '--to', path);
     archives.push({ path, zxid: BigInt(`0x${/zxid ([0-9a-f]+)/.exec(output)?.[1]}`) });
   }
@@ -88,7 +88,7 @@ it('a truncated transaction log is backed up as far as its last complete record,
   await stop(member);
   const [log = ''] = listTransactionLogs(member);
   const records = readRecords(log);
-  const completeArchive = join(source.folder, 'whole.tar');
+  const completeArchive = join(source.directory, 'whole.tar');
   await runMemberCommand(member, 'backup', '--to', completeArchive);
   expect(records.length).toBeGreaterThan(40);
   for (let index = records.length - 1; index >= 0; index -= 1) {
@@ -100,7 +100,7 @@ it('a truncated transaction log is backed up as far as its last complete record,
       [insideRecord, previous],
     ] as const) {
       truncateSync(log, length);
-      const output = await runMemberCommand(member, 'backup', '--to', join(source.folder, 'cut.tar'));
+      const output = await runMemberCommand(member, 'backup', '--to', join(source.directory, 'cut.tar'));
       expect(output, `truncated to ${length} bytes`).toContain(`(zxid ${last.zxid.toString(16)})`);
     }
   }
@@ -131,8 +131,8 @@ it('a truncated transaction log is backed up as far as its last complete record,
 type RecordPosition = Pick<LogRecord, 'zxid' | 'timeMs' | 'end'>;
 
 /** Returns the paths of a member's transaction logs, oldest first. */
-function listTransactionLogs({ folder }: LocalMember): string[] {
-  const path = join(folder, 'datalog/version-2');
+function listTransactionLogs({ directory }: LocalMember): string[] {
+  const path = join(directory, 'datalog/version-2');
   return parseDataDirListing(path, readdirSync(path))
     .logs.toReversed()
     .map(({ name }) => join(path, name));
@@ -153,7 +153,7 @@ describe('a backup of a three-member ensemble', () => {
   afterAll(() => source?.close());
 
   it('the backup can be restored into a five-member ensemble', async () => {
-    const archive = join(source.folder, 'three.tar');
+    const archive = join(source.directory, 'three.tar');
     await runMemberCommand(source.members[1], 'backup', '--to', archive);
     const five = await startMembers({ size: 5, launch: createEntrypointLaunch() });
     onTestFinished(() => five.close());
@@ -162,7 +162,7 @@ describe('a backup of a three-member ensemble', () => {
   });
 
   it('an ensemble with dynamic membership keeps its own server list when it restores the backup, and its own backup can be restored into a standalone server', async () => {
-    const archive = join(source.folder, 'static.tar');
+    const archive = join(source.directory, 'static.tar');
     await runMemberCommand(source.members[1], 'backup', '--to', archive);
     const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
     const dynamic = await startMembers({ size: 4, launch });
@@ -173,7 +173,7 @@ describe('a backup of a three-member ensemble', () => {
     await restore(archive, second, first, third);
     for (const { id } of [first, second, third])
       expect(await read(first, '/zookeeper/config')).toContain(
-        `server.${id}=127.0.0.${id}:${dynamic.all[0]?.serverPort}`,
+        `server.${id}=127.0.0.${id}:${dynamic.memberAddresses[0]?.serverPort}`,
       );
     expect(await read(first, '/zookeeper/config')).not.toContain('server.4');
     // A new pod with an empty volume can still join after the restore.
@@ -181,7 +181,7 @@ describe('a backup of a three-member ensemble', () => {
     fourth.start({ env: { POD_UID: 'new' } });
     await expect.poll(() => read(first, '/zookeeper/config')).toContain('server.4');
 
-    const dynamicArchive = join(source.folder, 'dynamic.tar');
+    const dynamicArchive = join(source.directory, 'dynamic.tar');
     await runMemberCommand(third, 'backup', '--to', dynamicArchive);
     const standalone = await startMembers({ size: 1, launch: createEntrypointLaunch() });
     onTestFinished(() => standalone.close());
@@ -192,7 +192,7 @@ describe('a backup of a three-member ensemble', () => {
 
   it('if two members that were excluded from the restore return and serve the old data, the restored member waits instead of syncing from them', async () => {
     const [first, ...others] = source.members;
-    const archive = join(source.folder, 'forgotten.tar');
+    const archive = join(source.directory, 'forgotten.tar');
     await runMemberCommand(first, 'backup', '--to', archive);
     await write(first, '/since', 'written after the backup');
     await stop(...others);
@@ -229,7 +229,7 @@ it.each(['3.4', '3.8'])(
     const member = source.members.find(
       (candidate) => listMemberSnapshots(candidate).length > 0,
     ) as LocalMember;
-    const archive = join(source.folder, 'old.tar');
+    const archive = join(source.directory, 'old.tar');
     await runMemberCommand(member, 'backup', '--to', archive);
     const target = await startMembers({ size: 1, launch: createEntrypointLaunch() });
     onTestFinished(() => target.close());

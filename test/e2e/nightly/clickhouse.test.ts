@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { reservePortBlock } from '../../../scripts/lib/local-ensemble/ports.ts';
 import {
@@ -115,23 +115,26 @@ function keepInserting(replicas: readonly Query[]) {
 
 describe.skipIf(clickHouse.status !== 0 || !hasDynamicMembership)('a replicated ClickHouse table', () => {
   it('the table keeps every row while ZooKeeper goes through a rolling restart and grows from 3 to 5 members', async () => {
-    const ensemble = await makeEnsemble({
+    const ensemble = await createLocalEnsemble({
       size: 5,
       launch: createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' }),
     });
     onTestFinished(() => ensemble.close());
-    const [initialMembers, all] = [ensemble.members.slice(0, 3), ensemble.all.slice(0, 3)];
-    for (const member of initialMembers) member.start({ all });
+    const [initialMembers, memberAddresses] = [
+      ensemble.members.slice(0, 3),
+      ensemble.memberAddresses.slice(0, 3),
+    ];
+    for (const member of initialMembers) member.start({ memberAddresses });
     await waitForServingMembers(...initialMembers);
     const replicas = [
-      await startReplica('one', ensemble.folder, initialMembers),
-      await startReplica('two', ensemble.folder, initialMembers),
+      await startReplica('one', ensemble.directory, initialMembers),
+      await startReplica('two', ensemble.directory, initialMembers),
     ];
     const inserts = keepInserting(replicas);
     await inserts.waitForProgress();
 
     for (const member of initialMembers.toReversed()) {
-      await restartMemberAndWait(member, { all });
+      await restartMemberAndWait(member, { memberAddresses });
       await inserts.waitForProgress();
     }
     for (const member of ensemble.members.slice(3)) member.start();

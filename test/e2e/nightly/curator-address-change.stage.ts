@@ -43,9 +43,9 @@ function start(member: number) {
   run(`ip -n zk-${member} address add ${addressOf(member)}/16 dev eth0`);
   const names = MEMBERS.map((peer) => `${addressOf(peer)} ${hostOf(peer)}`);
   writeFileSync('/etc/hosts', ['127.0.0.1 localhost', ...names, ''].join('\n'));
-  const folder = join(FOLDER, `zk-${member}`);
-  mkdirSync(folder, { recursive: true });
-  const logFile = openSync(join(folder, 'out'), 'a');
+  const directory = join(FOLDER, `zk-${member}`);
+  mkdirSync(directory, { recursive: true });
+  const logFile = openSync(join(directory, 'out'), 'a');
   return spawn('nsenter', [`--net=/run/netns/zk-${member}`, PROGRAM, 'start'], {
     stdio: ['ignore', logFile, logFile],
     env: {
@@ -59,13 +59,13 @@ function start(member: number) {
       ZK_HEAP_SIZE: '96m',
       ZK_TICK_TIME: '1000',
       ZK_USER: String(process.getuid?.() ?? 0),
-      ZK_DATA_DIR: join(folder, 'data'),
-      ZK_DATA_LOG_DIR: join(folder, 'datalog'),
-      ZK_LOG_DIR: join(folder, 'log'),
-      ZK_CONF_DIR: join(folder, 'conf'),
-      ZK_TERMINATION_LOG: join(folder, 'termination-log'),
+      ZK_DATA_DIR: join(directory, 'data'),
+      ZK_DATA_LOG_DIR: join(directory, 'datalog'),
+      ZK_LOG_DIR: join(directory, 'log'),
+      ZK_CONF_DIR: join(directory, 'conf'),
+      ZK_TERMINATION_LOG: join(directory, 'termination-log'),
       JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
-      ...(SECRET ? { ZK_TLS_DIR: SECRET, ZK_TLS_WORK_DIR: join(folder, 'tls') } : {}),
+      ...(SECRET ? { ZK_TLS_DIR: SECRET, ZK_TLS_WORK_DIR: join(directory, 'tls') } : {}),
     },
   });
 }

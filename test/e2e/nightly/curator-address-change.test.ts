@@ -22,11 +22,11 @@ if (curator.status !== 0)
 const hasDynamicMembership = !getTestZooKeeperHome().includes('zookeeper-3.4');
 
 /** Writes the certificates that all pods and clients share, and returns their directory. */
-function writeTlsSecret(folder: string): string {
+function writeTlsSecret(directory: string): string {
   const authority = new TestCertificateAuthority();
   const names = ['zk-0', 'zk-1', 'zk-2'].map((name) => `DNS:${name}.zk.test`).join();
   const pair = authority.issue(names);
-  const secret = join(folder, 'secret');
+  const secret = join(directory, 'secret');
   mkdirSync(secret);
   const files = {
     ...pair,
@@ -42,7 +42,7 @@ function writeTlsSecret(folder: string): string {
 async function runRollingUpdate(
   kind: 'plain' | 'tls',
 ): Promise<Record<'connectionString' | 'before' | 'after', string>> {
-  const folder = createTempDirectory();
+  const directory = createTempDirectory();
   const script = `
     ip link set lo up
     mount -t tmpfs none /run && mkdir /run/netns
@@ -52,12 +52,12 @@ async function runRollingUpdate(
     env: {
       PATH: `${join(process.execPath, '..')}:${process.env['PATH']}`,
       NODE: process.execPath,
-      FOLDER: folder,
+      FOLDER: directory,
       PROGRAM: LAUNCHER_PATH,
       ZK_HOME: getTestZooKeeperHome(),
       JAVA_HOME: getTestJavaHome(),
       CURATOR: curator.stdout.trim(),
-      ...(kind === 'tls' ? { SECRET: writeTlsSecret(folder) } : {}),
+      ...(kind === 'tls' ? { SECRET: writeTlsSecret(directory) } : {}),
     },
     extendEnv: false,
     timeout: 400_000,

@@ -27,13 +27,13 @@ describe.skipIf(!canRunContainers)('a custom image with the single executable', 
   afterAll(async () => void (await tryEngine('rmi', '-f', network().name)));
 
   beforeAll(async () => {
-    const { name, folder } = network();
-    writeFileSync(join(folder, 'Dockerfile'), dockerfile);
-    copyFileSync(join(root, 'build/zk-entrypoint'), join(folder, 'zk-entrypoint'));
-    cpSync(process.env['ZK_HOME'] ?? '', join(folder, 'zookeeper'), { recursive: true });
+    const { name, directory } = network();
+    writeFileSync(join(directory, 'Dockerfile'), dockerfile);
+    copyFileSync(join(root, 'build/zk-entrypoint'), join(directory, 'zk-entrypoint'));
+    cpSync(process.env['ZK_HOME'] ?? '', join(directory, 'zookeeper'), { recursive: true });
     const { exitCode: inspectExitCode } = await tryEngine('image', 'inspect', BASE_IMAGE);
     const base = inspectExitCode === 0 ? ['--build-arg', `BASE=${BASE_IMAGE}`] : [];
-    const build = ['build', '-q', '--network', 'host', ...base, '-t', name, folder];
+    const build = ['build', '-q', '--network', 'host', ...base, '-t', name, directory];
     const { exitCode, stderr } = await execa(engine, build, { reject: false });
     expect(exitCode, stderr).toBe(0);
     pod = await startPod(network(), { ordinal: 0, image: name });

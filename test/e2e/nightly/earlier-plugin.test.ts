@@ -25,7 +25,7 @@ it.each(['static', 'dynamic'])(
     const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: membership });
     const ensemble = await startMembers({ size: 3, launch });
     onTestFinished(() => ensemble.close());
-    const { members, folder } = ensemble;
+    const { members, directory } = ensemble;
     const [first, , third] = members;
     const plugin = join(dirname(runProjectScript('earlier-build', PLUGIN_COMMIT)), 'kubectl-zk');
     const runPlugin = async (args: readonly string[], stdoutFile?: string) => {
@@ -43,7 +43,7 @@ it.each(['static', 'dynamic'])(
     await runPlugin(['release', third.name]);
     await waitForServingMembers(...members);
 
-    const archive = join(folder, 'zk.tar');
+    const archive = join(directory, 'zk.tar');
     await write(first, '/before-backup', 'kept');
     await runPlugin(['backup'], archive);
     await write(first, '/after-backup', 'undone');

@@ -1,7 +1,7 @@
 /** Rolling upgrades and rollbacks between each released commit and the current build. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launch } from '../../../scripts/lib/local-ensemble/launch.ts';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { sendSignal } from '../../../scripts/lib/local-ensemble/processes.ts';
@@ -18,9 +18,9 @@ const DYNAMIC = { ZK_MEMBERSHIP: 'dynamic' };
 const SERVING_TIMEOUT = { timeoutMs: 90_000 };
 
 /** Restarts one member with another build, as one step of a rolling update, and waits until all members serve. */
-async function replaceMember(ensemble: LocalEnsemble, member: LocalMember, launch: Launch): Promise<void> {
+async function replaceMember(ensemble: LocalEnsemble, member: LocalMember, launch: Launcher): Promise<void> {
   await stop(member);
-  member.start({ all: ensemble.all, launch });
+  member.start({ memberAddresses: ensemble.memberAddresses, launch });
   await ensemble.waitUntilServing(SERVING_TIMEOUT);
 }
 
@@ -31,8 +31,8 @@ async function forceFailover(ensemble: LocalEnsemble, writer: Writer): Promise<v
   for (const pid of pids) sendSignal(pid, 'SIGSTOP');
   try {
     // The old leader may have acknowledged one more write just before it was frozen.
-    const countBefore = writer.count;
-    await expect.poll(() => writer.count).toBeGreaterThan(countBefore + 1);
+    const countBefore = writer.acknowledgedCount;
+    await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(countBefore + 1);
   } finally {
     for (const pid of pids) sendSignal(pid, 'SIGCONT');
   }

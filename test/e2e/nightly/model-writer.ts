@@ -1,6 +1,6 @@
 import jute from 'node-zookeeper-client/lib/jute/index.js';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { pick, type Random } from '../../../scripts/torture/plan/random.ts';
+import { pickRandom, type RandomGenerator } from '../../../scripts/torture/plan/random.ts';
 import { readJuteString } from '../../../src/zookeeper/io/protocol.ts';
 import { Session } from '../../../src/zookeeper/io/session.ts';
 
@@ -31,19 +31,19 @@ type Tree = Map<string, Znode>;
 /** Makes random changes below /known and records them. As the only writer, it can compute the expected tree at any zxid. */
 export class ModelWriter {
   readonly #session: Session;
-  readonly #random: Random;
+  readonly #random: RandomGenerator;
   readonly #changes: { zxid: bigint; apply(tree: Tree): void }[] = [];
   readonly #currentTree: Tree = new Map();
   #isStopped = false;
   #writeLoop: Promise<void> = Promise.resolve();
   #valueCount = 0;
 
-  private constructor(session: Session, random: Random) {
+  private constructor(session: Session, random: RandomGenerator) {
     this.#session = session;
     this.#random = random;
   }
 
-  static async start(member: LocalMember, random: Random): Promise<ModelWriter> {
+  static async start(member: LocalMember, random: RandomGenerator): Promise<ModelWriter> {
     const writer = new ModelWriter(await openSession(member), random);
     for (const path of ['/known', NODES, QUEUE]) await writer.#create(path);
     for (const [path, value] of [
@@ -86,7 +86,7 @@ export class ModelWriter {
     };
     while (!this.#isStopped)
       await operations[
-        pick(this.#random, ['put', 'put', 'remove', 'queue', 'queue', 'multi', 'acl'] as const)
+        pickRandom(this.#random, ['put', 'put', 'remove', 'queue', 'queue', 'multi', 'acl'] as const)
       ]();
   }
 
@@ -96,7 +96,7 @@ export class ModelWriter {
 
   async #put(path = this.#randomPath()): Promise<void> {
     if (!this.#currentTree.has(path))
-      return this.#create(path, pick(this.#random, [OPEN_ACL, RESTRICTED_ACL]));
+      return this.#create(path, pickRandom(this.#random, [OPEN_ACL, RESTRICTED_ACL]));
     const value = this.#nextValue();
     const { zxid } = await this.#send(
       OP_CODES.SET_DATA,
@@ -144,7 +144,7 @@ export class ModelWriter {
 
   async #setAcl(path = this.#randomPath()): Promise<void> {
     if (!this.#currentTree.has(path)) return;
-    const acls = pick(this.#random, [OPEN_ACL, RESTRICTED_ACL]);
+    const acls = pickRandom(this.#random, [OPEN_ACL, RESTRICTED_ACL]);
     const { zxid } = await this.#send(OP_CODES.SET_ACL, new protocol.SetACLRequest(path, acls, -1));
     this.#recordChange(zxid, (tree) => {
       const node = tree.get(path) as Znode;

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launch, MemberSpec } from '../../../scripts/lib/local-ensemble/launch.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import type { Launcher, MemberSpec } from '../../../scripts/lib/local-ensemble/launch.ts';
 import { createEntrypointLaunch, waitForServingMembers } from '../../support/real-members.ts';
 
 const DOMAIN = 'zk-headless.default.svc.cluster.local';
@@ -11,9 +11,9 @@ const PODS = ['zk-5', 'zk-6', 'zk-7', 'zko-0', 'zko-1'];
 const podName = ({ id }: { readonly id: number }) => PODS[id - 1] as string;
 
 /** Launches a member as a pod, with the cluster's DNS names in a private /etc/hosts. Mounting that file requires root. */
-const launchAsPod: Launch = (spec: MemberSpec) => {
+const launchAsPod: Launcher = (spec: MemberSpec) => {
   const name = podName(spec);
-  const ownPorts = spec.all.find(({ id }) => id === spec.id);
+  const ownPorts = spec.memberAddresses.find(({ id }) => id === spec.id);
   const { file, args, env } = createEntrypointLaunch({
     POD_NAME: name,
     POD_UID: name,
@@ -28,11 +28,11 @@ const launchAsPod: Launch = (spec: MemberSpec) => {
     ZK_SERVER_PORT: String(ownPorts?.serverPort),
     ZK_ELECTION_PORT: String(ownPorts?.electionPort),
   })(spec);
-  const names = spec.all.flatMap((member) => [
+  const names = spec.memberAddresses.flatMap((member) => [
     `${member.host} ${podName(member)}.${DOMAIN}`,
     `${member.host} ${DOMAIN}`,
   ]);
-  const hosts = join(spec.folder, 'hosts');
+  const hosts = join(spec.directory, 'hosts');
   writeFileSync(hosts, ['127.0.0.1 localhost', ...names, ''].join('\n'));
   const script = `mount --bind '${hosts}' /etc/hosts && exec "$0" "$@"`;
   return { file: 'unshare', args: ['--mount', 'bash', '--norc', '-c', script, file, ...args], env };
@@ -41,7 +41,7 @@ const launchAsPod: Launch = (spec: MemberSpec) => {
 it.runIf(process.getuid?.() === 0)(
   'a StatefulSet of voters whose ordinals start at 5 and a StatefulSet of observers form one ensemble, and each can be scaled down separately',
   async () => {
-    const ensemble = await makeEnsemble({ size: 5, launch: launchAsPod });
+    const ensemble = await createLocalEnsemble({ size: 5, launch: launchAsPod });
     try {
       const [first, second, , , observer] = ensemble.members;
       const membership = async () =>

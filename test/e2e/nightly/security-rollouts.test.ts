@@ -40,12 +40,13 @@ it('the CA can be rotated by replacing the certificates, without restarting a me
     ] as const)
       for (const member of members) {
         certify(member, { issuer, trusted });
-        const countReloads = () => member.log().match(/the other members now get the certificate/g)?.length;
+        const countReloads = () =>
+          member.readLog().match(/the other members now get the certificate/g)?.length;
         await expect.poll(countReloads).toBe(step);
       }
   });
   for (const { host } of members) {
-    const answer = async () => (await sendRuokOverTls(host, SECURE_PORT, { by: newAuthority })).answer;
+    const answer = async () => (await sendRuokOverTls(host, SECURE_PORT, { authority: newAuthority })).answer;
     await expect.poll(answer).toBe('imok');
   }
   expect(members.map((member) => member.jvmPid())).toEqual(jvms);
@@ -60,7 +61,7 @@ it('the key that signs responses between members can be rotated with two rolling
     mount('key', keys);
     for (const member of ensemble.members) await restartMemberAndWait(member);
   }
-  for (const member of ensemble.members) expect(member.log()).not.toContain('ZK-PEER-011');
+  for (const member of ensemble.members) expect(member.readLog()).not.toContain('ZK-PEER-011');
 });
 
 it('the quorum password can be rotated with three rolling restarts', async () => {
@@ -107,5 +108,5 @@ it('a rolling upgrade from ZooKeeper 3.8 to 3.9 with quorum TLS loses no write',
       await waitForServingMembers(...members);
     }
   });
-  for (const member of members) expect(member.log()).toMatch(/ZooKeeper 3\.8\.[\s\S]*ZooKeeper 3\.9\./);
+  for (const member of members) expect(member.readLog()).toMatch(/ZooKeeper 3\.8\.[\s\S]*ZooKeeper 3\.9\./);
 });

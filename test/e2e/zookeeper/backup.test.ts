@@ -31,14 +31,14 @@ describe('backup and manual restore', () => {
   it('a backup that was taken under load is restored on every member, with all writes from before the backup and none from after it', async () => {
     const { members } = ensemble;
     const [first, second, third] = members;
-    const archive = join(first.folder, 'zk.tar');
+    const archive = join(first.directory, 'zk.tar');
     await write(first, '/written', '');
     const writer = new Writer(members, '/written', { pauseMs: 2 });
-    await expect.poll(() => writer.count).toBeGreaterThan(200);
-    const writesBeforeBackup = writer.count;
+    await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(200);
+    const writesBeforeBackup = writer.acknowledgedCount;
     expect(await runMemberCommand(third, 'backup', '--to', archive)).toContain('can be restored');
-    const writesAfterBackup = writer.count;
-    await expect.poll(() => writer.count).toBeGreaterThan(writesAfterBackup + 200);
+    const writesAfterBackup = writer.acknowledgedCount;
+    await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(writesAfterBackup + 200);
     const { acknowledged } = await writer.end();
     expect(await runMemberCommand(first, 'backup', '--list', archive)).toMatch(
       /, members 1=.*\nrestorable .*\nlog\./s,
@@ -61,7 +61,7 @@ describe('backup and manual restore', () => {
 
   it('two members that were excluded from a restore with --without wait when they return, so that their old data cannot replace the restored data', async () => {
     const [first, second, third] = ensemble.members;
-    const archive = join(first.folder, 'zk.tar');
+    const archive = join(first.directory, 'zk.tar');
     await runMemberCommand(first, 'backup', '--to', archive);
     await write(first, '/lost', 'written after the backup');
     await stop(second, third);
@@ -89,7 +89,10 @@ describe('backup and manual restore', () => {
     const standalone = await startMembers({ size: 1, launch: createEntrypointLaunch() });
     onTestFinished(() => standalone.close());
     const [member] = standalone.members;
-    const [archive, pipe] = ['zk.tar', 'pipe'].map((name) => join(member.folder, name)) as [string, string];
+    const [archive, pipe] = ['zk.tar', 'pipe'].map((name) => join(member.directory, name)) as [
+      string,
+      string,
+    ];
     await runMemberCommand(member, 'backup', '--to', archive);
     execFileSync('mkfifo', [pipe]);
     for (const [missingBytes, message] of [
@@ -106,19 +109,19 @@ describe('backup and manual restore', () => {
       await waitForServingMembers(member);
       pipeStream.end(bytes.subarray(512, bytes.length - missingBytes));
       expect(await restoring).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(message) });
-      expect(existsSync(join(member.folder, 'data/zk-entrypoint.restore'))).toBe(false);
+      expect(existsSync(join(member.directory, 'data/zk-entrypoint.restore'))).toBe(false);
     }
     await write(member, '/afterwards', 'works');
   });
 
   it('a standalone server can be restored to a point in time, and its zxid is then higher than any that clients have seen', async () => {
     const [first, , third] = ensemble.members;
-    const archive = join(first.folder, 'zk.tar');
+    const archive = join(first.directory, 'zk.tar');
     const restorePoint = new Date();
     await expect.poll(() => new Date()).not.toEqual(restorePoint);
     await write(first, '/later', 'a mistake');
     await runMemberCommand(third, 'backup', '--to', archive);
-    const { zxid: lastZxid } = (await third.srvr()) as { zxid: string };
+    const { zxid: lastZxid } = (await third.querySrvr()) as { zxid: string };
     const standalone = await startMembers({ size: 1, launch: createEntrypointLaunch() });
     onTestFinished(() => standalone.close());
     const [member] = standalone.members;
@@ -130,7 +133,7 @@ describe('backup and manual restore', () => {
     await runMemberCommand(member, 'release');
     await waitForServingMembers(member);
     expect([await read(member, '/afterwards'), await read(member, '/later')]).toEqual(['works', '(no-node)']);
-    const { zxid } = (await member.srvr()) as { zxid: string };
+    const { zxid } = (await member.querySrvr()) as { zxid: string };
     expect(BigInt(zxid)).toBeGreaterThan(BigInt(lastZxid));
     await write(member, '/alone', 'works');
   });
@@ -149,12 +152,12 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
     await waitForServingMembers(...others);
     const writer = new Writer(others, '/written', { pauseMs: 0 });
     // The leader keeps only its last 500 transactions for a DIFF sync.
-    await expect.poll(() => writer.count).toBeGreaterThan(700);
+    await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(700);
     const { acknowledged } = await writer.end();
     oldLeader.start();
     await waitForServingMembers(oldLeader);
     await write(oldLeader, '/after-sync', '');
-    const archive = join(ensemble.folder, 'zk.tar');
+    const archive = join(ensemble.directory, 'zk.tar');
     const refused = await oldLeader.run(['backup', '--to', archive, '--since', since]);
     expect([refused.exitCode, refused.stderr]).toEqual([69, expect.stringContaining('SNAP sync')]);
     await runMemberCommand(other, 'backup', '--to', archive, '--since', since);
@@ -212,12 +215,12 @@ describe.each(['gz', 'snappy'])('a server with compressed snapshots (method: %s)
       await restartMemberAndWait(member);
       const [newest] = listMemberSnapshots(member).filter((path) => !path.includes('snapshot.0.'));
       expect(newest).toMatch(new RegExp(`\\.${method}$`));
-      expect(await runMemberCommand(member, 'backup', '--to', join(ensemble.folder, 'zk.tar'))).toContain(
+      expect(await runMemberCommand(member, 'backup', '--to', join(ensemble.directory, 'zk.tar'))).toContain(
         'can be restored',
       );
       await stop(member);
       // Remove the initial snapshot, as a purge would, so that the server cannot fall back to it.
-      rmSync(join(member.folder, `data/version-2/snapshot.0.${method}`));
+      rmSync(join(member.directory, `data/version-2/snapshot.0.${method}`));
       member.start({ env: { JVMFLAGS: '' } });
       expect(await member.exited).toMatchObject({ status: 78 });
       await waitForMemberLog(member, 'ZK-VOLUME-057');

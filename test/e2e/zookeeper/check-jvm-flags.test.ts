@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { createEntrypointLaunch, waitForServingMembers } from '../../support/real-members.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
 async function createMember() {
-  const ensemble = await makeEnsemble({ size: 1, launch: createEntrypointLaunch() });
+  const ensemble = await createLocalEnsemble({ size: 1, launch: createEntrypointLaunch() });
   onTestFinished(() => ensemble.close());
   return ensemble.members[0];
 }
@@ -42,7 +42,7 @@ describe('the check command with a real JVM', () => {
 
   it('the check command accepts valid JVM flags, and does not create the GC log file that they specify', async () => {
     const member = await createMember();
-    const logDir = join(member.folder, 'created-at-startup');
+    const logDir = join(member.directory, 'created-at-startup');
     const flags = `-XX:+UseG1GC -XX:+AlwaysPreTouch -ea --add-opens java.base/java.lang=ALL-UNNAMED -Xlog:gc:file=${logDir}/gc.log`;
     const env = { JVMFLAGS: flags, ZK_LOG_DIR: logDir };
     expect(await member.run(['check'], { env })).toMatchObject({ exitCode: 0 });

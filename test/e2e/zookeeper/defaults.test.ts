@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   listMemberSnapshots,
@@ -39,9 +39,9 @@ describe('the default settings', () => {
     '300 small writes do not trigger a snapshot on a small volume (size: %i MiB, extra configuration: "%s")',
     async (mebibytes, extraConfig) => {
       const launch = createEntrypointLaunch({ ZK_EXTRA_CONFIG: extraConfig });
-      const ensemble = await makeEnsemble({ size: 1, launch });
+      const ensemble = await createLocalEnsemble({ size: 1, launch });
       const [member] = ensemble.members;
-      const logVolume = join(member.folder, 'datalog');
+      const logVolume = join(member.directory, 'datalog');
       mkdirSync(logVolume, { recursive: true });
       execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', logVolume]);
       onTestFinished(async () => {

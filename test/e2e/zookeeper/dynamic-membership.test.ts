@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { queryMemberProbe, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
@@ -38,8 +38,8 @@ async function waitForVoters(ids: readonly number[], ...members: readonly LocalM
  * Deletes the dynamic configuration files of the last membership change. This simulates a server that was killed,
  * or whose disk was full, before it persisted a committed reconfig.
  */
-function dropLastReconfig({ folder }: LocalMember): void {
-  const configDir = join(folder, 'data/conf');
+function dropLastReconfig({ directory }: LocalMember): void {
+  const configDir = join(directory, 'data/conf');
   const names = readdirSync(configDir)
     .filter((name) => /^zoo\.cfg\.dynamic\.[0-9a-f]+$/.test(name))
     .toSorted((a, b) => Number.parseInt(b.slice(16), 16) - Number.parseInt(a.slice(16), 16));
@@ -52,25 +52,28 @@ function dropLastReconfig({ folder }: LocalMember): void {
 
 /** These tests share one ensemble and run in order, from static to dynamic membership and back. */
 describe.skipIf(isZooKeeper34)('dynamic membership', () => {
-  let ensemble: Awaited<ReturnType<typeof makeEnsemble<5>>>;
+  let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<5>>>;
   beforeAll(async () => {
-    ensemble = await makeEnsemble({ size: 5, launch: createEntrypointLaunch(DYNAMIC) });
+    ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch(DYNAMIC) });
   });
   afterAll(() => ensemble?.close());
 
   /** Starts members with the first `size` servers as their server list. A different `uid` simulates a new pod. */
   const start = (size: number, members: readonly LocalMember[], uid = 'first') => {
     for (const member of members)
-      member.start({ all: ensemble.all.slice(0, size), env: { POD_UID: `${member.name} ${uid}` } });
+      member.start({
+        memberAddresses: ensemble.memberAddresses.slice(0, size),
+        env: { POD_UID: `${member.name} ${uid}` },
+      });
   };
 
   it('one rolling restart switches a static ensemble to dynamic membership without losing writes', async () => {
     const voters = ensemble.members.slice(0, 3);
-    const all = ensemble.all.slice(0, 3);
-    for (const member of voters) member.start({ all, env: { ZK_MEMBERSHIP: 'static' } });
+    const memberAddresses = ensemble.memberAddresses.slice(0, 3);
+    for (const member of voters) member.start({ memberAddresses, env: { ZK_MEMBERSHIP: 'static' } });
     await waitForServingMembers(...voters);
     await expectNoLostWritesDuring(voters, async () => {
-      for (const member of voters.toReversed()) await restartMemberAndWait(member, { all });
+      for (const member of voters.toReversed()) await restartMemberAndWait(member, { memberAddresses });
     });
     await waitForVoters([1, 2, 3], ...voters);
   });
@@ -135,7 +138,10 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     const fetchScaleTarget = async () => (await fetchStatus(one))?.member?.scale?.replicas;
     // While the second member is down, removing the third would lose quorum, so the command waits.
     await stop(two);
-    const { file, env } = createEntrypointLaunch(DYNAMIC)({ ...one, all: ensemble.all });
+    const { file, env } = createEntrypointLaunch(DYNAMIC)({
+      ...one,
+      memberAddresses: ensemble.memberAddresses,
+    });
     const pendingScale = spawn(file, ['scale', '2'], { env: { ...env }, stdio: 'ignore' });
     await expect.poll(fetchScaleTarget).toBe(2);
     expect(await three.run(['scale', '1'])).toMatchObject({ exitCode: 69 });
@@ -163,7 +169,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
 
   it('a new member that is configured as an observer joins without becoming a voter', async () => {
     const [one, two, three, four] = ensemble.members;
-    const serverList = ensemble.all.slice(0, 4).map(({ id, host, serverPort, electionPort }) => {
+    const serverList = ensemble.memberAddresses.slice(0, 4).map(({ id, host, serverPort, electionPort }) => {
       return `${host}:${serverPort}:${electionPort}${id === 4 ? ':observer' : ''}`;
     });
     four.start({ env: { ZK_ENSEMBLE: serverList.join(';'), POD_UID: 'observer' } });
@@ -179,7 +185,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     await expectNoLostWritesDuring([one, two, three], async () => {
       for (const member of [three, two, one])
         await restartMemberAndWait(member, {
-          all: ensemble.all.slice(0, 3),
+          memberAddresses: ensemble.memberAddresses.slice(0, 3),
           env: { ZK_MEMBERSHIP: 'static' },
         });
     });
@@ -189,10 +195,13 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
 it.skipIf(isZooKeeper34)(
   'a voter rejoins even if it has lost the configuration file that records its addition to the ensemble',
   async () => {
-    const { members, all, close } = await makeEnsemble({ size: 2, launch: createEntrypointLaunch(DYNAMIC) });
+    const { members, memberAddresses, close } = await createLocalEnsemble({
+      size: 2,
+      launch: createEntrypointLaunch(DYNAMIC),
+    });
     try {
       const [one, two] = members;
-      one.start({ all: all.slice(0, 1) });
+      one.start({ memberAddresses: memberAddresses.slice(0, 1) });
       await waitForServingMembers(one);
       two.start();
       await waitForVoters([1, 2], one, two);

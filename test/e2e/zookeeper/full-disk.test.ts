@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { openMemberSession, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { isKeySupportedBy } from '../../../src/zookeeper/config-keys.ts';
@@ -17,7 +17,7 @@ const MIB = 1_048_576;
 const VOLUME_MIB = 64;
 const VALUE = 'x'.repeat(100_000);
 
-const volumePath = ({ folder }: { readonly folder: string }) => join(folder, 'volume');
+const volumePath = ({ directory }: { readonly directory: string }) => join(directory, 'volume');
 const reserveFilePath = (member: LocalMember) => join(volumePath(member), 'data/zk-entrypoint.reserve');
 const fillerFilePath = (member: LocalMember) => join(volumePath(member), 'filler');
 
@@ -27,11 +27,11 @@ const fillVolume = (member: LocalMember, bytes: number) =>
 
 /** These tests share three members with small tmpfs volumes and run in order. Mounting requires root. */
 describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () => {
-  let ensemble: Awaited<ReturnType<typeof makeEnsemble<3>>>;
+  let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<3>>>;
   const acknowledged = new Map<string, string>();
 
   beforeAll(async () => {
-    ensemble = await makeEnsemble({
+    ensemble = await createLocalEnsemble({
       size: 3,
       launch: (spec) =>
         createEntrypointLaunch({

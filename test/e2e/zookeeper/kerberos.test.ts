@@ -3,8 +3,8 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type LocalEnsemble, makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launch } from '../../../scripts/lib/local-ensemble/launch.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { queryMemberProbe } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
@@ -47,10 +47,10 @@ afterAll(() => kdc?.close());
 const buildPrincipal = (host: string) => `zookeeper/${host}@${REALM}`;
 
 const withKerberos =
-  (extraEnv: Readonly<Record<string, string>> = {}): Launch =>
+  (extraEnv: Readonly<Record<string, string>> = {}): Launcher =>
   (spec) =>
     createEntrypointLaunch({
-      ZK_KERBEROS_KEYTAB: join(kdc.folder, `keytab-${spec.id}`),
+      ZK_KERBEROS_KEYTAB: join(kdc.directory, `keytab-${spec.id}`),
       ZK_KERBEROS_PRINCIPAL: `zookeeper/_HOST@${REALM}`,
       ZK_KERBEROS_CONF: kdc.krb5ConfPath,
       ZK_TLS_WORK_DIR: join(WORK_DIR, String(spec.id)),
@@ -79,7 +79,7 @@ async function runZkCli({ host, port }: LocalMember, flags: readonly string[], .
 
 describe.runIf(krb5kdcPath !== undefined)('an ensemble with Kerberos authentication', () => {
   it('the members form a quorum and accept only clients that have a Kerberos ticket', async () => {
-    ensemble = await makeEnsemble({ size: 3, launch: withKerberos() });
+    ensemble = await createLocalEnsemble({ size: 3, launch: withKerberos() });
     for (const { id, host } of ensemble.members) kdc.createKeytab(`keytab-${id}`, buildPrincipal(host));
     for (const member of ensemble.members) member.start();
     await waitForServingMembers(...ensemble.members);
@@ -102,7 +102,11 @@ describe.runIf(krb5kdcPath !== undefined)('an ensemble with Kerberos authenticat
     ];
     const created = await runZkCli(second, flags, 'create', '/kerberos', 'x', `sasl:zookeeper:cdrwa`);
     if (enforcesAuthentication) expect(created).toMatch(/Created \/kerberos/);
-    const { env } = withKerberos()({ id: 1, folder: first.folder, all: ensemble.all });
+    const { env } = withKerberos()({
+      id: 1,
+      directory: first.directory,
+      memberAddresses: ensemble.memberAddresses,
+    });
     const refused = await runEntrypoint(['sanity'], env);
     if (enforcesAuthentication)
       expect(refused).toMatchObject({

@@ -20,7 +20,7 @@ const rules = readFileSync(join(root, 'image/monitoring/zookeeper-rules.yaml'), 
  * Starts a Prometheus that scrapes the members every second and stops with the ensemble. Returns a function that runs
  * a query and returns the labels of its series.
  */
-function startPrometheus({ folder, members }: LocalEnsemble) {
+function startPrometheus({ directory, members }: LocalEnsemble) {
   const listen = `127.0.0.1:${(members[0]?.port ?? 0) + 12}`;
   // The last member has no pod label, as under Docker Compose.
   const targets = members.map(({ host, healthPort }, index) => ({
@@ -32,16 +32,16 @@ function startPrometheus({ folder, members }: LocalEnsemble) {
     rule_files: ['rules.yaml'],
     scrape_configs: [{ job_name: 'zookeeper', static_configs: targets }],
   };
-  writeFileSync(join(folder, 'rules.yaml'), rules);
-  writeFileSync(join(folder, 'prometheus.yaml'), JSON.stringify(configuration));
+  writeFileSync(join(directory, 'rules.yaml'), rules);
+  writeFileSync(join(directory, 'prometheus.yaml'), JSON.stringify(configuration));
   spawn(
     prometheus.stdout.trim(),
     [
-      `--config.file=${folder}/prometheus.yaml`,
-      `--storage.tsdb.path=${folder}/prometheus`,
+      `--config.file=${directory}/prometheus.yaml`,
+      `--storage.tsdb.path=${directory}/prometheus`,
       `--web.listen-address=${listen}`,
     ],
-    { stdio: 'ignore', env: { ...process.env, ...buildProcessTags(folder) } },
+    { stdio: 'ignore', env: { ...process.env, ...buildProcessTags(directory) } },
   );
   return async (query: string): Promise<readonly Readonly<Record<string, string>>[]> => {
     const response = await fetch(`http://${listen}/api/v1/query?${new URLSearchParams({ query })}`);

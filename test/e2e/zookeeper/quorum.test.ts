@@ -50,12 +50,12 @@ it('when all three members are asked to stop for maintenance at the same time (h
 
 it('a member that runs as an observer does not count toward the quorum, even if the other members list it as a voter', async () => {
   const [first, second, third] = ensemble.members;
-  const servers = ensemble.all.map(
+  const servers = ensemble.memberAddresses.map(
     ({ host, serverPort, electionPort }) => `${host}:${serverPort}:${electionPort}`,
   );
   await stop(third);
   third.start({ env: { ZK_ENSEMBLE: `${servers.join(';')}:observer`, ZK_STOP_DELAY: '0' } });
-  await expect.poll(() => third.srvr()).toMatchObject({ mode: 'observer' });
+  await expect.poll(() => third.querySrvr()).toMatchObject({ mode: 'observer' });
 
   const status = await first.run(['status', '--output', 'json']);
   expect([status.exitCode, JSON.parse(status.stdout).quorum]).toMatchObject([

@@ -30,8 +30,9 @@ import {
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
-const quarantinePath = ({ folder }: LocalMember) => join(folder, 'data', QUARANTINE_DIR);
-const versionDirPath = ({ folder }: LocalMember, name: 'data' | 'datalog') => join(folder, name, 'version-2');
+const quarantinePath = ({ directory }: LocalMember) => join(directory, 'data', QUARANTINE_DIR);
+const versionDirPath = ({ directory }: LocalMember, name: 'data' | 'datalog') =>
+  join(directory, name, 'version-2');
 
 /** Returns the path of the member's newest transaction log. */
 function findNewestTxnLog(member: LocalMember): string {
@@ -66,9 +67,9 @@ function flipBit(path: string): void {
 
 /** Removes quarantined data, so that the limit of one repair per hour does not block the next test. */
 function clearQuarantine(members: readonly LocalMember[]): void {
-  for (const { folder } of members)
+  for (const { directory } of members)
     for (const name of ['data', 'datalog'])
-      rmSync(join(folder, name, QUARANTINE_DIR), { recursive: true, force: true });
+      rmSync(join(directory, name, QUARANTINE_DIR), { recursive: true, force: true });
 }
 
 /**
@@ -93,7 +94,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
       third.start();
       await waitForServingMembers(third);
     });
-    expect(third.log()).toMatch(/warning ZK-VOLUME-052 [^\n]*ZK-VOLUME-005/);
+    expect(third.readLog()).toMatch(/warning ZK-VOLUME-052 [^\n]*ZK-VOLUME-005/);
     expect(readdirSync(quarantinePath(third))).toHaveLength(1);
   });
 
@@ -112,7 +113,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     expect((await third.exited).status).not.toBe(0);
     third.start();
     await waitForServingMembers(third);
-    expect(third.log()).toContain('ZK-VOLUME-051');
+    expect(third.readLog()).toContain('ZK-VOLUME-051');
     expect(await read(third, '/flipped')).toBe('a value that flips');
   });
 
@@ -147,7 +148,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     copyFileSync(peerSnapshot, join(versionDirPath(third, 'data'), `snapshot.${epoch.trim()}00000001`));
     third.start();
     await waitForServingMembers(third);
-    expect(third.log()).toContain('renamed an unusable snapshot');
+    expect(third.readLog()).toContain('renamed an unusable snapshot');
     for (const path of ['/early', '/later', '/meanwhile']) expect(await read(third, path)).toBe('kept');
   });
 
@@ -157,7 +158,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     writeFileSync(join(versionDirPath(third, 'data'), 'currentEpoch'), 'x');
     third.start({ env: { ZK_REPAIR: 'off' } });
     expect(await third.exited).toEqual({ status: 78, signal: null });
-    expect(third.log()).toContain('note ZK-VOLUME-053');
+    expect(third.readLog()).toContain('note ZK-VOLUME-053');
     expect(existsSync(quarantinePath(third))).toBe(false);
   });
 });
@@ -199,7 +200,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
         );
         expect([oldSnapshots, others]).toEqual([[expect.any(String)], []]);
         damage(syncedSnapshot);
-        const logOffset = third.log().length;
+        const logOffset = third.readLog().length;
         third.start();
         if (damage === flipBit) {
           // Only ZooKeeper reads the whole snapshot, so it fails once and the next startup repairs the data.
@@ -207,7 +208,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
           third.start();
         }
         await waitForServingMembers(third);
-        expect(third.log().slice(logOffset)).toMatch(
+        expect(third.readLog().slice(logOffset)).toMatch(
           /warning ZK-VOLUME-052 [^\n]*ZK-VOLUME-005 [^\n]*cannot be read, and an older/,
         );
         for (const path of [`/${label}`, `/${label}/0`, `/${label}/last`])

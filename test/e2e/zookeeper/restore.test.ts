@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   listMemberSnapshots,
@@ -25,7 +25,7 @@ import { connectClient } from '../../support/zookeeper-client.ts';
 
 const readAll = (members: readonly LocalMember[], path: string) =>
   Promise.all(members.map((member) => read(member, path)));
-const isStaged = ({ folder }: LocalMember) => existsSync(join(folder, 'data/zk-entrypoint.restore'));
+const isStaged = ({ directory }: LocalMember) => existsSync(join(directory, 'data/zk-entrypoint.restore'));
 
 describe('kubectl zk restore', () => {
   const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
@@ -41,7 +41,7 @@ describe('kubectl zk restore', () => {
   beforeAll(async () => {
     ensemble = await startMembers({ size: 3, launch });
     kubectlZk = createKubectlZk(ensemble, launch);
-    archive = join(ensemble.folder, 'zk.tar');
+    archive = join(ensemble.directory, 'zk.tar');
     await write(ensemble.members[0], '/before', 'backup');
   });
   afterAll(() => ensemble?.close());
@@ -61,13 +61,13 @@ describe('kubectl zk restore', () => {
     for (const path of ['/after', '/lock'])
       expect(await readAll(members, path)).toEqual(['(no-node)', '(no-node)', '(no-node)']);
     await expect.poll(() => client.isExpired).toBe(true);
-    expect(BigInt(((await first.srvr()) as { zxid: string }).zxid)).toBeLessThan(2n ** 53n);
+    expect(BigInt(((await first.querySrvr()) as { zxid: string }).zxid)).toBeLessThan(2n ** 53n);
     expect(
       members.map(({ pid }) => pid),
       'no container restarted',
     ).toEqual(pids);
     for (const member of members) {
-      const [, logAfterRestore] = member.log().split('a restore replaced');
+      const [, logAfterRestore] = member.readLog().split('a restore replaced');
       expect(logAfterRestore).toBeDefined();
       expect(logAfterRestore, 'no SNAP sync is needed').not.toContain('Getting a snapshot');
     }
@@ -75,7 +75,7 @@ describe('kubectl zk restore', () => {
     await runRestore('--undo');
     expect(await readAll(members, '/after')).toEqual(['backup', 'backup', 'backup']);
     await runRestore('--delete-quarantine');
-    expect(readdirSync(join(first.folder, 'data/zk-entrypoint.set-aside'))).toEqual([]);
+    expect(readdirSync(join(first.directory, 'data/zk-entrypoint.set-aside'))).toEqual([]);
     expect(await kubectlZk(['restore', '--undo'])).toMatchObject({ exitCode: 69 });
   });
 
@@ -155,23 +155,27 @@ describe('kubectl zk restore', () => {
     const [first, second] = fresh.members;
     expect(await readAll(fresh.members, '/before')).toEqual(['backup', 'backup', 'backup']);
     for (const list of await readAll(fresh.members, '/zookeeper/config'))
-      expect(list).toContain(`127.0.0.1:${fresh.all[0]?.serverPort}`);
+      expect(list).toContain(`127.0.0.1:${fresh.memberAddresses[0]?.serverPort}`);
     await write(second, '/since', 'bootstrap');
     await stop(first);
     wipeMemberVolume(first);
-    const logOffset = first.log().length;
+    const logOffset = first.readLog().length;
     first.start();
     await waitForServingMembers(first);
     expect(await read(first, '/since')).toBe('bootstrap');
-    expect(first.log().slice(logOffset)).not.toContain('restoring');
+    expect(first.readLog().slice(logOffset)).not.toContain('restoring');
   });
 
   it('with ZK_RESTORE_FROM=upload, a new member waits until a complete archive is uploaded, and rejects further uploads', async () => {
     const launchWaiting = createEntrypointLaunch({ ZK_RESTORE_FROM: 'upload' });
-    const fresh = await makeEnsemble({ size: 1, launch: launchWaiting });
+    const fresh = await createLocalEnsemble({ size: 1, launch: launchWaiting });
     onTestFinished(() => fresh.close());
     const [member] = fresh.members;
-    const { file, env } = launchWaiting({ id: 1, folder: member.folder, all: fresh.all });
+    const { file, env } = launchWaiting({
+      id: 1,
+      directory: member.directory,
+      memberAddresses: fresh.memberAddresses,
+    });
     const upload = (input: Uint8Array) =>
       execa(file, ['restore-step', 'upload'], { env, extendEnv: false, reject: false, input });
     const wantsUpload = async () => (await member.run(['restore-step', 'wants-upload'])).exitCode === 0;
@@ -197,7 +201,7 @@ describe('kubectl zk restore', () => {
   });
 
   it('if the archive in ZK_RESTORE_FROM cannot be read, no member starts with an empty database', async () => {
-    const fresh = await makeEnsemble({
+    const fresh = await createLocalEnsemble({
       size: 3,
       launch: createEntrypointLaunch({ ZK_RESTORE_FROM: `${archive}.missing` }),
     });

@@ -36,7 +36,7 @@ it.skipIf(getTestZooKeeperHome().includes('3.4'))(
       ] as const) {
         third.start({ env: skippingEnv });
         expect(await third.exited).toEqual({ status: 78, signal: null });
-        expect(third.log()).toContain(`error ${code}`);
+        expect(third.readLog()).toContain(`error ${code}`);
       }
       third.start({ env: buildStepEnv('plain', 'off') });
       await waitForServingMembers(...members);

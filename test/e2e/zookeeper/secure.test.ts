@@ -49,7 +49,7 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
     afterAll(() => secure?.close());
 
     const sendRuok = ({ host }: LocalMember, hasClientCertificate = true) =>
-      sendRuokOverTls(host, SECURE_CLIENT_PORT, { by: secure.authority, hasClientCertificate });
+      sendRuokOverTls(host, SECURE_CLIENT_PORT, { authority: secure.authority, hasClientCertificate });
 
     /**
      * Creates a znode over the plaintext port, which is loopback-only in a pod. Returns 'done' or the failure
@@ -67,7 +67,7 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       for (const member of secure.ensemble.members) {
         expect((await sendRuok(member)).answer).toBe('imok');
         await expect(sendRuok(member, false)).rejects.toThrow(/certificate|handshake|ECONNRESET/i);
-        expect(member.log()).toMatch(/TLS-only quorum server socket|TLS-enabled quorum communication/);
+        expect(member.readLog()).toMatch(/TLS-only quorum server socket|TLS-enabled quorum communication/);
       }
     });
 
@@ -96,11 +96,11 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
     it('a member with the wrong quorum password cannot join, and the other members keep serving', async () => {
       const [first, , third] = secure.ensemble.members;
       await stop(third);
-      const logOffset = third.log().length;
+      const logOffset = third.readLog().length;
       secure.mount('quorum-password', 'another-one-1', [third]);
       third.start();
-      await expect.poll(() => third.log().slice(logOffset)).toMatch(/SaslException|authentication fail/i);
-      expect((await third.srvr()).serving).toBe(false);
+      await expect.poll(() => third.readLog().slice(logOffset)).toMatch(/SaslException|authentication fail/i);
+      expect((await third.querySrvr()).serving).toBe(false);
       await expect.poll(() => queryMemberProbe(first, '/readyz')).toMatch(/^200 /);
       secure.mount('quorum-password', buildPassword('quorum'), [third]);
       await restartMemberAndWait(third);
@@ -115,19 +115,19 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
         const response = await fetch(`http://${member.host}:${member.healthPort}/status`);
         expect(await response.text()).not.toContain(SECRET_MARKER);
         expect((await member.run(['render'])).stdout).not.toContain(SECRET_MARKER);
-        const workDir = join(secure.work, String(member.id));
+        const workDir = join(secure.tlsWorkParentDir, String(member.id));
         for (const name of readdirSync(workDir))
           expect(statSync(join(workDir, name)).mode & 0o777).toBe(0o600);
       }
       await stop(...members);
-      for (const { folder, logFile } of members) {
+      for (const { directory, logFile } of members) {
         expect(readFileSync(logFile, 'utf8')).toMatch(/TRACE|DEBUG/);
-        const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-          .filter((name) => !name.startsWith('secrets/') && statSync(join(folder, name)).isFile())
-          .filter((name) => readFileSync(join(folder, name), 'latin1').includes(SECRET_MARKER));
+        const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+          .filter((name) => !name.startsWith('secrets/') && statSync(join(directory, name)).isFile())
+          .filter((name) => readFileSync(join(directory, name), 'latin1').includes(SECRET_MARKER));
         // ZooKeeper can read the content of ZK_EXTRA_CONFIG_FILE only from zoo.cfg.
         expect(files).toEqual(['conf/zoo.cfg']);
-        expect(statSync(join(folder, 'conf/zoo.cfg')).mode & 0o777).toBe(0o600);
+        expect(statSync(join(directory, 'conf/zoo.cfg')).mode & 0o777).toBe(0o600);
       }
     });
   },

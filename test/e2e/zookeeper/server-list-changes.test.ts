@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   queryMemberProbe,
@@ -16,15 +16,15 @@ import {
 } from '../../support/real-members.ts';
 
 /** These tests share one ensemble with a changing static server list, and run in order. */
-let ensemble: Awaited<ReturnType<typeof makeEnsemble<5>>>;
+let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<5>>>;
 beforeAll(async () => {
-  ensemble = await makeEnsemble({ size: 5, launch: createEntrypointLaunch() });
+  ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
 });
 afterAll(() => ensemble?.close());
 
 /** Starts members with the first `size` servers as their server list. */
 function startWithListSize(size: number, ...members: readonly LocalMember[]): void {
-  for (const member of members) member.start({ all: ensemble.all.slice(0, size) });
+  for (const member of members) member.start({ memberAddresses: ensemble.memberAddresses.slice(0, size) });
 }
 
 /** Waits until each member's state file records that it served with a server list of this size. */
@@ -67,7 +67,7 @@ it('growing a running ensemble from 3 to 5 members in one step is refused, but a
   await stop(three);
   startWithListSize(5, three);
   expect(await three.exited).toEqual(CONFIG_ERROR_EXIT);
-  expect(three.log()).toContain('error ZK-PEER-008');
+  expect(three.readLog()).toContain('error ZK-PEER-008');
   await write(one, '/meanwhile', 'agreed');
   startWithListSize(3, three);
   startWithListSize(4, four);
@@ -79,19 +79,19 @@ it('after two of three volumes are lost, the empty members wait until the operat
   const [one, two, three, four] = ensemble.members;
   await stop(four, three, two, one);
   for (const member of [two, three]) wipeMemberVolume(member);
-  const logOffset = two.log().length;
+  const logOffset = two.readLog().length;
   startWithListSize(3, one, two, three);
   const consentPattern =
     /this member has no data and waits until a quorum is serving;[^\n]*ZK_CONSENT=(empty-volume:\S+?:[0-9a-f]{8})/;
-  const findConsentToken = () => consentPattern.exec(two.log().slice(logOffset))?.[1];
+  const findConsentToken = () => consentPattern.exec(two.readLog().slice(logOffset))?.[1];
   await expect.poll(findConsentToken).toBeDefined();
   expect(await queryMemberProbe(two, '/livez')).toMatch(/^200 /);
   expect([...(await ensemble.roles()).values()]).toEqual(['-', '-', '-', '-', '-']);
   const token = findConsentToken() ?? '';
   await stop(two);
-  two.start({ all: ensemble.all.slice(0, 3), env: { ZK_CONSENT: token } });
+  two.start({ memberAddresses: ensemble.memberAddresses.slice(0, 3), env: { ZK_CONSENT: token } });
   await waitForServingMembers(one, two, three);
-  expect(await one.srvr()).toMatchObject({ mode: 'leader' });
+  expect(await one.querySrvr()).toMatchObject({ mode: 'leader' });
   expect(await read(three, '/before')).toBe('agreed');
   expect(readMemberStateFile(two).consents).toMatchObject([{ kind: 'empty-volume' }]);
 });

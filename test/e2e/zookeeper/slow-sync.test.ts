@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import {
   buildHangingVolumeEnv,
   buildHangingVolumeLibrary,
@@ -26,37 +26,40 @@ async function startWithBlockedEpochWrite(member: LocalMember, skip: (reason: st
   const javaHome = createTempDirectory();
   const library = buildHangingVolumeLibrary(javaHome);
   if ('problem' in library) return skip(library.problem);
-  const [volume, sign] = [join(member.folder, 'data/version-2/currentEpoch.tmp'), join(javaHome, 'hangs')];
-  const assignments = Object.entries(buildHangingVolumeEnv(library.path, { volume, sign })).map((entry) =>
-    entry.join('='),
+  const [volume, triggerFile] = [
+    join(member.directory, 'data/version-2/currentEpoch.tmp'),
+    join(javaHome, 'hangs'),
+  ];
+  const assignments = Object.entries(buildHangingVolumeEnv(library.path, { volume, triggerFile })).map(
+    (entry) => entry.join('='),
   );
   writeShellScript(
     join(javaHome, 'bin/java'),
     `exec env ${assignments.join(' ')} '${getTestJavaHome()}/bin/java' "$@"`,
   );
-  writeFileSync(sign, '');
-  const logOffset = member.log().length;
+  writeFileSync(triggerFile, '');
+  const logOffset = member.readLog().length;
   member.start({ env: { JAVA_HOME: javaHome } });
-  await expect.poll(() => member.log().slice(logOffset)).toContain('to persist and commit txns');
-  return () => rmSync(sign);
+  await expect.poll(() => member.readLog().slice(logOffset)).toContain('to persist and commit txns');
+  return () => rmSync(triggerFile);
 }
 
 /** ZooKeeper 3.4 and 3.8.0 write currentEpoch before the data, so this state cannot occur. */
 describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(getTestZooKeeperHome()))(
   'a follower that is still syncing',
   () => {
-    let ensemble: Awaited<ReturnType<typeof makeEnsemble<4>>>;
+    let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<4>>>;
     beforeAll(async () => {
       const launch = createEntrypointLaunch({
         ZK_MEMBERSHIP: 'dynamic',
         ZK_INIT_LIMIT: '120',
         ZK_SYNC_LIMIT: '120',
       });
-      ensemble = await makeEnsemble({ size: 4, launch });
+      ensemble = await createLocalEnsemble({ size: 4, launch });
       // The fourth member must not become leader. Removing a leader causes an election, which would spread the new
       // configuration to all members by itself.
       for (const member of ensemble.members)
-        member.start({ all: ensemble.all.slice(0, Math.max(3, member.id)) });
+        member.start({ memberAddresses: ensemble.memberAddresses.slice(0, Math.max(3, member.id)) });
     });
     afterAll(() => ensemble?.close());
 
@@ -105,7 +108,7 @@ describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(getTestZooKeeperHome()))(
       await cutPower(slow);
       slow.start();
       await waitForServingMembers(slow);
-      expect([await read(slow, '/later'), slow.log()]).toEqual([
+      expect([await read(slow, '/later'), slow.readLog()]).toEqual([
         'kept',
         expect.stringContaining('currentEpoch is now'),
       ]);

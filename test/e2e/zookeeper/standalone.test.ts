@@ -32,7 +32,7 @@ const splitLines = (text: string) => text.trimEnd().split('\n');
 
 describe('a standalone server', () => {
   it('the server includes its myid in every log line, logs nothing for health probes, and prints a thread dump on SIGQUIT', async () => {
-    const splitAtThreadDumps = () => member.log().split('Full thread dump');
+    const splitAtThreadDumps = () => member.readLog().split('Full thread dump');
     /** Returns the log lines so far. It requests a thread dump as a marker, so that all earlier lines have arrived. */
     const collectLogLines = async () => {
       const count = splitAtThreadDumps().length;
@@ -57,7 +57,7 @@ describe('a standalone server', () => {
     await write(member, '/kept', 'yes');
     process.kill(member.jvmPid() as number, 'SIGKILL');
     expect(await member.exited).toEqual({ status: 137, signal: null });
-    expect(splitLines(member.log()).at(-1)).toContain('exit code 137');
+    expect(splitLines(member.readLog()).at(-1)).toContain('exit code 137');
     member.start();
     await waitForServingMembers(member);
     expect(await read(member, '/kept')).toBe('yes');
@@ -74,10 +74,10 @@ describe('a standalone server', () => {
   ])(
     'when the JVM fails to start, zk-entrypoint logs the cause and exits (case: %s)',
     async (_, env, status, expectedText) => {
-      const before = member.log().length;
+      const before = member.readLog().length;
       member.start({ env });
       expect(await member.exited).toEqual({ status, signal: null });
-      expect(member.log().slice(before)).toContain(expectedText);
+      expect(member.readLog().slice(before)).toContain(expectedText);
       if (status !== 78) return;
       const checkResult = await member.run(['check', '--output', 'json'], { env });
       expect(JSON.parse(checkResult.stdout).findings).toContainEqual(
@@ -91,10 +91,10 @@ describe('a server with ZK_LOG_FORMAT=json', () => {
   const LONG_ZNODE_NAME = `${'l'.repeat(200 * 1_024)}-"quoted" \\u0041 {} %m ${'${x}'} äöü ✓ \u2028 end`;
   /** Parses the log from an offset. Throws if a line is not JSON. */
   const parseJsonLog = (logOffset: number) =>
-    splitLines(member.log().slice(logOffset)).map((line) => JSON.parse(line));
+    splitLines(member.readLog().slice(logOffset)).map((line) => JSON.parse(line));
 
   it('every log line from startup to shutdown is a JSON object with the same keys, and no line is dropped', async () => {
-    const logOffset = member.log().length;
+    const logOffset = member.readLog().length;
     // The audit log (ZooKeeper 3.6 and later) records the path of each write.
     const audit = isAtLeast36 ? 'audit.enable=true' : '';
     member.start({ env: { ZK_LOG_FORMAT: 'json', ZK_EXTRA_CONFIG: audit } });
@@ -122,7 +122,7 @@ describe('a server with ZK_LOG_FORMAT=json', () => {
   it.runIf(isAtLeast36)(
     'when ZooKeeper fails with an exception, the whole stack trace is in one JSON record, and zk-entrypoint exits with the exit code of ZooKeeper',
     async () => {
-      const logOffset = member.log().length;
+      const logOffset = member.readLog().length;
       const env = { ZK_LOG_FORMAT: 'json', ZK_EXTRA_CONFIG: 'metricsProvider.className=example.Missing' };
       member.start({ env });
       expect(await member.exited).toEqual({ status: 2, signal: null });
@@ -185,10 +185,10 @@ describe('a server with a znode that is larger than jute.maxbuffer', () => {
     await waitForServingMembers(member);
     await write(member, '/large', 'x'.repeat(3_000_000));
     await stop(member);
-    const before = member.log().length;
+    const before = member.readLog().length;
     member.start({ env: { ZK_REPAIR: 'quorum' } });
     expect(await member.exited).toEqual({ status: 78, signal: null });
-    expect(member.log().slice(before)).toMatch(
+    expect(member.readLog().slice(before)).toMatch(
       /exit code 78[^)]*\)\. Cause: ZK-VOLUME-057 .*-Djute.maxbuffer=3145728/,
     );
     const runCheck = async (env: Readonly<Record<string, string>>) =>

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { supportsPemTls } from '../../../src/config/settings/tls.ts';
 import { isListening } from '../../../src/platform/network/is-listening.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
@@ -22,7 +22,7 @@ const OTHER_ADDRESS = '127.0.0.9';
 const authority = new TestCertificateAuthority();
 afterAll(() => authority.remove());
 const keyPair = authority.issue('IP:127.0.0.1');
-const [keyStore, trustStore] = [join(authority.folder, 'key.pem'), join(authority.folder, 'trust.pem')];
+const [keyStore, trustStore] = [join(authority.directory, 'key.pem'), join(authority.directory, 'trust.pem')];
 writeFileSync(keyStore, keyPair['tls.key'] + keyPair['tls.crt']);
 writeFileSync(trustStore, authority.certificate);
 
@@ -65,16 +65,16 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('a server that is conf
   ])(
     'the server accepts TLS connections on other addresses, but plaintext connections only on 127.0.0.1 (configured through %s)',
     async (_, buildEnv) => {
-      const ensemble = await makeEnsemble({
+      const ensemble = await createLocalEnsemble({
         size: 1,
         launch: createEntrypointLaunch({ ZK_CLIENT_ADDRESS: '' }),
       });
       onTestFinished(() => ensemble.close());
       const [member] = ensemble.members;
       const securePort = await findClosedPort();
-      member.start({ env: buildEnv(securePort, member.folder) });
+      member.start({ env: buildEnv(securePort, member.directory) });
       await waitForServingMembers(member);
-      expect(await sendRuokOverTls(OTHER_ADDRESS, securePort, { by: authority })).toMatchObject({
+      expect(await sendRuokOverTls(OTHER_ADDRESS, securePort, { authority })).toMatchObject({
         answer: 'imok',
       });
       expect(await isListening(OTHER_ADDRESS, member.port)).toBe(false);

@@ -19,8 +19,8 @@ const ONE_FINDING = { ZK_MAX_CLIENT_CNXNS: '0', POD_NAME: 'zk-0' };
 
 const PHONE_WIDTH = 360;
 const VIEWPORTS: readonly (ViewportOptions & { readonly name: string })[] = [
-  { name: 'a phone in dark mode', width: PHONE_WIDTH, scheme: 'dark' },
-  { name: 'a desktop in light mode', width: 1_100, scheme: 'light' },
+  { name: 'a phone in dark mode', width: PHONE_WIDTH, colorScheme: 'dark' },
+  { name: 'a desktop in light mode', width: 1_100, colorScheme: 'light' },
 ];
 
 /** A script that returns the texts with a contrast ratio below WCAG 1.4.3, and the number of texts that it checked. */
@@ -56,7 +56,7 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
   beforeAll(async () => {
     ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(ONE_FINDING) });
     browser = new Browser(chromium.stdout.trim());
-    const [first] = ensemble.all;
+    const [first] = ensemble.memberAddresses;
     url = `http://${first?.host}:${first?.healthPort}/`;
   });
   afterAll(async () => {
@@ -70,7 +70,7 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
     await expect.poll(fetchPage).toContain('Healthy: 3 of 3 voters are serving');
     // Disk and memory usage are measured once a member is serving.
     await expect.poll(fetchPage).toMatch(/(free of[\s\S]*){3}/);
-    const page = await browser.open(url, { width: PHONE_WIDTH, scheme: 'light' });
+    const page = await browser.open(url, { width: PHONE_WIDTH, colorScheme: 'light' });
     const text = await page.evaluate<string>('document.body.innerText');
     expect(text.match(/^leader$/gm)).toHaveLength(1);
     expect(text.match(/^follower$/gm)).toHaveLength(2);
@@ -90,18 +90,18 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
       expect(poor).toEqual([]);
       expect(checked).toBeGreaterThan(30);
       const background = await page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
-      expect(background).toBe(viewport.scheme === 'dark' ? 'rgb(20, 23, 28)' : 'rgb(255, 255, 255)');
+      expect(background).toBe(viewport.colorScheme === 'dark' ? 'rgb(20, 23, 28)' : 'rgb(255, 255, 255)');
       expect(page.requestedUrls.filter((address) => !address.startsWith('data:'))).toEqual([url]);
       expect(page.browserLogEntries).toEqual([]);
       const screenshot = await page.takeScreenshot();
       expect(screenshot.length).toBeGreaterThan(10_000);
       if (screenshotDir !== undefined)
-        writeFileSync(join(screenshotDir, `page-${viewport.width}-${viewport.scheme}.png`), screenshot);
+        writeFileSync(join(screenshotDir, `page-${viewport.width}-${viewport.colorScheme}.png`), screenshot);
     },
   );
 
   it('the page has landmarks and headings for screen readers', async () => {
-    const page = await browser.open(url, { width: PHONE_WIDTH, scheme: 'light' });
+    const page = await browser.open(url, { width: PHONE_WIDTH, colorScheme: 'light' });
     const selectAll = (selector: string, property: string) =>
       page.evaluate<string[]>(
         `[...document.querySelectorAll('${selector}')].map((each) => each.${property})`,
@@ -119,7 +119,7 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
   });
 
   it('on a desktop screen, the rows of all member cards are aligned', async () => {
-    const page = await browser.open(url, { width: 1_100, scheme: 'light' });
+    const page = await browser.open(url, { width: 1_100, colorScheme: 'light' });
     const tops = await page.evaluate<number[]>(
       `[...document.querySelectorAll('dt')].filter((label) => label.textContent === 'Address').map((label) => label.getBoundingClientRect().top)`,
     );
@@ -127,7 +127,7 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
   });
 
   it('the page refreshes itself and shows that a member is down after it has been killed', async () => {
-    const page = await browser.open(url, { width: PHONE_WIDTH, scheme: 'light' });
+    const page = await browser.open(url, { width: PHONE_WIDTH, colorScheme: 'light' });
     const [, , third] = ensemble.members;
     third?.kill('SIGKILL');
     await expect

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { createSeededRandom, pick } from '../../../scripts/torture/plan/random.ts';
+import { createSeededRandom, pickRandom } from '../../../scripts/torture/plan/random.ts';
 import { InvalidArchiveError, type Manifest, packArchive } from '../../../src/backup/archive.ts';
 import { BackupRefusedError, openBackupSource } from '../../../src/backup/io/backup-source.ts';
 import { getStagingPath } from '../../../src/backup/io/replace-data.ts';
@@ -71,7 +71,7 @@ it('for any random transaction history, a backup is either refused, or restores 
     if (isRunning && random() < 0.3) model.proposeOnly();
     const [volume, target] = [join(root, 'volume'), join(root, 'target')];
     rmSync(volume, { recursive: true, force: true });
-    const compression = pick(random, ['', '', '.gz', '.snappy'] as const);
+    const compression = pickRandom(random, ['', '', '.gz', '.snappy'] as const);
     const isDamaged = model.writeTo(volume, compression, random() < 0.4);
     const sinceMs = random() < 0.6 ? randomTime() : undefined;
 

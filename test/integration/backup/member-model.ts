@@ -1,5 +1,5 @@
 /** Simulates the files that one member writes while its ensemble commits transactions and holds elections. */
-import type { Random } from '../../../scripts/torture/plan/random.ts';
+import type { RandomGenerator } from '../../../scripts/torture/plan/random.ts';
 import {
   type Compression,
   compressSnapshot,
@@ -28,14 +28,14 @@ export class MemberModel {
   zxid = 0n;
   nowMs = START_MS;
   readonly #logs: Txn[][] = [];
-  readonly #random: Random;
+  readonly #random: RandomGenerator;
   #currentLog: Txn[] | undefined;
   #epoch = 1;
   #counter = 0;
   #skewMs = 0;
   #lastApplied = 0n;
 
-  constructor(random: Random) {
+  constructor(random: RandomGenerator) {
     this.#random = random;
     this.#snapshot(0n, 0);
   }

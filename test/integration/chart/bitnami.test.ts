@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { parseChartValues, parseOtherNames } from '../../../scripts/generate/chart-reference.ts';
+import { parseChartValues, parseOtherChartValues } from '../../../scripts/generate/chart-reference.ts';
 import {
   buildValuesFromPaths,
   CHART_PATH,
@@ -14,7 +14,7 @@ import {
 } from '../../support/helm.ts';
 import { runEntrypoint } from '../../support/run-program.ts';
 
-const rows = parseOtherNames(readFileSync(join(CHART_PATH, 'files/other-names.yaml'), 'utf8'));
+const rows = parseOtherChartValues(readFileSync(join(CHART_PATH, 'files/other-names.yaml'), 'utf8'));
 const paths = parseChartValues(readFileSync(join(CHART_PATH, 'values.yaml'), 'utf8')).map(({ path }) => path);
 const bitnamiDefaults = buildValuesFromPaths(
   parse(readFileSync(join(import.meta.dirname, '../../fixtures/chart/bitnami-13.8.8.yaml'), 'utf8')),

@@ -54,7 +54,7 @@ async function renderObjects(values: Values) {
 
 describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(
   'the chart with the values of $name',
-  ({ name, folder, values }) => {
+  ({ name, directory, values }) => {
     it('matches the golden file', async () => {
       // The golden file lists the changes from a baseline. The baseline is the value set whose name is a prefix of
       // this one (backup for backup-s3), or else the default values.
@@ -65,7 +65,7 @@ describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(
         name === 'default'
           ? [await renderChartTemplates(values), 'objects.yaml']
           : [describeChanges(await renderObjects(before), await renderObjects(values)), 'changes.txt'];
-      await expect(text).toMatchFileSnapshot(join(folder, file));
+      await expect(text).toMatchFileSnapshot(join(directory, file));
     });
 
     it('the rendered pods pass the manifest check without an error or a warning', async () => {

@@ -39,7 +39,7 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
     const directory = createTempDirectory();
     const packaged = await runHelm('package', CHART_PATH, '-d', directory);
     expect(packaged, packaged.stderr).toMatchObject({ exitCode: 0 });
-    const { stdout } = await tryRenderChart({}, { of: join(directory, 'zookeeper-0.1.0.tgz') });
+    const { stdout } = await tryRenderChart({}, { chartPath: join(directory, 'zookeeper-0.1.0.tgz') });
     expect(`${stdout}\n`).toBe(await renderChartTemplates({}));
   });
 
@@ -48,7 +48,7 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
       global: { imageRegistry: 'registry.example', ofAnother: { a: 1 } },
       zookeeper: { enabled: true, replicaCount: 5, persistence: { size: '5Gi' } },
     });
-    const { exitCode, stdout, stderr } = await tryRenderChart({}, { of: directory });
+    const { exitCode, stdout, stderr } = await tryRenderChart({}, { chartPath: directory });
     expect(exitCode, stderr).toBe(0);
     const set = parseYamlDocuments(stdout).find((each) => stringAt(each, 'kind') === 'StatefulSet');
     expect(valueAt(set, 'metadata', 'name')).toBe('zoo-zookeeper');
@@ -59,18 +59,21 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
   });
 
   it('when it is a subchart, the chart renders nothing with zookeeper.enabled=false and rejects unknown values', async () => {
-    const without = await tryRenderChart({}, { of: createParentChart({ zookeeper: { enabled: false } }) });
+    const without = await tryRenderChart(
+      {},
+      { chartPath: createParentChart({ zookeeper: { enabled: false } }) },
+    );
     expect([without.exitCode, without.stdout.trim()]).toEqual([0, '']);
     const { exitCode, stderr } = await tryRenderChart(
       {},
-      { of: createParentChart({ zookeeper: { replicas: 5 } }) },
+      { chartPath: createParentChart({ zookeeper: { replicas: 5 } }) },
     );
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining("'replicas'")]);
   });
 
   it('the chart renders the same objects when a parent chart defines its own templates named zookeeper.*', async () => {
     const directory = createParentChart({});
-    const { stdout } = await tryRenderChart({}, { of: directory });
+    const { stdout } = await tryRenderChart({}, { chartPath: directory });
     const names = [
       'name',
       'chart',
@@ -83,7 +86,7 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
     ];
     const others = names.map((name) => `{{ define "zookeeper.${name}" }}other chart{{ end }}`);
     writeFileSync(join(directory, 'templates/_helpers.tpl'), others.join('\n'));
-    expect(await tryRenderChart({}, { of: directory })).toMatchObject({ stdout, stderr: '' });
+    expect(await tryRenderChart({}, { chartPath: directory })).toMatchObject({ stdout, stderr: '' });
   });
 
   it('values with which a parent chart connects to ZooKeeper, such as url and port, are accepted only when the chart is a subchart', async () => {
@@ -96,7 +99,10 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
       nodeList: 'zk-0,zk-1',
       deploy: { enabled: true },
     };
-    const { exitCode, stderr } = await tryRenderChart({}, { of: createParentChart({ zookeeper: address }) });
+    const { exitCode, stderr } = await tryRenderChart(
+      {},
+      { chartPath: createParentChart({ zookeeper: address }) },
+    );
     expect(exitCode, stderr).toBe(0);
     const standalone = await tryRenderChart(address);
     expect([...standalone.stderr.matchAll(/^- (\w+) has no effect/gm)].map(([, name]) => name)).toEqual(

@@ -41,7 +41,9 @@ describe.skipIf(HELM_PATH === '')('the released chart', () => {
       const { cwd, exitCode } = await prepareRelease(job);
       expect(exitCode).toBe(0);
       await runHelm('package', join(cwd, 'chart'), '--destination', cwd);
-      const { stdout, stderr } = await tryRenderChart(MONITORED, { of: join(cwd, 'zookeeper-0.1.0.tgz') });
+      const { stdout, stderr } = await tryRenderChart(MONITORED, {
+        chartPath: join(cwd, 'zookeeper-0.1.0.tgz'),
+      });
       expect(new Set(findAll(stdout, 'image')), stderr).toEqual(new Set(['registry.example/team/zk:0.1.0']));
       const rules = ['zookeeper-rules', 'prometheus-rule'].map((name) =>
         readFileSync(join(cwd, `image/monitoring/${name}.yaml`), 'utf8'),

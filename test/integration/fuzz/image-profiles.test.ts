@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
-import { listForeignVariables } from '../../../src/config/compat/detect.ts';
+import { listOtherImageVariables } from '../../../src/config/compat/detect.ts';
 import { mapValuesToSettings } from '../../../src/config/compat/map-to-settings.ts';
 import {
   classifyForeignVariable,
@@ -51,10 +51,10 @@ describe('random environment variables of other ZooKeeper images', () => {
 
   it('translating random variables never throws, and every resulting error or warning states a problem and a fix', () => {
     const read = (variables: Readonly<Record<string, string>>) => {
-      const foreignVariables = listForeignVariables(variables);
+      const foreignVariables = listOtherImageVariables(variables);
       const readText = () => ({ ok: true, text: '1' }) as const;
       const { values, findings } = translateImageConfig({
-        foreignVariables: foreignVariables,
+        foreignVariables,
         variables,
         readText,
         inspector: {},

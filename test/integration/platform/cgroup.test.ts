@@ -3,10 +3,10 @@ import { totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import {
+  countMemoryThrottles,
   countOomKills,
-  countThrottles,
-  readCpu,
-  readMemory,
+  readCpuStats,
+  readMemoryLimits,
   readOomKillBaseline,
   wasOomKilled,
 } from '../../../src/platform/cgroup.ts';
@@ -44,7 +44,7 @@ it.each<[string, Record<string, string>, object]>([
 ])(
   'the memory limit is read from the cgroup, and defaults to the memory of the machine (case: %s)',
   (_, files, expected) => {
-    expect(readMemory(fakeCgroup(files))).toEqual(expected);
+    expect(readMemoryLimits(fakeCgroup(files))).toEqual(expected);
   },
 );
 
@@ -62,7 +62,7 @@ it.each<[string, Record<string, string>, number | undefined]>([
 ])(
   'the number of memory throttling events is read from the cgroup if it is available (case: %s)',
   (_, files, expected) => {
-    expect(countThrottles(fakeCgroup(files))).toBe(expected);
+    expect(countMemoryThrottles(fakeCgroup(files))).toBe(expected);
   },
 );
 
@@ -105,7 +105,7 @@ it.each<[string, Record<string, string>, object]>([
 ])(
   'the CPU limit and usage are read from the cgroup if they are available (case: %s)',
   (_, files, expected) => {
-    expect(JSON.parse(JSON.stringify(readCpu(fakeCgroup(files))))).toEqual(expected);
+    expect(JSON.parse(JSON.stringify(readCpuStats(fakeCgroup(files))))).toEqual(expected);
   },
 );
 

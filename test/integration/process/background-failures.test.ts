@@ -54,7 +54,7 @@ describe.skipIf(!hasCompiler)('a volume that hangs', () => {
     const library = buildHangingVolumeLibrary(createTempDirectory());
     const hanging = buildHangingVolumeEnv('path' in library ? library.path : '', {
       volume: volume + prefix,
-      sign: triggerFile,
+      triggerFile,
     });
     const env = { [variable]: volume, ...hanging };
     return { env, volume, hang: () => writeFileSync(triggerFile, ''), recover: () => rmSync(triggerFile) };

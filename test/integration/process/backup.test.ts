@@ -87,9 +87,9 @@ describe('the backup command', () => {
     );
     expect([exitCode, stderr]).toEqual([
       69,
-      expect.stringMatching(/is 2026-01-31T03:01:02.000Z.*not to snapshot.100000009.*use --since/s),
+      expect.stringMatching(/is 2026-01-31T03:01:02.000Z.*do not reach snapshot.100000009.*use --since/s),
     ]);
-    expect(readdirSync(member.folder).filter((name) => name.startsWith('zk.tar'))).toEqual([]);
+    expect(readdirSync(member.directory).filter((name) => name.startsWith('zk.tar'))).toEqual([]);
   });
 
   it.each(['01.12.2026', '2026-02-30'])(
@@ -146,18 +146,18 @@ describe('the restore command', () => {
     const behind = buildTxns(2, 1, 3).map((txn) => ({ ...txn, timeMs: txn.timeMs - 60_000 }));
     const member = await createStoppedMember({ ...HEALTHY, 'log.200000001': encodeLog(behind) });
     await member.run('backup', '--to', member.archive);
-    writeFileSync(join(member.folder, 'data/zk-entrypoint.hold'), '');
+    writeFileSync(join(member.directory, 'data/zk-entrypoint.hold'), '');
     const { exitCode, stdout } = await member.run('restore', member.archive, '--at', '2026-01-31T03:01:03Z');
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('zxid 0x100000003')]);
-    const logs = join(member.folder, 'datalog/version-2');
+    const logs = join(member.directory, 'datalog/version-2');
     const restored = readdirSync(logs).flatMap((name) => findTxnZxids(readFileSync(join(logs, name))));
     expect(restored).toEqual(buildTxns(1, 1, 3).map(({ zxid }) => zxid));
   });
 
   it('restore --join is refused on a standalone server, and the data is kept', async () => {
     const member = await createStoppedMember(HEALTHY);
-    writeFileSync(join(member.folder, 'data/zk-entrypoint.hold'), '');
+    writeFileSync(join(member.directory, 'data/zk-entrypoint.hold'), '');
     expect(await member.run('restore', '--join')).toMatchObject({ exitCode: 78 });
-    expect(existsSync(join(member.folder, 'data/version-2/snapshot.0'))).toBe(true);
+    expect(existsSync(join(member.directory, 'data/version-2/snapshot.0'))).toBe(true);
   });
 });

@@ -26,11 +26,11 @@ async function createTarget(overrides: Record<string, string> = {}) {
   const member = await createStoppedMember({ 'snapshot.0': encodeSnapshot([]) }, overrides);
   await source.run('backup', '--to', member.archive);
   writeVolume(
-    { dataDir: join(member.folder, 'copy/data'), dataLogDir: join(member.folder, 'copy/log') },
+    { dataDir: join(member.directory, 'copy/data'), dataLogDir: join(member.directory, 'copy/log') },
     FILES,
   );
-  writeFileSync(join(member.folder, 'zk.tar.zst'), zstdCompressSync(readFileSync(member.archive)));
-  writeFileSync(join(member.folder, 'snappy'), compressSnapshot(SNAPSHOT, '.snappy'));
+  writeFileSync(join(member.directory, 'zk.tar.zst'), zstdCompressSync(readFileSync(member.archive)));
+  writeFileSync(join(member.directory, 'snappy'), compressSnapshot(SNAPSHOT, '.snappy'));
   await member.run('hold');
   return member;
 }
@@ -75,11 +75,11 @@ describe('the restore command', () => {
       const member = await createTarget();
       const { exitCode, stdout, stderr } = await member.shell(command);
       expect([exitCode, stderr]).toEqual([0, '']);
-      expect([countTransactions(member.folder), stdout.includes('not verified')]).toEqual([
+      expect([countTransactions(member.directory), stdout.includes('not verified')]).toEqual([
         transactions,
         hasCaveats,
       ]);
-      expect(existsSync(join(member.folder, 'data/zk-entrypoint.import'))).toBe(false);
+      expect(existsSync(join(member.directory, 'data/zk-entrypoint.import'))).toBe(false);
     },
   );
 
@@ -108,7 +108,7 @@ describe('the restore command', () => {
       const { exitCode, stderr } = await member.shell(`(${input}) | $ZK restore -`);
       expect([exitCode, stderr]).toEqual([69, expect.stringMatching(message)]);
       expect(
-        readdirSync(join(member.folder, 'data')).filter((name) => /restore|import|set-aside/.test(name)),
+        readdirSync(join(member.directory, 'data')).filter((name) => /restore|import|set-aside/.test(name)),
       ).toEqual([]);
     },
   );

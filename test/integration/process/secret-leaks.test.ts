@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { definitions } from '../../../src/cli/definitions.ts';
+import { commandDefinitions } from '../../../src/cli/definitions.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
 import { buildStandaloneEnv, createTempDirectory, runEntrypoint } from '../../support/run-program.ts';
 import {
@@ -161,7 +161,7 @@ describe('secret settings that are set to recognizable marker values (canaries)'
     expect(refused).toEqual([]);
     expect(OTHER_IMAGE_SECRET_VARIABLES.length).toBeGreaterThan(10);
     expect(Object.keys(listCommandVariants(createTempDirectory())).toSorted()).toEqual(
-      Object.keys(definitions).toSorted(),
+      Object.keys(commandDefinitions).toSorted(),
     );
   });
 

@@ -28,8 +28,8 @@ describe.each([
   const client = findClient(name);
 
   it.skipIf(client === '')(`passes only flags that ${name} accepts`, async () => {
-    const folder = createTempDirectory();
-    const env = { DOCKER_HOST: `unix://${folder}/absent.sock`, DOCKER_CONFIG: folder };
+    const directory = createTempDirectory();
+    const env = { DOCKER_HOST: `unix://${directory}/absent.sock`, DOCKER_CONFIG: directory };
     const parse = (args: readonly string[]) => execa(client, [...args, '--help'], { env, reject: false });
     const listCommands = async (...flags: string[]) =>
       (

@@ -14,7 +14,7 @@ it('closing a local ensemble kills all its processes and removes its directory',
   const ensemble = await startEnsemble({ size: 2, launch });
   await expect.poll(() => ensemble.processes().length).toBe(4);
   await ensemble.close();
-  expect([ensemble.processes(), existsSync(ensemble.folder)]).toEqual([[], false]);
+  expect([ensemble.processes(), existsSync(ensemble.directory)]).toEqual([[], false]);
 });
 
 it.each(['SIGKILL', 'SIGTERM'] as const)(
@@ -23,12 +23,12 @@ it.each(['SIGKILL', 'SIGTERM'] as const)(
     const program = `
       const { startEnsemble } = await import('${new URL('../../../scripts/lib/local-ensemble/ensemble.ts', import.meta.url)}');
       const launch = () => ({ file: '/bin/sh', args: ['-c', 'trap "" TERM; sleep 1000'], env: process.env });
-      console.log((await startEnsemble({ size: 2, launch })).folder);`;
+      console.log((await startEnsemble({ size: 2, launch })).directory);`;
     const nodeArgs = ['--input-type=module', '--eval', program];
     const parent = spawn(process.execPath, nodeArgs, { stdio: ['ignore', 'pipe', 'inherit'] });
-    const [folder = ''] = await once(createInterface(parent.stdout), 'line');
-    await expect.poll(() => listOwnedProcesses(folder).length).toBe(4);
+    const [directory = ''] = await once(createInterface(parent.stdout), 'line');
+    await expect.poll(() => listOwnedProcesses(directory).length).toBe(4);
     parent.kill(signal);
-    await expect.poll(() => listOwnedProcesses(folder).length || existsSync(folder)).toBe(false);
+    await expect.poll(() => listOwnedProcesses(directory).length || existsSync(directory)).toBe(false);
   },
 );

@@ -15,7 +15,7 @@ export const STEP_TIMEOUT_MS = 480_000;
  * Returns the name and kubeconfig of the test cluster, which `scripts/cluster exec` puts in the environment.
  * KUBECONFIG is ignored, so that running vitest by hand can never touch the user's own cluster.
  */
-export function selectedCluster(): { readonly name: string; readonly kubeconfig: string } {
+export function getSelectedCluster(): { readonly name: string; readonly kubeconfig: string } {
   const { ZK_ENTRYPOINT_CLUSTER: name, ZK_ENTRYPOINT_CLUSTER_KUBECONFIG: kubeconfig } = process.env;
   if (!name || !kubeconfig) throw new Error('no test cluster is selected: run scripts/test --cluster');
   return { name, kubeconfig };
@@ -25,8 +25,14 @@ export function selectedCluster(): { readonly name: string; readonly kubeconfig:
  * Cuts the power of a node or boots it again. Only tests in `test/e2e/cluster/exclusive` may call this
  * function, because it affects every pod on the node.
  */
-export async function powerNode(node: string, state: 'on' | 'off'): Promise<void> {
-  await execa(join(REPOSITORY, 'scripts/cluster'), ['--name', selectedCluster().name, 'node', state, node]);
+export async function setNodePower(node: string, state: 'on' | 'off'): Promise<void> {
+  await execa(join(REPOSITORY, 'scripts/cluster'), [
+    '--name',
+    getSelectedCluster().name,
+    'node',
+    state,
+    node,
+  ]);
 }
 
 /**

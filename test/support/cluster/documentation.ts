@@ -4,7 +4,7 @@ import { REPOSITORY } from './cluster.ts';
 import type { Namespace } from './namespace.ts';
 
 /** Returns the commands in the first `sh` block under a heading of a documentation page. */
-export function documentedCommands(page: string, heading: string): string {
+export function readDocumentedCommands(page: string, heading: string): string {
   const sections = readFileSync(join(REPOSITORY, page), 'utf8').split(/^#{2,} /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`));
   const commands = section?.match(/^ *```sh\n(.*?)^ *```$/ms)?.[1];

@@ -1,6 +1,6 @@
 import type { AcknowledgedWrite } from './writer-protocol.ts';
 
-export interface Gaps {
+export interface WriteGaps {
   /** The longest time in which no member acknowledged any write. */
   readonly quorumMs: number;
   /**
@@ -14,7 +14,7 @@ export interface Gaps {
  * Measures the longest periods without an acknowledged write between `fromMs` and `toMs` (milliseconds since
  * the epoch). The periods before the first write and after the last write also count.
  */
-export function measureGaps(writes: readonly AcknowledgedWrite[], fromMs: number, toMs: number): Gaps {
+export function measureGaps(writes: readonly AcknowledgedWrite[], fromMs: number, toMs: number): WriteGaps {
   const findLongestGapMs = (selectedWrites: readonly AcknowledgedWrite[]) => {
     const times = selectedWrites.map(({ time }) => time).filter((time) => time > fromMs && time < toMs);
     const boundaryTimesMs = [fromMs, ...times, toMs];

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { execa, type Options } from 'execa';
 import { stringify } from 'yaml';
-import { eventually, IMAGE, REPOSITORY, STEP_TIMEOUT_MS, selectedCluster } from './cluster.ts';
+import { eventually, getSelectedCluster, IMAGE, REPOSITORY, STEP_TIMEOUT_MS } from './cluster.ts';
 
 export interface CommandResult {
   readonly exitCode: number | undefined;
@@ -42,7 +42,7 @@ export class Namespace {
     prefix: string,
     { podSecurity = 'restricted' }: NamespaceOptions = {},
   ): Promise<Namespace> {
-    const { kubeconfig } = selectedCluster();
+    const { kubeconfig } = getSelectedCluster();
     const namespace = new Namespace(prefix);
     const { name, directory } = namespace;
     for (const path of ['chart', 'image/kubernetes'])

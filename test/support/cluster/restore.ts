@@ -31,7 +31,10 @@ export async function collectWrites(writer: Writer): Promise<AcknowledgedWrite[]
 /**
  * Runs `backUp` while clients write, and returns some writes from before the backup and some from after it.
  */
-export async function checkpoint(writer: Writer, backUp: () => Promise<unknown>): Promise<Checkpoint> {
+export async function recordWritesAroundBackup(
+  writer: Writer,
+  backUp: () => Promise<unknown>,
+): Promise<Checkpoint> {
   const kept = await collectWrites(writer);
   await backUp();
   return { kept, undone: await collectWrites(writer) };
@@ -42,14 +45,14 @@ export async function checkpoint(writer: Writer, backUp: () => Promise<unknown>)
  * directory.
  */
 export function takeBackup({ namespace }: Ensemble, writer: Writer): Promise<Checkpoint> {
-  return checkpoint(writer, () => namespace.shell('kubectl zk backup > zk.tar'));
+  return recordWritesAroundBackup(writer, () => namespace.shell('kubectl zk backup > zk.tar'));
 }
 
 /**
  * Checks the ensemble after a restore. Every member must have the writes from before the backup, and none
  * from between the backup and the restore. New writes must succeed and reach every member.
  */
-export async function expectState(writer: Writer, { kept, undone }: Checkpoint): Promise<void> {
+export async function expectRestoredState(writer: Writer, { kept, undone }: Checkpoint): Promise<void> {
   const missing = await writer.findMissing([...kept, ...undone, ...(await collectWrites(writer))]);
   expect(Object.keys(missing)).not.toEqual([]);
   for (const [pod, paths] of Object.entries(missing))

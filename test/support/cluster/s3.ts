@@ -1,6 +1,6 @@
 import { execaSync } from 'execa';
 import { eventually, IMAGE_NAME, REPOSITORY } from './cluster.ts';
-import { documentedCommands } from './documentation.ts';
+import { readDocumentedCommands } from './documentation.ts';
 import { useNamespace } from './fixtures.ts';
 import type { Namespace } from './namespace.ts';
 
@@ -36,7 +36,7 @@ export async function useS3Server() {
     storeCredentials: (target: Namespace) =>
       target.shell(
         `S3_ENDPOINT=http://${address}:9000 S3_ACCESS_KEY_ID=${KEY_ID} S3_SECRET_ACCESS_KEY=${SECRET_KEY}
-        ${documentedCommands('docs/backup-restore.md', '2. Store the credentials')}`,
+        ${readDocumentedCommands('docs/backup-restore.md', '2. Store the credentials')}`,
       ),
     /** Runs a shell command in the directory of the archives. */
     shell: (command: string) => namespace.exec('s3', 'sh', '-c', `cd ${ARCHIVE_DIRECTORY} && ${command}`),

@@ -5,7 +5,7 @@ import {
   buildMinimalEnv,
   buildPlainServerCommand,
   type Command,
-  type Launch,
+  type Launcher,
   type MemberSpec,
 } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { SourceImage, SourceMember } from './source-images.ts';
@@ -47,7 +47,7 @@ const RUN_WITH_MOUNTS = fileURLToPath(new URL('run-with-mounts', import.meta.url
 export function launchSourceImage(
   source: SourceImage,
   { javaHome, sourceZkHome: zkHome }: Installations,
-): Launch {
+): Launcher {
   return (spec) => {
     const zooCfgPath = prepareDirectories(source, spec);
     return wrapWithMounts(source, spec, buildPlainServerCommand({ javaHome, zkHome }, zooCfgPath));
@@ -55,7 +55,7 @@ export function launchSourceImage(
 }
 
 /** Runs zk-entrypoint as a drop-in replacement, with the variables of the source image's manifest. */
-export function launchInPlace(source: SourceImage, installations: Installations): Launch {
+export function launchInPlace(source: SourceImage, installations: Installations): Launcher {
   return (spec) => {
     prepareDirectories(source, spec);
     return wrapWithMounts(
@@ -68,21 +68,21 @@ export function launchInPlace(source: SourceImage, installations: Installations)
 
 /** Runs zk-entrypoint in a new StatefulSet on the old PVCs, with the variables that chart/ and image/kubernetes set. */
 export function launchInNewStatefulSet(
-  { config: _, ...source }: SourceImage,
+  { zooCfgPath: _, ...source }: SourceImage,
   installations: Installations,
-): Launch {
+): Launcher {
   return (spec) => {
     prepareDirectories(source, spec);
-    const { own } = describeSourceMember(spec, source);
+    const { address } = describeSourceMember(spec, source);
     const variables = {
       POD_NAME: `${NEW_NAMING.statefulSet}-${spec.id - 1}`,
       ZK_REPLICAS: '3',
       ZK_DOMAIN: NEW_NAMING.domain,
       ZK_MYID_OFFSET: String(source.firstId),
-      ZK_CLIENT_PORT: String(own.clientPort),
+      ZK_CLIENT_PORT: String(address.clientPort),
       ZK_CLIENT_ADDRESS: formatHostname(NEW_NAMING, spec.id),
-      ZK_SERVER_PORT: String(own.serverPort),
-      ZK_ELECTION_PORT: String(own.electionPort),
+      ZK_SERVER_PORT: String(address.serverPort),
+      ZK_ELECTION_PORT: String(address.electionPort),
       ZK_TICK_TIME: '500',
       ZK_INIT_LIMIT: '20',
       ZK_SYNC_LIMIT: '10',
@@ -97,19 +97,19 @@ export function launchInNewStatefulSet(
  * because all members run on one machine.
  */
 function buildEntrypointCommand(
-  { id, folder, all }: MemberSpec,
+  { id, directory, memberAddresses }: MemberSpec,
   { javaHome, program, targetZkHome: zkHome }: Installations,
   variables: Readonly<Record<string, string>>,
 ): Command {
-  const ownAddress = all.find((ports) => ports.id === id);
+  const ownAddress = memberAddresses.find((ports) => ports.id === id);
   const env = {
     ...buildMinimalEnv(javaHome),
     ...variables,
     ZK_HOME: zkHome,
     ZK_USER: 'root',
-    ZK_CONF_DIR: join(folder, 'conf'),
-    ZK_LOG_DIR: join(folder, 'log'),
-    ZK_TERMINATION_LOG: join(folder, 'termination-log'),
+    ZK_CONF_DIR: join(directory, 'conf'),
+    ZK_LOG_DIR: join(directory, 'log'),
+    ZK_TERMINATION_LOG: join(directory, 'termination-log'),
     ZK_HEALTH_PORT: String(ownAddress?.healthPort),
     ZK_HEALTH_ADDRESS: ownAddress?.host ?? '',
     ZK_STOP_WAIT: '0',
@@ -118,50 +118,50 @@ function buildEntrypointCommand(
 }
 
 /** Describes a member with the ids of the source image and the host names of the old StatefulSet. */
-function describeSourceMember({ id, all }: MemberSpec, { firstId }: SourceImage): SourceMember {
-  const membersWithSourceIds = all.map((ports) => ({
+function describeSourceMember({ id, memberAddresses }: MemberSpec, { firstId }: SourceImage): SourceMember {
+  const membersWithSourceIds = memberAddresses.map((ports) => ({
     id: ports.id - 1 + firstId,
     ports: { ...ports, host: formatHostname(OLD_NAMING, ports.id) },
   }));
   const ownEntry = membersWithSourceIds.find(({ ports }) => ports.id === id);
   if (ownEntry === undefined) throw new RangeError(`there is no member ${id}`);
-  return { id: ownEntry.id, own: ownEntry.ports, all: membersWithSourceIds };
+  return { id: ownEntry.id, address: ownEntry.ports, all: membersWithSourceIds };
 }
 
 /** Creates the volumes, myid, zoo.cfg and a hosts file that replaces cluster DNS. Returns the path of zoo.cfg. */
 function prepareDirectories(source: SourceImage, spec: MemberSpec): string {
-  const { folder, all } = spec;
-  for (const name of [...VOLUME_DIRECTORIES, 'root']) mkdirSync(join(folder, name), { recursive: true });
-  const hostsLines = all.map(
+  const { directory, memberAddresses } = spec;
+  for (const name of [...VOLUME_DIRECTORIES, 'root']) mkdirSync(join(directory, name), { recursive: true });
+  const hostsLines = memberAddresses.map(
     ({ id, host }) => `${host} ${formatHostname(OLD_NAMING, id)} ${formatHostname(NEW_NAMING, id)}`,
   );
-  writeFileSync(join(folder, 'hosts'), ['127.0.0.1 localhost', ...hostsLines, ''].join('\n'));
+  writeFileSync(join(directory, 'hosts'), ['127.0.0.1 localhost', ...hostsLines, ''].join('\n'));
   const member = describeSourceMember(spec, source);
   const [volume = '', mount = ''] =
     Object.entries(source.mounts).find(([, mountPath]) => source.dataDir.startsWith(mountPath)) ?? [];
-  const dataDir = join(folder, volume, source.dataDir.slice(mount.length));
+  const dataDir = join(directory, volume, source.dataDir.slice(mount.length));
   mkdirSync(dataDir, { recursive: true });
   // Write myid only if it is missing. Neither the source image nor zk-entrypoint overwrites an existing myid
   // file.
   const myid = join(dataDir, 'myid');
   if (!existsSync(myid)) writeFileSync(myid, `${member.id}\n`);
-  const zooCfgPath = join(folder, 'zoo.cfg');
+  const zooCfgPath = join(directory, 'zoo.cfg');
   writeFileSync(zooCfgPath, `${source.zooCfg(member).join('\n')}\n`);
   return zooCfgPath;
 }
 
 function wrapWithMounts(
-  { mounts, config }: SourceImage,
-  { folder }: MemberSpec,
+  { mounts, zooCfgPath }: SourceImage,
+  { directory }: MemberSpec,
   { file, args, env }: Command,
 ): Command {
   const mountPaths = {
     ...mounts,
     hosts: '/etc/hosts',
-    ...(config === undefined ? {} : { 'zoo.cfg': config }),
+    ...(zooCfgPath === undefined ? {} : { 'zoo.cfg': zooCfgPath }),
   };
   const mountArgs = Object.entries(mountPaths).map(
-    ([name, mountPath]) => `${join(folder, name)}=${mountPath}`,
+    ([name, mountPath]) => `${join(directory, name)}=${mountPath}`,
   );
-  return { file: RUN_WITH_MOUNTS, args: [join(folder, 'root'), ...mountArgs, '--', file, ...args], env };
+  return { file: RUN_WITH_MOUNTS, args: [join(directory, 'root'), ...mountArgs, '--', file, ...args], env };
 }

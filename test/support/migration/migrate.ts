@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launch } from '../../../scripts/lib/local-ensemble/launch.ts';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { checkWrites } from '../../../scripts/torture/checker/check-writes.ts';
 import { readTree } from '../../../scripts/torture/checker/read-tree.ts';
-import type { Tree } from '../../../scripts/torture/checker/tree.ts';
-import { COUNTER } from '../../../scripts/torture/workload/client.ts';
-import { History } from '../../../scripts/torture/workload/history.ts';
+import type { ZnodeTree } from '../../../scripts/torture/checker/tree.ts';
+import { COUNTER_PATH } from '../../../scripts/torture/workload/client.ts';
+import { WriteHistory } from '../../../scripts/torture/workload/history.ts';
 import { Workload } from '../../../scripts/torture/workload/workload.ts';
 import {
   type Installations,
@@ -51,27 +51,30 @@ export async function migrate(
   installations: Installations,
   method: MigrationMethod,
 ): Promise<MigrationResult> {
-  const oldEnsemble = await makeEnsemble({ size: 3, launch: launchSourceImage(source, installations) });
+  const oldEnsemble = await createLocalEnsemble({
+    size: 3,
+    launch: launchSourceImage(source, installations),
+  });
   const isNewStatefulSet = method === 'to a new StatefulSet';
   const newEnsemble = isNewStatefulSet
-    ? await makeEnsemble({ size: 3, launch: launchInNewStatefulSet(source, installations) })
+    ? await createLocalEnsemble({ size: 3, launch: launchInNewStatefulSet(source, installations) })
     : oldEnsemble;
   try {
     for (const member of oldEnsemble.members) member.start();
     await oldEnsemble.waitUntilServing(SERVING_TIMEOUT);
-    const history = new History(join(oldEnsemble.folder, 'history'));
+    const history = new WriteHistory(join(oldEnsemble.directory, 'history'));
     const addresses = [...new Set([...oldEnsemble.members, ...newEnsemble.members])];
-    const workload = new Workload({ addresses, clients: CLIENTS, history, seed: SEED });
+    const workload = new Workload({ addresses, clientCount: CLIENTS, history, seed: SEED });
     await workload.startPhase();
     const problems: string[] = [];
-    const replaceMember = async (id: number, launch?: Launch) => {
+    const replaceMember = async (id: number, launch?: Launcher) => {
       await waitForWrites(history);
       const [oldMember, newMember] = [getMember(oldEnsemble, id), getMember(newEnsemble, id)];
       await stop(oldMember);
       const previousFiles = identifyDataFiles(oldMember);
       if (isNewStatefulSet)
         for (const name of VOLUME_DIRECTORIES)
-          renameSync(join(oldMember.folder, name), join(newMember.folder, name));
+          renameSync(join(oldMember.directory, name), join(newMember.directory, name));
       newMember.start(launch && { launch });
       // Member 3 is moved first. Until the second member is moved, the old StatefulSet still has the quorum.
       const ensembleWithQuorum = isNewStatefulSet && id === 3 ? oldEnsemble : newEnsemble;
@@ -85,21 +88,21 @@ export async function migrate(
       for (const id of [3, 2, 1]) await replaceMember(id, launchSourceImage(source, installations));
     await waitForWrites(history);
     const writes = await workload.finishPhase();
-    const trees = new Map<string, Tree>();
+    const trees = new Map<string, ZnodeTree>();
     for (const member of newEnsemble.members)
-      trees.set(member.name, await readTree(member, [workload.phasePath, COUNTER]));
-    const violations = checkWrites({ writes, trees, counterPath: COUNTER });
+      trees.set(member.name, await readTree(member, [workload.phasePath, COUNTER_PATH]));
+    const violations = checkWrites({ writes, trees, counterPath: COUNTER_PATH });
     problems.push(...violations.map(({ guarantee, text }) => `${guarantee}: ${text}`));
-    return { acknowledged: history.acknowledged, problems };
+    return { acknowledged: history.acknowledgedCount, problems };
   } finally {
     await Promise.all([oldEnsemble.close(), newEnsemble.close()]);
   }
 }
 
-async function waitForWrites(history: History): Promise<void> {
+async function waitForWrites(history: WriteHistory): Promise<void> {
   const deadline = Date.now() + SERVING_TIMEOUT.timeoutMs;
-  const target = history.acknowledged + WRITES_PER_STEP;
-  while (history.acknowledged < target) {
+  const target = history.acknowledgedCount + WRITES_PER_STEP;
+  while (history.acknowledgedCount < target) {
     if (Date.now() > deadline) throw new Error('no member acknowledges writes');
     await sleep(50);
   }
@@ -116,14 +119,14 @@ function getMember({ members }: { readonly members: readonly LocalMember[] }, id
  * the inode number, which changes if the file is replaced by a copy. For myid, it also includes the server
  * id.
  */
-function identifyDataFiles({ folder }: LocalMember): Map<string, string> {
+function identifyDataFiles({ directory }: LocalMember): Map<string, string> {
   const paths = VOLUME_DIRECTORIES.flatMap((name) =>
-    readdirSync(join(folder, name), { recursive: true, encoding: 'utf8' }).map((path) => join(name, path)),
+    readdirSync(join(directory, name), { recursive: true, encoding: 'utf8' }).map((path) => join(name, path)),
   );
   const dataFiles = paths.filter((path) => /\/(snapshot\.|log\.|myid$)/.test(path));
   return new Map(
     dataFiles.map((path) => {
-      const file = join(folder, path);
+      const file = join(directory, path);
       const id = path.endsWith('/myid') ? readFileSync(file, 'utf8').trim() : '';
       return [path, `file ${statSync(file).ino} ${id}`];
     }),

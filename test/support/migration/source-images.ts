@@ -1,11 +1,11 @@
-import type { MemberPorts } from '../../../scripts/lib/local-ensemble/launch.ts';
+import type { LocalMemberAddress } from '../../../scripts/lib/local-ensemble/launch.ts';
 
 /** A member of the source ensemble, with the id that the source image gives it. */
 export interface SourceMember {
   readonly id: number;
-  readonly own: MemberPorts;
+  readonly address: LocalMemberAddress;
   /** All members with their ids, which start at 0 or 1. */
-  readonly all: readonly { readonly id: number; readonly ports: MemberPorts }[];
+  readonly all: readonly { readonly id: number; readonly ports: LocalMemberAddress }[];
 }
 
 /** An image or chart to migrate from: its directory layout, its zoo.cfg and the variables of its manifest. */
@@ -17,7 +17,7 @@ export interface SourceImage {
   readonly dataDir: string;
   readonly dataLogDir: string;
   /** The mount path of zoo.cfg. Undefined if the image generates the file from variables. */
-  readonly config?: string;
+  readonly zooCfgPath?: string;
   /** Returns the lines of the zoo.cfg that the image generates or the chart mounts. */
   zooCfg(member: SourceMember): readonly string[];
   /** Returns the variables that the manifest sets, including those from a chart's startup script. */
@@ -25,13 +25,13 @@ export interface SourceImage {
 }
 
 const TIMING_LINES = ['tickTime=500', 'initLimit=20', 'syncLimit=10'];
-const formatAddress = ({ host, serverPort, electionPort }: MemberPorts) =>
+const formatAddress = ({ host, serverPort, electionPort }: LocalMemberAddress) =>
   `${host}:${serverPort}:${electionPort}`;
-const formatServerLines = ({ all }: SourceMember, suffix: (ports: MemberPorts) => string = () => '') =>
+const formatServerLines = ({ all }: SourceMember, suffix: (ports: LocalMemberAddress) => string = () => '') =>
   all.map(({ id, ports }) => `server.${id}=${formatAddress(ports)}${suffix(ports)}`);
-const formatClientPortLines = ({ own }: SourceMember) => [
-  `clientPort=${own.clientPort}`,
-  `clientPortAddress=${own.host}`,
+const formatClientPortLines = ({ address }: SourceMember) => [
+  `clientPort=${address.clientPort}`,
+  `clientPortAddress=${address.host}`,
 ];
 
 function describeBitnamiImage(firstId: 0 | 1): SourceImage {
@@ -58,8 +58,8 @@ function describeBitnamiImage(firstId: 0 | 1): SourceImage {
       ALLOW_ANONYMOUS_LOGIN: 'yes',
       ZOO_SERVER_ID: String(member.id),
       ZOO_SERVERS: member.all.map(({ id, ports }) => `${formatAddress(ports)}::${id}`).join(' '),
-      ZOO_PORT_NUMBER: String(member.own.clientPort),
-      ZOO_CFG_clientPortAddress: member.own.host,
+      ZOO_PORT_NUMBER: String(member.address.clientPort),
+      ZOO_CFG_clientPortAddress: member.address.host,
       ZOO_TICK_TIME: '500',
       ZOO_INIT_LIMIT: '20',
       ZOO_SYNC_LIMIT: '10',
@@ -70,7 +70,7 @@ function describeBitnamiImage(firstId: 0 | 1): SourceImage {
 }
 
 function describeDockerOfficialImage(firstId: 0 | 1): SourceImage {
-  const suffix = ({ host, clientPort }: MemberPorts) => `;${host}:${clientPort}`;
+  const suffix = ({ host, clientPort }: LocalMemberAddress) => `;${host}:${clientPort}`;
   return {
     name: `docker-library, ids from ${firstId}`,
     firstId,
@@ -122,8 +122,8 @@ const confluent: SourceImage = {
   variables: (member) => ({
     ZOOKEEPER_SERVER_ID: String(member.id),
     ZOOKEEPER_SERVERS: member.all.map(({ ports }) => formatAddress(ports)).join(';'),
-    ZOOKEEPER_CLIENT_PORT: String(member.own.clientPort),
-    ZOOKEEPER_CLIENT_PORT_ADDRESS: member.own.host,
+    ZOOKEEPER_CLIENT_PORT: String(member.address.clientPort),
+    ZOOKEEPER_CLIENT_PORT_ADDRESS: member.address.host,
     ZOOKEEPER_TICK_TIME: '500',
     ZOOKEEPER_INIT_LIMIT: '20',
     ZOOKEEPER_SYNC_LIMIT: '10',
@@ -139,7 +139,7 @@ const cloudPirates: SourceImage = {
   mounts: { volume: '/data' },
   dataDir: '/data',
   dataLogDir: '/data',
-  config: '/conf/zoo.cfg',
+  zooCfgPath: '/conf/zoo.cfg',
   zooCfg: (member) => [
     ...TIMING_LINES,
     'dataDir=/data',
@@ -162,7 +162,7 @@ const kubeBlocks: SourceImage = {
   mounts: { volume: '/bitnami/zookeeper/data', logs: '/bitnami/zookeeper/log' },
   dataDir: '/bitnami/zookeeper/data',
   dataLogDir: '/bitnami/zookeeper/log',
-  config: '/opt/bitnami/zookeeper/conf/zoo.cfg',
+  zooCfgPath: '/opt/bitnami/zookeeper/conf/zoo.cfg',
   zooCfg: (member) => [
     ...TIMING_LINES,
     'dataDir=/bitnami/zookeeper/data',

@@ -101,7 +101,7 @@ it.each([
 
 it('a backup archive in a newer format is rejected with a message that names the format number', async () => {
   const later = await concatChunks(packArchive({ ...manifest, format: 2 as 1, files: [] }, () => []));
-  expect(await findRejection(later)).toContain('has format 2, which needs a later version');
+  expect(await findRejection(later)).toContain('has archive format 2, which needs a later version');
 });
 
 it('packing a backup archive fails if a file shrinks while it is being read', async () => {

@@ -5,7 +5,7 @@ import { buildMaskedPlan, explainSettings, formatPlan } from '../../../src/confi
 import { resolveConfig } from '../../../src/config/resolve.ts';
 import { settingEntries } from '../../../src/config/settings/table.ts';
 import { formatFindingLine } from '../../../src/findings/finding.ts';
-import { knownKeys } from '../../../src/zookeeper/config-keys.ts';
+import { KNOWN_CONFIG_KEYS } from '../../../src/zookeeper/config-keys.ts';
 import { createFakeMachine, type MachineDescription } from '../../support/fake-machine.ts';
 
 const SECRET = 'Zq7-pLanTed-9xK';
@@ -28,7 +28,9 @@ async function collectOutputWith(variables: Record<string, string>): Promise<str
   return collectOutput({ variables: { ZK_REPLICAS: '3', ...variables } });
 }
 
-const key = fc.stringMatching(/^[a-zA-Z][a-zA-Z0-9._-]{0,20}$/).filter((name) => !knownKeys.includes(name));
+const key = fc
+  .stringMatching(/^[a-zA-Z][a-zA-Z0-9._-]{0,20}$/)
+  .filter((name) => !KNOWN_CONFIG_KEYS.includes(name));
 const nonSecretPrefixes = new Set(['server', 'group', 'weight', 'authProvider']);
 const unknownKey = key.filter((name) => !nonSecretPrefixes.has(name.split('.')[0] ?? ''));
 
@@ -171,7 +173,7 @@ describe('values that are not secrets', () => {
   });
 
   it('among the known zoo.cfg keys, only passwords and superDigest are masked', () => {
-    const hidden = knownKeys.filter((name) => !isNonSecretKey(name));
+    const hidden = KNOWN_CONFIG_KEYS.filter((name) => !isNonSecretKey(name));
     expect(hidden.length).toBeGreaterThan(4);
     expect(hidden.filter((name) => !/password$|superDigest$/i.test(name))).toEqual([]);
     expect(['server.1', 'weight.2', 'authProvider.sasl'].every(isNonSecretKey)).toBe(true);

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import {
   generateChartSchema,
   parseChartValues,
-  parseOtherNames,
+  parseOtherChartValues,
   updateChartReadme,
 } from '../../../scripts/generate/chart-reference.ts';
 
@@ -13,7 +13,7 @@ const root = join(import.meta.dirname, '../../..');
 const readRepoFile = (path: string) => readFileSync(join(root, path), 'utf8');
 const valuesText = readRepoFile('chart/values.yaml');
 const values = parseChartValues(valuesText);
-const aliases = parseOtherNames(readRepoFile('chart/files/other-names.yaml'));
+const aliases = parseOtherChartValues(readRepoFile('chart/files/other-names.yaml'));
 
 describe('the chart values', () => {
   it('values.schema.json and the chart README are up to date with values.yaml (run npm run docs)', () => {

@@ -19,12 +19,12 @@ function readCodeBlock(language: string, heading: string, page = 'README.md'): s
 
 /** Creates a temporary directory that npx accepts as the checkout, so that the example leaves no files behind. */
 function createFakeCheckout(): string {
-  const folder = createTempDirectory();
-  for (const name of ['bin', 'dist', 'node_modules']) symlinkSync(join(root, name), join(folder, name));
+  const directory = createTempDirectory();
+  for (const name of ['bin', 'dist', 'node_modules']) symlinkSync(join(root, name), join(directory, name));
   // Remove the scripts, because npx would run `prepare` and rebuild the project.
   const { scripts, ...manifest } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
-  return folder;
+  writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest));
+  return directory;
 }
 
 beforeAll(async () => {

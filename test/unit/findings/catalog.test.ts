@@ -6,7 +6,7 @@ import { ignoredCodesType } from '../../../src/config/settings/definitions/super
 import { settingEntries } from '../../../src/config/settings/table.ts';
 import { findingCatalog } from '../../../src/findings/catalog.ts';
 import { retiredCodes } from '../../../src/findings/codes/retired.ts';
-import { valueRuleList } from '../../../src/findings/codes/setting-values.ts';
+import { riskyValueWarningList } from '../../../src/findings/codes/setting-values.ts';
 import {
   explainCode,
   explainRetiredCode,
@@ -29,7 +29,7 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
     const raised = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts') && !name.startsWith('findings/'))
       .flatMap((name) => findRaisedCodes(readFile(`src/${name}`)));
-    const raisedByValueRules = valueRuleList.map(([code]) => code);
+    const raisedByValueRules = riskyValueWarningList.map(([code]) => code);
     expect([...new Set([...raised, ...raisedByValueRules])].toSorted()).toEqual(sortedCodes);
   });
 
@@ -55,7 +55,9 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
   });
 
   it.each(
-    valueRuleList.flatMap(([code, { riskyValues }]) => Object.keys(riskyValues).map((name) => [code, name])),
+    riskyValueWarningList.flatMap(([code, { riskyValues }]) =>
+      Object.keys(riskyValues).map((name) => [code, name]),
+    ),
   )(
     'every name for which the catalog lists risky values is an existing variable or zoo.cfg key (code %s, name %s)',
     (_, name) => {

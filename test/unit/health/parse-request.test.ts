@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_HEAD_BYTES, parseRequestHead } from '../../../src/health/parse-request.ts';
+import { MAX_REQUEST_HEAD_BYTES, parseRequestHead } from '../../../src/health/parse-request.ts';
 
 const request = (url: string, method = 'GET') => ({ method, url });
 
@@ -31,12 +31,12 @@ describe('the parser for the HTTP request line and headers', () => {
     ['rejects an overlong method with 400', `${'G'.repeat(30)} / HTTP/1.1\r\n\r\n`, 400],
     [
       'rejects an oversized request line with 431',
-      `GET /${'x'.repeat(MAX_HEAD_BYTES)} HTTP/1.1\r\n\r\n`,
+      `GET /${'x'.repeat(MAX_REQUEST_HEAD_BYTES)} HTTP/1.1\r\n\r\n`,
       431,
     ],
     [
       'rejects an oversized, unterminated header with 431',
-      `GET / HTTP/1.1\r\nX: ${'x'.repeat(MAX_HEAD_BYTES)}`,
+      `GET / HTTP/1.1\r\nX: ${'x'.repeat(MAX_REQUEST_HEAD_BYTES)}`,
       431,
     ],
     [

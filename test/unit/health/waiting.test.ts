@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { respondToRequest } from '../../../src/health/routes.ts';
 import type {
   LabeledCounter,
-  Phase,
+  SupervisorPhase,
   SupervisorSnapshot,
   WaitingStatus,
 } from '../../../src/health/supervisor-state.ts';
@@ -50,7 +50,7 @@ describe('a member that is waiting to start its JVM', () => {
   });
 
   // A waiting member counts as ready, so a waiting reason that is never cleared must not keep it ready in later phases.
-  it.each<[Phase, number]>([
+  it.each<[SupervisorPhase, number]>([
     ['starting', 503],
     ['stopping', 503],
     ['stopped', 503],

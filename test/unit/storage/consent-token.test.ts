@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { consentKinds } from '../../../src/config/settings/types/consent-list.ts';
-import { shortDigest } from '../../../src/platform/crypto.ts';
+import { computeShortDigest } from '../../../src/platform/crypto.ts';
 import {
   type ConsentState,
   createConsentChecker,
@@ -15,7 +15,7 @@ const state: ConsentState = {
   ensemble: 'zk (zk-headless.default)',
   stateFileText: '{"format":1}\n',
   volumeId: '131:1700000000000',
-  digest: shortDigest,
+  digest: computeShortDigest,
 };
 const token = (overrides: Partial<ConsentState> = {}, kind: (typeof consentKinds)[number] = 'empty-volume') =>
   deriveConsent(kind, { ...state, ...overrides }).token;

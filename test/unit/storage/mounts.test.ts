@@ -26,7 +26,7 @@ describe('finding the mount of a path', () => {
     ['/zkother', '/'],
     ['/with blank/data', '/with blank'],
   ])('a path is matched to the closest mount point that contains it (%s is on %s)', (path, point) =>
-    expect(findMountForPath(mounts, path)?.point).toBe(point),
+    expect(findMountForPath(mounts, path)?.mountPoint).toBe(point),
   );
 
   it('if two mounts have the same mount point, the later one is used, because it hides the first', () => {

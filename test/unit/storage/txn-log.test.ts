@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Adler32 } from '../../../src/storage/snapshot-header.ts';
-import { isIntact, mayBeTruncated, parseLog } from '../../../src/storage/txn-log.ts';
+import { hasValidChecksum, mayBeTruncated, parseLog } from '../../../src/storage/txn-log.ts';
 import { adler32, buildTxns, encodeLog, encodeRecord, LOG_HEADER } from '../../support/data-files.ts';
 
 const [first, second, third] = buildTxns(0, 1, 3).map(encodeRecord) as [Buffer, Buffer, Buffer];
@@ -55,7 +55,7 @@ describe('parsing a transaction log', () => {
     const log = logOf(first, second);
     const checkAll = (bytes: Buffer) => {
       const results: boolean[] = [];
-      parseLog([bytes], (record) => results.push(isIntact(record)));
+      parseLog([bytes], (record) => results.push(hasValidChecksum(record)));
       return results;
     };
     expect(checkAll(log)).toEqual([true, true]);

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { suggestWriteRemedy } from '../../../src/storage/write-errors.ts';
-import { adviseForDocker } from '../../../src/util/platform-advice.ts';
+import { setUsesDockerAdvice } from '../../../src/util/platform-advice.ts';
 
 it.each([
   ['EACCES', 1_000, 'writable for uid 1000'],
@@ -24,8 +24,8 @@ it.each([
 ])(
   'the fix that is suggested for a permission error depends on the platform and on who owns the path (Docker: %s; path: %j)',
   (isDocker, path, remedy) => {
-    adviseForDocker(isDocker);
-    onTestFinished(() => adviseForDocker(false));
+    setUsesDockerAdvice(isDocker);
+    onTestFinished(() => setUsesDockerAdvice(false));
     expect(suggestWriteRemedy({ errorCode: 'EACCES', uid: 1_010, gid: 1_010, ...path })).toMatch(remedy);
   },
 );

@@ -5,8 +5,8 @@ import {
   getKeyFirstVersions,
   isKeySupportedBy,
   isZooCfgOnlyKey,
-  remedyForIneffectiveKey,
   restrictsAccess,
+  suggestFixForIneffectiveKey,
 } from '../../../src/zookeeper/config-keys.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../src/zookeeper/version.ts';
 
@@ -42,8 +42,8 @@ const findUnknownKeys = (version: string) =>
     .filter(([, name]) => !exceptions.includes(name))
     .filter(([kind, name]) =>
       kind === 'bare'
-        ? remedyForIneffectiveKey(name) === undefined && getKeyFirstVersions(name) === undefined
-        : remedyForIneffectiveKey(name) === undefined &&
+        ? suggestFixForIneffectiveKey(name) === undefined && getKeyFirstVersions(name) === undefined
+        : suggestFixForIneffectiveKey(name) === undefined &&
           !(
             getKeyFirstVersions(name) !== undefined &&
             isKeySupportedBy(parseZooKeeperVersion(version) as ZooKeeperVersion, name)
@@ -126,7 +126,7 @@ describe('the table of zoo.cfg keys', () => {
     'user.timezone',
     'zookeeper.sslQuorum',
   ])('a key that has no effect in zoo.cfg has a suggested fix (key: %s)', (key) => {
-    expect(remedyForIneffectiveKey(key)).toBeDefined();
+    expect(suggestFixForIneffectiveKey(key)).toBeDefined();
   });
 });
 
@@ -177,7 +177,7 @@ describe('the definition of a zoo.cfg key', () => {
     'a name that JavaScript objects inherit is treated as an unknown zoo.cfg key (case: %s)',
     (key) => {
       expect(getKeyFirstVersions(key)).toBeUndefined();
-      expect(remedyForIneffectiveKey(key)).toBeUndefined();
+      expect(suggestFixForIneffectiveKey(key)).toBeUndefined();
     },
   );
 });

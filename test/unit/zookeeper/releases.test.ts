@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readRecordedKeys } from '../../../scripts/zookeeper-keys.ts';
 import { KEYS_REVIEWED_UP_TO } from '../../../src/zookeeper/config-key-table.ts';
-import { EXITS_REVIEWED_UP_TO } from '../../../src/zookeeper/exit-codes.ts';
+import { EXIT_CODES_REVIEWED_UP_TO } from '../../../src/zookeeper/exit-codes.ts';
 import { FEATURES_REVIEWED_UP_TO } from '../../../src/zookeeper/features.ts';
 import { MNTR_REVIEWED_UP_TO } from '../../../src/zookeeper/four-letter/mntr-names.ts';
 import { formatZooKeeperVersion, NEWEST_TESTED_VERSION } from '../../../src/zookeeper/version.ts';
@@ -34,7 +34,7 @@ const includesVersion = (list: readonly string[], version: string) =>
 const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
   'src/zookeeper/config-key-table.ts': (version) => KEYS_REVIEWED_UP_TO === version,
   'src/zookeeper/features.ts': (version) => FEATURES_REVIEWED_UP_TO === version,
-  'src/zookeeper/exit-codes.ts': (version) => EXITS_REVIEWED_UP_TO === version,
+  'src/zookeeper/exit-codes.ts': (version) => EXIT_CODES_REVIEWED_UP_TO === version,
   'src/zookeeper/four-letter/mntr-names.ts': (version) => MNTR_REVIEWED_UP_TO === version,
   'scripts/zookeeper-keys.ts': (version) =>
     [...readRecordedKeys().values()].some((list) => list.includes(version)),

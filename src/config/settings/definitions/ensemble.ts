@@ -1,7 +1,12 @@
-import { defineOptionalSetting, defineSetting, reserveKey, writeUnchanged } from '../setting.ts';
+import {
+  defineOptionalSetting,
+  defineSetting,
+  reserveKeyWithoutWriting,
+  writeUnchanged,
+} from '../setting.ts';
 import { consentList } from '../types/consent-list.ts';
 import { dnsName, podName } from '../types/hosts.ts';
-import { duration, integerInRange, javaInt } from '../types/numbers.ts';
+import { defineJavaIntType, duration, integerInRange } from '../types/numbers.ts';
 import { ensembleList } from '../types/server-list.ts';
 import { oneOf, singleLineText } from '../types/strings.ts';
 
@@ -66,7 +71,7 @@ export const ensembleSettings = {
     whenUnset: "this member's role in ZK_ENSEMBLE",
     description:
       'Whether this server votes (participant) or not (observer). It must match the role in ZK_ENSEMBLE, which the other members rely on.',
-    zooCfg: { peerType: reserveKey },
+    zooCfg: { peerType: reserveKeyWithoutWriting },
   }),
   clusterName: defineOptionalSetting('ZK_CLUSTER_NAME', singleLineText, {
     whenUnset: "the StatefulSet's name and domain with ZK_REPLICAS, otherwise none",
@@ -86,7 +91,7 @@ export const ensembleSettings = {
 };
 
 const tickCountType = integerInRange({ min: 1, max: 1_000_000, unit: 'ticks' });
-const millisecondsType = javaInt('milliseconds');
+const millisecondsType = defineJavaIntType('milliseconds');
 
 /** The timing settings, which must be the same on all members. */
 export const timingSettings = {

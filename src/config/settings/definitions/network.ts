@@ -1,21 +1,21 @@
 import { buildFourLetterWhitelist } from '../../../zookeeper/four-letter/query-result.ts';
 import { defineOptionalSetting, defineSetting, writeUnchanged } from '../setting.ts';
 import { bindAddress } from '../types/hosts.ts';
-import { javaInt, port, portOrOff } from '../types/numbers.ts';
+import { defineJavaIntType, portOrZeroType, portType } from '../types/numbers.ts';
 import { booleanType, fourLetterWords, oneOf } from '../types/strings.ts';
 
 // The commands that Kubernetes probes run import only this file of setting definitions, so that they start quickly.
 
 export const networkSettings = {
-  clientPort: defineSetting('ZK_CLIENT_PORT', port, 2181, {
+  clientPort: defineSetting('ZK_CLIENT_PORT', portType, 2181, {
     description: 'The plaintext port for clients. The probes also use it, over loopback.',
     zooCfg: { clientPort: writeUnchanged },
   }),
-  serverPort: defineSetting('ZK_SERVER_PORT', port, 2888, {
+  serverPort: defineSetting('ZK_SERVER_PORT', portType, 2888, {
     description: 'The quorum port, on which the leader accepts connections from followers.',
     goesTo: 'zoo.cfg server.N',
   }),
-  electionPort: defineSetting('ZK_ELECTION_PORT', port, 3888, {
+  electionPort: defineSetting('ZK_ELECTION_PORT', portType, 3888, {
     description: 'The port for leader election.',
     goesTo: 'zoo.cfg server.N',
   }),
@@ -25,7 +25,7 @@ export const networkSettings = {
       'The bind address of the client port, and of the TLS port if ZK_TLS_DIR is set. The probes must be able to reach it over loopback.',
     zooCfg: { clientPortAddress: writeUnchanged },
   }),
-  maxClientCnxns: defineSetting('ZK_MAX_CLIENT_CNXNS', javaInt('connections', 0), 60, {
+  maxClientCnxns: defineSetting('ZK_MAX_CLIENT_CNXNS', defineJavaIntType('connections', 0), 60, {
     description: 'The maximum number of connections from one client IP address. 0 means unlimited.',
     zooCfg: { maxClientCnxns: writeUnchanged },
   }),
@@ -39,7 +39,7 @@ export const networkSettings = {
       'Additional four-letter commands to enable. Those that the probes use (ruok, srvr, mntr, conf) are always enabled.',
     zooCfg: { '4lw.commands.whitelist': buildFourLetterWhitelist },
   }),
-  adminPort: defineSetting('ZK_ADMIN_PORT', portOrOff, 0, {
+  adminPort: defineSetting('ZK_ADMIN_PORT', portOrZeroType, 0, {
     description:
       "The port of ZooKeeper's AdminServer, which can expose all data without authentication. It is disabled by default.",
     zooCfg: { 'admin.enableServer': (port) => port > 0, 'admin.serverPort': (port) => port || undefined },
@@ -47,7 +47,7 @@ export const networkSettings = {
 };
 
 export const probeSettingDefinitions = {
-  healthPort: defineSetting('ZK_HEALTH_PORT', portOrOff, 8090, {
+  healthPort: defineSetting('ZK_HEALTH_PORT', portOrZeroType, 8090, {
     description:
       'The port of the health endpoint, which serves /livez, /readyz, /startupz, /metrics, /status and the status page. Outside Kubernetes, if 8090 is in use, a member uses 8090 plus its server id.',
   }),

@@ -1,13 +1,13 @@
 import { defineOptionalSetting, defineSetting } from '../setting.ts';
 import {
+  kerberosPrincipalType,
   PASSWORD_RULES,
-  password,
-  principal,
+  passwordType,
   saslUserName,
-  superDigest,
-  users,
+  superDigestType,
+  userListType,
 } from '../types/credentials.ts';
-import { port } from '../types/numbers.ts';
+import { portType } from '../types/numbers.ts';
 import { absolutePath, oneOf, singleLineText } from '../types/strings.ts';
 
 export const tlsSettings = {
@@ -33,7 +33,7 @@ export const tlsSettings = {
       'How clients connect. plain: without TLS, on ZK_CLIENT_PORT. tls: with TLS, on ZK_SECURE_CLIENT_PORT, while ZK_CLIENT_PORT listens only on loopback. both: on either port.',
     goesTo: 'zoo.cfg secureClientPort, clientPortAddress',
   }),
-  secureClientPort: defineSetting('ZK_SECURE_CLIENT_PORT', port, 2182, {
+  secureClientPort: defineSetting('ZK_SECURE_CLIENT_PORT', portType, 2182, {
     description: 'The TLS port for clients.',
     goesTo: 'zoo.cfg secureClientPort',
   }),
@@ -73,14 +73,14 @@ export const authSettings = {
       'The user name with which members authenticate to each other (SASL DIGEST-MD5). Use the same name on all members.',
     goesTo: 'JAAS file QuorumLearner, QuorumServer',
   }),
-  quorumPassword: defineOptionalSetting('ZK_QUORUM_PASSWORD', password, {
+  quorumPassword: defineOptionalSetting('ZK_QUORUM_PASSWORD', passwordType, {
     whenUnset: 'members do not authenticate with a password',
     description: `The password of ZK_QUORUM_USER. Prefer ZK_QUORUM_PASSWORD_FILE. ${PASSWORD_RULES}`,
     goesTo: 'JAAS file QuorumLearner, QuorumServer',
     secret: 'password',
     rejectsEmptyFile: true,
   }),
-  quorumUsers: defineOptionalSetting('ZK_QUORUM_USERS', users, {
+  quorumUsers: defineOptionalSetting('ZK_QUORUM_USERS', userListType, {
     whenUnset: 'only ZK_QUORUM_USER is accepted',
     description: `Additional users that members accept from each other during a password rotation. Prefer ZK_QUORUM_USERS_FILE. ${PASSWORD_RULES}`,
     goesTo: 'JAAS file QuorumServer',
@@ -92,7 +92,7 @@ export const authSettings = {
       'SASL authentication between members. off: disabled. accept: peers may authenticate, but this member does not. both: this member authenticates, but also accepts peers that do not. require: all must authenticate. In a running ensemble, change it one step at a time, with a rolling update after each step.',
     goesTo: 'zoo.cfg quorum.auth.*',
   }),
-  clientUsers: defineOptionalSetting('ZK_CLIENT_USERS', users, {
+  clientUsers: defineOptionalSetting('ZK_CLIENT_USERS', userListType, {
     whenUnset: 'clients do not authenticate with a password',
     description: `The users that can authenticate as clients (SASL DIGEST-MD5). zk-entrypoint itself connects as the first user. Prefer ZK_CLIENT_USERS_FILE. ${PASSWORD_RULES}`,
     goesTo: 'JAAS file Server, Client',
@@ -111,7 +111,7 @@ export const authSettings = {
       'The user that bypasses all ACLs: a user in ZK_CLIENT_USERS, or the name of a Kerberos principal.',
     goesTo: 'zoo.cfg superUser',
   }),
-  superDigest: defineOptionalSetting('ZK_SUPER_DIGEST', superDigest, {
+  superDigest: defineOptionalSetting('ZK_SUPER_DIGEST', superDigestType, {
     whenUnset: 'no super user',
     description:
       'The password digest of the super user for the digest authentication scheme. Prefer ZK_SUPER_DIGEST_FILE.',
@@ -125,7 +125,7 @@ export const authSettings = {
       'The keytab with the key of ZK_KERBEROS_PRINCIPAL. It enables Kerberos for clients and between members.',
     goesTo: 'JAAS file Server, QuorumServer, QuorumLearner',
   }),
-  kerberosPrincipal: defineSetting('ZK_KERBEROS_PRINCIPAL', principal, 'zookeeper/_HOST', {
+  kerberosPrincipal: defineSetting('ZK_KERBEROS_PRINCIPAL', kerberosPrincipalType, 'zookeeper/_HOST', {
     description:
       "The Kerberos principal of each member. _HOST is replaced with the member's hostname in the server list.",
     goesTo: 'JAAS file, zoo.cfg quorum.auth.kerberos.servicePrincipal',

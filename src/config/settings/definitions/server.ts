@@ -3,7 +3,7 @@ import { defineOptionalSetting, defineSetting, writeUnchanged } from '../setting
 import { systemUser } from '../types/credentials.ts';
 import { extraConfig, mergeExtraConfig } from '../types/extra-config.ts';
 import { bindAddress } from '../types/hosts.ts';
-import { heapSize, integerInRange, javaInt, port, sizeOrOff } from '../types/numbers.ts';
+import { defineJavaIntType, heapSize, integerInRange, portType, sizeOrZeroType } from '../types/numbers.ts';
 import {
   absolutePath,
   booleanType,
@@ -30,7 +30,7 @@ export const jvmSettings = {
       'The initial and maximum heap size. Leave part of the memory limit for the rest of the JVM, or the container is OOMKilled.',
     goesTo: '-Xmx and -Xms, java.env JVMFLAGS',
   }),
-  memoryRequest: defineOptionalSetting('ZK_MEMORY_REQUEST', sizeOrOff, {
+  memoryRequest: defineOptionalSetting('ZK_MEMORY_REQUEST', sizeOrZeroType, {
     whenUnset: 'the request is unknown',
     description:
       "The container's memory request, from the downward API (resourceFieldRef requests.memory). The default heap size is derived from it if there is no memory limit. 0 means no request.",
@@ -69,7 +69,7 @@ export const jvmSettings = {
     description: 'true disables JMX regardless of the other JMX variables. false enables local JMX.',
     goesTo: 'java command',
   }),
-  jmxPort: defineOptionalSetting('JMXPORT', port, {
+  jmxPort: defineOptionalSetting('JMXPORT', portType, {
     whenUnset: 'remote JMX is disabled',
     description: 'Enables remote JMX on this port.',
     goesTo: '-Dcom.sun.management.jmxremote.port',
@@ -99,7 +99,7 @@ export const jvmSettings = {
 };
 
 export const storageSettings = {
-  diskReserve: defineOptionalSetting('ZK_DISK_RESERVE', sizeOrOff, {
+  diskReserve: defineOptionalSetting('ZK_DISK_RESERVE', sizeOrZeroType, {
     whenUnset: '5% of the volume, at most 64m',
     description:
       'The size of a reserve file on each volume, limited to one eighth of the volume. The file is deleted when the disk is almost full, so that the server can still write a snapshot and shut down. 0 disables it.',
@@ -117,7 +117,7 @@ export const storageSettings = {
     setByImage: true,
     zooCfg: { dataLogDir: writeUnchanged },
   }),
-  snapRetainCount: defineSetting('ZK_SNAP_RETAIN_COUNT', javaInt('snapshots'), 3, {
+  snapRetainCount: defineSetting('ZK_SNAP_RETAIN_COUNT', defineJavaIntType('snapshots'), 3, {
     description: 'How many snapshots autopurge keeps.',
     zooCfg: { 'autopurge.snapRetainCount': writeUnchanged },
   }),

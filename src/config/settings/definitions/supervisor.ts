@@ -14,8 +14,8 @@ import {
   splitList,
   type ValueType,
 } from '../setting.ts';
-import { peerKeys } from '../types/credentials.ts';
-import { duration, ports } from '../types/numbers.ts';
+import { peerKeysType } from '../types/credentials.ts';
+import { duration, portListType } from '../types/numbers.ts';
 import { absolutePath, booleanType, oneOf, singleLineText } from '../types/strings.ts';
 
 export const healthSettings = {
@@ -28,7 +28,7 @@ export const healthSettings = {
   healthPage: defineSetting('ZK_HEALTH_PAGE', booleanType, true, {
     description: 'Whether the health endpoint serves a status page at / that shows all members.',
   }),
-  peerKey: defineOptionalSetting('ZK_PEER_KEY', peerKeys, {
+  peerKey: defineOptionalSetting('ZK_PEER_KEY', peerKeysType, {
     whenUnset: 'responses from peers are not verified',
     description:
       'A key that all members share. They sign their responses on ZK_HEALTH_PORT with it, so that nobody can impersonate a member. Prefer ZK_PEER_KEY_FILE.',
@@ -113,7 +113,7 @@ export const metricsSettings = {
       "The naming schemes for ZooKeeper's metrics in /metrics. provider: the names of ZooKeeper's Prometheus provider, which existing dashboards use. prometheus: zookeeper_* names that follow Prometheus conventions, in seconds and bytes. exporter: the zk_* names of mntr-based exporters.",
     goesTo: '/metrics',
   }),
-  metricsPorts: defineSetting('ZK_METRICS_PORTS', ports, [], {
+  metricsPorts: defineSetting('ZK_METRICS_PORTS', portListType, [], {
     description:
       "Additional ports that serve only /metrics, for scrape configurations written for other images: for example 9141 (an exporter sidecar) or 7000 (ZooKeeper's Prometheus provider).",
   }),

@@ -25,7 +25,7 @@ export const saslUserName: ValueType<string> = defineValueType(
   (text) => (USER_NAME_PATTERN.test(text) ? text : undefined),
 );
 
-export const password: ValueType<string> = {
+export const passwordType: ValueType<string> = {
   description: `a password of at least ${MIN_PASSWORD_LENGTH} characters`,
   parse(text) {
     const problem = findPasswordProblem(text);
@@ -35,7 +35,7 @@ export const password: ValueType<string> = {
   },
 };
 
-export const users: ValueType<readonly SaslUser[]> = {
+export const userListType: ValueType<readonly SaslUser[]> = {
   description: 'one user:password per line',
   format: (userList) => userList.map((user) => `${user.name}:${user.password}`).join('\n'),
   parse(text) {
@@ -107,7 +107,7 @@ const DIGEST_SIZES_BYTES = [20, 32, 64];
 const GENERATE_DIGEST_COMMAND =
   'printf "super:$(printf super:PASSWORD | openssl dgst -sha1 -binary | openssl base64)"';
 
-export const superDigest: ValueType<string> = {
+export const superDigestType: ValueType<string> = {
   description: '"super:" followed by a Base64 digest',
   parse(text) {
     const [, digest = ''] = /^super:([A-Za-z0-9+/]+=*)$/.exec(text.trim()) ?? [];
@@ -120,7 +120,7 @@ export const superDigest: ValueType<string> = {
   },
 };
 
-export const principal: ValueType<string> = defineValueType(
+export const kerberosPrincipalType: ValueType<string> = defineValueType(
   'a Kerberos service principal such as zookeeper/_HOST@REALM',
   (text) => (/^[\w.-]+\/[\w.-]+(@[\w.-]+)?$/.test(text) ? text : undefined),
 );
@@ -141,7 +141,7 @@ const MIN_DISTINCT_KEY_CHARACTERS = 8;
 const MAX_PEER_KEYS = 2;
 
 /** Parses ZK_PEER_KEY, which has one key per line. Error messages never quote a key. */
-export const peerKeys: ValueType<readonly string[]> = {
+export const peerKeysType: ValueType<readonly string[]> = {
   description: `a key of at least ${MIN_PEER_KEY_LENGTH} characters, or two keys on separate lines during a rotation`,
   format: (keys) => keys.join('\n'),
   parse(text) {

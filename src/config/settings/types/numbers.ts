@@ -21,17 +21,17 @@ export function integerInRange({
 }
 
 /** A TCP port to listen on. Port 0 is rejected. */
-export const port: ValueType<number> = defineValueType(
+export const portType: ValueType<number> = defineValueType(
   'a port from 1 to 65535',
   (text) => parsePort(text) || undefined,
 );
 
-export const portOrOff: ValueType<number> = defineValueType(
+export const portOrZeroType: ValueType<number> = defineValueType(
   'a port from 1 to 65535, or 0 to disable',
   parsePort,
 );
 
-export const ports: ValueType<readonly number[]> = defineListType(
+export const portListType: ValueType<readonly number[]> = defineListType(
   'ports',
   (text) => parsePort(text) || undefined,
 );
@@ -41,7 +41,7 @@ function parsePort(text: string): number | undefined {
 }
 
 /** Defines a setting type for integers that fit in a Java int. ZooKeeper parses them with Integer.parseInt. */
-export function javaInt(unit: string, min = 1): ValueType<number> {
+export function defineJavaIntType(unit: string, min = 1): ValueType<number> {
   return integerInRange({ min, max: 2_147_483_647, unit });
 }
 
@@ -92,7 +92,7 @@ export function parseSizeToBytes(text: string): number {
   return Number(digits) * BYTES_PER_UNIT[unitLetter.toLowerCase() as keyof typeof BYTES_PER_UNIT];
 }
 
-export const sizeOrOff: ValueType<number> = defineValueType(
+export const sizeOrZeroType: ValueType<number> = defineValueType(
   'a size such as 64m or 1Gi, or 0 for none',
   (text) => {
     const bytes = parseSizeToBytes(text);

@@ -1,5 +1,5 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
-import { adviseSecretMode } from '../../../util/platform-advice.ts';
+import { getSecretPermissionsAdvice } from '../../../util/platform-advice.ts';
 import { isKeySupportedBy } from '../../../zookeeper/config-keys.ts';
 import { formatZooKeeperVersion } from '../../../zookeeper/version.ts';
 import {
@@ -12,7 +12,7 @@ import { findPasswordProblem } from '../../settings/types/credentials.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
 import {
-  areKnown,
+  areValuesKnown,
   CLIENT_SASL_SETTINGS,
   CLIENT_TLS_SETTINGS,
   QUORUM_SASL_SETTINGS,
@@ -28,7 +28,7 @@ export function* checkCredentials(input: ValidationInput): Generator<Finding> {
   const isClientAuthRequired =
     getClientAuthMethod(settings) !== undefined && getClientAuthMode(settings) === 'require';
   if (
-    areKnown(input, 'clientLogin') &&
+    areValuesKnown(input, 'clientLogin') &&
     version !== undefined &&
     isClientAuthRequired &&
     !isKeySupportedBy(version, 'enforce.auth.enabled')
@@ -44,7 +44,7 @@ export function* checkCredentials(input: ValidationInput): Generator<Finding> {
     yield createFinding(variable === 'ZK_PEER_KEY_FILE' ? 'ZK-PEER-012' : 'ZK-LOGIN-005', {
       subject: variable,
       problem: `the file ${path} can be read by every user of the container`,
-      remedy: adviseSecretMode(),
+      remedy: getSecretPermissionsAdvice(),
     });
 }
 
@@ -62,14 +62,14 @@ function* checkQuorumSasl(input: ValidationInput): Generator<Finding> {
   );
   const passwordProblem =
     user && quorumPassword && !isInQuorumUsers && findPasswordProblem(quorumPassword, user);
-  if (passwordProblem && areKnown(input, 'quorumUsers'))
+  if (passwordProblem && areValuesKnown(input, 'quorumUsers'))
     yield createAuthFinding(
       'ZK_QUORUM_PASSWORD',
       `the password ${passwordProblem}`,
       'generate a random password, for example with: openssl rand -base64 24',
     );
   if (
-    areKnown(input, 'quorumPassword') &&
+    areValuesKnown(input, 'quorumPassword') &&
     quorumUsers.some(({ name, password }) => name === user && password !== quorumPassword)
   )
     yield createAuthFinding(
@@ -77,7 +77,7 @@ function* checkQuorumSasl(input: ValidationInput): Generator<Finding> {
       `the password of ${user} differs from ZK_QUORUM_PASSWORD`,
       'use the same password in both variables, and rotate a password by adding a new user (see docs/security.md)',
     );
-  if (!areKnown(input, ...QUORUM_SASL_SETTINGS)) return;
+  if (!areValuesKnown(input, ...QUORUM_SASL_SETTINGS)) return;
   if (quorumLogin !== undefined && quorumLogin !== 'off' && quorumAuthMethod === undefined)
     yield createAuthFinding(
       'ZK_QUORUM_LOGIN',
@@ -95,7 +95,7 @@ function* checkQuorumSasl(input: ValidationInput): Generator<Finding> {
 }
 
 function* checkClientSasl(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, ...CLIENT_SASL_SETTINGS)) return;
+  if (!areValuesKnown(input, ...CLIENT_SASL_SETTINGS)) return;
   const { settings } = input;
   const { clientLogin, clientUsers = [], superUser, membership } = settings;
   const clientAuthMethod = getClientAuthMethod(settings);
@@ -103,7 +103,7 @@ function* checkClientSasl(input: ValidationInput): Generator<Finding> {
     clientLogin !== undefined &&
     clientLogin !== 'off' &&
     clientAuthMethod === undefined &&
-    areKnown(input, ...CLIENT_TLS_SETTINGS)
+    areValuesKnown(input, ...CLIENT_TLS_SETTINGS)
   )
     yield createAuthFinding(
       'ZK_CLIENT_LOGIN',
@@ -142,7 +142,7 @@ function* checkJaasConflict(input: ValidationInput): Generator<Finding> {
     jaasFlag !== undefined &&
     generatedJaasPath !== undefined &&
     jaasFlag.value !== generatedJaasPath &&
-    areKnown(input, 'clientLogin', 'quorumLogin', 'tlsWorkDir')
+    areValuesKnown(input, 'clientLogin', 'quorumLogin', 'tlsWorkDir')
   )
     yield createAuthFinding(
       jaasFlag.subject,
@@ -156,7 +156,7 @@ function* checkJaasConflict(input: ValidationInput): Generator<Finding> {
  * say which file is at fault.
  */
 function* checkKerberosFiles(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, ...CLIENT_SASL_SETTINGS, ...QUORUM_SASL_SETTINGS)) return;
+  if (!areValuesKnown(input, ...CLIENT_SASL_SETTINGS, ...QUORUM_SASL_SETTINGS)) return;
   const { settings, ensemble, podFiles } = input;
   const { keytab, kerberosPrincipal, kerberosConf } = settings;
   const usesKerberos =
@@ -181,7 +181,7 @@ function* checkKerberosFiles(input: ValidationInput): Generator<Finding> {
     );
   else if (
     ensemble !== undefined &&
-    areKnown(input, 'kerberosPrincipal', 'domain', 'podName') &&
+    areValuesKnown(input, 'kerberosPrincipal', 'domain', 'podName') &&
     !keytabHasPrincipal(principal, keytabFile.text)
   )
     yield createKerberosFileFinding(

@@ -13,10 +13,10 @@ import {
 import type { ValidationInput } from '../input.ts';
 import { listJvmArguments } from '../jvm/command-line.ts';
 import {
-  areKnown,
+  areValuesKnown,
   CLIENT_SASL_SETTINGS,
+  EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
   JVM_FLAG_SETTINGS,
-  OVERRIDE_SETTINGS,
   QUORUM_SASL_SETTINGS,
 } from '../unknown-values.ts';
 
@@ -33,7 +33,8 @@ export function* checkEnforcedSchemes(input: ValidationInput): Generator<Finding
   // IP address.
   const unrestrictedSchemes = schemes.filter((scheme) => scheme === 'digest' || scheme === 'ip');
   if (enforcedSchemes === undefined || (isEnforced && unrestrictedSchemes.length === 0)) return;
-  if (!isEnforced && !areKnown(input, ...OVERRIDE_SETTINGS, ...CLIENT_SASL_SETTINGS)) return;
+  if (!isEnforced && !areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS, ...CLIENT_SASL_SETTINGS))
+    return;
   yield createFinding('ZK-LOGIN-006', {
     subject: enforcedSchemes.subject,
     problem: isEnforced
@@ -62,7 +63,7 @@ export function* checkDigestAlgorithm(input: ValidationInput): Generator<Finding
     mayHaveJar(input, /\/bc(prov|-fips)[^/]*$/)
   )
     return;
-  if (!areKnown(input, ...JVM_FLAG_SETTINGS)) return;
+  if (!areValuesKnown(input, ...JVM_FLAG_SETTINGS)) return;
   if (input.distribution !== undefined && isKeySupportedBy(input.distribution.version, key))
     yield createFinding('ZK-CONFIG-001', {
       subject: digestAlgorithm.subject,
@@ -90,7 +91,15 @@ const JAAS_PROPERTY = 'java.security.auth.login.config';
  */
 export function* checkJaasFile(input: ValidationInput): Generator<Finding> {
   // Skip the check if one of these settings is unknown, because they select the JAAS file and its sections.
-  if (!areKnown(input, ...OVERRIDE_SETTINGS, ...CLIENT_SASL_SETTINGS, ...QUORUM_SASL_SETTINGS)) return;
+  if (
+    !areValuesKnown(
+      input,
+      ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
+      ...CLIENT_SASL_SETTINGS,
+      ...QUORUM_SASL_SETTINGS,
+    )
+  )
+    return;
   const jaasFlag = getSystemProperty(input, JAAS_PROPERTY);
   const jaasText = jaasFlag === undefined ? '' : readJaasFile(input, jaasFlag.value);
   if (jaasText === undefined) return;

@@ -1,16 +1,16 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
-import { advise } from '../../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import {
   describeExpectedValue,
   exitsOnInvalidValue,
   isZooCfgOnlyKey,
-  remedyForIneffectiveKey,
+  suggestFixForIneffectiveKey,
 } from '../../../zookeeper/config-keys.ts';
 import { RENDERED_FILE_HEADER } from '../../render/properties.ts';
 import { isLoopback } from '../../settings/types/hosts.ts';
 import { getSystemProperty } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
-import { areKnown, JVM_FLAG_SETTINGS } from '../unknown-values.ts';
+import { areValuesKnown, JVM_FLAG_SETTINGS } from '../unknown-values.ts';
 import { formatJvmArgument, getSourceVariable, listJvmArguments } from './command-line.ts';
 
 /** Matches the Java options that take their value from the next argument (java.c, IsWhiteSpaceOption). */
@@ -103,7 +103,11 @@ export function* checkRemoteAccess(input: ValidationInput): Generator<Finding> {
     getJmxProperty('authenticate') === 'false' &&
     !requiresCertificate &&
     !isLoopback(getJmxProperty('host') ?? '');
-  if (jmxPort && isUnprotected && areKnown(input, ...JVM_FLAG_SETTINGS, 'jmxAuth', 'jmxSsl', 'jmxDisable'))
+  if (
+    jmxPort &&
+    isUnprotected &&
+    areValuesKnown(input, ...JVM_FLAG_SETTINGS, 'jmxAuth', 'jmxSsl', 'jmxDisable')
+  )
     yield createFinding('ZK-JVM-007', {
       subject: jmxPort.subject,
       problem: `remote JMX listens on port ${jmxPort.value} without a password, so anyone who can reach it can run code in the server`,
@@ -123,7 +127,7 @@ export function* checkRemoteAccess(input: ValidationInput): Generator<Finding> {
       problem: waitsForDebugger
         ? `${formatJvmArgument(argument)} makes the JVM wait for a debugger before it starts ZooKeeper`
         : `${formatJvmArgument(argument)} lets anyone who can reach the debugger port run code in the server`,
-      remedy: `set suspend=n and address=127.0.0.1:PORT in that flag, and ${advise({ kubernetes: 'use kubectl port-forward', docker: 'run the debugger in the network namespace of the container' })}`,
+      remedy: `set suspend=n and address=127.0.0.1:PORT in that flag, and ${selectPlatformAdvice({ kubernetes: 'use kubectl port-forward', docker: 'run the debugger in the network namespace of the container' })}`,
     });
   }
 }
@@ -133,7 +137,7 @@ export function* checkZooKeeperProperties(input: ValidationInput): Generator<Fin
   for (const argument of listJvmArguments(input).filter(({ source }) => source !== 'generated')) {
     const [, key = '', value = ''] = /^-Dzookeeper\.([^=]+)=?(.*)$/s.exec(argument.argument) ?? [];
     const zooCfgEntry = input.entries.find((entry) => entry.key === key);
-    const ineffectiveKeyRemedy = zooCfgEntry === undefined ? remedyForIneffectiveKey(key) : undefined;
+    const ineffectiveKeyRemedy = zooCfgEntry === undefined ? suggestFixForIneffectiveKey(key) : undefined;
     const isTakenFromZooCfg = zooCfgEntry === undefined ? isZooCfgOnlyKey(key) : zooCfgEntry.value !== value;
     const expectedValue =
       zooCfgEntry === undefined && !isTakenFromZooCfg ? describeExpectedValue(key, value) : undefined;
@@ -158,7 +162,7 @@ export function* checkZooKeeperProperties(input: ValidationInput): Generator<Fin
 }
 
 /** Reports a jute.maxbuffer value that ZooKeeper cannot parse, or that is too small for any client. */
-export function* checkMaxBuffer(input: ValidationInput): Generator<Finding> {
+export function* checkJuteMaxBuffer(input: ValidationInput): Generator<Finding> {
   const maxBuffer = getSystemProperty(input, 'jute.maxbuffer');
   const maxBufferBytes = Number(maxBuffer?.value || Number.NaN);
   // jute.maxbuffer is in bytes. A value below 1024 was almost certainly meant as KiB or MiB, since even a client's
@@ -185,7 +189,7 @@ const GENERATED_JAVA_ENV_PATTERN = /^JVMFLAGS="-Xmx\d+[kmgG]? -Xms\d+[kmgG]? \$J
  * /conf/java.env is reported only if /conf/zoo.cfg is missing, because zk-entrypoint reads the two files together.
  */
 export function* checkIgnoredConfigFiles(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, 'confDir')) return;
+  if (!areValuesKnown(input, 'confDir')) return;
   const { settings, podFiles } = input;
   const { confDir } = settings;
   const mountedJavaEnvPaths = podFiles?.readText('/conf/zoo.cfg').ok ? [] : ['/conf/java.env'];

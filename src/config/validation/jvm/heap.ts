@@ -1,5 +1,5 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
-import { memoryLimitName } from '../../../util/platform-advice.ts';
+import { getMemoryLimitFieldName } from '../../../util/platform-advice.ts';
 import { formatSize, MIB } from '../../../util/units.ts';
 import {
   MAX_HEAP_RATIO,
@@ -9,7 +9,7 @@ import {
 import { usesNetty } from '../../settings/tls.ts';
 import { formatBytes, type HeapSize, parseSizeToBytes } from '../../settings/types/numbers.ts';
 import type { ValidationInput } from '../input.ts';
-import { areKnown, JVM_FLAG_SETTINGS } from '../unknown-values.ts';
+import { areValuesKnown, JVM_FLAG_SETTINGS } from '../unknown-values.ts';
 import { isBeforeGeneratedFlags, type JvmArgument, type JvmInput, listJvmArguments } from './command-line.ts';
 
 const MAX_HEAP_FLAG_PATTERN = /^(?:-X?mx|-XX:MaxHeapSize=)(.+)$/;
@@ -43,7 +43,7 @@ export function* checkInitialHeap(input: ValidationInput): Generator<Finding> {
     INITIAL_HEAP_FLAG_PATTERN.exec(initialHeapFlag?.argument ?? '')?.[1] ?? '',
   );
   if (initialHeapFlag === undefined || !(initialBytes > input.heapBytes)) return;
-  if (!areKnown(input, 'heap', 'memoryRequest', ...JVM_FLAG_SETTINGS)) return;
+  if (!areValuesKnown(input, 'heap', 'memoryRequest', ...JVM_FLAG_SETTINGS)) return;
   const maxHeapFlag = findHeapFlag(input);
   const maxHeapOption =
     maxHeapFlag && !isBeforeGeneratedFlags(maxHeapFlag) && maxHeapFlag.heap.kind === 'bytes'
@@ -61,7 +61,7 @@ export function* checkInitialHeap(input: ValidationInput): Generator<Finding> {
  * OOM-killed.
  */
 export function* checkHeapFitsMemory(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, ...JVM_FLAG_SETTINGS)) return;
+  if (!areValuesKnown(input, ...JVM_FLAG_SETTINGS)) return;
   const { memory, settings, machine, heapBytes } = input;
   const { memoryBytes, highBytes } = memory;
   const heapFlag = findHeapFlag(input);
@@ -87,7 +87,7 @@ export function* checkHeapFitsMemory(input: ValidationInput): Generator<Finding>
         ? `${heapDescription}, which is ${Math.round((100 * heapBytes) / memoryBytes)} % of ${limitDescription}, so the rest of the JVM would not fit`
         : `${heapDescription}, which leaves ${formatBytes(memoryBytes - heapBytes)} of ${limitDescription} for non-heap memory`,
       // Suggest the limit in Mi, because Kubernetes would read the JVM notation "198m" as 0.198 bytes.
-      remedy: `raise ${memoryLimitName()} to ${requiredBytes / MIB}Mi${suggestSmallerHeap(memoryBytes)}`,
+      remedy: `raise ${getMemoryLimitFieldName()} to ${requiredBytes / MIB}Mi${suggestSmallerHeap(memoryBytes)}`,
     });
   }
   // When a container exceeds the cgroup value memory.high, the kernel throttles its processes while it reclaims memory.

@@ -4,7 +4,7 @@ import { hasFeature } from '../../../zookeeper/features.ts';
 import { isIPv4, isIPv6, normalizeHost } from '../../settings/types/hosts.ts';
 import { getEffectiveValue, isFipsMode, isKeyDisabled, isKeyEnabled } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
-import { areKnown, OVERRIDE_SETTINGS } from '../unknown-values.ts';
+import { areValuesKnown, EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS } from '../unknown-values.ts';
 
 /**
  * The key that controls whether a member verifies the host name of a peer that connects to it. ZooKeeper versions
@@ -29,7 +29,7 @@ export function* checkQuorumHostnames(
   const { ensemble, distribution, machine } = input;
   if (ensemble === undefined || ensemble.members.length < 2) return;
   if (distribution === undefined || isKeyDisabled(input, 'ssl.quorum.hostnameVerification')) return;
-  if (!areKnown(input, ...OVERRIDE_SETTINGS)) return;
+  if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS)) return;
   const { version } = distribution;
   const { host } = ensemble.self;
   const isFips = isFipsMode(input);
@@ -103,7 +103,7 @@ export function* checkClientHostnameVerification(input: ValidationInput): Genera
   )
     return;
   if (isKeyDisabled(input, 'ssl.hostnameVerification') || !isFipsMode(input)) return;
-  if (!areKnown(input, ...OVERRIDE_SETTINGS, 'clientCertificates')) return;
+  if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS, 'clientCertificates')) return;
   yield createFinding('ZK-CONFIG-009', {
     subject: clientVerification.subject,
     problem:

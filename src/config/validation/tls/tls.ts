@@ -1,6 +1,6 @@
 import { createFinding, type Finding, type ProblemAndRemedy } from '../../../findings/finding.ts';
 import type { TlsCertificate } from '../../../util/certificate.ts';
-import { advise } from '../../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import { pluralize } from '../../../util/units.ts';
 import { formatZooKeeperVersion } from '../../../zookeeper/version.ts';
 import {
@@ -12,7 +12,12 @@ import {
 } from '../../settings/tls.ts';
 import { getEffectiveValue, isKeyEnabled } from '../effective-values.ts';
 import type { ValidationInput } from '../input.ts';
-import { areKnown, CLIENT_TLS_SETTINGS, OVERRIDE_SETTINGS, QUORUM_TLS_SETTINGS } from '../unknown-values.ts';
+import {
+  areValuesKnown,
+  CLIENT_TLS_SETTINGS,
+  EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS,
+  QUORUM_TLS_SETTINGS,
+} from '../unknown-values.ts';
 import { checkClientHostnameVerification, checkQuorumHostnames } from './hostnames.ts';
 import type { TlsStoreRequest } from './store-contents.ts';
 import { listConfiguredStores, listEnabledTls } from './stores.ts';
@@ -41,12 +46,12 @@ function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
       side: 'client',
       mode: getClientTlsMode(settings),
       mayHaveCertificates:
-        usesClientKeyStores(settings) || !areKnown(input, ...CLIENT_TLS_SETTINGS, 'extraConfig'),
+        usesClientKeyStores(settings) || !areValuesKnown(input, ...CLIENT_TLS_SETTINGS, 'extraConfig'),
     },
     {
       side: 'quorum',
       mode: getQuorumTlsMode(settings),
-      mayHaveCertificates: !areKnown(input, ...QUORUM_TLS_SETTINGS),
+      mayHaveCertificates: !areValuesKnown(input, ...QUORUM_TLS_SETTINGS),
     },
   ];
   for (const { side, mode, mayHaveCertificates } of connectionKinds)
@@ -65,7 +70,7 @@ function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
     );
   for (const [, prefix] of listEnabledTls(input)) {
     const tlsSettingKeys = prefix === 'ssl' ? CLIENT_TLS_SETTINGS : QUORUM_TLS_SETTINGS;
-    if (!areKnown(input, ...OVERRIDE_SETTINGS, ...tlsSettingKeys)) continue;
+    if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS, ...tlsSettingKeys)) continue;
     if (getEffectiveValue(input, `${prefix}.keyStore.location`) === undefined)
       yield createFinding('ZK-TLS-002', {
         subject: 'ZK_EXTRA_CONFIG',
@@ -85,7 +90,7 @@ function* checkTlsDirectories({ podFiles, settings }: ValidationInput): Generato
     yield createFinding('ZK-TLS-019', {
       subject: 'ZK_TLS_WORK_DIR',
       problem: `${settings.tlsWorkDir} is not an in-memory file system, so private keys or passwords would be written to disk`,
-      remedy: `use the default /dev/shm/zk-entrypoint, or mount ${advise({ kubernetes: 'an emptyDir with medium: Memory', docker: 'a tmpfs' })} there`,
+      remedy: `use the default /dev/shm/zk-entrypoint, or mount ${selectPlatformAdvice({ kubernetes: 'an emptyDir with medium: Memory', docker: 'a tmpfs' })} there`,
     });
 }
 
@@ -94,7 +99,7 @@ function* checkTlsDirectories({ podFiles, settings }: ValidationInput): Generato
  * NIOServerCnxnFactory would silently serve only plaintext, or exit if secureClientPort is set too.
  */
 function* checkPortUnification(input: ValidationInput): Generator<Finding> {
-  if (!areKnown(input, ...OVERRIDE_SETTINGS, ...CLIENT_TLS_SETTINGS)) return;
+  if (!areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS, ...CLIENT_TLS_SETTINGS)) return;
   const connectionFactory = getEffectiveValue(input, 'serverCnxnFactory');
   if (isKeyEnabled(input, 'client.portUnification') && !/Netty/.test(connectionFactory?.value ?? ''))
     yield createFinding('ZK-TLS-016', {
@@ -115,7 +120,7 @@ function* checkStore(input: ValidationInput, request: TlsStoreRequest): Generato
     });
   // If ZK_EXTRA_CONFIG or the JVM flags are unknown, they could set the type or password of the store. An unreadable
   // store is then not reported.
-  const areStoreOptionsKnown = areKnown(input, ...OVERRIDE_SETTINGS);
+  const areStoreOptionsKnown = areValuesKnown(input, ...EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS);
   if (type === undefined && areStoreOptionsKnown)
     return yield createStoreFinding('ZK-TLS-002', {
       problem: 'ZooKeeper does not recognize its store type',

@@ -8,7 +8,7 @@ import {
   getEnsembleForStartMode,
   type StartModeDecision,
 } from '../../../quorum/reconfig/start-mode.ts';
-import { getValidatedPeers, isFresh, type Observation } from '../observation.ts';
+import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 import { formatMemberIds, type MemberResolver } from '../start-mode.ts';
@@ -56,7 +56,7 @@ export function chooseStartMode(observation: Observation, desiredEnsemble: Ensem
   const input = {
     myid: desiredEnsemble.myid,
     localConfig: configuration,
-    isFresh: isFresh(volume),
+    hasNeverServed: hasNoEnsembleData(volume),
     peers: getValidatedPeers(observation),
   };
   const ensemble = configuration
@@ -85,7 +85,7 @@ async function chooseConfirmedStartMode(
   services: StartupServices,
 ): Promise<StartModeOrWait> {
   const startMode = chooseStartMode(observation, desiredEnsemble);
-  if (startMode.kind !== 'bootstrap' || !isFresh(observation.volume)) return startMode;
+  if (startMode.kind !== 'bootstrap' || !hasNoEnsembleData(observation.volume)) return startMode;
   const endpoints = await services.queryServiceEndpoints(SERVICE_QUERY_TIMEOUT_MS);
   // Exclude this member from the endpoints of the Service. It is recognized by the random process id in /status
   // (`instance`), because the Service may list it under an address that is not local.

@@ -1,7 +1,7 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import type { LocalNameLookup } from '../../../platform/network/hostname.ts';
 import { COPY_ENSEMBLE_REMEDY } from '../../../quorum/startup/volume-identity.ts';
-import { advise } from '../../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import type { MemberDescription } from '../observation.ts';
 import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
@@ -62,7 +62,7 @@ export function createHostnameGate(
 }
 
 function getUnresolvedRemedy(): string {
-  return advise({
+  return selectPlatformAdvice({
     kubernetes:
       'set publishNotReadyAddresses: true in the headless Service, and check serviceName and ZK_DOMAIN',
     docker: DOCKER_REMEDY,
@@ -77,7 +77,7 @@ function checkAddress(host: string, lookupResult: LocalNameLookup): Finding[] {
     : `this member's hostname resolves to ${lookupResult.addresses.join(', ')}, which is not this machine`;
   const remedy = isUnresolved
     ? getUnresolvedRemedy()
-    : advise({ kubernetes: 'check the headless Service and ZK_DOMAIN', docker: DOCKER_REMEDY });
+    : selectPlatformAdvice({ kubernetes: 'check the headless Service and ZK_DOMAIN', docker: DOCKER_REMEDY });
   return [createFinding('ZK-PEER-005', { subject: host, problem, remedy })];
 }
 

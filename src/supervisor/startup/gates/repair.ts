@@ -5,7 +5,7 @@ import { decideRepair, type RepairDecision } from '../../../quorum/startup/repai
 import { findHighestEpoch } from '../../../storage/epochs.ts';
 import { listQuarantineTimes, quarantineData } from '../../../storage/io/marker-files.ts';
 import type { LockedVolume } from '../../../storage/io/volume-lock.ts';
-import { advise } from '../../../util/platform-advice.ts';
+import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import { formatFeatureVersions, hasFeature } from '../../../zookeeper/features.ts';
 import { checkVolume } from '../checks.ts';
 import { getValidatedPeers, type Observation, readVolumeState } from '../observation.ts';
@@ -88,7 +88,7 @@ export function suggestRepair(observation: Observation): Finding[] {
     return [createRepairFinding(problem, KEEP_VOLUMES_REMEDY)];
   }
   const podName = member.config.ensemble.name;
-  const manualSteps = advise({
+  const manualSteps = selectPlatformAdvice({
     kubernetes: `run kubectl delete pvc data-${podName} --wait=false (use the name of the PVC), then kubectl delete pod ${podName}`,
     docker: 'remove this container and its volumes, and create it again',
   });

@@ -1,7 +1,11 @@
 import { join } from 'node:path';
 import { InvalidArchiveError } from '../../../backup/archive.ts';
 import { commitReplacement } from '../../../backup/io/replace-data.ts';
-import { type InputOptions, readFileChunks, withRestoreInput } from '../../../backup/io/restore-input.ts';
+import {
+  type RestoreInputOptions,
+  readFileChunks,
+  withRestoreInput,
+} from '../../../backup/io/restore-input.ts';
 import { stageMember } from '../../../backup/io/stage-member.ts';
 import { UploadListener } from '../../../backup/io/upload.ts';
 import { createRestoredStateFile, type LocalMember } from '../../../backup/local-member.ts';
@@ -10,7 +14,7 @@ import { decideArchiveBootstrap } from '../../../quorum/startup/archive-bootstra
 import { IMPORT_DIR } from '../../../storage/io/marker-files.ts';
 import { CliError } from '../../../util/exit-codes.ts';
 import { formatZxid } from '../../../zookeeper/zxid.ts';
-import { getValidatedPeers, isFresh, type Observation } from '../observation.ts';
+import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, type GateOutcome, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
@@ -81,7 +85,9 @@ export function createArchiveGate(
   const decideOutcome = async (observation: Observation): Promise<GateOutcome> => {
     const { member, volume } = observation;
     const wasVolumeUsedBefore =
-      !isFresh(volume) || volume.membership.kind !== 'none' || Boolean(volume.stateData?.members.length);
+      !hasNoEnsembleData(volume) ||
+      volume.membership.kind !== 'none' ||
+      Boolean(volume.stateData?.members.length);
     // After the archive is restored, the startup must not continue in this run. The supervisor notices the new data and
     // restarts itself, as it does after any other restore.
     if (isRestoreCommitted) return waitForRestoreOutcome;
@@ -126,7 +132,7 @@ function createArchiveFinding(problem: string): Finding {
 async function restoreArchive(
   localMember: LocalMember,
   path: string,
-  read: InputOptions['read'],
+  read: RestoreInputOptions['read'],
   peerRestore: PeerRestore | undefined,
 ): Promise<string> {
   const { members, config } = localMember;

@@ -7,13 +7,13 @@ import type { LocalMember } from '../../../backup/local-member.ts';
 import { isOtherEnsemble } from '../../../config/ensemble/ensemble-name.ts';
 import { quorumSize } from '../../../config/ensemble/member.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../../config/resolve.ts';
-import { countWeakestQuorum } from '../../../quorum/count-quorum.ts';
+import { findLeastTolerantQuorum } from '../../../quorum/count-quorum.ts';
 import type { Peer } from '../../../quorum/peer.ts';
 import { findHighestEpoch } from '../../../storage/epochs.ts';
-import { epochOfZxid, isVoting } from '../../../zookeeper/four-letter/responses.ts';
-import { getRestoreEpoch, getValidatedPeers, isFresh, type Observation } from '../observation.ts';
+import { epochOfZxid, isVotingMode } from '../../../zookeeper/four-letter/responses.ts';
+import { getRestoreEpoch, getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
-import type { Wait } from '../waiting.ts';
+import type { StartupWait } from '../waiting.ts';
 
 /**
  * How often a restored member checks whether the other members have switched to the restored data too. The interval is
@@ -28,10 +28,10 @@ const PEER_RESTORE_POLL_INTERVAL_MS = 200;
 export function createRestoreGate(): Gate {
   let preRestoreLeader: string | undefined;
 
-  const findReasonToWait = (observation: Observation): Wait | undefined => {
+  const findReasonToWait = (observation: Observation): StartupWait | undefined => {
     const { volume, responses } = observation;
     const restoreEpoch = getRestoreEpoch(observation);
-    if (isFresh(volume)) return undefined;
+    if (hasNoEnsembleData(volume)) return undefined;
     if (restoreEpoch === undefined || restoreEpoch === 0) return checkForRolledBackPeers(observation);
     if (getNewestEpoch(observation) < restoreEpoch)
       return createWait(
@@ -64,7 +64,7 @@ export function createRestoreGate(): Gate {
  * Makes the startup wait if any peer still runs on its data from before the restore. If this restored member started
  * now, a SNAP sync would overwrite the peer's old data before the peer has saved it in a quarantine directory.
  */
-function checkPeersAreRestored(observation: Observation, restoreEpoch: number): Wait | undefined {
+function checkPeersAreRestored(observation: Observation, restoreEpoch: number): StartupWait | undefined {
   const peers = getValidatedPeers(observation);
   const isLeaderOfRestoredData = ({ mode, zxid }: Peer) =>
     mode === 'leader' && zxid !== undefined && epochOfZxid(BigInt(zxid)) >= restoreEpoch;
@@ -85,9 +85,9 @@ function checkPeersAreRestored(observation: Observation, restoreEpoch: number): 
  * volumes were rolled back, for example to disk snapshots. If this member started, their leader would reject it forever
  * (Learner.registerWithLeader). The next election would then undo all writes made since the rollback.
  */
-function checkForRolledBackPeers({ member, volume, responses }: Observation): Wait | undefined {
+function checkForRolledBackPeers({ member, volume, responses }: Observation): StartupWait | undefined {
   const leader = findLeaderBeforeEpoch(volume.epoch, responses);
-  const servingCount = responses.filter(({ mode }) => isVoting(mode)).length;
+  const servingCount = responses.filter(({ mode }) => isVotingMode(mode)).length;
   if (leader === undefined || servingCount < quorumSize(member.voters.length)) return undefined;
   return createWait(
     `this member has newer data than the others, because their volumes were rolled back to older copies; their leader is ${leader}`,
@@ -107,12 +107,12 @@ export function wasLeftOutOfRestore(observation: Observation): boolean {
   const isOwnVolume =
     stateData?.id === member.config.ensemble.myid &&
     !isOtherEnsemble(stateData.ensemble, member.ensembleName);
-  if (!isOwnVolume || isFresh(volume)) return false;
+  if (!isOwnVolume || hasNoEnsembleData(volume)) return false;
   const epoch = getNewestEpoch(observation);
   const restoredPeers = getValidatedPeers(observation).filter(
     ({ status }) => status?.restoreId !== undefined && (status.restored ?? 0) > epoch,
   );
-  return countWeakestQuorum(member.voters, restoredPeers).margin >= 0;
+  return findLeastTolerantQuorum(member.voters, restoredPeers).margin >= 0;
 }
 
 /**
@@ -148,7 +148,7 @@ export function describeLocalMember(
     committed,
     contents: volume.contents,
     stateData: volume.stateData,
-    hasData: !isFresh(volume),
+    hasData: !hasNoEnsembleData(volume),
   };
 }
 
@@ -172,6 +172,6 @@ function formatDataChoiceAdvice(finalSteps: string): string {
   return `to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then restore --join in the others, then ${finalSteps}; to keep the data of the others, run zk-entrypoint restore --join in this member`;
 }
 
-function createWait(message: string, remedy: string): Wait {
+function createWait(message: string, remedy: string): StartupWait {
   return { reason: 'restored', message, remedy, isReady: false };
 }

@@ -2,7 +2,7 @@ import { listConfigVoterIds } from '../../../config/ensemble/dynamic-config.ts';
 import { fetchCommittedConfig } from '../../../quorum/io/reconfig-client.ts';
 import { createSecondQuorumFinding } from '../../../quorum/startup/static-list-change.ts';
 import { majoritiesOverlap } from '../../../quorum/voter-sets.ts';
-import { isVoting, readSrvr } from '../../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, isVotingMode } from '../../../zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../zookeeper/io/four-letter-client.ts';
 import type { Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
@@ -76,8 +76,8 @@ async function queryServerState(host: string, port: number): Promise<'serving' |
     timeoutMs: QUERY_TIMEOUT_MS,
     maxBytes: 65_536,
   });
-  const srvr = readSrvr(result);
-  if (srvr.serving) return isVoting(srvr.mode) ? 'serving' : 'other';
+  const srvr = interpretSrvrResult(result);
+  if (srvr.serving) return isVotingMode(srvr.mode) ? 'serving' : 'other';
   const mayServeSoon = srvr.cause === 'no-quorum' || ['timeout', 'empty', 'reset'].includes(result.kind);
   return mayServeSoon ? 'electing' : 'other';
 }

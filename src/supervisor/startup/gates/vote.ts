@@ -11,8 +11,8 @@ import {
   getRestoreEpoch,
   getValidatedPeers,
   getVoterSets,
+  hasNoEnsembleData,
   hasVoterSetChanged,
-  isFresh,
   type MemberDescription,
   type Observation,
 } from '../observation.ts';
@@ -60,7 +60,7 @@ export function createVoteGate(services: StartupServices): Gate {
     // member published the new set in /status.
     if (refreshCount === 0 && hasVoterSetChanged(observation))
       return { kind: 'recheck', observed: observation };
-    if (observation.member.peers.length === 0 || !isFresh(observation.volume))
+    if (observation.member.peers.length === 0 || !hasNoEnsembleData(observation.volume))
       return allowStart(observation, { isBootstrapping: false });
 
     const decision = decideStartWithoutData(observation);
@@ -118,7 +118,7 @@ function applyConsentIfGiven(
     services.consumeConsentToken() === consent.token || includesConsent(configuredConsents, consent);
   if (!hasConsent) return { isAccepted: false, observation };
   const volume = services.readVolume();
-  if (kind === 'empty-volume' && !isFresh(volume))
+  if (kind === 'empty-volume' && !hasNoEnsembleData(volume))
     return { isAccepted: false, observation: { ...observation, volume } };
   const findings = [createConsentUsedFinding(kind, effectDescription)];
   // The notice that the token was used stays as long as ZK_CONSENT contains the token, to remind the user to remove it.

@@ -26,9 +26,9 @@ import {
   type ReconfigRequest,
   type RemovalStep,
 } from '../../../quorum/reconfig/next-change.ts';
-import { ignoreStops } from '../../../quorum/safe-stop.ts';
-import { localProbeAddress } from '../../../util/loopback.ts';
-import { readSrvr } from '../../../zookeeper/four-letter/responses.ts';
+import { clearStoppingFlags } from '../../../quorum/safe-stop.ts';
+import { getLocalConnectAddress } from '../../../util/loopback.ts';
+import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
 import type { SessionOptions } from '../../../zookeeper/io/session.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../startup/observation.ts';
@@ -88,7 +88,7 @@ async function getConnectOptions({
 }: ResolvedConfig): Promise<SessionOptions | Extract<ReconfigResult, { kind: 'failed' }>> {
   const timeoutMs = SESSION_TIMEOUT_MS;
   const plaintextOptions = {
-    host: localProbeAddress(getPlaintextAddress(settings)),
+    host: getLocalConnectAddress(getPlaintextAddress(settings)),
     port: settings.clientPort,
     timeoutMs,
   };
@@ -207,11 +207,11 @@ async function planRemovalStep(
       kind: 'wait',
       reason: `must wait for the members that still use a static server list: ${staticMemberIds}`,
     };
-  const srvr = readSrvr(await queryLocalServer(settings, 'srvr'));
+  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
   const self = { member: state.member.self, mode: srvr.serving ? srvr.mode : undefined };
   // When this member leaves during its shutdown, peers that are also shutting down still count toward the quorum. A
   // scale-down stops several pods together. If those pods did not count, none of them could leave, and all would remain
   // voters.
-  const peers = options.isStopping ? ignoreStops(responses) : responses;
+  const peers = options.isStopping ? clearStoppingFlags(responses) : responses;
   return planNextRemoval(committed, [self, ...peers], shouldKeep);
 }

@@ -128,7 +128,7 @@ async function checkMayJoin(
     self,
     members,
     ordinalsStart: getFirstOrdinal(settings),
-    upMs: uptimeMs,
+    uptimeMs,
     scales,
   });
 }

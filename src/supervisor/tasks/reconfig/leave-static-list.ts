@@ -5,7 +5,7 @@ import { queryLocalServer } from '../../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../../quorum/io/query-peers.ts';
 import { isPeerServing } from '../../../quorum/peer.ts';
 import { maySwitchToDynamicConfig } from '../../../quorum/reconfig/leave-static-list.ts';
-import { isInQuorum, readSrvr } from '../../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 
 const PEER_TIMEOUT_MS = 2_000;
@@ -51,7 +51,7 @@ export async function leaveStaticListOnRequest(
       // If a membership change was requested, this query also asks the peers to switch to dynamic configuration.
       queryEnsembleMembers(state.member, peers, settings, PEER_TIMEOUT_MS, membership.isReconfigRequested),
     ]);
-    const srvr = readSrvr(localSrvrResult);
+    const srvr = interpretSrvrResult(localSrvrResult);
     const nowMs = monotonicMs();
     for (const peer of responses) {
       if (peer.status !== undefined || isPeerServing(peer)) lastResponseMsById.set(peer.member.id, nowMs);

@@ -1,7 +1,7 @@
 import type { CommittedConfiguration } from '../../../config/ensemble/dynamic-config.ts';
 import { getFirstOrdinal } from '../../../config/ensemble/member.ts';
 import { type ControlResponseLine, listenOnControlSocket } from '../../../quorum/io/control-socket.ts';
-import { getStatefulSetName, remainsAfterScaling } from '../../../quorum/reconfig/scaling.ts';
+import { createRemainingMemberFilter, getStatefulSetName } from '../../../quorum/reconfig/scaling.ts';
 import { ExitCode } from '../../../util/exit-codes.ts';
 import { isNonNegativeInteger, objectValidator } from '../../../util/json.ts';
 import type { MemberContext } from '../../context.ts';
@@ -76,7 +76,7 @@ async function scaleDown(
   const { self } = state.member;
   const ordinalsStart = getFirstOrdinal(state.member.config.settings);
   const createKeepFilter = (replicaCount: number, { members }: CommittedConfiguration) =>
-    remainsAfterScaling(replicaCount, { self, ordinalsStart, members });
+    createRemainingMemberFilter(replicaCount, { self, ordinalsStart, members });
   const result = await removeMembers(context, {
     createKeepFilter: (committed) => createKeepFilter(replicas, committed),
     signal,

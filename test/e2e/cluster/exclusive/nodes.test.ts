@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually, powerNode } from '../../../support/cluster/cluster.ts';
+import { eventually, setNodePower } from '../../../support/cluster/cluster.ts';
 import { Ensemble } from '../../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import type { Namespace } from '../../../support/cluster/namespace.ts';
-import { expectState, restore, takeBackup } from '../../../support/cluster/restore.ts';
+import { expectRestoredState, restore, takeBackup } from '../../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../../support/long.ts';
 
 /** The flags that docs/operations.md names. */
@@ -52,14 +52,14 @@ it("the ensemble serves while the leader's node is dead, and the member rejoins 
   const leader = await ensemble.leader();
   const survivor = (await ensemble.pods()).find(({ name }) => name !== leader.name)?.name;
 
-  onTestFinished(() => powerNode(leader.node, 'on'));
-  await powerNode(leader.node, 'off');
+  onTestFinished(() => setNodePower(leader.node, 'on'));
+  await setNodePower(leader.node, 'off');
   await writer.waitForWrites();
   await eventually(async () => {
     expect((await ensemble.status(survivor)).quorum).toMatchObject({ exists: true, voters: 3, serving: 2 });
   });
 
-  await powerNode(leader.node, 'on');
+  await setNodePower(leader.node, 'on');
   await ensemble.waitUntilHealthy();
   await writer.verifyNoWriteLost();
 });
@@ -73,11 +73,11 @@ if (isLongTestRun)
     const backup = await takeBackup(ensemble, writer);
 
     // Kubernetes still lists the pod as Ready for most of a minute.
-    onTestFinished(() => powerNode(node, 'on'));
-    await powerNode(node, 'off');
+    onTestFinished(() => setNodePower(node, 'on'));
+    await setNodePower(node, 'off');
     await restore(namespace, 'zk.tar', '--without', 'zk-0');
 
-    await powerNode(node, 'on');
+    await setNodePower(node, 'on');
     await ensemble.waitUntilHealthy();
-    await expectState(writer, backup);
+    await expectRestoredState(writer, backup);
   });

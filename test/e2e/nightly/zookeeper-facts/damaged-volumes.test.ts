@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type LocalEnsemble, makeEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
@@ -219,7 +219,7 @@ afterAll(async () => {
 
 /** Starts an ensemble once per value, writes that value and cuts the power. Then saves a copy of the first member's volume. */
 async function createFixture(size: number, values: number): Promise<Fixture> {
-  const ensemble = await makeEnsemble({ size, launch: createEntrypointLaunch() });
+  const ensemble = await createLocalEnsemble({ size, launch: createEntrypointLaunch() });
   const { members } = ensemble;
   const [member] = members as [LocalMember];
   for (let start = 0; start < Math.max(1, values); start += 1) {
@@ -229,17 +229,17 @@ async function createFixture(size: number, values: number): Promise<Fixture> {
     while (readMemberStateFile(member).members.length < size) await sleep(50);
     await cutPower(...members);
   }
-  const fixture = { ensemble, member, savedVolume: join(member.folder, 'left') };
+  const fixture = { ensemble, member, savedVolume: join(member.directory, 'left') };
   fixtures.push(fixture);
   mkdirSync(fixture.savedVolume);
   for (const name of ['data', 'datalog'])
-    cpSync(join(member.folder, name), join(fixture.savedVolume, name), COPY);
+    cpSync(join(member.directory, name), join(fixture.savedVolume, name), COPY);
   return fixture;
 }
 
 const COPY = { recursive: true } as const;
 
-function applyDamage({ member: { folder }, savedVolume }: Fixture, files: FileChanges): void {
+function applyDamage({ member: { directory: folder }, savedVolume }: Fixture, files: FileChanges): void {
   for (const name of ['data', 'datalog']) {
     rmSync(join(folder, name), { recursive: true, force: true });
     cpSync(join(savedVolume, name), join(folder, name), COPY);
@@ -272,9 +272,9 @@ function expandFileName(name: string, directory: string): string[] {
  */
 async function startAndReadFailure({ ensemble, member }: Fixture): Promise<string | undefined> {
   const [command, expectedResponse] =
-    ensemble.all.length === 1 ? (['srvr', 'Mode: '] as const) : (['ruok', 'imok'] as const);
+    ensemble.memberAddresses.length === 1 ? (['srvr', 'Mode: '] as const) : (['ruok', 'imok'] as const);
   let hasExited = false;
-  const log = join(member.folder, 'termination-log');
+  const log = join(member.directory, 'termination-log');
   writeFileSync(log, '');
   member.start();
   void member.exited.then(() => {
@@ -288,7 +288,7 @@ async function startAndReadFailure({ ensemble, member }: Fixture): Promise<strin
   }
   expect((await member.exited).status).toBe(78);
   const message = readFileSync(log, 'utf8');
-  expect(member.log().trimEnd().split('\n').at(-1)).toContain(message.trim());
+  expect(member.readLog().trimEnd().split('\n').at(-1)).toContain(message.trim());
   return message;
 }
 
@@ -354,7 +354,7 @@ it.skipIf(!isVersionAtLeast('3.5.0'))(
     const leader = await started.leader();
     await expect.poll(() => readMemberStateFile(leader).members).toEqual([1, 2, 3]);
     await stop(...started.members);
-    writeFileSync(join(leader.folder, 'data/version-2/snapshot.0'), '');
+    writeFileSync(join(leader.directory, 'data/version-2/snapshot.0'), '');
     for (const member of started.members) member.start();
     await waitForServingMembers(...started.members);
     await write(leader, '/written', 'x');
@@ -362,16 +362,16 @@ it.skipIf(!isVersionAtLeast('3.5.0'))(
 );
 
 it('startup is refused if dataLogDir is a symbolic link to dataDir and the directory has data', async () => {
-  const started = await makeEnsemble({ size: 1, launch: createEntrypointLaunch() });
+  const started = await createLocalEnsemble({ size: 1, launch: createEntrypointLaunch() });
   ensemble = started;
   const [member] = started.members;
-  mkdirSync(join(member.folder, 'data'));
-  symlinkSync('data', join(member.folder, 'datalog'));
+  mkdirSync(join(member.directory, 'data'));
+  symlinkSync('data', join(member.directory, 'datalog'));
   member.start();
   await waitForServingMembers(member);
   await write(member, '/written', 'x');
   await stop(member);
   member.start();
   expect(await member.exited).toMatchObject({ status: 78 });
-  expect(member.log()).toContain('error ZK-VOLUME-013');
+  expect(member.readLog()).toContain('error ZK-VOLUME-013');
 });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { readJvmStats } from '../../../../src/health/io/runtime-metrics.ts';
-import type { MetricFamily, Sample } from '../../../../src/health/metrics/exposition.ts';
+import type { MetricFamily, MetricSample } from '../../../../src/health/metrics/exposition.ts';
 import { buildJvmMetrics } from '../../../../src/health/metrics/jvm.ts';
 import { getTestJavaHome } from '../../../support/real-members.ts';
 
@@ -42,7 +42,7 @@ async function readMxBeans(jvm: ChildProcess): Promise<Map<string, number>> {
   );
 }
 
-const formatKey = ({ name }: MetricFamily, { suffix, labels = {} }: Sample) =>
+const formatKey = ({ name }: MetricFamily, { suffix, labels = {} }: MetricSample) =>
   [name + (suffix ?? ''), ...Object.values(labels).filter((value) => value !== 'heap')].join(' ');
 
 const MILLISECONDS = 1_000;

@@ -3,7 +3,7 @@
  * file (Learner.syncWithLeader), so a running server gets a gap in the middle of the file that it has open.
  */
 import { afterEach, describe, expect, it } from 'vitest';
-import { type LocalEnsemble, makeEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
 import { cutPower, stop, write } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
@@ -27,13 +27,13 @@ afterEach(async () => {
 async function writeBelow(parent: string, member: LocalMember): Promise<readonly number[]> {
   await write(member, parent, '');
   const writer = new Writer([member], parent);
-  await expect.poll(() => writer.count, POLL).toBeGreaterThan(WRITES);
+  await expect.poll(() => writer.acknowledgedCount, POLL).toBeGreaterThan(WRITES);
   return (await writer.end()).acknowledged;
 }
 
 async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void> {
   const readZxid = async (member: LocalMember) => {
-    const srvr = await member.srvr();
+    const srvr = await member.querySrvr();
     return srvr.serving ? srvr.zxid : member.name;
   };
   await expect.poll(async () => new Set(await Promise.all(members.map(readZxid))).size, POLL).toBe(1);
@@ -44,7 +44,7 @@ async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void
  * lacks after it has synced with that leader.
  */
 async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: string): Promise<number> {
-  const created = await makeEnsemble({
+  const created = await createLocalEnsemble({
     size: 3,
     launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extraConfig }),
   });
@@ -68,7 +68,7 @@ async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: str
   if (absence === 'frozen') process.kill(thirdJvm, 'SIGCONT');
   else third.start();
   await waitUntilInSync(first, second, third);
-  expect(third.log()).toContain('Getting a snapshot from leader');
+  expect(third.readLog()).toContain('Getting a snapshot from leader');
 
   await stop(first);
   await waitUntilServing(second, third);

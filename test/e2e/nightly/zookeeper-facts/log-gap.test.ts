@@ -1,11 +1,11 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type LocalEnsemble, makeEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
 import { cutPower, openMemberSession, stop } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites } from '../../../../scripts/lib/local-ensemble/writer.ts';
-import { readSrvr } from '../../../../src/zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult } from '../../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-client.ts';
 import { createEntrypointLaunch, getTestZooKeeperHome } from '../../../support/real-members.ts';
 
@@ -49,7 +49,7 @@ function purge(folder: string): void {
 }
 
 async function zxid({ host, port }: LocalMember): Promise<string | undefined> {
-  const srvr = readSrvr(
+  const srvr = interpretSrvrResult(
     await sendFourLetterCommand({ host, port, command: 'srvr', timeoutMs: 2_000, maxBytes: 65_536 }),
   );
   return srvr.serving ? srvr.zxid : undefined;
@@ -57,7 +57,10 @@ async function zxid({ host, port }: LocalMember): Promise<string | undefined> {
 
 /** Returns the acknowledged writes that the last member lacks after it has synced from a leader that was also down for a while. */
 async function missingAfterwards(extra: string): Promise<number[]> {
-  ensemble = await makeEnsemble({ size: 5, launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extra }) });
+  ensemble = await createLocalEnsemble({
+    size: 5,
+    launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extra }),
+  });
   const five = ensemble.members as unknown as Five;
   const [one, two, three, four, last] = five;
   const serving = (...members: readonly LocalMember[]) =>
@@ -85,7 +88,7 @@ async function missingAfterwards(extra: string): Promise<number[]> {
   await stop(one, two, three);
   for (const member of [one, two, three]) member.start();
   await serving(one, two, three);
-  for (const { folder } of [one, two, three]) purge(folder);
+  for (const { directory } of [one, two, three]) purge(directory);
   // The fourth member therefore receives a snapshot, which leaves a gap in its own log.
   four.start();
   await serving(one, two, three, four);

@@ -1,7 +1,7 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type LocalEnsemble, makeEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
@@ -29,10 +29,11 @@ afterEach(async () => {
 });
 
 async function startPlainEnsemble<Size extends number>(size: Size, startedCount: number = size) {
-  const ensemble = await makeEnsemble({ size, launch: createPlainZooKeeperLaunch() });
+  const ensemble = await createLocalEnsemble({ size, launch: createPlainZooKeeperLaunch() });
   ensembles.push(ensemble);
   const first = (ensemble.members as readonly LocalMember[]).slice(0, startedCount);
-  for (const member of first) member.start({ all: ensemble.all.slice(0, startedCount) });
+  for (const member of first)
+    member.start({ memberAddresses: ensemble.memberAddresses.slice(0, startedCount) });
   await waitForServingMembers(...first);
   await write(first[0] as LocalMember, '/acknowledged', 'kept');
   return ensemble;
@@ -73,12 +74,12 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
     await write(leader, '/later', 'kept');
     await stop(cloned, leader);
     wipeMemberVolume(cloned);
-    cpSync(join(lagging.folder, 'data'), join(cloned.folder, 'data'), { recursive: true });
+    cpSync(join(lagging.directory, 'data'), join(cloned.directory, 'data'), { recursive: true });
     for (const member of [cloned, lagging]) member.start();
     await waitForServingMembers(cloned, lagging);
     expect(await read(cloned, '/later')).toBe(LOST);
     // A script that rewrites myid at every start, like the one in the Kubernetes tutorial, hides the mistake.
-    expect(readFileSync(join(cloned.folder, 'data/myid'), 'utf8').trim()).toBe(String(cloned.id));
+    expect(readFileSync(join(cloned.directory, 'data/myid'), 'utf8').trim()).toBe(String(cloned.id));
   });
 
   it('an acknowledged write is lost when a member starts on a volume that comes from another ensemble and has a higher epoch (prevented by ZK-VOLUME-021)', async () => {
@@ -101,12 +102,12 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
   });
 
   it('two separate quorums accept conflicting writes when the server list grows from three to five in one step (prevented by ZK-PEER-008)', async () => {
-    const { members, all } = await startPlainEnsemble(5, 3);
+    const { members, memberAddresses } = await startPlainEnsemble(5, 3);
     const [one, two, three, four, five] = members;
-    for (const member of [four, five]) member.start({ all });
+    for (const member of [four, five]) member.start({ memberAddresses });
     await waitForServingMembers(four, five);
     await stop(three);
-    three.start({ all });
+    three.start({ memberAddresses });
     await waitForServingMembers(...members);
     signalAll('SIGSTOP', one, two);
     await waitForServingMembers(three, four, five);
@@ -118,9 +119,10 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
   });
 
   it('three members accept conflicting writes when each has only itself in its server list (prevented by ZK-VOLUME-025)', async () => {
-    const { members, all } = await startPlainEnsemble(3);
+    const { members, memberAddresses } = await startPlainEnsemble(3);
     await stop(...members);
-    for (const member of members) member.start({ all: all.filter(({ id }) => id === member.id) });
+    for (const member of members)
+      member.start({ memberAddresses: memberAddresses.filter(({ id }) => id === member.id) });
     await waitForServingMembers(...members);
     for (const member of members) await write(member, '/split', member.name);
     const split = await Promise.all(members.map((member) => read(member, '/split')));
@@ -128,22 +130,27 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
   });
 
   it('an acknowledged write is lost when two servers use the same volume (prevented by ZK-VOLUME-031)', async () => {
-    const { members, all } = await startPlainEnsemble(2, 1);
+    const { members, memberAddresses } = await startPlainEnsemble(2, 1);
     const [first, second] = members;
     const launch = createPlainZooKeeperLaunch();
     second.start({
       launch: (spec) =>
-        launch({ ...spec, id: 1, folder: first.folder, all: [{ ...spec.all[1], id: 1 }] as never }),
+        launch({
+          ...spec,
+          id: 1,
+          directory: first.directory,
+          memberAddresses: [{ ...spec.memberAddresses[1], id: 1 }] as never,
+        }),
     });
     await waitForServingMembers(second);
     for (const name of ['a', 'b', 'c', 'd']) await write(first, `/first-${name}`, 'x');
     // The restart writes a snapshot with a higher zxid than the second server has reached.
     await stop(first);
-    first.start({ all: all.slice(0, 1) });
+    first.start({ memberAddresses: memberAddresses.slice(0, 1) });
     await waitForServingMembers(first);
     await write(second, '/second', 'x');
     await stop(first, second);
-    first.start({ all: all.slice(0, 1) });
+    first.start({ memberAddresses: memberAddresses.slice(0, 1) });
     await waitForServingMembers(first);
     expect(await read(first, '/second')).toBe(LOST);
   });
@@ -152,10 +159,10 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
   it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
     'an acknowledged write is lost when the server list shrinks before new, empty members have synced (prevented by ZK-VOLUME-028)',
     async () => {
-      const ensemble = await makeEnsemble({ size: 4, launch: createEntrypointLaunch() });
+      const ensemble = await createLocalEnsemble({ size: 4, launch: createEntrypointLaunch() });
       ensembles.push(ensemble);
       const [one, two, three, four] = ensemble.members;
-      one.start({ all: ensemble.all.slice(0, 1) });
+      one.start({ memberAddresses: ensemble.memberAddresses.slice(0, 1) });
       await waitForServingMembers(one);
       await write(one, '/acknowledged', 'kept');
       await expect.poll(() => readMemberStateFile(one).members).toEqual([1]);
@@ -164,7 +171,10 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
         await waitForMemberLog(member, /bootstraps an empty database[\s\S]*ZooKeeper is responding/);
       await cutPower(two, three, four);
       for (const member of [two, three])
-        member.start({ all: ensemble.all.slice(0, 3), launch: createPlainZooKeeperLaunch() });
+        member.start({
+          memberAddresses: ensemble.memberAddresses.slice(0, 3),
+          launch: createPlainZooKeeperLaunch(),
+        });
       await waitForServingMembers(two, three);
       expect(await read(two, '/acknowledged')).toBe(LOST);
     },

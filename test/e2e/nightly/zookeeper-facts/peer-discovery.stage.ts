@@ -3,7 +3,7 @@ import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import { readSrvr } from '../../../../src/zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult } from '../../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-client.ts';
 
 /**
@@ -41,11 +41,11 @@ function publishDnsRecords(members: readonly number[]): void {
 
 /** Starts a member. As in a pod, its own name is in its hosts file, regardless of DNS. */
 function start(member: number) {
-  const folder = join(FOLDER, String(member));
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'hosts'), `127.0.0.1 localhost\n${addressOf(member)} ${hostOf(member)}\n`);
-  const logFile = openSync(join(folder, 'out'), 'w');
-  const script = `mount --bind '${folder}/hosts' /etc/hosts && exec '${PROGRAM}' start`;
+  const directory = join(FOLDER, String(member));
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, 'hosts'), `127.0.0.1 localhost\n${addressOf(member)} ${hostOf(member)}\n`);
+  const logFile = openSync(join(directory, 'out'), 'w');
+  const script = `mount --bind '${directory}/hosts' /etc/hosts && exec '${PROGRAM}' start`;
   return spawn('unshare', ['--mount', 'bash', '--norc', '-c', script], {
     detached: true,
     stdio: ['ignore', logFile, logFile],
@@ -59,11 +59,11 @@ function start(member: number) {
       ZK_HEALTH_ADDRESS: addressOf(member),
       ZK_HEAP_SIZE: '96m',
       ZK_USER: String(process.getuid?.() ?? 0),
-      ZK_DATA_DIR: join(folder, 'data'),
-      ZK_DATA_LOG_DIR: join(folder, 'datalog'),
-      ZK_LOG_DIR: join(folder, 'log'),
-      ZK_CONF_DIR: join(folder, 'conf'),
-      ZK_TERMINATION_LOG: join(folder, 'termination-log'),
+      ZK_DATA_DIR: join(directory, 'data'),
+      ZK_DATA_LOG_DIR: join(directory, 'datalog'),
+      ZK_LOG_DIR: join(directory, 'log'),
+      ZK_CONF_DIR: join(directory, 'conf'),
+      ZK_TERMINATION_LOG: join(directory, 'termination-log'),
       JVMFLAGS,
     },
   });
@@ -71,7 +71,7 @@ function start(member: number) {
 
 async function queryMode(member: number): Promise<string | undefined> {
   const target = { host: addressOf(member), port: 2181, timeoutMs: 1_000, maxBytes: 65_536 };
-  const srvr = readSrvr(await sendFourLetterCommand({ ...target, command: 'srvr' }));
+  const srvr = interpretSrvrResult(await sendFourLetterCommand({ ...target, command: 'srvr' }));
   return srvr.serving ? srvr.mode : undefined;
 }
 

@@ -23,7 +23,7 @@ async function measureRecoveryMs(
   scenario: 'late DNS record' | 'new address' | 'late port',
   jvmFlags = '',
 ): Promise<number> {
-  const folder = createTempDirectory();
+  const directory = createTempDirectory();
   const script = `
     ip link set lo up
     printf 'nameserver 127.0.0.1\\noptions timeout:1 attempts:1\\n' >"$FOLDER/resolv.conf"
@@ -36,8 +36,8 @@ async function measureRecoveryMs(
     env: {
       PATH: `${join(process.execPath, '..')}:${process.env['PATH']}`,
       NODE: process.execPath,
-      FOLDER: folder,
-      NAMES: join(folder, 'names.json'),
+      FOLDER: directory,
+      NAMES: join(directory, 'names.json'),
       PROGRAM: LAUNCHER_PATH,
       ZK_HOME: getTestZooKeeperHome(),
       JAVA_HOME: getTestJavaHome(),

@@ -34,11 +34,11 @@ it('when zk-entrypoint purges old snapshots and transaction logs, it deletes the
     const [entrypointDir, zooKeeperDir] = ['ours', 'theirs'].map((name) =>
       mkdtempSync(join(tmpdir(), `purge-${name}-`)),
     ) as [string, string];
-    for (const folder of [entrypointDir, zooKeeperDir]) {
-      mkdirSync(join(folder, 'version-2'));
+    for (const directory of [entrypointDir, zooKeeperDir]) {
+      mkdirSync(join(directory, 'version-2'));
       for (const name of files)
         writeFileSync(
-          join(folder, 'version-2', name),
+          join(directory, 'version-2', name),
           `ZKSN01234567${damaged.has(name) ? '' : '\0\0\0\x01/'}`,
         );
     }
@@ -58,11 +58,11 @@ it('when zk-entrypoint purges old snapshots and transaction logs, it deletes the
     execFileSync(join(getTestJavaHome(), 'bin/java'), [...java, zooKeeperDir, '-n', String(keep)], {
       stdio: 'ignore',
     });
-    const listRemaining = (folder: string) => readdirSync(join(folder, 'version-2')).toSorted();
+    const listRemaining = (directory: string) => readdirSync(join(directory, 'version-2')).toSorted();
     // With fewer than three intact snapshots, zk-entrypoint deletes nothing but ZooKeeper may. 3.4 also counts damaged snapshots.
     if (intactCount >= 3 && readsSuffixedFiles)
       expect(listRemaining(entrypointDir)).toEqual(listRemaining(zooKeeperDir));
     else expect(listRemaining(entrypointDir)).toEqual(expect.arrayContaining(listRemaining(zooKeeperDir)));
-    for (const folder of [entrypointDir, zooKeeperDir]) rmSync(folder, { recursive: true });
+    for (const directory of [entrypointDir, zooKeeperDir]) rmSync(directory, { recursive: true });
   }
 });

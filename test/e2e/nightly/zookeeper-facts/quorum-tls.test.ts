@@ -14,7 +14,7 @@ import { getTestJavaHome, getTestZooKeeperHome } from '../../../support/real-mem
  */
 const IDS = [1, 2, 3];
 const network = process.pid & 0xffff;
-const folder = mkdtempSync(join(tmpdir(), 'quorum-tls-'));
+const directory = mkdtempSync(join(tmpdir(), 'quorum-tls-'));
 const hostOf = (id: number) => `zk-${id}.zk.svc`;
 let net: ReturnType<typeof createNamespaceNetwork>;
 let children: ChildProcess[] = [];
@@ -25,18 +25,21 @@ const authority = new TestCertificateAuthority();
 function writeKeyStores(kind: string, subjectAltNames: (id: number) => string): void {
   for (const id of IDS) {
     const pair = authority.issue(subjectAltNames(id));
-    writeFileSync(join(folder, `${kind}-${id}.pem`), pair['tls.key'] + pair['tls.crt']);
+    writeFileSync(join(directory, `${kind}-${id}.pem`), pair['tls.key'] + pair['tls.crt']);
   }
 }
 
 beforeAll(() => {
   net = createNamespaceNetwork(network, IDS.length);
-  writeFileSync(join(folder, 'ca.crt'), authority.certificate);
+  writeFileSync(join(directory, 'ca.crt'), authority.certificate);
   writeKeyStores('names', (id) => `DNS:${hostOf(id)}`);
-  writeKeyStores('both', (id) => `DNS:${hostOf(id)},IP:${net.addressOf(id)}`);
+  writeKeyStores('both', (id) => `DNS:${hostOf(id)},IP:${net.getMemberAddress(id)}`);
   // A reverse lookup returns the name in the first line for an address.
-  const lines = IDS.flatMap((id) => [`${net.addressOf(id)} pod-${id}`, `${net.addressOf(id)} ${hostOf(id)}`]);
-  writeFileSync(join(folder, 'hosts'), `${lines.join('\n')}\n`);
+  const lines = IDS.flatMap((id) => [
+    `${net.getMemberAddress(id)} pod-${id}`,
+    `${net.getMemberAddress(id)} ${hostOf(id)}`,
+  ]);
+  writeFileSync(join(directory, 'hosts'), `${lines.join('\n')}\n`);
 });
 
 afterEach(async () => {
@@ -55,13 +58,13 @@ afterEach(async () => {
 afterAll(() => {
   authority.remove();
   removeNetwork(network);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const tlsConfigLines = (kind: string, id: number, keys: readonly string[]) => [
   'sslQuorum=true',
-  `ssl.quorum.keyStore.location=${join(folder, `${kind}-${id}.pem`)}`,
-  `ssl.quorum.trustStore.location=${join(folder, 'ca.crt')}`,
+  `ssl.quorum.keyStore.location=${join(directory, `${kind}-${id}.pem`)}`,
+  `ssl.quorum.trustStore.location=${join(directory, 'ca.crt')}`,
   'ssl.quorum.trustStore.type=PEM',
   ...keys,
 ];
@@ -93,7 +96,7 @@ async function runCheck(kind: string, keys: readonly string[]): Promise<string[]
 
 function startServers(kind: string, keys: readonly string[]): void {
   for (const id of IDS) {
-    const home = join(folder, `member-${id}`);
+    const home = join(directory, `member-${id}`);
     rmSync(home, { recursive: true, force: true });
     mkdirSync(join(home, 'data'), { recursive: true });
     writeFileSync(join(home, 'data/myid'), `${id}\n`);
@@ -114,7 +117,7 @@ function startServers(kind: string, keys: readonly string[]): void {
     writeFileSync(join(home, 'zoo.cfg'), [...lines, ...servers].join('\n'));
     const flags = [
       '-Xmx96m',
-      `-Djdk.net.hosts.file=${join(folder, 'hosts')}`,
+      `-Djdk.net.hosts.file=${join(directory, 'hosts')}`,
       '-cp',
       join(getTestZooKeeperHome(), 'lib/*'),
     ];

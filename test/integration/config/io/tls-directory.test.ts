@@ -6,7 +6,7 @@ import { convertTlsDirectory } from '../../../../src/config/io/tls-directory.ts'
 import { CA_EXTENSION, createOpensslWorkspace } from '../../../support/openssl.ts';
 
 const PASSWORD = 'a-long-password';
-const { folder: opensslDirectory, text, openssl, issue } = createOpensslWorkspace();
+const { directory: opensslDirectory, text, openssl, issue } = createOpensslWorkspace();
 
 /** The openssl command for each key format, by the name of the key file. */
 const UNENCRYPTED: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@ import { inspectTlsStore } from '../../../../src/config/io/tls-key-stores.ts';
 import type { TlsStoreRequest } from '../../../../src/config/validation/tls/store-contents.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../../../support/openssl.ts';
 
-const { folder, text, write, openssl, issue } = createOpensslWorkspace();
+const { directory: folder, text, write, openssl, issue } = createOpensslWorkspace();
 const describeStore = (name: string, overrides: Partial<TlsStoreRequest> = {}): TlsStoreRequest => ({
   key: 'ssl.keyStore',
   path: join(folder, name),

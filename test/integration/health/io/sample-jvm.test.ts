@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sampleJvm } from '../../../../src/health/io/sample-jvm.ts';
 
-const NO_PORTS = { own: 1, ofPeers: [] };
+const NO_PORTS = { localPort: 1, peerPorts: [] };
 
 /** Opens a data file of 10 bytes in this process, which stands in for the JVM. */
 function openDataFile(name: string, flags: 'r' | 'w'): number {
@@ -58,8 +58,8 @@ describe('sampling the open files and sockets of the JVM in /proc', () => {
     onTestFinished(() => void server.close());
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
-    const asLeader = () => sampleJvm(process.pid, { own: port, ofPeers: [port] }).socket;
-    const asLearner = () => sampleJvm(process.pid, { own: 1, ofPeers: [port] }).socket;
+    const asLeader = () => sampleJvm(process.pid, { localPort: port, peerPorts: [port] }).socket;
+    const asLearner = () => sampleJvm(process.pid, { localPort: 1, peerPorts: [port] }).socket;
     expect(asLeader()).toMatchObject({ role: 'leader', isConnected: false });
     expect(asLearner()).toBeUndefined();
 

@@ -8,7 +8,7 @@ import { readStatefulSetSize } from '../../../../src/platform/network/kubernetes
 import { createOpensslWorkspace } from '../../../support/openssl.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-const { folder, write, text, issue } = createOpensslWorkspace();
+const { directory: folder, write, text, issue } = createOpensslWorkspace();
 let server: Server | undefined;
 issue('api', { extensions: ['subjectAltName=IP:127.0.0.1,IP:::ffff:127.0.0.1'] });
 issue('other');

@@ -12,7 +12,7 @@ function runAsJvm(shellScript: string, setup = ''): string {
     const { ${startJvm.name}: run } = await import('${sourceUrl('supervisor/jvm/spawn.ts')}');
     ${setup};
     const command = { file: '/bin/sh', args: ['-c', ${JSON.stringify(shellScript)}] };
-    run({ command, env: process.env, inheritedDescriptors: [], copies: { add() {} }, onError() {} });`;
+    run({ command, env: process.env, inheritedDescriptors: [], outputForwarder: { add() {} }, onStderr() {} });`;
   return execaSync(process.execPath, ['--input-type=module', '-e', script], { cwd: createTempDirectory() })
     .stdout;
 }

@@ -25,7 +25,7 @@ async function startFakeServer(
 
 const CONFIG_TEXT = 'server.1=zk-0:2888:3888:participant\nversion=5';
 const CONFIGURATION = expect.objectContaining({ version: 5n, members: [expect.objectContaining({ id: 1 })] });
-const change = { members: ['server.3=zk-2:2888:3888:participant'], ifVersion: 5n };
+const change = { members: ['server.3=zk-2:2888:3888:participant'], expectedVersion: 5n };
 
 describe('the reconfig client', () => {
   it('the client sends a sync and then reads the configuration, even if the replies arrive in fragments', async () => {

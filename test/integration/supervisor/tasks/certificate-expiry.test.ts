@@ -11,7 +11,7 @@ import { CertificateMonitor } from '../../../../src/supervisor/tasks/certificate
 import { createFakeMachine } from '../../../support/fake-machine.ts';
 import { createOpensslWorkspace } from '../../../support/openssl.ts';
 
-const { folder, text, write, issue } = createOpensslWorkspace();
+const { directory: folder, text, write, issue } = createOpensslWorkspace();
 const DAY_MS = 86_400_000;
 for (const [name, days] of [
   ['old', 3],

@@ -11,7 +11,7 @@ import type { Variables } from '../../../../src/util/input.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
 import { createOpensslWorkspace } from '../../../support/openssl.ts';
 
-const { folder: workDir, issue } = createOpensslWorkspace();
+const { directory: workDir, issue } = createOpensslWorkspace();
 const DAY_MS = 86_400_000;
 for (const name of ['old', 'renewed'])
   issue(name, { days: 30, extensions: ['subjectAltName=DNS:localhost'] });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isForeignSecret, listForeignVariables } from '../../../../src/config/compat/detect.ts';
+import { isOtherImageSecret, listOtherImageVariables } from '../../../../src/config/compat/detect.ts';
 import { explainSettings } from '../../../../src/config/render/masked-plan.ts';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
 import type { ResolveOptions } from '../../../../src/config/sources.ts';
@@ -83,7 +83,7 @@ describe('a variable of a third-party ZooKeeper image', () => {
 
   it('ZK_* settings, unrelated variables and blank variables are not treated as variables of a third-party image', () => {
     expect(
-      listForeignVariables({ ZK_REPLICAS: '3', PATH: '/bin', ZOOCFGDIR: '/conf', ZOO_MY_ID: ' ' }),
+      listOtherImageVariables({ ZK_REPLICAS: '3', PATH: '/bin', ZOOCFGDIR: '/conf', ZOO_MY_ID: ' ' }),
     ).toEqual([]);
   });
 });
@@ -134,6 +134,6 @@ describe('a password variable of a third-party ZooKeeper image', () => {
   it('every third-party variable with PASSWORD in its name is treated as a secret', () => {
     const secrets = names.map(([, name]) => name).filter((name) => name.includes('PASSWORD'));
     expect(secrets.length).toBeGreaterThan(3);
-    expect(secrets.filter((name) => !isForeignSecret(name))).toEqual([]);
+    expect(secrets.filter((name) => !isOtherImageSecret(name))).toEqual([]);
   });
 });

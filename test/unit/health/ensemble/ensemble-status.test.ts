@@ -6,7 +6,7 @@ import {
 } from '../../../../src/health/ensemble/ensemble-status.ts';
 import type { MemberResponses, MemberState } from '../../../../src/health/ensemble/member-state.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
-import { areAllHealthy } from '../../../../src/health/ensemble/quorum-verdict.ts';
+import { areAllMembersHealthy } from '../../../../src/health/ensemble/quorum-verdict.ts';
 import {
   collectFakeStatus,
   connectionRefused,
@@ -89,7 +89,7 @@ it.each<[string, Verdict, string[], number?]>([
       parseMemberStates(members),
       observer === undefined ? [] : [observer],
     );
-    expect([status.quorum.exists, areAllHealthy(status.members)]).toEqual([
+    expect([status.quorum.exists, areAllMembersHealthy(status.members)]).toEqual([
       verdict !== 'down',
       verdict === 'healthy',
     ]);
@@ -187,7 +187,7 @@ it.each([
   async (_case, fourth, memberCount, isHealthy) => {
     const ensemble = { version: '10000000a', voters: [1, 2, 3], observers: [] };
     const status = await collectFakeStatus([leader, follower, follower, fourth], [3], ensemble);
-    expect([status.members.length, areAllHealthy(status.members)]).toEqual([memberCount, isHealthy]);
+    expect([status.members.length, areAllMembersHealthy(status.members)]).toEqual([memberCount, isHealthy]);
     expect(status.quorum.sentence).toContain('3 of 3');
   },
 );

@@ -2,7 +2,7 @@ import { collectEnsembleStatus } from '../../../../src/health/ensemble/ensemble-
 import type { MemberResponses, MemberTarget } from '../../../../src/health/ensemble/member-state.ts';
 import type { CommittedMembers } from '../../../../src/health/ensemble/members.ts';
 import { respondToRequest } from '../../../../src/health/routes.ts';
-import type { Phase, WaitingStatus } from '../../../../src/health/supervisor-state.ts';
+import type { SupervisorPhase, WaitingStatus } from '../../../../src/health/supervisor-state.ts';
 import type { MemberStatus } from '../../../../src/quorum/member-status.ts';
 import { type PeerStatus, parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
 import type { RequestResult } from '../../../../src/util/request-result.ts';
@@ -64,7 +64,7 @@ export function createSupervisedMember(
   id: number,
   mode: string,
   overrides: Partial<MemberStatus> = {},
-  phase: Phase = 'serving',
+  phase: SupervisorPhase = 'serving',
 ): Omit<MemberResponses, 'address'> {
   const member = () => ({ ...createMemberStatus(id), waiting: false, ...overrides });
   const srvr = readRecordedResponse('3.9.6-follower-srvr').replace('Mode: follower', `Mode: ${mode}`);

@@ -62,7 +62,7 @@ const parsePeers = (text: string) =>
 const inputFor = (volume: 'fresh' | 'static' | 'committed') => ({
   myid: 1,
   localConfig: volume === 'committed' ? committed : undefined,
-  isFresh: volume === 'fresh',
+  hasNeverServed: volume === 'fresh',
 });
 
 it.each<[string, 'fresh' | 'static' | 'committed', string]>([

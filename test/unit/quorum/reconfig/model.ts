@@ -142,12 +142,12 @@ export function start(cluster: Cluster, id: number): StartModeDecision {
       return createPeer(other, {}, { committed: quorum.config, mode: 'follower' });
     return createPeer(other, {}, { committed: each.storedConfig });
   });
-  const isFresh = pod.storedConfig === undefined;
+  const hasNeverServed = pod.storedConfig === undefined;
   const decision = cluster.decide({
     myid: id,
     initialIds: cluster.initialIds,
     localConfig: pod.storedConfig,
-    isFresh,
+    hasNeverServed,
     epoch: 0,
     peers,
   });
@@ -156,12 +156,12 @@ export function start(cluster: Cluster, id: number): StartModeDecision {
   // The bootstrap rule stops an empty member from voting while a peer has data
   // (src/quorum/startup/bootstrap.ts).
   const peerHasData = peers.some(({ committed }) => committed !== undefined);
-  if (decision.kind === 'bootstrap' && isFresh && peerHasData) return decision;
+  if (decision.kind === 'bootstrap' && hasNeverServed && peerHasData) return decision;
   const runningConfig =
     decision.kind === 'bootstrap' ? createConfiguration(cluster.initialIds, 0n) : decision.configuration;
   pod.runningConfig = runningConfig;
   pod.isVoter = decision.kind !== 'join' && includesMember(runningConfig, id);
-  pod.isEmpty = isFresh && decision.kind !== 'bootstrap';
+  pod.isEmpty = hasNeverServed && decision.kind !== 'bootstrap';
   return decision;
 }
 

@@ -14,7 +14,7 @@ describe('the reconfig that adds a joining member', () => {
   const self = { id: 4, host: 'zk-4', serverPort: 2888, electionPort: 3888, role: 'participant' } as const;
 
   it('the reconfig adds the member as a voter on top of the current configuration version, and is skipped if the member already votes', () => {
-    const change = { members: [1, 2, 3, 4].map(serverLine), ifVersion: 10n };
+    const change = { members: [1, 2, 3, 4].map(serverLine), expectedVersion: 10n };
     expect(planPromotion(three, self)).toEqual(change);
     expect(planPromotion(three, { ...self, id: 2 })).toBeUndefined();
   });

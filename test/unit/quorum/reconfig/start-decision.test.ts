@@ -28,8 +28,8 @@ function decideFor(myid: number, volume: string, peers: string): string {
   const input = {
     myid,
     initialIds: [1, 2, 3],
-    localConfig: localConfig,
-    isFresh: volume === 'fresh',
+    localConfig,
+    hasNeverServed: volume === 'fresh',
     epoch: 2,
   };
   const decision = decideStartMode({ ...input, peers: parsePeers(peers) });

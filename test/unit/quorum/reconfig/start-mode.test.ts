@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { formatServerLines } from '../../../../src/config/ensemble/dynamic-config.ts';
 import type { Ensemble, Member } from '../../../../src/config/ensemble/member.ts';
 import {
+  createRemainingMemberFilter,
   decideJoinAfterScaling,
   getStatefulSetName,
-  remainsAfterScaling,
-  type Scale,
+  type ScaleCommandStatus,
 } from '../../../../src/quorum/reconfig/scaling.ts';
 import {
   createMembershipWaitFinding,
@@ -42,12 +42,12 @@ describe('the server list at startup', () => {
 
 describe('a running pod that has not joined the ensemble yet', () => {
   const [first, local] = [member(1, 'zk-0.zk'), member(4, 'zk-3.zk')];
-  const decideJoin = (scales: readonly Scale[], self = local) =>
+  const decideJoin = (scales: readonly ScaleCommandStatus[], self = local) =>
     decideJoinAfterScaling({
       self,
       members: [first, member(2, 'zk-1.zk')],
       ordinalsStart: 0,
-      upMs: 5_000,
+      uptimeMs: 5_000,
       scales: scales.map((scale) => ({ member: first, scale })),
     });
 
@@ -83,7 +83,7 @@ describe('the members that remain after a scale-down', () => {
   const remainingIds = (replicas: number, local: Member, ordinalsStart = 0) =>
     members
       .map(({ id }) => id)
-      .filter(remainsAfterScaling(replicas, { self: local, ordinalsStart, members }));
+      .filter(createRemainingMemberFilter(replicas, { self: local, ordinalsStart, members }));
 
   it('a scale-down keeps the pods with the lowest ordinals in the scaled StatefulSet, and all members outside that StatefulSet', () => {
     expect(remainingIds(2, member(1, 'zk-0.zk'))).toEqual([1, 2, 101, 9]);

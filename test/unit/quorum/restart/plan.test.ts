@@ -100,7 +100,7 @@ function plan(
   const listing = parsePodListing([...lines, 'end'].join('\n')) as PodListing;
   const defaults = {
     statefulSets: ['zk'],
-    without: [],
+    skippedPods: [],
     outdatedOnly: false,
     withoutQuorum: false,
     foreignPods: [],
@@ -156,7 +156,7 @@ describe('the next pod of a rolling restart', () => {
       'is never a pod that --without skips',
       'held, leader, follower, follower, follower',
       'zk-2',
-      { without: ['zk-0'] },
+      { skippedPods: ['zk-0'] },
     ],
     [
       'may have an ordinal below the partition of a RollingUpdate',
@@ -220,7 +220,7 @@ it.each<[string, string, string, Options?]>([
     'a skipped member is on hold and the next restart would lose quorum',
     'no quorum without zk-1 (1 of 3 voters available, 2 needed; zk-0 is on hold)',
     'held, follower, leader',
-    { without: ['zk-0'] },
+    { skippedPods: ['zk-0'] },
   ],
   ['all members are in a leader election', 'no quorum without zk-0', 'electing, electing, electing'],
   // Unreachable members may still be voting behind a network policy.
@@ -262,7 +262,7 @@ it.each<[string, string, string, Options?]>([
     '--without names an unknown pod',
     'zk2 is not a pod of this ensemble',
     'leader, follower, follower',
-    { without: ['zk2'] },
+    { skippedPods: ['zk2'] },
   ],
   [
     'a pod belongs to another ensemble',
@@ -288,7 +288,7 @@ it.each<[string, string, string, Options?]>([
     'all pods that were not skipped have restarted',
     '2 pods restarted and rejoined: zk-0, zk-1; skipped zk-2',
     'leader restarted, follower restarted, follower',
-    { without: ['zk-2'] },
+    { skippedPods: ['zk-2'] },
   ],
   [
     '--outdated finds no outdated pod',

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { checkWrites } from '../../../../scripts/torture/checker/check-writes.ts';
-import type { Tree, Znode } from '../../../../scripts/torture/checker/tree.ts';
-import type { Outcome, Write, WriteKind } from '../../../../scripts/torture/workload/history.ts';
+import type { Znode, ZnodeTree } from '../../../../scripts/torture/checker/tree.ts';
+import type { Write, WriteKind, WriteOutcome } from '../../../../scripts/torture/workload/history.ts';
 
 const COUNTER = '/t/counter';
 
-function write(id: string, kind: WriteKind, outcome: Outcome, overrides: Partial<Write> = {}): Write {
+function write(id: string, kind: WriteKind, outcome: WriteOutcome, overrides: Partial<Write> = {}): Write {
   const paths = { plain: [`/t/${id}`], sequential: [`/t/${id}`], multi: [`/t/${id}-a`, `/t/${id}-b`] };
   return { id, kind, outcome, paths: kind === 'increment' ? [COUNTER] : paths[kind], atMs: 1, ...overrides };
 }
@@ -15,7 +15,7 @@ function node(value: string, version = 0): Znode {
 }
 
 function listViolations(writes: readonly Write[], ...trees: Record<string, Znode>[]): string[] {
-  const byMember = new Map<string, Tree>(
+  const byMember = new Map<string, ZnodeTree>(
     trees.map((tree, index) => [`zk-${index}`, new Map(Object.entries(tree))]),
   );
   return checkWrites({ writes, trees: byMember, counterPath: COUNTER }).map(({ guarantee }) => guarantee);

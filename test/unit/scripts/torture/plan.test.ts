@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { randomFaults } from '../../../../scripts/torture/faults/all.ts';
-import { makePlan } from '../../../../scripts/torture/plan/plan.ts';
+import { planRandomFaults } from '../../../../scripts/torture/plan/plan.ts';
 
-const plan = (seed: number, members = 3) => makePlan({ seed, faults: 200, members, kinds: randomFaults });
+const plan = (seed: number, memberCount = 3) =>
+  planRandomFaults({ seed, faultCount: 200, memberCount, kinds: randomFaults });
 
 describe('the torture test’s plan of faults to inject', () => {
   it('the plan is the same for the same seed', () => expect(plan(7)).toEqual(plan(7)));
@@ -10,7 +11,12 @@ describe('the torture test’s plan of faults to inject', () => {
   it('the plan contains every kind of fault once if the number of faults equals the number of kinds', () => {
     const names = randomFaults.map(({ name }) => name);
     for (let seed = 0; seed < 50; seed += 1) {
-      const rounds = makePlan({ seed, faults: names.length, members: 3, kinds: randomFaults });
+      const rounds = planRandomFaults({
+        seed,
+        faultCount: names.length,
+        memberCount: 3,
+        kinds: randomFaults,
+      });
       expect(
         rounds
           .flat()

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import {
   findDeadThreadError,
   findLastRootCause,
-  MAIN_THREAD_DIED,
+  MAIN_THREAD_DIED_PATTERN,
 } from '../../../../src/supervisor/diagnosis/zookeeper-errors.ts';
 
 const STACK_FRAME = '\tat org.example.Some.method(Some.java:1)\n';
@@ -71,6 +71,6 @@ it.each<[name: string, text: string]>([
 
 it('the death of the main thread is detected only after the JVM has written the complete error line', () => {
   const line = `Exception in thread "main" ${NATIVE_THREAD_ERROR}`;
-  expect(MAIN_THREAD_DIED.exec('Exception in thread "main" ')).toBeNull();
-  expect(MAIN_THREAD_DIED.exec(`before\n${line}\n\tat a.B.c(B.java:1)\n`)?.[0]).toBe(line);
+  expect(MAIN_THREAD_DIED_PATTERN.exec('Exception in thread "main" ')).toBeNull();
+  expect(MAIN_THREAD_DIED_PATTERN.exec(`before\n${line}\n\tat a.B.c(B.java:1)\n`)?.[0]).toBe(line);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { DnsNameStatus } from '../../../../src/platform/network/cluster-dns.ts';
 import { findPodRecord } from '../../../../src/platform/network/pod-record.ts';
 import { PodDns } from '../../../../src/supervisor/startup/pod-dns.ts';
-import type { Wait } from '../../../../src/supervisor/startup/waiting.ts';
+import type { StartupWait } from '../../../../src/supervisor/startup/waiting.ts';
 
 const DOMAIN = 'zk-headless.shop.svc.cluster.local';
 const [NAME, ADDRESS, OLD_ADDRESS] = [`zk-0.${DOMAIN}`, '10.0.0.9', '10.0.0.1'];
@@ -57,7 +57,7 @@ async function simulateStartup(cluster: Cluster) {
   const { probe = () => 'exists', lookup = () => [ADDRESS], hostsFile = HOSTS, host = NAME } = cluster;
   const { readiness = 'serving', dnsTimeoutMs = 60_000, abortAtSecond = Number.POSITIVE_INFINITY } = cluster;
   let second = 0;
-  const [lookups, reportedWaits, warnings]: [number[], Wait[], string[]] = [[], [], []];
+  const [lookups, reportedWaits, warnings]: [number[], StartupWait[], string[]] = [[], [], []];
   const abort = new AbortController();
   const dns = new PodDns(host, {
     readHostsFile: () => hostsFile,
@@ -68,7 +68,7 @@ async function simulateStartup(cluster: Cluster) {
   const waiting = {
     signal: abort.signal,
     warn: (line: string) => void warnings.push(line),
-    report: (wait: Wait) => void reportedWaits.push(wait),
+    report: (wait: StartupWait) => void reportedWaits.push(wait),
     clear: () => {},
     async pause(ms: number) {
       second += ms / 1_000;

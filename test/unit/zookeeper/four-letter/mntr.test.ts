@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseMntr, withoutNamespaces } from '../../../../src/zookeeper/four-letter/mntr.ts';
+import { parseMntr, removePerNamespaceLines } from '../../../../src/zookeeper/four-letter/mntr.ts';
 import { readRecordedResponse } from '../../health/recorded-responses.ts';
 
 describe('parsing a mntr response', () => {
@@ -66,8 +66,8 @@ describe('parsing a mntr response', () => {
     });
   });
 
-  it('withoutNamespaces removes the per-namespace metrics and keeps all other lines', () => {
+  it('removePerNamespaceLines removes the per-namespace metrics and keeps all other lines', () => {
     const text = 'zk_znode_count\t7\nzk_cnt_a_read_per_namespace\t1\nzk_watch_count\t2\n';
-    expect(withoutNamespaces(text)).toBe('zk_znode_count\t7\nzk_watch_count\t2\n');
+    expect(removePerNamespaceLines(text)).toBe('zk_znode_count\t7\nzk_watch_count\t2\n');
   });
 });

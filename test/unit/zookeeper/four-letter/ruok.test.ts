@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RequestResult } from '../../../../src/util/request-result.ts';
-import { evaluateRuok, isAlive } from '../../../../src/zookeeper/four-letter/responses.ts';
+import { evaluateRuok, isServerAlive } from '../../../../src/zookeeper/four-letter/responses.ts';
 import { listRecordedResponses, readRecordedResponse } from '../../health/recorded-responses.ts';
 
 const tookMs = 1;
@@ -53,7 +53,7 @@ describe('the ruok check', () => {
   );
 
   it('the server still counts as alive if it closes the connection, rejects the command or requires TLS', () => {
-    const alive = failures.filter(([, result]) => isAlive(evaluateRuok(result))).map(([what]) => what);
+    const alive = failures.filter(([, result]) => isServerAlive(evaluateRuok(result))).map(([what]) => what);
     expect(alive).toEqual([
       'a whitelist rejection',
       'a TLS alert',
@@ -62,7 +62,7 @@ describe('the ruok check', () => {
       'a reset mid-response',
       'a close without data',
     ]);
-    expect(isAlive({ ok: true })).toBe(true);
+    expect(isServerAlive({ ok: true })).toBe(true);
   });
 
   it.each(listRecordedResponses('ruok'))(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseSrvr, readSrvr } from '../../../../src/zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, parseSrvr } from '../../../../src/zookeeper/four-letter/responses.ts';
 import { listRecordedResponses, readRecordedResponse } from '../../health/recorded-responses.ts';
 
 const servingFixtures = listRecordedResponses('srvr').filter((name) => !name.includes('no-quorum'));
@@ -53,7 +53,7 @@ describe('parsing a srvr response', () => {
   );
 
   it('if the srvr request fails, the server counts as not serving and the result gives the reason', () => {
-    const srvr = readSrvr({ kind: 'too-long', bytes: 9, received: 'x', tookMs: 1 });
+    const srvr = interpretSrvrResult({ kind: 'too-long', bytes: 9, received: 'x', tookMs: 1 });
     expect(srvr).toMatchObject({
       serving: false,
       cause: 'no-answer',

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { buildSettingsReference } from '../../../../../src/config/settings/reference.ts';
 import {
   findPasswordProblem,
-  peerKeys,
-  principal,
-  superDigest,
-  users,
+  kerberosPrincipalType,
+  peerKeysType,
+  superDigestType,
+  userListType,
 } from '../../../../../src/config/settings/types/credentials.ts';
 
 it.each([
@@ -26,7 +26,7 @@ it.each([
 describe('a list of users', () => {
   it('a user list has one user per line, and everything after the first colon is the password', () => {
     const value = [{ name: 'alice', password: 'pass:with:colons1' }];
-    expect(users.parse('# who\nalice:pass:with:colons1\r\n')).toEqual({ ok: true, value });
+    expect(userListType.parse('# who\nalice:pass:with:colons1\r\n')).toEqual({ ok: true, value });
   });
 
   it.each([
@@ -40,7 +40,7 @@ describe('a list of users', () => {
   ])(
     'an invalid user list is rejected, and the error does not reveal a password (case: %j)',
     (text, expectedText) => {
-      const result = users.parse(text);
+      const result = userListType.parse(text);
       expect(result).toMatchObject({ ok: false, problem: expect.stringContaining(expectedText) });
       expect(result.ok || `${result.problem}${result.remedy}`).not.toContain('s3cr3t');
     },
@@ -52,8 +52,8 @@ describe('ZK_PEER_KEY', () => {
   const OTHER = 'fedcba9876543210fedcba9876543210';
 
   it('ZK_PEER_KEY may contain one key, or two keys during a rotation', () => {
-    expect(peerKeys.parse(`${KEY}\n`)).toEqual({ ok: true, value: [KEY] });
-    expect(peerKeys.parse(`${KEY}\r\n\n ${OTHER} \n`)).toEqual({ ok: true, value: [KEY, OTHER] });
+    expect(peerKeysType.parse(`${KEY}\n`)).toEqual({ ok: true, value: [KEY] });
+    expect(peerKeysType.parse(`${KEY}\r\n\n ${OTHER} \n`)).toEqual({ ok: true, value: [KEY, OTHER] });
   });
 
   it.each([
@@ -65,17 +65,22 @@ describe('ZK_PEER_KEY', () => {
     ['one of three keys', `${KEY}\n${OTHER}\n${KEY}x`],
     ['listed twice', `${KEY}\n${KEY}`],
   ])('an invalid peer key is rejected, and the error does not reveal it (case: the key is %s)', (_, text) => {
-    const result = peerKeys.parse(text);
+    const result = peerKeysType.parse(text);
     expect(result.ok).toBe(false);
     expect(JSON.stringify(result)).not.toContain('0123');
   });
 });
 
 it.each([
-  ['super digest', superDigest, ['super:UdxDQl4f9v5oITwcAsO9bmWgHSI='], ['super:', 'super:abc', 'password']],
+  [
+    'super digest',
+    superDigestType,
+    ['super:UdxDQl4f9v5oITwcAsO9bmWgHSI='],
+    ['super:', 'super:abc', 'password'],
+  ],
   [
     'principal',
-    principal,
+    kerberosPrincipalType,
     ['zookeeper/_HOST', 'zk/zk-0.zk@E'],
     ['zookeeper', 'zookeeper/', 'a/b/c', 'zk/"x"@E', 'zk/h@'],
   ],
@@ -94,5 +99,5 @@ it.each(['ZK_CLIENT_USERS', 'ZK_QUORUM_USERS', 'ZK_QUORUM_PASSWORD'])(
 
 it('the error for kafka:kafka-secret explains that the user name does not count toward the password length', () => {
   const problem = expect.stringContaining('fewer than 8 characters, not counting the user name');
-  expect(users.parse('kafka:kafka-secret')).toMatchObject({ ok: false, problem });
+  expect(userListType.parse('kafka:kafka-secret')).toMatchObject({ ok: false, problem });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ports, sizeOrOff } from '../../../../../src/config/settings/types/numbers.ts';
+import { portListType, sizeOrZeroType } from '../../../../../src/config/settings/types/numbers.ts';
 
 it.each([
   ['0', 0],
@@ -12,7 +12,7 @@ it.each([
   ['64', undefined],
   ['512k', undefined],
 ])('a valid size is converted to bytes, and an invalid size is rejected (%s gives %s)', (text, value) => {
-  expect(sizeOrOff.parse(text)).toMatchObject(value === undefined ? { ok: false } : { ok: true, value });
+  expect(sizeOrZeroType.parse(text)).toMatchObject(value === undefined ? { ok: false } : { ok: true, value });
 });
 
 it.each([
@@ -26,6 +26,6 @@ it.each([
 ])(
   'a valid port list is parsed without duplicates, and an invalid list is rejected (%s gives %j)',
   (text, value) => {
-    expect(ports.parse(text)).toMatchObject(value === undefined ? { ok: false } : { ok: true, value });
+    expect(portListType.parse(text)).toMatchObject(value === undefined ? { ok: false } : { ok: true, value });
   },
 );

@@ -12,7 +12,7 @@ import type { MemberDescription, VolumeState } from '../../../../../src/supervis
 import { refreshObservation } from '../../../../../src/supervisor/startup/observe-peers.ts';
 import { runGates } from '../../../../../src/supervisor/startup/run-gates.ts';
 import type { StartupServices } from '../../../../../src/supervisor/startup/services.ts';
-import type { Wait } from '../../../../../src/supervisor/startup/waiting.ts';
+import type { StartupWait } from '../../../../../src/supervisor/startup/waiting.ts';
 import { createPeer } from '../../../quorum/peer.ts';
 import { createMember, createObservation, createVolume, DATA_FILES } from '../member.ts';
 
@@ -50,7 +50,7 @@ interface Scenario {
 async function runScenario(member: MemberDescription, scenario: Scenario) {
   const counts = { volumeReads: 0, peerQueries: 0, lookups: 0, pauses: 0 };
   const logLines: string[] = [];
-  const waits: Wait[] = [];
+  const waits: StartupWait[] = [];
   let nowMs = 0;
   const abortController = new AbortController();
   const itemOrLast = <T>(list: readonly T[], index: number) => list[Math.min(index, list.length - 1)] as T;
