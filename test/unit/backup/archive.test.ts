@@ -25,7 +25,7 @@ const manifest: Manifest = {
 const concatChunks = async (chunks: Iterable<Uint8Array>) => Buffer.concat([...chunks]);
 const archive = await concatChunks(packArchive(manifest, ({ name }) => [Buffer.from(files[name] as string)]));
 
-/** Yields the bytes in small chunks, as a pipe does. */
+/** Yields a buffer in small chunks, to imitate reading it from a pipe. */
 async function* inChunks(bytes: Buffer, length = 700) {
   for (let offset = 0; offset < bytes.length; offset += length) yield bytes.subarray(offset, offset + length);
 }
@@ -59,7 +59,7 @@ it('a backup archive stores the size of a file above 8 GiB in a form that tar ca
   const parts = packArchive({ ...manifest, files: [{ name: 'snapshot.5', bytes }] }, () => [
     Buffer.alloc(512),
   ]);
-  // Takes only the manifest entry and the header of the large file.
+  // To avoid producing 8 GiB, read the archive only up to the tar header of the large file.
   const firstChunks = [parts.next(), parts.next(), parts.next(), parts.next()];
   const input = Buffer.concat(firstChunks.map(({ value }) => value));
   const { stdout } = spawnSync('tar', ['-tvf', '-'], { input, encoding: 'utf8' });

@@ -49,7 +49,7 @@ const archive = await verifyArchive([
 const plan = (reports: MemberReport[], nowMs = START_MS) =>
   planRestore({ archive, reports, without: [], of: undefined, atMs: undefined, source: undefined, nowMs });
 
-describe('the check of the members that take part in a restore', () => {
+describe('checking which members take part in a restore', () => {
   const withObserver = {
     members: [...THREE_VOTERS, memberOf(101, 'observer')],
     configuration: { version: '2', servers: [] },
@@ -79,7 +79,7 @@ describe('the check of the members that take part in a restore', () => {
       'one ensemble',
     ],
   ])(
-    'a restore is allowed only if its members form a quorum of one ensemble and --without names every absent member (case: %s)',
+    'a restore needs a quorum of one ensemble, and every absent member must be excluded with --without (case: %s)',
     (_, reports, without, problem) => {
       expect(checkParticipants(reports, without).join()).toMatch(new RegExp(problem));
     },
@@ -94,7 +94,7 @@ describe('planning a restore', () => {
     [{ snapshotBytes: GIB }, 'data volume of zk-2'],
     [{ heapBytes: 100 }, 'heap of zk-2'],
   ])(
-    'the restore plan reports a problem if a member has too old a ZooKeeper version, too little disk space or too little heap for the backup (case: %j)',
+    "the plan reports a problem if a member's ZooKeeper is too old, or its disk or heap is too small for the backup (case: %j)",
     (overrides, problem) => {
       expect(plan([reportOf(1), reportOf(2), reportOf(3, overrides)]).problems).toEqual([
         expect.stringContaining(problem),
@@ -112,7 +112,7 @@ describe('planning a restore', () => {
     });
   });
 
-  it('an unfinished restore is started over instead of resumed if its data has been served for hours or came from another backup', () => {
+  it('an unfinished restore starts over, instead of resuming, if it used another backup or the ensemble has since been serving for hours', () => {
     const otherData = [
       reportOf(1, { epoch: first.epoch, unfinished: { ...first, id: 'other' } }),
       reportOf(2),
@@ -125,7 +125,7 @@ describe('planning a restore', () => {
   });
 });
 
-it('a restore chooses an epoch above the highest known one, and low enough to keep zxids below 2^53 whenever possible', () => {
+it('a restore picks a new epoch above all known epochs, but keeps zxids below 2^53 where possible', () => {
   for (const known of [0, 7, 500_000, 2 ** 21 - 5, 29_970_000])
     for (const year of ['1970', '2026', '2500']) {
       const epoch = chooseRestoreEpoch(known, Date.parse(year));
@@ -133,7 +133,7 @@ it('a restore chooses an epoch above the highest known one, and low enough to ke
     }
 });
 
-it('undoing a restore brings back the newest copy of the data that the restore replaced, and fails if only a copy from an older epoch is intact', () => {
+it('undoing a restore uses the newest copy of the replaced data, and does not fall back to an older epoch if that copy is corrupt', () => {
   const choose = (...quarantines: object[]) =>
     chooseUndoSource(
       quarantines.map((overrides, index) =>

@@ -15,7 +15,7 @@ const valuesText = readRepoFile('chart/values.yaml');
 const values = parseChartValues(valuesText);
 const aliases = parseOtherChartValues(readRepoFile('chart/files/other-names.yaml'));
 
-describe('the chart values', () => {
+describe('the documentation of the Helm chart values', () => {
   it('values.schema.json and the chart README are up to date with values.yaml (run npm run docs)', () => {
     expect(readRepoFile('chart/values.schema.json')).toBe(generateChartSchema(values, aliases));
     const readme = readRepoFile('chart/README.md');
@@ -40,7 +40,7 @@ describe('the chart values', () => {
   });
 });
 
-describe('the chart', () => {
+describe('the Helm chart', () => {
   it('the chart has the same version as package.json', () => {
     const { version } = JSON.parse(readRepoFile('package.json')) as { version: string };
     expect(parse(readRepoFile('chart/Chart.yaml'))).toMatchObject({ version, appVersion: '3.9' });

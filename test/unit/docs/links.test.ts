@@ -7,7 +7,10 @@ import { listAnchors, listRelativeLinks } from './markdown.ts';
 const root = join(import.meta.dirname, '../../..');
 const readRepoFile = (path: string) => readFileSync(join(root, path), 'utf8');
 
-/** The released commits. Their messages and alerts link to the current documentation, so those links must keep working. */
+/**
+ * The commits of earlier releases. Their messages and alerts link to the current docs, so those links must keep
+ * working.
+ */
 const RELEASED_COMMITS = ['d71d1b45', '081c2795', '9e4596ff'];
 
 const SHIPPED_DIRECTORIES = ['src', 'bin', 'image', 'chart'];
@@ -20,7 +23,7 @@ function runGit(...args: string[]): string[] {
   return execaSync('git', ['-c', `safe.directory=${root}`, ...args], { cwd: root, lines: true }).stdout;
 }
 
-/** Returns whether a link in the given file points to a file that exists, and to an anchor in that file. */
+/** Returns whether the target of a link in `fromFile` exists: the file and, if the link has one, the anchor. */
 function isValidLink(link: string, fromFile: string): boolean {
   const [file = '', anchor] = decodeURI(link).split('#');
   const target = file === '' ? fromFile : join(dirname(fromFile), file);
@@ -29,7 +32,10 @@ function isValidLink(link: string, fromFile: string): boolean {
   return listAnchors(readRepoFile(target)).has(anchor);
 }
 
-/** Returns the documentation links in the shipped files of a commit, or of the working tree with `--untracked`. */
+/**
+ * Returns the documentation links in the shipped files. `revision` is a commit, or `--untracked` for the
+ * working tree.
+ */
 function findDocsLinks(revision: string): string[] {
   const text = runGit(
     'grep',
@@ -49,7 +55,7 @@ function findDocsLinks(revision: string): string[] {
 const findBroken = (links: string[], fromFile = 'README.md') =>
   links.filter((link) => !isValidLink(link, fromFile));
 
-describe('relative links and anchors', () => {
+describe('links between Markdown pages', () => {
   const pages = runGit('ls-files', '--cached', '--others', '--exclude-standard', '*.md').filter((path) =>
     existsSync(join(root, path)),
   );
@@ -70,7 +76,7 @@ describe('documentation links', () => {
     expect(findBroken(links)).toEqual([]);
   });
 
-  // This needs the Git history. In a shallow clone, run `git fetch --unshallow`.
+  // This test reads old commits, so it needs the full Git history. In a shallow clone, run `git fetch --unshallow`.
   it.each(RELEASED_COMMITS)(
     'documentation links that an earlier release printed still point to existing targets (commit: %s)',
     (commit) => {

@@ -15,7 +15,7 @@ export function listRelativeLinks(markdown: string): string[] {
     .filter((target) => !ABSOLUTE_URL.test(target));
 }
 
-/** Returns the anchors that GitHub generates for the headings of a Markdown document, and its explicit anchors. */
+/** Returns all anchors of a Markdown document: those that GitHub generates for headings, and explicit `<a id>` tags. */
 export function listAnchors(markdown: string): Set<string> {
   const prose = markdown.replace(FENCED_CODE, '');
   const anchors = new Set<string>();

@@ -19,7 +19,10 @@ const PATH_IN_BACKTICKS = new RegExp(
 );
 const PATH_IN_PROSE = /(?<![\w./-])((?:src|test|scripts)\/[\w./-]+\.ts)\b/g;
 
-/** Returns the source paths in a text that do not exist. A path in backticks may also be relative to src/. */
+/**
+ * Returns the file paths that a text mentions but that do not exist. A path may be relative to the repository
+ * or to src/.
+ */
 function findMissingPaths(text: string): string[] {
   return [PATH_IN_BACKTICKS, PATH_IN_PROSE]
     .flatMap((pattern) => [...text.matchAll(pattern)].map(([, path = '']) => path))
@@ -34,7 +37,7 @@ it('the documentation and comments mention only source paths that exist', () => 
 });
 
 it('the documentation mentions only error and warning codes that are still in use', () => {
-  // Only this generated page may mention retired finding codes.
+  // docs/retired-codes.md is skipped, because its purpose is to list the codes that are no longer in use.
   const mentioned = documents
     .filter((name) => name !== 'docs/retired-codes.md')
     .flatMap((name) => readFileSync(join(root, name), 'utf8').match(/\bZK-[A-Z]+-\d{3}\b/g) ?? []);

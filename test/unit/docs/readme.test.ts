@@ -17,11 +17,14 @@ function readCodeBlock(language: string, heading: string, page = 'README.md'): s
   return text;
 }
 
-/** Creates a temporary directory that npx accepts as the checkout, so that the example leaves no files behind. */
+/**
+ * Creates a temporary stand-in for the repository, so that running the README example with npx leaves no files
+ * in the real one.
+ */
 function createFakeCheckout(): string {
   const directory = createTempDirectory();
   for (const name of ['bin', 'dist', 'node_modules']) symlinkSync(join(root, name), join(directory, name));
-  // Remove the scripts, because npx would run `prepare` and rebuild the project.
+  // Remove the npm scripts from package.json, because npx would run the `prepare` script and rebuild the project.
   const { scripts, ...manifest } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest));
   return directory;
@@ -32,7 +35,7 @@ beforeAll(async () => {
   if (!built) await execa('tsup', { cwd: root, preferLocal: true });
 }, 60_000);
 
-it('the render example prints what the README shows', async () => {
+it('the README example of the render command prints exactly the output that the README shows', async () => {
   const cwd = createFakeCheckout();
   const env = {
     PATH: [dirname(process.execPath), process.env['PATH']].join(delimiter),

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 const DIRECTORY = join(import.meta.dirname, '../../../.github/workflows');
 const workflows = readdirSync(DIRECTORY);
 
-/** Errors about GitHub features that are newer than this version of actionlint. */
+/** Matches the false errors that actionlint reports for GitHub Actions features that it does not know yet. */
 const FALSE_POSITIVES =
   /^label "ubuntu-24\.04(-arm)?" is unknown|^undefined variable "vars"|scope "attestations"/;
 
@@ -28,7 +28,7 @@ it.each(workflows)(
       jobs: Record<string, { 'timeout-minutes'?: number; uses?: string; steps: { uses?: string }[] }>;
     };
     for (const job of Object.values(jobs)) {
-      // The jobs of a called workflow are checked in its own file.
+      // A job that calls a reusable workflow has no steps or timeout. The called workflow file is tested separately.
       if (job.uses !== undefined) {
         expect(workflows.map((file) => `./.github/workflows/${file}`)).toContain(job.uses);
         continue;

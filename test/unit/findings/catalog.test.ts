@@ -20,12 +20,15 @@ import { getKeyFirstVersions } from '../../../src/zookeeper/config-keys.ts';
 const root = join(import.meta.dirname, '../../..');
 const readFile = (path: string) => readFileSync(join(root, path), 'utf8');
 
-/** Matches a code literal that is passed to a function or assigned, but not one that is compared or only mentioned. */
+/**
+ * Matches an error or warning code such as 'ZK-PEER-001' where the source raises it (as an argument or assigned
+ * value), but not in a comparison.
+ */
 const RAISED_CODE = /(?:\w\)?\(\s*|\b\w*[cC]ode(?::| =) |[?:|] |=> \[)'(ZK-[A-Z]+-\d{3})'/g;
 const findRaisedCodes = (source: string) => [...source.matchAll(RAISED_CODE)].map(([, code]) => code);
 
-describe('the catalog of finding codes (errors, warnings and notes)', () => {
-  it('the catalog contains exactly the codes that the source code raises', () => {
+describe('the catalog of error, warning and note codes', () => {
+  it('the catalog lists every code that zk-entrypoint can report, and no others', () => {
     const raised = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts') && !name.startsWith('findings/'))
       .flatMap((name) => findRaisedCodes(readFile(`src/${name}`)));
@@ -33,7 +36,7 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
     expect([...new Set([...raised, ...raisedByValueRules])].toSorted()).toEqual(sortedCodes);
   });
 
-  it('the source scan in this test counts codes that are raised, and ignores codes in comments, messages and comparisons', () => {
+  it('the test helper that searches the source for reported codes ignores codes in comments, messages and comparisons', () => {
     expect(findRaisedCodes("finding('ZK-NOBODY-001', {\n  code: 'ZK-NOBODY-002'")).toEqual([
       'ZK-NOBODY-001',
       'ZK-NOBODY-002',
@@ -50,7 +53,7 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
   it('the catalog mentions only ZK_* variables that exist', () => {
     const variables = settingEntries.flatMap(([, { variable }]) => [variable, `${variable}_FILE`]);
     const mentioned = JSON.stringify(findingCatalog).match(/\bZK_[A-Z0-9_]+/g) ?? [];
-    // ZK_SERVER_HEAP belongs to ZooKeeper's own scripts.
+    // ZK_SERVER_HEAP is allowed although it is not a zk-entrypoint setting, because ZooKeeper's own scripts define it.
     expect(mentioned.filter((name) => !variables.includes(name) && name !== 'ZK_SERVER_HEAP')).toEqual([]);
   });
 
@@ -59,7 +62,7 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
       Object.keys(riskyValues).map((name) => [code, name]),
     ),
   )(
-    'every name for which the catalog lists risky values is an existing variable or zoo.cfg key (code %s, name %s)',
+    'every warning about a risky value refers to a variable or zoo.cfg key that exists (warning: %s; setting: %s)',
     (_, name) => {
       expect(
         getKeyFirstVersions(name) !== undefined ||
@@ -68,7 +71,8 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
     },
   );
 
-  // This list must never grow. A new entry would stop a pod with ZK_STRICT=true from starting after an upgrade.
+  // Never add a code to the list below. After an upgrade, the new error could stop a pod with ZK_STRICT=true
+  // from starting.
   it('the list of warnings that ZK_STRICT=true turns into errors stays fixed, so an upgrade cannot stop a pod from starting', () => {
     expect(sortedCodes.filter((code) => findingCatalog[code].failsStrict)).toEqual([
       'ZK-CLIENT-002',
@@ -101,38 +105,43 @@ describe('the catalog of finding codes (errors, warnings and notes)', () => {
   });
 });
 
-describe('check --explain', () => {
-  it.each(sortedCodes)('check --explain prints the title, cause and fix of %s within 80 columns', (code) => {
-    const { severity, title, cause, fix } = findingCatalog[code];
-    expect(title).toMatch(/^\S.*[^.]$/);
-    for (const text of [cause, fix]) expect(text).toMatch(/^\S.*\.$/);
-    const explanation = explainCode(code);
-    const unwrapped = explanation.replaceAll(/\s+/g, ' ');
-    expect(unwrapped).toContain(`${code} (${severity}): ${title} Cause: ${cause} Fix: ${fix}`);
-    expect(unwrapped).toContain(severity === 'error' ? 'cannot be ignored' : `ZK_IGNORE_FINDINGS=${code}`);
-    const lines = explanation.split('\n');
-    expect(lines.pop()).toMatch(/ https:\/\/(zookeeper\.apache\.org|kubernetes\.io|docs\.oracle\.com)\/\S+$/);
-    expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  });
+describe('the command "check --explain"', () => {
+  it.each(sortedCodes)(
+    'the command prints the title, cause and fix of an error or warning code within 80 columns (code: %s)',
+    (code) => {
+      const { severity, title, cause, fix } = findingCatalog[code];
+      expect(title).toMatch(/^\S.*[^.]$/);
+      for (const text of [cause, fix]) expect(text).toMatch(/^\S.*\.$/);
+      const explanation = explainCode(code);
+      const unwrapped = explanation.replaceAll(/\s+/g, ' ');
+      expect(unwrapped).toContain(`${code} (${severity}): ${title} Cause: ${cause} Fix: ${fix}`);
+      expect(unwrapped).toContain(severity === 'error' ? 'cannot be ignored' : `ZK_IGNORE_FINDINGS=${code}`);
+      const lines = explanation.split('\n');
+      expect(lines.pop()).toMatch(
+        / https:\/\/(zookeeper\.apache\.org|kubernetes\.io|docs\.oracle\.com)\/\S+$/,
+      );
+      expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    },
+  );
 
   it.each([
     ['ZK-PURGE-001', '`ZK_STRICT=true` turns it'],
     ['ZK-JVM-007', 'Only `ZK_STRICT=all` turns it'],
     ['ZK-VOLUME-050', '`ZK_STRICT` never turns it'],
   ] as const)(
-    'check --explain states which value of ZK_STRICT, if any, turns the warning %s into an error',
+    'the explanation of a warning says which value of ZK_STRICT, if any, turns it into an error (warning: %s)',
     (code, expected) => {
       expect(explainCode(code).replaceAll('\n', ' ')).toContain(expected);
     },
   );
 
-  it('check --explain lists one code per line if no code is specified', () => {
+  it('the command lists all known codes, one per line, if it is run without a code', () => {
     const lines = listAllCodes().split('\n');
     expect(lines.map((line) => line.split(' ')[0])).toEqual(sortedCodes);
   });
 });
 
-describe('the generated pages', () => {
+describe('the generated documentation of error codes', () => {
   it('docs/errors.md and docs/retired-codes.md are up to date (run npm run docs)', () => {
     expect(readFile('docs/errors.md')).toBe(renderErrorsPage());
     expect(readFile('docs/retired-codes.md')).toBe(renderRetiredCodesPage());
@@ -150,7 +159,7 @@ describe('the generated pages', () => {
   });
 });
 
-it('the JSON form of a finding has stable fields in a stable order', () => {
+it('an error or warning in JSON output always has the same fields in the same order', () => {
   const warning = createFinding('ZK-PURGE-001', { subject: 'X', problem: 'the value is y', remedy: 'set z' });
   expect(Object.keys(toJsonFinding(warning))).toEqual([
     'code',
@@ -163,7 +172,7 @@ it('the JSON form of a finding has stable fields in a stable order', () => {
 });
 
 it.each(Object.entries(retiredCodes))(
-  'the retired code %s is explained in one line and accepted in ZK_IGNORE_FINDINGS',
+  'an error or warning code that is no longer used still has an explanation and is still accepted in ZK_IGNORE_FINDINGS (code: %s)',
   (code, replacement) => {
     expect(code in findingCatalog).toBe(false);
     expect(explainRetiredCode(code)).toMatch(/^.+$/);

@@ -20,7 +20,7 @@ function createStore(policy: FindingPolicy, ...reports: (readonly Finding[])[]):
 
 const summarize = (store: FindingStore) => store.findings.map(({ severity, code }) => `${severity} ${code}`);
 
-describe('the store of findings (errors, warnings and notes)', () => {
+describe('the in-memory store of errors, warnings and notes', () => {
   const ignoring = { strict: true, ignoredFindings: ['ZK-PEER-005'] } as const;
   function expectStoreState(
     store: FindingStore,
@@ -32,7 +32,7 @@ describe('the store of findings (errors, warnings and notes)', () => {
     expect([store.refusesStartup, store.ignoredCount]).toEqual([refusesStartup, ignoredCount]);
   }
 
-  it('the store keeps earlier findings when new ones are added', () =>
+  it('the store keeps earlier entries when new ones are added', () =>
     expectStoreState(createStore(DEFAULT_POLICY, [note], [warning]), 'note warning', false, 0));
 
   it('a warning that is added twice is stored once', () =>
@@ -44,10 +44,10 @@ describe('the store of findings (errors, warnings and notes)', () => {
   it('with ZK_STRICT=true, a stored warning becomes an error and prevents startup', () =>
     expectStoreState(createStore(STRICT_POLICY, [note], [warning]), 'note error', true, 0));
 
-  it('an ignored warning that is added twice counts as one ignored finding', () =>
+  it('a warning that the user has chosen to ignore is counted only once, even if it is reported twice', () =>
     expectStoreState(createStore(ignoring, [warning], [warning]), '', false, 1));
 
-  it('a subscriber receives each finding once, including those stored before it subscribed', () => {
+  it('a subscriber is notified of each entry once, including entries that were stored before it subscribed', () => {
     const received: string[] = [];
     const store = createStore(DEFAULT_POLICY, [note]);
     store.subscribe(({ code }) => received.push(code));
@@ -55,7 +55,7 @@ describe('the store of findings (errors, warnings and notes)', () => {
     expect(received).toEqual(['ZK-VOLUME-029', 'ZK-PEER-005']);
   });
 
-  it('a newer result of a check replaces the earlier findings of that check', () => {
+  it('when a check runs again, its new result replaces the warnings from its previous run', () => {
     const store = new FindingStore(DEFAULT_POLICY);
     const recheck = () => [];
     store.recordCheck('peers', [warning], recheck);
@@ -64,7 +64,7 @@ describe('the store of findings (errors, warnings and notes)', () => {
     expect(summarize(store)).toEqual(['note ZK-VOLUME-029']);
   });
 
-  it('only checks that found a problem are run again, and an error from a repeated run is discarded', async () => {
+  it('only checks that found a problem are repeated later, and a repeated check can add warnings or notes but never errors', async () => {
     const store = new FindingStore(DEFAULT_POLICY);
     const results = [[warning, error], [note], []];
     let recheckCount = 0;
@@ -97,7 +97,7 @@ describe('ZK_STRICT', () => {
     ['all', 'a note', note, 'note'],
     ['off', 'a warning of the fixed set', warning, 'warning'],
   ])(
-    'ZK_STRICT=true turns a fixed list of warnings into errors, and ZK_STRICT=all does so for all but a few exempt warnings (ZK_STRICT=%s, case: %s)',
+    'ZK_STRICT=true turns only a fixed list of warnings into errors, while ZK_STRICT=all turns almost all of them into errors (ZK_STRICT=%s, case: %s)',
     (value, _, input, expected) => {
       const { settings, findings } = readSettings({ variables: { ZK_STRICT: value }, files: new Map() });
       expect(findings).toEqual([]);

@@ -8,7 +8,7 @@ import type {
   RequestFailure,
 } from '../../../src/zookeeper/client-types.ts';
 
-/** An injected fault: a request to `host` that matches `operation` and `path` gets `answer` as its result. */
+/** A fault to inject into the fake ensemble. A request that matches `host`, `operation` and `path` returns `answer`. */
 export interface Fault {
   readonly host: string;
   readonly operation: 'connect' | 'create' | 'get' | 'set' | 'remove' | 'sync';

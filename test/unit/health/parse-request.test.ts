@@ -45,7 +45,7 @@ describe('the parser for the HTTP request line and headers', () => {
       request('/', 'POST'),
     ],
   ])(
-    'the parser accepts a valid request, waits for the rest of an incomplete one, and rejects an invalid one (case: it %s)',
+    'the parser accepts valid requests, waits on incomplete ones and rejects invalid ones (case: the parser %s)',
     (_case, text, head) => {
       expect(parseRequestHead(text)).toEqual(head);
     },

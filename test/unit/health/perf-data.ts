@@ -1,4 +1,4 @@
-/** Encodes counters, in order, in the format of HotSpot's perf data file (perfMemory.hpp). */
+/** Builds a file in the format in which the JVM publishes its performance counters (hsperfdata, see perfMemory.hpp). */
 export function encodePerfData(
   counters: Readonly<Record<string, number | string>>,
   { accessible = 1, major = 2 } = {},

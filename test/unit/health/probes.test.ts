@@ -34,7 +34,10 @@ const preparing = {
   ruok: undefined,
 } satisfies Partial<ProbeInput>;
 
-/** Asserts which probes pass, such as `live started`, and that every failed check has a reason. */
+/**
+ * Asserts that exactly the probes named in `expected` (such as `live started`) pass, and that each failure
+ * gives a reason.
+ */
 function expectPassingProbes(state: Partial<ProbeInput>, expected: string): void {
   const input = { ...healthy, ...state };
   const verdicts = {
@@ -143,19 +146,19 @@ describe('probe evaluation', () => {
   });
 });
 
-describe('a server that closes probe connections', () => {
-  it('a server that closes the connection without answering ruok still passes the liveness and readiness probes, and the responses say why', () => {
+describe('probing a ZooKeeper server that closes connections', () => {
+  it('the liveness and readiness probes still pass, with an explanatory note, if ZooKeeper closes the connection without answering ruok', () => {
     const state = { ...healthy, ruok: closesConnections };
     expect(evaluateLiveness(state)).toMatchObject({ ok: true, notes: ['alive, but closed'] });
     expect(evaluateReadiness(state)).toMatchObject({ ok: true, notes: ['alive, but closed'] });
   });
 });
 
-describe('the probes of a server that is syncing', () => {
+describe('probing a ZooKeeper server that is syncing with the leader', () => {
   const activity = { phase: 'receiving', seconds: 9, attempt: 1, description: 'syncing for 9 s' } as const;
   const syncing = { ...healthy, srvr: noQuorum, withoutQuorumSinceMs: 0, activity };
 
-  it('while the server is syncing with the leader, the probe responses say so instead of reporting a missing quorum', () => {
+  it('during the sync, the probe responses report the sync progress instead of a missing quorum', () => {
     expect(evaluateLiveness(syncing)).toMatchObject({ ok: true, notes: ['syncing for 9 s'] });
     const readiness = evaluateReadiness({ ...syncing, readiness: 'serving' });
     expect(readiness.ok).toBe(false);

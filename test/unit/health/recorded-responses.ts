@@ -3,9 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 const fixtureDir = new URL('../../fixtures/four-letter/', import.meta.url);
 
 /**
- * Reads a recorded response of a real server (Debian's packages on loopback) from `<version>-<state>-<command>.txt`. A
- * file that starts with `like <other fixture>` is a diff: it has only the lines that differ in a way that matters to a
- * test, and `-name` for each line that is absent.
+ * Reads a response that was recorded from a real ZooKeeper server (Debian's packages, on loopback). The fixture files
+ * are named `<version>-<state>-<command>.txt`.
+ *
+ * A file whose first line is `like <other fixture>` stores only its differences from that fixture. It lists the changed
+ * lines that matter to a test, and `-name` for each line to remove.
  */
 export function readRecordedResponse(name: string): string {
   const text = readFileSync(new URL(`${name}.txt`, fixtureDir), 'utf8').replaceAll(SUMMARY, expandSummaryRow);
@@ -16,8 +18,8 @@ export function readRecordedResponse(name: string): string {
 }
 
 /**
- * `mntr` prints one line per statistic of a summary (AvgMinMaxPercentileCounter). The fixtures abbreviate them to one
- * row, such as `summary fsynctime 0.4 0 2 …`.
+ * The statistics that `mntr` prints for a summary metric, one per line (AvgMinMaxPercentileCounter). To save space, the
+ * fixtures store them in this order in a single row, such as `summary fsynctime 0.4 0 2 …`.
  */
 const STATISTICS = ['avg', 'min', 'max', 'cnt', 'sum', 'p50', 'p95', 'p99', 'p999'];
 const SUMMARY = /^(-?)summary (\S+)(.*)\n/gm;

@@ -28,7 +28,7 @@ function createHandler(getSupervisorState: () => SupervisorSnapshot = () => SERV
   return { handle, queries, counters };
 }
 
-describe('the health request handler', () => {
+describe('the HTTP handler of the health endpoints', () => {
   it('the handler sends ZooKeeper only the four-letter commands that the requested route needs', async () => {
     const { handle, queries } = createHandler();
     expect(await handle({ method: 'GET', url: '/livez' })).toMatchObject({ status: 200 });
@@ -64,8 +64,8 @@ describe('the health request handler', () => {
   });
 });
 
-describe('the response cache', () => {
-  /** Creates a cache whose results and clock the test controls. */
+describe('the cache for ZooKeeper responses', () => {
+  /** Creates a cache for which the test controls the clock and decides when a query completes. */
   function createCache() {
     const queries: string[] = [];
     const clock = { nowMs: 0 };
@@ -99,7 +99,7 @@ describe('the response cache', () => {
     expect(queries).toHaveLength(2);
   });
 
-  it('10,000 requests for /metrics within one second send each four-letter command to ZooKeeper only twice', async () => {
+  it('10,000 requests for /metrics within one second cause only two mntr and two srvr queries to ZooKeeper', async () => {
     const clock = { nowMs: 0 };
     const commands: string[] = [];
     const sendCommand = async (command: string) => {

@@ -2,7 +2,7 @@ import type { RouteInput, SupervisorSnapshot } from '../../../src/health/supervi
 import type { RequestResult } from '../../../src/util/request-result.ts';
 import type { FourLetterCommand } from '../../../src/zookeeper/four-letter/query-result.ts';
 
-/** A supervisor whose ZooKeeper has been serving for a minute. */
+/** The supervisor state of a healthy member that started a minute ago and is serving clients. */
 export const SERVING_SUPERVISOR: SupervisorSnapshot = {
   phase: 'serving',
   jvmRunning: true,
@@ -20,12 +20,15 @@ export const SERVING_SUPERVISOR: SupervisorSnapshot = {
   findings: [],
 };
 
-/** Returns the result of a four-letter command that ZooKeeper responded to with this text. */
+/** Returns the result of a successful four-letter command, with `text` as ZooKeeper's response. */
 export function createCommandResult(text: string): RequestResult {
   return { kind: 'answer', text, tookMs: 1.5 };
 }
 
-/** Builds the input of a route from `SERVING_SUPERVISOR`, overrides for it, and ZooKeeper's responses by command. */
+/**
+ * Builds the input for an HTTP route handler. `overrides` changes the default state of a healthy supervisor, and
+ * `responses` gives ZooKeeper's response to each four-letter command.
+ */
 export function createRouteInput(
   overrides: Partial<SupervisorSnapshot>,
   responses: Partial<Record<FourLetterCommand, string>> = {},

@@ -21,7 +21,7 @@ function get(url: string, state: RouteInput = healthy) {
   return respondToRequest({ method: 'GET', url }, state);
 }
 
-describe('health routes', () => {
+describe('the HTTP health endpoints', () => {
   it.each<[string, RouteInput, number, string]>([
     ['/livez', healthy, 200, 'ok\n'],
     ['/readyz', healthy, 200, 'ok\n'],
@@ -60,7 +60,7 @@ describe('health routes', () => {
       '*',
     ].map((url): [string, RouteInput, number, string] => [url, healthy, 404, 'not found\n']),
   ])(
-    'GET and HEAD requests get the same plain-text response, whose status code depends on the path and the state of the member (path "%s", case %#)',
+    'each path returns the status code and text that match the member\'s state, for both GET and HEAD (path "%s", case %#)',
     (url, state, status, bodyPrefix) => {
       const response = get(url, state);
       expect(response).toMatchObject({ status, contentType: 'text/plain; charset=utf-8' });
@@ -79,7 +79,7 @@ describe('health routes', () => {
   );
 
   // Older zk-entrypoint versions reject a /status response above 64 KiB, because they assume that another program sent it.
-  it('/status stays below 64 KiB by leaving out diagnostic messages, and says how many it left out', () => {
+  it('/status stays below 64 KiB by omitting some diagnostic messages, and reports how many were omitted', () => {
     const texts = { subject: 'ZK_Ü', problem: 'is wrong '.repeat(20), remedy: 'correct it' };
     const note = { code: 'ZK-X-001', severity: 'note', ...texts } as const;
     const findings = [...Array(1_000).fill(note), { ...note, severity: 'error' }];
@@ -106,7 +106,7 @@ describe('health routes', () => {
   });
 });
 
-describe('a request to the health server', () => {
+describe('the four-letter commands that each health endpoint sends to ZooKeeper', () => {
   it.each<[string, Partial<SupervisorSnapshot>]>([
     ['/livez', { phase: 'starting', hasSeenImok: false }],
     ['/livez', { phase: 'stopping' }],
@@ -117,7 +117,7 @@ describe('a request to the health server', () => {
     ['/', {}],
     ['/nothing', {}],
   ])(
-    'ZooKeeper is not queried if the response does not depend on its answer (path: %s; supervisor state: %j)',
+    "no command is sent if the HTTP response does not depend on ZooKeeper's answer (path: %s; supervisor state: %j)",
     (url, state) => {
       expect(
         listRequiredCommands({ method: 'GET', url }, { ...SERVING_SUPERVISOR, ...state }).join(' '),

@@ -16,7 +16,7 @@ function runCheck(ensemble: FakeEnsemble, path = '/hello') {
   });
 }
 
-describe('the sanity check on a healthy ensemble', () => {
+describe('the write-and-read sanity check on a healthy ensemble', () => {
   it('the check writes a test znode through one member, and reads it from every other member after a sync', async () => {
     const ensemble = createFakeEnsemble(THREE_HOSTS);
     const { ok, node, members, leftovers } = await runCheck(ensemble);
@@ -41,7 +41,7 @@ describe('the sanity check on a healthy ensemble', () => {
   });
 });
 
-describe('the sanity check with existing znodes', () => {
+describe('the write-and-read sanity check when znodes already exist', () => {
   it.each([
     { path: '/hello', before: [], node: '/hello' },
     { path: '/hello', before: ['/hello'], node: '/hello-sanity-7' },
@@ -60,7 +60,7 @@ describe('the sanity check with existing znodes', () => {
     },
   );
 
-  it('the check keeps a parent znode that it created if another client has since added a child to it', async () => {
+  it('during cleanup, the check does not delete a parent znode that it created if another client has added a child to it', async () => {
     const ensemble = createFakeEnsemble(THREE_HOSTS);
     const connect = ensemble.connect;
     const concurrentlyModified = {
@@ -83,7 +83,7 @@ describe('the sanity check with existing znodes', () => {
   });
 });
 
-describe('the sanity check with a failing member', () => {
+describe('the write-and-read sanity check when a member fails', () => {
   it.each([
     { fault: 'connect', sentence: 'did not answer within 3000 ms' },
     { fault: 'sync', sentence: 'did not answer within 3000 ms (sync)' },
@@ -165,7 +165,7 @@ describe('the sanity check with a failing member', () => {
   );
 });
 
-it('the sanity check can write under an existing parent znode even if an ACL would forbid creating that parent', async () => {
+it('the sanity check does not need permission to create a parent znode that already exists', async () => {
   const answer = createFailure('not-allowed', 'refuses it');
   const ensemble = createFakeEnsemble(THREE_HOSTS, [
     { host: 'zk-0', operation: 'create', path: '/a', answer },
@@ -174,7 +174,7 @@ it('the sanity check can write under an existing parent znode even if an ACL wou
   expect(await runCheck(ensemble, '/a/b')).toMatchObject({ ok: true, node: '/a/b' });
 });
 
-describe('the text report of the sanity check', () => {
+describe('the text report of the write-and-read sanity check', () => {
   const formatReport = async (ensemble: FakeEnsemble) =>
     formatSanityReport(await runCheck(ensemble), '/hello');
 
@@ -187,7 +187,7 @@ describe('the text report of the sanity check', () => {
     ]);
   });
 
-  it('the report lists the failed members, the znodes that could not be deleted, and the path that was used because /hello already exists', async () => {
+  it('the report names failed members, test znodes that could not be deleted, and the fallback path used when /hello already exists', async () => {
     const ensemble = createFakeEnsemble(THREE_HOSTS, [
       { host: 'zk-1', operation: 'get', answer: timeout },
       { host: 'zk-0', operation: 'remove', answer: timeout },

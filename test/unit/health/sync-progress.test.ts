@@ -16,7 +16,7 @@ const leading = (isConnected: boolean): JvmSample => ({
   bytesRead: 0,
 });
 
-/** Feeds samples, each with its time in seconds, to a tracker with 2 s ticks. */
+/** Returns a sync progress tracker (with a tickTime of 2 s) after feeding it the given [seconds, JVM sample] pairs. */
 function track(samples: readonly (readonly [number, JvmSample])[], initLimitTicks = 10): SyncProgress {
   const snapshots = [{ name: 'snapshot.1', bytes: 64 * MIB }];
   const progress = new SyncProgress({ initLimitTicks, tickTimeMs: 2_000, snapshots });
@@ -79,7 +79,7 @@ describe('the progress report of a server that is not serving yet', () => {
   });
 });
 
-describe('the warning about initLimit', () => {
+describe('the warning that initLimit is too low', () => {
   it('a warning is issued once a snapshot transfer has taken half of the time that initLimit allows', () => {
     expect(track(lasting(0, 9, storing('a'))).checkInitLimit()).toEqual([]);
     expect(track(lasting(0, 10, storing('a'))).checkInitLimit()).toMatchObject([
@@ -87,7 +87,7 @@ describe('the warning about initLimit', () => {
     ]);
   });
 
-  it('a warning is issued when a leader with a lower initLimit aborts a snapshot transfer', () => {
+  it("a warning is issued if the leader aborts a snapshot transfer because its own initLimit is lower than the follower's", () => {
     const progress = track([...lasting(0, 22, storing('a')), [23, idle]], 100);
     expect(progress.checkInitLimit()).toMatchObject([{ problem: expect.stringContaining('aborted') }]);
   });

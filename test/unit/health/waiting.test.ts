@@ -49,20 +49,21 @@ describe('a member that is waiting to start its JVM', () => {
     });
   });
 
-  // A waiting member counts as ready, so a waiting reason that is never cleared must not keep it ready in later phases.
+  // A waiting member counts as ready. If the waiting status is never cleared, it must not keep the member ready
+  // while ZooKeeper starts or stops.
   it.each<[SupervisorPhase, number]>([
     ['starting', 503],
     ['stopping', 503],
     ['stopped', 503],
   ])(
-    'a leftover reason for waiting does not make the member ready in a later phase (phase: %s)',
+    'once the member has moved on to starting or stopping, a stale waiting status does not make it ready (phase: %s)',
     (phase, status) => {
       expect(get('/readyz', { phase }).status).toBe(status);
     },
   );
 
-  // The Kubernetes tutorial uses /ruok for both liveness and readiness. A slow first start must not cause a restart,
-  // but a rolling update must wait for `imok`.
+  // The Kubernetes ZooKeeper tutorial uses /ruok for both liveness and readiness, so /ruok has two jobs. It must pass
+  // during a slow first start, to avoid a restart. In a rolling update, it must fail until ZooKeeper answers `imok`.
   const jvmStarting = { phase: 'starting', jvmRunning: true } as const;
   it.each<[string, Partial<SupervisorSnapshot>, readonly ['ruok' | 'readyz', boolean] | undefined, number]>([
     [
@@ -111,7 +112,7 @@ describe('a member that is waiting to start its JVM', () => {
       503,
     ],
   ])(
-    '/ruok tolerates a slow JVM startup only if the member bootstraps the ensemble or has already passed that probe (case: the member %s)',
+    'while the JVM starts, /ruok passes only if the member is creating a new ensemble or /ruok has passed before (case: the member %s)',
     (_case, overrides, earlierRequest, status) => {
       const state = createRouteInput({ ...waitingState, ...overrides });
       const [probe, ok] = earlierRequest ?? [];
@@ -122,7 +123,7 @@ describe('a member that is waiting to start its JVM', () => {
     },
   );
 
-  it('a member that is still preparing, and has no reason to wait, passes only the liveness probe', () => {
+  it('a member that is still preparing its startup, rather than waiting for something, passes only the liveness probe', () => {
     expect(get('/readyz', { waiting: undefined }).status).toBe(503);
     expect(get('/startupz', { waiting: undefined }).status).toBe(503);
     expect(get('/livez', { waiting: undefined })).toMatchObject({ status: 200, body: 'ok\n' });

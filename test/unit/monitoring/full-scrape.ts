@@ -7,8 +7,8 @@ import { readRecordedResponse } from '../health/recorded-responses.ts';
 import { createRouteInput, SERVING_SUPERVISOR } from '../health/route-input.ts';
 
 /**
- * Returns the /metrics response of a leader with every optional metric present: limits, certificates, backups and a
- * zone.
+ * Returns the /metrics response of a leader, including all optional metrics (limits, certificates, backups and
+ * zone).
  */
 export function renderFullScrape(metricNames: SupervisorSnapshot['metricNames'] = ['provider']): string {
   const overrides: Partial<SupervisorSnapshot> = {

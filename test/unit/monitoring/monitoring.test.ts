@@ -22,7 +22,7 @@ const panelQueries = [
   ...readRepoFile('image/monitoring/zookeeper-dashboard.json').matchAll(/"expr": (".*")/g),
 ].map(([, expr = '']) => JSON.parse(expr) as string);
 
-/** Extracts the metric names from a PromQL expression, each followed by `{}` if it has a selector. */
+/** Returns the metric names in a PromQL expression. A name that has a label selector is returned with `{}` appended. */
 function extractMetrics(expr: string): string[] {
   const stripped = expr
     .replaceAll(/"[^"]*"/g, '')
@@ -34,7 +34,7 @@ function extractMetrics(expr: string): string[] {
 
 describe('the alert rules and the dashboard', () => {
   const exported = listSeriesNames(renderFullScrape());
-  // Prometheus generates `up` and `ALERTS` itself.
+  // `up` and `ALERTS` count as exported although /metrics lacks them, because Prometheus generates them itself.
   const isExported = (metric: string) =>
     /^(up|ALERTS)\{/.test(metric) || exported.has(metric.replace('{}', ''));
 
@@ -44,7 +44,7 @@ describe('the alert rules and the dashboard', () => {
       const metrics = extractMetrics(expr);
       expect(metrics).not.toEqual([]);
       expect(metrics.filter((metric) => !isExported(metric))).toEqual([]);
-      // The chart and the dashboard insert their label matchers into the braces, so every metric needs a selector.
+      // Every metric needs a `{}` selector, because the Helm chart and the dashboard insert their label matchers there.
       expect(metrics.filter((metric) => !metric.endsWith('{}'))).toEqual([]);
     },
   );
@@ -86,7 +86,7 @@ describe('the alert rules and the dashboard', () => {
 const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
 if (!hasPromtool) process.stderr.write('SKIPPED: promtool is not on PATH (scripts/fetch-tool promtool)\n');
 
-describe.skipIf(!hasPromtool)('promtool', () => {
+describe.skipIf(!hasPromtool)('validation with promtool', () => {
   const runPromtool = (args: readonly string[], input?: string) => {
     const cwd = join(root, 'image/monitoring');
     const { status, stdout, stderr } = spawnSync('promtool', args, { cwd, input, encoding: 'utf8' });
@@ -113,7 +113,7 @@ describe.skipIf(!hasPromtool)('promtool', () => {
     expect(checkRules(text.replace('> 60', '> > 60')).status).not.toBe(0);
   });
 
-  it('the unit tests of the alert rules pass, and cover each alert both firing and not firing', () => {
+  it('the promtool unit tests pass, and test every alert both when it should fire and when it should not', () => {
     const { status, output } = runPromtool(['test', 'rules', 'zookeeper-rules.test.yaml']);
     expect(status, output).toBe(0);
     const { tests } = parse(readRepoFile('image/monitoring/zookeeper-rules.test.yaml')) as {

@@ -9,7 +9,7 @@ describe('the arguments of scripts/bench', () => {
     expect(names).not.toContain('size');
   });
 
-  it('--only selects benchmarks by number, and a number whose benchmark no longer exists is reported as removed', () => {
+  it('--only selects benchmarks by number, and reports the number of a deleted benchmark as removed', () => {
     expect(parseBenchFlags(['--quick', '--only', '14,2,1,13', '--output', 'json'])).toMatchObject({
       names: ['start', 'exec'],
       removed: ['10,000 scrapes'],

@@ -20,18 +20,18 @@ const state: ConsentState = {
 const token = (overrides: Partial<ConsentState> = {}, kind: (typeof consentKinds)[number] = 'empty-volume') =>
   deriveConsent(kind, { ...state, ...overrides }).token;
 
-describe('a ZK_CONSENT token, which overrides one startup error', () => {
+describe('the ZK_CONSENT token with which a user overrides a startup error', () => {
   it.each<[string, Partial<ConsentState>]>([
     ['another pod', { pod: 'zk-1' }],
     ['another id', { id: 2 }],
     ['another ensemble', { ensemble: 'zk (other)' }],
     ['a modified state file', { stateFileText: '{"format":1,"consents":[]}\n' }],
     ['another volume', { volumeId: '132:1700000000000' }],
-  ])('the token is different for a different member or volume state (case: %s)', (_, overrides) => {
+  ])('the token changes if the member or the state of its volume changes (case: %s)', (_, overrides) => {
     expect(token(overrides)).not.toBe(token());
   });
 
-  it('the same member and volume state always give the same token, and each kind of error has its own token', () => {
+  it('the token is deterministic, and differs for each type of error', () => {
     expect(token()).toBe(token());
     expect(new Set(consentKinds.map((kind) => token({}, kind))).size).toBe(consentKinds.length);
   });
@@ -41,10 +41,10 @@ describe('a ZK_CONSENT token, which overrides one startup error', () => {
   });
 });
 
-describe('the tokens supplied in ZK_CONSENT', () => {
+describe('overriding startup errors with ZK_CONSENT tokens', () => {
   const supplied = [deriveConsent('downgrade', state), { ...deriveConsent('shrink', state), pod: 'zk-1' }];
 
-  it('a token overrides only errors of its own kind, and only on the pod that it names', () => {
+  it('a token overrides only the type of error that it was issued for, and only on the pod that it names', () => {
     const errors = (['trust-empty-snapshots', 'shrink', 'downgrade', 'downgrade'] as const).map(
       (kind) =>
         ({ kind, code: 'ZK-VOLUME-014', subject: '/data', problem: 'is newer', remedy: 'wait' }) as const,
@@ -60,7 +60,7 @@ describe('the tokens supplied in ZK_CONSENT', () => {
     expect(findings[0]?.remedy).toMatch(/^wait, or, to continue anyway/);
   });
 
-  it('an error message does not suggest ZK_CONSENT if the caller does not allow errors to be overridden', () => {
+  it('an error message does not suggest a ZK_CONSENT token where overriding errors is disabled', () => {
     const errors = {
       kind: 'shrink',
       code: 'ZK-VOLUME-025',
@@ -74,7 +74,7 @@ describe('the tokens supplied in ZK_CONSENT', () => {
     });
   });
 
-  it('a token becomes invalid when the state file changes', () => {
+  it('a token is no longer accepted once zk-entrypoint’s state file on the volume has changed', () => {
     expect(createConsentChecker({ ...state, stateFileText: '' }, supplied).hasConsent('downgrade')).toBe(
       false,
     );

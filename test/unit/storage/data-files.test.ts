@@ -83,7 +83,7 @@ describe('parsing the file names in ZooKeeper’s version-2 directory', () => {
     ['only a transaction log', emptyListing, listingOf('log.1'), 'served'],
     ['only unrelated files', listingOf('log.x.tmp', 'acceptedEpoch'), emptyListing, 'empty'],
   ])(
-    'the files and the epoch on a volume show whether it is empty, newly initialized, or has been used to serve clients (case: %s)',
+    'a volume is classified as empty, newly initialized or already used, based on its files and its epoch (case: %s)',
     (_, data, log, expected, epoch = 0) => {
       expect(classifyVolumeData({ data, log }, epoch)).toBe(expected);
     },
@@ -101,8 +101,8 @@ describe('parsing the file names in ZooKeeper’s version-2 directory', () => {
   });
 });
 
-describe('a data directory', () => {
-  it('a data directory that cannot be listed never counts as empty', () => {
+describe('inspecting a data directory', () => {
+  it('a data directory whose files cannot be listed is assumed to contain data, never to be empty', () => {
     const unlisted = { ...emptyListing, problem: 'is not a directory' };
     expect(classifyVolumeData({ data: unlisted, log: unlisted }, 0)).toBe('served');
   });

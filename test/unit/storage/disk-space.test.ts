@@ -27,7 +27,7 @@ describe('disk space monitoring', () => {
     },
   );
 
-  it('a volume with less free space is never rated better than the same volume with more free space', () => {
+  it('the disk space rating (ample, low or full) never improves when free space shrinks', () => {
     const order = ['ample', 'low', 'full'];
     const size = fc.integer({ min: 16, max: 4_096 }).map((mib) => mib * MIB);
     fc.assert(
@@ -78,7 +78,7 @@ describe('disk space monitoring', () => {
   }
 });
 
-describe('a purge that is triggered by low disk space', () => {
+describe('purging old files when disk space is low', () => {
   const listPurged = (names: readonly string[], corrupt: readonly string[] = [], retainCount = 3) => {
     const listing = parseDataDirListing('v', names);
     const complete = listing.snapshots.filter(({ name }) => !corrupt.includes(name));

@@ -14,7 +14,7 @@ const { snapshots } = parseDataDirListing('/data/version-2', [
 ]);
 const epochs = { acceptedEpoch: '2', currentEpoch: '1', currentEpochTmp: undefined };
 
-describe('a snapshot from a later epoch than currentEpoch', () => {
+describe('a snapshot whose epoch is later than the one in the currentEpoch file', () => {
   const listInterrupted = (evidence: Partial<SyncEvidence & EpochFiles> = {}) =>
     findInterruptedSyncSnapshots(
       snapshots,
@@ -22,7 +22,7 @@ describe('a snapshot from a later epoch than currentEpoch', () => {
       { readLastLoggedEpoch: () => 1n, isNewerThanEpochFile: () => true, ...evidence },
     ).map(({ name }) => name);
 
-  it('such a snapshot is recognized as the leftover of an interrupted snapshot transfer (SNAP sync)', () => {
+  it('the snapshot is recognized as left over from an interrupted snapshot transfer from the leader (SNAP sync)', () => {
     expect(listInterrupted()).toEqual(['snapshot.200000004.tmp', 'snapshot.200000003']);
     expect(listInterrupted({ currentEpochTmp: '' })).toEqual(listInterrupted());
   });
@@ -42,7 +42,7 @@ describe('a snapshot from a later epoch than currentEpoch', () => {
     ['currentEpoch cannot be read', { currentEpoch: 'x' }],
     ['there is no currentEpoch, as on a standalone server', { currentEpoch: undefined }],
   ])(
-    'such a snapshot is not treated as the leftover of an interrupted sync without clear evidence (case: %s)',
+    'the snapshot is not blamed on an interrupted sync with the leader if the evidence is missing or contradictory (case: %s)',
     (_, evidence) => expect(listInterrupted(evidence)).toEqual([]),
   );
 });
@@ -52,23 +52,23 @@ function expectAdvancedEpoch(overrides: Partial<SyncEvidence & EpochFiles>, expe
   expect(findUnrecordedEpoch(snapshots[0], { ...epochs, ...overrides }, evidence)).toBe(expected);
 }
 
-it('after an interrupted sync with the leader, currentEpoch is advanced to the last logged epoch', () =>
+it('after an interrupted sync with the leader, the currentEpoch file is raised to the epoch of the last logged transaction', () =>
   expectAdvancedEpoch({}, '2'));
 
-it('after an interrupted sync with the leader, currentEpoch is advanced to the last logged epoch, not to a later accepted one', () =>
+it('after an interrupted sync, the currentEpoch file is raised only to the epoch of the last logged transaction, even if acceptedEpoch is higher', () =>
   expectAdvancedEpoch({ acceptedEpoch: '5' }, '2'));
 
-it('after an interrupted sync with the leader, currentEpoch is not advanced to an epoch that was never accepted', () =>
+it('after an interrupted sync with the leader, the currentEpoch file is never raised above acceptedEpoch', () =>
   expectAdvancedEpoch({ readLastLoggedEpoch: () => 3n }));
 
-it('after an interrupted sync with the leader, currentEpoch is not advanced if the transaction log is corrupt', () =>
+it('after an interrupted sync with the leader, the currentEpoch file is left unchanged if the transaction log is corrupt', () =>
   expectAdvancedEpoch({ readLastLoggedEpoch: () => undefined }));
 
-it('after an interrupted sync with the leader, currentEpoch is not advanced if it was written after the transaction log', () =>
+it('after an interrupted sync with the leader, the currentEpoch file is left unchanged if it is newer than the transaction log', () =>
   expectAdvancedEpoch({ isNewerThanEpochFile: () => false }));
 
-it('after an interrupted sync with the leader, currentEpoch is never lowered', () =>
+it('the repair after an interrupted sync with the leader never lowers the epoch in the currentEpoch file', () =>
   expectAdvancedEpoch({ readLastLoggedEpoch: () => 0n }));
 
-it('after an interrupted sync with the leader, currentEpoch is left alone, without reading the log, if it equals acceptedEpoch', () =>
+it('if currentEpoch already equals acceptedEpoch, the repair for interrupted syncs changes nothing and does not read the transaction log', () =>
   expectAdvancedEpoch({ currentEpoch: '2', readLastLoggedEpoch: () => expect.fail('read') }));

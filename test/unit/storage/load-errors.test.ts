@@ -7,7 +7,7 @@ const context: LoadErrorContext = {
   hasIntactRecord: () => false,
   hasIntactSnapshot: () => false,
 };
-/** Formats a fatal exception as QuorumPeerMain logs it. */
+/** Returns the log output that ZooKeeper's main class (QuorumPeerMain) prints when it exits because of `cause`. */
 const formatFatalError = (cause: string) =>
   `Unexpected exception, exiting abnormally\njava.lang.RuntimeException: Unable to run quorum server \n\tat org.apache.zookeeper.server.quorum.QuorumPeer.loadDataBase(QuorumPeer.java:1204)\nCaused by: ${cause}\n`;
 const diagnose = (cause: string, overrides: Partial<LoadErrorContext> = {}) => {
@@ -56,12 +56,12 @@ describe('diagnosing why ZooKeeper could not load its data', () => {
     ['java.io.IOException: No snapshot found, but there are log entries. Something is broken!', /005 /],
     ['java.net.BindException: Address already in use', /^none/],
   ])(
-    'an exception about unreadable data is translated into a specific remedy, and other exceptions are not (exception: %s)',
+    'a Java exception about unreadable data gets a specific suggested fix, while an unrelated exception gets none (exception: %s)',
     (cause, expected) => expect(diagnose(cause)).toMatch(expected),
   );
 });
 
-describe('intact data that is larger than jute.maxbuffer', () => {
+describe('diagnosing a load failure caused by jute.maxbuffer', () => {
   it('intact data that ZooKeeper cannot load because it exceeds jute.maxbuffer is reported as healthy, not as corrupt', () => {
     const oversizedRecord = diagnose('java.io.IOException: Unreasonable length = 3000071', {
       hasIntactRecord: (bytes) => bytes === 3_000_071,
@@ -72,7 +72,7 @@ describe('intact data that is larger than jute.maxbuffer', () => {
   });
 });
 
-it('an error that ZooKeeper logged before the fatal one is not reported as the cause of the exit', () => {
+it('when ZooKeeper exits, only its fatal exception is diagnosed, and earlier errors in its log are ignored', () => {
   expect(diagnoseLoadError('java.io.IOException: CRC check failed\n', context)).toBeUndefined();
   expect(
     diagnoseLoadError(`CRC check failed\n${formatFatalError('java.io.IOException: Broken pipe')}`, context),

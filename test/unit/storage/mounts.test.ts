@@ -58,7 +58,7 @@ describe('the check for non-persistent storage', () => {
   });
 });
 
-describe('an anonymous volume', () => {
+describe('detecting anonymous container volumes', () => {
   const ID = 'ab'.repeat(32);
   const findingsFor = (root: string, platform: Parameters<typeof checkMountPersistence>[1]) => {
     const [mount] = parseMountInfo(mountinfoLine(root, '/var/lib/zookeeper', 'ext4'));
@@ -93,7 +93,7 @@ describe('platform detection', () => {
     ['ext4', undefined, 'machine'],
     ['ext4', '', 'machine'],
   ])(
-    'the root file system and KUBERNETES_SERVICE_HOST show whether the process runs on Kubernetes, in a container or on a machine (file system: %s; variable: %s; expected: %s)',
+    'the platform (Kubernetes, container or plain machine) is detected from the root file system and KUBERNETES_SERVICE_HOST (file system: %s; variable: %s; expected: %s)',
     (type, host, expected) =>
       expect(classifyPlatform(parseMountInfo(mountinfoLine('/', '/', type)), host)).toBe(expected),
   );

@@ -27,7 +27,7 @@ const record: StateFileData = {
   consents: [{ kind: 'shrink', token: '1f0c9a3e', at: '2026-01-02T03:04:05.678Z' }],
 };
 
-describe('the state file', () => {
+describe('the state file that zk-entrypoint keeps on the data volume', () => {
   it('the content of the state file is unchanged after it is formatted and parsed again', () => {
     expect(parseStateFile(formatStateFile(record))).toEqual({ kind: 'valid', stateData: record });
   });
@@ -57,7 +57,7 @@ describe('the state file', () => {
     },
   );
 
-  it('a state file from an earlier version can be read although it lacks the "begun" field (the voters at the last startup)', () => {
+  it('a state file from an earlier version can still be read, although it does not record the voters at the last startup', () => {
     const { begun, ...older } = record;
     expect(begun).toBeDefined();
     expect(parseStateFile(JSON.stringify(older))).toEqual({ kind: 'valid', stateData: older });
@@ -76,8 +76,8 @@ describe('the state file', () => {
 });
 
 /**
- * Builds a state file from the voters that the member last served with, and the voters and epoch of its last
- * startup.
+ * Builds the content of a state file. `members` are the voters with which the member last served clients. `voters` and
+ * `epoch` are the values that were recorded at its last startup.
  */
 const stateFileWith = (members: number[], voters?: number[], epoch = 0) => {
   const begun: StartupVoters | undefined = voters && { voters, epoch };
@@ -95,9 +95,11 @@ it.each<[string, StateFileData | undefined, VolumeHistory['data'], number, numbe
   ],
   ['none if the member has never served', stateFileWith([], [1]), 'created', 0, [1, 2, 3], []],
   ['none if there is no data', stateFileWith([], [1]), 'empty', 0, [1, 2, 3], []],
-  // A standalone server was stopped before it recorded that it had served, and is now one of three members.
+  // In the next case, a standalone server served clients but stopped before it could record that in the state file.
+  // It now restarts as one of three members.
   ['those of the last startup if none were recorded', stateFileWith([], [1]), 'served', 0, [1, 2, 3], [1]],
-  // The ensemble grew, and the member joined the new quorum but was stopped before it recorded that.
+  // In the next case, the ensemble grew from one voter to three. The member joined the new quorum, but stopped before
+  // it could record the new voters in the state file.
   [
     'those of the last startup if a quorum has formed since',
     stateFileWith([1], [1, 2, 3], 4),
@@ -117,7 +119,7 @@ it.each<[string, StateFileData | undefined, VolumeHistory['data'], number, numbe
   ['all current voters if the state file lists none', stateFileWith([]), 'served', 1, [1, 2, 3], [1, 2, 3]],
   ['all current voters if there is no state file', undefined, 'served', 1, [1, 2, 3], [1, 2, 3]],
 ])(
-  'the state file and the data on the volume show which voters a member last served with (case: the voters are %s)',
+  'the voter list of the last quorum that a member belonged to is derived from its state file and data (case: the voters are %s)',
   (_, stateFile, data, epoch, voters, expected) => {
     expect(findLastServedVoters(stateFile, { data, epoch }, voters)).toEqual(expected);
   },
@@ -129,7 +131,7 @@ const FIVE_VOTERS = [1, 2, 3, 4, 5];
 
 type PreviousState = Partial<Pick<StateFileData, 'begun' | 'members'>> | undefined;
 
-describe('the hosts of voters that were removed from the server list', () => {
+describe('finding the host names of voters that were removed from the server list', () => {
   function expectRemovedVoters(
     names: readonly string[],
     previous: PreviousState,
@@ -141,28 +143,28 @@ describe('the hosts of voters that were removed from the server list', () => {
     expect(removed.map(({ id, host }) => `${id}=${host}`)).toEqual(expected);
   }
 
-  it('the hosts of removed voters are read from the state file', () =>
+  it('the host names are read from the state file if it records them', () =>
     expectRemovedVoters(['a', 'b', 'c'], begun(HOSTS), ['4=d', '5=e']));
 
-  it('the hosts of removed voters are inferred from the pod names if the state file has no hosts', () =>
+  it('the host names are inferred from the names of the remaining pods if the state file records no host names', () =>
     expectRemovedVoters(PODS, begun(), ['4=zk-3.zk', '5=zk-4.zk']));
 
-  it('the hosts of removed voters are inferred from the pod names if the state file lacks the "begun" field (the voters at the last startup)', () =>
+  it('the host names are inferred from the names of the remaining pods if the state file has an older format', () =>
     expectRemovedVoters(PODS, { members: FIVE_VOTERS }, ['4=zk-3.zk', '5=zk-4.zk']));
 
-  it('the hosts of removed voters are inferred from pod names without a domain', () =>
+  it('the host names can be inferred even if the names of the remaining pods have no domain', () =>
     expectRemovedVoters(['zk-0', 'zk-1', 'zk-2'], begun(), ['4=zk-3', '5=zk-4']));
 
-  it('the hosts of removed voters are inferred from the pod names even if the ordinals do not start at 0', () =>
+  it('the host names can be inferred even if the pod ordinals do not start at 0', () =>
     expectRemovedVoters(['zk-7.x', 'zk-8.x', 'zk-9.x'], begun(), ['4=zk-10.x', '5=zk-11.x']));
 
-  it('the hosts of removed voters are unknown if the host names are not numbered', () =>
+  it('no host names are inferred if the names of the remaining members are not numbered', () =>
     expectRemovedVoters(['a', 'b', 'c'], begun(), []));
 
-  it('the hosts of removed voters are unknown if one host name does not follow the naming pattern of the others', () =>
+  it('no host names are inferred if the remaining members do not all follow one naming pattern', () =>
     expectRemovedVoters(['zk-0', 'zk-1', 'zq-2'], begun(), []));
 
-  it('the hosts of removed voters are unknown if the hosts are IP addresses', () =>
+  it('no host names are inferred if the remaining members are listed by IP address', () =>
     expectRemovedVoters(['10.0.0.1', '10.0.0.2', '10.0.0.3'], begun(), []));
 
   it('no removed voters are found if there is no state file', () => expectRemovedVoters(PODS, undefined, []));

@@ -3,7 +3,7 @@ import { renderZooCfgFile } from '../../../src/config/render/zoo-cfg.ts';
 import { parseDataDirListing } from '../../../src/storage/data-files.ts';
 import { checkLogsWithoutSnapshot } from '../../../src/storage/snapshot-findings.ts';
 
-describe('snapshot.trust.empty', () => {
+describe('starting ZooKeeper with transaction logs but no snapshot', () => {
   const input = {
     settings: { extraConfig: [], fourLetterWords: [], confDir: '/conf', adminPort: 0 },
     ensemble: { members: [], myid: 1, self: { role: 'participant' } },
@@ -17,7 +17,7 @@ describe('snapshot.trust.empty', () => {
     expect(renderZooCfgFile(input).content).not.toContain('snapshot.trust.empty');
   });
 
-  it('when the snapshots are missing, the error recommends a resync from the other members before the last resort of starting without a snapshot', () => {
+  it('the error about missing snapshots first recommends resyncing from the other members, and offers starting without a snapshot only as a last resort', () => {
     const listing = {
       data: parseDataDirListing('/data', []),
       log: parseDataDirListing('/log', ['log.100000001']),

@@ -51,7 +51,7 @@ describe('parsing a transaction log', () => {
       expect(parse(logOf(first, second.subarray(0, length))).ending, `${length} bytes`).toBe('truncated');
   });
 
-  it('a flipped bit anywhere in a transaction is detected', () => {
+  it('the checksum detects a flipped bit in any byte of a transaction', () => {
     const log = logOf(first, second);
     const checkAll = (bytes: Buffer) => {
       const results: boolean[] = [];

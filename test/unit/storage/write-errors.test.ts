@@ -5,7 +5,7 @@ import { setUsesDockerAdvice } from '../../../src/util/platform-advice.ts';
 it.each([
   ['EACCES', 1_000, 'writable for uid 1000'],
   ['EPERM', 0, 'run as the ZooKeeper user'],
-  // These errors do not depend on the user.
+  // The remaining errors are not about permissions, so the suggested fix is the same for every user.
   ['ENAMETOOLONG', 0, 'choose another path'],
   [undefined, 1_000, 'choose another path'],
 ])(

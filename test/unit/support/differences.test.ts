@@ -18,7 +18,7 @@ const { tree } = fc.letrec((tie) => ({
   mapping: fc.dictionary(fc.constantFrom('name', 'p', 'q'), tie('tree'), { noNullPrototype: true }),
 }));
 
-it('two objects have the same list of differences from a baseline only if they are equal', () => {
+it('listTreeDifferences loses no information: two objects give the same diff against a baseline only if they are equal', () => {
   fc.assert(
     fc.property(tree, tree, tree, (whole, one, other) => {
       const isSame = isDeepStrictEqual(listTreeDifferences(whole, one), listTreeDifferences(whole, other));
@@ -28,7 +28,7 @@ it('two objects have the same list of differences from a baseline only if they a
   );
 });
 
-it('each difference shows the path of the field and its new value, new order or removal', () => {
+it('listTreeDifferences reports each changed value, reordered list and removed field together with its path', () => {
   const whole = { spec: { replicas: 3, env: [{ name: 'A' }, { name: 'B' }], old: {} } };
   const other = { spec: { replicas: 5, env: [{ name: 'B' }, { name: 'A' }] } };
   expect(listTreeDifferences(whole, other)).toEqual([

@@ -49,7 +49,7 @@ describe('escaping control characters', () => {
     expect(escapeControlChars('abcde', 5)).toBe('abcde');
   });
 
-  it('joining lines escapes a line break inside a line, but not the breaks between the lines', () => {
+  it('escapeAndJoinLines escapes newlines inside each input string, and then joins the strings with real newlines', () => {
     expect(escapeAndJoinLines(['a\nb', 'c'])).toBe('a\\nb\nc');
   });
 });

@@ -31,7 +31,7 @@ describe('formatting columns', () => {
     expect(formatColumns(table('a|b|c', 'long||x'))).toEqual(['a     b  c', 'long     x']);
   });
 
-  it('a cell that exceeds the maximum column width shifts only its own row', () => {
+  it('a cell that is wider than the maximum column width does not widen the column in other rows', () => {
     expect(formatColumns(table('abcdef|x', 'a|x'), 3)).toEqual(['abcdef  x', 'a    x']);
   });
 });

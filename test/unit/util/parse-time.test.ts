@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseTime } from '../../../src/util/parse-time.ts';
 
-/** Central European Time in 2026. */
+/** Returns the UTC offset, in minutes, of Central European Time at a moment in 2026, including daylight saving time. */
 const localOffsetAt = (timeMs: number) =>
   timeMs >= Date.parse('2026-03-29T01:00Z') && timeMs < Date.parse('2026-10-25T01:00Z') ? 120 : 60;
 

@@ -11,7 +11,8 @@ import {
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../src/zookeeper/version.ts';
 
 /**
- * The keys found in ZooKeeper's jars. test/e2e/nightly/zookeeper-facts/keys.test.ts verifies this recording.
+ * The configuration keys that were extracted from ZooKeeper's jars, each with the versions that contain it.
+ * test/e2e/nightly/zookeeper-facts/keys.test.ts checks this list against the real jars.
  */
 const recorded = [...readRecordedKeys()];
 const versions = [...new Set(recorded.flatMap(([, versions]) => versions))];
@@ -20,7 +21,10 @@ const namesOf = (version: string) =>
     .filter(([, versions]) => versions.includes(version))
     .map(([name]) => name.split(' ') as [kind: string, name: string]);
 
-/** Strings in the jars that are not zoo.cfg keys, grouped by the reason. */
+/**
+ * Strings in ZooKeeper's jars that look like zoo.cfg keys but are not. Each property name says why they are
+ * ignored.
+ */
 const IGNORED_STRINGS = {
   'values that QuorumPeerConfig compares with':
     'true false myid observer participant group weight x509 org.apache.zookeeper.server.auth.X509AuthenticationProvider',
@@ -50,7 +54,7 @@ const findUnknownKeys = (version: string) =>
           ),
     );
 
-describe.each(versions)('ZooKeeper %s', (version) => {
+describe.each(versions)('the configuration keys of ZooKeeper %s', (version) => {
   it('every configuration key in the jars of this version is known to zk-entrypoint', () => {
     expect(findUnknownKeys(version)).toEqual([]);
   });
@@ -70,7 +74,7 @@ describe.each(versions)('ZooKeeper %s', (version) => {
     ).toEqual([]);
   });
 
-  it('zk-entrypoint marks a key as valid only in zoo.cfg exactly when this version has no system property for it', () => {
+  it('a key is marked as "zoo.cfg only" if, and only if, this version cannot also read it from a Java system property', () => {
     const names = namesOf(version).filter(([, name]) => !exceptions.includes(name));
     const properties = new Set(names.filter(([kind]) => kind === 'property').map(([, name]) => name));
     const parsed = names.filter(([kind, name]) => kind === 'parsed' && !properties.has(name));
@@ -79,10 +83,10 @@ describe.each(versions)('ZooKeeper %s', (version) => {
   });
 });
 
-/** Keys that ZooKeeper builds at runtime, so that no jar contains them as one string. */
+/** Configuration keys that ZooKeeper assembles from parts at runtime, so a search of its jars does not find them. */
 const CONCATENATED_KEYS = new Set(['authProvider.x509']);
 
-describe('the table of zoo.cfg keys', () => {
+describe('the list of known zoo.cfg keys', () => {
   it.each<[string, string]>([
     ['emulate353TTLNodes', '3.5.4'],
     ['ssl.quorum.allowReverseDnsLookup', '3.8.6'],
@@ -125,12 +129,12 @@ describe('the table of zoo.cfg keys', () => {
     'jdk.tls.x',
     'user.timezone',
     'zookeeper.sslQuorum',
-  ])('a key that has no effect in zoo.cfg has a suggested fix (key: %s)', (key) => {
+  ])('zk-entrypoint suggests a fix for a key that ZooKeeper would ignore in zoo.cfg (key: %s)', (key) => {
     expect(suggestFixForIneffectiveKey(key)).toBeDefined();
   });
 });
 
-describe('the definition of a zoo.cfg key', () => {
+describe('validating and classifying zoo.cfg entries', () => {
   it.each([
     ['ssl.quorum.crl', 'TRUE', 'yes'],
     ['forceSync', 'no', 'false'],
@@ -174,7 +178,7 @@ describe('the definition of a zoo.cfg key', () => {
   );
 
   it.each(['toString', 'constructor', '__proto__'])(
-    'a name that JavaScript objects inherit is treated as an unknown zoo.cfg key (case: %s)',
+    'the name of a built-in JavaScript object property is not mistaken for a known zoo.cfg key (name: %s)',
     (key) => {
       expect(getKeyFirstVersions(key)).toBeUndefined();
       expect(suggestFixForIneffectiveKey(key)).toBeUndefined();

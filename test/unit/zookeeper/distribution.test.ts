@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { detectLoggingBackend, findServerJars, sortClassPath } from '../../../src/zookeeper/distribution.ts';
 import { isAtLeast, parseZooKeeperVersion } from '../../../src/zookeeper/version.ts';
 
-describe('finding the server jar', () => {
+describe('finding the ZooKeeper server jar', () => {
   it.each([
     ['zookeeper-3.9.3.jar', '3.9.3'],
     ['zookeeper-3.4.13.jar', '3.4.13'],

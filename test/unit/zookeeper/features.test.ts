@@ -14,7 +14,7 @@ import {
 
 const version = (text: string) => parseZooKeeperVersion(text) as ZooKeeperVersion;
 
-describe('a version-dependent feature', () => {
+describe('features that depend on the ZooKeeper version', () => {
   it.each<[FeatureName, string]>([
     ['needsSnapshot', '3.5.4'],
     ['fipsForbidsDigestWhereConnecting', '3.8.5'],
@@ -22,7 +22,7 @@ describe('a version-dependent feature', () => {
     ['fipsForbidsDigestWhereConnecting', '3.10.0'],
     ['fipsComparesNames', '3.8.7'],
   ])(
-    'a feature is present in the ZooKeeper versions that introduced it and in later ones (feature %s, version %s)',
+    'a feature counts as available from the version that introduced it onward (feature %s, version %s)',
     (feature, text) => {
       expect(hasFeature(version(text), feature)).toBe(true);
     },
@@ -34,23 +34,27 @@ describe('a version-dependent feature', () => {
     ['fipsForbidsDigestWhereConnecting', '3.9.3'],
     ['fipsComparesNames', '3.9.5'],
   ])(
-    'a feature is absent from earlier versions of the same release line (feature %s, version %s)',
+    'a feature counts as unavailable in patch releases before the one that introduced it (feature %s, version %s)',
     (feature, text) => {
       expect(hasFeature(version(text), feature)).toBe(false);
     },
   );
 
-  it('the versions that have a feature are described by the first version in each release line, as in "3.8.7 and 3.9.6"', () => {
+  it('a feature that was added to several release lines is described by its first version in each, as in "3.8.7 and 3.9.6"', () => {
     expect(formatFeatureVersions('fipsComparesNames')).toBe('3.8.7 and 3.9.6');
   });
 });
 
-// The versions of a feature must be sorted, because the last one also applies to all later release lines.
-it.each(Object.entries(FEATURES))('the feature %s lists valid versions, oldest first', (_name, since) => {
-  const firstVersions = since.map(version);
-  expect(firstVersions).not.toContain(undefined);
-  expect(firstVersions.toSorted(compareZooKeeperVersions)).toEqual(firstVersions);
-});
+// Each feature lists the first version that has it in each release line. The list must be sorted, because its last
+// entry also applies to all later release lines.
+it.each(Object.entries(FEATURES))(
+  'the ZooKeeper versions that introduced a feature are valid and listed oldest first (feature: %s)',
+  (_name, since) => {
+    const firstVersions = since.map(version);
+    expect(firstVersions).not.toContain(undefined);
+    expect(firstVersions.toSorted(compareZooKeeperVersions)).toEqual(firstVersions);
+  },
+);
 
 it.each([
   ['3.4.13', '3.8.8, 3.9.7 or newer'],
@@ -59,7 +63,7 @@ it.each([
   ['3.8.8', undefined],
   ['3.10.0', undefined],
 ])(
-  'an upgrade is recommended only for a version with published vulnerabilities (from %s to %s)',
+  'an upgrade is recommended only for a ZooKeeper version with published vulnerabilities (installed: %s; recommended: %s)',
   (text, safer) => {
     expect(formatPatchedVersions(version(text))).toBe(safer);
   },

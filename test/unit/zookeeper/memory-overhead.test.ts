@@ -6,7 +6,10 @@ import { maxHeapForMemoryLimit } from '../../../src/zookeeper/memory-overhead.ts
 
 const MIB = 2 ** 20;
 
-/** Returns whether `check` considers the heap too large, and whether the diagnosis of an OOM kill does. */
+/**
+ * Returns two verdicts on whether a heap is too large for the memory limit: from the configuration check, and
+ * from the OOM kill diagnosis.
+ */
 function isHeapTooLarge(limitBytes: number, heapBytes: number, usesNetty = false) {
   const findings = [
     ...checkHeapFitsMemory({
@@ -25,7 +28,7 @@ function isHeapTooLarge(limitBytes: number, heapBytes: number, usesNetty = false
   return { check: findings.length > 0, diagnosis: !remedy.includes('the heap would fit') };
 }
 
-describe('the non-heap memory overhead', () => {
+describe('reserving memory for the JVM outside the heap', () => {
   it.each([
     [512, false, 363],
     [512, true, 283],
@@ -49,7 +52,8 @@ describe('the non-heap memory overhead', () => {
     );
     expect(isHeapTooLarge(1_024 * MIB, 798 * MIB)).toEqual({ check: false, diagnosis: false });
     expect(isHeapTooLarge(1_024 * MIB, 850 * MIB)).toEqual({ check: true, diagnosis: true });
-    // Measured: with TLS, 100 MB of data and a heap of 362 MiB, the JVM is OOM-killed at a limit of 512 MiB.
+    // TLS uses Netty, which needs more non-heap memory. In a measurement with TLS and 100 MB of data, a JVM with a
+    // 362 MiB heap was OOM-killed at a limit of 512 MiB.
     expect(isHeapTooLarge(512 * MIB, 362 * MIB)).toEqual({ check: false, diagnosis: false });
     expect(isHeapTooLarge(512 * MIB, 362 * MIB, true)).toEqual({ check: true, diagnosis: true });
   });

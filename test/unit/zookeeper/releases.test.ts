@@ -13,12 +13,12 @@ const readSource = (path: string) => readFileSync(join(root, path), 'utf8');
 const fixtures = readdirSync(join(root, 'test/fixtures/four-letter'));
 
 /**
- * The kinds of recorded response, such as `leader-srvr`, that every version needs. The oldest version defines
- * them.
+ * The four-letter command responses, such as `leader-srvr`, that must be recorded for every ZooKeeper version. The list
+ * is taken from the fixtures of the oldest version, 3.4.13.
  */
 const kinds = fixtures.flatMap((name) => /^3\.4\.13-(.+)\.txt$/.exec(name)?.[1] ?? []);
 
-/** Returns the versions on the first line of a file that starts with `prefix`. */
+/** Finds the first line in a file that starts with `prefix`, and returns the version numbers on that line. */
 function list(path: string, prefix: RegExp): string[] {
   const line = readSource(path)
     .split('\n')
@@ -26,11 +26,11 @@ function list(path: string, prefix: RegExp): string[] {
   return (line ?? '').replace(prefix, '').match(/\d+(\.\d+)+/g) ?? [];
 }
 
-/** Scripts may use a release line, such as `3.9`, for its newest version. */
+/** Returns whether a list contains a version, either exactly or as its release line (`3.9` for 3.9.6). */
 const includesVersion = (list: readonly string[], version: string) =>
   list.includes(version) || list.includes(version.replace(/\.\d+$/, ''));
 
-/** Every file that must be updated for a new version, with a check that it has been. */
+/** Maps each file that must be updated for a new ZooKeeper version to a function that checks whether it was updated. */
 const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
   'src/zookeeper/config-key-table.ts': (version) => KEYS_REVIEWED_UP_TO === version,
   'src/zookeeper/features.ts': (version) => FEATURES_REVIEWED_UP_TO === version,
@@ -48,16 +48,16 @@ const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
 const findOutdatedFiles = (version: string) =>
   Object.keys(VERSION_CHECKS).filter((path) => !VERSION_CHECKS[path]?.(version));
 
-it('every version-dependent file covers the newest ZooKeeper version', () => {
+it('every file with version-specific ZooKeeper details has been updated for the newest tested ZooKeeper version', () => {
   expect(kinds.length).toBeGreaterThan(10);
   expect(findOutdatedFiles(formatZooKeeperVersion(NEWEST_TESTED_VERSION))).toEqual([]);
 });
 
-it('negative control: the version coverage check lists every file as outdated for an unknown ZooKeeper version', () => {
+it('the test helper that finds files not yet updated for a ZooKeeper version reports all of them for a made-up version', () => {
   expect(findOutdatedFiles('3.99.1')).toEqual(Object.keys(VERSION_CHECKS));
 });
 
-it('only src/zookeeper compares ZooKeeper version numbers', () => {
+it('no source file outside src/zookeeper compares ZooKeeper version numbers', () => {
   const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.ts'),
   );

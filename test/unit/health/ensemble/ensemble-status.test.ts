@@ -40,8 +40,8 @@ const RESPONSES_BY_STATE: Readonly<Record<string, Omit<MemberResponses, 'address
 };
 
 /**
- * Parses a list of member states such as `leader, follower, waiting`. `electing 12` has been without quorum for 12
- * seconds.
+ * Builds fake member responses from a list of states such as `leader, follower, waiting`. The state `electing 12`
+ * means that the member has been without quorum for 12 seconds.
  */
 const parseMemberStates = (text: string) =>
   text.split(', ').map((state, index) => {
@@ -70,7 +70,7 @@ it.each<[string, Verdict, string[], number?]>([
   ['no quorum, no quorum, no quorum', 'down', ['zk-0, zk-1, zk-2 are electing']],
   ['standalone, standalone, standalone', 'down', ['0 of 3']],
   ['electing 4, down, electing 12', 'down', ['zk-0, zk-2 are electing', '12 s']],
-  // An election never completes if a network partition splits the ensemble into two equal halves.
+  // In the next case, a network partition splits four members into two equal halves, so the election never completes.
   ['electing 300, electing 299, electing 300, electing 299', 'down', ['5 min', 'reach each other']],
   [
     'electing 4, electing 4, waiting, down, down, electing 4',
@@ -83,7 +83,7 @@ it.each<[string, Verdict, string[], number?]>([
   ['standalone', 'healthy', ['the only member is serving']],
   ['down', 'down', ['the only member is not serving']],
 ])(
-  'the states of the members determine the overall health and the summary line of the ensemble status (members: %s; expected: %s)',
+  'the ensemble is reported as healthy, degraded or down according to the states of its members (members: %s; expected: %s)',
   async (members, verdict, fragments, observer) => {
     const status = await collectFakeStatus(
       parseMemberStates(members),
@@ -97,7 +97,7 @@ it.each<[string, Verdict, string[], number?]>([
   },
 );
 
-it('if the ensemble has no quorum while a member is writing a snapshot, the status tells the user to wait instead of to check the ports', async () => {
+it('if there is no quorum while a member is writing a snapshot, the ensemble status advises waiting rather than checking the network ports', async () => {
   const description = 'ZooKeeper has been writing a snapshot for 9 s';
   const details = parseMemberDetails(
     JSON.stringify({ zookeeper: { activity: { phase: 'writing', description } } }),
@@ -129,7 +129,8 @@ it.each([
 const committed = { version: '10000000a', voters: [1, 2, 3], observers: [101] };
 
 /**
- * Compares `committed` with members such as `1 2 3- 4!`, where `-` marks an unreachable member and `!` a removed one.
+ * Summarizes how the given members differ from the committed configuration. `members` is a list of server IDs such as
+ * `1 2 3- 4!`, where `-` marks an unreachable member and `!` a removed one.
  */
 function compareMembership(members: string, serves = true) {
   const states = members.split(' ').map((entry) => {
@@ -183,7 +184,7 @@ it.each([
   ['is omitted if its node is unreachable', forBothCommands(connectTimeout), 3, true],
   ['is shown if it is running and waiting to join', createWaitingMember(4), 4, false],
 ])(
-  'the ensemble status shows a member that is in the settings but not in the committed configuration only while it is running (case: the member %s)',
+  'a configured member that has not joined the ensemble appears in the status only while it is running (case: the member %s)',
   async (_case, fourth, memberCount, isHealthy) => {
     const ensemble = { version: '10000000a', voters: [1, 2, 3], observers: [] };
     const status = await collectFakeStatus([leader, follower, follower, fourth], [3], ensemble);
@@ -201,7 +202,7 @@ describe('the number of failures that the ensemble tolerates', () => {
     ['answers as member 2', createSupervisedMember(2, 'follower')],
     ['belongs to the ensemble other', createSupervisedMember(3, 'follower', { ensemble: 'other' })],
   ])(
-    'a configured voter that cannot be relied on to vote does not count toward the failure tolerance (case: the voter %s)',
+    'a voter that is currently unable to vote is not counted as serving (case: the voter %s)',
     async (problem, third) => {
       const status = await collectFakeStatus([leader, follower, third]);
       expect(status.quorum).toMatchObject({ exists: true, voters: 3, serving: 2, survives: 0 });
@@ -209,7 +210,7 @@ describe('the number of failures that the ensemble tolerates', () => {
     },
   );
 
-  it('the failure tolerance is based on the larger voter set if the members report different sets during a rolling update', async () => {
+  it('if members report different voter lists during a rolling update, the number of tolerated failures is calculated from the longer list', async () => {
     const { quorum } = await collectFakeStatus([
       leader,
       follower,
@@ -223,7 +224,7 @@ describe('the number of failures that the ensemble tolerates', () => {
     ['an observer', [1, 2, 3], { voters: 3, serving: 3, survives: 1 }],
     ['observers that the others list as voters', [1, 2, 3, 4, 5], { voters: 5, serving: 3, survives: 0 }],
   ])(
-    'the failure tolerance is based on the voters that the members report, not on the number of --connect addresses (case: the addresses include %s)',
+    'voters are counted from what the members report, not from the number of addresses passed to --connect (case: the addresses include %s)',
     async (_case, voters, quorum) => {
       const modes = ['leader', 'follower', 'follower', 'observer', 'observer'];
       const members = modes.map((_, index) => ({
@@ -256,7 +257,7 @@ describe('the number of failures that the ensemble tolerates', () => {
     },
   );
 
-  it('the predicted failure tolerance does not grow when observers join whose version is too old to report their role', () => {
+  it('joining observers do not raise the predicted number of tolerated failures, even if they are too old to report their future role', () => {
     expect(compareMembership('1 2 3 101 102 103')).toMatchObject({
       joining: ['zk-101', 'zk-102'],
       survivesThen: 1,

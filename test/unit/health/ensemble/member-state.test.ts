@@ -41,7 +41,7 @@ it.each([
   },
 );
 
-it('the problem reported for a frozen ZooKeeper server does not mention the supervisor', async () => {
+it('when a ZooKeeper server is frozen, the ensemble status does not blame its supervisor process', async () => {
   const { members } = await collectFakeStatus([leader, follower, forBothCommands(responseTimeout)]);
   expect(members[2]?.problems.join()).not.toContain('supervisor');
 });
@@ -64,7 +64,7 @@ it.each<[string, Omit<MemberResponses, 'address'>]>([
   ],
   ['its ZooKeeper has started serving since the report', { ...follower, report: createWaitingReport(3) }],
 ])(
-  'a member is not shown as waiting to start if the report that says so is outdated or may be about another member (case: %s)',
+  'the ensemble status ignores a member\'s "waiting to start" report if it is outdated or may come from another member (case: %s)',
   async (_when, responses) => {
     const { members } = await collectFakeStatus([leader, follower, responses]);
     expect(members[2]?.waiting).toBeUndefined();

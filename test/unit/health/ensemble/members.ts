@@ -21,13 +21,16 @@ export const connectTimeout: RequestResult = { ...responseTimeout, stage: 'conne
 export const noRoute: RequestResult = { kind: 'unreachable', code: 'EHOSTUNREACH', tookMs: 3 };
 export const connectionRefused: RequestResult = { kind: 'refused', tookMs: 0.2 };
 
-/** Returns the recorded `srvr` and `mntr` responses of a server in this state, such as `3.9.6-leader`. */
+/**
+ * Returns the `srvr` and `mntr` responses recorded from a real server. `state` names the recording, such as
+ * `3.9.6-leader`.
+ */
 export const loadResponses = (state: string) => ({
   srvr: createCommandResult(readRecordedResponse(`${state}-srvr`)),
   mntr: createCommandResult(readRecordedResponse(`${state}-mntr`)),
 });
 
-/** Uses the same result for both `srvr` and `mntr`. */
+/** Returns the responses of a fake member that gives the same result for the `srvr` and `mntr` commands. */
 export const forBothCommands = (exchange: RequestResult) => ({ srvr: exchange, mntr: exchange });
 
 export const leader = loadResponses('3.9.6-leader');
@@ -75,7 +78,7 @@ export function createSupervisedMember(
   return { srvr: createCommandResult(srvr), report: parsePeerStatus(body) };
 }
 
-/** Returns the report of a supervisor that is waiting and has not started its JVM. */
+/** Returns the parsed /status response of a member that is waiting to start ZooKeeper. */
 export const createWaitingReport = (id: number) =>
   parsePeerStatus(
     respondToRequest(
@@ -89,7 +92,10 @@ export const createWaitingReport = (id: number) =>
     ).body,
   ) as PeerStatus;
 
-/** Returns the responses of a waiting member: a closed client port and the supervisor's report. */
+/**
+ * Returns the responses of a member that is waiting to start ZooKeeper: its client port is closed, but /status
+ * responds.
+ */
 export const createWaitingMember = (id: number) => ({
   ...forBothCommands(connectionRefused),
   report: createWaitingReport(id),
@@ -108,8 +114,8 @@ function createMemberStatus(id: number): MemberStatus {
 }
 
 /**
- * Builds the status of an ensemble whose members return these responses. `observers` lists the indexes of non-voting
- * members.
+ * Builds the status of a fake ensemble with one member for each entry of `responses`. `observers` lists the indexes of
+ * the members that do not vote.
  */
 export function collectFakeStatus(
   responses: readonly Omit<MemberResponses, 'address'>[],

@@ -5,7 +5,10 @@ import { readRecordedResponse } from '../recorded-responses.ts';
 import { createRouteInput, SERVING_SUPERVISOR } from '../route-input.ts';
 import { collectFakeStatus } from './members.ts';
 
-/** Older versions (commit 9e4596ff) detect a peer without quorum by this text in its /status, so it must never change. */
+/**
+ * This text must never change: older zk-entrypoint versions (commit 9e4596ff) look for it in a peer's /status
+ * to detect a lost quorum.
+ */
 const NO_QUORUM_MESSAGE = 'ZooKeeper is not serving: it is without a quorum';
 
 /** Returns the parsed /status of a member that has had no quorum for 5 seconds. */
@@ -17,7 +20,7 @@ function fetchStatusWithoutQuorum() {
   return JSON.parse(respondToRequest({ method: 'GET', url: '/status' }, facts).body);
 }
 
-describe('how members of different zk-entrypoint versions tell each other about a lost quorum', () => {
+describe('reporting a lost quorum between different zk-entrypoint versions', () => {
   it('the /status of a member without quorum has both the cause "no-quorum" and the exact message that older versions look for', () => {
     expect(fetchStatusWithoutQuorum().survey).toMatchObject({
       cause: 'no-quorum',

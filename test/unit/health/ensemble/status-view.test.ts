@@ -174,14 +174,14 @@ describe('the default output of the status command', () => {
     expect(renderWithNames('10.0.0.1', '11.0.0.1', '12.0.0.1')[5]).toMatch(/^ {2}11\.0\.0\.1 /);
   });
 
-  it('the output shows why a member is waiting, and never wraps the ZK_CONSENT value that lets the member start anyway', async () => {
+  it('the output shows why a member is waiting to start, and keeps the suggested ZK_CONSENT override on one line for copying', async () => {
     const status = await collectFakeStatus([createWaitingMember(1), forBothCommands(connectionRefused)]);
     expect(renderCompact(status)[4]).toMatch(/^ {2}zk-0 +1 +- +waiting /);
     expect(renderCompact(status).join('\n')).toContain(`zk-0\n  Waiting since ${SINCE}: without data`);
     expect(renderCompact(status, 30)).toContain('  ZK_CONSENT=empty-volume:zk-0:1f0c9a3e');
   });
 
-  it('the output shows "no quorum" instead of "ready" for a member whose readiness probe passes without quorum', async () => {
+  it('a member without quorum is shown as "no quorum", not as "ready", even if its readiness probe passes', async () => {
     const details = parseMemberDetails(JSON.stringify({ probes: { ready: { ok: true } } }));
     const status = await collectFakeStatus([
       createElectingMember(1, 5),
@@ -235,8 +235,8 @@ describe('the default output of the status command', () => {
   });
 });
 
-describe('status --output wide', () => {
-  it('the wide output also shows all member fields, the notes, the disk and memory usage, and the membership', async () => {
+describe('the wide output of the status command (--output wide)', () => {
+  it('the wide output adds more member columns, informational notes, disk and memory usage, and the list of voters', async () => {
     const lines = renderWide(await createDegradedStatus()).map((line) =>
       line.trim().replaceAll(/ {2,}/g, ' | '),
     );
@@ -268,7 +268,7 @@ describe('status --output wide', () => {
     [undefined, 'unknown'],
     [GIB, 'usage unknown, limit 1 GiB'],
   ])(
-    'the wide output shows a memory usage that cannot be read as unknown, not as 0 bytes (memory limit: %s)',
+    'if a member\'s memory usage cannot be read, the wide output shows "unknown" rather than 0 bytes (memory limit: %s)',
     async (limitBytes, expected) => {
       const details = parseMemberDetails(
         JSON.stringify({ resources: { ...RESOURCES, memory: { limitBytes, heapLimitBytes: GIB } } }),
@@ -299,7 +299,7 @@ describe('the content of the status web page', () => {
     }
   });
 
-  it('the page marks the leader, and shows the same rows for every member', async () => {
+  it('the page marks the leader with a badge, and shows the same number of fields for every member', async () => {
     const page = renderPage(await createDegradedStatus());
     expect(page.match(/[\w-]+(?= <span class="badge">Leader)/g)).toEqual(['zk-0']);
     const rowsPerCard = page.match(/<dl><dt>ID.*<\/dl>/g)?.map((card) => card.match(/<dt>/g)?.length);

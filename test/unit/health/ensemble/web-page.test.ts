@@ -28,7 +28,7 @@ const createFindings = (count: number, text: string): MemberDetails =>
   ) as MemberDetails;
 
 describe('the status web page', () => {
-  it('the page escapes all text that comes from members', async () => {
+  it('the page HTML-escapes all text that it receives from ensemble members', async () => {
     const status = await collectFakeStatus([leader, forBothCommands(connectionRefused)]);
     const hostile = status.members.map((member) => ({
       ...member,
@@ -47,7 +47,7 @@ describe('the status web page', () => {
     expect([...tags].filter((tag) => ['script', 'img', 'iframe', 'object'].includes(tag ?? ''))).toEqual([]);
     expect(output.match(/<\/style>/g)).toHaveLength(1);
     expect(output).toContain('&#60;script&#62;alert(&#39;x&#39;)&#60;/script&#62;');
-    // Undoing the escaping must reveal a script tag, which proves that the malicious text reached the page.
+    // Check that the malicious text reached the page at all: undoing the escaping must reveal its script tag.
     expect(/<script/.test(output.replaceAll('&#60;', '<'))).toBe(true);
   });
 
@@ -73,7 +73,7 @@ describe('the status web page', () => {
   });
 });
 
-describe('parsing the details in the /status of a peer', () => {
+describe('parsing the /status response of another member', () => {
   it.each([
     ['text that is not JSON', '<html>'],
     ['JSON that is not an object', '[]'],

@@ -53,7 +53,7 @@ describe('the Prometheus text format', () => {
     ]);
   });
 
-  it('if a metric has the same name as the _sum or _count series of a summary, only the first of the two is written', () => {
+  it('if a gauge named a_count collides with the _count series of a summary named a, only the metric that comes first is written', () => {
     const summary: MetricFamily = {
       ...createGauge([
         { suffix: '_sum', value: 1 },

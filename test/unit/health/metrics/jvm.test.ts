@@ -67,7 +67,7 @@ describe('JVM metrics', () => {
     ]);
   });
 
-  it('the CPU metrics of the container are exported only if their values are known', () => {
+  it('each container CPU metric is exported if its value is known, and omitted otherwise', () => {
     const cpu = { limit: 0.5, periods: 100, throttledPeriods: 7, throttledSeconds: 1.25, usedSeconds: 9 };
     expect(formatExposition(buildCpuMetrics(cpu)).match(/^[^#].*/gm)).toEqual([
       'zk_entrypoint_cpu_limit 0.5',
@@ -80,7 +80,10 @@ describe('JVM metrics', () => {
   });
 });
 
-/** The fixture has the counters of HotSpot 25 for each collector, and the values of its MXBeans at the same moment. */
+/**
+ * For each garbage collector, the fixture has the performance counters of a Java 25 JVM and the MXBean values
+ * read at the same moment.
+ */
 describe('JVM metrics on Java 25', () => {
   it.each(Object.entries(java25))(
     'the exported memory and garbage collection metrics match what the JVM reports through its MXBeans (garbage collector: %s)',
@@ -92,11 +95,12 @@ describe('JVM metrics on Java 25', () => {
       expect(others).toEqual([]);
       const pools = getSamples('jvm_memory_pool_bytes_used').map(({ labels }) => labels?.['pool']);
       expect(pools.toSorted()).toEqual(recorded.pools);
-      // The maximum heap of the parallel collector cannot be derived from the counters.
+      // No maximum heap metric is expected for the parallel collector, because its counters do not reveal that value.
       const expectedMax = collector === 'Parallel' ? [] : [recorded.maxMemory];
       expect(getSamples('jvm_memory_bytes_max').map(({ value }) => value)).toEqual(expectedMax);
       const counts = getSamples('jvm_gc_collection_seconds').filter(({ suffix }) => suffix === '_count');
-      // No counter covers concurrent cycles, and Shenandoah counts its pauses together with its cycles.
+      // Two kinds of MXBean are skipped. Concurrent GC cycles have no performance counter, and Shenandoah's counter
+      // mixes pauses with cycles.
       const expectedCounts = Object.entries(recorded.collections).filter(
         ([bean]) => !/Cycles|Shenandoah/.test(bean),
       );

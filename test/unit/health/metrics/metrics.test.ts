@@ -14,8 +14,8 @@ function listSeries(text: string): string[] {
 }
 
 /**
- * Returns the malformed lines and duplicate series of a scrape. test/unit/monitoring also checks a scrape with
- * promtool.
+ * Returns the malformed lines and duplicate series in a /metrics response. The tests in test/unit/monitoring also
+ * validate the response with promtool.
  */
 function findFormatErrors(text: string): string[] {
   const names = listSeries(text).map((line) => line.slice(0, line.lastIndexOf(' ')));
@@ -133,7 +133,7 @@ describe('ZooKeeper metrics', () => {
     },
   );
 
-  it('negative control: the format check that these tests use detects malformed and duplicate lines', () => {
+  it('the test helper that validates the Prometheus text format detects malformed and duplicate lines', () => {
     expect(findFormatErrors('a 1\na 1\n')).toEqual(['a']);
     expect(findFormatErrors('a{b="\\x"} 1\nA 1\na{b="""} 1\n')).toHaveLength(3);
   });

@@ -23,7 +23,8 @@ const formatSamples = (families: Parameters<typeof formatExposition>[0]) =>
     .filter((line) => line !== '' && !line.startsWith('#'));
 
 /**
- * The metric names that Grafana dashboard 10465 and the ClickHouse operator's dashboard query, except the JVM metrics.
+ * The non-JVM metric names that two public dashboards query: Grafana dashboard 10465 and that of the ClickHouse
+ * operator.
  */
 const DASHBOARD_NAMES = readFileSync(
   join(import.meta.dirname, '../../../fixtures/metrics/dashboard-names.txt'),
@@ -43,13 +44,14 @@ const PROVIDER_TYPES = readFileSync(
     return all.map((name) => [name, type] as const);
   });
 
-describe("metrics with the names of ZooKeeper's Prometheus provider", () => {
+describe("metrics that are named as in ZooKeeper's built-in Prometheus provider", () => {
   it('every metric that common Grafana dashboards query is exported, unless mntr does not report its value', () => {
     const exported = listSeriesNames(buildProviderMetrics(leader));
     const missing = DASHBOARD_NAMES.filter((name) => !exported.has(name));
-    // Per-learner and per-namespace metrics appear only after their first observation.
+    // These metrics are expected to be missing: mntr lists a per-learner or per-namespace metric only once it
+    // has a value.
     const perKeyMetrics = ['ack_latency', 'ack_latency_sum', 'read_per_namespace_sum'];
-    // mntr reports no quantiles for these summaries.
+    // These metrics are expected to be missing: the dashboards query their quantiles, which mntr does not report.
     const quantiles = [
       'dbinittime',
       'election_time',
@@ -75,7 +77,7 @@ describe("metrics with the names of ZooKeeper's Prometheus provider", () => {
 
   it.each([
     ['a gauge', 'zk_avg_latency\t0.25', ['avg_latency 0.25']],
-    // Other zk_max_* keys are the maximum of a summary, but this key is a plain gauge.
+    // A zk_max_* key is usually the maximum of a summary, but zk_max_file_descriptor_count is a plain gauge.
     [
       'a gauge whose name starts with max_',
       'zk_max_file_descriptor_count\t1024',
@@ -101,7 +103,8 @@ describe("metrics with the names of ZooKeeper's Prometheus provider", () => {
       'zk_jvm_threads_state{state="RUNNABLE"}\t12.0',
       ['jvm_threads_state{state="RUNNABLE"} 12'],
     ],
-    // Clients choose namespace names, so a namespace must become a label value and never part of a metric name.
+    // A namespace is a top-level znode, which clients can name freely. It must go into a label, never into a
+    // metric name.
     [
       'a namespace with special characters',
       'zk_a b\t1\nzk_"x"\t2\nzk_sum_evil"ns_read_per_namespace\t4',
@@ -127,11 +130,11 @@ describe("metrics with the names of ZooKeeper's Prometheus provider", () => {
   });
 });
 
-describe('metrics with the names of third-party exporters', () => {
+describe('metrics that are named as in third-party ZooKeeper exporters', () => {
   const render = (mntr: string, hasResponded = true) =>
     formatSamples(buildExporterMetrics(parseMntr(mntr), hasResponded));
 
-  it('the mntr keys are exported under their own names, together with the zk_* metrics that common alerts use', () => {
+  it('each mntr value is exported under its mntr name, along with zk_up, zk_ruok and zk_server_leader, which common alerts use', () => {
     expect(render('zk_version\t3.9.6-x\nzk_server_state\tleader\nzk_znode_count\t7\n')).toEqual([
       'zk_up 1',
       'zk_ruok 1',

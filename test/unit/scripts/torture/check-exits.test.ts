@@ -31,7 +31,7 @@ const listViolations = (exitOverrides: Partial<ContainerExit>, faultOverrides: P
     ({ guarantee }) => guarantee,
   );
 
-describe('the torture test’s check of container exits', () => {
+describe('how the fault-injection test judges container exits', () => {
   it.each<[string, Partial<ContainerExit>, Partial<InjectedFault>]>([
     ['of a member during a fault that was injected into it', {}, {}],
     ['caused by a rolling update', { stopReason: 'deleted' }, { members: ['zk-2'] }],
@@ -47,7 +47,7 @@ describe('the torture test’s check of container exits', () => {
     ],
     ['by SIGKILL after the grace period', { signal: 'SIGKILL', reason: '', killedByKubelet: true }, {}],
   ])(
-    'a container exit that the test itself caused is not reported as a violation (case: an exit %s)',
+    'a container exit that the test caused on purpose is accepted (case: an exit %s)',
     (_, exitOverrides, faultOverrides) => expect(listViolations(exitOverrides, faultOverrides)).toEqual([]),
   );
 
@@ -78,7 +78,7 @@ describe('the torture test’s check of container exits', () => {
     ['that leaks a process', { leakedProcesses: ['java (7)'] }, {}, ['resource leak']],
     ['of a container that started a second JVM', { jvmCount: 2 }, {}, ['restart in place']],
   ])(
-    'an unexpected or unclean container exit is reported as a violation (case: an exit %s)',
+    'an unexpected or unclean container exit is reported as a failure (case: an exit %s)',
     (_, exitOverrides, faultOverrides, expected) =>
       expect(listViolations(exitOverrides, faultOverrides)).toEqual(expected),
   );

@@ -40,7 +40,7 @@ function omitPaths(...paths: string[]): Record<string, Znode> {
   return Object.fromEntries(Object.entries(tree).filter(([path]) => !paths.includes(path)));
 }
 
-describe('the torture test’s check of client writes, given consistent data', () => {
+describe('the fault-injection test’s check for lost writes, on consistent data', () => {
   it('the check passes if all members have identical znode trees that contain every acknowledged write', () =>
     expect(listViolations(validWrites, tree, tree, tree)).toEqual([]));
   it('the check passes if a write was applied although the client got no response', () => {
@@ -51,13 +51,13 @@ describe('the torture test’s check of client writes, given consistent data', (
     const writes = [...validWrites, write('j', 'increment', 'unknown')];
     expect(listViolations(writes, { ...tree, [COUNTER]: node('2', 2) })).toEqual([]);
   });
-  it('the check accepts any sequence number for a sequential znode if the client got no response when it created the znode', () => {
+  it('the check accepts a sequential znode with any sequence number if the client never got a response to its create request', () => {
     const writes = [...validWrites, write('q', 'sequential', 'unknown')];
     expect(listViolations(writes, { ...tree, '/t/q0000000007': node('q') })).toEqual([]);
   });
 });
 
-describe('the torture test’s check of client writes, given inconsistent data', () => {
+describe('the fault-injection test’s check for lost writes, on inconsistent data', () => {
   it.each<[string, Record<string, Znode>, string[]]>([
     ['a lost znode', omitPaths('/t/p'), ['lost write']],
     ['a znode with the wrong value', { ...tree, '/t/p': node('u') }, ['lost write', 'unexpected znode']],
@@ -76,7 +76,7 @@ describe('the torture test’s check of client writes, given inconsistent data',
     (_, wrong, expected) => expect(listViolations(validWrites, wrong)).toEqual(expected),
   );
 
-  it('the check reports a partly applied transaction, even if the client got no response to it', () => {
+  it('the check reports a multi-operation transaction that was only partly applied, even if it was never acknowledged', () => {
     expect(listViolations([write('h', 'multi', 'unknown')], { '/t/h-a': node('h') })).toEqual([
       'partial transaction',
     ]);

@@ -5,7 +5,7 @@ import {
   reportsLogGap,
 } from '../../../../scripts/torture/runner/defects.ts';
 
-it('the torture test recognizes ZooKeeper’s message about a gap in the transaction log, and does not mistake other load errors for it', () => {
+it('the fault-injection test recognizes ZooKeeper’s error about a gap in the transaction log, and does not confuse it with other errors', () => {
   const gap = 'Committed proposal cached out of order: 0x77000004aa is not the next proposal of 0x77000004a2';
   const outputs = [gap, 'Unable to load database on disk'].map(
     (text) => `ERROR [main:ZKDatabase@340] - ${text}\n`,
@@ -13,7 +13,7 @@ it('the torture test recognizes ZooKeeper’s message about a gap in the transac
   expect(outputs.map(reportsLogGap)).toEqual([true, false]);
 });
 
-it('the torture test treats "Unreasonable length" as a corrupt transaction log only if the exception was thrown while reading a transaction', () => {
+it('the fault-injection test treats ZooKeeper’s "Unreasonable length" exception as log corruption only if it was thrown while reading the transaction log', () => {
   const stackFrames = [
     'server.persistence.Util.readTxnBytes(Util.java:159)',
     'server.NIOServerCnxn.readRequest(NIOServerCnxn.java:1)',
@@ -24,7 +24,7 @@ it('the torture test treats "Unreasonable length" as a corrupt transaction log o
   expect(outputs.map(reportsCorruptLog)).toEqual([true, false]);
 });
 
-describe('the torture test’s detection of snapshots that still contain transactions that were removed from the log', () => {
+describe('how the fault-injection test detects a snapshot that contains rolled-back transactions', () => {
   const truncationLog = (truncatedTo: string, loaded: string) =>
     [
       `INFO - Truncating log to get in sync with the leader ${truncatedTo}`,
@@ -55,7 +55,7 @@ describe('the torture test’s detection of snapshots that still contain transac
       false,
     ],
   ])(
-    'a snapshot is reported only if ZooKeeper loads it after truncating the log to an earlier zxid (case: the check %s)',
+    'a snapshot is flagged only if ZooKeeper loads it after truncating the transaction log to an earlier zxid (case: the check %s)',
     (_, output, dirty) => expect(reportsDirtySnapshot(output)).toBe(dirty),
   );
 });

@@ -5,10 +5,10 @@ import { planRandomFaults } from '../../../../scripts/torture/plan/plan.ts';
 const plan = (seed: number, memberCount = 3) =>
   planRandomFaults({ seed, faultCount: 200, memberCount, kinds: randomFaults });
 
-describe('the torture test’s plan of faults to inject', () => {
+describe('the random plan of faults for the fault-injection test', () => {
   it('the plan is the same for the same seed', () => expect(plan(7)).toEqual(plan(7)));
 
-  it('the plan contains every kind of fault once if the number of faults equals the number of kinds', () => {
+  it('a plan with as many faults as there are fault types contains each type exactly once', () => {
     const names = randomFaults.map(({ name }) => name);
     for (let seed = 0; seed < 50; seed += 1) {
       const rounds = planRandomFaults({
@@ -33,7 +33,7 @@ describe('the torture test’s plan of faults to inject', () => {
     }
   });
 
-  it('the plan injects several faults in one round only if each of them may be combined with others', () => {
+  it('the plan injects several faults at the same time only if all of them are marked as safe to combine', () => {
     const overlapping = plan(7).filter((round) => round.length > 1);
     const exclusiveKinds = randomFaults.filter((fault) => !fault.canOverlap).map(({ name }) => name);
     expect(overlapping.length).toBeGreaterThan(10);

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { type Flags, readFlags } from '../../../../scripts/torture/flags.ts';
 import { printHarnessError } from '../../../../scripts/torture/report/print.ts';
 
-it('when the torture test harness itself fails, it exits with code 70 and prints the command that repeats the run', () => {
+it('on an internal error, the fault-injection test runner exits with code 70 and prints the command that reproduces the run', () => {
   const lines: string[] = [];
   const flags = readFlags(['--each-kind', '--seed', '3']) as Flags;
   expect(printHarnessError(new Error('no disk'), { ...flags, print: (line) => lines.push(line) })).toBe(70);
   expect(lines.join()).toMatch(/no disk[\s\S]*npm run torture -- --each-kind --members 3 --seed 3/);
 });
 
-describe('the command line of the torture test', () => {
+describe('the command line of the fault-injection test', () => {
   it.each<[string[], RegExp]>([
     [['--members', '4'], /--members must be 3 or 5/],
     [['--faults', '-1'], /faults/],
@@ -28,7 +28,7 @@ it.each([
   [['--docs'], '.cache/torture'],
   [['--docs', '--out', 'reports'], 'reports'],
 ])(
-  'the flags --out and --docs determine where the torture test writes its report (flags: %j; directory: %s)',
+  'the flags --out and --docs determine the directory to which the report is written (flags: %j; directory: %s)',
   (args, out) => {
     expect(readFlags(args)).toMatchObject({ out });
   },

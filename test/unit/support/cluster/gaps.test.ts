@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { measureGaps } from '../../../support/cluster/gaps.ts';
 
-/** Builds the writes of several clients from the times of their acknowledgements. */
+/** Builds a list of acknowledged writes, sorted by time, from the times at which each client got an acknowledgement. */
 function writesAt(timesByClient: Record<string, number[]>) {
   return Object.entries(timesByClient)
     .flatMap(([client, times]) => times.map((time) => ({ client, time, path: '' })))
@@ -14,7 +14,7 @@ it.each([
   ['the outage lasts to the end', { 'service-0': [10, 20, 500] }, 80, 80],
   ['nothing is acknowledged', { 'service-0': [-50] }, 100, 100],
 ])(
-  'measureGaps returns the longest time without an acknowledged write, both across all clients and for a single client (case: %s)',
+  'measureGaps returns the longest write outage for all clients together, and the longest for any single client (case: %s)',
   (_when, times, quorumMs, clientMs) => {
     expect(measureGaps(writesAt(times), 0, 100)).toEqual({ quorumMs, clientMs });
   },

@@ -35,8 +35,8 @@ const failures: [what: string, result: RequestResult, message: string][] = [
   ['a close without data', { kind: 'empty', tookMs }, 'ZK_MAX_CLIENT_CNXNS'],
 ];
 
-// Random input is tested in test/integration/fuzz/responses.test.ts.
-describe('the ruok check', () => {
+// These tests use fixed responses. test/integration/fuzz/responses.test.ts tests the ruok check with random ones.
+describe('the health check that sends ruok to ZooKeeper', () => {
   it('the check succeeds if the response is exactly "imok"', () => {
     expect(evaluateRuok(response('imok'))).toEqual({ ok: true });
   });
@@ -66,7 +66,7 @@ describe('the ruok check', () => {
   });
 
   it.each(listRecordedResponses('ruok'))(
-    'the check recognizes the response that says ruok is not in the whitelist (recording: %s)',
+    'the check reports a whitelist problem if ZooKeeper answers that ruok is not in its command whitelist (recording: %s)',
     (name) => {
       expect(evaluateRuok(response(readRecordedResponse(name)))).toHaveProperty(
         'message',

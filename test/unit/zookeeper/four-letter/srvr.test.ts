@@ -4,7 +4,7 @@ import { listRecordedResponses, readRecordedResponse } from '../../health/record
 
 const servingFixtures = listRecordedResponses('srvr').filter((name) => !name.includes('no-quorum'));
 
-// Random input is tested in test/integration/fuzz/responses.test.ts.
+// These tests use fixed responses. test/integration/fuzz/responses.test.ts tests the srvr parser with random ones.
 describe('parsing a srvr response', () => {
   it.each(servingFixtures)(
     'the version and mode are read from a recorded srvr response (recording: %s)',
