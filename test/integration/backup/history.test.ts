@@ -44,7 +44,10 @@ async function takeBackup(directory: string, committed: bigint | undefined, sinc
   return Buffer.concat(chunks);
 }
 
-/** The transactions that ZooKeeper would have after loading the staged files. */
+/**
+ * Returns the zxids of the transactions that ZooKeeper would have after it loads the restored files in the staging
+ * directory.
+ */
 function readStagedZxids(directory: string, model: MemberModel, compression: Compression): bigint[] {
   const zxids = readdirSync(getStagingPath(directory)).flatMap((name) => {
     const bytes = readFileSync(join(getStagingPath(directory), name));
@@ -56,7 +59,7 @@ function readStagedZxids(directory: string, model: MemberModel, compression: Com
   return [...new Set(zxids)].sort((one, other) => Number(one - other));
 }
 
-it('for any random transaction history, a backup is either refused, or restores the committed transactions from the first one onward without a gap', async () => {
+it('for a random transaction history, a backup that succeeds restores the committed transactions without a gap', async () => {
   const root = createTempDirectory();
   const counts = { refused: 0, restored: 0, restoredToTime: 0, restoredDespiteDamage: 0 };
   for (let run = 0; run < RUNS; run += 1) {
@@ -65,7 +68,7 @@ it('for any random transaction history, a backup is either refused, or restores 
     const model = new MemberModel(random);
     for (let steps = Math.floor(random() * 25); steps > 0; steps -= 1) model.step();
     const randomTime = () => START_MS + Math.floor(random() * (model.nowMs - START_MS + 5_000));
-    // Only a running member gets an uncommitted proposal. A stopped member cannot tell whether its last
+    // The test adds an uncommitted proposal only to a running member. A stopped member cannot tell whether its last
     // proposals were committed, so its backup would include the proposal.
     const isRunning = random() < 0.75;
     if (isRunning && random() < 0.3) model.proposeOnly();
@@ -110,6 +113,7 @@ it('for any random transaction history, a backup is either refused, or restores 
     expect(atTime, context).toEqual(expected.slice(0, restored.length));
     counts.restoredToTime += 1;
   }
-  // Each outcome must occur in more than 4% of the runs. Otherwise the random histories would not exercise it.
+  // Each counted outcome (such as a refused backup or a restore) must occur in more than 4% of the runs. A lower share
+  // would mean that the random histories barely test that outcome.
   for (const [outcome, count] of Object.entries(counts)) expect(count / RUNS, outcome).toBeGreaterThan(0.04);
 });

@@ -18,12 +18,12 @@ interface ModelSnapshot {
 }
 
 export class MemberModel {
-  /** Everything that the ensemble has committed. */
+  /** All transactions that the ensemble has committed, oldest first. */
   readonly history: Txn[] = [];
   readonly snapshots = new Map<bigint, ModelSnapshot>();
   /**
-   * The zxid that the member reports. After the member becomes leader or syncs with an idle leader, this is
-   * the start of an epoch (counter 0) instead of the zxid of a transaction.
+   * The latest zxid that the member reports. It is normally the zxid of a transaction. After the member becomes leader
+   * or syncs with an idle leader, it is the first zxid of the new epoch (counter 0) instead.
    */
   zxid = 0n;
   nowMs = START_MS;
@@ -57,7 +57,7 @@ export class MemberModel {
     steps[this.#randomInt(steps.length)]?.();
   }
 
-  /** Logs a proposal that will never be committed. */
+  /** Writes a proposal to the member's transaction log that the ensemble will never commit. */
   proposeOnly(): void {
     this.#log({ zxid: makeTestZxid(this.#epoch, this.#counter + 1), timeMs: this.nowMs + this.#skewMs });
   }
@@ -92,7 +92,10 @@ export class MemberModel {
     this.#apply(this.#commit(count));
   }
 
-  /** Elects a new leader, whose clock may differ. The member may have restarted, which starts a new log. */
+  /**
+   * Simulates the election of a new leader, whose clock may differ from the old leader's. In half of the elections, the
+   * member also restarts and therefore begins a new transaction log.
+   */
   #elect(): void {
     this.#epoch += 1;
     this.#counter = 0;
@@ -123,7 +126,8 @@ export class MemberModel {
       this.#commit(this.#randomInt(4));
       if (elections > 0) this.#elect();
     }
-    // Until a new leader has started its epoch, it labels the snapshot with the zxid of its last transaction.
+    // A new leader that has not started its epoch yet labels the snapshot that it sends with the zxid of its last
+    // transaction.
     const isEarly =
       this.#counter === 0 &&
       this.#randomInt(2) === 0 &&
@@ -157,7 +161,10 @@ export class MemberModel {
     if (keepFrom > 0) this.#logs.splice(0, keepFrom);
   }
 
-  /** Writes the files. With `damage`, some snapshots are truncated and some logs are torn. Returns whether anything was damaged. */
+  /**
+   * Writes the member's snapshots, transaction logs and epoch files to `directory`. If `damage` is true, randomly
+   * chosen snapshots and logs are corrupted. Returns whether any file was corrupted.
+   */
   writeTo(directory: string, compression: Compression, damage: boolean): boolean {
     let isDamaged = false;
     const shouldDamage = () => {
@@ -182,7 +189,10 @@ export class MemberModel {
     return isDamaged;
   }
 
-  /** Truncates a log inside a record, zeroes a record that others follow, or flips a bit in a transaction. */
+  /**
+   * Returns the bytes of a transaction log with one random defect: a truncated record, a zeroed record in the middle,
+   * or a flipped bit.
+   */
   #corruptLog(log: readonly Txn[]): Buffer {
     const index = this.#randomInt(log.length);
     const start = encodeLog(log.slice(0, index)).length;

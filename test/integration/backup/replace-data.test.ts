@@ -21,8 +21,8 @@ import { createTempDirectory } from '../../support/run-program.ts';
 const MODIFYING_CALLS = ['renameSync', 'mkdirSync', 'rmSync', 'openSync', 'unlinkSync'] as const;
 
 /**
- * Simulates a kill: lets this many modifications succeed and fails all later ones. Returns whether `action`
- * was interrupted.
+ * Runs `action` and simulates a kill in the middle of it. The first `changes` modifications of the disk succeed, and
+ * all later ones throw. Returns whether `action` was interrupted.
  */
 function runWithKillAfter(changes: number, action: () => void): boolean {
   const originals = MODIFYING_CALLS.map((name) => fs[name]);
@@ -50,7 +50,10 @@ function runWithKillAfter(changes: number, action: () => void): boolean {
   }
 }
 
-/** Creates a data and a log directory, each with old data and with staged new data. */
+/**
+ * Creates a data directory and a transaction log directory. Each contains old data, and a staging directory with the
+ * new data of a restore.
+ */
 function createVolumes(): string {
   const directory = createTempDirectory();
   for (const [subdirectory, text] of Object.entries({
@@ -107,7 +110,7 @@ it('a restore that is killed at any step leaves either the old or the new data',
   expect(outcomes.join(' ')).toMatch(/^(old )+(new ?){5,}$/);
 });
 
-it('two restores within the same second each move the replaced data to a directory of their own', async () => {
+it('two restores within the same second move the data that they replace into two separate directories', async () => {
   const directory = createVolumes();
   const settings = { dataDir: join(directory, 'data'), dataLogDir: join(directory, 'log') };
   await requestReplacement(settings, createRecord('first'), 0);
@@ -120,7 +123,7 @@ it('two restores within the same second each move the replaced data to a directo
   expect(texts.toSorted()).toEqual(['newer', 'old']);
 });
 
-it('if the process that holds the volume lock does not accept a restore request, the request is withdrawn and the old data is kept', async () => {
+it('a restore request is withdrawn and the old data is kept if the process that has locked the volume does not accept the request', async () => {
   const directory = createVolumes();
   const settings = { dataDir: join(directory, 'data'), dataLogDir: join(directory, 'log') };
   const volume = await lockVolume(settings);

@@ -12,7 +12,10 @@ import {
 
 const EMPTY = encodeSnapshot([]);
 
-/** Builds an archive from these files, without the checks that a backup performs, and verifies it. */
+/**
+ * Builds a backup archive from the given files and verifies it. The checks of a real backup are skipped, so that tests
+ * can build invalid archives.
+ */
 function verify(files: Record<string, Buffer>, last: Txn | undefined, atMs?: number, first?: Txn) {
   const archive = buildArchive(files, { first: toManifestPoint(first), last: toManifestPoint(last) });
   return verifyArchive(streamInChunks(archive), { atMs });
@@ -23,7 +26,7 @@ function verifyLogs(logs: Txn[][], atMs?: number) {
   return verify({ 'snapshot.0': EMPTY, ...Object.fromEntries(files) }, logs.at(-1)?.at(-1), atMs);
 }
 
-describe('verifying an archive', () => {
+describe('verifying a backup archive', () => {
   it('an archive is accepted if its transaction logs continue across leader elections', async () => {
     const { chain } = await verifyLogs([buildTxns(1, 1, 5), buildTxns(2, 1, 3), buildTxns(4, 1, 2)]);
     expect(chain.lastZxid).toBe(makeTestZxid(4, 2));
@@ -49,7 +52,7 @@ describe('verifying an archive', () => {
     },
   );
 
-  it('an archive is rejected if the digests in its logs show that the last transactions of an epoch are missing', async () => {
+  it('an archive is rejected if the data tree digests in its transaction logs show that transactions are missing at the end of an epoch', async () => {
     const logs = (digest: bigint) => [
       buildTxns(1, 1, 5).map((txn) => ({ ...txn, digest: 55n })),
       buildTxns(2, 1, 1).map((txn) => ({ ...txn, createsSession: true, digest })),
@@ -58,7 +61,7 @@ describe('verifying an archive', () => {
     await expect(verifyLogs(logs(56n))).rejects.toThrow('digests');
   });
 
-  it('an archive with a gap in its logs is accepted only for a restore to a time before the gap', async () => {
+  it('an archive with a gap in its transaction logs can be restored only to a point in time before the gap', async () => {
     const logs = [buildTxns(1, 1, 5), buildTxns(2, 703, 705)];
     const { chain } = await verifyLogs(logs, buildTxns(1, 3, 3)[0]?.timeMs);
     expect(chain.lastZxid).toBe(makeTestZxid(1, 3));
@@ -67,13 +70,13 @@ describe('verifying an archive', () => {
     );
   });
 
-  it('an archive is rejected if its snapshot contains a later transaction than the last one in its logs', async () => {
+  it('an archive is rejected if its snapshot contains a transaction that is newer than the end of its transaction logs', async () => {
     const snapshot = encodeSnapshot(buildTxns(1, 1, 8), { lastApplied: makeTestZxid(1, 8) });
     const files = { 'snapshot.100000005': snapshot, 'log.100000006': encodeLog(buildTxns(1, 6, 7)) };
     await expect(verify(files, buildTxns(1, 7, 7)[0])).rejects.toThrow('must reach zxid 0x100000008');
   });
 
-  it('a point-in-time restore is rejected if the member received that period as a snapshot from the leader (SNAP sync) and so has no log of it', async () => {
+  it('a point-in-time restore is rejected if the archive has only a snapshot, and no transaction log, for the requested time', async () => {
     const [logged, synced, later] = [buildTxns(1, 1, 3), buildTxns(2, 1, 30), buildTxns(2, 31, 40)];
     const files = {
       'snapshot.20000001e': encodeSnapshot([...logged, ...synced]),
@@ -85,26 +88,29 @@ describe('verifying an archive', () => {
     expect((await at(later[2])).chain.lastZxid).toBe(later[2]?.zxid);
   });
 
-  describe.each(['', '.gz', '.snappy'] as const)('with the snapshot file extension "%s"', (compression) => {
-    const name = `snapshot.100000032${compression}`;
-    const history = buildTxns(1, 1, 50);
-    const plain = encodeSnapshot(history, { lastApplied: makeTestZxid(1, 50), dataBytes: 2_000 });
-    const stored = compressSnapshot(plain, compression);
+  describe.each(['', '.gz', '.snappy'] as const)(
+    'when the snapshot has the file extension "%s"',
+    (compression) => {
+      const name = `snapshot.100000032${compression}`;
+      const history = buildTxns(1, 1, 50);
+      const plain = encodeSnapshot(history, { lastApplied: makeTestZxid(1, 50), dataBytes: 2_000 });
+      const stored = compressSnapshot(plain, compression);
 
-    it('an archive with a complete snapshot is accepted', async () => {
-      await expect(verify({ [name]: stored }, history.at(-1))).resolves.toBeDefined();
-    });
+      it('an archive with a complete snapshot is accepted', async () => {
+        await expect(verify({ [name]: stored }, history.at(-1))).resolves.toBeDefined();
+      });
 
-    it('an archive with a partly written snapshot is rejected', async () => {
-      for (const length of [0, 10, 16, stored.length >> 1, stored.length - 1])
-        await expect(verify({ [name]: stored.subarray(0, length) }, history.at(-1))).rejects.toThrow(
-          'incomplete or corrupt',
-        );
-    });
+      it('an archive with a partly written snapshot is rejected', async () => {
+        for (const length of [0, 10, 16, stored.length >> 1, stored.length - 1])
+          await expect(verify({ [name]: stored.subarray(0, length) }, history.at(-1))).rejects.toThrow(
+            'incomplete or corrupt',
+          );
+      });
 
-    it('an archive is rejected if its snapshot decompresses correctly but has a wrong checksum', async () => {
-      const corrupt = compressSnapshot(Buffer.from(plain).fill(1, 5_000, 5_001), compression);
-      await expect(verify({ [name]: corrupt }, history.at(-1))).rejects.toThrow('incomplete or corrupt');
-    });
-  });
+      it('an archive is rejected if its snapshot decompresses correctly but has a wrong checksum', async () => {
+        const corrupt = compressSnapshot(Buffer.from(plain).fill(1, 5_000, 5_001), compression);
+        await expect(verify({ [name]: corrupt }, history.at(-1))).rejects.toThrow('incomplete or corrupt');
+      });
+    },
+  );
 });

@@ -17,7 +17,10 @@ const INIT = ['/usr/bin/tini', '--'];
 const NODE = ['/usr/local/bin/node', '--', '/usr/local/bin/zk-entrypoint'];
 const JVM = ['/opt/java/bin/java', 'org.apache.zookeeper.server.quorum.QuorumPeerMain', '/zoo.cfg'];
 
-/** Creates a fake /proc. The calling process is a `zk-entrypoint status` that the container runtime started. */
+/**
+ * Creates a fake /proc with the given processes. It adds the process that searches /proc, which is a `zk-entrypoint
+ * status` command that the container runtime started.
+ */
 function createProcDir(processes: Readonly<Record<number, FakeProcess>>): string {
   const directory = createTempDirectory();
   const self: FakeProcess = { parentPid: 0, argv: [...NODE, 'status'] };
@@ -48,7 +51,7 @@ const supervisor: FakeProcess = {
   environ: 'ZK_REPLICAS=3\0A=b=c\nd\0',
 };
 
-describe('findContainerSupervisor', () => {
+describe('searching /proc for the supervisor process of this container', () => {
   it.each<[string, Record<number, FakeProcess>, number]>([
     ['that is a child of an init process', { 1: init, 7: supervisor }, 7],
     ['that is PID 1', { 1: { ...supervisor, parentPid: 0 } }, 1],
@@ -77,7 +80,7 @@ describe('findContainerSupervisor', () => {
       7,
     ],
   ])(
-    'the search of /proc returns the pid and environment of the container’s supervisor (case: a supervisor %s)',
+    'the search returns the pid and the environment variables of the supervisor (case: a supervisor %s)',
     (_title, processes, pid) => {
       expect(findIn(processes)).toEqual({ pid, variables: { ZK_REPLICAS: '3', A: 'b=c\nd' }, envFiles: [] });
     },
@@ -111,7 +114,7 @@ describe('findContainerSupervisor', () => {
       { 7: { ...supervisor, parentPid: 0, mountNamespace: 'mnt:[2]' } },
     ],
   ])(
-    'the search of /proc returns nothing unless exactly one supervisor belongs to this container (case: %s)',
+    'the search returns nothing unless exactly one supervisor belongs to this container (case: %s)',
     (_title, processes) => {
       expect(findIn(processes)).toBeUndefined();
     },
@@ -124,7 +127,7 @@ describe('findContainerSupervisor', () => {
       ['/run/zk.env', '/tmp/here/more.env'],
     ],
   ])(
-    'the --env-file paths of the supervisor are resolved against its working directory (arguments: %j)',
+    'relative --env-file paths in the supervisor’s command line are resolved against the supervisor’s working directory (arguments: %j)',
     (argv, envFiles) => {
       const processes = {
         7: { ...supervisor, parentPid: 0, argv: [...NODE, 'start', ...argv], cwd: '/tmp/here' },
@@ -133,7 +136,7 @@ describe('findContainerSupervisor', () => {
     },
   );
 
-  it('the environment is read from the JVM if the environment of the supervisor is unreadable', () => {
+  it('the search reads the environment variables of the JVM if those of the supervisor are unreadable', () => {
     const { environ: _, ...hidden } = supervisor;
     const jvm: FakeProcess = { parentPid: 7, argv: JVM, environ: 'ZK_REPLICAS=3\0', cwd: '/tmp' };
     const argv = [...NODE, 'start', '--env-file', 'zk.env'];
@@ -154,16 +157,16 @@ describe('findContainerSupervisor', () => {
   });
 });
 
-describe('findUserSupervisor', () => {
+describe('searching /proc for the supervisor process of one user', () => {
   const startedBy = (home: string): FakeProcess => ({ ...supervisor, environ: `HOME=${home}\0` });
   const findForAlice = (processes: Record<number, FakeProcess>) =>
     findUserSupervisor('/home/alice', createProcDir(processes), SELF_PID)?.pid;
 
-  it('the search for a user’s supervisor ignores the supervisors of other users', () => {
+  it('the search ignores the supervisors of other users', () => {
     expect(findForAlice({ 7: startedBy('/home/bob'), 8: startedBy('/home/alice') })).toBe(8);
   });
 
-  it('the search for a user’s supervisor returns nothing if that user runs two supervisors', () => {
+  it('the search returns nothing if the user runs two supervisors', () => {
     expect(findForAlice({ 7: startedBy('/home/alice'), 8: startedBy('/home/alice') })).toBeUndefined();
   });
 });

@@ -42,7 +42,7 @@ it.each<[string, Record<string, string>, object]>([
     limit,
   ],
 ])(
-  'the memory limit is read from the cgroup, and defaults to the memory of the machine (case: %s)',
+  'the memory limit is read from the cgroup, or is the machine’s total memory if the cgroup has no limit (case: %s)',
   (_, files, expected) => {
     expect(readMemoryLimits(fakeCgroup(files))).toEqual(expected);
   },
@@ -52,7 +52,7 @@ it.each<[string, Record<string, string>, number | undefined]>([
   ['version 2', { 'memory.events': 'low 0\noom 3\noom_kill 2\n' }, 2],
   ['version 1', { 'memory/memory.oom_control': 'oom_kill_disable 0\noom_kill 1\n' }, 1],
   ['no cgroup files', {}, undefined],
-])('the number of OOM kills is read from the cgroup if it is available (case: %s)', (_, files, expected) => {
+])('the number of OOM kills is read from the cgroup files if they exist (case: %s)', (_, files, expected) => {
   expect(countOomKills(fakeCgroup(files))).toBe(expected);
 });
 
@@ -60,7 +60,7 @@ it.each<[string, Record<string, string>, number | undefined]>([
   ['version 2', { 'memory.events': 'low 0\nhigh 17\nmax 4\noom 0\noom_kill 0\n' }, 17],
   ['version 1', { 'memory/memory.oom_control': 'oom_kill_disable 0\noom_kill 1\n' }, undefined],
 ])(
-  'the number of memory throttling events is read from the cgroup if it is available (case: %s)',
+  'the number of memory throttling events is read from the cgroup files if they provide it (case: %s)',
   (_, files, expected) => {
     expect(countMemoryThrottles(fakeCgroup(files))).toBe(expected);
   },
@@ -103,7 +103,7 @@ it.each<[string, Record<string, string>, object]>([
   ],
   ['no cgroup files', {}, {}],
 ])(
-  'the CPU limit and usage are read from the cgroup if they are available (case: %s)',
+  'the CPU limit and CPU usage are read from the cgroup files if they provide them (case: %s)',
   (_, files, expected) => {
     expect(JSON.parse(JSON.stringify(readCpuStats(fakeCgroup(files))))).toEqual(expected);
   },
@@ -118,7 +118,7 @@ it('the number of OOM kills since the node booted is read from /proc/vmstat', ()
 const before = { boot: 'a', oomKills: 4, limitBytes: 1_000 };
 
 it.each([['the node has had an OOM kill since', { ...before, oomKills: 5 }]])(
-  'the previous container is assumed to have been OOM-killed if the node’s OOM kill count has risen since that container started (case: %s)',
+  'the previous container is assumed to have been OOM-killed if the node has had an OOM kill since that container started (case: %s)',
   (_, current) => {
     expect(wasOomKilled(before, current)).toBe(true);
   },
@@ -131,7 +131,7 @@ it.each([
   ['the memory limit was removed', { boot: 'a', oomKills: 5 }],
   ['the counters are not available', undefined],
 ])(
-  'the previous container is not assumed to have been OOM-killed if the node’s OOM kill count is unchanged or not comparable (case: %s)',
+  'the previous container is not reported as OOM-killed without evidence, or if the memory limit has since been raised (case: %s)',
   (_, current) => {
     expect(wasOomKilled(before, current)).toBe(false);
   },

@@ -17,8 +17,8 @@ function findClient(name: string): string {
   return stdout.trim();
 }
 
-// Each container CLI validates its flags before it prints --help, so these tests need no running container engine.
-// buildx is tested too, because `docker build` delegates to it if it is installed.
+// These tests append --help to each build command. A container CLI validates its flags before it prints help, so no
+// container engine has to run. buildx is tested too, because `docker build` delegates to buildx if it is installed.
 describe.each([
   ['docker', 'docker'],
   ['docker', 'docker-buildx'],
@@ -45,7 +45,8 @@ describe.each([
       const { exitCode, stderr } = await parse(args.slice(0, -1));
       expect(exitCode, stderr).toBe(0);
       expect((await parse([...args.slice(0, -1), '--no-such-flag'])).stderr).toContain('unknown flag');
-      // Only Docker's image format stores HEALTHCHECK, and it is not the default of podman and buildah.
+      // podman and buildah need `--format docker`, because their default image format does not store the HEALTHCHECK
+      // instruction.
       expect(line.includes('--format docker')).toBe(engine !== 'docker');
     }
   });

@@ -27,7 +27,7 @@ it.each([
   },
 );
 
-it('scripts/cluster exec runs nothing when the cluster is not running', async () => {
+it('"scripts/cluster exec" fails without running its command if the test cluster is not running', async () => {
   const env = { ZK_ENTRYPOINT_CACHE: createTempDirectory() };
   const result = await execa(script, ['--name', 'absent', 'exec', 'echo', 'ran'], { env, reject: false });
   expect(result).toMatchObject({
@@ -37,7 +37,7 @@ it('scripts/cluster exec runs nothing when the cluster is not running', async ()
   });
 });
 
-it("the cluster tests never fall back to the user's kubeconfig", async () => {
+it('the cluster tests fail instead of using the developer’s own kubeconfig if no test cluster is selected', async () => {
   vi.stubEnv('KUBECONFIG', join(createTempDirectory(), 'config'));
   vi.stubEnv('ZK_ENTRYPOINT_CLUSTER_KUBECONFIG', undefined);
   await expect(Namespace.create('test')).rejects.toThrow('no test cluster is selected');

@@ -17,7 +17,7 @@ function writeReport(name: string, seconds: number, status: string, tests: Reado
   return path;
 }
 
-it('the count-tests script summarizes vitest reports by printing the duration of each file, the skipped tests and the totals', async () => {
+it('the count-tests script prints the duration of each test file, the skipped tests and the totals from vitest reports', async () => {
   const reports = [
     writeReport('quick', 1, 'passed', { serves: 'passed', 'needs root': 'skipped' }),
     writeReport('slow', 70, 'failed', { stops: 'failed', starts: 'passed' }),

@@ -11,11 +11,13 @@ const files = execFileSync('git', ['-c', `safe.directory=${root}`, 'ls-files', '
 });
 const scripts = files.split('\n').flatMap((line) => /^100755 .*\t(.*)$/.exec(line)?.[1] ?? []);
 
-// The executables in broken/ are deliberately broken wrappers of zk-entrypoint, not scripts.
+// Skip the executables in broken/. They are deliberately faulty wrappers of zk-entrypoint for testing, and not scripts
+// that developers run.
 it.each(scripts.filter((path) => !path.includes('/broken/')))(
   'every script prints its help for --help, with no error output (script: %s)',
   async (path) => {
-    // A script that tried to download or install something would report it on stderr, or fail without npm and node.
+    // Run with a minimal PATH and with npm offline. If --help made a script download or install something, the script
+    // would then fail or write to stderr.
     const env = { PATH: '/usr/bin:/bin', npm_config_offline: 'true' };
     const { stdout, stderr } = await execa(join(root, path), ['--help'], { env, extendEnv: false });
     expect(stdout).not.toBe('');

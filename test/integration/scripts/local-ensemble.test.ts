@@ -6,9 +6,9 @@ import { expect, it } from 'vitest';
 import { startEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { listOwnedProcesses } from '../../../scripts/lib/local-ensemble/processes.ts';
 
-// Leaked processes and files disturb other tests, and are hard to trace back to their source.
-it('closing a local ensemble kills all its processes and removes its directory', async () => {
-  // Each member ignores SIGTERM and has a child in a separate session.
+// Cleanup matters because leaked processes and files disturb other tests, and their source is hard to find.
+it('closing a local test ensemble kills all its processes and removes its directory', async () => {
+  // To make the cleanup difficult, each fake member ignores SIGTERM and starts a child process in a separate session.
   const args = ['-c', 'trap "" TERM; setsid sleep 1000 & wait'];
   const launch = () => ({ file: '/bin/sh', args, env: { PATH: process.env['PATH'] ?? '' } });
   const ensemble = await startEnsemble({ size: 2, launch });
@@ -18,7 +18,7 @@ it('closing a local ensemble kills all its processes and removes its directory',
 });
 
 it.each(['SIGKILL', 'SIGTERM'] as const)(
-  'a local ensemble is cleaned up when the process that started it is killed by %s',
+  'the processes and files of a local test ensemble are removed when the process that started it is killed (signal: %s)',
   async (signal) => {
     const program = `
       const { startEnsemble } = await import('${new URL('../../../scripts/lib/local-ensemble/ensemble.ts', import.meta.url)}');

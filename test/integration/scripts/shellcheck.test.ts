@@ -5,7 +5,9 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '../../..');
-/** The shell reads only the first two lines of the launcher. The rest is JavaScript. */
+/**
+ * The launcher script is checked separately, because only its first two lines are shell code. The rest is JavaScript.
+ */
 const LAUNCHER = 'bin/zk-entrypoint';
 
 const fetched = spawnSync(join(root, 'scripts/fetch-tool'), ['shellcheck'], { encoding: 'utf8' });
@@ -56,7 +58,7 @@ describe.skipIf(fetched.status !== 0)('ShellCheck', () => {
     expect(await shellcheck(['-'], shellPart)).toEqual({ exitCode: 0, output: '' });
   });
 
-  it('negative control: with the configuration of this repository, ShellCheck reports an unquoted variable', async () => {
+  it('negative control: ShellCheck reports an unquoted variable in a deliberately faulty script', async () => {
     expect(await shellcheck(['-'], '#!/bin/sh\nrm $1\n')).toEqual({
       exitCode: 1,
       output: expect.stringContaining('SC2086'),

@@ -6,14 +6,20 @@ import { createTempDirectory, writeShellScript } from '../../support/run-program
 
 const root = join(import.meta.dirname, '../../..');
 
-/** Returns a stub for vitest that reports one test with this status. */
+/**
+ * Returns a shell script that replaces vitest. The script writes a JSON report that contains one test with the given
+ * status.
+ */
 function stubVitest(status: string): string {
   const file = { name: 'a', status: 'passed', startTime: 0, endTime: 0 };
   const report = { testResults: [{ ...file, assertionResults: [{ fullName: 'a test', status }] }] };
   return `for word; do case $word in --outputFile.json=*) echo '${JSON.stringify(report)}' >"\${word#*=}" ;; esac; done`;
 }
 
-/** Stubs for the programs that scripts/test calls. They all succeed, and a test overrides the ones that must fail. */
+/**
+ * Shell scripts that replace the programs that scripts/test calls, by path. All of them succeed, and a test overrides
+ * those that it needs to fail.
+ */
 const PASSING_STUBS = {
   'scripts/fetch-java': 'echo /java',
   'scripts/fetch-zookeeper': 'echo /zookeeper',
@@ -30,7 +36,10 @@ const PASSING_STUBS = {
   'path/micromamba': '',
 };
 
-/** Runs a real script in a checkout in which everything that the script calls is a stub. */
+/**
+ * Runs scripts/test or .ci/run in a temporary directory, where stubs replace the build and test programs that the
+ * script calls.
+ */
 async function runInCheckout(command: string, programs: Record<string, string | null>, env = {}) {
   const cwd = createTempDirectory();
   const scripts = [
@@ -122,7 +131,7 @@ describe('scripts/test', () => {
 });
 
 describe('.ci/run', () => {
-  it('the CI script sets CI=true, installs a C compiler, and adds up the totals of its test runs', async () => {
+  it('the CI script sets CI=true, installs a C compiler, and prints the combined totals of all its test runs', async () => {
     const run = await runInCheckout('.ci/run', {
       'path/dpkg-query': 'exit 1',
       'path/apt-get': 'echo "apt-get $*"',

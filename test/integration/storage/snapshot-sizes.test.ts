@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { estimateSnapshotBytes } from '../../../src/storage/io/snapshot-sizes.ts';
 
-describe('estimating the size of the snapshot that a full sync transfers', () => {
+describe('estimating how many bytes a member receives in a full sync from the leader', () => {
   it.each([
     ['is 0 without snapshots', { 'log.1': 900 }, 0],
     ['is not lowered by an incomplete newest snapshot', { 'snapshot.1': 500, 'snapshot.2': 7 }, 500],

@@ -8,7 +8,7 @@ const readOnly: SrvrResult = { serving: true, mode: 'read-only' };
 const noQuorum: SrvrResult = { serving: false, cause: 'no-quorum', message: '' };
 const noResponse: SrvrResult = { serving: false, cause: 'no-answer', message: '' };
 
-describe('the recorded time at which quorum was lost', () => {
+describe('tracking since when a member has had no quorum', () => {
   it.each([
     ['is set when the loss is first seen', undefined, noQuorum, 70],
     ['stays unchanged while there is no quorum', 50, noQuorum, 50],
@@ -17,14 +17,14 @@ describe('the recorded time at which quorum was lost', () => {
     ['is kept while the server does not respond', 50, noResponse, 50],
     ['is not set merely because the server does not respond', undefined, noResponse, undefined],
   ])(
-    'the recorded time changes only when ZooKeeper first reports no quorum or has quorum again (case: the time %s)',
+    'the timestamp is set when ZooKeeper first reports no quorum, and cleared only when quorum returns (case: the timestamp %s)',
     (_what, since, srvr, expected) => {
       expect(updateNoQuorumSince(since, srvr, 70)).toBe(expected);
     },
   );
 });
 
-describe('a port that cannot be opened', () => {
+describe('the error message for a health or metrics port that cannot be opened', () => {
   const health = { port: 8080, variable: 'ZK_HEALTH_PORT' } as const;
   const metrics = { port: 80, variable: 'ZK_METRICS_PORTS' } as const;
 
@@ -45,10 +45,7 @@ describe('a port that cannot be opened', () => {
       'this user is not permitted to open port 80; set a port of 1024 or higher, or remove this port from the list',
     ],
     ['EMFILE', metrics, '80 cannot be opened (EMFILE); set another port, or remove this port from the list'],
-  ])(
-    'the message names the cause and a fix when a port cannot be opened (error: %s)',
-    (code, port, message) => {
-      expect(formatFindingLine(createPortFinding(code, port, '192.0.2.1'))).toContain(message);
-    },
-  );
+  ])('the message names the cause and a fix (error: %s)', (code, port, message) => {
+    expect(formatFindingLine(createPortFinding(code, port, '192.0.2.1'))).toContain(message);
+  });
 });

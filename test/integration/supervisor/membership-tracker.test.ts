@@ -9,7 +9,10 @@ import { readInitialObservation } from '../../../src/supervisor/startup/start-mo
 import { createFakeMachine } from '../../support/fake-machine.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 
-/** Creates the tracker of member 1 with ZK_REPLICAS=4. Its volume has a committed configuration with the given ids. */
+/**
+ * Creates a MembershipTracker for member 1 of four. The dynamic configuration on the member's volume lists the servers
+ * in `committedIds`.
+ */
 async function createTracker(committedIds: readonly number[]) {
   const dataDir = createTempDirectory();
   mkdirSync(join(dataDir, 'conf'));
@@ -39,8 +42,9 @@ async function createTracker(committedIds: readonly number[]) {
   return { state, tracker, commit, hasVoterCountWarning };
 }
 
-it('a member that sees itself added to the committed configuration and later removed remembers that it was a member', async () => {
-  // Being listed in the configuration at startup does not set `wasMember`, because an earlier pod may have written it.
+it('a server that joins the ensemble and is later removed remembers that it was once a member', async () => {
+  // `wasMember` starts as false although the configuration on the volume lists this server, because an earlier pod may
+  // have written that configuration.
   const { state, tracker, commit } = await createTracker([1, 2, 3, 4]);
   await tracker.refresh();
   expect(tracker.wasMember).toBe(false);
@@ -65,7 +69,7 @@ it('the warning about an even number of voters is withdrawn after a scale-down f
   expect(hasVoterCountWarning()).toBe(false);
 });
 
-it('after a scale command fails, the member’s status shows the last successful scale command again', async () => {
+it('after a scale command fails, the member reports the replica count of the last successful scale command', async () => {
   const { tracker } = await createTracker([1, 2, 3, 4]);
   tracker.beginScale(3);
   tracker.endScale(true);

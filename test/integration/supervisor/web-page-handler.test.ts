@@ -33,7 +33,10 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** Creates the request handler of a member. It records the four-letter commands sent to ZooKeeper and the peers that are queried. */
+/**
+ * Creates the HTTP request handler of a member's health port. The result also records the four-letter commands that the
+ * handler sends to ZooKeeper and the peers that it queries.
+ */
 function createEndpoint(
   page: 'on' | 'off' = 'on',
   peers: (member: MemberTarget) => Partial<MemberResponses> = () => follower,
@@ -68,7 +71,7 @@ describe('the status page on the health port', () => {
     const { status, contentType, body } = await get('/');
     expect([status, contentType]).toEqual([200, 'text/html; charset=utf-8']);
     expect(body).toContain('Healthy: 3 of 3 voters are serving; the ensemble tolerates 1 failure');
-    // The local member is not queried over the network.
+    // Only the two other members are queried over the network, and not the member that serves the page.
     expect(queriedPeers).toEqual(['zk-1.zk', 'zk-2.zk']);
   });
 
@@ -109,7 +112,7 @@ describe('the status page on the health port', () => {
     expect(page).toEqual({ commands: 60, queriedPeers: 10 });
   });
 
-  it('the page never queries a host that appears only in the response of a peer', async () => {
+  it('rendering the page queries only the configured members, even if a peer’s response names another host', async () => {
     const committed = { version: 'ffff', servers: ['server.9=evil.example:2888:3888:participant;2181'] };
     const report = { ...(createWaitingMember(2).report as PeerStatus) };
     const forgedReport = { ...report, member: { ...(report.member as MemberStatus), committed } };

@@ -14,7 +14,7 @@ beforeEach(() => {
   symlinkSync(join(directory, 'apache/bin/zkServer.sh'), join(directory, 'links/zkServer.sh'));
 });
 
-/** Returns the detected defaults, with paths relative to the test directory. */
+/** Returns the default directories that zk-entrypoint detects, as paths relative to the test's temporary directory. */
 function detectDefaults(options: { isUser?: boolean; user?: string; has?: string[] }) {
   for (const name of options.has ?? []) mkdirSync(join(directory, name));
   const variables = { HOME: join(directory, options.user ?? 'user'), PATH: join(directory, 'links') };
@@ -25,7 +25,7 @@ function detectDefaults(options: { isUser?: boolean; user?: string; has?: string
 
 const ZOOKEEPER = { ZK_HOME: 'apache' };
 
-it('for a non-root user, the default directories are in the home directory and the default ZooKeeper is the one on PATH', () => {
+it('for a non-root user, the data, log and configuration directories default to the home directory, and ZooKeeper is located through PATH', () => {
   const userDirectory = 'user/.local/share/zookeeper';
   expect(detectDefaults({})).toEqual({
     ...ZOOKEEPER,
@@ -36,10 +36,10 @@ it('for a non-root user, the default directories are in the home directory and t
   });
 });
 
-// The cases are root, an existing system data directory, and a missing home directory. In each of them, a
-// default in the home directory could put the data outside the data volume.
+// The three cases are: the user is root, the system data directory exists, and the user has no home directory. In these
+// cases, defaulting to the home directory could put the data outside the data volume.
 it.each([{ isUser: false }, { has: ['var'] }, { user: 'nonexistent' }])(
-  'the data directories do not default to the home directory if the user is root, has no home, or the system data directory exists (case: %j)',
+  'the data directories do not default to the home directory for root, without a home directory, or if a system data directory exists (case: %j)',
   (options) => {
     expect(detectDefaults(options)).toEqual(ZOOKEEPER);
   },

@@ -10,7 +10,7 @@ const plan = (zooCfg: string, args: readonly string[], logback = '') => ({
 });
 const baseline = plan('tickTime=2000\n', ['-Xmx1G', 'Main']);
 
-describe('the configuration fingerprint', () => {
+describe('the fingerprint (hash) of the generated configuration', () => {
   it('the fingerprint has twelve hexadecimal digits and is stable for the same configuration', () => {
     expect(computeConfigFingerprint(baseline)).toMatch(/^[0-9a-f]{12}$/);
     expect(computeConfigFingerprint(plan('tickTime=2000\n', ['-Xmx1G', 'Main']))).toBe(
@@ -18,7 +18,7 @@ describe('the configuration fingerprint', () => {
     );
   });
 
-  it('the fingerprint ignores the logging configuration, which contains the server id', () => {
+  it('the fingerprint does not change when only the logging configuration changes', () => {
     expect(computeConfigFingerprint(plan('tickTime=2000\n', ['-Xmx1G', 'Main'], '[myid:2]'))).toBe(
       computeConfigFingerprint(baseline),
     );

@@ -6,7 +6,7 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 
 const { foreignDirectories: places, readServerId: findId } = createLocalMachine({});
 
-/** Creates a data directory with these files. */
+/** Creates a temporary ZooKeeper data directory that contains the given files, and returns its path. */
 function directory(...files: readonly (readonly [path: string, text: string])[]): string {
   const path = createTempDirectory();
   mkdirSync(join(path, 'version-2'), { recursive: true });
@@ -22,7 +22,7 @@ describe('inspecting the data directory of a third-party ZooKeeper image', () =>
     ['a snapshot', [['version-2/snapshot.0', '']], 'data', false],
     ['transaction logs', [['version-2/log.1', '']], 'data', true],
   ])(
-    'the file names in a directory determine whether it has ZooKeeper data and transaction logs (content: %s)',
+    'ZooKeeper data and transaction logs are detected from the names of the files in the directory (directory contains: %s)',
     (_, files, found, hasLogs) => {
       const path = directory(...files);
       expect(places?.findData?.(path)).toBe(found);
@@ -30,7 +30,7 @@ describe('inspecting the data directory of a third-party ZooKeeper image', () =>
     },
   );
 
-  it('a missing directory is classified as absent, and counts as being on a mounted volume if its parent is', () => {
+  it('a directory that does not exist is reported as absent, and is treated as mounted if its parent directory is mounted', () => {
     expect(places?.findData?.('/proc/gone')).toBe('absent');
     expect(places?.isMounted?.('/proc/gone')).toBe(true);
     expect(places?.isMounted?.('/gone/data')).toBe(false);
@@ -44,7 +44,10 @@ describe('inspecting the data directory of a third-party ZooKeeper image', () =>
     ['-1\n', undefined],
     ['zk-0\n', undefined],
     ['', undefined],
-  ])('a server id is returned only if the myid file contains a valid one (content: %j)', (text, id) => {
-    expect(findId?.(directory(['myid', text]))).toBe(id);
-  });
+  ])(
+    'a server id is read from the myid file only if the file contains a valid id (file content: %j)',
+    (text, id) => {
+      expect(findId?.(directory(['myid', text]))).toBe(id);
+    },
+  );
 });

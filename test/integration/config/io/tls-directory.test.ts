@@ -8,7 +8,7 @@ import { CA_EXTENSION, createOpensslWorkspace } from '../../../support/openssl.t
 const PASSWORD = 'a-long-password';
 const { directory: opensslDirectory, text, openssl, issue } = createOpensslWorkspace();
 
-/** The openssl command for each key format, by the name of the key file. */
+/** Maps the name of each unencrypted private key format to the openssl command that writes a key in that format. */
 const UNENCRYPTED: Readonly<Record<string, string>> = {
   pkcs8: 'pkey -in rsa.key',
   pkcs1: 'rsa -in rsa.key -traditional',
@@ -45,7 +45,10 @@ beforeAll(() => {
 type Files = Readonly<Record<string, string | undefined>>;
 type Options = Partial<Parameters<typeof convertTlsDirectory>[0]> & { readonly mode?: number };
 
-/** Converts a certificate directory with a valid key, certificate and CA. `files` replaces or removes files in it. */
+/**
+ * Creates a directory with a valid key, certificate and CA, and converts it to a key store and a trust store. Entries
+ * in `files` replace the default files, and an undefined entry removes one.
+ */
 function compose(files: Files, { mode = 0o640, ...options }: Options = {}) {
   const directory = mkdtempSync(join(opensslDirectory, 'folder-'));
   const defaultFiles = { 'tls.crt': text('rsa.crt'), 'tls.key': text('pkcs8.key'), 'ca.crt': text('ca.crt') };
@@ -78,7 +81,7 @@ const corrupt = (content: string) =>
   content.replace(/\n(.{20})/, (_, characters) => `\n${[...characters].reverse().join('')}`);
 const NO_FILES: Files = { 'tls.crt': undefined, 'tls.key': undefined, 'ca.crt': undefined };
 
-describe('the private key in a certificate directory', () => {
+describe('loading the private key from a TLS certificate directory', () => {
   it.each(formats)(
     'a private key in any supported format is converted to unencrypted PKCS#8 (format: %s)',
     (format) => {
@@ -107,10 +110,10 @@ describe('the private key in a certificate directory', () => {
   );
 });
 
-describe('a certificate directory', () => {
+describe('loading a TLS certificate directory', () => {
   const chain = () => ({ 'tls.crt': text('by-middle.crt') + text('middle.crt') });
 
-  it('the key and certificate may share one file, and intermediate CAs may follow the certificate', () => {
+  it('a key and a certificate in one file are accepted, and so is a certificate file that includes intermediate CAs', () => {
     const bundle = text('pkcs8.key') + text('rsa.crt');
     const trusted = { 'trust-bundle.pem': text('ca.crt') };
     expect(compose({ ...NO_FILES, ...trusted, 'credentialbundle.pem': bundle }).found).toBe('');
@@ -119,13 +122,13 @@ describe('a certificate directory', () => {
     expect(compose(chain()).found).toBe('');
   });
 
-  it('every CA in ca.crt is added to the trust store, including those in TRUSTED CERTIFICATE blocks', () => {
+  it('every CA certificate in ca.crt is added to the trust store, even if its PEM header is "TRUSTED CERTIFICATE"', () => {
     expect(compose({ 'ca.crt': text('trusted.crt') + text('ca.crt') }).trust).toBe(
       text('other-ca.crt') + text('ca.crt'),
     );
   });
 
-  it('a CA file is required only when peers must be verified, and it must contain the issuing CA only for a client certificate', () => {
+  it('a CA file may be missing if peers are not verified, and may omit the issuing CA unless the certificate is a client certificate', () => {
     expect(compose({ 'ca.crt': undefined }, { requiresCa: false }).found).toBe('');
     expect(compose({ 'ca.crt': text('rsa.crt') }).found).toBe('');
     expect(compose({ 'ca.crt': undefined }).found).toMatch(

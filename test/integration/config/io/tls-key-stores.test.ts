@@ -43,7 +43,7 @@ const KEY_FORMATS = [
 ];
 for (const format of KEY_FORMATS) write(`${format}.pem`, text(`${format}.key`) + text('rsa.crt'));
 
-/** The expected results were observed with ZooKeeper's PemReader on Java 17 and 25. */
+/** Each expected result was observed by loading the same kind of file with ZooKeeper's PemReader on Java 17 and 25. */
 it.each<[string, string | undefined, string, java?: number]>([
   ['rsa.pem', undefined, ''],
   ['rsa.pem', '', ''],
@@ -73,7 +73,7 @@ it.each<[string, string | undefined, string, java?: number]>([
   },
 );
 
-it('the host names of a certificate are its subject alternative names, or else its common name', () => {
+it('the host names of a certificate are read from its subject alternative names, or from its common name if it has none', () => {
   write('named.pem', text('rsa.key') + text('named.crt'));
   const names = ['*.zk.svc', 'zk-0', '10.0.0.1', 'FD00:0:0:0:0:0:0:1'];
   expect(inspectTlsStore(describeStore('named.pem')).certificates).toMatchObject([{ name: 'named', names }]);
@@ -82,7 +82,7 @@ it('the host names of a certificate are its subject alternative names, or else i
   ]);
 });
 
-it('a PKCS#12 file opens only with the right password, whether its type is PKCS12 or JKS', () => {
+it('a PKCS#12 key store opens only with the right password, whether the configured store type is PKCS12 or JKS', () => {
   for (const type of ['PKCS12', 'JKS'] as const) {
     for (const password of ['wrong', undefined])
       expect(getProblem('store.p12', { type, password })).toContain(
@@ -93,7 +93,7 @@ it('a PKCS#12 file opens only with the right password, whether its type is PKCS1
   }
 });
 
-it('a key store in an unrecognized format causes no error, because Java may still be able to read it', () => {
+it('validation reports no error for a key store in an unrecognized format, because Java may still be able to read it', () => {
   for (const type of ['PKCS12', 'JKS', 'BCFKS'] as const)
     expect(inspectTlsStore(describeStore('rsa.crt', { type }))).toMatchObject({
       problem: undefined,
@@ -128,7 +128,7 @@ it.each<[string, string, string]>([
   ['direct', 'missing', ''],
   ['direct', '', 'no CA'],
 ])(
-  'a quorum certificate is accepted only if peers would trust it (certificate %j, trust store %j, expected problem %j)',
+  'a certificate for quorum TLS is accepted only if the other members would trust it (certificate %j, trust store %j, expected problem %j)',
   (certificate, trust, expected) => {
     const key = 'ssl.quorum.keyStore';
     const trusted =
@@ -140,7 +140,7 @@ it.each<[string, string, string]>([
   },
 );
 
-it('a certificate chain ends at the first trusted CA, even if an old root CA has cross-signed that CA', () => {
+it('the reported certificate chain omits a cross-signed CA certificate if the trust store already contains that CA', () => {
   issue('new', { extensions: caExtensions });
   issue('cross', { issuer: 'ca', existingKeyFile: 'new.key', subject: '/CN=new', extensions: caExtensions });
   issue('leaf', { issuer: 'new' });
@@ -159,7 +159,7 @@ const PKCS12 = { type: 'PKCS12', password: 'right' } as const;
 const PKCS12_TRUST_STORE = { ...PKCS12, key: 'ssl.trustStore' } as const;
 
 it.each(['AES-256-CBC', 'AES-128-CBC', 'NONE'])(
-  'a PKCS#12 file that openssl exported with -nokeys is rejected both as a key store and as a trust store (encryption: %s)',
+  'a PKCS#12 file from "openssl pkcs12 -export -nokeys" is rejected both as a key store and as a trust store (encryption: %s)',
   (encryption) => {
     const name = `no-keys-${encryption}.p12`;
     openssl(`pkcs12 -export -nokeys -certpbe ${encryption} -in ca.crt -out ${name} -passout pass:right`);
@@ -175,11 +175,11 @@ it('a PKCS#12 trust store that keytool created is accepted as a trust store but 
   expect(getProblem('', { ...PKCS12, ...options })).toContain('no private key');
 });
 
-it('a PKCS#12 key store is accepted as a trust store, because Java trusts the certificate of a key entry', () => {
+it('a PKCS#12 key store is also accepted as a trust store, because Java trusts the certificate that belongs to a stored private key', () => {
   expect(getProblem('store.p12', PKCS12_TRUST_STORE)).toBe('');
 });
 
-it('a PKCS#12 trust store with legacy encryption causes no error, because only Java can check it', () => {
+it('validation reports no error for a PKCS#12 trust store with legacy 3DES encryption, because only Java can decrypt it', () => {
   openssl('pkcs12 -export -nokeys -certpbe PBE-SHA1-3DES -in ca.crt -out legacy.p12 -passout pass:right');
   expect(getProblem('legacy.p12', PKCS12_TRUST_STORE)).toBe('');
 });

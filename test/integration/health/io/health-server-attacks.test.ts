@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { formatRequest, get, OK_RESPONSE, openConnection, startTestServer } from './health-servers.ts';
 
-/** Opens a connection that sends `data` and never reads. */
+/** Opens a connection to the server and sends `data`, but never reads the response. */
 function connectWithoutReading(port: number, data: string): Socket {
   const socket = connect(port, '127.0.0.1').on('error', () => undefined);
   onTestFinished(() => void socket.destroy());
@@ -12,7 +12,10 @@ function connectWithoutReading(port: number, data: string): Socket {
   return socket;
 }
 
-/** A body that is larger than the kernel's socket buffers. */
+/**
+ * A response body that is larger than the kernel's socket buffers, so that the server cannot finish sending it unless
+ * the client reads.
+ */
 const LARGE_BODY = 'x'.repeat(12_000_000);
 
 /** Counts the open sockets of this process, including any that Node has leaked. */
@@ -20,7 +23,10 @@ const countOpenSockets = () =>
   readdirSync('/proc/self/fd').filter((name) => tryReadLink(`/proc/self/fd/${name}`).startsWith('socket:'))
     .length;
 
-/** Starts a server that delays each response, so that the client's remaining data arrives in the meantime. */
+/**
+ * Starts a health server that delays each response by 100 ms, so that all data from the client arrives before the
+ * response is sent.
+ */
 async function startSlowServer(body: string) {
   let requestCount = 0;
   const handleRequest = async () => {
@@ -43,7 +49,7 @@ function tryReadLink(path: string): string {
 }
 
 describe('the health server with an abusive client', () => {
-  it('the server handles only the first request of a client that pipelines requests and never reads the responses', async () => {
+  it('if a client sends many requests on one connection and never reads the responses, the server handles only the first request', async () => {
     let requestCount = 0;
     const { port } = await startTestServer({
       handleRequest: async () => {
@@ -65,13 +71,14 @@ describe('the health server with an abusive client', () => {
       connectWithoutReading(port, formatRequest('GET /metrics')),
     );
     await expect.poll(countRequests).toBe(clients.length);
-    // Clients and server run in this process. The clients keep their sockets open, so only those may remain.
+    // The clients and the server both run in this process. Once the server has closed its side of each connection, only
+    // the sockets of the clients remain open.
     await expect.poll(countOpenSockets).toBeLessThanOrEqual(before + clients.length);
   });
 });
 
 describe('the health server with an unusual but valid client', () => {
-  it('the server responds to a client that half-closes after its request', async () => {
+  it('the server responds to a client that closes its sending side of the connection after the request', async () => {
     const { port } = await startTestServer();
     const { socket, received } = openConnection(port);
     socket.end(formatRequest('GET /'));

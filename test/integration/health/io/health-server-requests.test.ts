@@ -18,7 +18,7 @@ describe('the health server with an unsupported or incomplete request', () => {
     ['that is never completed', 'GET / HTTP/1.1\r\nHost: x\r\nX: ', /^HTTP\/1.1 408 |^$/],
     ['that is never sent', '', /^HTTP\/1.1 408 |^$/],
   ])(
-    'the server responds at most once, closes the connection and keeps serving other clients (case: a request %s)',
+    'the server closes the connection after at most one response, and keeps serving other clients (case: a request %s)',
     async (_case, data, expected) => {
       const { port } = await startTestServer({ requestTimeoutMs: 500 });
       const { socket, received } = openConnection(port, data);

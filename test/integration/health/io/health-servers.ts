@@ -5,7 +5,7 @@ import type { HealthResponse } from '../../../../src/health/routes.ts';
 
 /** The default response of a test server. */
 export const OK_RESPONSE: HealthResponse = { status: 200, contentType: 'text/plain', body: 'fine\n' };
-/** A response that never arrives. */
+/** A promise that never resolves, which simulates a request handler that hangs. */
 export const PENDING_RESPONSE = new Promise<HealthResponse>(() => undefined);
 
 /** Starts a health server on loopback, and closes it when the test finishes. */
@@ -46,7 +46,7 @@ export function formatRequest(head: string, ...headers: string[]): string {
 
 export const CONNECTION_CLOSE = 'Connection: close';
 
-/** Sends a GET request like a kubelet probe. */
+/** Sends a GET request with `Connection: close`, as a kubelet probe does, and returns the status and the body. */
 export async function get(port: number, path = '/livez'): Promise<{ status: number; body: string }> {
   const response = await fetch(`http://127.0.0.1:${port}${path}`, { headers: { connection: 'close' } });
   return { status: response.status, body: await response.text() };

@@ -94,7 +94,7 @@ describe('starting the health server', () => {
 });
 
 describe('the health server at its connection limit', () => {
-  it('the server closes the oldest idle connections, and keeps the connections whose request is being handled', async () => {
+  it('the server closes the oldest idle connections, but keeps those with a request in progress', async () => {
     let requestCount = 0;
     const pendingResponse = Promise.withResolvers<HealthResponse>();
     const handleRequest = () => {

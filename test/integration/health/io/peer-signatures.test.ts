@@ -12,7 +12,10 @@ const OLD_KEY = '0123456789abcdef0123456789abcdef';
 const NEW_KEY = 'fedcba9876543210fedcba9876543210';
 const body = JSON.stringify({ entrypoint: { myid: 2 }, zookeeper: { mode: 'follower' } });
 
-/** Starts a fake supervisor that signs its responses with `signaturesFor` and records the nonces that it receives. */
+/**
+ * Starts a fake peer that answers status requests. It signs each response by calling `signaturesFor`, and records the
+ * nonce of each request.
+ */
 async function startSigningServer(signaturesFor: (nonce: string) => string | undefined) {
   const nonces: string[] = [];
   const handleRequest = async ({ url }: { url: string }) => {
@@ -33,15 +36,15 @@ async function startSigningServer(signaturesFor: (nonce: string) => string | und
 
 const requireKeys = (...peerKey: string[]) => ({ peerKey, peerAuth: undefined });
 
-describe('a peer signature', () => {
+describe('the signature that authenticates a member’s response to its peers', () => {
   // The expected value is the output of `openssl dgst -sha256 -hmac` for the same bytes (RFC 2104).
-  it('a signature is the HMAC-SHA256 of the nonce and the body', () => {
+  it('the signature is the HMAC-SHA256 of the request’s nonce and the response body', () => {
     expect(signWithPeerKeys([OLD_KEY], '00'.repeat(16), 'x')).toBe(
       'a4b01fffa84b472abfa921bd1a4bc2f8d74b74a180974727daacefad6da12e82',
     );
   });
 
-  it('a signature is valid only for the same nonce, body and key', () => {
+  it('verification fails if the nonce, the body or the key differs from what was used for signing', () => {
     const nonce = '5a'.repeat(16);
     const signatures = signWithPeerKeys([OLD_KEY], nonce, body);
     expect(verifySignatures([OLD_KEY], { nonce, body, signatures })).toBe('right');
@@ -58,7 +61,7 @@ describe('a peer signature', () => {
     ['the signer has both keys and the verifier has the new one', [OLD_KEY, NEW_KEY], [NEW_KEY]],
     ['the signer has the new key and the verifier has both', [NEW_KEY], [OLD_KEY, NEW_KEY]],
   ])(
-    'a signature stays valid at every step of a key rotation (step: %s)',
+    'a signature is accepted at every step of rotating the shared key (step: %s)',
     (_case, signerKeys, verifierKeys) => {
       const nonce = '5a'.repeat(16);
       expect(
@@ -72,8 +75,8 @@ describe('a peer signature', () => {
   );
 });
 
-describe('requesting a signed status', () => {
-  it('each status request sends a new nonce, and a response that is signed for that nonce is accepted', async () => {
+describe('requesting the signed status of another member', () => {
+  it('each request sends a new nonce, and a response that is signed with that nonce is accepted', async () => {
     const { nonces, target } = await startSigningServer((nonce) => signWithPeerKeys([OLD_KEY], nonce, body));
     for (const _time of [1, 2])
       expect((await fetchSignedStatus(target, requireKeys(OLD_KEY))).report).toMatchObject({
@@ -106,7 +109,7 @@ describe('requesting a signed status', () => {
     },
   );
 
-  it('if no peer key is configured, the request has no nonce and an unsigned response is accepted', async () => {
+  it('if no shared key is configured, the request has no nonce and an unsigned response is accepted', async () => {
     const { nonces, target } = await startSigningServer(() => undefined);
     expect(await fetchSignedStatus(target, { peerKey: undefined, peerAuth: undefined })).toMatchObject({
       signature: undefined,
@@ -116,8 +119,11 @@ describe('requesting a signed status', () => {
   });
 });
 
-describe("a peer's request for a membership change", () => {
-  /** Returns the URL with which a member that has the given peer keys requests a membership change. */
+describe('a request from another member to change the ensemble membership', () => {
+  /**
+   * Sends a membership change request that is signed with the given shared keys to a fake peer, and returns the URL
+   * that the peer received.
+   */
   async function captureRequestUrl(...peerKey: string[]): Promise<string> {
     const urls: string[] = [];
     const handleRequest = async ({ url }: { url: string }) => {
@@ -134,7 +140,7 @@ describe("a peer's request for a membership change", () => {
     return urls[0] ?? '';
   }
 
-  it('the request must be signed with the shared peer key if peer authentication is required', async () => {
+  it('if peer authentication is required, the request is accepted only when it is signed with the shared key', async () => {
     const [unsigned, signed] = [await captureRequestUrl(), await captureRequestUrl(OLD_KEY)];
     expect(isReconfigRequest(unsigned, { peerKey: undefined, peerAuth: undefined })).toBe(true);
     expect(isReconfigRequest('/status', { peerKey: undefined, peerAuth: undefined })).toBe(false);

@@ -21,7 +21,7 @@ function createDirectories() {
   return { tmpDir, procDir, file };
 }
 
-it('JVM statistics are read from the perf data file on every call, and are never cached', () => {
+it('JVM statistics are read from the JVM’s hsperfdata file on every call, and are never cached', () => {
   const { tmpDir, procDir, file } = createDirectories();
   const read = (pid: number) => readJvmStats(pid, { tmpDir, procDir });
   expect(read(PID).counters).toBeUndefined();
@@ -60,6 +60,6 @@ it('process metrics are exported for a running process, and omitted for a pid th
     );
   expect(renderMetrics(process.pid)).toMatch(/^process_cpu_seconds_total [\d.]+$/m);
   expect(renderMetrics(process.pid)).toMatch(/^process_resident_memory_bytes \d{7,}$/m);
-  // This pid is above the maximum that Linux assigns.
+  // No process can have this pid, because it is above the Linux maximum.
   expect(renderMetrics(4_194_305)).not.toMatch(/^(?:process|jvm)_/m);
 });

@@ -17,7 +17,10 @@ import { sampleJvm } from '../../../../src/health/io/sample-jvm.ts';
 
 const NO_PORTS = { localPort: 1, peerPorts: [] };
 
-/** Opens a data file of 10 bytes in this process, which stands in for the JVM. */
+/**
+ * Creates a ZooKeeper data file of 10 bytes and opens it. The test process plays the role of the JVM that has the file
+ * open.
+ */
 function openDataFile(name: string, flags: 'r' | 'w'): number {
   const directory = mkdtempSync(join(tmpdir(), 'zk-sample-'));
   const path = join(directory, 'version-2', name);
@@ -31,8 +34,8 @@ function openDataFile(name: string, flags: 'r' | 'w'): number {
   return descriptor;
 }
 
-describe('sampling the open files and sockets of the JVM in /proc', () => {
-  it('the sample contains the read position in a snapshot that the process is loading', () => {
+describe('detecting what the JVM is doing from its open files and sockets in /proc', () => {
+  it('while the process reads a snapshot, the result contains the name of the snapshot and the read position', () => {
     readSync(openDataFile('snapshot.1', 'r'), Buffer.alloc(4));
     expect(sampleJvm(process.pid, NO_PORTS).file).toEqual({
       use: 'loading',
@@ -46,14 +49,14 @@ describe('sampling the open files and sockets of the JVM in /proc', () => {
     ['snapshot.1.gz.tmp', 'storing'],
     ['log.1', undefined],
   ])(
-    'the name of a file that is open for writing determines which snapshot activity the sample shows (file: %s, activity: %s)',
+    'a snapshot file that is open for writing is reported as an activity, but a transaction log is not (file: %s, activity: %s)',
     (name, use) => {
       writeSync(openDataFile(name, 'w'), 'abc');
       expect(sampleJvm(process.pid, NO_PORTS).file).toEqual(use && { use, name, position: 3 });
     },
   );
 
-  it('the sample shows a process as the leader if it listens on its quorum port, and as a learner if it connects to the quorum port of a peer', async () => {
+  it('a process is reported as the leader if it listens on the quorum port, and as a learner if it connects to that port', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     onTestFinished(() => void server.close());
     await once(server, 'listening');
@@ -70,7 +73,7 @@ describe('sampling the open files and sockets of the JVM in /proc', () => {
     expect(asLearner()).toMatchObject({ role: 'learner', isConnected: true });
   });
 
-  it('the sample is empty if the process does not exist', () => {
+  it('no activity is reported if the process does not exist', () => {
     expect(sampleJvm(2 ** 30, NO_PORTS)).toEqual({ bytesRead: 0 });
   });
 });

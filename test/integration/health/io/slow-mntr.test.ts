@@ -6,7 +6,7 @@ import { createRouteInput } from '../../../unit/health/route-input.ts';
 
 const FIRST_LINES = 'zk_version\t3.9.6\nzk_server_state\tfollower\n';
 
-/** Returns what /metrics reports for the ZooKeeper server on a loopback port. */
+/** Sends `mntr` to the ZooKeeper server on the given loopback port, and returns the resulting body of /metrics. */
 async function scrape(port: number, timeoutMs: number): Promise<string> {
   const mntr = await fetchMntr({ host: '127.0.0.1', port, timeoutMs, maxBytes: 1_024 });
   return formatMetricsResponse({
@@ -15,7 +15,7 @@ async function scrape(port: number, timeoutMs: number): Promise<string> {
   });
 }
 
-describe('a scrape during which ZooKeeper pauses between two lines of mntr', () => {
+describe('a metrics scrape during which ZooKeeper pauses in the middle of its mntr response', () => {
   it('the scrape includes the metrics that arrive after the pause', async () => {
     await using server = await startTcpServer((socket) =>
       socket.once('data', () => {

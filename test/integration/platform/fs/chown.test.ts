@@ -20,9 +20,9 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 const account = { uid: 4_242, gid: 4_343 };
 
 interface Fixture {
-  /** A world-writable volume, like an emptyDir. */
+  /** The path of a world-writable directory that simulates a Kubernetes emptyDir volume. */
   readonly volume: string;
-  /** A directory of system files, whose owner must never change. */
+  /** The path of a directory that simulates /etc. The tests check that its files never change owner. */
   readonly decoy: string;
 }
 
@@ -44,7 +44,7 @@ function listOwners(directory: string): Record<string, number> {
 }
 
 // Only root can change the owner of a file.
-describe.skipIf(process.getuid?.() !== 0)('chowning a data directory as root', () => {
+describe.skipIf(process.getuid?.() !== 0)('changing the owner of a data directory as root', () => {
   it('the directory and all its contents get the new owner', () => {
     const { volume } = createFixture();
     chownTree(join(volume, 'data'), account);
@@ -56,27 +56,27 @@ describe.skipIf(process.getuid?.() !== 0)('chowning a data directory as root', (
     expect(lstatSync(volume).uid).toBe(0);
   });
 
-  it('a missing directory is created if the target user could not create it, and its parents stay owned by root', () => {
+  it('a missing data directory is created for the new owner if that user could not create it, and its parents belong to root', () => {
     const { volume } = createFixture();
     chmodSync(volume, 0o755);
     chownTree(join(volume, 'a/b/data'), account);
     expect(listOwners(join(volume, 'a'))).toEqual({ '.': 0, b: 0, 'b/data': 4_242 });
   });
 
-  it('a missing directory is not created if the target user can create it later', () => {
+  it('a missing data directory is not created if the new owner has permission to create it later', () => {
     const { volume } = createFixture();
     chownTree(join(volume, 'new/data'), account);
     expect(existsSync(join(volume, 'new'))).toBe(false);
   });
 
-  it('the contents of a directory are left unchanged if the target user already owns the directory', () => {
+  it('the files in a directory keep their owner if the directory itself already belongs to the new owner', () => {
     const { volume } = createFixture();
     chownSync(join(volume, 'data'), account.uid, 0);
     chownTree(join(volume, 'data'), account);
     expect(listOwners(join(volume, 'data'))['version-2']).toBe(0);
   });
 
-  it('a symlink to the directory is followed if only root can change that symlink', () => {
+  it('a data directory path that is a symlink is followed if only root can modify the symlink', () => {
     const { volume } = createFixture();
     symlinkSync(join(volume, 'data'), join(volume, '../mounted'));
     chownTree(join(volume, '../mounted'), account);
@@ -124,15 +124,16 @@ describe.skipIf(process.getuid?.() !== 0)('chowning a data directory as root', (
     },
   );
 
-  // This is a control: it proves that the symlink and hard link tests would notice a chown of the system files.
-  it('negative control: without the symlink protection, a plain chown -R changes the owner of system files through a symlink', () => {
+  // This negative control proves that the symlink and hard link tests above would notice if the system files changed
+  // owner.
+  it('negative control: a plain "chown -R -H", which has no symlink protection, changes the owner of system files through a symlink', () => {
     const { volume, decoy } = createFixture();
     symlinkSync(decoy, join(volume, 'link'));
     execFileSync('chown', ['-R', '-H', '4242', join(volume, 'link')]);
     expect([...new Set(Object.values(listOwners(decoy)))]).toEqual([4_242]);
   });
 
-  it('a hard-linked file causes no error if the target user already owns it', () => {
+  it('a file with several hard links causes no error if it already belongs to the new owner', () => {
     const { volume } = createFixture();
     chownSync(join(volume, 'data/version-2/log.1'), account.uid, account.gid);
     linkSync(join(volume, 'data/version-2/log.1'), join(volume, 'data/backup'));
@@ -140,17 +141,19 @@ describe.skipIf(process.getuid?.() !== 0)('chowning a data directory as root', (
     expect(listOwners(join(volume, 'data'))['.']).toBe(4_242);
   });
 
-  it('system files keep their owner even if another process keeps swapping the directory with a symlink to them', async () => {
+  it('system files keep their owner even if another process repeatedly replaces the data directory with a symlink to them', async () => {
     const { volume, decoy } = createFixture();
     const data = join(volume, 'data');
     symlinkSync(decoy, join(volume, 'trap'));
-    // Node cannot call renameat2 with RENAME_EXCHANGE, so a loop of renames approximates an atomic swap.
+    // The child process swaps the data directory and the symlink in a loop. It uses four renames, because Node cannot
+    // swap two paths atomically (renameat2 with RENAME_EXCHANGE).
     const swap = `const { renameSync } = require('node:fs'); for (;;) { try { renameSync(${JSON.stringify(data)}, ${JSON.stringify(`${data}.away`)}); renameSync(${JSON.stringify(join(volume, 'trap'))}, ${JSON.stringify(data)}); renameSync(${JSON.stringify(data)}, ${JSON.stringify(join(volume, 'trap'))}); renameSync(${JSON.stringify(`${data}.away`)}, ${JSON.stringify(data)}); } catch { process.exit(1); } }`;
     const racer = spawn(process.execPath, ['-e', swap], { stdio: 'ignore' });
     onTestFinished(() => void racer.kill('SIGKILL'));
     const seen = { given: 0, refused: 0 };
     const sawBothOutcomes = () => seen.given > 0 && seen.refused > 0;
-    // On a busy machine, it takes longer until both outcomes have occurred.
+    // Run for 2 seconds. On a busy machine, continue for up to 20 seconds until the chown has both succeeded and failed
+    // at least once.
     for (const start = Date.now(); Date.now() < start + (sawBothOutcomes() ? 2_000 : 20_000); ) {
       try {
         chownTree(data, account);
@@ -161,7 +164,8 @@ describe.skipIf(process.getuid?.() !== 0)('chowning a data directory as root', (
       if (seen.refused % 50 === 0) await new Promise((turn) => setImmediate(turn));
     }
     expect([...new Set(Object.values(listOwners(decoy)))]).toEqual([0]);
-    // Both outcomes occurred, so the swap did race with the chown.
+    // The chown must have both succeeded and failed at least once, which proves that it raced with the swapping
+    // process.
     expect(seen.given).toBeGreaterThan(0);
     expect(seen.refused).toBeGreaterThan(0);
   });

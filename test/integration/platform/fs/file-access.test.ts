@@ -4,27 +4,28 @@ import { expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '../../../../src');
 
-/** Matches calls that open, list or chown a path directly instead of through platform/fs. */
+/** Matches direct calls of Node's file system functions, which bypass the helpers in src/platform/fs. */
 const FILE_ACCESS_CALLS =
   /\b(readFileSync|readFile|readdirSync|readdir|opendirSync|opendir|openSync|createReadStream|createWriteStream|writeFileSync|writeFile|appendFileSync|appendFile|copyFileSync|cpSync|readvSync|chownSync|lchownSync|fchownSync|chmodSync)\(/g;
 
-/** The source files that may open, list or chown a path directly, with the functions that each may call. */
+/** The source files that may call Node's file system functions directly, each with the functions that it may call. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'platform/fs/read.ts': ['readFileSync', 'openSync', 'createReadStream', 'readdirSync'],
   'platform/fs/read-async.ts': ['readdir'],
   'storage/io/free-space.ts': ['writeFile'],
   'platform/fs/chown.ts': ['openSync', 'chownSync'],
-  // The lock file is opened without blocking, then locked and labeled with its holder.
+  // This module opens the lock file without blocking, locks it, and writes the lock holder's identity into it.
   'storage/io/lock-file.ts': ['openSync'],
   'platform/fs/write.ts': ['writeFile', 'openSync', 'writeFileSync', 'chmodSync'],
   'platform/logging/termination-log.ts': ['openSync', 'writeFileSync'],
-  // Creates new files next to the data that they will replace.
+  // During a restore, this module creates the new files next to the data that they will replace.
   'backup/io/stage.ts': ['openSync'],
-  // Writes to the path that the user passed as a flag.
+  // This module writes the backup archive to the path that the user passed on the command line.
   'cli/archive-output.ts': ['writeFile'],
-  // Touches the marker file whose timestamp the last-backup metric reports.
+  // This module touches a file after each backup. A metric reports that file's timestamp as the time of the last
+  // backup.
   'storage/io/backup-timestamp.ts': ['openSync'],
-  // Opens a directory in order to lock it while restored data is staged.
+  // This module opens a directory in order to lock it while a restore writes its files.
   'backup/io/stage-member.ts': ['openSync'],
 };
 
@@ -32,7 +33,7 @@ const findFileAccessCalls = (text: string) => [
   ...new Set([...text.matchAll(FILE_ACCESS_CALLS)].map(([, name]) => name as string)),
 ];
 
-it('only the allowed source files open, list or chown files directly', () => {
+it('only the source files on an allowlist call Node’s file system functions directly', () => {
   const sources = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.ts'),
   );
@@ -42,7 +43,7 @@ it('only the allowed source files open, list or chown files directly', () => {
   expect(Object.fromEntries(callsBySource.filter(([, calls]) => calls.length > 0))).toEqual(ALLOWED);
 });
 
-it('negative control: the scan of the source files detects direct calls of readFileSync and readFile', () => {
+it('negative control: the search for direct file system calls finds readFileSync and readFile in sample code', () => {
   const text = "const text = readFileSync(path, 'utf8'); await readFile(path)";
   expect(findFileAccessCalls(text)).toEqual(['readFileSync', 'readFile']);
 });

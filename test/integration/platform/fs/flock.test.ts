@@ -5,21 +5,24 @@ import { tryLockFiles, unlockFiles, waitForFileLock } from '../../../../src/plat
 import { openLockFile, readLockHolder, writeLockHolder } from '../../../../src/storage/io/lock-file.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-/** Opens the file with a new open file description, as another server would. */
+/**
+ * Opens the file and returns a new descriptor. Locks on separate descriptors conflict, so each one can simulate a
+ * different server.
+ */
 function openAgain(path: string): number {
   const descriptor = openSync(path, 'a+');
   onTestFinished(() => {
     try {
       closeSync(descriptor);
     } catch {
-      // The test has already closed it.
+      // Ignore the error, which means that the test has already closed the descriptor.
     }
   });
   return descriptor;
 }
 
 describe('a file lock', () => {
-  it('a lock excludes other file descriptors, can be taken again by its holder, and is released when the file is closed', async () => {
+  it('a file that is locked through one descriptor cannot be locked through another until the first one is closed', async () => {
     const path = join(createTempDirectory(), 'lock');
     const [ours, theirs] = [openAgain(path), openAgain(path)];
     expect(await tryLockFiles([ours])).toBe('locked');
@@ -58,7 +61,7 @@ describe('a file lock', () => {
   });
 
   it.each([1, 60_000])(
-    'a wait that has timed out or was aborted does not acquire the lock later (timeout: %i ms)',
+    'an attempt to lock a file that has timed out or was aborted does not acquire the lock later (timeout: %i ms)',
     async (timeoutMs) => {
       const path = join(createTempDirectory(), 'lock');
       const [ours, theirs] = [openAgain(path), openAgain(path)];
@@ -72,7 +75,8 @@ describe('a file lock', () => {
     },
   );
 
-  // These scripts imitate the output and exit codes of flock from util-linux and BusyBox.
+  // Each shell script below replaces the flock program, and imitates the output and exit code of the util-linux or
+  // BusyBox version.
   it.each([
     ['exit 0', 'locked'],
     ['exit 1', 'held'],
@@ -81,7 +85,7 @@ describe('a file lock', () => {
     ['exit 126', { problem: 'flock exited with code 126' }],
     ['printf "\\033[2J" >&2; exit 1', { problem: '"\\u001b[2J"' }],
   ])(
-    'the exit code and stderr of the flock program determine whether a lock counts as taken, busy or failed (fake flock: %s)',
+    'the exit code and stderr of the flock program are interpreted as "acquired", "held by another process" or an error (fake flock: %s)',
     async (script, expected) => {
       expect(await lockWithFakeFlock(script)).toEqual(expected);
     },
@@ -96,7 +100,7 @@ describe('a file lock', () => {
   });
 });
 
-it('the lock holder is described as unknown if the lock file cannot be read, as happens to a locked file on an SMB share', () => {
+it('the process that holds a lock is reported as unknown if the lock file cannot be read, as happens on SMB shares', () => {
   const file = openLockFile(createTempDirectory());
   onTestFinished(() => closeSync(file.descriptor));
   writeLockHolder(file);

@@ -58,7 +58,7 @@ describe('reading a file that the user provides', () => {
     });
   });
 
-  it('a /proc file is read even though its size is given as 0', () => {
+  it('a file in /proc is read even though the kernel reports its size as 0', () => {
     expect(readText('/proc/self/status')).toContain('CapEff');
   });
 });
@@ -75,7 +75,7 @@ describe('listing a directory', () => {
   });
 });
 
-describe('writing the termination log', () => {
+describe('writing the Kubernetes termination log', () => {
   it('the new message replaces the previous content of the file', () => {
     const path = join(createTempDirectory(), 'a longer message from an earlier exit');
     writeFileSync(path, 'a longer message of an earlier end');
@@ -83,13 +83,13 @@ describe('writing the termination log', () => {
     expect(readFileSync(path, 'utf8')).toBe('why');
   });
 
-  it('a missing termination log is not created and causes no error', () => {
+  it('if the termination log file does not exist, it is not created and no error is reported', () => {
     const path = join(createTempDirectory(), 'log');
     expect(writeTerminationLog(path, 'why')).toBeUndefined();
     expect(existsSync(path)).toBe(false);
   });
 
-  it('the message is not written through a symlink', () => {
+  it('the message is not written if the path of the termination log is a symlink', () => {
     const directory = createTempDirectory();
     writeFileSync(join(directory, 'passwd'), 'root');
     symlinkSync('passwd', join(directory, 'log'));

@@ -13,7 +13,7 @@ const file = (path: string, overrides: object = {}) => ({
 });
 
 describe('writing a generated file', () => {
-  it('the file gets the requested content and mode regardless of the umask, and no temporary file remains', () => {
+  it('the file gets the requested content and permissions regardless of the umask, and no temporary file remains', () => {
     const directory = createTempDirectory();
     const previousUmask = process.umask(0o077);
     onTestFinished(() => void process.umask(previousUmask));
@@ -23,14 +23,14 @@ describe('writing a generated file', () => {
     expect(readdirSync(directory)).toEqual(['zoo.cfg']);
   });
 
-  it('an identical file is not rewritten, but a file with a different mode is', () => {
+  it('an existing file with the same content is rewritten only if its permissions differ', () => {
     const path = join(createTempDirectory(), 'zoo.cfg');
     writeRenderedFile(file(path));
     expect(writeRenderedFile(file(path))).toBe('unchanged');
     expect(writeRenderedFile(file(path, { mode: 0o600 }))).toBe('written');
   });
 
-  it('an existing file is kept if onlyIfAbsent is set', () => {
+  it('an existing file is not overwritten if the onlyIfAbsent option is set', () => {
     const path = join(createTempDirectory(), 'myid');
     writeFileSync(path, '7\n');
     expect(writeRenderedFile(file(path, { onlyIfAbsent: true }))).toBe('kept');
@@ -44,7 +44,7 @@ describe('writing a generated file', () => {
     expect(readdirSync(directory)).toEqual(['zoo.cfg']);
   });
 
-  it('a symlink at the path is replaced, and its target is left unchanged', () => {
+  it('if the path is a symlink, the file that the symlink points to is not overwritten', () => {
     const directory = createTempDirectory();
     writeFileSync(join(directory, 'other'), 'untouched');
     symlinkSync(join(directory, 'other'), join(directory, 'zoo.cfg'));

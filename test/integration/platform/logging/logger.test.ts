@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLogger, type Log } from '../../../../src/platform/logging/logger.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-/** Logs to a temporary file and returns its lines. */
+/** Passes `useLog` a logger that writes to a temporary file, and returns the lines that were logged. */
 async function captureLog(format: 'text' | 'json', useLog: (log: Log) => void): Promise<string[]> {
   const path = join(createTempDirectory(), 'log');
   const descriptor = openSync(path, 'a');
@@ -19,7 +19,7 @@ const TEXT_LINE =
   /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} \[myid:3\] - (INFO |WARN |ERROR) \[zk-entrypoint\] - (.*)$/;
 
 describe('the supervisor’s logger', () => {
-  it('in text format, a line has the layout of ZooKeeper’s log lines, followed by its fields as key=value', async () => {
+  it('in text format, a log line has the same layout as ZooKeeper’s, and extra fields are appended as key=value', async () => {
     const lines = await captureLog('text', (log) => {
       log.write('info', 'started the JVM', { pid: 42 });
       log.write('error', '100 % {} "quoted" %s');
@@ -69,7 +69,7 @@ describe('the supervisor’s logger', () => {
   });
 
   it.each(['text', 'json'] as const)(
-    'when writing works again after a failure, the logger states how many lines were dropped (format: %s)',
+    'when its output becomes writable again after write errors, the logger reports how many lines were dropped (format: %s)',
     async (format) => {
       const full = openSync('/dev/full', 'w');
       const log = createLogger({
@@ -83,7 +83,8 @@ describe('the supervisor’s logger', () => {
       }
       closeSync(full);
       const path = join(createTempDirectory(), 'log');
-      // open(2) returns the lowest free descriptor, which is the one that was just closed.
+      // The new file gets the descriptor number that was just closed, because open(2) returns the lowest free number.
+      // The logger therefore writes to the new file.
       expect(openSync(path, 'a')).toBe(full);
       log.write('info', 'three');
       await log.flush(5_000);

@@ -15,12 +15,13 @@ function openDescriptor(path: string, flags: string, closeAfterTest = true): num
   return descriptor;
 }
 
-// Failed writes are tested in logger.test.ts.
-describe('the output queue on a pipe that is not being read', () => {
+// This file tests only a blocked pipe. Write errors are tested in logger.test.ts.
+describe('the log output queue when no process reads its pipe', () => {
   it('the queue does not block, keeps the newest lines, and reports how many were dropped', async () => {
     const pipe = join(createTempDirectory(), 'pipe');
     execaSync('mkfifo', [pipe]);
-    // Open the FIFO for reading and writing, so that neither open blocks.
+    // Open each end of the FIFO in read-write mode, because a read-only or write-only open blocks until the other end
+    // is opened.
     const [writeEnd, readEnd] = [openDescriptor(pipe, 'r+'), openDescriptor(pipe, 'r+', false)];
     const output = new OutputQueue({ descriptor: writeEnd, dropped });
     for (let line = 0; line < 5_000; line += 1) output.enqueue(`${String(line).padStart(99)}\n`);
@@ -32,7 +33,7 @@ describe('the output queue on a pipe that is not being read', () => {
     });
     await output.flush(10_000);
     await expect.poll(() => received).toMatch(/ 4999\n$/);
-    // The reader is blocked in a read, and one more line wakes it up.
+    // The reader cannot close while it is blocked in a read, so write one more line to wake it up.
     reader.destroy();
     output.enqueue('over\n');
     await once(reader, 'close');

@@ -6,7 +6,9 @@ import { probeName, resolveName } from '../../../../src/platform/network/cluster
 
 const RESPONSE_CODES: Readonly<Record<string, number>> = { 'zk-0.test': 0, 'zk-1.test': 3, 'broken.test': 2 };
 
-/** Starts a DNS server on loopback that knows the names above and ignores all others. */
+/**
+ * Starts a DNS server on loopback that answers queries for the names in RESPONSE_CODES and ignores all other queries.
+ */
 async function startServer() {
   const socket = createSocket('udp4');
   const questions: Question[] = [];
@@ -44,7 +46,7 @@ it.each([
   },
 );
 
-it('each query that tests whether a DNS name exists uses a different private record type, so that no cache can answer it', async () => {
+it('successive checks of whether a DNS name exists each query a different record type, in order to bypass DNS caches', async () => {
   const { server, questions } = await startServer();
   for (let count = 0; count < 255; count += 1) await probeName('zk-1.test', server);
   const expected = Array.from({ length: 255 }, (_, index) => `UNKNOWN_${65_280 + index}`);

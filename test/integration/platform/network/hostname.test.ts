@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findDomainInHostsFile } from '../../../../src/platform/network/hostname.ts';
 
-describe('reading the domain from a hosts file', () => {
+describe('reading the DNS domain of this host from /etc/hosts', () => {
   it.each<[string, string, string | undefined]>([
     [
       '10.1.2.3\tzk-0.zk-headless.default.svc.cluster.local\tzk-0',
@@ -15,7 +15,7 @@ describe('reading the domain from a hosts file', () => {
     ['10.1.2.3 zk-10.zk.a.b zk-10', 'zk-1', undefined],
     ['', 'zk-0', undefined],
   ])(
-    'the domain is taken only from an entry with the fully qualified name of this host (file %j, host %s, domain %s)',
+    'a domain is returned only if the file has an entry with the fully qualified name of this host (file %j, host %s, domain %s)',
     (hosts, name, domain) => {
       expect(findDomainInHostsFile(hosts, name)).toBe(domain);
     },

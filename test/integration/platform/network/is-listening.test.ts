@@ -11,12 +11,12 @@ async function listenOn(host: string): Promise<number> {
 }
 
 it.each(['127.0.0.1', '::1'])(
-  'the port check detects a port that another server listens on (address: %s)',
+  'a port is reported as in use if another server listens on it (address: %s)',
   async (host) => {
     expect(await isListening(host, await listenOn(host))).toBe(true);
   },
 );
 
-it('the port check treats a port as free if it is in use only on another address', async () => {
+it('a port is reported as free if another server uses the same port number only on a different IP address', async () => {
   expect(await isListening('127.0.0.1', await listenOn('127.0.0.2'))).toBe(false);
 });

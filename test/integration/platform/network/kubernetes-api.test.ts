@@ -21,7 +21,10 @@ afterEach(() => {
   server?.close();
 });
 
-/** Starts a fake API server that responds with `body`, and returns the variables that point to it. */
+/**
+ * Starts a fake Kubernetes API server that responds with `body`. Returns the KUBERNETES_SERVICE_* environment variables
+ * for connecting to it.
+ */
 async function startApiServer(
   body: string | undefined,
   initialErrors: readonly number[] = [],
@@ -43,7 +46,7 @@ async function startApiServer(
 }
 
 describe('reading the StatefulSet from the Kubernetes API', () => {
-  it('the client returns the replica count and the first ordinal, or the HTTP 403 error for a StatefulSet that it may not read', async () => {
+  it('the client returns the replica count and the first ordinal, or an HTTP 403 error if access is denied', async () => {
     const variables = await startApiServer('{"spec":{"replicas":3,"ordinals":{"start":2}}}');
     expect(await readStatefulSetSize('zk', variables, 5_000, folder)).toEqual({
       replicas: 3,
@@ -73,7 +76,7 @@ describe('reading the StatefulSet from the Kubernetes API', () => {
     expect(await readStatefulSetSize('zk', await startApiServer('{}'), 300, folder)).toEqual({ problem });
   });
 
-  it('the client connects to an IPv6 address that is listed in the certificate of the API server', async () => {
+  it('the client accepts an API server on an IPv6 address if the server’s certificate lists that address', async () => {
     const variables = await startApiServer('{"spec":{}}', [], '::ffff:127.0.0.1');
     expect(await readStatefulSetSize('zk', variables, 5_000, folder)).toHaveProperty('replicas', 1);
   });

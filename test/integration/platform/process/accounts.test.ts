@@ -20,7 +20,7 @@ const PASSWD = [
   '',
 ].join('\n');
 
-describe('the ZK_USER account', () => {
+describe('the user account that ZK_USER specifies', () => {
   it.each<[string, { uid: number; gid: number } | undefined]>([
     ['zookeeper', { uid: 1_000, gid: 1_001 }],
     ['1000', { uid: 1_000, gid: 1_001 }],
@@ -32,7 +32,7 @@ describe('the ZK_USER account', () => {
     ['+', undefined],
     ['nobody', undefined],
   ])(
-    'a user is resolved to a uid and gid only if it is numeric or has a valid passwd entry (ZK_USER=%s)',
+    'ZK_USER is resolved to a uid and gid only if it is numeric or names a valid entry in /etc/passwd (ZK_USER=%s)',
     (user, account) => {
       expect(findAccount(user, writeTemporaryFile(PASSWD))).toMatchObject(account ?? {});
       expect(findAccount(user, writeTemporaryFile(PASSWD)) === undefined).toBe(account === undefined);

@@ -8,8 +8,8 @@ import {
 const module = new URL('../../../../src/platform/process/limit-memory.ts', import.meta.url).href;
 
 /**
- * Counts the full garbage collections after a number of responses. It uses a child process, because V8 flags
- * are global.
+ * Simulates the given number of health check responses, and returns how many full garbage collections they caused. The
+ * simulation runs in a child process, because it changes V8 flags for the whole process.
  */
 function countFullCollections(responses: number): number {
   const script = `
@@ -32,7 +32,7 @@ it.each([
   [250, 1],
   [749, 2],
 ])(
-  'a full garbage collection runs after every 250 health responses (%i responses, %i collections)',
+  'the supervisor runs a full garbage collection after every 250 health check responses (%i responses, %i collections)',
   (responses, full) => {
     expect(countFullCollections(responses)).toBe(full);
   },

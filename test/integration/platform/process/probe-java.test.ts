@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { getJavaVersionOutput } from '../../../../src/platform/process/probe-java.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-it('the java process that tests the JVM flags receives those flags, but no variable that may contain a secret', async () => {
+it('the trial run of java that validates the JVM flags does not inherit environment variables that may contain secrets', async () => {
   const directory = createTempDirectory();
   const [java, reportPath] = [join(directory, 'java'), join(directory, 'seen')];
   writeFileSync(java, `#!/bin/sh\n{ echo "$@"; env; } >${reportPath}\n`, { mode: 0o755 });

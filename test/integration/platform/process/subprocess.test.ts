@@ -5,7 +5,10 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 
 const sourceUrl = (path: string) => new URL(`../../../../src/${path}`, import.meta.url).href;
 
-/** Starts a shell script in place of the JVM, from a new Node process that first runs `setup`. Returns its stdout. */
+/**
+ * Runs `setup` in a new Node process, which then launches a shell script in the way that the supervisor launches the
+ * JVM. Returns the script's stdout.
+ */
 function runAsJvm(shellScript: string, setup = ''): string {
   const script = `
     import { rmdirSync } from 'node:fs';
@@ -17,18 +20,18 @@ function runAsJvm(shellScript: string, setup = ''): string {
     .stdout;
 }
 
-it('the stdout of the JVM is in blocking mode, even though importing execa makes the supervisor’s stdout non-blocking', () => {
+it('the JVM gets a blocking stdout, even though the execa library makes the supervisor’s own stdout non-blocking', () => {
   const flags = Number.parseInt(runAsJvm("awk '/^flags/ { print $2 }' /proc/$$/fdinfo/1"), 8);
   expect(flags).not.toBeNaN();
   expect(flags & 0o4000).toBe(0);
 });
 
-it('the JVM starts if the working directory has been deleted', () => {
+it('the JVM starts even if the working directory has been deleted', () => {
   expect(runAsJvm('echo started', 'rmdirSync(process.cwd())')).toBe('started');
 });
 
 it.skipIf(process.getuid?.() !== 0)(
-  'the JVM starts if the working directory is inaccessible to its user',
+  'the JVM starts even if its user has no access to the working directory',
   () => {
     expect(runAsJvm('echo started', 'process.setuid(4242)')).toBe('started');
   },

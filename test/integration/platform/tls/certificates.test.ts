@@ -11,7 +11,10 @@ const { text, issue } = createOpensslWorkspace();
 const readCertificates = (names: string) =>
   names.split(' ').map((name) => new X509Certificate(text(`${name}.crt`)));
 
-/** Validates a chain (leaf first) as a peer would. Returns `fine`, or the reason why the peer would reject it. */
+/**
+ * Validates a certificate chain as another member would. `names` lists the certificates, leaf first. Returns `fine`, or
+ * the reason for rejecting the chain.
+ */
 function validateChain(names: string, anchorNames = 'ca', connects = true): string {
   const [[leaf, ...issuers], anchors] = [readCertificates(names), readCertificates(anchorNames)];
   if (leaf === undefined) return 'nothing';
@@ -44,8 +47,8 @@ beforeAll(() => {
   issue('p521', { issuer: 'ca', key: 'ec:secp521r1' });
 }, 120_000);
 
-// The expectations come from handshakes between two Java 17 peers that use the same certificate, as members
-// do.
+// The expected results were observed in real TLS handshakes between two Java 17 processes. Both processes used the same
+// certificate, as the members of an ensemble do.
 describe('certificate validation', () => {
   it.each([
     ['member'],
@@ -60,7 +63,7 @@ describe('certificate validation', () => {
     ['unusual'],
     ['old-ca', 'old-ca'],
     ['alone', 'alone'],
-  ])('a certificate chain that Java accepts is accepted (chain: %s)', (names, anchors = 'ca') => {
+  ])('validation accepts the certificate chains that Java accepts (chain: %s)', (names, anchors = 'ca') => {
     expect(validateChain(names, anchors)).toBe('fine');
   });
 
@@ -75,7 +78,7 @@ describe('certificate validation', () => {
     ['encipher', 'lacks the key usage digital signature$'],
     ['nameless', '^leads to nobody'],
   ])(
-    'a certificate chain that Java rejects is rejected with the reason (chain: %s, reason: %s)',
+    'validation rejects the certificate chains that Java rejects, and gives the reason (chain: %s, reason: %s)',
     (names, expected, anchors = 'ca') => {
       expect(validateChain(names, anchors)).toMatch(new RegExp(expected));
     },

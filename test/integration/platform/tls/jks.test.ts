@@ -11,7 +11,10 @@ const number = (value: number) => Buffer.from(value.toString(16).padStart(8, '0'
 const text = (value: string) => Buffer.concat([number(value.length).subarray(2), Buffer.from(value)]);
 const certificate = Buffer.concat([text('X.509'), number(DER.length), DER]);
 const entryHeader = (tag: number) => Buffer.concat([number(tag), text('alias'), Buffer.alloc(8)]);
-/** The identifier of Java's key protection algorithm, then an empty key between its salt and digest. */
+/**
+ * A minimal encrypted key entry: the OID of Java's key protection algorithm, followed by 40 zero bytes for the salt and
+ * the digest. The key itself is empty.
+ */
 const encryptedKey = Buffer.concat([Buffer.from('2b060104012a0211010105000428', 'hex'), Buffer.alloc(40)]);
 const key = (chain: number) =>
   Buffer.concat([
@@ -23,7 +26,7 @@ const key = (chain: number) =>
   ]);
 const trusted = Buffer.concat([entryHeader(2), certificate]);
 
-/** Builds a store in Java's format, with `secret` as its password. */
+/** Builds a JKS key store from the given entries, with `secret` as its password. */
 function buildStore(entries: readonly Buffer[], secret = 'secret', version = 2): Buffer {
   const content = Buffer.concat([number(0xfeedfeed), number(version), number(entries.length), ...entries]);
   const utf16 = Buffer.from(secret, 'utf16le').swap16();

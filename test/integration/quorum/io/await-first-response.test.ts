@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { waitForLocalServer } from '../../../../src/quorum/io/local-server.ts';
 import { startTcpServer } from '../../../support/tcp-servers.ts';
 
-/** Checks whether a server that handles each connection in the given way counts as responding within half a second. */
+/**
+ * Starts a fake ZooKeeper server that passes each connection to `handleConnection`. Returns whether waitForLocalServer
+ * considers that server running within 500 ms.
+ */
 async function countsAsResponding(handleConnection: (socket: Socket) => void): Promise<boolean> {
   await using server = await startTcpServer(handleConnection);
   const address = { clientPort: server.port, clientAddress: '127.0.0.1' };
@@ -19,7 +22,7 @@ describe('waiting for the first response of ZooKeeper', () => {
       (socket) => socket.end('ruok is not executed because it is not in the whitelist.\n'),
     ],
   ])(
-    'the wait ends at any reaction that shows that ZooKeeper is running (case: %s)',
+    'the wait ends as soon as the server’s behavior shows that ZooKeeper is running (case: %s)',
     async (_what, handleConnection) => {
       expect(await countsAsResponding(handleConnection)).toBe(true);
     },
@@ -30,7 +33,7 @@ describe('waiting for the first response of ZooKeeper', () => {
     ['a connection reset, which can come from a JVM that is exiting', (socket) => socket.resetAndDestroy()],
     ['the response of another program', (socket) => socket.end('HTTP/1.1 200 OK\r\n\r\n')],
   ])(
-    'the wait continues after a reaction that does not show that ZooKeeper is running (case: %s)',
+    'the wait continues if the server’s behavior does not prove that ZooKeeper is running (case: %s)',
     async (_what, handleConnection) => {
       expect(await countsAsResponding(handleConnection)).toBe(false);
     },

@@ -26,7 +26,7 @@ function listen(handleRequest: Parameters<typeof listenOnControlSocket>[1]): voi
   listenOnControlSocket(dir, handleRequest, { log, signal: controller.signal });
 }
 
-describe('the Unix socket through which commands control the supervisor', () => {
+describe('the Unix socket through which CLI commands send requests to the supervisor', () => {
   it('a client that sends a request receives the progress messages and the exit code', async () => {
     listen(async (request, send) => {
       send({ say: `asked: ${JSON.stringify(request)}` });
@@ -40,7 +40,7 @@ describe('the Unix socket through which commands control the supervisor', () => 
     expect(messages).toEqual(['asked: {"scale":3}', 'done']);
   });
 
-  it('the socket is accessible only to its owner, and a restarted listener can reuse its path', async () => {
+  it('only the owner can access the socket, and a restarted supervisor can listen on the same path again', async () => {
     listen(async (_, send) => send({ say: 'first', status: 0 }));
     expect(statSync(socketPath()).mode & 0o777).toBe(0o600);
     controller.abort();
@@ -50,7 +50,7 @@ describe('the Unix socket through which commands control the supervisor', () => 
     expect(messages).toEqual(['second']);
   });
 
-  it('the client gets the errno code if no supervisor is listening or the response is cut off', async () => {
+  it('the client returns a system error code if no supervisor is listening or the response is cut off', async () => {
     expect(await sendControlRequest(socketPath(), {}, () => {})).toEqual({ kind: 'failed', code: 'ENOENT' });
     listen(async () => {
       throw new Error('in the middle');

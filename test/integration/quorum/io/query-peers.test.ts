@@ -12,7 +12,7 @@ async function queryPeer(ports: { healthPort: number; clientPort: number }, time
   return result;
 }
 
-/** A minimal valid member status. */
+/** The smallest valid value for the `member` field of a peer's /status response. */
 const MEMBER_STATUS = {
   id: 2,
   instance: 'x',
@@ -25,8 +25,8 @@ const MEMBER_STATUS = {
   waiting: false,
 };
 
-describe('querying a peer', () => {
-  it('a peer counts as timed out if it accepts the connection on its health port or client port but does not respond', async () => {
+describe('querying the status of another member', () => {
+  it('the query is reported as timed out if the member accepts the connection but never responds', async () => {
     await using busy = await startTcpServer(() => undefined);
     const [unresponsive, closed] = [busy.port, await findClosedPort()];
     expect((await queryPeer({ healthPort: unresponsive, clientPort: closed }))?.isTimedOut).toBe(true);
@@ -34,12 +34,13 @@ describe('querying a peer', () => {
     expect((await queryPeer({ healthPort: 0, clientPort: unresponsive }))?.isTimedOut).toBe(true);
   });
 
-  it('an unresponsive peer counts as timed out even if the event loop was blocked while the connection was established', async () => {
+  it('a member that never responds is reported as timed out even if the caller’s event loop was blocked while connecting', async () => {
     await using busy = await startTcpServer(() => undefined);
-    // After setImmediate, the event loop runs timers before it polls the sockets.
+    // Continue in a setImmediate callback. From there, the event loop handles the expired timeout before it notices the
+    // established connection.
     await new Promise((resolve) => setImmediate(resolve));
     const result = queryPeer({ healthPort: 0, clientPort: busy.port }, 50);
-    // Block the event loop past the timeout while the kernel completes the connection.
+    // Block the event loop for longer than the query's timeout. Meanwhile, the kernel establishes the connection.
     process.nextTick(() => {
       const untilMs = performance.now() + 200;
       while (performance.now() < untilMs);
@@ -47,14 +48,14 @@ describe('querying a peer', () => {
     expect((await result)?.isTimedOut).toBe(true);
   });
 
-  it('a peer that refuses the connection does not count as timed out', async () => {
+  it('the query is not reported as timed out if the member refuses the connection', async () => {
     const closed = await findClosedPort();
     const result = await queryPeer({ healthPort: closed, clientPort: closed }, 60_000);
     expect(result?.noStatusReason).toMatch(/^does not listen on port/);
     expect(result?.isTimedOut).toBeUndefined();
   });
 
-  it('a peer does not count as timed out if its ZooKeeper responds but its supervisor does not', async () => {
+  it('the query is not reported as timed out if the member’s ZooKeeper responds, even though its health port does not', async () => {
     await using busy = await startTcpServer(() => undefined);
     await using server = await startRespondingServer(() => 'Zookeeper version: 3.9.6\nMode: follower\n');
     const result = await queryPeer({ healthPort: busy.port, clientPort: server.port }, 3_000);
@@ -78,24 +79,21 @@ describe('querying a peer', () => {
       {},
       { status: undefined, noStatusReason: /it runs an older zk-entrypoint version$/ },
     ],
-  ])(
-    'the result of the query reflects the /status response of the peer (case: the query %s)',
-    async (_, status, expected) => {
-      const body = JSON.stringify({
-        entrypoint: { state: 'serving' },
-        zookeeper: { mode: 'leader' },
-        ...status,
-      });
-      const head = `HTTP/1.1 200 OK\r\nserver: zk-entrypoint\r\ncontent-length: ${body.length}\r\n\r\n`;
-      await using supervisor = await startRespondingServer(() => head + body);
-      const result = await queryPeer(
-        { healthPort: supervisor.port, clientPort: await findClosedPort() },
-        60_000,
-      );
-      const { noStatusReason: reasonPattern, ...rest } = expected;
-      expect(result).toMatchObject({ mode: 'leader', ...rest });
-      expect(result?.isStopping).toBe(false);
-      if (reasonPattern !== undefined) expect(result?.noStatusReason).toMatch(reasonPattern as RegExp);
-    },
-  );
+  ])('the query parses the member’s /status response (case: the query %s)', async (_, status, expected) => {
+    const body = JSON.stringify({
+      entrypoint: { state: 'serving' },
+      zookeeper: { mode: 'leader' },
+      ...status,
+    });
+    const head = `HTTP/1.1 200 OK\r\nserver: zk-entrypoint\r\ncontent-length: ${body.length}\r\n\r\n`;
+    await using supervisor = await startRespondingServer(() => head + body);
+    const result = await queryPeer(
+      { healthPort: supervisor.port, clientPort: await findClosedPort() },
+      60_000,
+    );
+    const { noStatusReason: reasonPattern, ...rest } = expected;
+    expect(result).toMatchObject({ mode: 'leader', ...rest });
+    expect(result?.isStopping).toBe(false);
+    if (reasonPattern !== undefined) expect(result?.noStatusReason).toMatch(reasonPattern as RegExp);
+  });
 });

@@ -4,7 +4,9 @@ import { fetchCommittedConfig, sendReconfig } from '../../../../src/quorum/io/re
 import { findClosedPort, startTcpServer } from '../../../support/tcp-servers.ts';
 import { connectResponseFrame, replyFrame } from '../../zookeeper/io/frames.ts';
 
-/** Starts a fake ZooKeeper server that sends the next reply for each request, and records the requests. */
+/**
+ * Starts a fake ZooKeeper server that answers each request with the next entry of `replies`, and records the requests.
+ */
 async function startFakeServer(
   replies: readonly Buffer[],
   send: (socket: Socket, bytes: Buffer) => unknown = (socket, bytes) => socket.write(bytes),
@@ -27,8 +29,8 @@ const CONFIG_TEXT = 'server.1=zk-0:2888:3888:participant\nversion=5';
 const CONFIGURATION = expect.objectContaining({ version: 5n, members: [expect.objectContaining({ id: 1 })] });
 const change = { members: ['server.3=zk-2:2888:3888:participant'], expectedVersion: 5n };
 
-describe('the reconfig client', () => {
-  it('the client sends a sync and then reads the configuration, even if the replies arrive in fragments', async () => {
+describe('the ZooKeeper client for dynamic reconfiguration', () => {
+  it('the client sends a sync request and then reads the ensemble configuration, even if the replies arrive in fragments', async () => {
     const replies = [connectResponseFrame(), replyFrame(1, 0, '/'), replyFrame(2, 0, CONFIG_TEXT)];
     await using member = await startFakeServer(replies, (socket, bytes) => {
       socket.write(bytes.subarray(0, 7));
@@ -88,7 +90,7 @@ describe('the reconfig client', () => {
       { isRetryable: false, message: 'sent a response that is not valid in the ZooKeeper protocol' },
     ],
   ])(
-    'a failed reconfig returns a message and says whether a retry can help (cause: %s)',
+    'a failed reconfig request returns an error message and states whether it can be retried (cause: %s)',
     async (_, replies, expected) => {
       await using member = await startFakeServer(replies);
       const outcome = await sendReconfig({ ...member.options, change, password: '' });

@@ -32,7 +32,7 @@ async function startSupervisor(status: number): Promise<number> {
   return server.port;
 }
 
-describe('the HTTP client for the supervisor', () => {
+describe('the HTTP client for the supervisor’s health port', () => {
   it.each([200, 503])(
     'the client returns the HTTP status and the body of the response (status: %i)',
     async (status) => {
@@ -84,9 +84,10 @@ describe('the HTTP client for the supervisor', () => {
   });
 });
 
-// Members that run other versions compute these signatures too, so the expected values must never change.
-// They come from: printf 'zk-entrypoint status 1\nNONCE\nPAYLOAD' | openssl dgst -sha256 -hmac KEY
-describe('the signatures of the peer protocol', () => {
+// Members that run other zk-entrypoint versions must compute the same signatures, so the expected values must never
+// change. They were computed with:
+// printf 'zk-entrypoint status 1\nNONCE\nPAYLOAD' | openssl dgst -sha256 -hmac KEY
+describe('the signatures that authenticate messages between members', () => {
   const settings = { peerKey: ['a-peer-key-for-tests'] };
   const nonce = '00112233445566778899aabbccddeeff';
 
@@ -102,7 +103,7 @@ describe('the signatures of the peer protocol', () => {
     expect(isReconfigRequest(`/status?nonce=00&change=${signature}`, settings)).toBe(false);
   });
 
-  it('a member that requests a membership change signs the exact text that older zk-entrypoint versions expect', async () => {
+  it('a membership change request is signed over the same fixed text as in older zk-entrypoint versions, so that they accept it', async () => {
     let requestUrl = '';
     await using server = await listenForTest(
       createServer((request, response) => {

@@ -21,7 +21,7 @@ afterEach(() => {
 });
 
 it.runIf(canMount)(
-  'on a full volume, the marker file that pauses a member is still written, because the file that reserves disk space is deleted first',
+  'the marker file that pauses a member can be written on a full volume, because reserved disk space is released first',
   () => {
     writeFileSync(join(volume, RESERVE_FILE), Buffer.alloc(MIB));
     expect(() => writeFileSync(join(volume, 'other'), Buffer.alloc(3 * MIB))).toThrow('ENOSPC');

@@ -22,11 +22,17 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 const SNAPSHOT = `ZKSN\0\0\0\u0002${'\u00ff'.repeat(8)}some nodes\0\0\0\u0001/`;
 const HEADER = `ZKLG\0\0\0\u0002${'\0'.repeat(8)}`;
 const LOG = `${HEADER}${'\0'.repeat(200)}`;
-/** A log with one transaction (FileTxnLog.append) and a second one that a full disk has truncated. */
+/**
+ * A transaction log with one complete record, followed by a record that was cut off by a full disk. The format is that
+ * of ZooKeeper's FileTxnLog.append.
+ */
 const TRUNCATED_LOG = `${HEADER}${'\0'.repeat(11)}\u0020${'\0'.repeat(15)}\u0001\0\0\0\u0001${'\0'.repeat(12)}B${'\0'.repeat(11)}\u0020half`;
 const COMPRESSED = gzipSync(SNAPSHOT).toString('latin1');
 
-/** Aliases for files on the test volume. Any other key is used as a path. */
+/**
+ * Short names that the tests use for files on the test volume. A file name that is not listed here is treated as a path
+ * relative to the volume.
+ */
 const PATHS: Readonly<Record<string, string>> = {
   zero: 'data/version-2/snapshot.0',
   snapshot: 'data/version-2/snapshot.100000000',
@@ -44,7 +50,10 @@ const HEALTHY_FILES: Files = { snapshot: SNAPSHOT, accepted: '1', current: '1', 
 const TRUNCATED_SYNC: Files = { synced: SNAPSHOT.slice(0, -1) };
 const NO_FILES: Files = { snapshot: undefined, accepted: undefined, current: undefined, first: undefined };
 
-/** Creates a healthy volume and applies these files to it. A file with the value undefined is omitted. */
+/**
+ * Creates a volume with HEALTHY_FILES and returns its path. Entries in `files` add or replace files, and an undefined
+ * entry removes one.
+ */
 function createVolume(files: Files): string {
   const directory = createTempDirectory();
   for (const subdirectory of ['data', 'log', 'old'])
@@ -57,13 +66,13 @@ function createVolume(files: Files): string {
 interface ValidateOptions extends Partial<Pick<VolumeValidationOptions, 'lastStart' | 'consents'>> {
   readonly release?: string;
   readonly isSoleMember?: boolean;
-  /** The subdirectory of the volume that is the transaction log directory. */
+  /** The name of the volume's subdirectory to use as the transaction log directory (default: `log`). */
   readonly logDirName?: string;
 }
 
 /**
- * Summarizes the findings, such as `error 010` for ZK-VOLUME-010. Findings about the test machine's mounts
- * are omitted.
+ * Validates a volume and returns the severity and number of each reported problem, such as `error 010` for
+ * ZK-VOLUME-010. Problems with the test machine's own mounts are omitted.
  */
 function validate(volume: string | Files, options: ValidateOptions = {}): string {
   const directory = typeof volume === 'string' ? volume : createVolume(volume);
@@ -88,7 +97,7 @@ it.each(['3.4.13', '3.5.4', '3.8.0', '3.9.3', '3.9.6'])(
   },
 );
 
-describe('volume validation', () => {
+describe('validating the data volume before startup', () => {
   it.each<[string, Files, string, string?]>([
     ['no snapshot', { snapshot: undefined }, 'error 004'],
     ['no snapshot, on ZooKeeper 3.4', { snapshot: undefined }, '', '3.4.13'],
@@ -96,7 +105,7 @@ describe('volume validation', () => {
     ['only an empty snapshot, on ZooKeeper 3.4', { snapshot: '' }, 'error 005', '3.4.13'],
     ['a snapshot with unrelated content', { snapshot: 'x'.repeat(50) }, 'error 005'],
     ['a truncated newest snapshot', { newer: SNAPSHOT.slice(0, -1) }, ''],
-    // The member was offline, and then received a SNAP sync from the leader.
+    // In the next cases, the member was offline and then received a full snapshot from the leader (SNAP sync).
     [
       'a truncated SNAP sync snapshot, and logs before and after it',
       { zero: SNAPSHOT, ...TRUNCATED_SYNC, later: LOG },
@@ -119,12 +128,13 @@ describe('volume validation', () => {
     ],
     ['a compressed snapshot', { [`${PATHS['newer']}.gz`]: COMPRESSED }, ''],
     ['a truncated compressed snapshot', { [`${PATHS['newer']}.gz`]: COMPRESSED.slice(0, 20) }, ''],
-    // ZooKeeper itself refuses to start in the next two cases, so no finding is needed.
+    // Validation reports nothing in the next two cases, because ZooKeeper itself refuses to start.
     ['a transaction log that contains only zeros', { log: '\0'.repeat(64) }, ''],
     ['a non-numeric epoch', { accepted: 'one' }, ''],
     ['transaction logs in the snapshot directory', { 'data/version-2/log.100000001': LOG }, 'error 013'],
     ['snapshots in the transaction log directory', { 'log/version-2/snapshot.1': SNAPSHOT }, 'error 013'],
-    // ZooKeeper would continue with the second log and skip the transactions in between.
+    // Validation must fail here, because ZooKeeper would continue with the second log and silently skip the lost
+    // transactions.
     ['a truncated transaction log before a later epoch', { first: TRUNCATED_LOG, second: LOG }, 'error 054'],
     [
       'a truncated transaction log that a later snapshot covers',
@@ -138,14 +148,14 @@ describe('volume validation', () => {
     ],
     ['a snapshot outside version-2', { ...NO_FILES, 'data/snapshot.100000000': SNAPSHOT }, 'error 013'],
   ])(
-    'a volume causes an error only if ZooKeeper would start unsafely with it (case: %s)',
+    'validation reports an error for damaged or misplaced files only if starting ZooKeeper with them would be unsafe (case: %s)',
     (_, files, expected, release = '3.9.6') => {
       expect(validate(files, { release })).toBe(expected);
     },
   );
 });
 
-describe('a gap in the transaction logs', () => {
+describe('checking the transaction logs for gaps before startup', () => {
   const logOf = (epoch: number, from: number, to: number) =>
     encodeLog(buildTxns(epoch, from, to), 99).toString('latin1');
   const first = logOf(1, 1, 3);
@@ -154,7 +164,7 @@ describe('a gap in the transaction logs', () => {
     expect(validate(files)).toBe(expected);
   }
 
-  it('a jump in zxids is not a gap if the new epoch starts with its first transaction', () =>
+  it('a jump in zxids is not reported as a gap if the next log begins with the first transaction of a new epoch', () =>
     expectFindings({ first, second: logOf(2, 1, 2) }, ''));
 
   it('a gap causes no error if a snapshot received from the leader (SNAP sync) contains the missing transactions', () =>
@@ -169,7 +179,7 @@ describe('a gap in the transaction logs', () => {
   it('a gap that is caused by a corrupt log header prevents startup', () =>
     expectFindings({ first: `ZxLG${first.slice(4)}` }, 'error 007'));
 
-  it('a truncated snapshot at the start of an epoch prevents startup because it may hide a gap, unless the server is the only member', () => {
+  it('a truncated snapshot from the start of an epoch prevents startup, except in a single-member ensemble', () => {
     const files = {
       first,
       second: logOf(2, 1, 2),
@@ -179,13 +189,13 @@ describe('a gap in the transaction logs', () => {
   });
 });
 
-describe('validation of a volume with a single damaged snapshot', () => {
+describe('validating a volume whose only snapshot is damaged', () => {
   it.each<[string, Files, string, string?]>([
     ['an empty snapshot.0', { zero: '' }, ''],
     ['a truncated snapshot.0', { zero: SNAPSHOT.slice(0, 20) }, ''],
     ['a snapshot.0 that a power failure has left zeroed', { zero: '\0'.repeat(478) }, ''],
     ['an empty snapshot.0.gz', { [`${PATHS['zero']}.gz`]: '' }, ''],
-    // ZooKeeper itself refuses to start with the next two snapshots, so no finding is needed.
+    // Validation reports nothing for the next two snapshots, because ZooKeeper itself refuses to start with them.
     ['a truncated snapshot.0.gz', { [`${PATHS['zero']}.gz`]: COMPRESSED.slice(0, 20) }, ''],
     ['a snapshot.0 with unrelated content', { zero: `${'x'.repeat(60)}\0\0\0\u0001/` }, ''],
     ['empty, with logs that ZooKeeper 3.4 reads without it', { zero: '', first: LOG }, '', '3.4.13'],
@@ -195,14 +205,14 @@ describe('validation of a volume with a single damaged snapshot', () => {
     ['truncated during the first SNAP sync', { synced: 'ZKSN', accepted: '2', current: '-1' }, ''],
     ['truncated on a member that has served', { synced: 'ZKSN', accepted: '2', current: '2' }, 'error 005'],
   ])(
-    'a damaged snapshot causes an error only if ZooKeeper might start with lost data (snapshot: %s)',
+    'validation reports an error only if ZooKeeper might start with missing data (snapshot: %s)',
     (_, files, expected, release = '3.9.6') => {
       expect(validate({ ...NO_FILES, ...files }, { release })).toBe(expected);
     },
   );
 });
 
-describe('validation of a volume against its last startup', () => {
+describe('validating a volume for changes since the previous startup', () => {
   const lastStart = (zookeeper: string, dataLogDir = '') => ({ lastStart: { zookeeper, dataLogDir } });
   const logsInOldDirectory = { first: undefined, 'old/version-2/log.100000001': LOG };
 
@@ -219,7 +229,7 @@ describe('validation of a volume against its last startup', () => {
     },
   );
 
-  it('transaction logs left in the previous log directory cause an error, unless the current log directory is up to date', () => {
+  it('after the log directory setting changes, transaction logs left in the old directory cause an error unless the new directory has them too', () => {
     for (const [files, expected] of [
       [logsInOldDirectory, 'error 013'],
       [{ ...logsInOldDirectory, first: LOG }, ''],
@@ -229,8 +239,8 @@ describe('validation of a volume against its last startup', () => {
     }
   });
 
-  // ZooKeeper creates version-2 in the log directory at every startup, so its absence means that the volume was
-  // replaced. That loses the acknowledged writes that exist only in the transaction logs.
+  // ZooKeeper creates the version-2 subdirectory of the log directory at every startup. If version-2 is missing later,
+  // the log volume was replaced, and the acknowledged writes that existed only in the logs are lost.
   it('a transaction log volume that was replaced with an empty one causes an error, except at the first startup', () => {
     const directory = createVolume({});
     const last = lastStart('3.9.6', join(directory, 'log'));
@@ -240,7 +250,7 @@ describe('validation of a volume against its last startup', () => {
     expect(validate(directory, last)).toBe('');
   });
 
-  it('switching the log directory to the data directory causes an error, unless the transaction logs were moved there too', () => {
+  it('using the data directory as the new transaction log directory causes an error unless the existing logs were moved there', () => {
     for (const [files, expected] of [
       [{}, 'error 054'],
       [{ 'data/version-2/log.100000001': LOG }, ''],
@@ -252,13 +262,14 @@ describe('validation of a volume against its last startup', () => {
     }
   });
 
-  // A volume from another image has no state file, and its data does not show where the logs are.
-  it('at the first startup, transaction logs in a sibling directory cause an error, unless that directory also has snapshots', () => {
+  // A volume that another ZooKeeper image wrote has no record of its transaction log directory, so validation searches
+  // the directories next to the data directory.
+  it('at the first startup, a directory next to the data directory causes an error if it contains transaction logs but no snapshots', () => {
     expect(validate(logsInOldDirectory)).toBe('error 013');
     expect(validate({ ...logsInOldDirectory, 'old/version-2/snapshot.0': SNAPSHOT })).toBe('');
   });
 
-  it('transaction logs on another volume are found, unless snapshots on that volume show that they belong to another server', () => {
+  it('the search for misplaced transaction logs covers other volumes, but skips a volume with snapshots because it belongs to another server', () => {
     const dataDir = join(createVolume(NO_FILES), 'data');
     const findLogsOn = (files: Files, point = '') => {
       const volume = createVolume({ ...NO_FILES, ...files });
@@ -269,7 +280,7 @@ describe('validation of a volume against its last startup', () => {
     expect(findLogsOn({ first: LOG, snapshot: SNAPSHOT })).toEqual([]);
   });
 
-  it('an error is downgraded to a note only if the operator has accepted that specific risk in ZK_CONSENT', () => {
+  it('a validation error becomes an informational note only if the operator has accepted that specific risk in the ZK_CONSENT variable', () => {
     const withConsent = (kind: ConsentKind) => ({
       consents: { hasConsent: (required: ConsentKind) => required === kind, formatHint: String },
     });
@@ -281,7 +292,7 @@ describe('validation of a volume against its last startup', () => {
   });
 });
 
-it('a snapshot from before a gap in the logs is renamed so that ZooKeeper cannot load it, if a newer snapshot covers the gap', async () => {
+it('if a newer snapshot covers a gap in the transaction logs, the snapshot from before the gap is renamed so that ZooKeeper cannot load it', async () => {
   const directory = createVolume({ first: TRUNCATED_LOG, second: LOG, synced: SNAPSHOT });
   const settings = { dataDir: `${directory}/data`, dataLogDir: `${directory}/log` };
   const read = () => readVolumeContents(settings, parseZooKeeperVersion('3.9.6') as ZooKeeperVersion);
@@ -296,7 +307,7 @@ it('a snapshot from before a gap in the logs is renamed so that ZooKeeper cannot
   });
 });
 
-it('listQuarantineTimes returns the times at which a repair moved data aside, and ignores data that a restore moved aside', async () => {
+it('the list of past repairs includes data directories that a repair moved aside, but not those that a restore moved aside', async () => {
   const [directory, now] = [createVolume({}), new Date('2026-01-02T03:04:05Z')];
   const settings = { dataDir: `${directory}/data`, dataLogDir: `${directory}/log` };
   mkdirSync(join(settings.dataDir, QUARANTINE_DIR, formatRestoreQuarantineName(now)), { recursive: true });

@@ -22,7 +22,9 @@ const LOG_FILE = { name: LOG_NAME, zxid: makeTestZxid(1, 1), compression: 'plain
 const createLog = (count = 100) => encodeLog(buildTxns(1, 1, count), 3 * MIB);
 const offsetAfter = (count: number) => encodeLog(buildTxns(1, 1, count)).length;
 
-/** Creates a volume with this log and a snapshot of the first `snapshotCount` transactions. */
+/**
+ * Creates a volume that contains the given transaction log and a snapshot of the first `snapshotCount` transactions.
+ */
 function createVolume(log: Buffer, snapshotCount = 0): string {
   const directory = createTempDirectory();
   const snapshotName = `snapshot.${makeTestZxid(1, snapshotCount).toString(16)}`;
@@ -31,7 +33,10 @@ function createVolume(log: Buffer, snapshotCount = 0): string {
   return directory;
 }
 
-/** Returns the findings of the volume validation at startup, except those about the test machine's mounts. */
+/**
+ * Validates the volume as at startup and returns the reported problems, except those about the test machine's own
+ * mounts.
+ */
 function validate(directory: string, consents?: ConsentChecker) {
   const directories = { dataDir: directory, dataLogDir: directory };
   const volume = observeVolumeLayout(readVolumeContents(directories, VERSION), directories, undefined);
@@ -72,7 +77,7 @@ describe('startup with a corrupt newest transaction log', () => {
     });
   });
 
-  it('startup continues if the operator has accepted the data loss in ZK_CONSENT', () => {
+  it('startup continues if the operator has accepted the data loss in the ZK_CONSENT variable', () => {
     const consents: ConsentChecker = { hasConsent: (kind) => kind === 'empty-volume', formatHint: String };
     expect(validate(createVolume(zeroedBlock()), consents)).toMatchObject([{ code: 'ZK-VOLUME-029' }]);
   });
@@ -82,7 +87,7 @@ describe('startup with a corrupt newest transaction log', () => {
   });
 });
 
-it('startup accepts a newest transaction log whose last write was interrupted at any byte', () => {
+it('startup accepts a transaction log whose last record was only partly written, wherever the write stopped', () => {
   const directory = createVolume(createLog());
   for (let length = offsetAfter(2); length <= offsetAfter(3); length += 1)
     for (const paddingBytes of [0, 8_192]) {
@@ -95,7 +100,7 @@ it('startup accepts a newest transaction log whose last write was interrupted at
     }
 });
 
-it('the scan for corruption does not read the sparse padding of a healthy transaction log', () => {
+it('the scan for corruption skips the preallocated zeros at the end of a healthy transaction log', () => {
   const log = encodeLog(buildTxns(1, 1, 100));
   let paddingMib = 0;
   function* chunks() {
@@ -106,10 +111,11 @@ it('the scan for corruption does not read the sparse padding of a healthy transa
   expect(paddingMib).toBeLessThan(3);
 });
 
-it('a transaction log that a running server appends to during the scan is not reported as corrupt', () => {
+it('a transaction log is not reported as corrupt if a running server appends to it while it is being scanned', () => {
   const records = buildTxns(1, 1, 50).map(encodeRecord);
   let count = 0;
-  // Each scan reads the padding after the last record, and then records that were written in the meantime.
+  // Simulate a server that appends during the scan. Each read returns the current records, then zero padding, and then
+  // newer records.
   function* chunks() {
     count += 10;
     yield encodeLog(buildTxns(1, 1, count), 100);

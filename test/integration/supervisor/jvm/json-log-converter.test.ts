@@ -12,13 +12,19 @@ interface Event {
   readonly logger?: string;
 }
 
-/** Formats a log event as ZooKeeper does with the pattern from log-frames.ts, which puts a marker between the fields. */
+/**
+ * Formats a log event as ZooKeeper prints it when JSON logging is enabled. The logging pattern (see log-frames.ts) puts
+ * a numbered marker before each field.
+ */
 function frameEvent({ message, stack = '', logger = 'o.a.z.Server' }: Event): string {
   const parts = ['2026-11-24T03:56:34.123Z', 'WARN', logger, 'main', message, stack];
   return `${parts.map((part, index) => `|${MARKER}${index}|${part}`).join('')}|${MARKER}6|\n`;
 }
 
-/** Converts the bytes, split into chunks at `cuts`, and returns the parsed JSON lines. */
+/**
+ * Feeds `bytes` to the JSON log converter in chunks, which are split at the offsets in `cuts`. Returns the parsed
+ * output lines.
+ */
 function convert(
   bytes: Buffer,
   cuts: readonly number[] = [],
@@ -79,7 +85,7 @@ describe('converting JVM output to JSON', () => {
     );
   });
 
-  it('each JSON line has the member’s current role, which the converter learns from QuorumPeer’s log messages', () => {
+  it('each JSON line includes the member’s current role, which is taken from ZooKeeper’s own log messages', () => {
     const logger = 'org.apache.zookeeper.server.quorum.QuorumPeer';
     const text = [
       { message: 'LOOKING', logger },
@@ -95,7 +101,7 @@ describe('converting JVM output to JSON', () => {
     ]);
   });
 
-  it('a message that quotes the logging pattern is not mistaken for the start of a log event', () => {
+  it('a line that merely quotes the logging pattern is not mistaken for the start of a log event', () => {
     const text = `no conversion word in |${MARKER}0|%d|${MARKER}1|%p\n${frameEvent({ message: 'next' })}`;
     expect(convert(Buffer.from(text)).map(({ message }) => message)).toEqual([text.split('\n')[0], 'next']);
   });

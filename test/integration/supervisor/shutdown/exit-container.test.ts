@@ -14,7 +14,10 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-/** Reports a startup that was refused before the settings were parsed, and returns the exit code and the log lines. */
+/**
+ * Simulates the supervisor's exit after it has refused to start, before any settings were parsed. Returns the exit code
+ * and the log lines.
+ */
 async function reportRefusal(terminationLog: string): Promise<{ status: number; logLines: string[] }> {
   vi.stubEnv('ZK_TERMINATION_LOG', terminationLog);
   const logLines: string[] = [];
@@ -23,7 +26,7 @@ async function reportRefusal(terminationLog: string): Promise<{ status: number; 
   return { status: (await reportExitReason({ log } as ExitContext, { reason })).exitCode, logLines };
 }
 
-it('the exit reason is written to both the log and the termination log', async () => {
+it('the reason for the supervisor’s exit is written both to its log and to the Kubernetes termination log', async () => {
   const file = join(directory, 'termination-log');
   writeFileSync(file, '');
   const { status, logLines } = await reportRefusal(file);

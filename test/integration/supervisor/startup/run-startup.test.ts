@@ -32,7 +32,10 @@ afterEach(async () => {
   rmSync(root, { recursive: true });
 });
 
-/** Begins the startup of a single member. `steps` records the calls that the startup makes to the supervisor. */
+/**
+ * Begins the startup of a single-member ensemble with a fake supervisor. The returned `steps` array records which
+ * supervisor functions the startup calls, in order.
+ */
 async function beginStartup(overrides: Variables = {}) {
   const variables = {
     ZK_REPLICAS: '1',
@@ -77,14 +80,14 @@ async function waitUntil(condition: () => boolean): Promise<void> {
   await expect.poll(condition, { interval: 5 }).toBe(true);
 }
 
-it('a successful startup opens the health endpoint last, and writes only the lock file', async () => {
+it('the startup checks open the health endpoint as their last step, and write only a lock file to the data directory', async () => {
   const { steps, result } = await beginStartup();
   expect((await result)?.state.decision).toMatchObject({ isBootstrapping: false });
   expect(steps).toEqual(['watch requests', 'publish member', 'open endpoint']);
   expect(readdirSync(join(root, 'data'))).toEqual(['zk-entrypoint.lock']);
 });
 
-it('the startup refuses the volume of another member before it opens the health endpoint', async () => {
+it('startup is refused before the health endpoint opens if the data volume belongs to another member', async () => {
   writeFileSync(join(root, 'data', 'myid'), '2\n');
   const { steps, getCodes, result } = await beginStartup();
   expect(await result).toBeUndefined();
@@ -93,7 +96,7 @@ it('the startup refuses the volume of another member before it opens the health 
 });
 
 it.each(['ZK_DATA_DIR', 'ZK_DATA_LOG_DIR'])(
-  'if another server has locked a data directory, the startup waits as long as that server may take to shut down (directory: %s)',
+  'if another server has locked a data directory, startup waits for up to the maximum shutdown time of a server (directory: %s)',
   async (sharedVariable) => {
     await (await beginStartup()).result;
     const otherVariable = sharedVariable === 'ZK_DATA_DIR' ? 'ZK_DATA_LOG_DIR' : 'ZK_DATA_DIR';
@@ -105,7 +108,7 @@ it.each(['ZK_DATA_DIR', 'ZK_DATA_LOG_DIR'])(
       ZK_STOP_TIMEOUT: '30s',
     });
     await waitUntil(() => waiting.current !== undefined);
-    // The lock timeout is the sum of the three ZK_STOP_* settings and a grace period of five seconds.
+    // The expected wait of 1235 s is the sum of the three ZK_STOP_* settings above and a grace period of 5 s.
     expect(waiting.current?.message).toContain('1235 s');
     abortController.abort();
     expect(await result).toBeUndefined();
@@ -113,7 +116,7 @@ it.each(['ZK_DATA_DIR', 'ZK_DATA_LOG_DIR'])(
   },
 );
 
-it('the voters are recorded in the state file before the JVM is started', async () => {
+it('the ids of the voting members are saved in the state file on the volume before the JVM starts', async () => {
   const { findingStore, result } = await beginStartup();
   await writeStartupFiles((await result) as MemberContext, findingStore, { startTlsReload: () => undefined });
   expect(readdirSync(join(root, 'data'))).toContain(STATE_FILE_NAME);
@@ -121,7 +124,7 @@ it('the voters are recorded in the state file before the JVM is started', async 
   expect(record.begun.voters).toEqual([1]);
 });
 
-it('a member that the hold command has paused opens its health endpoint, but starts only after it is released', async () => {
+it('a paused member opens its health endpoint, but does not continue its startup until the pause is lifted', async () => {
   const dataDir = join(root, 'data');
   writeHoldFile(dataDir, 'a test');
   const { waiting, steps, result } = await beginStartup();
@@ -133,7 +136,7 @@ it('a member that the hold command has paused opens its health endpoint, but sta
 });
 
 it.each(['data', 'log'])(
-  'the next startup detects an earlier repair even if only one directory still has the files that the repair moved aside (directory: %s)',
+  'startup detects an earlier repair even if the files that the repair moved aside remain on only one of the two volumes (volume: %s)',
   async (survivingVolume) => {
     const directories = { dataDir: join(root, 'data'), dataLogDir: join(root, 'log') };
     const repairTime = new Date('2026-01-02T03:04:05Z');

@@ -22,7 +22,10 @@ for (const [name, days] of [
 }
 write('damaged', 'not a key store');
 
-/** Mounts the old key store behind symlinks, as the kubelet does for a Secret. `renew` replaces it. */
+/**
+ * Creates a key store with the old certificate behind symlinks, as the kubelet mounts a Secret. The returned `renew`
+ * function replaces the key store.
+ */
 function mountKeyStore(): { path: string; renew(from: string): void } {
   const mountDir = mkdtempSync(join(folder, 'tls-'));
   const path = join(mountDir, 'key.pem');
@@ -80,8 +83,8 @@ async function startMonitor(variables: Readonly<Record<string, string>>) {
   });
   const monitor = new CertificateMonitor(validationInput, validationInput.podFiles as PodFiles, findingStore);
   /**
-   * Asserts the days until expiry and the finding codes. It runs the monitor several times, because the monitor
-   * reads a changed file only on its second run after the change.
+   * Asserts the certificate's days until expiry, followed by the codes of the reported problems. The monitor is run
+   * several times first, because it reads a changed file only on its second run after the change.
    */
   const expectState = async (expected: string) => {
     for (let checks = 0; checks < 3; checks += 1) await monitor.check();
@@ -92,12 +95,12 @@ async function startMonitor(variables: Readonly<Record<string, string>>) {
   return { expectState };
 }
 
-describe('the certificate monitor', () => {
+describe('the certificate expiry monitor', () => {
   it.each([
     ['clients', withClientTls],
     ['members', withQuorumTls],
   ])(
-    'after a renewal, the monitor reports the expiry of the old certificate until the TLS port serves the new one (port for: %s)',
+    'after a certificate is renewed, the monitor reports the old expiry date until ZooKeeper serves the new certificate (TLS port for: %s)',
     async (_whom, createVariables) => {
       const { path, renew } = mountKeyStore();
       const { port, serveCertificate } = await startTlsServer('old');

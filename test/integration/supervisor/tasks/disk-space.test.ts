@@ -12,7 +12,10 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 
 const MIB = 1_048_576;
 
-/** Creates a monitor for a volume of 1,000 MiB. `reportedCodes` collects the code of every finding that it reports. */
+/**
+ * Creates a disk space monitor for a simulated volume of 1,000 MiB. The returned `reportedCodes` array collects the
+ * code of every problem that the monitor reports.
+ */
 async function createMonitor() {
   const directory = createTempDirectory();
   const variables = { ZK_DATA_DIR: directory, ZK_DATA_LOG_DIR: directory };
@@ -65,7 +68,7 @@ it('the file that reserves disk space for emergencies is deleted when the volume
   expect(existsSync(reserve)).toBe(false);
 });
 
-it('the purge that runs when disk space is low keeps three complete snapshots', async () => {
+it('when disk space is low, old snapshots are deleted but the three newest complete ones are kept', async () => {
   const { checkWithFreeSpace, snapshotDir } = await createMonitor();
   mkdirSync(snapshotDir);
   for (const zxid of [1, 2, 3, 4, 5])

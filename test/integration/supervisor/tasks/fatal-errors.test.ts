@@ -6,7 +6,10 @@ import type { Lifecycle } from '../../../../src/supervisor/lifecycle/lifecycle.t
 import { FatalErrorMonitor } from '../../../../src/supervisor/tasks/fatal-errors.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-/** Monitors a member that is syncing from the leader. `events` records each log line and each kill of the JVM. */
+/**
+ * Starts a FatalErrorMonitor for a fake member that is syncing from the leader. The returned `events` array records
+ * each line that the monitor logs and each time it kills the JVM.
+ */
 function startMonitor(confDir = createTempDirectory()) {
   const path = join(confDir, 'severe.log');
   if (existsSync(confDir))
@@ -29,7 +32,7 @@ function startMonitor(confDir = createTempDirectory()) {
   return { events, isOnHold, appendError: (text: string) => appendFileSync(path, text) };
 }
 
-it('the JVM is killed exactly once when it logs a new error about writing its transaction log', async () => {
+it('the supervisor kills the JVM exactly once when ZooKeeper logs a fatal error in the thread that writes the transaction log', async () => {
   const { events, appendError } = startMonitor();
   appendError(
     'Severe unrecoverable error, from thread : FollowerRequestProcessor:1\nNo space left on device\n',
@@ -42,7 +45,10 @@ it('the JVM is killed exactly once when it logs a new error about writing its tr
   expect(events).toEqual(['killed', expect.stringContaining('SyncThread:2')]);
 });
 
-/** Logs a failed sync from the leader, and returns whether the monitor has put the member on hold. */
+/**
+ * Appends a failed sync with the leader to ZooKeeper's error log, and returns whether the monitor then paused the
+ * member (put it on hold).
+ */
 async function isOnHoldAfterFailedSync(exception: string): Promise<boolean> {
   const { events, isOnHold, appendError } = startMonitor();
   const stackTrace =
@@ -53,12 +59,12 @@ async function isOnHoldAfterFailedSync(exception: string): Promise<boolean> {
   return isOnHold();
 }
 
-it('a member is paused (put on hold) instead of retrying if its sync with the leader fails with "Unreasonable length"', async () => {
+it('the supervisor pauses a member whose sync with the leader fails with the error "Unreasonable length"', async () => {
   expect(await isOnHoldAfterFailedSync('java.io.IOException: Unreasonable length = 3000088')).toBe(true);
 });
 
 it.each(['java.io.EOFException', 'java.net.SocketException: Connection reset'])(
-  'a member is not paused (put on hold) if its sync with the leader fails with a connection error (error: "%s")',
+  'the supervisor does not pause a member whose sync with the leader fails with a connection error (error: "%s")',
   async (exception) => {
     expect(await isOnHoldAfterFailedSync(exception)).toBe(false);
   },

@@ -9,7 +9,7 @@ import { trackFirstWrite } from '../../../../src/supervisor/tasks/record-progres
 import { parseZooKeeperVersion } from '../../../../src/zookeeper/version.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-/** Creates a serving member that has a state file but no data files. */
+/** Creates the context of a running member whose volume has no snapshots or transaction logs yet. */
 function createEmptyMember(version: string) {
   const root = createTempDirectory();
   const settings = { dataDir: join(root, 'data'), dataLogDir: join(root, 'log') };
@@ -29,7 +29,7 @@ function createEmptyMember(version: string) {
   return { context, settings, isUnwritten: () => state.volume.stateData?.isUnwritten };
 }
 
-it('with ZooKeeper 3.4, the state file marks the volume as not yet written until the first transaction log appears', async () => {
+it('with ZooKeeper 3.4, the state file records that the volume has never had data, until the first transaction log appears', async () => {
   const { context, settings, isUnwritten } = createEmptyMember('3.4.13');
   const tracking = trackFirstWrite(context);
   await expect.poll(isUnwritten).toBe(true);
@@ -38,7 +38,7 @@ it('with ZooKeeper 3.4, the state file marks the volume as not yet written until
   expect(isUnwritten()).toBeUndefined();
 });
 
-it('with ZooKeeper 3.9, the state file does not mark an empty volume as not yet written', async () => {
+it('with ZooKeeper 3.9, unlike 3.4, the state file does not record that an empty volume has never had data', async () => {
   const { context, isUnwritten } = createEmptyMember('3.9.6');
   await trackFirstWrite(context);
   expect(isUnwritten()).toBeUndefined();

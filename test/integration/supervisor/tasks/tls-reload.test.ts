@@ -19,7 +19,9 @@ for (const name of ['old', 'renewed'])
 const secretDir = join(workDir, 'mounted');
 mkdirSync(secretDir);
 
-/** Copies a self-signed certificate into the directory that stands for a mounted Secret. */
+/**
+ * Copies the named self-signed certificate and its key into the directory that simulates a mounted Kubernetes Secret.
+ */
 function mount(name: string): void {
   copyFileSync(join(workDir, `${name}.key`), join(secretDir, 'tls.key'));
   for (const file of ['tls.crt', 'ca.crt']) copyFileSync(join(workDir, `${name}.crt`), join(secretDir, file));
@@ -69,7 +71,7 @@ it('the TLS reload task rejects a renewed certificate that no longer covers the 
   abortController.abort();
 });
 
-it('a renewed certificate that is not valid yet is used once it becomes valid', async () => {
+it('a renewed certificate whose validity period starts in the future is loaded only once that period begins', async () => {
   mount('old');
   const { writer, getProblems } = await createWriter({
     ZK_REPLICAS: '1',

@@ -22,7 +22,10 @@ const startServer = (behavior: Behavior, host = '127.0.0.1') =>
 
 const replyWith = (xid: number, code: number) => (socket: Socket) => socket.write(replyFrame(xid, code));
 
-/** Starts a server that grants a session and then applies `behavior` to each request. */
+/**
+ * Starts a fake ZooKeeper server that accepts the client's session request and then calls `behavior` for each later
+ * request.
+ */
 const startSessionServer = (behavior: Behavior, host?: string) =>
   startServer(
     (socket) =>
@@ -36,7 +39,7 @@ const startSessionServer = (behavior: Behavior, host?: string) =>
 const staySilent = () => undefined;
 const speakHttp: Behavior = (socket) => socket.write('HTTP/1.1 400 Bad Request\r\n\r\n');
 
-describe('connecting to a member that grants no session', () => {
+describe('connecting to a server that does not establish a ZooKeeper session', () => {
   it.each<[string, Behavior, string]>([
     ['sends nothing', staySilent, 'within 300 ms'],
     ['closes the connection', (socket) => socket.end(), 'closed the connection'],
@@ -62,7 +65,7 @@ describe('connecting to a member that grants no session', () => {
       'within 300 ms',
     ],
   ])(
-    'the connection attempt fails without a retry and closes its socket if the server misbehaves (case: the server %s)',
+    'the connection attempt fails, closes its socket and is not retried (case: the server %s)',
     async (_, behavior, message) => {
       await using server = await startServer(behavior);
       const timeoutMs = message.startsWith('within') ? 300 : 60_000;
@@ -87,8 +90,8 @@ describe('connecting to a member that grants no session', () => {
   });
 });
 
-describe('a client session', () => {
-  it('a TLS session accepts an intermediate CA as the trust anchor, as Java does', async () => {
+describe('a ZooKeeper client session', () => {
+  it('a TLS connection succeeds if the client trusts only the intermediate CA and not the root CA, as in Java', async () => {
     issue('root', { extensions: [CA_EXTENSION] });
     issue('middle', { issuer: 'root', extensions: [CA_EXTENSION] });
     issue('member', { issuer: 'middle', extensions: ['subjectAltName=IP:127.0.0.1'] });
@@ -138,13 +141,14 @@ describe('a client session', () => {
   );
 });
 
-describe('an idle client session', () => {
+describe('an idle ZooKeeper client session', () => {
   it('an idle session is kept alive with pings', async () => {
     const requests: number[] = [];
     await using server = await startServer((socket) =>
       socket.once('data', () => {
         socket.write(connectResponse(30));
-        // A RequestHeader consists of the xid and the operation code, which is 11 for a ping.
+        // Record the operation code of each request, which is at byte 8, after the length and the xid. The code of a
+        // ping is 11.
         socket.on('data', (request: Buffer) => requests.push(request.readInt32BE(8)));
       }),
     );

@@ -13,8 +13,8 @@ import {
 import { readRecordedResponse } from '../../../unit/health/recorded-responses.ts';
 
 /**
- * The short timeout is for tests that expect it to expire. All others use the long one, because the machine
- * may be busy.
+ * A short timeout for the tests that expect a command to time out. All other tests use LONG_TIMEOUT_MS, so that they
+ * also pass on a busy machine.
  */
 const TIMEOUT_MS = 150;
 const LONG_TIMEOUT_MS = 60_000;
@@ -33,7 +33,10 @@ function activeSockets(): string[] {
     .filter((name) => name.startsWith('TCPSocket') || name.startsWith('TCPServer'));
 }
 
-/** Waits until the only remaining sockets are the server's listener and its side of each connection. */
+/**
+ * Waits until the client has closed all its sockets. Only the test server's listener and the server's side of each
+ * connection may remain.
+ */
 function expectNoClientSockets(server: TestServer): Promise<void> {
   const countClientSockets = () => activeSockets().length - socketsBefore - 1 - server.openConnections;
   return expect.poll(countClientSockets, { interval: 5 }).toBeLessThanOrEqual(0);
@@ -49,7 +52,7 @@ afterEach(async () => {
 
 const loopback = { host: '127.0.0.1', timeoutMs: LONG_TIMEOUT_MS };
 
-it('the per-namespace lines of a mntr response are dropped only if the response exceeds the size limit', async () => {
+it('the per-namespace metrics in ZooKeeper’s mntr response are dropped only if the response exceeds the size limit', async () => {
   const namespaces = Array.from({ length: 5_000 }, (_, index) => `zk_sum_é${index}_write_per_namespace\t1\n`);
   const text = `zk_version\té\n${namespaces.join('')}zk_znode_count\t7\n`;
   await using server = await startRespondingServer(() => text);
@@ -124,7 +127,7 @@ function resetMidResponse(socket: Parameters<Parameters<typeof startTcpServer>[0
   socket.once('data', () => socket.write('im', () => setTimeout(() => socket.resetAndDestroy(), 20)));
 }
 
-describe('sending ruok', () => {
+describe('checking ZooKeeper with the ruok command', () => {
   it.each(failureCases)(
     'a failed ruok check names the cause and leaks no socket (case: the server %s)',
     async (_what, start, kind, message) => {
@@ -161,12 +164,12 @@ describe('sending ruok', () => {
     await using server = await startTcpServer((socket) =>
       socket.resume().on('end', () => socket.end('imok')),
     );
-    // The client half-closes the connection after half of the timeout.
+    // The client closes its sending side after half of the timeout, so this test takes one second.
     expect(evaluateRuok(await sendCommand(server.port, { timeoutMs: 2_000 }))).toEqual({ ok: true });
   });
 });
 
-describe('a long four-letter response', () => {
+describe('reading the response to a four-letter command', () => {
   const mntr = readRecordedResponse('3.8.0-leader-mntr');
 
   it('a long response is read completely if it arrives in pieces and the connection stays open', async () => {
@@ -178,7 +181,7 @@ describe('a long four-letter response', () => {
   });
 });
 
-it('negative control: the socket leak check that these tests use detects an open socket', async () => {
+it('negative control: the socket leak detection of these tests notices a socket that is still open', async () => {
   await using server = await startTcpServer(() => undefined);
   const pending = sendCommand(server.port, { timeoutMs: TIMEOUT_MS });
   expect(activeSockets().length).toBeGreaterThan(socketsBefore);

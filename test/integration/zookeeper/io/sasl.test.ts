@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { computeDigestResponse } from '../../../../src/zookeeper/io/sasl.ts';
 
-describe('the response to a DIGEST-MD5 challenge', () => {
-  // This is the example in section 4 of RFC 2831.
+describe('the client’s response to a SASL DIGEST-MD5 challenge', () => {
+  // The challenge, the credentials and the expected values come from section 4 of RFC 2831.
   it('the computed response matches the example in RFC 2831', () => {
     const challenge =
       'realm="elwood.innosoft.com",nonce="OA6MG9tEQGm2hh",qop="auth",algorithm=md5-sess,charset=utf-8';

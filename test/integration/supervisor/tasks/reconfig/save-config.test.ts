@@ -9,7 +9,7 @@ import { createConfigSaver } from '../../../../../src/supervisor/tasks/reconfig/
 import type { RequestResult } from '../../../../../src/util/request-result.ts';
 
 const formatServer = (id: number) => `server.${id}=zk-${id}:2888:3888:participant;0.0.0.0:2181`;
-/** Formats the response to the `conf` command in the way that ConfCommand does. */
+/** Builds ZooKeeper's response to the `conf` four-letter command for the given server ids and configuration version. */
 const conf = (ids: readonly number[], version: string) =>
   [
     'clientPort=2181',
@@ -30,7 +30,10 @@ afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 const writeConfiguration = (ids: readonly number[], version: string) =>
   writeFileSync(join(dataDir, 'conf', `zoo.cfg.dynamic.${version}`), `${ids.map(formatServer).join('\n')}\n`);
 
-/** Runs the task until the server's `conf` responses are used up. `duringGracePeriod` may change the volume while the task waits. */
+/**
+ * Runs the task that saves the dynamic configuration until it has consumed all `conf` responses. `duringGracePeriod` is
+ * called whenever the task waits for ZooKeeper to write the configuration itself.
+ */
 async function runSaver(
   responses: readonly (string | undefined)[],
   duringGracePeriod: () => void = () => {},
@@ -57,7 +60,7 @@ async function runSaver(
   return { log, refreshCount, fileNames: readdirSync(join(dataDir, 'conf')).sort() };
 }
 
-it('the supervisor saves a dynamic configuration that ZooKeeper has only in memory, and the next startup uses it', async () => {
+it('if ZooKeeper has not written its current dynamic configuration to disk, the supervisor saves it for the next startup', async () => {
   writeConfiguration([1, 2, 3, 4, 5], '3c0000010c');
   const newer = conf([1, 2, 3], '3c0000018a');
   const { fileNames, refreshCount, log } = await runSaver([newer, newer]);
@@ -73,7 +76,7 @@ it('the supervisor saves a dynamic configuration that ZooKeeper has only in memo
   );
 });
 
-it('the supervisor does not save a new configuration if ZooKeeper writes it to disk shortly afterwards', async () => {
+it('the supervisor does not save a new dynamic configuration if ZooKeeper itself writes it to disk after a short delay', async () => {
   writeConfiguration([1, 2, 3], '100000004');
   const newer = conf([1, 2, 3, 4], '100000009');
   const { fileNames, refreshCount } = await runSaver([newer, newer], () => {
@@ -91,7 +94,7 @@ it.each<[string, (string | undefined)[]]>([
   ['the conf command is not whitelisted', ['conf is not executed because it is not in the whitelist.']],
   ['the server is standalone', ['clientPort=2181\nserverId=0\n']],
 ])(
-  'the supervisor saves no dynamic configuration unless ZooKeeper reports a newer one than the volume has (case: %s)',
+  'the supervisor saves nothing unless ZooKeeper reports a dynamic configuration that is newer than the one on disk (case: %s)',
   async (_, responses) => {
     writeConfiguration([1, 2, 3], '100000004');
     const { fileNames, log } = await runSaver(responses);
@@ -100,9 +103,9 @@ it.each<[string, (string | undefined)[]]>([
   },
 );
 
-it('a failure to save the configuration is logged once, and the save is retried', async () => {
+it('a failure to save the dynamic configuration is logged only once, and the save is retried until it succeeds', async () => {
   const newer = conf([1, 2], '200000001');
-  // Without its directory, the file cannot be written.
+  // Delete the conf directory, so that saving the configuration fails.
   rmSync(join(dataDir, 'conf'), { recursive: true });
   let attempts = 0;
   const { log, fileNames } = await runSaver(Array(6).fill(newer), () => {
