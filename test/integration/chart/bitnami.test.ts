@@ -48,7 +48,7 @@ describe.skipIf(HELM_PATH === '')('the chart with Bitnami values', () => {
     expect(exitCode, stderr).toBe(0);
   });
 
-  it('the chart rejects values that select the Bitnami image, and reports no other problem', async () => {
+  it('the chart rejects a values file that still selects the Bitnami image, and the image is the only problem that it reports', async () => {
     const image = { registry: 'docker.io', repository: 'bitnami/zookeeper', tag: '3.9.3', debug: false };
     const { exitCode, stderr } = await tryRenderChart({ ...bitnamiDefaults, image });
     expect([exitCode, stderr.match(/^- .*/gm)]).toEqual([
@@ -75,7 +75,8 @@ describe.skipIf(HELM_PATH === '')('the chart with Bitnami values', () => {
   );
 
   it.each([
-    // The numbers are distinct, so that the test detects swapped values.
+    // Each value gets a different number, so that the test fails if the chart maps a Bitnami name to the wrong
+    // value.
     ['ports and ids', numbers ?? [], (index: number) => 30_000 + index],
     ['booleans', booleans ?? [], () => false],
   ] as const)(

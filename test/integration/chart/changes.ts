@@ -10,7 +10,10 @@ import { CHART_PATH } from '../../support/helm.ts';
 export const nameOf = (object: YamlValue) =>
   `${stringAt(object, 'kind')}/${stringAt(object, 'metadata', 'name')}`;
 
-/** Describes how `objects` differ from `baseline`, object by object. A changed release name is reported only once. */
+/**
+ * Describes how the rendered Kubernetes `objects` differ from the `baseline` objects. If the objects were renamed,
+ * the new name is reported once at the top instead of once per object.
+ */
 export function describeChanges(baseline: readonly YamlValue[], objects: readonly YamlValue[]): string {
   const [before, after] = [baseline, objects].map(readReleaseNames) as [Names, Names];
   const renamed = JSON.stringify(baseline)
@@ -48,8 +51,8 @@ const findByKind = (objects: readonly YamlValue[], kind: string) =>
   objects.find((object) => stringAt(object, 'kind') === kind);
 
 /**
- * Copies the TLS and authentication mounts of the StatefulSet to the expected `helm test` pod. That pod must
- * have the same mounts, so they appear as a change only if the two differ.
+ * Copies the StatefulSet's TLS and authentication volume mounts to the expected `helm test` pod. The test pod must
+ * have the same mounts as the StatefulSet, so the golden file lists its mounts only if they differ.
  */
 function addTestPodMounts(
   expected: readonly YamlValue[],
@@ -71,7 +74,10 @@ function addTestPodMounts(
   return expected;
 }
 
-/** Returns what a new object is compared with: an object of the same kind, or else only the common metadata. */
+/**
+ * Chooses the object to compare with when the baseline has no object of the same name. It picks an object of the
+ * same kind if there is one, and otherwise an object with only the common metadata.
+ */
 function findReference(object: YamlValue, expected: readonly YamlValue[]): YamlValue {
   const kind = stringAt(object, 'kind');
   const reference = [readShippedAlerts(), ...expected].findLast((each) => stringAt(each, 'kind') === kind);

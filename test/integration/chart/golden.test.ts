@@ -56,8 +56,9 @@ describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(
   'the chart with the values of $name',
   ({ name, directory, values }) => {
     it('matches the golden file', async () => {
-      // The golden file lists the changes from a baseline. The baseline is the value set whose name is a prefix of
-      // this one (backup for backup-s3), or else the default values.
+      // The golden file lists only the differences from a baseline rendering. For a set of values such as
+      // "backup-s3", the baseline is the set named by its prefix, "backup". Without such a set, the baseline is the
+      // default values.
       const { values: before } = CHART_VALUE_SETS.find((each) => name.startsWith(`${each.name}-`)) ?? {
         values: {},
       };
@@ -89,13 +90,13 @@ describe.skipIf(HELM_PATH === '')('with deliberately broken chart output', () =>
       findings.map(({ code }) => code),
     );
 
-  it('the check --manifest command reports the risk of data loss if persistence is disabled', async () => {
+  it('`check --manifest` reports a risk of data loss if the chart is rendered with persistence disabled', async () => {
     expect(await findCodes(await renderChartTemplates({ persistence: { enabled: false } }))).toContain(
       'ZK-MANIFEST-014',
     );
   });
 
-  it('negative control: the validators that these tests use reject a missing security context and a string in a numeric field', async () => {
+  it('the validators that these tests rely on detect a missing security context and a string in a numeric field', async () => {
     const open = parseYamlDocuments(
       await renderChartTemplates({ containerSecurityContext: { enabled: false } }),
     );
@@ -107,7 +108,8 @@ describe.skipIf(HELM_PATH === '')('with deliberately broken chart output', () =>
   });
 });
 
-// The chart defines variables and volumes with the same names as this test, and the API server rejects duplicates.
+// This test adds variables and a volume under names that the chart already uses. The chart must not render both
+// entries, because the API server rejects duplicate names.
 it.skipIf(HELM_PATH === '')(
   'an environment variable or volume that the user adds replaces the chart’s own entry of the same name',
   async () => {
@@ -130,7 +132,10 @@ it.skipIf(HELM_PATH === '')(
 
 const kubectl = fetchToolOrSkip('kubectl');
 
-/** Round-trips objects through kubectl, which drops unknown fields. It contacts no server. */
+/**
+ * Passes objects through kubectl and returns what kubectl prints, which omits the fields that it does not
+ * recognize. kubectl runs locally and contacts no server.
+ */
 function roundTripThroughKubectl(items: readonly YamlValue[]): YamlValue[] {
   const args = ['set', 'env', '--local', '--dry-run=client', '-f', '-', 'READ=1', '-o', 'json'];
   const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
@@ -140,7 +145,10 @@ function roundTripThroughKubectl(items: readonly YamlValue[]): YamlValue[] {
   return texts.map((text) => JSON.parse(text) as YamlValue);
 }
 
-/** Returns the fields that kubectl drops. Empty strings are ignored, because it drops those too. */
+/**
+ * Returns the fields of the objects that kubectl does not recognize. Fields whose value is an empty string are
+ * skipped, because kubectl omits them even when it recognizes them.
+ */
 function findDroppedFields(objects: readonly YamlValue[]): string[] {
   const withoutEmptyStrings = JSON.parse(
     JSON.stringify(objects, (_, value) => (value === '' ? undefined : value)),

@@ -26,7 +26,7 @@ function kustomize(directory: string): YamlValue[] {
   return parseYamlDocuments(stdout);
 }
 
-/** Builds an overlay that adds one component to the base. */
+/** Renders the kustomize base together with the named kustomize component, and returns the resulting objects. */
 function buildWithComponent(name: string, overrides: object = {}): YamlValue[] {
   const directory = createTempDirectory();
   // kustomize does not accept absolute paths.
@@ -54,7 +54,7 @@ const shipped = ['overlays', 'components'].flatMap((directory) =>
 
 describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', () => {
   it.each(['base', ...shipped])(
-    'every kustomization renders objects that pass the manifest check, the API schemas and the restricted Pod Security Standard (directory: %s)',
+    'each kustomization passes `check --manifest`, the Kubernetes API schemas and the restricted Pod Security Standard (directory: %s)',
     async (path) => {
       const objects = build(path);
       expect(await listManifestFindingLines(objects)).toEqual([]);
@@ -141,7 +141,7 @@ describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', (
     expect(valueAt(listAt(job, 'spec', 'containers')[0], 'args')).toEqual(pods);
   });
 
-  it('the backup component has the same job.sh as the chart (run npm run docs to update the copy)', () => {
+  it('the backup component’s copy of job.sh is identical to the Helm chart’s (`npm run docs` updates the copy)', () => {
     expect(readFileSync(join(CHART_PATH, 'files/job.sh'), 'utf8')).toBe(
       readManifestFiles('components/backup/job.sh'),
     );
@@ -155,7 +155,8 @@ describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', (
     );
     const open = rules.flatMap((rule) => listAt(rule, 'ports').map((port) => stringAt(port, 'port')));
     expect(open.toSorted()).toEqual(['7000', '9141', 'client', 'client-tls', 'health']);
-    // A rule without ports opens all ports. Only the rule for members may do that.
+    // A NetworkPolicy rule that lists no ports allows all ports. The only such rule must be the one for traffic
+    // between ZooKeeper pods.
     const all = rules.filter((rule) => listAt(rule, 'ports').length === 0);
     expect(all.map((rule) => valueAt(listAt(rule, 'from')[0], 'podSelector', 'matchLabels'))).toEqual([
       { 'app.kubernetes.io/name': 'zookeeper' },

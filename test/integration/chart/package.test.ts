@@ -14,7 +14,7 @@ import {
 import { createTempDirectory } from '../../support/run-program.ts';
 import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
 
-/** Creates a parent chart with this chart as a dependency, laid out as by `helm dependency build`. */
+/** Creates a parent chart that has the ZooKeeper chart in its charts/ directory, as after `helm dependency build`. */
 function createParentChart(values: Values): string {
   const directory = createTempDirectory();
   mkdirSync(join(directory, 'charts'));
@@ -29,7 +29,7 @@ function createParentChart(values: Values): string {
   return directory;
 }
 
-describe.skipIf(HELM_PATH === '')('the chart', () => {
+describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
   it('the chart passes `helm lint --strict`', async () => {
     const { exitCode, stdout, stderr } = await runHelm('lint', '--strict', CHART_PATH);
     expect(exitCode, stdout + stderr).toBe(0);
@@ -89,7 +89,7 @@ describe.skipIf(HELM_PATH === '')('the chart', () => {
     expect(await tryRenderChart({}, { chartPath: directory })).toMatchObject({ stdout, stderr: '' });
   });
 
-  it('values with which a parent chart connects to ZooKeeper, such as url and port, are accepted only when the chart is a subchart', async () => {
+  it('connection values that only a parent chart reads, such as url and port, are accepted in a subchart but rejected in a direct installation', async () => {
     const address = {
       url: '',
       urlOverride: 'zk:2181/a',

@@ -30,7 +30,10 @@ const invalidValues: Readonly<Record<string, unknown>> = {
   'global.compatibility.openshift.adaptSecurityContext': 'yes',
 };
 
-/** Returns the value paths in Helm’s schema errors: `- at '/a/b': …` or `- at '/a': additional properties 'b' not allowed`. */
+/**
+ * Returns the names of the rejected values, such as `a.b`, from Helm’s schema errors. An error has the form `- at
+ * '/a/b': …` or `- at '/a': additional properties 'b' not allowed`.
+ */
 function parseRejectedPaths(stderr: string): string[] {
   return [...stderr.matchAll(/- at '(.*?)': (.*)/g)].flatMap(([, path = '', problem = '']) => {
     const [, unknown] = /^additional properties (.*) not allowed/.exec(problem) ?? [];
@@ -39,7 +42,10 @@ function parseRejectedPaths(stderr: string): string[] {
   });
 }
 
-/** Values that conflict or have no effect, and the first word of each error line that the chart prints for them. */
+/**
+ * Combinations of chart values that conflict or have no effect. `expectedPaths` lists the value name at the start
+ * of each error line that the chart must print.
+ */
 const conflictingValues: readonly (readonly [title: string, values: Values, expectedPaths: string])[] = [
   [
     'authentication without its Secrets',
@@ -129,7 +135,7 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
   ],
 ];
 
-describe.skipIf(HELM_PATH === '')('the chart', () => {
+describe.skipIf(HELM_PATH === '')('the Helm chart with invalid values', () => {
   it('the chart reports all schema violations in one error, each with its path', async () => {
     const { exitCode, stderr } = await tryRenderChart(buildValuesFromPaths(invalidValues));
     expect(exitCode).toBe(1);

@@ -15,7 +15,10 @@ const findAll = (text: string, key: string) =>
 const findRunbooks = (text: string) =>
   new Set(findAll(text, 'runbook_url').map((url) => url.replace(/#zookeeper[a-z]+$/, '')));
 
-/** Runs the prepare-release step of a release workflow job on a copy of the files that it changes. */
+/**
+ * Runs the `prepare-release` step of the given job in the release workflow. The step edits files, so it runs
+ * on a temporary copy of them.
+ */
 async function prepareRelease(job: string, IMAGE = 'registry.example/team/zk') {
   const cwd = createTempDirectory();
   for (const path of ['chart', 'image/monitoring'])
@@ -36,7 +39,7 @@ async function prepareRelease(job: string, IMAGE = 'registry.example/team/zk') {
 
 describe.skipIf(HELM_PATH === '')('the released chart', () => {
   it.each(['publish', 'npm'])(
-    'a chart that the release workflow packages defaults to the published image and the public runbook URL (workflow job: %s)',
+    'by default, the chart uses the image and the runbook URL that were published with the same release (workflow job: %s)',
     async (job) => {
       const { cwd, exitCode } = await prepareRelease(job);
       expect(exitCode).toBe(0);
@@ -77,7 +80,10 @@ describe.skipIf(HELM_PATH === '')('metrics.prometheusRule.runbookUrl', () => {
   );
 });
 
-/** Runs the step of a release job that contains `command`, with stubs that only print their arguments. */
+/**
+ * Finds the step of a release workflow job that contains `command`, runs it, and returns its output. docker, cosign
+ * and scripts/build-image are replaced with stubs that only print their arguments.
+ */
 async function traceStep(job: string, command: string, ARCH = ''): Promise<string> {
   const { jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'));
   const { run } = jobs[job].steps.find((step: { run?: string }) => step.run?.includes(command));

@@ -8,12 +8,14 @@ export const RUNS = Number(process.env['ZK_ENTRYPOINT_FUZZ_RUNS'] ?? 10_000);
 
 const BATCH_SIZE = 1_000;
 
-/** A batch normally takes about 20 ms. One that takes this long counts as a hang. */
+/**
+ * A batch of inputs normally takes about 20 ms. If a batch exceeds this timeout, the parser is considered to hang.
+ */
 const HANG_TIMEOUT_MS = 20_000;
 
 /**
- * The heap growth that is tolerated for any number of inputs. It allows for code that V8 compiles during the
- * run.
+ * If the heap grows by more than this during a fuzz test, the parser is considered to leak memory. The limit leaves
+ * room for the code that V8 compiles during the test.
  */
 const MAX_HEAP_GROWTH_BYTES = 1_500_000;
 
@@ -27,7 +29,10 @@ export interface FuzzOptions<T> {
   readonly hangMs?: number;
 }
 
-/** Runs a parser on random inputs. Fails with the seed if the parser throws, hangs or leaks memory. */
+/**
+ * Runs a parser on random inputs. If the parser throws, hangs or leaks memory, throws an error that includes the
+ * random seed, so that the failure can be reproduced.
+ */
 export function fuzz<T>({
   inputs,
   read,
@@ -55,7 +60,8 @@ const context = createContext({ work: undefined });
 const script = new Script('work()');
 
 /**
- * Runs a batch under a vm timeout, which interrupts even a tight loop or a backtracking regular expression.
+ * Runs the parser on one batch of inputs. The timeout comes from `node:vm`, because that timeout can interrupt even
+ * an endless loop or a backtracking regular expression.
  */
 function runBatch<T>({
   samples,
@@ -93,7 +99,8 @@ export function measureHeapBytes(): number {
 }
 
 /**
- * Throws unless the condition is true. It is much cheaper than `expect`, which matters for a million inputs.
+ * Throws an error if the condition is false. Fuzz tests use this function instead of `expect`, which is too slow
+ * for a million inputs.
  */
 export function assertInvariant(condition: boolean, ...details: readonly unknown[]): void {
   if (!condition)

@@ -10,7 +10,10 @@ import { measureHeapBytes, RUNS } from './harness.ts';
 import { bytesLike } from './inputs.ts';
 
 const CONCURRENCY = 50;
-/** A connection that is idle for this long counts as a hang, even on a busy machine. */
+/**
+ * If a connection stays idle for this long, the server is considered to hang. The timeout is generous because the
+ * test machine may be busy.
+ */
 const HANG_TIMEOUT_MS = 60_000;
 
 const requests = [
@@ -60,7 +63,8 @@ async function startTestServer() {
 }
 
 /**
- * Sends the bytes in pieces, one per turn of the event loop, and returns everything received until the server closes the connection.
+ * Sends the bytes to the server in pieces, one piece per turn of the event loop. Returns everything that the server
+ * sent before it closed the connection.
  */
 function send(port: number, bytes: Buffer, splitPoints: readonly number[]): Promise<string> {
   const offsets = [0, ...splitPoints.map((point) => point % (bytes.length + 1)), bytes.length].toSorted(
@@ -93,7 +97,7 @@ function send(port: number, bytes: Buffer, splitPoints: readonly number[]): Prom
 
 const countSockets = () => process.getActiveResourcesInfo().filter((name) => /TCP/.test(name)).length;
 
-it('the health server responds to random bytes with HTTP or by closing the connection, and leaks no memory or sockets', async () => {
+it('when it receives random bytes, the health server sends an HTTP response or closes the connection, and leaks no memory or sockets', async () => {
   const { port } = await startTestServer();
   const inputs = fc.tuple(bytesLike(requests, tokens), fc.array(fc.nat(), { maxLength: 4 }));
   const fuzzServer = async (numRuns: number, from: number) => {

@@ -49,7 +49,7 @@ describe('random environment variables of other ZooKeeper images', () => {
   );
   const inputs = fc.dictionary(name, textLike(serverLists, tokens), { maxKeys: 8 });
 
-  it('translating random variables never throws, and every resulting error or warning states a problem and a fix', () => {
+  it('converting the variables to ZK_* settings never throws, and every resulting error or warning states a problem and a fix', () => {
     const read = (variables: Readonly<Record<string, string>>) => {
       const foreignVariables = listOtherImageVariables(variables);
       const readText = () => ({ ok: true, text: '1' }) as const;
@@ -63,7 +63,8 @@ describe('random environment variables of other ZooKeeper images', () => {
         foreignVariables.map(([name, value]) => classifyForeignVariable(name, value)),
       );
       const isMixed = detectedProfile.conflictingVariables.length > 1;
-      // If ZK_REPLICAS or ZK_ENSEMBLE is set, mixing the variables of two other images does not prevent startup.
+      // Mixing the variables of two other ZooKeeper images is normally an error (ZK-DIALECT-001). If ZK_REPLICAS or
+      // ZK_ENSEMBLE is set, the mix is reported as ZK-DIALECT-002 instead and does not prevent startup.
       const hasNativeServerList = ['ZK_REPLICAS', 'ZK_ENSEMBLE', 'ZK_REPLICAS_FILE', 'ZK_ENSEMBLE_FILE'].some(
         (variable) => variables[variable]?.trim(),
       );

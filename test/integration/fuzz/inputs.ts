@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 
 /**
- * Generates inputs that resemble valid ones: a valid sample, a sample with a range replaced, a sequence of
- * tokens, one piece repeated many times (to provoke regular expression backtracking), or random bytes. Each
- * input is derived from a single integer, so that a million of them are cheap.
+ * Generates fuzz inputs that resemble valid input. Each input is a valid sample, a partly overwritten sample, a
+ * sequence of tokens, random bytes, or one short piece repeated many times. The repetition provokes backtracking in
+ * regular expressions. To keep a million inputs cheap, each is derived from one random integer.
  */
 export function bytesLike(samples: readonly string[], tokens: readonly string[]): fc.Arbitrary<Buffer> {
   const corpus = {
@@ -41,7 +41,10 @@ class InputGenerator {
     return Buffer.concat(Array.from({ length: this.#randomInt(400) }, () => piece));
   }
 
-  /** Returns a valid sample, usually with a random range replaced. */
+  /**
+   * Picks a valid sample and, in seven cases out of eight, replaces a random part of it with random bytes or
+   * tokens.
+   */
   #mutateSample(): Buffer {
     const text = this.#pick(this.#corpus.samples);
     if (this.#randomInt(8) === 0) return text;
@@ -65,7 +68,7 @@ class InputGenerator {
     return choices[this.#randomInt(choices.length)] as T;
   }
 
-  /** Returns a random integer from 0 up to, but not including, the bound (mulberry32). */
+  /** Returns a random integer that is at least 0 and less than `bound`, using the mulberry32 algorithm. */
   #randomInt(bound: number): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);

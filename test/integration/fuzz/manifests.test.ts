@@ -16,7 +16,7 @@ async function checkManifestText(text: string): Promise<string> {
   ).join('\n');
 }
 
-/** Tokens of YAML and of Kubernetes manifests. */
+/** Fragments of YAML syntax and Kubernetes manifests, from which the fuzzer builds its inputs. */
 const tokens = [
   'kind: StatefulSet',
   'kind: List',
@@ -54,8 +54,8 @@ const tokens = [
 ];
 
 /**
- * Generates real manifests in which random fields have random values, as in a file that no schema has
- * validated.
+ * Generates copies of real manifests in which one to four fields are replaced with random values. This imitates a
+ * file that has not been validated against a schema.
  */
 function withRandomFields(documents: readonly unknown[]): fc.Arbitrary<unknown[]> {
   const paths = documents.flatMap((document, index) => pathsOf(document).map((path) => [index, ...path]));
@@ -63,7 +63,8 @@ function withRandomFields(documents: readonly unknown[]): fc.Arbitrary<unknown[]
   return fc.array(change, { minLength: 1, maxLength: 4 }).map((changes) => {
     const copies = structuredClone([...documents]);
     for (const [path, value] of changes) setAtPath(copies, path, value);
-    // Converting to JSON and back fills in missing array elements, which a parsed file cannot have.
+    // The changes can leave holes in arrays, which never occur in a parsed YAML file. A round trip through JSON
+    // replaces the holes with null.
     return JSON.parse(JSON.stringify(copies)) as unknown[];
   });
 }

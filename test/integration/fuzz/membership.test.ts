@@ -29,7 +29,7 @@ const tokens = [
   'group.',
 ];
 
-describe('a random dynamic configuration', () => {
+describe('parsing ZooKeeper’s dynamic configuration file', () => {
   it('random text is either rejected, or parsed into a configuration that stays the same when it is formatted and parsed again', () => {
     const read = (text: string) => {
       const parsed = parseDynamicConfig(text);
@@ -53,7 +53,7 @@ describe('a random dynamic configuration', () => {
   });
 });
 
-describe('random bytes of the client protocol', () => {
+describe('parsing the ZooKeeper client protocol', () => {
   it('random bytes are either split into complete frames or rejected', () => {
     const inputs = fc.uint8Array({ maxLength: 200 });
     fc.assert(

@@ -67,6 +67,7 @@ const parsers: readonly (readonly [name: string, run: () => void])[] = [
   ],
 ];
 
-it.each(parsers)('a parser never throws, hangs or leaks memory on random input (parser for: %s)', (_, run) =>
-  run(),
+it.each(parsers)(
+  'each parser handles random input without throwing, hanging or leaking memory (input: %s)',
+  (_, run) => run(),
 );

@@ -7,7 +7,7 @@ import { encodePerfData, serialCounters } from '../../unit/health/perf-data.ts';
 import { assertInvariant, fuzz } from './harness.ts';
 import { bytesLike } from './inputs.ts';
 
-it('parsing a random JVM perf data file terminates and yields only well-formed metric lines', () => {
+it('a corrupted JVM performance counter file (hsperfdata) never makes the parser hang or produce malformed Prometheus metrics', () => {
   const validFiles = [serialCounters, java25.G1.counters].map((counters) =>
     Buffer.from(encodePerfData(counters)).toString('latin1'),
   );

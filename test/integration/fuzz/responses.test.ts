@@ -43,7 +43,7 @@ describe('random responses to four-letter commands', () => {
     fuzz({ inputs, read });
   });
 
-  it('a srvr response counts as coming from a serving server only if it contains a Mode line', () => {
+  it('a server is considered to be serving only if its srvr response contains a Mode line', () => {
     const inputs = textLike(
       [...listRecordedResponses('srvr').map(readRecordedResponse), NOT_WHITELISTED],
       tokens,
@@ -84,7 +84,7 @@ describe('random responses to four-letter commands', () => {
   });
 });
 
-describe('random HTTP responses on the supervisor’s port', () => {
+describe('random HTTP responses received from the health port', () => {
   const head = 'HTTP/1.1 200 OK\r\nServer: zk-entrypoint\r\nContent-Length: 3\r\n\r\n';
   const httpTokens = [
     'HTTP/1.1 ',

@@ -46,7 +46,10 @@ const texts = [
   '-Xmx1g -Dzookeeper.ssl.keyStore.password=x -XX:+UseG1GC',
 ];
 
-/** Settings whose display value is masked or abbreviated, and therefore cannot be parsed again. */
+/**
+ * Settings that are masked or abbreviated when they are printed. Parsing the printed text cannot reproduce the
+ * original value, so the round-trip test skips them.
+ */
 const DISPLAY_ONLY = new Set(['ZK_EXTRA_CONFIG']);
 
 describe('random setting values', () => {
@@ -87,7 +90,7 @@ describe('random env files', () => {
   ];
   const names = settingEntries.map(([, { variable }]) => variable);
 
-  it('reading a random env file never throws, and yields every setting and only messages of limited length', () => {
+  it('reading a random env file never throws, never loses a setting, and never produces a message of 2,000 characters or more', () => {
     const read = (bytes: Buffer) => {
       const decoded = decodeText(bytes);
       if (!decoded.ok) return;

@@ -112,7 +112,7 @@ describe('parsing randomly corrupted JSON', () => {
     });
   });
 
-  it('the warnings and resource usage that a peer sends are displayed without invalid numbers or unescaped HTML', () => {
+  it('the status page shows a peer’s warnings and resource usage without NaN, undefined or unescaped HTML', () => {
     const read = (text: string) => {
       const parsed = parseMemberDetails(text);
       if (parsed === undefined) return;

@@ -13,7 +13,7 @@ const isLong = (text: string) =>
   /^[-+]?\d{1,40}$/.test(text) &&
   BigInt.asIntN(64, BigInt(text.replace('+', ''))) === BigInt(text.replace('+', ''));
 
-describe('random file content', () => {
+describe('parsing ZooKeeper files that have random content', () => {
   it('the first record of a transaction log is read, whatever random bytes follow it', () => {
     const record = Uint8Array.from({ length: 48 }, (_, offset) =>
       offset === 11 ? 35 : offset === 47 ? 0x42 : offset < 12 ? 0 : offset % 7,
@@ -50,7 +50,7 @@ describe('random file content', () => {
     fuzz({ inputs: text, read });
   });
 
-  it('the diagnosis of any text in ZooKeeper’s error log is shorter than 3,000 characters', () => {
+  it('the explanation that the supervisor derives from ZooKeeper’s error log is always shorter than 3,000 characters', () => {
     const tokens = [
       'exiting abnormally\n',
       'IOException: ',

@@ -26,7 +26,10 @@ const canMount = canRunAsRoot('unshare', '--mount');
 
 type Setup = (directory: string, decoy: string) => void;
 
-/** Creates a world-writable member directory and, next to it, a decoy system directory that must stay untouched. */
+/**
+ * Creates a world-writable directory for a ZooKeeper member. Next to it, creates a decoy that stands in for /etc,
+ * so that tests can verify that zk-entrypoint never changes system files.
+ */
 function createFixture(): { directory: string; decoy: string } {
   const home = createTempDirectory();
   chmodSync(home, 0o755);
@@ -45,8 +48,8 @@ const listFileMetadata = (directory: string) =>
   });
 
 /**
- * Runs a command as root with ZK_USER set, behind an optional wrapper such as `unshare`. The fake JVM exits with
- * 6.
+ * Runs a zk-entrypoint command as root with ZK_USER set, optionally under a wrapper command such as `unshare`. Exit
+ * code 6 means that the start succeeded, because the fake JVM exits with that code.
  */
 async function runAsRoot(name: string, directory: string, wrapper: readonly string[] = []) {
   const [file = '', ...args] = [...wrapper, process.execPath, '--', LAUNCHER_PATH, ...name.split(' ')];
@@ -69,8 +72,8 @@ async function runAsRoot(name: string, directory: string, wrapper: readonly stri
 type WrapperFactory = (directory: string) => string[];
 
 /**
- * Runs a command in a new fixture, asserts that it names the cause and leaves the decoy untouched, and returns
- * its exit code.
+ * Runs a zk-entrypoint command in new directories, and returns its exit code. Asserts that the decoy system
+ * directory is unchanged and, unless the JVM was started, that the output matches `cause`.
  */
 async function runInFixture(name: string, setup: Setup, cause: RegExp, wrapper: WrapperFactory = () => []) {
   const { directory, decoy } = createFixture();
@@ -84,97 +87,110 @@ async function runInFixture(name: string, setup: Setup, cause: RegExp, wrapper: 
 }
 
 /** Changing the ownership of directories is covered in test/integration/platform/fs/chown.test.ts. */
-describe.skipIf(!isRoot)('starting as root with ZK_USER', () => {
-  it('zk-entrypoint does not use its root privileges to read a file that ZK_USER may not read', async () => {
-    const setup: Setup = (directory, decoy) => {
-      symlinkSync(`${decoy}/passwd`, `${directory}/data/zk-entrypoint.json`);
-      chmodSync(`${decoy}/passwd`, 0o600);
-    };
-    for (const name of ['check', 'start'])
-      expect(await runInFixture(name, setup, /zk-entrypoint.json:? the path may not be accessed/)).toBe(78);
-  });
+describe.skipIf(!isRoot)(
+  'zk-entrypoint started as root, with ZK_USER naming the unprivileged user to switch to',
+  () => {
+    it('zk-entrypoint does not use its root privileges to read a file that ZK_USER may not read', async () => {
+      const setup: Setup = (directory, decoy) => {
+        symlinkSync(`${decoy}/passwd`, `${directory}/data/zk-entrypoint.json`);
+        chmodSync(`${decoy}/passwd`, 0o600);
+      };
+      for (const name of ['check', 'start'])
+        expect(await runInFixture(name, setup, /zk-entrypoint.json:? the path may not be accessed/)).toBe(78);
+    });
 
-  it('the check and start commands exit with 78 if the data directory belongs to ZK_USER but its contents belong to another user', async () => {
-    const setup: Setup = (directory) => {
-      mkdirSync(join(directory, 'data/version-2'));
-      chownSync(join(directory, 'data'), 4_242, 4_343);
-    };
-    for (const name of ['check', 'start'])
-      expect(await runInFixture(name, setup, /ZK-VOLUME-003 .*version-2: .*writable for uid 4242/)).toBe(78);
-  });
+    it('the `check` and `start` commands exit with 78 if ZK_USER owns the data directory but cannot write to a subdirectory', async () => {
+      const setup: Setup = (directory) => {
+        mkdirSync(join(directory, 'data/version-2'));
+        chownSync(join(directory, 'data'), 4_242, 4_343);
+      };
+      for (const name of ['check', 'start'])
+        expect(await runInFixture(name, setup, /ZK-VOLUME-003 .*version-2: .*writable for uid 4242/)).toBe(
+          78,
+        );
+    });
 
-  it.each<[string, Setup]>([
-    [
-      'the conf directory',
-      (directory, decoy) => {
-        mkdirSync(join(directory, 'conf'));
-        symlinkSync(`${decoy}/passwd`, `${directory}/conf/zoo.cfg`);
+    it.each<[string, Setup]>([
+      [
+        'the conf directory',
+        (directory, decoy) => {
+          mkdirSync(join(directory, 'conf'));
+          symlinkSync(`${decoy}/passwd`, `${directory}/conf/zoo.cfg`);
+        },
+      ],
+      [
+        'place of the termination log (symbolic link)',
+        (directory, decoy) => symlinkSync(`${decoy}/passwd`, `${directory}/termination-log`),
+      ],
+      [
+        'place of the termination log (hard link)',
+        (directory, decoy) => linkSync(`${decoy}/passwd`, `${directory}/termination-log`),
+      ],
+    ])(
+      'the `start` command does not overwrite an unrelated system file by following a link to it (the link is in %s)',
+      async (_, setup) => {
+        expect(await runInFixture('start', setup, /^$/)).toBe(6);
       },
-    ],
-    [
-      'place of the termination log (symbolic link)',
-      (directory, decoy) => symlinkSync(`${decoy}/passwd`, `${directory}/termination-log`),
-    ],
-    [
-      'place of the termination log (hard link)',
-      (directory, decoy) => linkSync(`${decoy}/passwd`, `${directory}/termination-log`),
-    ],
-  ])(
-    'the start command does not write through a link to a file outside its directories (the link is in %s)',
-    async (_, setup) => {
-      expect(await runInFixture('start', setup, /^$/)).toBe(6);
-    },
-  );
+    );
 
-  it('the supervisor drops root privileges before it queries its peers, and root can still run the consent command', async () => {
-    const container = startContainer({}, buildMemberEnv(await createEnsemble(), { ZK_USER: '4242:4343' }));
-    const { token } = extractConsent(await container.waitUntilBlockedOn(/ZK_CONSENT/));
-    const processStatus = readProcessFile(container.pid, 'status');
-    for (const line of [/^Uid:(\t4242){4}$/m, /^Gid:(\t4343){4}$/m, /^Groups:\t4343\s*$/m, /^CapEff:\t0+$/m])
-      expect(processStatus).toMatch(line);
-    expect((await container.run('consent', token)).exitCode).toBe(0);
-    expect(readProcessFile(await container.waitForJvm(), 'status')).toMatch(/^Uid:(\t4242){4}$/m);
-  });
+    it('the supervisor already runs as ZK_USER while it waits for its peers, and root can still end that wait with the `consent` command', async () => {
+      const container = startContainer({}, buildMemberEnv(await createEnsemble(), { ZK_USER: '4242:4343' }));
+      const { token } = extractConsent(await container.waitUntilBlockedOn(/ZK_CONSENT/));
+      const processStatus = readProcessFile(container.pid, 'status');
+      for (const line of [
+        /^Uid:(\t4242){4}$/m,
+        /^Gid:(\t4343){4}$/m,
+        /^Groups:\t4343\s*$/m,
+        /^CapEff:\t0+$/m,
+      ])
+        expect(processStatus).toMatch(line);
+      expect((await container.run('consent', token)).exitCode).toBe(0);
+      expect(readProcessFile(await container.waitForJvm(), 'status')).toMatch(/^Uid:(\t4242){4}$/m);
+    });
 
-  it('render --write creates files that are owned by ZK_USER', async () => {
-    const { directory } = createFixture();
-    expect((await runAsRoot('render --write', directory)).exitCode).toBe(0);
-    for (const path of ['conf/zoo.cfg', 'data/myid'])
-      expect(lstatSync(join(directory, path)).uid).toBe(4_242);
-  });
-});
+    it('render --write creates files that are owned by ZK_USER', async () => {
+      const { directory } = createFixture();
+      expect((await runAsRoot('render --write', directory)).exitCode).toBe(0);
+      for (const path of ['conf/zoo.cfg', 'data/myid'])
+        expect(lstatSync(join(directory, path)).uid).toBe(4_242);
+    });
+  },
+);
 
-describe.skipIf(!canDropCapabilities)('starting as root with dropped capabilities', () => {
-  const dropCapabilities = (capabilities: string) => () => [
-    'setpriv',
-    `--bounding-set=${capabilities}`,
-    '--inh-caps=-all',
-  ];
-  const ownedBy = (uid: number) => (directory: string) => {
-    for (const name of ['data', 'datalog', 'conf', 'log']) {
-      mkdirSync(join(directory, name), { recursive: true });
-      chownSync(join(directory, name), uid, 4_343);
-      chmodSync(join(directory, name), 0o775);
-    }
-  };
+describe.skipIf(!canDropCapabilities)(
+  'zk-entrypoint started as root with some Linux capabilities dropped',
+  () => {
+    const dropCapabilities = (capabilities: string) => () => [
+      'setpriv',
+      `--bounding-set=${capabilities}`,
+      '--inh-caps=-all',
+    ];
+    const ownedBy = (uid: number) => (directory: string) => {
+      for (const name of ['data', 'datalog', 'conf', 'log']) {
+        mkdirSync(join(directory, name), { recursive: true });
+        chownSync(join(directory, name), uid, 4_343);
+        chmodSync(join(directory, name), 0o775);
+      }
+    };
 
-  it.each<[string, string, number, number]>([
-    ['exits with 77 and suggests running as ZK_USER if it has no capabilities', '-all', 0, 77],
-    ['does not need CAP_CHOWN if ZK_USER already owns the directories', '-chown', 4_242, 6],
-  ])(
-    'the exit code depends on whether zk-entrypoint needs a capability that was dropped (case: it %s)',
-    async (_case, capabilities, uid, expectedExitCode) => {
-      expect(
-        await runInFixture(
-          'start',
-          ownedBy(uid),
-          /(runAsUser: |user: ")4242/,
-          dropCapabilities(capabilities),
-        ),
-      ).toBe(expectedExitCode);
-    },
-  );
-});
+    it.each<[string, string, number, number]>([
+      ['exits with 77 and suggests running as ZK_USER if it has no capabilities', '-all', 0, 77],
+      ['does not need CAP_CHOWN if ZK_USER already owns the directories', '-chown', 4_242, 6],
+    ])(
+      'the start fails only if zk-entrypoint needs one of the dropped capabilities (case: it %s)',
+      async (_case, capabilities, uid, expectedExitCode) => {
+        expect(
+          await runInFixture(
+            'start',
+            ownedBy(uid),
+            /(runAsUser: |user: ")4242/,
+            dropCapabilities(capabilities),
+          ),
+        ).toBe(expectedExitCode);
+      },
+    );
+  },
+);
 
 describe.skipIf(!canMount)('an unwritable conf directory', () => {
   const withMountedConf = (mountCommand: string) => (directory: string) => {
@@ -191,7 +207,7 @@ describe.skipIf(!canMount)('an unwritable conf directory', () => {
     ],
     ['that is read-only', 'mount -o remount,ro CONF', /read-only/],
   ])(
-    'a conf directory %s makes the start fail with a message that names the cause',
+    'the `start` command fails with a message that explains why it cannot write its configuration (case: a directory %s)',
     async (_, mountCommand, cause) => {
       expect(await runInFixture('start', () => undefined, cause, withMountedConf(mountCommand))).toBeOneOf([
         73, 78,

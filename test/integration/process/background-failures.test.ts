@@ -10,7 +10,10 @@ import { createTempDirectory } from '../../support/run-program.ts';
 import { startContainer } from '../../support/supervised-process.ts';
 import { buildMemberEnv, createEnsemble, createVolumeWithData } from './members.ts';
 
-/** Returns variables that make this Node function throw in the supervisor once the JVM has been spawned. */
+/**
+ * Returns environment variables that make the named Node function throw an error in the supervisor process. The
+ * function starts to throw only after the JVM has been spawned.
+ */
 const breakNodeFunction = (name: string) => ({
   BROKEN: name,
   NODE_OPTIONS: `--require ${join(import.meta.dirname, 'break-node-function.cjs')}`,
@@ -27,7 +30,7 @@ it('when a background task fails, the supervisor logs the failure and keeps ZooK
   expect([exitCode, reason]).toEqual([0, expect.stringContaining('SIGTERM')]);
 });
 
-it('the supervisor still stops ZooKeeper if an exception is thrown while it waits for the other members during shutdown', async () => {
+it('the supervisor still stops ZooKeeper if its wait for the other members during shutdown throws an exception', async () => {
   const member = {
     ...buildMemberEnv(await createEnsemble()),
     ...createVolumeWithData(),
@@ -47,8 +50,11 @@ it('the supervisor still stops ZooKeeper if an exception is thrown while it wait
 
 const hasCompiler = execaSync('cc', ['--version'], { reject: false }).exitCode === 0;
 
-describe.skipIf(!hasCompiler)('a volume that hangs', () => {
-  /** Creates a volume on which I/O blocks after `hang` is called, for all paths that start with the prefix. */
+describe.skipIf(!hasCompiler)('a volume on which disk I/O hangs', () => {
+  /**
+   * Creates a volume that simulates a hung disk. After `hang()` is called, I/O blocks on every path in the volume
+   * that starts with `prefix`.
+   */
   function createHangingVolume(prefix = '', variable = 'ZK_DATA_DIR') {
     const [volume, triggerFile] = [createTempDirectory(), join(createTempDirectory(), 'hangs')];
     const library = buildHangingVolumeLibrary(createTempDirectory());
@@ -60,8 +66,8 @@ describe.skipIf(!hasCompiler)('a volume that hangs', () => {
     return { env, volume, hang: () => writeFileSync(triggerFile, ''), recover: () => rmSync(triggerFile) };
   }
 
-  // Some cases block only certain files, because the kernel serves directories from its cache after a disk has
-  // failed.
+  // In some cases, I/O hangs only on certain paths. This happens with a real failed disk, because the kernel can
+  // still list directories from its cache.
   it.each([
     ['SIGTERM', 0, ''],
     ['SIGKILL', 137, ''],
@@ -69,7 +75,7 @@ describe.skipIf(!hasCompiler)('a volume that hangs', () => {
     ['SIGTERM', 0, '/conf'],
     ['SIGTERM', 0, '/zk-entrypoint.'],
   ])(
-    'the supervisor still answers probes and metrics scrapes, and writes its termination message (case: %s, exit code %d, I/O hangs under data%s)',
+    'the supervisor still answers probes, and still reports why the server stopped (signal: %s, exit code: %d, hanging paths: <data directory>%s)',
     async (signal, expectedExitCode, prefix) => {
       const { env, hang } = createHangingVolume(prefix);
       const container = startContainer({ mode: 'standalone' }, env);

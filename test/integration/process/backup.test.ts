@@ -50,7 +50,7 @@ describe('the backup command', () => {
     },
   );
 
-  it('--verify names the cause if the line endings of an archive were converted or two archives were concatenated', async () => {
+  it('backup --verify explains the damage if an archive had its line endings converted or was concatenated with another archive', async () => {
     const member = await createStoppedMember(HEALTHY);
     await member.run('backup', '--to', member.archive);
     const verify = async (input: string) => (await member.shell(`${input} | $ZK backup --verify -`)).stderr;
@@ -71,7 +71,7 @@ describe('the backup command', () => {
     expect(findTxnZxids(Buffer.from(stdout))).toEqual([makeTestZxid(1, 5)]);
   });
 
-  it('the command fails and leaves no file if the --since period includes a gap in the transaction logs left by a snapshot (SNAP) sync', async () => {
+  it('backup --since fails and writes no archive if the transaction logs have a gap in the requested period', async () => {
     const synced = encodeSnapshot(buildTxns(1, 1, 9));
     const member = await createStoppedMember({
       ...HEALTHY,
@@ -103,7 +103,7 @@ describe('the backup command', () => {
   );
 });
 
-describe('a volume with a running server', () => {
+describe('a volume that a running server is using', () => {
   async function startFirstServer() {
     const first = startContainer(
       { serve: true },
@@ -115,7 +115,7 @@ describe('a volume with a running server', () => {
     return { dataDir, sameVolume: { ZK_DATA_DIR: dataDir, ZK_DATA_LOG_DIR: dataLogDir } };
   }
 
-  it('the restore command is refused in a second container that is waiting for the volume lock', async () => {
+  it('the `restore` command refuses to run in a second container that mounts the same volume', async () => {
     const source = await createStoppedMember(HEALTHY);
     await source.run('backup', '--to', source.archive);
     const { dataDir, sameVolume } = await startFirstServer();
@@ -129,7 +129,7 @@ describe('a volume with a running server', () => {
     expect(readdirSync(dataDir).filter((name) => /restore|set-aside/.test(name))).toEqual([]);
   });
 
-  it('a second container that fails to start does not delete restore data that is staged on the volume', async () => {
+  it('a second container that fails to start does not delete the files of an unfinished restore from the volume', async () => {
     const { dataDir, sameVolume } = await startFirstServer();
     writeVolume(
       { dataDir: join(dataDir, 'zk-entrypoint.restore'), dataLogDir: dataDir },
@@ -142,7 +142,7 @@ describe('a volume with a running server', () => {
 });
 
 describe('the restore command', () => {
-  it('restore --at works without a running supervisor, and drops everything after the cutoff zxid even if later transactions have earlier timestamps', async () => {
+  it('restore --at drops every transaction after the first one past the given time, even if later transactions have earlier timestamps', async () => {
     const behind = buildTxns(2, 1, 3).map((txn) => ({ ...txn, timeMs: txn.timeMs - 60_000 }));
     const member = await createStoppedMember({ ...HEALTHY, 'log.200000001': encodeLog(behind) });
     await member.run('backup', '--to', member.archive);
@@ -154,7 +154,7 @@ describe('the restore command', () => {
     expect(restored).toEqual(buildTxns(1, 1, 3).map(({ zxid }) => zxid));
   });
 
-  it('restore --join is refused on a standalone server, and the data is kept', async () => {
+  it('restore --join, which empties a member so that it syncs from its peers, is refused on a standalone server and keeps the data', async () => {
     const member = await createStoppedMember(HEALTHY);
     writeFileSync(join(member.directory, 'data/zk-entrypoint.hold'), '');
     expect(await member.run('restore', '--join')).toMatchObject({ exitCode: 78 });

@@ -15,7 +15,8 @@ function createFullPipe(): { readonly stdio: number; readAll(): string } {
   const nonBlockingFd = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
   onTestFinished(() => closeSync(nonBlockingFd));
   for (const size of [4_096, 1]) repeatUntilThrows(() => writeSync(nonBlockingFd, '.'.repeat(size)));
-  // The child gets a separate, blocking descriptor, because a container's stdout is blocking.
+  // The child process gets its own file descriptor in blocking mode, because stdout is also blocking in a real
+  // container.
   const stdio = openSync(path, constants.O_RDWR);
   onTestFinished(() => closeSync(stdio));
   const readAll = () => {
@@ -34,7 +35,7 @@ function repeatUntilThrows(step: () => unknown): void {
   try {
     for (;;) step();
   } catch {
-    // EAGAIN is the expected way out of the loop.
+    // The loop is expected to end with an EAGAIN error, so the error is ignored.
   }
 }
 
@@ -51,7 +52,7 @@ async function createFullSocket(): Promise<number> {
   return (full as unknown as { readonly _handle: { readonly fd: number } })._handle.fd;
 }
 
-/** A fake JVM that prints nothing, like one that logs to a file. */
+/** Options for a fake JVM that prints nothing, like a ZooKeeper server that logs only to a file. */
 const QUIET_JVM = { mode: 'standalone', quiet: true } as const;
 
 const expectHealthy = (container: Container, path: string) =>
@@ -67,8 +68,10 @@ it.each(['>&- 2>&-', '>/dev/full 2>/dev/full'])(
   },
 );
 
-/** Buffering for a slow reader is covered in test/integration/platform/logging/output-queue.test.ts. */
-describe('blocked stdout and stderr', () => {
+/**
+ * How log output is buffered for a slow reader is tested in test/integration/platform/logging/output-queue.test.ts.
+ */
+describe('when writes to stdout and stderr block', () => {
   it.each([
     ['a pipe', async () => createFullPipe().stdio],
     ['a socket', createFullSocket],
@@ -88,7 +91,7 @@ describe('blocked stdout and stderr', () => {
     ['invalid settings', { ZK_TICK_TIME: 'x' }, '', 78],
     ['an unknown flag', {}, '--bogus', 64],
   ])(
-    'zk-entrypoint still exits with the error code when it cannot print the error (case: %s)',
+    'zk-entrypoint still exits with the correct exit code when it cannot print its error message (error: %s)',
     async (_case, variables, flag, expectedExitCode) => {
       const program = ['sh', '-c', `exec "$0" "$@" ${flag}`, process.execPath, '--', LAUNCHER_PATH];
       const container = startContainer('', variables, { ...createFullPipe(), program });

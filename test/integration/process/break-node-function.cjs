@@ -1,5 +1,6 @@
 'use strict';
-// Preloaded by Node. Once the JVM has been spawned, the Node function named by BROKEN throws.
+// Tests load this file into the supervisor with `node --require` to inject a fault. After the JVM has been spawned,
+// the Node function named in the environment variable BROKEN throws an error.
 const childProcess = require('node:child_process');
 
 const { spawn } = childProcess;

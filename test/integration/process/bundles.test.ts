@@ -19,7 +19,7 @@ function packagesIn(name: string): string[] {
   return [...new Set(packages)].toSorted();
 }
 
-/** Returns the built-in modules that loading a bundle adds to those that Node loads anyway. */
+/** Returns the built-in Node modules that a bundle loads, except for those that Node always loads at startup. */
 function loadedBy(name: string): string[] {
   const script = `
     const before = new Set(process.moduleLoadList);
@@ -31,33 +31,36 @@ function loadedBy(name: string): string[] {
   return stdout.split('\n').flatMap((line) => /^NativeModule ([a-z_/0-9]+)$/.exec(line)?.[1] ?? []);
 }
 
-describe('the bundles', () => {
-  it('probe.cjs is smaller than 25 kB, because every probe loads it', () => {
+describe('the JavaScript bundles in dist/', () => {
+  it('probe.cjs is smaller than 25 kB, because it is loaded each time a probe command runs', () => {
     expect(readBundle('probe').length / 1_000).toBeLessThan(25);
   });
 
   // A single non-ASCII character makes V8 store the whole source with two bytes per character.
-  it.each(['start', 'probe', 'main'])('%s.cjs contains only ASCII', (name) => {
-    expect(/[^\0-\x7f]/.exec(readBundle(name))).toBeNull();
-  });
+  it.each(['start', 'probe', 'main'])(
+    'the bundle %s.cjs contains only ASCII characters, which V8 stores in less memory',
+    (name) => {
+      expect(/[^\0-\x7f]/.exec(readBundle(name))).toBeNull();
+    },
+  );
 
-  it('start.cjs contains pino and execa but not the CLI packages, and probe.cjs contains no package', () => {
+  it('the supervisor bundle (start.cjs) omits the commander and yaml packages, and the probe bundle (probe.cjs) contains no npm package', () => {
     expect(packagesIn('start')).toEqual(expect.arrayContaining(['pino', 'execa']));
     expect(packagesIn('start').filter((name) => ['commander', 'yaml'].includes(name))).toEqual([]);
     expect(packagesIn('probe')).toEqual([]);
   });
 
-  it('start.cjs does not load the Node modules that only optional features need, because they would cost memory', () => {
+  it('to save memory, the supervisor bundle (start.cjs) does not load Node modules that only optional features need', () => {
     const optional = ['tls', 'zlib', 'dns', 'cluster', 'inspector', 'worker_threads', 'http'];
     const loaded = loadedBy('start');
     expect(optional.filter((name) => loaded.includes(name))).toEqual([]);
-    // Control: a module that is needed does appear in the list.
+    // The supervisor needs child_process. Finding it in the list proves that the test can detect loaded modules.
     expect(loaded).toContain('child_process');
   });
 });
 
 describe('the V8 code cache', () => {
-  /** Runs a small bundle once, so that its cache file exists. */
+  /** Writes a small JavaScript bundle and runs it once, so that V8's code cache file for the bundle exists. */
   function prepareCachedBundle() {
     const directory = createTempDirectory();
     const path = join(directory, 'bundle.cjs');

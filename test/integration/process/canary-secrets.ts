@@ -9,15 +9,24 @@ import { officialImage } from '../../../src/config/compat/official-image.ts';
 import { settingEntries } from '../../../src/config/settings/table.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 
-/** A random string that is part of every canary, and cannot occur in the output by chance. */
+/**
+ * A random string that is part of every canary (a fake secret that the tests search for to detect leaks). It cannot
+ * occur in the output by chance.
+ */
 export const CANARY_ID = randomBytes(16).toString('hex');
 
-/** Returns a canary secret that names its setting. It is long enough for a peer key and has no special syntax. */
+/**
+ * Returns a fake secret that contains the name of its setting, so that a leak can be traced. The secret is long
+ * enough for ZK_PEER_KEY and has no characters that need escaping.
+ */
 export function buildCanary(setting: string): string {
   return `mArK${CANARY_ID}-${setting.replaceAll('_', '-')}`;
 }
 
-/** Embeds a secret in the settings that have a structured value. All other settings take the secret as it is. */
+/**
+ * For each setting whose value has a required format, a function that builds a valid value around a secret. All
+ * other settings use the bare secret as their value.
+ */
 const SECRET_FORMATS: Readonly<Record<string, (secret: string) => string>> = {
   ZK_EXTRA_CONFIG: (secret) => `my.passwd=${secret}\nssl.trustStore.password=${secret}\nnio.hidden=${secret}`,
   JVMFLAGS: (secret) => `-Dmy.thing=${secret} -Djavax.net.ssl.keyStorePassword=${secret}`,
@@ -28,7 +37,7 @@ const SECRET_FORMATS: Readonly<Record<string, (secret: string) => string>> = {
   ZK_SUPER_DIGEST: () => `super:${CANARY_ID}AAAAAAAAAAA=`,
 };
 
-/** Every setting that is marked as secret, with a valid value that contains a canary. */
+/** Every setting that is marked as secret, each with a valid value that contains a recognizable fake secret. */
 export const SECRET_SETTINGS = settingEntries
   .filter(([, row]) => row.secret)
   .map(([, row]) => {
@@ -36,7 +45,10 @@ export const SECRET_SETTINGS = settingEntries
     return { variable, row, text: (SECRET_FORMATS[variable] ?? String)(buildCanary(variable)) };
   });
 
-/** Writes a manifest that supplies every secret in every way that Kubernetes offers, and returns its path. */
+/**
+ * Writes a Kubernetes manifest that supplies each secret setting as a literal value, a Secret reference and a
+ * mounted file. Returns the path of the manifest.
+ */
 export function writeManifestWithSecrets(directory: string): string {
   const secrets = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'all' } };
   const stringData = Object.fromEntries(SECRET_SETTINGS.map(({ variable, text }) => [variable, text]));
@@ -83,14 +95,18 @@ export function writeManifestWithSecrets(directory: string): string {
   Object.assign(podWithMount.spec.template.spec, {
     volumes: [{ name: 'all', secret: { secretName: 'all' } }],
   });
-  // The manifest must be outside the directory that is searched for leaks.
+  // The manifest contains the secrets, so it must be outside the directory that the tests search for leaked
+  // secrets.
   const path = join(createTempDirectory(), 'pods.yaml');
   mkdirSync(directory, { recursive: true });
   writeFileSync(path, objects.map((object) => stringify(object)).join('---\n'));
   return path;
 }
 
-/** Lists the variables of another image whose names suggest a secret. ALLOW_* variables are booleans. */
+/**
+ * Lists the environment variables of another ZooKeeper image (such as Bitnami's) whose names suggest a secret.
+ * ALLOW_* variables are skipped because they are booleans.
+ */
 function listSecretVariables({ rules, prefix }: ImageProfile): string[] {
   const secretNames = Object.keys(rules).filter((name) =>
     /^(?!ALLOW_).*(PASS|SECRET|TOKEN|OPTS|FLAGS|EXTRA)/.test(name),
@@ -102,7 +118,7 @@ export const OTHER_IMAGE_SECRET_VARIABLES = [
   ...new Set([bitnami, confluent, officialImage].flatMap(listSecretVariables)),
 ];
 
-/** Returns a canary in the format that this variable of another image expects. */
+/** Returns a recognizable fake secret in the format that the named variable of another ZooKeeper image expects. */
 export function buildOtherImageSecret(name: string): string {
   if (/OPTS|FLAGS/.test(name)) return `-Dmy.password=${buildCanary(name)}`;
   return /EXTRA$/.test(name) ? `my.passwd=${buildCanary(name)}` : buildCanary(name);

@@ -12,7 +12,7 @@ const BASE = ['config', 'services', 'disruption-budget', 'stateful-set'].map((fi
 
 const check = (...args: string[]) => runEntrypoint(['check', '--manifest', ...args]);
 
-/** The findings for individual manifests are covered by the tests of src/manifest. */
+/** The errors and warnings for specific mistakes in a manifest are tested in test/unit/manifest. */
 describe('check --manifest', () => {
   it('the command exits with 0 for a valid manifest, and prints warnings that name the source of each value', async () => {
     const { exitCode, stdout } = await check(TUTORIAL);
@@ -20,7 +20,7 @@ describe('check --manifest', () => {
     expect(extractFindingCodes(stdout)).toContain('warning ZK-TIMING-001');
   });
 
-  it('the command accepts several files, after one flag or repeated flags, and ignores the ZK_* variables of its own environment', async () => {
+  it('the command checks several manifest files together, and ZK_* variables in the caller’s environment do not affect the result', async () => {
     const flags = BASE.flatMap((path) => ['--manifest', path]);
     for (const args of [['--manifest', ...BASE], flags]) {
       const { exitCode, stdout } = await runEntrypoint(['check', ...args], {
@@ -97,7 +97,7 @@ describe('check --manifest with a custom image', () => {
     [`${replicas('1')}, command: [/my/start.sh]`, IMAGE, 0, 'not checked completely'],
     [`${replicas('1')}, command: [/my/start.sh]`, [...IMAGE, '--fail-unchecked'], 78, 'ZK-MANIFEST-043'],
   ])(
-    'a custom image is checked only if --image names it, and --fail-unchecked makes an incomplete check fail (container: %s, flags: %j, exit code %i)',
+    'the container is checked only if --image names its image, and --fail-unchecked turns a skipped check into a failure (container: %s, flags: %j, exit code: %i)',
     async (container, flags, exitCode, text) => {
       expect(await checkText(pod(container), ...flags)).toMatchObject({
         exitCode,

@@ -4,10 +4,13 @@ import { describe, expect, it } from 'vitest';
 import { buildStandaloneEnv, createTempDirectory, runEntrypoint } from '../../support/run-program.ts';
 import { extractFindingCodes } from './members.ts';
 
-/** The note that the ZooKeeper version of these tests always produces. ZK_STRICT does not make it an error. */
+/**
+ * The `check` command always prints this note about the ZooKeeper version that these tests use, so the tests filter
+ * it out. ZK_STRICT does not turn the note into an error.
+ */
 const VERSION_NOTE = 'note ZK-DISTRIBUTION-010';
 
-/** Runs `check` for a new member, optionally with a `myid` file on its volume. */
+/** Runs the `check` command for a new member, optionally with a `myid` file on its volume. */
 async function check(variables: Record<string, string> = {}, myid?: string, ...args: string[]) {
   const directory = createTempDirectory();
   if (myid !== undefined) {
@@ -57,7 +60,7 @@ describe('the check command', () => {
     expect(result.stdout).toContain('would exit: cannot execute /nowhere/bin/java: ENOENT (exit code 127)');
   });
 
-  it('--output json prints the code, severity, subject, problem, remedy and link of a warning, and a summary', async () => {
+  it('--output json prints each warning as an object with its code, problem and fix, and adds a summary of the counts', async () => {
     const { stdout } = await check({ ZK_PURGE_INTERVAL: '0' }, undefined, '--output', 'json');
     const { findings, summary } = JSON.parse(stdout);
     expect(findings[0]).toEqual({
@@ -80,7 +83,7 @@ describe('the check command', () => {
     [[], 0, 'ZK-PURGE-001'],
     [['ZK-VOLUM-001'], 64, 'lists them all'],
   ])(
-    '--explain describes the given error or warning code, lists all codes if none is given, and rejects an unknown code (arguments: %j)',
+    '--explain describes one error code, lists all codes if none is given, and rejects an unknown code (arguments: %j)',
     async (code, expectedExitCode, expectedText) => {
       const { exitCode, stdout, stderr } = await runEntrypoint(['check', '--explain', ...code]);
       expect([exitCode, stdout + stderr]).toEqual([expectedExitCode, expect.stringContaining(expectedText)]);

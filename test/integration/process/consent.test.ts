@@ -13,7 +13,10 @@ import {
   type Volume,
 } from './members.ts';
 
-/** Creates the volume of a standalone server that has served before and has lost its data. */
+/**
+ * Creates the volume of a standalone server that has lost its ZooKeeper data. The state file still shows that the
+ * server has served requests before.
+ */
 function createWipedVolume(): Volume {
   const volume = createEmptyVolume();
   mkdirSync(volume.ZK_DATA_DIR);
@@ -24,16 +27,22 @@ function createWipedVolume(): Volume {
 const startStandalone = (volume: Volume, consent = '') =>
   startContainer({ mode: 'standalone' }, { ...volume, ZK_CONSENT: consent });
 
-/** Asserts that the start is refused, and returns the ZK_CONSENT value that the refusal asks for. */
+/**
+ * Starts a server and asserts that it refuses to run. Returns the ZK_CONSENT value that the error message tells the
+ * user to set in order to accept the data loss.
+ */
 async function getRequestedConsent(volume: Volume, consentValue = ''): Promise<string> {
   const { exitCode, reason } = await startStandalone(volume, consentValue).waitForExit();
   expect([exitCode, reason]).toEqual([78, expect.stringContaining('ZK-VOLUME-027')]);
   return extractConsent(reason).consent;
 }
 
-/** Matching a consent to a volume state is covered in test/unit/storage/consent-token.test.ts. */
-describe('ZK_CONSENT', () => {
-  it('a token in ZK_CONSENT lets a server that lost its data start once, and the next such start requires a new token', async () => {
+/**
+ * The rules for which confirmation token is valid for which volume are tested in
+ * test/unit/storage/consent-token.test.ts.
+ */
+describe('ZK_CONSENT, the variable with which an operator confirms a risky start', () => {
+  it('a token lets a server start once after it lost its data, and a second data loss requires a new token', async () => {
     const volume = createWipedVolume();
     const before = readdirSync(volume.ZK_DATA_DIR);
     const consent = await getRequestedConsent(volume);
@@ -50,7 +59,7 @@ describe('ZK_CONSENT', () => {
   });
 });
 
-describe('the consent command', () => {
+describe('the consent command, with which an operator confirms a risky start', () => {
   /** Starts the first of three members on an empty volume while both peers are down. */
   async function startWaitingMember(overrides: Readonly<Record<string, string>> = {}) {
     const volume = createEmptyVolume();
@@ -73,7 +82,8 @@ describe('the consent command', () => {
     const { container, token, file } = await startWaitingMember();
     for (const args of [['00000000'], ['yes'], [], [token, token]])
       expect(await container.run('consent', ...args)).toMatchObject({ exitCode: 64, stdout: '' });
-    // A consent file with invalid content is removed and has no effect.
+    // The `consent` command passes the token to the supervisor in a file. If that file has invalid content, the
+    // supervisor deletes it and keeps waiting.
     writeFileSync(file, 'yes\n');
     await expect.poll(() => existsSync(file)).toBe(false);
     expect(container.output()).not.toMatch(FAKE_JVM_STARTED);
@@ -82,7 +92,7 @@ describe('the consent command', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it('the consent file has mode 0600, and a supervisor that starts later deletes it instead of accepting it', async () => {
+  it('the command writes the token to a file with mode 0600, and a supervisor that starts afterwards deletes that file without using it', async () => {
     const { container, token, volume, file } = await startWaitingMember({ ZK_HEALTH_PORT: '0' });
     await container.stop();
     expect(await container.run('consent', token)).toMatchObject({ exitCode: 0 });

@@ -40,7 +40,10 @@ describe.each(PROBES)('the probe script %s', (name) => {
 });
 
 describe('the probe scripts without a supervisor', () => {
-  /** Asserts that all probes pass if ZooKeeper responds, and fail otherwise. */
+  /**
+   * Asserts that every probe script passes while ZooKeeper responds on its client port, and fails when that port is
+   * closed.
+   */
   async function expectDirectQuery(healthPort: string): Promise<void> {
     await using zooKeeper = await startRespondingServer((word) => (word === 'ruok' ? 'imok' : ''));
     const variables = { ZK_HEALTH_PORT: healthPort, ZK_CLIENT_PORT: `${zooKeeper.port}` };
@@ -54,7 +57,7 @@ describe('the probe scripts without a supervisor', () => {
     ['another program', () => startHealthEndpoint(200, 'ok\n', 'nginx')],
     ['nothing', () => startTcpServer((socket) => socket.end())],
   ])(
-    'the scripts query ZooKeeper directly if the health port is open but %s responds on it',
+    'the scripts query ZooKeeper directly if the health port accepts connections but the supervisor is not behind it (responder: %s)',
     async (_case, start) => {
       await using otherServer = await start();
       await expectDirectQuery(`${otherServer.port}`);
@@ -78,7 +81,7 @@ describe('the probe scripts with a supervisor', () => {
     expect(await runAllProbes(container.variables)).toEqual([1, 1, 1, 1]);
   });
 
-  it('all probes pass while a new member waits for its peers, and only zk-ready fails while ZooKeeper is starting after that wait', async () => {
+  it('all probe scripts pass while a new member waits for its peers, and only zk-ready fails once its JVM is starting', async () => {
     const container = startContainer({}, buildMemberEnv(await createEnsemble()));
     const { token } = extractConsent(await container.waitUntilBlockedOn(/ZK_CONSENT/));
     expect(await runAllProbes(container.variables)).toEqual([0, 0, 0, 0]);

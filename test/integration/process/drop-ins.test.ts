@@ -15,8 +15,8 @@ type Variables = Readonly<Record<string, string>>;
 
 describe('start-zookeeper', () => {
   /**
-   * Runs start-zookeeper with a stub zk-entrypoint, and returns the command and the ZK_* variables that the stub
-   * received.
+   * Runs the start-zookeeper script with a stub in place of zk-entrypoint. Returns the command and the ZK_*
+   * variables that the script passed to the stub.
    */
   async function runStartZookeeper(args: readonly string[], variables: Variables = {}) {
     const directory = dirname(
@@ -69,7 +69,7 @@ describe('start-zookeeper', () => {
       expect(stdout).toMatch(new RegExp(`  --${flag} +${variable} `));
   });
 
-  it('the ensemble size defaults to one, and a flag overrides both its variable and the _FILE variant of that variable', async () => {
+  it('the ensemble size defaults to one, and a flag such as --tick_time overrides both ZK_TICK_TIME and ZK_TICK_TIME_FILE', async () => {
     const env = { ZK_TICK_TIME: '1', ZK_TICK_TIME_FILE: '/nowhere' };
     const { variables } = await runStartZookeeper(['--tick_time=777'], env);
     expect(variables).toEqual(['ZK_REPLICAS=1', 'ZK_TICK_TIME=777']);
@@ -99,8 +99,8 @@ describe('zkGenConfig.sh && zkServer.sh start-foreground', () => {
 });
 
 /**
- * Runs one of our wrapper scripts with a stub in place of ZooKeeper's script, and returns the lines that the stub
- * prints.
+ * Runs one of this image's wrapper scripts, such as zkCli.sh. A stub replaces the ZooKeeper script that the wrapper
+ * calls. Returns the lines that the stub prints.
  */
 async function runWrapper(args: readonly string[], variables: Variables, script: string) {
   const home = createTempDirectory();
@@ -110,7 +110,7 @@ async function runWrapper(args: readonly string[], variables: Variables, script:
   return stdout.trim().split('\n');
 }
 
-describe('delegation to the zkServer.sh of the distribution', () => {
+describe('the zkServer.sh wrapper script', () => {
   it.each<[string[], Variables, string]>([
     [['status'], { ZK_CONF_DIR: '/settings' }, 'status in /settings'],
     [['version'], { ZK_CONF_DIR: '/settings', ZOOCFGDIR: '/own' }, 'version in /own'],
@@ -128,8 +128,8 @@ describe('delegation to the zkServer.sh of the distribution', () => {
 
 describe('zkCli.sh', () => {
   /**
-   * This stub prints the arguments for java. Like the real script, it applies java.env and puts JVMFLAGS after
-   * CLIENT_JVMFLAGS.
+   * A stub for ZooKeeper's zkCli.sh that prints the arguments that java would get. Like the real script, it adds
+   * the server's heap flags from java.env and puts JVMFLAGS after CLIENT_JVMFLAGS.
    */
   const script =
     'JVMFLAGS="-Xmx3g -Xms3g $JVMFLAGS"\nprintf "%s\\n" $CLIENT_JVMFLAGS $JVMFLAGS "$JAVA_TOOL_OPTIONS" "$@"';
@@ -141,7 +141,7 @@ describe('zkCli.sh', () => {
     ['-Xmx64m', { ZK_CLIENT_HEAP: '64' }],
     ['-Xmx1g', { CLIENT_JVMFLAGS: '-Xmx1g -Dx=y', ZK_CLIENT_HEAP: '64', JVMFLAGS: '-Xmx9g' }],
   ])(
-    'the client heap size comes from CLIENT_JVMFLAGS, then ZK_CLIENT_HEAP, then the default (case: %s with %j)',
+    'the client heap size comes from CLIENT_JVMFLAGS if set, otherwise from ZK_CLIENT_HEAP, otherwise from the default (expected: %s, variables: %j)',
     async (heap, variables) => {
       expect((await runZkCli(variables)).findLast((flag) => flag.startsWith('-Xmx'))).toBe(heap);
     },

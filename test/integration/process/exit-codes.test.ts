@@ -43,7 +43,7 @@ describe('when the JVM fails', () => {
       /native thread.*process limit/,
     ],
   ])(
-    'the supervisor exits with an error code, and gives the cause in its last log line and termination message (case: %s)',
+    'the supervisor exits with a nonzero code, and states the cause in its last log line and Kubernetes termination message (case: %s)',
     async (_case, jvm, expectedExitCode, expectedReason) => {
       const { exitCode, reason, output } = await startContainer(jvm).waitForExit();
       expect([exitCode, reason]).toEqual([expectedExitCode, expect.stringMatching(expectedReason)]);
@@ -75,7 +75,10 @@ function createJavaHomeWith(content: string | Buffer, mode = 0o755): string {
   return home;
 }
 
-/** With setpriv, the exec error comes from setpriv instead of Node, so both paths are tested. */
+/**
+ * If the setpriv program is installed, the supervisor starts java through it, and setpriv reports the error.
+ * Otherwise Node reports the error. Both variants are tested.
+ */
 describe.each([
   ['with setpriv', process.env['PATH'] ?? ''],
   ['without setpriv', '/nowhere'],
@@ -89,7 +92,8 @@ describe.each([
       126,
       /ENOEXEC.*another CPU architecture/,
     ],
-    // The error comes from setpriv if it is installed, and otherwise from the kernel.
+    // The expected exit code depends on what reports the missing loader: the setpriv program if it is installed,
+    // and otherwise the kernel.
     [
       'the dynamic loader is missing',
       () => createJavaHomeWith(buildMissingLoaderBinary()),
@@ -112,7 +116,10 @@ it('the supervisor exits with 78 and error ZK-NETWORK-002 if the health port is 
 });
 
 describe('a bug in the supervisor', () => {
-  /** Returns a preload script that runs the code in the supervisor once the file `due` exists. */
+  /**
+   * Returns a script for `node --require` that injects a fault into the supervisor. The script runs `code` as soon
+   * as the test creates a file named `due` in the directory.
+   */
   const buildFaultScript = (directory: string, code: string) => `
     if (process.argv[1] && process.argv[1].endsWith('zk-entrypoint')) {
       const timer = setInterval(() => {

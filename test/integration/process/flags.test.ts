@@ -57,7 +57,7 @@ it.each([
   ['tickTime', 'ZK_TICK_TIME'],
   ['reconfigEnabled', 'ZK_MEMBERSHIP'],
 ])(
-  'the settings command finds a single setting by an alternative name (case: %s finds %s)',
+  'the `settings` command also finds a setting by another spelling or by its zoo.cfg key (case: %s finds %s)',
   async (name, variable) => {
     const { stdout } = await runEntrypoint(['settings', name, '--output', 'json']);
     expect(JSON.parse(stdout)).toEqual([expect.objectContaining({ variable })]);
@@ -87,10 +87,10 @@ describe('a failure to write the output', () => {
     ['settings', '| head -n 0', 0, /^$/],
     ['settings ZK_NONE', '2>/dev/full', 64, /^$/],
     ['backup --to -', '>/dev/full', 73, /standard output is on a full file system; free space/],
-    // A closed pipe is an error for a backup, because the archive is lost.
+    // For the `backup` command, a reader that closes the pipe is an error, because the archive is lost.
     ['backup --to -', '| true', 73, /standard output was closed by its reader; make sure/],
   ])(
-    'a write error changes the exit code to 73 only if needed output is lost (case: %s %s exits with %i)',
+    'a command exits with 73 if its result is lost, but keeps its usual exit code if the write error is harmless (case: %s %s exits with %i)',
     async (args, redirection, expectedExitCode, message) => {
       expect(await runRedirected(redirection, args, createMemberWithSnapshot())).toEqual([
         expectedExitCode,
@@ -124,7 +124,10 @@ describe('a failure to write the output', () => {
   });
 });
 
-/** Each command prints a value that only the env file has. Without the file, the settings would be invalid. */
+/**
+ * Each case shows that the command has read the env file: the required settings are defined only in that file, so
+ * without it the command would report invalid settings.
+ */
 it.each<
   [
     command: string,
@@ -187,7 +190,7 @@ it('the start command passes the variables from --env-file to the JVM, except fo
   expect(stdout).toMatch(/^mine kept$/m);
 });
 
-it('--connect can be repeated for each member', async () => {
+it('the `status` command accepts one --connect flag per ensemble member', async () => {
   await using one = await startRespondingServer(() => '', UNIQUE_LOOPBACK_ADDRESS);
   await using other = await startRespondingServer(() => '', UNIQUE_LOOPBACK_ADDRESS);
   const members = [one, other].flatMap(({ port }) => [
@@ -205,7 +208,7 @@ it.each([
   ['23.11.0', 0],
   ['24.0.0', 0],
 ])(
-  'the launcher runs only on supported Node versions (case: on Node %s it exits with %i)',
+  'the bin/zk-entrypoint launcher runs only on supported Node versions (case: on Node %s it exits with %i)',
   async (version, exitCode) => {
     const fakeVersionModule = `data:text/javascript,Object.defineProperty(process.versions,"node",{value:"${version}"})`;
     const result = await execa(
@@ -219,14 +222,17 @@ it.each([
   },
 );
 
-/** A local Node version that is too old to be supported. The CI machine has one in addition to the pinned version. */
+/**
+ * The path of an installed Node binary that is too old for zk-entrypoint, if there is one. The CI machine has such
+ * a binary in addition to the supported version.
+ */
 const oldNode = ['/usr/bin/node', '/usr/local/bin/node'].find((path) => {
   const [, major] = /^v(\d+)/.exec(execaSync(path, ['--version'], { reject: false }).stdout ?? '') ?? [];
   return major !== undefined && Number(major) < 22;
 });
 
 it.skipIf(oldNode === undefined)(
-  'an unsupported Node version fails with one line that names the required version',
+  'on an unsupported Node version, zk-entrypoint fails with a one-line error that names the required version',
   async () => {
     const { exitCode, stderr } = await execa(oldNode as string, [LAUNCHER_PATH, 'render'], { reject: false });
     expect([exitCode, stderr]).toEqual([69, expect.stringMatching(/^zk-entrypoint needs Node 22\.15 .*$/)]);
@@ -234,7 +240,7 @@ it.skipIf(oldNode === undefined)(
 );
 
 it.each(['check', 'live'])(
-  'the launcher explains how to build the package if the bundles are missing (argument: %s)',
+  'the bin/zk-entrypoint launcher explains that the package must be built if dist/ is missing (command: %s)',
   async (command) => {
     const directory = createTempDirectory();
     cpSync(LAUNCHER_PATH, join(directory, 'bin/zk-entrypoint'));
@@ -256,9 +262,10 @@ describe('the launcher, executed through its shebang line', () => {
     reject: false,
   } as const;
 
-  // Node interprets --env-file anywhere on its command line, and would read a device forever.
+  // Node has its own --env-file option, which it recognizes anywhere on its command line. If Node handled the flag,
+  // it would read a device such as /dev/zero forever.
   it.each(['/does/not/exist', '/dev/zero'])(
-    'zk-entrypoint, not Node, reports an unusable --env-file path (case: %s)',
+    'an unusable --env-file path is reported by zk-entrypoint, and is not intercepted by Node’s option of the same name (path: %s)',
     async (path) => {
       const { exitCode, stderr } = await execa(LAUNCHER_PATH, ['check', '--env-file', path], options);
       expect([exitCode, stderr]).toEqual([64, expect.stringContaining(`error: --env-file ${path} `)]);

@@ -17,7 +17,7 @@ import {
 const HELD = /held/;
 
 describe('a member on hold (kept stopped for maintenance by the hold command)', () => {
-  it('the supervisor stops the JVM and exits with 0, and after a restart it starts no JVM until the release command is run', async () => {
+  it('the supervisor stops ZooKeeper, and after a container restart it does not start ZooKeeper until the `release` command is run', async () => {
     const volume = createEmptyVolume();
     const first = startContainer({ mode: 'standalone' }, volume);
     await first.waitUntilResponding();
@@ -38,14 +38,15 @@ describe('a member on hold (kept stopped for maintenance by the hold command)', 
     expect((await second.run('hold')).exitCode).toBe(0);
     expect(second.output()).not.toMatch(FAKE_JVM_STARTED);
 
-    // The fake JVM writes no data, so with the state file in place the start would report data loss.
+    // The state file records that this member has served before, but the fake JVM wrote no data. Delete the file,
+    // or the supervisor would report data loss and refuse to start.
     rmSync(join(volume.ZK_DATA_DIR, 'zk-entrypoint.json'));
     expect((await second.run('release')).exitCode).toBe(0);
     await second.waitUntilResponding();
     expect((await second.get('/metrics')).body).toMatch(/^zk_entrypoint_held 0$/m);
   });
 
-  it('the supervisor validates the volume only after the release command is run', async () => {
+  it('the supervisor reports an invalid myid file only after the `release` command ends the maintenance', async () => {
     const volume = createEmptyVolume();
     mkdirSync(volume.ZK_DATA_DIR);
     writeFileSync(join(volume.ZK_DATA_DIR, 'myid'), 'not an id\n');
@@ -68,7 +69,7 @@ describe('a member on hold (kept stopped for maintenance by the hold command)', 
     });
   });
 
-  it('if the other members have no quorum, the hold command needs --without-quorum for a serving member but not for a member that is waiting to start', async () => {
+  it('when the other members have no quorum, stopping a serving member requires --without-quorum, but stopping a member that has not started does not', async () => {
     const ensemble = await createEnsemble();
     const waitingMember = startContainer({}, buildMemberEnv(ensemble));
     await waitingMember.waitUntilBlockedOn(/empty-volume:/);
@@ -96,7 +97,7 @@ describe('the hold command, which stops a member for maintenance', () => {
     ['belongs to the ensemble other', { ensemble: 'other' }],
     ['answers as member 2', { id: 2 }],
   ])(
-    'the quorum check does not count a server with the wrong identity (case: the server %s)',
+    'when the command checks that the other members have quorum, it ignores a server with the wrong identity (case: the server %s)',
     async (reason, report) => {
       const ensemble = await createEnsemble();
       await startFakePeer(ensemble, 2, { mode: 'leader' });
@@ -116,7 +117,7 @@ describe('the hold command, which stops a member for maintenance', () => {
     },
   );
 
-  it('the command still checks that the other members have quorum when ZK_HEALTH_PORT=0', async () => {
+  it('the command checks that the other members have quorum even if the health port is disabled', async () => {
     const variables = buildMemberEnv(await createEnsemble(), { ZK_HEALTH_PORT: '0' });
     const member = startContainer(
       { mode: 'follower' },
@@ -126,7 +127,7 @@ describe('the hold command, which stops a member for maintenance', () => {
     expect((await member.run('hold')).exitCode).toBe(69);
   });
 
-  it('the supervisor cancels a pending stop if the hold command that requested it was killed', async () => {
+  it('the supervisor discards a stop request that a killed `hold` command left behind', async () => {
     const member = startContainer({ mode: 'standalone' }, createEmptyVolume());
     await member.waitUntilResponding();
     const pendingStop = async () => JSON.parse((await member.get('/status')).body).entrypoint.pendingStop;

@@ -9,7 +9,7 @@ const PRINT_PROCESS_STATE = `
   tr '\\0' '\\n' </proc/$$/environ
   exit 4`;
 
-it('the JVM inherits the umask, working directory and variables, but no signal state, secrets or unrelated files', async () => {
+it('the JVM inherits the supervisor’s umask, working directory and environment, but not its secrets, ignored signals or unrelated open files', async () => {
   const script = 'trap "" HUP PIPE USR1; umask 027; cd /; exec "$@"';
   const variables = { ZK_EXTRA_CONFIG: 'ssl.keyStore.password=hunter2', MINE: 'kept' };
   const container = startContainer(PRINT_PROCESS_STATE, variables, { wrapper: ['sh', '-c', script, 'sh'] });
@@ -24,7 +24,8 @@ it('the JVM inherits the umask, working directory and variables, but no signal s
     expect(output).toMatch(line);
   expect(output).toMatch(/^group (\d+) of \1$/m);
   expect(output).not.toContain('hunter2');
-  // Only the volume locks and the fake JVM's own script may be open.
+  // The JVM may have only two kinds of files open: the lock files on the volume, and the script that acts as the
+  // fake JVM.
   const allowedPaths = ['data', 'datalog', 'java/bin/java'].map((name) => `${container.directory}/${name}`);
   const openPaths = output.match(/(?<=^descriptor ([3-9]|\d\d+) )(\/|socket).*$/gm) ?? [];
   const unexpectedPaths = openPaths.filter(

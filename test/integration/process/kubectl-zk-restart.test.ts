@@ -6,7 +6,10 @@ import { createTempDirectory, writeShellScript } from '../../support/run-program
 
 const plugin = join(import.meta.dirname, '../../../bin/kubectl-zk');
 
-/** Replaces kubectl. Each `exec` takes the next line of the file `answers`; the last line is repeated. */
+/**
+ * A shell script that acts as a fake kubectl. Each `kubectl exec` call responds with the next line of the file
+ * `answers`. When only one line is left, that line is repeated.
+ */
 const KUBECTL = `
 cd "\${0%/*}" || exit
 case " $* " in
@@ -28,7 +31,7 @@ case " $* " in
     ;;
 esac
 `;
-/** A clock that advances by five seconds whenever it is read. */
+/** A fake `date` command whose time advances by five seconds on every call. */
 const DATE = 'cd "${0%/*}"; echo >>ticks; echo $((5 * $(wc -l <ticks)))';
 
 const PODS = [
@@ -68,7 +71,7 @@ const LAST = 'restart|zk-1|0|60|leader';
 const WAIT = 'wait|||60|zk-0 is not Ready';
 const DONE = 'done|||60|all done';
 
-it('kubectl zk restart deletes the pods in the order that zk-entrypoint chooses, and does not repeat a waiting message', async () => {
+it('kubectl zk restart deletes the pods in the order that zk-entrypoint chooses, and prints each progress message only once', async () => {
   const result = await restart(
     ['-n', 'db', '--outdated', '--without', 'zk-2'],
     [FIRST, WAIT, WAIT, LAST, DONE],
@@ -103,10 +106,13 @@ it.each([
   ['meets a leader election', ['blocked|||60|no quorum', FIRST, LAST, DONE]],
   ['meets pods of a version without the command', ['old', FIRST, 'old', 'old', LAST, DONE]],
   ['downgrades to a version without the command', [FIRST, LAST, 'old']],
-])('kubectl zk restart still restarts every pod when it %s', async (_case, answers) => {
-  const { exitCode, deletions } = await restart([], answers);
-  expect([exitCode, deletions.length]).toEqual([0, 2]);
-});
+])(
+  'kubectl zk restart still restarts every pod despite a recoverable problem (case: it %s)',
+  async (_case, answers) => {
+    const { exitCode, deletions } = await restart([], answers);
+    expect([exitCode, deletions.length]).toEqual([0, 2]);
+  },
+);
 
 it.each([
   ['it is refused', ['refuse|||60|zk-0 is on hold'], 69, 'zk-0 is on hold', 0],

@@ -39,7 +39,10 @@ case " $* " in
 esac
 `;
 
-/** Runs the plugin with the fake kubectl, and returns the result with all kubectl calls except `get`. */
+/**
+ * Runs the kubectl-zk plugin against the fake kubectl. Returns the exit code, the output, and every kubectl call
+ * that the plugin made except `kubectl get`.
+ */
 async function runPlugin(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
@@ -70,7 +73,7 @@ const execWithStdin = (...args: Parameters<typeof exec>) => exec(...args).replac
 
 const replicas = (count: number) => `<scale><statefulset><zk><--replicas=${count}>`;
 
-describe('kubectl zk', () => {
+describe('the kubectl zk plugin', () => {
   it.each([
     ['status', 'in a Ready pod', [exec('zk-1', 'status')]],
     ['status other', 'in a pod of the StatefulSet', [exec('other-0', 'status')]],
@@ -158,7 +161,7 @@ describe('kubectl zk', () => {
     },
   );
 
-  it('the plugin returns the exit code of the command in the pod, and does not scale the StatefulSet down if removing a member fails', async () => {
+  it('if the command in the pod fails, the plugin returns its exit code and does not go on to scale the StatefulSet down', async () => {
     expect(await runPlugin(['status', 'zk'], { EXEC_STATUS: '69' })).toMatchObject({
       exitCode: 69,
       stdout: 'said',
@@ -212,11 +215,12 @@ describe('kubectl zk', () => {
       'run the same command again',
     ],
   ])(
-    'the restore command runs only the steps that apply, and tells the user the outcome (case: the restore %s)',
+    'the restore command stops at a failed step or after planning a dry run, and always reports the outcome (case: the restore %s)',
     async (_, flags, env, exitCode, steps, message) => {
       const result = await runPlugin(['restore', '/dev/null', 'zk', ...flags], env);
       const called = result.calls.map((call) => /<restore-step><(\w+)>/.exec(call)?.[1]);
-      // The StatefulSet has two pods, and one of them names an observer.
+      // The `report` step runs three times: in both pods of the StatefulSet, and in an observer pod that one of
+      // them lists as a member.
       expect([result.exitCode, called.join(' ')]).toEqual([exitCode, `report report report ${steps}`]);
       expect(result.stderr).toContain(message);
     },
@@ -295,7 +299,7 @@ const API: Readonly<Record<string, object>> = {
 };
 
 it.skipIf(kubectl === '')(
-  'the real kubectl discovers the plugin and accepts the commands that the plugin runs',
+  'a real kubectl binary finds the kubectl-zk plugin and accepts the kubectl commands that the plugin runs',
   async () => {
     const requests: string[] = [];
     const server = createServer(({ url = '' }, response) => {

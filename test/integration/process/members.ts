@@ -11,22 +11,28 @@ import { findFreePortString } from '../../support/supervised-process.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
-/** Three loopback addresses that no other test uses, with a common health port. */
+/**
+ * A simulated ensemble of three members. Each member has a loopback address that no other test uses, and all
+ * members use the same health port number.
+ */
 export interface TestEnsemble {
   readonly net: string;
   readonly hosts: readonly [string, string, string];
   readonly healthPort: string;
   /** The value of ZK_ENSEMBLE. */
   readonly list: string;
-  /** The server list in the form that peers report. */
+  /**
+   * The server list as members report it to each other, with one `id=host:quorumPort:electionPort` entry per
+   * member.
+   */
   readonly servers: readonly string[];
 }
 
 let lastSubnet = process.pid;
 
 /**
- * Allocates three addresses in 127.0.0.0/8 to simulate three hosts. If the first member is given a host name, its
- * peers get names that do not resolve.
+ * Allocates three addresses in 127.0.0.0/8 to simulate three hosts. If `firstHost` is given, the first member uses
+ * that host name instead, and the other two get host names that do not resolve.
  */
 export async function createEnsemble(firstHost?: string): Promise<TestEnsemble> {
   lastSubnet += 7;
@@ -40,7 +46,10 @@ export async function createEnsemble(firstHost?: string): Promise<TestEnsemble> 
   return { net, hosts, healthPort: await findFreePortString(), list: addresses.join(';'), servers };
 }
 
-/** Returns the variables of one member (by default the first), which listens on its own address. */
+/**
+ * Returns the environment variables for one member of the ensemble (by default the first). The member listens only
+ * on its own loopback address.
+ */
 export function buildMemberEnv(
   { hosts, healthPort, list }: TestEnsemble,
   overrides: Variables = {},
@@ -64,11 +73,14 @@ export interface PeerReport extends Partial<MemberStatus> {
   readonly mode?: string | null;
   readonly zookeeper?: object;
   readonly survey?: object | undefined;
-  /** The peer keys that sign the responses. */
+  /** The shared secrets (ZK_PEER_KEY) with which the fake supervisor signs its responses. */
   readonly keys?: readonly string[];
 }
 
-/** Starts a fake supervisor at a member's address. It is closed when the test finishes. */
+/**
+ * Starts an HTTP server that imitates the supervisor of the member with this id. The server is closed when the test
+ * finishes.
+ */
 export async function startFakePeer(
   { net, healthPort, servers }: TestEnsemble,
   id: number,
@@ -107,8 +119,8 @@ export async function startFakePeer(
 }
 
 /**
- * Returns the content of a state file. By default it belongs to member 1, which has served in an ensemble of
- * three.
+ * Returns the content of a state file (zk-entrypoint.json). By default, the file describes member 1 of a
+ * three-member ensemble that has served requests before.
  */
 export function buildStateFile(overrides: { readonly [key in keyof StateFileData]?: unknown } = {}): string {
   const defaults: StateFileData = {
@@ -126,7 +138,10 @@ export function buildStateFile(overrides: { readonly [key in keyof StateFileData
   return formatStateFile({ ...defaults, ...overrides } as StateFileData);
 }
 
-/** The variables of a volume that can be reused across containers. */
+/**
+ * The environment variables that point to a volume's directories. Tests pass them to several containers to make
+ * those containers use the same volume.
+ */
 export type Volume = Readonly<Record<'ZK_DATA_DIR' | 'ZK_DATA_LOG_DIR', string>>;
 
 export function createEmptyVolume(): Volume {
@@ -135,8 +150,8 @@ export function createEmptyVolume(): Volume {
 }
 
 /**
- * Creates a volume with valid data and an optional state file. With `begun`, the server has started but never
- * served.
+ * Creates a volume with valid ZooKeeper data, and writes `text`, if given, as its state file. If `begun` is true,
+ * the volume has only the empty snapshot of a server that started but never served requests.
  */
 export function createVolumeWithData(text?: string, { begun = false, epoch = 1 } = {}): Volume {
   const volume = createEmptyVolume();
@@ -158,17 +173,23 @@ export function readStateFile({ ZK_DATA_DIR = '' }: { readonly ZK_DATA_DIR?: str
   return JSON.parse(readFileSync(join(ZK_DATA_DIR, 'zk-entrypoint.json'), 'utf8'));
 }
 
-/** Runs `check` with these variables on top of a valid member environment. */
+/** Runs the `check` command with a valid set of environment variables, overridden by the given ones. */
 export const runCheck = (variables: Variables) =>
   runEntrypoint(['check'], { ...buildStandaloneEnv(createTempDirectory()), ...variables });
 
-/** Returns the distinct findings in a text as sorted "severity CODE" strings, optionally for one category. */
+/**
+ * Returns the distinct error, warning and note codes in a text, sorted, such as "warning ZK-PEER-003". A `category`
+ * such as PEER limits the result to the codes of that category.
+ */
 export function extractFindingCodes(text: string, category = ''): string[] {
   const matches = text.match(new RegExp(`(?:error|warning|note) ZK-${category}[A-Z\\d-]*`, 'g')) ?? [];
   return [...new Set(matches)].toSorted();
 }
 
-/** Extracts the requested ZK_CONSENT value and its token from a message. */
+/**
+ * Parses a message that asks the operator to confirm a risky start. Returns the ZK_CONSENT value that the message
+ * suggests, and the 8-character token at the end of that value.
+ */
 export function extractConsent(text: string): { readonly consent: string; readonly token: string } {
   const [, consent = '', token = ''] = /ZK_CONSENT=(\S+?:([0-9a-f]{8}))/.exec(text) ?? [];
   return { consent, token };

@@ -36,7 +36,7 @@ describe('ZK_METRICS_PORTS', () => {
     expect((await get(availablePort, '/metrics')).status).toBe(200);
   });
 
-  it('the check command fails if the list includes the port of ZooKeeper’s own Prometheus provider', async () => {
+  it('the `check` command fails if a listed port is also used by ZooKeeper’s built-in Prometheus metrics provider', async () => {
     const provider = `metricsProvider.className=${PROMETHEUS}`;
     const variables = { ZK_METRICS_PORTS: '7000', ZK_EXTRA_CONFIG: provider };
     const { exitCode, stdout } = await runEntrypoint(

@@ -6,7 +6,10 @@ import { findClosedPort, startRespondingServer, startTcpServer } from '../../sup
 
 const scripts = join(import.meta.dirname, '../../../image/other-images');
 
-/** Runs a compatibility script with stubs that print how our own programs were called. */
+/**
+ * Runs one of the scripts that stand in for the scripts of other ZooKeeper images. The programs that it calls are
+ * replaced with stubs that print their name and arguments.
+ */
 async function runScript(name: string, args: readonly string[] = [], input = '') {
   const directory = createTempDirectory();
   for (const stub of ['zk-entrypoint', 'zkGenConfig.sh', 'zkOk.sh', 'zkServer.sh', 'zkCli.sh'])
@@ -35,14 +38,14 @@ describe('the replacements for the scripts of other ZooKeeper images', () => {
     ['zookeeper-shell', ['localhost:2181', 'ls', '/'], 'zkCli.sh -server localhost:2181 ls /'],
     ['first-on-path/sh', ['-c', 'echo "$shell $1"', 'sh', 'a  b'], 'mine a  b'],
   ])(
-    'each script runs the equivalent command of this image (case: %s %j runs or prints "%s")',
+    'each script calls the corresponding command of the zk-entrypoint image (script: %s, arguments: %j, expected call or output: "%s")',
     async (name, args, stdout) => {
       expect(await runScript(name, args)).toMatchObject({ exitCode: 0, stdout });
     },
   );
 });
 
-describe('the replacement for nc', () => {
+describe('the script that replaces nc (netcat) in the image', () => {
   it.each([[[]], [['-w', '2']], [['-w2']], [['-q', '1', '-v']]])(
     'nc sends its standard input to the server and prints the response (flags: %j)',
     async (flags) => {
@@ -90,7 +93,7 @@ describe('the replacement for nc', () => {
   );
 });
 
-describe("the replacement for Confluent's cub zk-ready", () => {
+describe('the script that replaces Confluent’s `cub zk-ready` command', () => {
   it.each([
     ['Zookeeper version: 3.9.6\nMode: follower\n', 0],
     ['This ZooKeeper instance is not currently serving requests\n', 1],

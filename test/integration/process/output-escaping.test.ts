@@ -13,8 +13,8 @@ import {
 } from './members.ts';
 
 /**
- * All hostile strings are joined, because each case starts a process. Slashes are removed to allow use as a file
- * name.
+ * One string that combines all the malicious test strings, because a test per string would start too many
+ * processes. Slashes are removed so that the string can be used as a file name.
  */
 const HOSTILE_TEXT = HOSTILE_STRINGS.map(([, text]) => text.replaceAll('/', '')).join('');
 const HOSTILE_JSON_TEXT = HOSTILE_JSON_STRINGS.map(([, text]) => text).join('');
@@ -97,7 +97,7 @@ describe('input that contains control characters', () => {
     },
   );
 
-  it('the log and termination message escape control characters in an invalid setting that prevents the start', async () => {
+  it('when an invalid setting prevents the start, control characters in its value are escaped in the log and the termination message', async () => {
     const { exitCode, output, reason } = await startContainer('', {
       ZK_CLIENT_PORT: HOSTILE_TEXT,
     }).waitForExit();
@@ -120,7 +120,7 @@ describe('a peer whose status report contains control characters', () => {
     expectClean(...Object.values(await run('ready')).map(String));
   }
 
-  it('a member that starts ZooKeeper escapes the characters in its log, HTTP responses and command output', async () => {
+  it('a running member escapes the peer’s control characters in its own log, HTTP responses and command output', async () => {
     const ensemble = await createEnsemble();
     await startFakePeer(ensemble, 2, { servers: report.servers });
     await startFakePeer(ensemble, 3, report);
@@ -135,7 +135,7 @@ describe('a peer whose status report contains control characters', () => {
     expectClean((await runCheck(variables)).stdout);
   });
 
-  it('a member that is waiting to start escapes the characters in its log, HTTP responses and command output', async () => {
+  it('a member that is waiting to start escapes the peer’s control characters in its own log, HTTP responses and command output', async () => {
     const ensemble = await createEnsemble();
     await startFakePeer(ensemble, 2, { ...report, volume: 'empty', known: [] });
     const variables = { ...buildMemberEnv(ensemble, { ZK_CLUSTER_NAME: 'orders' }), ...createEmptyVolume() };

@@ -23,11 +23,14 @@ async function startUnresolvableMember(
   );
 }
 
-/** Returns the findings about the member's own host name. */
+/** Returns the codes of the logged messages that say that the member's own host name does not resolve. */
 const extractDnsFindings = (output: string) =>
   extractFindingCodes(output, 'PEER').filter((code) => /00[45]$/.test(code));
 
-/** The duration of the wait is covered in test/unit/supervisor/startup/gates/vote.test.ts. */
+/**
+ * How long a member waits for its host name to resolve is tested in
+ * test/unit/supervisor/startup/gates/vote.test.ts.
+ */
 describe('a member whose own host name does not resolve', () => {
   it('the member logs a warning and starts after ZK_DNS_TIMEOUT', async () => {
     const container = await startUnresolvableMember({ ZK_DNS_TIMEOUT: '10ms' });

@@ -15,7 +15,7 @@ import {
 const OLD_KEY = 'old-0123456789abcdef0123456789abcdef';
 const NEW_KEY = 'new-fedcba9876543210fedcba9876543210';
 
-/** Writes the keys to a file, as in a mounted Secret, and returns the variable that refers to it. */
+/** Writes the keys to a read-only file, like a mounted Secret, and returns ZK_PEER_KEY_FILE set to that file. */
 function mountPeerKeys(...keys: string[]): Record<string, string> {
   const path = join(createTempDirectory(), 'peer-key');
   writeFileSync(path, `${keys.join('\n')}\n`);
@@ -23,11 +23,11 @@ function mountPeerKeys(...keys: string[]): Record<string, string> {
   return { ZK_PEER_KEY_FILE: path };
 }
 
-/** Returns the peers that the log reports as having no valid signature. */
+/** Returns the hosts of the peers whose responses had no valid signature, according to the log output. */
 const extractUnsignedPeers = (output: string) =>
   [...output.matchAll(/ZK-PEER-011 (\S+):/g)].map(([, host]) => host as string);
 
-/** Creates an ensemble whose second and third members are fake peers with this report. */
+/** Creates an ensemble in which members 2 and 3 are fake peers that answer status requests with `report`. */
 async function startPeers(report: PeerReport): Promise<TestEnsemble> {
   const ensemble = await createEnsemble();
   for (const id of [2, 3]) await startFakePeer(ensemble, id, report);
@@ -37,12 +37,12 @@ async function startPeers(report: PeerReport): Promise<TestEnsemble> {
 const EMPTY_PEER = { volume: 'empty', known: [] } as const;
 
 /** Signature verification is covered in test/integration/health/io/peer-signatures.test.ts. */
-describe('unauthenticated servers at the addresses of all peers', () => {
+describe('peers that do not sign their status responses', () => {
   it.each<[string, PeerReport]>([
     ['claim to have no data', EMPTY_PEER],
     ['claim to be serving', { mode: 'follower' }],
   ])(
-    'an empty member trusts unsigned peer responses and starts only if it has no peer key (case: the servers %s)',
+    'a member without data keeps waiting if it has a ZK_PEER_KEY, and trusts the peers and starts if it has none (case: the peers %s)',
     async (_case, report) => {
       const ensemble = await startPeers(report);
       const container = startContainer({}, buildMemberEnv(ensemble, mountPeerKeys(OLD_KEY)));
@@ -60,7 +60,7 @@ describe('unauthenticated servers at the addresses of all peers', () => {
 
 /** Introducing and rotating keys is covered in test/integration/health/io/peer-signatures.test.ts. */
 describe('the peer key, a shared secret with which members sign their responses', () => {
-  it('the supervisor signs only its responses to /status requests that have a nonce, and never includes the key in a response', async () => {
+  it('the supervisor signs a response only for a /status request with a nonce, and no response contains the key', async () => {
     const ensemble = await startPeers({ keys: [OLD_KEY] });
     const container = startContainer(
       {},

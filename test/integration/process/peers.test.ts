@@ -13,7 +13,10 @@ import {
 } from './members.ts';
 
 const ORDERS = { ZK_CLUSTER_NAME: 'orders', ZK_STRICT: 'true' };
-/** The fake distribution always produces these findings, which ZK_STRICT would turn into errors. */
+/**
+ * The fake ZooKeeper installation of these tests always causes these warnings. They are ignored because
+ * ZK_STRICT would turn them into errors.
+ */
 const IGNORED_FINDINGS = { ZK_IGNORE_FINDINGS: 'ZK-DISTRIBUTION-003,ZK-DISTRIBUTION-007' };
 
 const servedWithoutMember = { known: [2, 3] };
@@ -34,7 +37,7 @@ describe('the check command, when it compares a member with a peer', () => {
       [],
     ],
   ])(
-    'a difference from the peer causes at most a warning, even with ZK_STRICT (case: the peer %s)',
+    'a mismatch with the peer never causes more than a warning, even with ZK_STRICT=true (case: the peer %s)',
     async (_case, buildReport, codes, volume = createVolumeWithData) => {
       const ensemble = await createEnsemble();
       await startFakePeer(ensemble, 2, buildReport(ensemble));

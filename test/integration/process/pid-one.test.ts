@@ -11,7 +11,7 @@ import {
   waitUntilExited,
 } from '../../support/supervised-process.ts';
 
-/** The path of tini, which scripts/test gets from `scripts/fetch-tool tini`. */
+/** The path of the tini init program. scripts/test downloads tini and sets this environment variable. */
 const tini = process.env['ZK_ENTRYPOINT_TEST_TINI'] ?? '';
 const canUnshare = execaSync('unshare', ['--pid', '--fork', 'true'], { reject: false }).exitCode === 0;
 const before = ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child'];
@@ -26,14 +26,17 @@ const PATH = {
   },
 };
 
-/** Creates orphan processes, as a killed exec probe does, and counts the zombies after they have exited. */
+/**
+ * A shell script that creates orphan processes, as happens when an exec probe is killed. After the orphans have
+ * exited, the script prints how many zombie processes remain.
+ */
 const ORPHAN_MAKER = `
   for i in 1 2 3; do ( sh -c 'sleep 0.1' & ) ; done
   sleep 0.5
   echo "zombies $(grep -ls '^State:.Z' /proc/[0-9]*/status | wc -l), init $init"
   exit 9`;
 
-it('SIGKILL to the supervisor also kills its JVM', async () => {
+it('when the supervisor is killed with SIGKILL, the JVM that it started is killed too', async () => {
   const container = startContainer({ ignore: ['SIGTERM'] });
   await container.waitForJvm();
   await container.stop('SIGKILL');
@@ -45,7 +48,7 @@ describe.skipIf(!canUnshare)('zk-entrypoint started as PID 1', () => {
     ['without an init', PATH.without],
     ['with an init that is not executable', PATH.withNonExecutableInit],
   ])(
-    'the supervisor warns that it has no init process, does not reap zombies, and returns the exit code of the JVM (case: %s)',
+    'the supervisor warns that no init process will reap zombies, and still returns the exit code of the JVM (case: %s)',
     async (_case, path) => {
       const { exitCode, output } = await startContainer(
         ORPHAN_MAKER,
@@ -63,7 +66,7 @@ describe.skipIf(!canUnshare)('zk-entrypoint started as PID 1', () => {
     ['the launcher', [LAUNCHER_PATH]],
     ['Node', [process.execPath, '--', LAUNCHER_PATH]],
   ])(
-    'if tini is on PATH, it becomes PID 1 and no zombies remain (started through %s)',
+    'if the tini init program is on PATH, tini takes over as PID 1 and reaps all zombies (started through %s)',
     async (_case, program) => {
       const variables = { PATH: PATH.with, init: 'mine' };
       const { exitCode, output } = await startContainer(ORPHAN_MAKER, variables, {

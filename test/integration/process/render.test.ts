@@ -8,7 +8,10 @@ const HOST = ['--hostname', 'zk-1.zk-headless.default.svc.cluster.local'];
 const render = (variables: Record<string, string>, ...args: string[]) =>
   runEntrypoint(['render', ...HOST, ...args], { ZK_REPLICAS: '3', ...variables });
 
-/** File contents are covered by test/fixtures/golden, and the redaction of secrets by secret-leaks.test.ts. */
+/**
+ * The content of the rendered files is compared with the golden files in test/fixtures/golden. The redaction of
+ * secrets is tested in secret-leaks.test.ts.
+ */
 describe('the render command', () => {
   it('the command prints each configuration file and the java command line, without writing anything or needing Java or ZooKeeper', async () => {
     const directory = createTempDirectory();
@@ -46,7 +49,7 @@ describe('the render command', () => {
     expect(stdout).toMatch(/^\(id\) +2 /m);
   });
 
-  it('the command requires --from if the environment mixes the variables of different ZooKeeper images', async () => {
+  it('if the environment mixes variables of different ZooKeeper images, the command fails unless --from selects one image', async () => {
     const mixed = { ZK_REPLICAS: '', ZOO_SERVER_ID: '2', ZOO_MY_ID: '3' };
     expect(await render(mixed)).toMatchObject({
       exitCode: 78,
@@ -72,7 +75,7 @@ describe('the render command outside a pod', () => {
     },
   );
 
-  it('the preview defaults are not used for an invalid ZK_REPLICAS, inside a pod, by the check command, or with --out', async () => {
+  it('example settings are never assumed if ZK_REPLICAS is invalid, Kubernetes is detected, --out is given, or the command is `check`', async () => {
     const out = join(createTempDirectory(), 'out');
     const results = [
       await runEntrypoint(['render'], { ZK_REPLICAS: 'three' }),
@@ -113,7 +116,7 @@ describe('render --write', () => {
     });
   });
 
-  it('--out writes the files under another directory, and is refused if that would overwrite the real files', async () => {
+  it('--out writes the files under another directory, and refuses a directory in which they would overwrite the live configuration', async () => {
     const directory = createTempDirectory();
     expect((await render({}, '--out', join(directory, 'out'))).exitCode).toBe(0);
     expect(readFileSync(join(directory, 'out/var/lib/zookeeper/data/myid'), 'utf8')).toBe('2\n');

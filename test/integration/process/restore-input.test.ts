@@ -20,7 +20,10 @@ const FILES = {
   'log.100000001': encodeLog(buildTxns(1, 1, 6), 4_096),
 };
 
-/** A member on hold, with the files of another server in `copy/` and their archive in `zk.tar`. */
+/**
+ * Creates the member to restore into, stopped for maintenance with the `hold` command. Its directory contains the
+ * data of another server in several forms, including plain files in `copy/` and a backup in `zk.tar`.
+ */
 async function createTarget(overrides: Record<string, string> = {}) {
   const source = await createStoppedMember(FILES);
   const member = await createStoppedMember({ 'snapshot.0': encodeSnapshot([]) }, overrides);

@@ -4,8 +4,9 @@ import { expect, it } from 'vitest';
 import { startContainer } from '../../support/supervised-process.ts';
 import { createEmptyVolume } from './members.ts';
 
-// Users have saved copies of kubectl-zk whose restore waits until `zk-entrypoint live | grep -q held` succeeds.
-it('the live command prints "held" for a member stopped by the hold command, because older versions of the kubectl-zk plugin wait for that word', async () => {
+// Users may still run an older copy of the kubectl-zk plugin. Its `restore` command waits until the output of
+// `zk-entrypoint live` contains the word "held", so that word must not change.
+it('the `live` command prints "held" for a member that is stopped for maintenance, because older kubectl-zk plugins wait for that word', async () => {
   const volume = createEmptyVolume();
   mkdirSync(volume.ZK_DATA_DIR);
   writeFileSync(join(volume.ZK_DATA_DIR, 'zk-entrypoint.hold'), 'restore\n');

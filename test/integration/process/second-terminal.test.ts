@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createTempDirectory, runEntrypoint } from '../../support/run-program.ts';
 import { startContainer } from '../../support/supervised-process.ts';
 
-it('when no settings are given, the status and sanity commands use the settings of a server that the same user started in another terminal', async () => {
+it('without any settings, the `status` and `sanity` commands connect to the server that the same user started in another terminal', async () => {
   const HOME = createTempDirectory();
   const server = startContainer({ mode: 'standalone' }, { HOME });
   await server.waitUntilResponding();
@@ -11,7 +11,7 @@ it('when no settings are given, the status and sanity commands use the settings 
   const status = await runEntrypoint(['status', '--output', 'json'], { HOME });
   expect(status.stderr).toContain(`pid ${server.pid}`);
   expect(JSON.parse(status.stdout).members).toMatchObject([{ port: Number(port) }]);
-  // The fake JVM accepts no client sessions, so sanity finds the server and then fails.
+  // The `sanity` command finds the server but then fails, because the fake JVM accepts no client sessions.
   const sanity = await runEntrypoint(['sanity', '--timeout', '1s'], { HOME });
   expect(sanity).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(`pid ${server.pid}`) });
 

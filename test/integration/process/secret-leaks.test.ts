@@ -19,12 +19,15 @@ import {
   writeManifestWithSecrets,
 } from './canary-secrets.ts';
 
-/** Returns each canary in a text, with some context. */
+/** Returns each fake secret that appears unencoded in the text, with up to 40 preceding characters. */
 function findPlainCanaries(text: string): string[] {
   return [...new Set(text.toLowerCase().match(new RegExp(`.{0,40}${CANARY_ID}[\\w-]*`, 'g')) ?? [])];
 }
 
-/** Also finds canaries that are encoded as hex or Base64. Base64 has three forms, depending on the byte offset. */
+/**
+ * Returns the fake secrets that appear in the text, whether unencoded, in hex or in Base64. A string has three
+ * possible Base64 encodings, depending on its byte offset, so all three are searched for.
+ */
 function findCanaries(text: string): string[] {
   const base64 = ['', 'x', 'xx'].map((prefix) =>
     Buffer.from(prefix + CANARY_ID)
@@ -60,7 +63,10 @@ function createCertificates(getKeyPassword: string): Record<string, string> {
   return { ZK_CLIENT_TLS_DIR: directory, ZK_TLS_WORK_DIR: join(work, 'tls') };
 }
 
-/** Lists the files under a directory that contain a canary although they must not, or that other users can read. */
+/**
+ * Lists the files under a directory that leak a fake secret. A file may contain a secret only if ZooKeeper needs
+ * the secret in that file and no other user can read the file.
+ */
 function findLeakingFiles(directory: string): string[] {
   return readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((name) => join(directory, name))
@@ -69,7 +75,10 @@ function findLeakingFiles(directory: string): string[] {
     .filter((path) => !mayContainSecrets(path));
 }
 
-/** The files in which ZooKeeper needs secrets, each with the canaries that it may contain. */
+/**
+ * The files that ZooKeeper reads secrets from. Each entry has a pattern for the file path and a pattern for the
+ * fake secrets that are allowed in that file.
+ */
 const FILES_WITH_SECRETS: readonly (readonly [RegExp, RegExp])[] = [
   [/\/zoo\.cfg$/, /-(ZK-EXTRA-CONFIG|ZOO[A-Z-]*)$/i],
   [/\/jaas\.conf$/, /-ZK-(QUORUM-PASSWORD|QUORUM-USERS|CLIENT-USERS)$/i],
@@ -82,11 +91,14 @@ function mayContainSecrets(path: string): boolean {
   return isOwnerOnly && allowedCanaries !== undefined && all.every((entry) => allowedCanaries.test(entry));
 }
 
-/** Returns the argument variants to try for each command. A test fails if a command is missing here. */
+/**
+ * Returns, for each zk-entrypoint command, the argument lists with which it is tested for leaked secrets. When you
+ * add a command, add it here too, or the coverage test below fails.
+ */
 function listCommandVariants(directory: string): Readonly<Record<string, readonly string[]>> {
   const manifest = writeManifestWithSecrets(directory);
   return {
-    // `start` is the running container that the other commands inspect.
+    // The `start` command needs no entry of its own, because it is already running as the container under test.
     start: [],
     render: [
       '',
@@ -141,7 +153,7 @@ async function collectAllOutput(
   return outputs;
 }
 
-/** Adds the names of the Netty jars that TLS requires to the fake distribution. */
+/** Adds empty Netty jar files to the fake ZooKeeper installation, because enabling TLS requires those jars. */
 function addNettyJars(directory: string): void {
   mkdirSync(join(directory, 'home/lib'), { recursive: true });
   for (const name of ['buffer', 'codec', 'common', 'handler', 'resolver', 'transport'])
@@ -151,13 +163,14 @@ function addNettyJars(directory: string): void {
 const getKeyPassword = () =>
   SECRET_SETTINGS.find(({ variable }) => variable === 'ZK_TLS_KEY_PASSWORD')?.text ?? '';
 
-describe('secret settings that are set to recognizable marker values (canaries)', () => {
-  it('these leak tests cover every secret setting, every secret variable of other ZooKeeper images, and every command', () => {
+describe('searching for leaks of secret settings', () => {
+  it('the leak tests in this file cover every secret setting and every command', () => {
     expect(SECRET_SETTINGS.length).toBeGreaterThan(4);
     const refused = SECRET_SETTINGS.filter(({ row, text }) => !row.kind.parse(text).ok).map(
       ({ variable }) => variable,
     );
-    // A new setting with a structured value needs an entry in SECRET_FORMATS.
+    // If this assertion fails for a new secret setting, add the format of its value to SECRET_FORMATS in
+    // canary-secrets.ts.
     expect(refused).toEqual([]);
     expect(OTHER_IMAGE_SECRET_VARIABLES.length).toBeGreaterThan(10);
     expect(Object.keys(listCommandVariants(createTempDirectory())).toSorted()).toEqual(
@@ -166,7 +179,7 @@ describe('secret settings that are set to recognizable marker values (canaries)'
   });
 
   it.each(['variables', 'files'])(
-    'no secret appears in any output, or in a file that does not need it (secrets supplied as %s)',
+    'no secret appears in logs, HTTP responses, command output, or files that do not need it (secrets supplied as %s)',
     async (source) => {
       const overrides = {
         ZK_SECURE_CLIENT_PORT: await findFreePortString(),
@@ -183,8 +196,8 @@ describe('secret settings that are set to recognizable marker values (canaries)'
       ];
       expect(findCanaries(readProcessFile(container.pid, 'cmdline') + environment)).toEqual([]);
       expect(environment).toContain('ZK_CONF_DIR');
-      // Redaction does not depend on the source of a value, so files are only tested with the commands that show the
-      // source.
+      // Secrets are redacted in the same way whether they come from variables or from files. To save time, secrets
+      // from files are tested only with the commands that print where a value came from.
       const sourceCommands = { render: ['--explain'], check: ['--output json'], hold: ['--without-quorum'] };
       const outputs = await collectAllOutput(
         container,
@@ -193,7 +206,7 @@ describe('secret settings that are set to recognizable marker values (canaries)'
       const { output, reason } = await container.waitForExit();
       expect(findCanaries([...outputs, output, reason].join('\n'))).toEqual([]);
       expect(findLeakingFiles(container.directory)).toEqual([]);
-      // Secrets in JVM flags are necessarily on the JVM's command line.
+      // The only secrets allowed on the JVM's command line are those that the user put into JVM flags.
       const settingNames = jvmCommandLine
         .match(new RegExp(`${CANARY_ID}-[\\w-]+`, 'gi'))
         ?.map((entry) => entry.split('-').at(-1));
@@ -247,7 +260,7 @@ describe('an invalid secret', () => {
   });
 });
 
-it('positive control: the leak detection of these tests finds a secret that was deliberately written to a file', async () => {
+it('the leak detector that these tests use finds a secret that was deliberately written to a file', async () => {
   const directory = createTempDirectory();
   writeFileSync(join(directory, 'zoo.cfg'), buildCanary('ZK_EXTRA_CONFIG'), { mode: 0o644 });
   writeFileSync(join(directory, 'other'), Buffer.from(buildCanary('x')).toString('base64'), { mode: 0o600 });

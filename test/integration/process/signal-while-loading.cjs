@@ -1,5 +1,6 @@
 'use strict';
-// Preloaded by Node. Sends the signals in SIGNALS to this process just as the launcher loads the bundle.
+// Tests load this file with `node --require` to simulate a signal that arrives very early. When the launcher starts
+// to load the bundle, the process sends itself the signals listed in the environment variable SIGNALS.
 const Module = require('node:module');
 
 const load = Module._load;

@@ -13,7 +13,10 @@ import { startContainer } from '../../support/supervised-process.ts';
 
 const STACK_TRACE = /\n\s+at |\bbug\b|internal error|ERR_|E[A-Z]{4,}:/;
 
-/** Creates a member directory with data, and puts special files at the given paths. */
+/**
+ * Creates the directories of a member with a snapshot, and puts special files (such as named pipes) at the given
+ * paths.
+ */
 function createSpecialFiles(directory: string, files: Readonly<Record<string, SpecialFileKind>>): void {
   for (const subdirectory of ['data/version-2', 'datalog/version-2', 'conf'])
     mkdirSync(join(directory, subdirectory), { recursive: true });
@@ -31,9 +34,12 @@ const buildKeyStoreSettings = (directory: string) => ({
   ].join('\n'),
 });
 
-/** The message for each kind of special file is covered in test/integration/platform/fs/read.test.ts. */
+/**
+ * The error message for each kind of special file (pipe, device and so on) is tested in
+ * test/integration/platform/fs/read.test.ts.
+ */
 describe('a named pipe, device, directory or huge file where a regular file is expected', () => {
-  it('the check command names every such file in one run, without a stack trace', async () => {
+  it('the `check` command reports all of the unusable files in one run, without a stack trace', async () => {
     const directory = createTempDirectory();
     const files: Record<string, SpecialFileKind> = {
       'data/myid': 'pipe',

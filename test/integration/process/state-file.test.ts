@@ -15,7 +15,7 @@ import {
 
 const ORDERS = { ensemble: { name: 'orders', domain: null } };
 
-/** Returns the variables of the first of three members of the ensemble `orders`. */
+/** Returns the environment variables for member 1 of a three-member ensemble named "orders". */
 const buildOrdersMemberEnv = async () =>
   buildMemberEnv(await createEnsemble(), { ZK_CLUSTER_NAME: 'orders' });
 
@@ -27,7 +27,7 @@ describe('the state file zk-entrypoint.json', () => {
     ['is truncated', buildStateFile(ORDERS).slice(0, 90), ['error ZK-VOLUME-023']],
     ['belongs to another member', buildStateFile({ ...ORDERS, id: 2 }), ['error ZK-VOLUME-001']],
   ])(
-    'the check and start commands agree on whether the file is valid, and start does not modify an invalid file (case: the file %s)',
+    'the `check` and `start` commands agree on whether the file is valid, and an invalid file is left unchanged (case: the file %s)',
     async (_case, text, codes) => {
       const volume = createVolumeWithData(text || undefined);
       const variables = { ...(await buildOrdersMemberEnv()), ...volume };
@@ -51,7 +51,7 @@ describe.skipIf(process.getuid?.() !== 0)('a permission error on the volume', ()
     ['the dynamic configuration', 'conf', 'ZK-MEMBERSHIP-006'],
     ['the state file', 'zk-entrypoint.json', 'ZK-VOLUME-023'],
   ])(
-    'the start fails with a single volume error, which advises fixing the permissions (inaccessible: %s)',
+    'the start fails with exactly one error, which advises fixing the permissions (inaccessible path: %s)',
     async (_case, name, code) => {
       const volume = createVolumeWithData(buildStateFile({ members: [1] }));
       execaSync('chown', ['-R', '12345', dirname(volume.ZK_DATA_DIR)]);
@@ -80,7 +80,7 @@ describe('a member that was first started with an empty volume', () => {
       false,
     ],
   ])(
-    'on a restart, the member skips the wait for its peers only if it has joined a quorum before (case: it %s)',
+    'after a restart, the member waits for its peers again unless it has already joined a quorum (case: it %s)',
     async (_case, overrides, epoch, shouldWait) => {
       const volume = createVolumeWithData(buildStateFile({ ...ORDERS, ...overrides }), {
         begun: true,
@@ -93,7 +93,7 @@ describe('a member that was first started with an empty volume', () => {
   );
 });
 
-it('the state file is written before the JVM starts, and later records the clean stop', async () => {
+it('the supervisor writes its state file before it starts the JVM, and records the time of a clean shutdown in that file', async () => {
   const volume = createVolumeWithData();
   const copy = `cp ${volume.ZK_DATA_DIR}/zk-entrypoint.json ${volume.ZK_DATA_LOG_DIR}; exit 3`;
   await startContainer(copy, volume).waitForExit();
@@ -105,7 +105,7 @@ it('the state file is written before the JVM starts, and later records the clean
   expect(readStateFile(volume).lastCleanStop).toMatch(/^\d{4}-/);
 });
 
-it('the supervisor removes the staged data of an interrupted restore at the next start', async () => {
+it('at startup, the supervisor deletes the temporary files that an interrupted restore left on the volume', async () => {
   const volume = createVolumeWithData(buildStateFile({ members: [1] }));
   const staged = join(volume.ZK_DATA_DIR, 'zk-entrypoint.restore');
   mkdirSync(join(staged, 'version-2'), { recursive: true });

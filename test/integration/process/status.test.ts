@@ -18,7 +18,10 @@ import { readRecordedResponse } from '../../unit/health/recorded-responses.ts';
 import { buildMemberEnv, createEnsemble, type PeerReport, startFakePeer } from './members.ts';
 import { canMount, startUnresponsiveDns } from './unresponsive-dns.ts';
 
-/** Starts a server that replays the recorded responses for this state until the test finishes. Returns its port. */
+/**
+ * Starts a fake ZooKeeper server and returns its port. The server answers four-letter commands with responses that
+ * were recorded from a real server in the given state, such as "3.9.6-leader".
+ */
 async function startReplayServer(state: string, address?: { readonly host: string; readonly port: number }) {
   const server = await startRespondingServer(
     (command) => readRecordedResponse(`${state}-${command}`),
@@ -43,7 +46,10 @@ async function runStatus(ports: readonly number[], ...args: readonly string[]) {
 
 const parseQuorum = (stdout: string) => JSON.parse(stdout).quorum;
 
-/** Failing servers are covered in test/integration/zookeeper/io, and the output text in test/unit/health/ensemble. */
+/**
+ * Queries to failing servers are tested in test/integration/zookeeper/io. The wording of the status report is
+ * tested in test/unit/health/ensemble.
+ */
 describe('the status command', () => {
   it('the command exits with 1 if a member is unhealthy, and with 69 if there is no quorum', async () => {
     await using silent = await startTcpServer(() => undefined);
@@ -110,7 +116,8 @@ describe('status --watch', () => {
       output += chunk.toString();
     });
     const countReports = () => output.match(/^20\d\d-/gm)?.length ?? 0;
-    // Each refresh sends two commands. By the fifth command, the status was fetched twice and printed once.
+    // Each refresh sends two four-letter commands, so the fifth one means that two refreshes are complete. The
+    // status has not changed, so it must have been printed only once.
     await expect.poll(() => commandCount).toBeGreaterThan(4);
     expect(countReports()).toBe(1);
     state = '3.9.6-no-quorum';
@@ -159,8 +166,9 @@ const ZOOKEEPER = {
 };
 
 /**
- * Runs a command as the first of three members whose client ports are unreachable. Each fake supervisor reports that
- * it is serving, unless `overrides` changes its report or, with undefined, removes it.
+ * Runs a zk-entrypoint command on member 1 of a three-member ensemble whose client ports are unreachable. Each
+ * member has a fake supervisor that reports that ZooKeeper is serving. An entry in `overrides` changes the report
+ * of the member with that id. An undefined entry means that the member's supervisor is down.
  */
 async function runWithFakeSupervisors(
   args: readonly string[],
@@ -198,7 +206,7 @@ describe('the status command when the client ports are unreachable', () => {
       1,
     ],
   ])(
-    "the command asks each member's supervisor instead, and counts the members that are serving (expected: %s)",
+    'the command gets each member’s state from that member’s supervisor instead (members counted as serving: %s)',
     async (_case, overrides, serving, expectedExitCode) => {
       const { exitCode, stdout, stderr } = await runWithFakeSupervisors(
         ['status', '--output', 'json'],
@@ -213,7 +221,10 @@ describe('the status command when the client ports are unreachable', () => {
   );
 });
 
-/** These tests use more host names than Node resolves concurrently by default. */
+/**
+ * Node runs only a few DNS lookups at a time by default. These tests use more host names than that limit, so that
+ * the hanging lookups could block other work.
+ */
 describe.skipIf(!canMount)('when DNS lookups hang', () => {
   const names = ['a.test', 'b.test', 'c.test', 'd.test', 'e.test'];
 

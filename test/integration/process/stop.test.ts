@@ -21,7 +21,10 @@ async function startServing(jvmOptions: FakeJvmOptions = {}, variables: Variable
   return container;
 }
 
-/** Returns variables that make the process receive these signals while the launcher loads the bundle. */
+/**
+ * Returns environment variables that make zk-entrypoint receive the given signals while it is still loading its
+ * code.
+ */
 const signalWhileLoading = (signals: string): Variables => ({
   NODE_OPTIONS: `--require ${join(import.meta.dirname, 'signal-while-loading.cjs')}`,
   SIGNALS: signals,
@@ -36,7 +39,7 @@ describe('stopping the supervisor', () => {
     },
   );
 
-  it('the JVM receives only one SIGTERM however often the supervisor is signaled, and is killed after ZK_STOP_TIMEOUT if it ignores it', async () => {
+  it('repeated stop signals send only one SIGTERM to the JVM, and a JVM that ignores it is killed after ZK_STOP_TIMEOUT', async () => {
     const container = await startServing({ ignore: ['SIGTERM'] }, { ZK_STOP_TIMEOUT: '5s' });
     process.kill(container.pid, 'SIGTERM');
     await container.waitForOutput(/got SIGTERM/);
@@ -46,7 +49,7 @@ describe('stopping the supervisor', () => {
     expect(output.match(/got SIG\w+/g)).toEqual(['got SIGTERM']);
   });
 
-  it('the readiness probe fails as soon as the stop begins, and the JVM is not signaled during ZK_STOP_DELAY', async () => {
+  it('the readiness probe fails immediately after SIGTERM, while ZooKeeper keeps running during ZK_STOP_DELAY', async () => {
     const container = await startServing({}, { ZK_STOP_DELAY: '10m' });
     expect((await container.run('ready')).exitCode).toBe(0);
     process.kill(container.pid, 'SIGTERM');
@@ -59,7 +62,7 @@ describe('stopping the supervisor', () => {
     ['a stop', {}, 0],
     ['the JVM exits by itself', { exitAfterMs: 300, exitWith: 5 }, 5],
   ])(
-    'the supervisor kills child processes of the JVM that ignore SIGTERM (case: after %s)',
+    'when the JVM exits, the supervisor kills its remaining child processes even if they ignore SIGTERM (case: after %s)',
     async (_, jvmOptions, expectedExitCode) => {
       const container = startContainer({ grandchild: true, ...jvmOptions });
       const [, pid] = await container.waitForOutput(/stubborn (\d+)/);
@@ -81,7 +84,7 @@ describe('SIGTERM before the JVM has started', () => {
     expect(container.output.trimEnd().slice(-reason.length)).toBe(reason);
   });
 
-  it('the start command with flags, which loads the larger CLI bundle, also exits with 0 if the signal arrives during loading', async () => {
+  it('`start --env-file` exits with 0 if the signal arrives while its code is still loading', async () => {
     const { exitCode, stderr } = await runEntrypoint(
       ['start', '--env-file', '/dev/null'],
       signalWhileLoading('SIGTERM'),
@@ -89,7 +92,8 @@ describe('SIGTERM before the JVM has started', () => {
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('stopped by SIGTERM')]);
   });
 
-  // Each file is written at a different step of the startup, the last one just before the JVM is spawned.
+  // The supervisor writes these files at different stages of startup, so each case sends SIGTERM at a different
+  // stage. The last file is written just before the JVM is spawned.
   it.each(['data/zk-entrypoint.lock', 'conf/zoo.cfg', 'data/zk-entrypoint.json'])(
     'the supervisor exits with 0 and leaves no process behind if the signal arrives just after it writes %s',
     async (path) => {
@@ -113,7 +117,10 @@ describe('SIGTERM before the JVM has started', () => {
   });
 });
 
-/** The resolver takes minutes to give up, so a shutdown that waited for it would time out. */
+/**
+ * In these tests, a DNS lookup takes minutes to fail. If the shutdown waited for the lookup, the test would time
+ * out.
+ */
 describe.skipIf(!canMount)('while DNS lookups hang', () => {
   it.each([
     ['the member’s own name is', 'zk-0.zk.test'],
@@ -142,7 +149,7 @@ describe.skipIf(!canMount)('while DNS lookups hang', () => {
 });
 
 describe('signals that do not request a shutdown', () => {
-  it("the server keeps running: SIGQUIT is forwarded to the JVM, SIGUSR1 logs the supervisor's state, and the other signals are ignored", async () => {
+  it('the supervisor forwards SIGQUIT to the JVM, logs its own state on SIGUSR1, and ignores the other signals', async () => {
     const container = await startServing(
       {},
       signalWhileLoading('SIGUSR1 SIGUSR2 SIGQUIT SIGWINCH SIGPIPE SIGUSR2'),
@@ -169,7 +176,8 @@ describe('signals that do not request a shutdown', () => {
 describe('stopping an ensemble member in Kubernetes', () => {
   const KEEPS_SERVING = /keeps serving for 2 s[\s\S]*got SIGTERM/;
   const startServingInCluster = async (variables: Variables) => {
-    // In Kubernetes, a data directory on the root file system is refused.
+    // In Kubernetes, zk-entrypoint refuses a data directory on the root file system, so the volume is created in
+    // /dev/shm.
     vi.stubEnv('TMPDIR', '/dev/shm');
     const volume = createVolumeWithData();
     vi.unstubAllEnvs();
@@ -190,14 +198,14 @@ describe('stopping an ensemble member in Kubernetes', () => {
     [{ ZK_STOP_DELAY: '2s' }, false],
     [{ KUBERNETES_SERVICE_HOST: '' }, false],
   ])(
-    'by default, and only in Kubernetes, the member briefly keeps serving after SIGTERM so that Services can remove its pod (variables: %j, extra wait: %s)',
+    'with default settings in Kubernetes, the member keeps serving briefly after SIGTERM so that Services can stop routing to it (variables: %j, keeps serving: %s)',
     async (variables, waits) => {
       const { exitCode, output } = await (await startServingInCluster(variables)).stop();
       expect([exitCode, KEEPS_SERVING.test(output)]).toEqual([0, waits]);
     },
   );
 
-  it('the hold command stops ZooKeeper without waiting for Services to remove the pod, because the pod is not deleted', async () => {
+  it('the `hold` command, which stops ZooKeeper for maintenance, skips the shutdown delay that applies when a pod is deleted', async () => {
     const container = await startServingInCluster({});
     expect((await container.run('hold', '--without-quorum')).exitCode).toBe(0);
     const { output } = await container.waitForExit();

@@ -27,7 +27,10 @@ async function runInTerminal(args: readonly string[], variables: Record<string, 
   return stdout.split(/\r?\n/);
 }
 
-/** Settings that produce a warning first, and an error after it. */
+/**
+ * Settings that cause a warning to be detected before an error. The tests use them to verify that errors are still
+ * printed first.
+ */
 const FAULTY_SETTINGS = {
   ZK_TICKTIME: '2000',
   ZK_EXTRA_CONFIG: 'forceSync=no\nclientPort=1',
@@ -50,7 +53,7 @@ const splitWords = (text: string) => text.trim().split(/\s+/);
 
 describe('text output', () => {
   it.each([...CHECK_COMMANDS, ['settings', () => ['settings']] as const])(
-    'the output of the `%s` command wraps between words on a terminal, and does not wrap in a pipe',
+    'the `%s` command wraps long lines at word boundaries on a terminal, but not when its output is piped',
     async (_name, createArgs) => {
       const args = createArgs();
       const variables = buildStandaloneEnv(createTempDirectory(), FAULTY_SETTINGS);

@@ -13,7 +13,7 @@ if (!canMount)
 
 /** A DNS server that receives queries and never responds. */
 export interface UnresponsiveDns {
-  /** A wrapper command that makes the wrapped command use this DNS server. */
+  /** A command prefix. A program that is run with this prefix sends its DNS queries to the unresponsive server. */
   readonly wrapper: readonly string[];
   /** Resolves when the first query arrives. */
   readonly firstQuery: Promise<unknown>;
@@ -22,12 +22,14 @@ export interface UnresponsiveDns {
 /** Starts the DNS server, which is closed when the test finishes. */
 export async function startUnresponsiveDns(): Promise<UnresponsiveDns> {
   const socket = createSocket('udp4');
-  // The address is unique to this process, so port 53 is free on it.
+  // The loopback address is derived from the process id, so that test processes running in parallel can each bind
+  // port 53.
   socket.bind(53, `127.${100 + (process.pid % 100)}.53.1`);
   await once(socket, 'listening');
   onTestFinished(() => void socket.close());
   const conf = join(createTempDirectory(), 'resolv.conf');
-  // These are the maximum values in resolv.conf(5), so that a blocking lookup makes the test hang noticeably.
+  // The timeout and the number of attempts are the highest that resolv.conf(5) allows. Code that waits for a lookup
+  // therefore hangs long enough to fail the test.
   const options = 'options timeout:30 attempts:5';
   writeFileSync(conf, `nameserver ${socket.address().address}\nsearch a.test b.test\n${options}\n`);
   const script = `mount --bind '${conf}' /etc/resolv.conf && exec "$@"`;

@@ -17,7 +17,7 @@ import {
 import { createEmptyVolume } from './members.ts';
 
 const LOCK_FILE = 'zk-entrypoint.lock';
-/** Matches the message that names the host of the server that holds the lock. */
+/** Matches the part of the "volume is in use" message that names the host on which the lock is held. */
 const LOCK_HOLDER = new RegExp(`on ${hostname()} at`);
 
 /** Starts a server, and returns it with a function that starts another server on the same volume. */
@@ -41,7 +41,7 @@ const listModificationTimes = ({ directory }: Container) =>
   );
 
 describe('a second server on a volume that is in use', () => {
-  it('the second server waits without writing to the volume, is live but not ready, and starts after the first server has stopped', async () => {
+  it('the second server waits without writing to the volume, and starts after the first server has stopped', async () => {
     const { first, startSecond } = await startFirstServer();
     const before = listModificationTimes(first);
     const second = startSecond();
@@ -57,7 +57,7 @@ describe('a second server on a volume that is in use', () => {
     await second.waitForJvm();
   });
 
-  it('the second server exits with 78 if the first keeps running, even if they share only one directory through a symbolic link', async () => {
+  it('the second server gives up with exit code 78 if the first keeps running, even if it reaches the data directory through a symbolic link', async () => {
     const { first, jvm, startSecond } = await startFirstServer();
     const link = join(createTempDirectory(), 'link');
     symlinkSync(join(first.directory, 'data'), link);
@@ -69,19 +69,20 @@ describe('a second server on a volume that is in use', () => {
     expect(isRunning(jvm)).toBe(true);
   });
 
-  it('if two servers start at the same time, one runs and the other waits until it has stopped', async () => {
+  it('if both servers start at the same time, one runs and the other waits until the running server has stopped', async () => {
     const { ZK_DATA_DIR, ZK_DATA_LOG_DIR } = createEmptyVolume();
     const both = [1, 2].map(() => startContainer({}, { ZK_DATA_DIR, ZK_DATA_LOG_DIR }));
     const first = await Promise.race(both.map((container) => container.waitForJvm().then(() => container)));
     const [second] = both.filter((container) => container !== first);
-    // The first server may not have written its name to the lock file yet.
+    // The expected message does not include the lock holder, because the first server may not have written its name
+    // to the lock file yet.
     await second?.waitUntilBlockedOn(/is used by another server/);
     expect(second?.output()).not.toMatch(FAKE_JVM_STARTED);
     await first.stop();
     await second?.waitForJvm();
   });
 
-  it('negative control: without the flock program, both servers start and log that locking is unavailable', async () => {
+  it('if the flock program is not installed, the volume cannot be locked, so both servers start and log that locking is unavailable', async () => {
     const withoutFlock = { PATH: createPathWithout('flock') };
     const { first, startSecond } = await startFirstServer({}, withoutFlock);
     const second = startSecond(withoutFlock);
@@ -90,7 +91,10 @@ describe('a second server on a volume that is in use', () => {
   });
 });
 
-/** Returns the descriptors that a process has open on lock files under the directory, or none if it has exited. */
+/**
+ * Returns the file descriptors that a process has open on lock files under the directory. The list is empty if the
+ * process has exited.
+ */
 const listLockDescriptors = (pid: number, directory: string) =>
   (existsSync(`/proc/${pid}/fd`) ? readdirSync(`/proc/${pid}/fd`) : []).filter((descriptor) => {
     const path = readLinkOrEmpty(`/proc/${pid}/fd/${descriptor}`);
@@ -105,7 +109,7 @@ function readLinkOrEmpty(path: string): string {
   }
 }
 
-describe('the volume lock', () => {
+describe('the lock that prevents two servers from using one volume', () => {
   it('only the supervisor and its JVM have the lock files open', async () => {
     const { first, jvm } = await startFirstServer({ grandchild: true });
     await first.waitForOutput(/stubborn \d+/);
@@ -116,7 +120,8 @@ describe('the volume lock', () => {
   });
 
   it('a JVM that outlives its supervisor keeps the lock until it exits', async () => {
-    // Without setpriv, the JVM gets no parent death signal.
+    // The setpriv program is what makes the JVM die with its supervisor. It is removed from PATH so that the JVM
+    // survives.
     const { first, jvm, startSecond } = await startFirstServer({}, { PATH: createPathWithout('setpriv') });
     process.kill(first.pid, 'SIGKILL');
     await waitUntilExited(first.pid);
@@ -126,7 +131,7 @@ describe('the volume lock', () => {
     await next.waitForJvm();
   });
 
-  it('the lock is released when the supervisor is killed, and when it exits while a child process of the JVM is still running', async () => {
+  it('the lock is released when the supervisor is killed or exits, even if a child process of the JVM is still running', async () => {
     const killed = await startFirstServer();
     await killed.first.stop('SIGKILL');
     await killed.startSecond().waitForJvm();

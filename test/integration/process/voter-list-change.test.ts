@@ -14,11 +14,12 @@ import {
 const FIVE_VOTERS = [1, 2, 3, 4, 5];
 
 /**
- * Individual list changes are covered in test/unit/quorum/startup/static-list-change.test.ts, and with real
- * servers under test/e2e/zookeeper.
+ * The rules for each kind of change to the server list are tested in
+ * test/unit/quorum/startup/static-list-change.test.ts. The tests in test/e2e/zookeeper cover such changes with real
+ * servers.
  */
 describe('a member that restarts with a changed list of voting members', () => {
-  it('if the new list could form a second quorum, the member waits, is live but not ready, and saves the list that it announces to its peers', async () => {
+  it('if the new list could cause a split brain, the member waits without starting ZooKeeper and records the new list in its state file', async () => {
     const ensemble = await createEnsemble();
     await startFakePeer(ensemble, 2, { voters: FIVE_VOTERS });
     const volume = createVolumeWithData(
@@ -37,7 +38,7 @@ describe('a member that restarts with a changed list of voting members', () => {
     expect(await container.stop()).toMatchObject({ exitCode: 0 });
   });
 
-  it('a member that is rolled back to the old list waits for its peers if it has already announced the new list to them', async () => {
+  it('after a rollback to the old list, the member waits for its peers if it had already announced the new list to them', async () => {
     const stateFile = buildStateFile({ begun: { voters: [1, 2, 3], epoch: 1 }, promised: [FIVE_VOTERS] });
     const container = startContainer(
       {},
@@ -46,7 +47,7 @@ describe('a member that restarts with a changed list of voting members', () => {
     await container.waitUntilBlockedOn(/other-list:/);
   });
 
-  it('the member refuses to start, even with ZK_CONSENT, while members that were removed from the list are still serving with the old list', async () => {
+  it('the member refuses to start while removed members are still serving, even if the operator confirms the change with ZK_CONSENT', async () => {
     const sevenVoters = [...FIVE_VOTERS, 6, 7];
     const servingReport = { voters: sevenVoters, mode: 'follower' };
     const ensemble = await createEnsemble();

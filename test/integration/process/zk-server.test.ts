@@ -4,7 +4,10 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { findZkServerCall } from '../../../src/manifest/pods/zk-server.ts';
 import { createTempDirectory, runImageScript, writeShellScript } from '../../support/run-program.ts';
 
-/** Returns a function that runs zkServer.sh with this script in place of zk-entrypoint. */
+/**
+ * Replaces zk-entrypoint with the given shell script. Returns the directory of that script and a function that runs
+ * zkServer.sh.
+ */
 function withEntrypoint(script: string) {
   const directory = dirname(writeShellScript(join(createTempDirectory(), 'zk-entrypoint'), script));
   const run = (...args: string[]) =>
@@ -21,7 +24,7 @@ describe('zkServer.sh', () => {
     ['--config /etc/zk start-foreground my.cfg', '/etc/zk/my.cfg'],
     ['--config /etc/zk start-foreground /my/zoo.cfg', '/my/zoo.cfg'],
   ])(
-    'the script starts the supervisor with the same configuration file that check --manifest predicts (arguments: %s)',
+    'the script and `check --manifest` derive the same configuration file from the script’s arguments (arguments: %s)',
     async (line, file) => {
       const { stdout } = await withEntrypoint('echo "$*:$ZK_ZOO_CFG"').run(...line.split(' '));
       expect(stdout).toBe(`start:${file ?? ''}`);
@@ -33,7 +36,8 @@ describe('zkServer.sh', () => {
   );
 
   it('the script starts, restarts and stops the supervisor in the background', async () => {
-    // The script waits for a child process named java.
+    // `zkServer.sh start` waits until the supervisor has a child process named java, so the stub runs `sleep` under
+    // that name.
     const { directory, run } = withEntrypoint(
       'cd "$ZK_LOG_DIR"; ln -sf "$(command -v sleep)" java; echo "start $ZK_ZOO_CFG" >>events\n' +
         './java 120 & trap "kill $!; echo stop >>events; exit" TERM; wait',
