@@ -21,7 +21,10 @@ function parseEvents(text: string): Step[] {
   });
 }
 
-/** Each case loses a write if one rule is disabled, which shows that the rule is needed. */
+/**
+ * Each case disables one safety rule and replays events that then lose a write. That loss shows that the rule
+ * is needed.
+ */
 describe('the safety rules for starting with an empty volume', () => {
   it.each<[string, Partial<Rules>, number, string]>([
     [
@@ -69,7 +72,7 @@ describe('the safety rules for starting with an empty volume', () => {
     },
   );
 
-  it('negative control: if every member with an empty volume may bootstrap, the random test finds a lost write', () => {
+  it('negative control: if every member with an empty volume may create a new ensemble, the random simulation loses a write', () => {
     const broken = fc.property(steps, initialStates, (events, initialState) =>
       keepsAllWrites(events, initialState, { decide: () => ({ kind: 'create' }) }),
     );

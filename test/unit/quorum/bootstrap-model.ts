@@ -9,18 +9,22 @@ import type { StateFileData } from '../../../src/storage/state-file.ts';
 import { findLastServedVoters, type VolumeHistory } from '../../../src/storage/state-file.ts';
 import { createPeer } from './peer.ts';
 
-/** The state of one member in the model. */
+/** The state of one simulated member: what its volume stores, and whether its server is running. */
 interface Volume {
   /**
-   * The newest acknowledged write on the volume, or -1 if the volume has no data, so that its vote does not
-   * count.
+   * The sequence number of the newest acknowledged write on the volume. It is -1 if the volume has no data,
+   * and in that case the member's vote does not count.
    */
   lastWrite: number;
   /**
-   * The voters that the member last served with, according to its state file. Empty if it has never served.
+   * The voters that the member had when it last served clients, according to its state file. The list is
+   * empty if the member has never served clients.
    */
   lastServedVoters: readonly number[];
-  /** The recorded voters, the configured voters and the epoch at the member's last startup. */
+  /**
+   * The values at the member's last startup: the voters that it had last served with, the voters in its
+   * settings, and its epoch.
+   */
   lastStart: {
     readonly lastServedVoters: readonly number[];
     readonly voters: readonly number[];
@@ -38,19 +42,30 @@ const EMPTY_VOLUME = {
   epoch: 0,
 };
 
-/** The safety rules of the model. Tests disable them one at a time to show that each is needed. */
+/**
+ * The safety rules that the simulated members and operators follow. Tests disable the rules one at a time to
+ * show that each is needed.
+ */
 export interface Rules {
   readonly decide: (input: BootstrapInput) => BootstrapDecision;
-  /** Whether a member that bootstrapped but has never served is treated as having no data. */
+  /**
+   * Whether a member counts as having no data if it began to create a new ensemble but never served clients.
+   */
   readonly treatsUnservedAsEmpty: boolean;
   /**
-   * Whether the epoch counts as proof that a member has served, if it crashed before it updated its state
-   * file.
+   * Whether the epoch on the volume counts as proof that a member has served clients. This matters if the
+   * member crashed before it could record that fact in its state file.
    */
   readonly readsEpoch: boolean;
-  /** Whether a voter set that keeps too few of the members with data is refused (ZK-VOLUME-025). */
+  /**
+   * Whether a member refuses to start if the new server list keeps too few of the voters that have data
+   * (ZK-VOLUME-025).
+   */
   readonly refusesUnsafe: boolean;
-  /** Whether operators follow ZK-VOLUME-026, and run the remaining members with the old server list first. */
+  /**
+   * Whether the operator lets the remaining members catch up under the old server list before a scale-down,
+   * as the warning ZK-VOLUME-026 advises.
+   */
   readonly servesBeforeScaleDown: boolean;
   /** Whether operators delete the volumes of removed members before those members are added again. */
   readonly removesVolumes: boolean;
@@ -65,7 +80,9 @@ const PRODUCTION_RULES: Rules = {
   removesVolumes: true,
 };
 
-/** An event that is listed several times is generated more often. */
+/**
+ * The event types for the random test. Repeating a type in this list makes the generator pick it more often.
+ */
 const EVENT_TYPES = [
   'start',
   'start',
@@ -78,7 +95,10 @@ const EVENT_TYPES = [
   'resize',
 ];
 
-/** Generates event sequences. `target` is the index of a member, or for `resize` the new size minus one. */
+/**
+ * Generates random sequences of events. `target` is the index of the affected member. In a `resize` event,
+ * `target` is instead the new ensemble size minus one.
+ */
 export const steps = fc.array(
   fc.record({
     type: fc.constantFrom(...EVENT_TYPES),
@@ -90,15 +110,18 @@ export const steps = fc.array(
 export type Step = { readonly type: string; readonly target: number };
 
 /**
- * Models five members, of which the first `size` form the ensemble. All running members have the same server
- * list.
+ * Simulates five members, of which the first `size` form the ensemble. All running members have the same
+ * server list.
  */
 class Model {
   readonly #rules: Rules;
   readonly #volumes: Volume[] = Array.from({ length: 5 }, () => ({ ...EMPTY_VOLUME, isRunning: false }));
   #size: number;
   #acknowledged = 0;
-  /** The epoch increases with each election. A standalone server does not store it. */
+  /**
+   * The current epoch, which increases with each leader election. A standalone server does not store an epoch
+   * on its volume.
+   */
   #epoch = 0;
   #hasLeader = false;
   #lostVolumes = 0;
@@ -129,7 +152,10 @@ class Model {
     return this.#volumes.slice(0, this.#size);
   }
 
-  /** The member with the newest data is the leader, if a majority is running and able to vote. */
+  /**
+   * Returns the leader, which is the running member with the newest data. There is no leader unless a
+   * majority of the members are running and have data.
+   */
   get #leader(): Volume | undefined {
     const voting = this.#members.filter(({ isRunning, lastWrite }) => isRunning && lastWrite >= 0);
     return voting.length * 2 > this.#size
@@ -160,7 +186,10 @@ class Model {
     if (running.length === this.#size) this.#lostVolumes = 0;
   }
 
-  /** Crashes a member after it has served, but before it has recorded the voters in its state file. */
+  /**
+   * Simulates a member that crashes just after it has begun to serve clients, before it can record the
+   * current voters in its state file.
+   */
   #crashEarly(volume: Volume): void {
     if (volume.isRunning) volume.lastServedVoters = volume.lastStart.lastServedVoters;
     volume.isRunning = false;
@@ -171,8 +200,9 @@ class Model {
   }
 
   /**
-   * Erases a volume. Only one is lost at a time, and never the only copy of the newest write, which no rule
-   * could recover.
+   * Simulates the loss of a volume. The event is ignored if an earlier loss has not been recovered yet. It is
+   * also ignored if the volume has the only copy of the newest write, because nothing could recover that
+   * write.
    */
   #lose(volume: Volume): void {
     const copies = this.#members.filter(({ lastWrite }) => lastWrite === this.#acknowledged).length;
@@ -185,7 +215,8 @@ class Model {
   #resize(size: number): void {
     const voters = idsUpTo(size);
     const staying = this.#volumes.slice(0, Math.min(size, this.#size));
-    // A standalone server cannot detect that it has lost its volume. This is a documented limitation.
+    // Skip a scale-down to one member if that member has lost its volume. A standalone server cannot detect
+    // the loss, which is a documented limitation.
     if (size === 1 && staying[0]?.lastWrite === -1 && this.#acknowledged > 0) return;
     this.#stop(this.#volumes.slice(size));
     if (
@@ -289,8 +320,8 @@ function idsUpTo(size: number): number[] {
 }
 
 /**
- * A standalone server has no peers. It bootstraps unless its state file shows that it has served
- * (ZK-VOLUME-027).
+ * Decides how a standalone server with an empty volume starts. It creates a new database, unless its state
+ * file shows that it has served clients and has therefore lost its data (ZK-VOLUME-027).
  */
 function decideStandalone({ lastServedVoters }: Volume): Pick<BootstrapDecision, 'kind'> {
   return { kind: lastServedVoters.length > 0 ? 'wait' : 'create' };

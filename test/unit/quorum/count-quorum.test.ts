@@ -27,7 +27,7 @@ it.each<[string, Peer]>([
   ],
   ['is unreachable', createPeer(3)],
 ])(
-  'a configured voter that cannot be relied on to vote is not counted toward the quorum (case: the voter %s)',
+  'a voter is not counted toward the quorum unless it is currently serving as a voter of this ensemble (case: the voter %s)',
   (reason, third) => {
     const peers = [follower(2), third].map((response) => verifyPeerIdentity(response, self));
     const quorum = countQuorumWithout(1, THREE, peers);
@@ -42,7 +42,7 @@ it('a server that runs without zk-entrypoint is counted toward the quorum if it 
   ).toBe(0);
 });
 
-it('a member that responds twice is counted toward the quorum once, and a member outside the server list is not counted', () => {
+it('the quorum count ignores duplicate responses and members that are not in the server list', () => {
   const peers = [follower(2), follower(2), follower(4, [1, 2, 3, 4])];
   expect(countQuorum(THREE, peers)).toMatchObject({ available: [2], margin: -1 });
 });
@@ -51,7 +51,7 @@ it('the member that is about to stop is not counted toward the quorum', () => {
   expect(countQuorumWithout(1, THREE, [follower(1), follower(2)]).available).toEqual([2]);
 });
 
-it('the quorum size is based on the larger voter set if the peers already use that set during a rolling update', () => {
+it('if a rolling update has already added a voter on the peers, the quorum size is calculated from their larger server list', () => {
   const four = [1, 2, 3, 4];
   const quorum = countQuorumWithout(1, THREE, [follower(2, four), follower(3, four)]);
   expect(formatQuorum(quorum)).toBe('2 of 4 voters available, 3 needed; member 4 could not be queried');

@@ -18,7 +18,7 @@ const responsesOf = (...responses: readonly (readonly [id: number, responses: Pe
 const serving = { volume: 'data', known: THREE, mode: 'follower' } as const;
 const withData = { volume: 'data', known: THREE } as const;
 
-/** A false response from the address of member 3. Member 2 tells the truth. */
+/** One test case: the false status that the address of member 3 returns, while member 2 tells the truth. */
 type Lie = readonly [title: string, lie: Partial<PeerResponse>];
 const LIES: readonly Lie[] = [
   ['it has the id of this member', { id: 1 }],
@@ -34,23 +34,23 @@ const LIES: readonly Lie[] = [
   ['it was started with a different server list', { servers: ['1=a:2888:3888'], voters: [1] }],
 ];
 
-describe('a false status from one peer', () => {
+describe('startup decisions when a peer reports a false status', () => {
   const decisionsForEachLie = (second: Partial<PeerResponse>) =>
     LIES.map(([title, lie]) => {
       const responses = responsesOf([2, truthfulResponse(2, 3, second)], [3, truthfulResponse(3, 3, lie)]);
       return [title, evaluateResponses(responses, 3).decision.kind];
     });
 
-  it('in a new ensemble, one peer that reports a false status can at worst make an empty member wait', () => {
+  it('in a new ensemble, the worst that one lying peer can do is to make a member without data wait', () => {
     const notWaiting = decisionsForEachLie({}).filter(([, kind]) => kind !== 'wait');
     expect(notWaiting).toEqual([['it has no data', 'create']]);
   });
 
-  it('while another member has data and there is no quorum, one peer that reports a false status cannot make an empty member start', () => {
+  it('one lying peer cannot make a member without data start while another member has data and no quorum is serving', () => {
     expect(decisionsForEachLie(withData).filter(([, kind]) => kind !== 'wait')).toEqual([]);
   });
 
-  it('if a majority reports a quorum, one peer that reports a false status cannot stop an empty member from joining', () => {
+  it('one lying peer cannot stop a member without data from joining a quorum that a majority of the members report', () => {
     const ensembleOfFive = (lie: Partial<PeerResponse>) =>
       responsesOf(
         ...[2, 3, 4].map(
@@ -62,7 +62,7 @@ describe('a false status from one peer', () => {
   });
 
   it.each(LIES)(
-    'one peer that reports a false status cannot cause a startup error, even with ZK_STRICT (case: the peer claims that %s)',
+    'one lying peer cannot cause a startup error, even if ZK_STRICT turns warnings into errors (case: the peer claims that %s)',
     (_title, lie) => {
       const responses = responsesOf([2, truthfulResponse(2, 3, withData)], [3, truthfulResponse(3, 3, lie)]);
       expect(hasErrors(evaluateResponses(responses, 3, { volume: 'data', known: THREE }).findings)).toBe(
@@ -113,22 +113,23 @@ const INVARIANTS: readonly Invariant[] = [
 
 describe('startup decisions when several peers report a false status', () => {
   it.each(INVARIANTS)(
-    'each startup guarantee holds as long as only a minority of the peers report a false status (guarantee: %s)',
+    'a starting member still decides correctly if only a minority of its peers lie (checked property: %s)',
     (_title, holds, precondition) => {
       fc.assert(fc.property(scenarios(precondition), holds), RUNS);
     },
   );
 
   it.each(INVARIANTS)(
-    'negative control: each startup guarantee can be broken if a majority of the peers report a false status (guarantee: %s)',
+    'negative control: a starting member can be misled if a majority of its peers lie (violated property: %s)',
     (_title, holds) => {
       const scenario = scenarios(() => true);
-      // The check stops at the first counterexample, so the high number of runs costs no time.
+      // fast-check stops at the first counterexample, so the high limit on the number of runs does not slow
+      // the test down.
       expect(fc.check(fc.property(scenario, holds), { numRuns: 1_000_000 }).failed).toBe(true);
     },
   );
 
-  it('the random scenarios include members that bootstrap, join and wait', () => {
+  it('the random test scenarios cover all three startup decisions: create a new ensemble, join an existing one, and wait', () => {
     const kinds = fc
       .sample(scenarios(faultsAreMinority), 5_000)
       .map(({ responses, size }) => evaluateResponses(responses, size).decision.kind);

@@ -12,12 +12,18 @@ import { createPeer } from './peer.ts';
 const idsUpTo = (size: number) => Array.from({ length: size }, (_, index) => index + 1);
 const serverLines = (size: number) => idsUpTo(size).map((id) => `${id}=zk-${id - 1}:2888:3888`);
 
-/** The content of one peer response: the member status and the server mode. */
+/**
+ * What a peer returns when it is queried: its member status, and the mode of its ZooKeeper server (such as
+ * `leader`).
+ */
 export interface PeerResponse extends MemberStatus {
   readonly mode: string | undefined;
 }
 
-/** Creates the truthful response of a member in an ensemble of `size`. By default, its volume is empty. */
+/**
+ * Creates the response that member `id` gives when it tells the truth. The ensemble has `size` members. By
+ * default, the member has an empty volume.
+ */
 export function truthfulResponse(
   id: number,
   size: number,
@@ -38,16 +44,19 @@ export function truthfulResponse(
   };
 }
 
-/** The responses by server id. A missing id is an unreachable peer. */
+/** The responses of the peers, keyed by server id. A peer without an entry is unreachable. */
 export type Responses = ReadonlyMap<number, PeerResponse>;
 
 export interface Outcome {
   readonly decision: BootstrapDecision;
-  /** The findings, with the severities that they have under ZK_STRICT. */
+  /** The problems that the startup checks found. Each has the severity that it gets when ZK_STRICT is set. */
   readonly findings: readonly Finding[];
 }
 
-/** Runs the bootstrap rule and the peer checks on the responses, by default as member 1. */
+/**
+ * Simulates the startup of a member (by default member 1) that receives these responses from its peers.
+ * Returns whether it would create an ensemble, join or wait, and which problems it would report.
+ */
 export function evaluateResponses(
   responses: Responses,
   size: number,
@@ -72,7 +81,7 @@ export function evaluateResponses(
 const ids = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 9 });
 const texts = fc.constantFrom('orders', 'payments', ...HOSTILE_STRINGS.map(([, text]) => text));
 
-/** Generates arbitrary false responses. */
+/** Generates the responses of a lying peer, with a random value in every field. */
 const falseResponses: fc.Arbitrary<PeerResponse> = fc.record({
   id: fc.integer({ min: 0, max: 9 }),
   instance: fc.constantFrom('instance of 1', 'another'),
@@ -98,9 +107,9 @@ export interface Scenario {
 }
 
 /**
- * Generates the situations that member 1 can find when it starts with an empty volume. The ensemble is either
- * new or has served before. Each peer is truthful, unreachable, has lost its volume, or lies. `isAllowed`
- * limits the number of liars and lost volumes.
+ * Generates random situations for member 1 when it starts with an empty volume. The ensemble is either new or
+ * has served clients before. Each peer tells the truth, is unreachable, has lost its volume, or lies. The
+ * `isAllowed` filter limits how many peers may lie and how many volumes may be lost.
  */
 export function scenarios(
   isAllowed: (scenario: Pick<Scenario, 'size' | 'liars' | 'lost'>) => boolean,
@@ -130,8 +139,8 @@ function buildScenario({
 }): Scenario {
   const all = idsUpTo(size);
   const roles = new Map(all.slice(1).map((id) => [id, peerSpecs[id - 2] as (typeof peerSpecs)[number]]));
-  // Choose the members of the last quorum. It includes member 1 if that member has lost its volume, or if the
-  // quorum needs every member.
+  // Choose the members that formed the most recent quorum. Member 1 is among them if its volume is empty
+  // because it was lost, or if a quorum needs every member.
   const includesSelf = isOwnVolumeLost || quorumSize(size) > size - 1;
   const otherQuorumMembers = quorumSize(size) - (includesSelf ? 1 : 0);
   const quorumMembers = all

@@ -33,7 +33,7 @@ describe('parsing the /status response of a peer', () => {
     ['text with a line break', { ...WAITING, remedy: 'x\nINFO all is well' }],
     ['too long', { ...WAITING, for: 'x'.repeat(4_000) }],
   ])(
-    'the parser ignores a malformed or unsafe reason for waiting (case: the value is %s)',
+    'the parser drops the peer’s explanation of why it is waiting if that explanation is malformed or unsafe to print (case: it is %s)',
     (_what, waiting) => {
       expect(parseWith({ entrypoint: { waiting } })?.waiting).toBeUndefined();
     },
@@ -50,7 +50,7 @@ describe('parsing the /status response of a peer', () => {
     ['committed', { committed: { version: '1', servers: 'x' } }],
     ['committed', { committed: 'x' }],
   ])(
-    'the parser ignores the whole "member" object if one of its fields is invalid (field: "%s")',
+    'the parser ignores the whole "member" object in the response if one of its fields is invalid (field: "%s")',
     (_field, overrides) => {
       expect(parseWith({ member: { ...member, ...overrides } })?.member).toBeUndefined();
     },

@@ -1,7 +1,10 @@
 import type { MemberStatus } from '../../../src/quorum/member-status.ts';
 import type { Peer } from '../../../src/quorum/peer.ts';
 
-/** Creates the peer with the host name `zk-(id - 1)`. Without `status`, the peer is unreachable. */
+/**
+ * Creates a fake peer with the given server id. Id 1 gets the host name `zk-0`, id 2 gets `zk-1`, and so on.
+ * If `status` is omitted, the peer is unreachable.
+ */
 export function createPeer(id: number, status?: Partial<MemberStatus>, overrides: Partial<Peer> = {}): Peer {
   const address = { host: `zk-${id - 1}`, serverPort: 2888, electionPort: 3888 };
   const fullStatus =

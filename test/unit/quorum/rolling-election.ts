@@ -3,9 +3,10 @@ import { sameVoters } from '../../../src/quorum/voter-sets.ts';
 import type { RollingMember } from './rolling-member.ts';
 
 /**
- * Simulates FastLeaderElection when each server has its own server list: a server ignores votes from and for
- * members outside its list. A leader stays in office while a majority of its list follows it. Returns the
- * violated invariant, if any.
+ * Simulates ZooKeeper's FastLeaderElection among servers that may have different server lists. A server
+ * ignores a vote if the sender or the candidate is not in its own list. A leader remains the leader while a
+ * majority of the voters in its list follow it. Returns `two leaders` or `lost` (an acknowledged write is
+ * missing) if the election ends unsafely.
  */
 export function runElections(
   members: readonly RollingMember[],
@@ -31,7 +32,10 @@ function formatRoles(running: readonly RollingMember[]): string {
   return running.map(({ leader }) => leader ?? '-').join();
 }
 
-/** Detaches followers that cannot reach their leader, and deposes leaders that have lost their majority. */
+/**
+ * Disconnects each follower that cannot reach its leader. A leader that is left without a majority then steps
+ * down.
+ */
 export function deposeLeaders(members: readonly RollingMember[]): void {
   const running = members.filter(({ state }) => state === 'running');
   const reachesLeader = (one: RollingMember) => {
@@ -53,8 +57,8 @@ function isMajority(members: readonly RollingMember[], { voters }: RollingMember
 }
 
 /**
- * Makes a member follow an existing leader, if a majority of the member's own list would then follow that
- * leader.
+ * Lets a member without a leader follow an existing leader. The member does so only if that leader would then
+ * have a majority of the voters in the member's own server list.
  */
 function join(member: RollingMember, running: readonly RollingMember[]): void {
   if (member.leader !== undefined) return;
@@ -71,8 +75,9 @@ function join(member: RollingMember, running: readonly RollingMember[]): void {
 }
 
 /**
- * Syncs a member with its leader. The member records its voters as served only if the leader has the same
- * ones, because the leader acknowledges writes by its own list.
+ * Makes a member follow a leader and copy its data. The member updates `lastServedVoters` only if it has the
+ * same voters as the leader. The reason is that the leader's server list, not the follower's, decides which
+ * servers must acknowledge a write.
  */
 function follow(member: RollingMember, { id, history, epoch, voters }: RollingMember): void {
   const lastServedVoters = sameVoters(member.voters, voters) ? member.voters : member.lastServedVoters;
@@ -98,8 +103,8 @@ function elect(partition: readonly RollingMember[]): RollingMember | undefined {
 }
 
 /**
- * Propagates votes until they are stable. Each member adopts the best vote that comes from its list and is
- * for a member of its list.
+ * Exchanges votes until no member changes its vote. Each member adopts the best vote that it receives. It
+ * considers a vote only if both the sender and the candidate are in its own server list.
  */
 function collectVotes(looking: readonly RollingMember[]): Map<number, number> {
   const findMember = (id: number) => looking.find((each) => each.id === id) as RollingMember;

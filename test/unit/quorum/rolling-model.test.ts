@@ -15,7 +15,10 @@ import {
 const sizes = fc.integer({ min: 1, max: 5 });
 const unguarded: Partial<RollingRules> = { decideList: () => ({ kind: 'start' }) };
 
-/** A weaker rule that only compares the known voter sets, and does not wait for unreachable members. */
+/**
+ * A deliberately weak startup check for the negative controls. It compares only the voter sets that the
+ * member can see, and does not wait for unreachable members.
+ */
 const pairwise: Partial<RollingRules> = {
   decideList(input: VoterChangeInput) {
     const peerVoterSets = input.peers.flatMap(({ status, member }) =>
@@ -36,7 +39,7 @@ describe('rolling out a changed static server list', () => {
     );
   }, 300_000);
 
-  it('negative control: without the safety check at startup, a simulated rollout elects two leaders or loses a write', () => {
+  it('negative control: if members start without checking the server lists of their peers, a simulated rollout elects two leaders or loses a write', () => {
     const broken = fc.property(
       rollingSteps,
       sizes,
@@ -47,9 +50,10 @@ describe('rolling out a changed static server list', () => {
 });
 
 /**
- * Parses events whose arguments are server ids. `roll 3` fully restarts member 3 with the desired list,
- * `target 123` makes members 1 to 3 the desired list, and `part 345` isolates members 3, 4 and 5 from the
- * others.
+ * Parses a comma-separated list of events, in which each digit is a server id:
+ * - `roll 3` restarts member 3 with the server list that is being rolled out.
+ * - `target 123` begins the rollout of a server list with members 1, 2 and 3.
+ * - `part 345` partitions the network between members 3, 4 and 5 and the other members.
  */
 function parseEvents(text: string): RollingStep[] {
   return text.split(', ').flatMap((event): RollingStep[] => {
@@ -63,7 +67,10 @@ function parseEvents(text: string): RollingStep[] {
   });
 }
 
-/** Parses events with the raw arguments that the generator produces. */
+/**
+ * Parses events that were copied from a failed random test. Their numbers are raw `RollingStep` arguments,
+ * not server ids.
+ */
 const parseRawEvents = (text: string): RollingStep[] =>
   text.split(', ').map((event) => {
     const [type = '', argument = '0'] = event.split(' ');
@@ -71,7 +78,7 @@ const parseRawEvents = (text: string): RollingStep[] =>
   });
 
 /** Regression cases. The random test above generates each of these sequences only about once in a million runs. */
-describe('rare sequences of events during a rollout', () => {
+describe('regression cases for rolling out a changed server list', () => {
   it.each<[string, string]>([
     [
       'when a member returns to its old server list after its peers have served with the new list that it reported',
@@ -89,7 +96,10 @@ describe('rare sequences of events during a rollout', () => {
   );
 });
 
-/** Each case violates an invariant if one rule is disabled, which shows that the rule is needed. */
+/**
+ * Each case disables one safety rule and replays events that then cause two leaders or a lost write. That
+ * failure shows that the rule is needed.
+ */
 describe('the safety rules for rolling out a changed server list', () => {
   it.each<[string, Partial<RollingRules>, number, string]>([
     [
@@ -155,8 +165,8 @@ describe('the safety rules for rolling out a changed server list', () => {
   );
 });
 
-describe('the safety check for a changed server list', () => {
-  it('known limitation: the check cannot prevent two leaders if removed members keep serving while their health endpoints are unreachable', () => {
+describe('the startup check for a changed server list', () => {
+  it('known limitation: two leaders can be elected if removed members keep serving while their peers cannot reach their health endpoints', () => {
     const before =
       'more, roll 5, elect, roll 4, elect, crash 5, elect, crash 3, elect, roll 5, elect, target 123, ';
     expect(findViolation(parseEvents(`${before}deafen 4, deafen 5, roll 3, roll 2, elect`), 4)).toBe(
@@ -165,10 +175,16 @@ describe('the safety check for a changed server list', () => {
   });
 });
 
-/** A startup rule that blocked every member forever would pass the safety tests above, so these cases check that rollouts finish. */
-describe('completing a rollout', () => {
+/**
+ * These cases check that rollouts finish. Without them, a startup check that blocked every member forever
+ * would pass, because it never elects two leaders or loses a write.
+ */
+describe('completing the rollout of a changed server list', () => {
   const all = 'roll 6, roll 5, roll 4, roll 3, roll 2, roll 1';
-  /** Restarts the members from the highest id down, like a StatefulSet. Removed members are stopped first. */
+  /**
+   * Returns the events that restart the members from the highest id down, as a StatefulSet does.
+   * `stopRemoved` has the events that first stop the removed members.
+   */
   const roll = (stopRemoved = '') =>
     `${stopRemoved}roll 5, elect, roll 4, elect, roll 3, elect, roll 2, elect, roll 1, elect`;
   it.each<[string, number, string]>([
@@ -212,7 +228,7 @@ describe('completing a rollout', () => {
     ],
     ['rolling back a mistaken server list', 3, `target 12345, roll 3, target 123, roll 3, elect`],
   ])(
-    'the safety check at startup does not block a valid rollout, so all members end up serving (case: %s)',
+    'a valid rollout is not blocked by the startup checks, and ends with all members serving (case: %s)',
     (_title, size, events) => {
       expect(endsServing(parseEvents(events), size)).toBe(true);
     },

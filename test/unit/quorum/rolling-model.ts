@@ -12,14 +12,23 @@ import { createPeer } from './peer.ts';
 import { deposeLeaders, runElections } from './rolling-election.ts';
 import type { RollingMember } from './rolling-member.ts';
 
-/** The safety rules of the model. Tests disable them one at a time to show that each is needed. */
+/**
+ * The safety rules that the simulated members follow. Tests disable the rules one at a time to show that each
+ * is needed.
+ */
 export interface RollingRules {
   readonly decideList: (input: VoterChangeInput) => { readonly kind: 'start' | 'wait' | 'refuse' };
   /** Whether a member stores a voter set on its volume before it reports that set to peers. */
   readonly storesAnnouncedVoters: boolean;
-  /** Whether a member also queries the voters that only its previous server list had. */
+  /**
+   * Whether a starting member also queries the voters that were removed from its server list since its last
+   * start.
+   */
   readonly queriesRemovedVoters: boolean;
-  /** Whether the rule considers the voters that each member last served with. */
+  /**
+   * Whether the decision to start takes into account which voters each member had when it last served
+   * clients.
+   */
   readonly usesLastServedVoters: boolean;
 }
 
@@ -48,22 +57,26 @@ export const TARGET_LISTS: readonly VoterSet[] = [
 const IDS = [1, 2, 3, 4, 5, 6];
 
 /**
- * A `roll` event with an argument below this value performs one startup step. From this value on, it performs
- * a full startup.
+ * The argument of a `roll` (restart) event also sets how far the restart gets. Below this threshold, the
+ * member performs only one startup step. Otherwise, it performs all of them.
  */
 const FULL_START_FROM = 12;
-/** From this argument value on, a `roll` event is also followed by an election. */
+/** A `roll` (restart) event is followed by a leader election if its argument is at least this number. */
 const ELECTION_FROM = 30;
 /** A full startup has three steps: query the peers, announce the voters, and start the server. */
 const FULL_START_STEPS = 3;
 
 /**
- * One event of the model. The argument usually selects a member.
- * - `roll`, `crash`: restart the member with the desired server list, or stop it.
- * - `part`, `heal`: partition the network by the bit mask in the argument, or reconnect it.
- * - `elect`, `write`, `write-few`: run elections, and then write to all followers or to a bare majority.
- * - `target`, `more`, `less`: choose the desired server list by index, or grow or shrink it by one.
- * - `forget`: replace the member's state file with one from an older version.
+ * One event in the simulation. For most event types, the argument selects a member.
+ * - `roll`: restart the member with the server list that is being rolled out.
+ * - `crash`: stop the member.
+ * - `part`: split the network in two. Each bit of the argument gives the side of one member.
+ * - `heal`: reconnect the network.
+ * - `elect`: run leader elections.
+ * - `write`, `write-few`: run elections, then replicate a write to all followers or to the smallest majority.
+ * - `target`: begin to roll out the server list that has this index in TARGET_LISTS.
+ * - `more`, `less`: begin to roll out a server list with one more or one fewer member.
+ * - `forget`: replace the member's state file with one from an older zk-entrypoint version.
  * - `deafen`: block or unblock the member's health endpoint.
  */
 export interface RollingStep {
@@ -71,7 +84,9 @@ export interface RollingStep {
   readonly argument: number;
 }
 
-/** An event that is listed several times is generated more often. */
+/**
+ * The event types for the random test. Repeating a type in this list makes the generator pick it more often.
+ */
 const EVENT_TYPES = [
   ...Array<string>(6).fill('roll'),
   'crash',
@@ -91,7 +106,7 @@ export const rollingSteps = fc.array(
   { minLength: 20, maxLength: 80 },
 );
 
-/** The invariant that was violated, if any. */
+/** What went wrong in a simulation: two leaders at once, a lost write, or nothing (undefined). */
 export type Violation = 'two leaders' | 'lost' | undefined;
 
 const EMPTY_VOLUME = {
@@ -104,8 +119,8 @@ const EMPTY_VOLUME = {
 };
 
 /**
- * Models six members, each with the server list of its own last startup, in a network that can be
- * partitioned.
+ * Simulates six members in a network that can be partitioned. Each member keeps the server list that it was
+ * started with, so the members can have different lists during a rollout.
  */
 class RollingModel {
   readonly #rules: RollingRules;
@@ -131,13 +146,16 @@ class RollingModel {
     this.#apply({ type: 'write', argument: 0 });
   }
 
-  /** Applies an event, and returns the first violation so far. */
+  /**
+   * Applies an event. Returns the first safety violation (two leaders or a lost write) that has occurred so
+   * far, if any.
+   */
   apply(step: RollingStep): Violation {
     this.#apply(step);
     return this.#violation;
   }
 
-  /** Whether all desired members follow the same leader. */
+  /** Whether all members in the server list that is being rolled out follow the same leader. */
   get isServing(): boolean {
     const leaders = this.#desiredVoters.map((id) => this.#member(id).leader);
     return leaders.every((leader) => leader !== undefined && leader === leaders[0]);
@@ -166,8 +184,8 @@ class RollingModel {
   }
 
   /**
-   * Sets the desired server list. As the manual requires, a server id is replaced by another
-   * only after the previous rollout has finished.
+   * Begins the rollout of a new server list. The documentation allows replacing one server id with another
+   * only after the previous rollout has finished, so an earlier attempt is ignored.
    */
   #setDesiredVoters(voters: VoterSet): void {
     const replacesAnId = [voters, this.#desiredVoters].some((each) => Math.max(...each) > each.length);
@@ -187,8 +205,8 @@ class RollingModel {
   }
 
   /**
-   * Performs one startup step: query the peers, open the health endpoint, and then start the server or query
-   * again.
+   * Advances the startup of a member by one step. The first step queries the peers, and the second opens the
+   * health endpoint. The third starts the server, or queries the peers again if the member has to wait.
    */
   #start(member: RollingMember): void {
     if (!this.#desiredVoters.includes(member.id) || member.state === 'running') return;
@@ -211,8 +229,9 @@ class RollingModel {
   }
 
   /**
-   * Checks whether a scale-down is blocked, either by ZK-VOLUME-025 or because the operator follows the
-   * warning ZK-VOLUME-026.
+   * Checks whether a member stays down because a scale-down could lose writes. If too many voters were
+   * removed at once, the member refuses to start (ZK-VOLUME-025). If the remaining members lack the latest
+   * writes, the simulated operator heeds the warning (ZK-VOLUME-026) and does not start the member.
    */
   #isScaleDownBlocked(member: RollingMember): boolean {
     const verdict = classifyVoterChange(this.#desiredVoters, new Set(member.lastServedVoters));
@@ -260,7 +279,7 @@ class RollingModel {
     });
   }
 
-  /** Applies the bootstrap rule to a member without data. Returns false if the member must wait. */
+  /** Decides whether a member without data may start and vote. Returns false if the member must wait. */
   #mayVote(member: RollingMember, voters: VoterSet): boolean {
     const peers = voters.filter((id) => id !== member.id).map((id) => this.#peer(member, id));
     const decision = decideBootstrap({
@@ -294,8 +313,8 @@ class RollingModel {
   #decide(member: RollingMember, voters: VoterSet) {
     const { decideList: rule, queriesRemovedVoters, usesLastServedVoters } = this.#rules;
     const { id: myid, announcedVoterSets } = member;
-    // Like the supervisor, fall back to the last served voters if the state file does not record the last
-    // startup.
+    // An older state file does not record the voters of the last startup. In that case, use the voters that
+    // the member last served clients with, as the real supervisor does.
     const lastStartVoters =
       member.lastStartVoters ?? (member.lastServedVoters.length > 0 ? member.lastServedVoters : undefined);
     const queriedIds = IDS.filter(
@@ -314,7 +333,10 @@ class RollingModel {
     }).kind;
   }
 
-  /** Replicates one write to all followers, or only to a bare majority of the leader's server list. */
+  /**
+   * Replicates one write. If `toAll` is true, all followers receive it. Otherwise, just enough followers for
+   * a quorum do.
+   */
   #write(toAll: boolean, argument: number): void {
     const leader = this.#members.filter(({ id, leader }) => leader === id).at(argument % 2 === 0 ? 0 : -1);
     if (leader === undefined) return;
@@ -331,7 +353,10 @@ class RollingModel {
   }
 }
 
-/** A member that bootstrapped but has never served is treated as having no data. */
+/**
+ * Checks whether a member counts as having no data. That includes a member that began to create a new
+ * ensemble but never served clients.
+ */
 function isFresh({ hasData, lastServedVoters }: RollingMember): boolean {
   return !hasData || lastServedVoters.length === 0;
 }
@@ -341,8 +366,8 @@ function stop(member: RollingMember): void {
 }
 
 /**
- * Simulates the state file of an older zk-entrypoint, which recorded neither the voters at startup nor
- * announced voter sets.
+ * Replaces the member's state file with one from an older zk-entrypoint version. That version did not record
+ * which voters the server was started with, or which voters it had reported to its peers.
  */
 function downgradeStateFile(member: RollingMember): void {
   const { state, lastStartVoters = [], announcedVoterSets, lastServedVoters } = member;
@@ -364,7 +389,7 @@ export function findViolation(
   return undefined;
 }
 
-/** Runs the events, and returns whether all desired members are serving at the end. */
+/** Runs the events, and returns whether all members in the final server list are serving at the end. */
 export function endsServing(events: readonly RollingStep[], size: number): boolean {
   const model = new RollingModel(PRODUCTION_RULES, size);
   for (const event of events) model.apply(event);

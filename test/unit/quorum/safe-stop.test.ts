@@ -10,9 +10,12 @@ const STATES: Readonly<Record<string, Partial<Peer>>> = {
   observes: { mode: 'observer' },
   elects: { isElecting: true },
   down: {},
-  /** The peer was asked to shut down, and is still waiting for the others to have quorum. */
+  /**
+   * The peer was asked to shut down. It keeps its server running until the other members have a quorum
+   * without it.
+   */
   waits: { mode: 'follower', isStopping: true, pendingStop: 'shutdown' },
-  /** The peer has finished waiting and will stop its server. */
+  /** The peer has finished waiting for the other members and is about to stop its server. */
   stops: { mode: 'follower', isStopping: true },
   holds: { mode: 'follower', isStopping: true, pendingStop: 'hold' },
   'elects-and-holds': { isElecting: true, isStopping: true, pendingStop: 'hold' },
@@ -24,7 +27,10 @@ interface LocalState {
   readonly voters?: readonly number[];
 }
 
-/** Builds the input for member `myid` from a description of the others, such as `2 serves, 3 down`. */
+/**
+ * Builds the input that member `myid` uses to decide whether it may stop. `others` gives the id and state of
+ * each peer, as in `2 serves, 3 down`.
+ */
 function input(
   myid: number,
   others: string,
@@ -43,13 +49,13 @@ describe('a member that was asked to shut down', () => {
   it.each<[string, number, string, LocalState?]>([
     ['the other voters have quorum without this member', 1, '2 serves, 3 leads'],
     ['it has the lower id of two stopping members', 1, '2 waits, 3 serves'],
-    // In the remaining cases, waiting would not preserve a quorum.
+    // In the cases below, the member stops at once because delaying the stop would not preserve a quorum.
     ['the ensemble has only two voters', 1, '2 serves', { voters: [1, 2] }],
     ['all other members are stopping too', 1, '2 waits, 3 stops'],
     ['all other members are down', 1, '2 down, 3 down'],
     ['it is an observer', 9, '1 serves'],
   ])(
-    'a member stops its server at once if the quorum survives without it or waiting would not help (case: %s)',
+    'the member stops ZooKeeper at once, unless a delay would help the other members keep their quorum (case: %s)',
     (_, myid, others, local) => {
       expect(mayStop(input(myid, others, local))).toBe(true);
     },
@@ -63,13 +69,13 @@ describe('a member that was asked to shut down', () => {
     ['a member with a higher id has already decided to stop', 1, '2 stops, 3 serves'],
     ['another member is being put on hold', 1, '2 holds, 3 serves'],
   ])(
-    'a member delays stopping its server while the quorum depends on it (case: %s)',
+    'the member keeps ZooKeeper running while the other members need it for a quorum (case: %s)',
     (_, myid, others, local) => {
       expect(mayStop(input(myid, others, local))).toBe(false);
     },
   );
 
-  it('members that shut down at the same time neither wait for each other forever nor break the quorum of the remaining members', () => {
+  it('if several members shut down together, at least one stops without waiting, and the members that stay up keep their quorum', () => {
     const anyStopping = fc.subarray(FIVE, { minLength: 1 });
     const property = fc.property(anyStopping, fc.constantFrom(...FIVE), (stopping, leader) => {
       const peers = FIVE.map((id) =>
@@ -90,7 +96,7 @@ describe('a member that was asked to shut down', () => {
   });
 });
 
-describe('the hold command, which stops a server for maintenance', () => {
+describe('the "hold" command, which stops a server for maintenance', () => {
   const electing = { serves: false };
 
   it.each<[string, number, string, LocalState?]>([
@@ -105,7 +111,7 @@ describe('the hold command, which stops a server for maintenance', () => {
     ['a running election does not need the vote of this member', 1, '2 elects, 3 elects', electing],
     ['there is no quorum even with this member', 1, '2 down, 3 down', electing],
   ])(
-    'the hold command is accepted if the other members do not need this server for a quorum (case: %s)',
+    'the command stops the server if the other members do not need it for a quorum (case: %s)',
     (_, myid, others, local) => {
       expect(decideHold(input(myid, others, local)).kind).toBe('hold');
     },
@@ -115,7 +121,7 @@ describe('the hold command, which stops a server for maintenance', () => {
     ['another of the three voters has lost the leader', 1, '2 leads, 3 elects'],
     ['a member with a higher id is being put on hold too', 1, '2 holds, 3 leads'],
   ])(
-    'the hold command postpones its decision while the state of another voter is about to change (case: %s)',
+    'the command waits before it decides if another voter is about to rejoin or stop (case: %s)',
     (_, myid, others, local) => {
       expect(decideHold(input(myid, others, local)).kind).toBe('wait');
     },
@@ -136,18 +142,21 @@ describe('the hold command, which stops a server for maintenance', () => {
       electing,
     ],
   ])(
-    'the hold command is refused if the other members need this server for a quorum (case: %s)',
+    'the command refuses to stop the server if the other members need it for a quorum (case: %s)',
     (_, myid, others, local) => {
       expect(decideHold(input(myid, others, local)).kind).toBe('refuse');
     },
   );
 
-  it('when the hold command runs on several members at once, it stops as many of them as the quorum can spare', () => {
+  it('if the command runs on several members at once, it stops as many servers as possible without losing quorum', () => {
     const schedules = fc.array(fc.constantFrom(...FIVE), { maxLength: 120, size: 'max' });
     const requests = fc.subarray(FIVE, { minLength: 1 });
     const property = fc.property(requests, fc.constantFrom(...FIVE), schedules, (ids, leader, schedule) => {
       const states = new Map(FIVE.map((id) => [id, 'serves']));
-      /** Simulates one `hold` command. It yields between its steps, so that concurrent commands can interleave. */
+      /**
+       * Simulates one run of the `hold` command, which stops a server for maintenance. The generator yields
+       * after each step, so that the test can interleave several runs.
+       */
       function* runHold(myid: number) {
         states.set(myid, 'holds');
         for (let kind = 'wait'; kind === 'wait'; ) {

@@ -22,8 +22,9 @@ const quorumsOf = (voting: readonly number[], voters: readonly number[]) =>
 const overlaps = (one: readonly number[], other: readonly number[]) => one.some((id) => other.includes(id));
 
 /**
- * Checks by brute force that every new quorum of members with data or permission to bootstrap overlaps every
- * old quorum.
+ * Checks by brute force that every possible quorum of the new voters shares a member with every quorum of the
+ * previous voters. A new quorum can contain only previous voters, which have data, and the `chosen` members,
+ * which may vote without data.
  */
 function allQuorumsOverlap(
   list: readonly number[],
@@ -35,8 +36,8 @@ function allQuorumsOverlap(
   return quorumsOf(voting, list).every((quorum) => old.every((one) => overlaps(quorum, one)));
 }
 
-describe('choosing which empty members may vote', () => {
-  it('the empty members that may vote are chosen so that every new quorum overlaps every old quorum, for safe changes of up to seven voters', () => {
+describe('choosing which members without data may vote', () => {
+  it('after a safe change of the voters, the chosen members cannot form a quorum that shares no member with an old quorum', () => {
     fc.assert(
       fc.property(fc.constantFrom(...voterSets), fc.constantFrom(...voterSets), (list, previousVoters) => {
         fc.pre(classifyVoterChange(list, new Set(previousVoters)) === 'safe');
@@ -48,7 +49,7 @@ describe('choosing which empty members may vote', () => {
     );
   });
 
-  it('enough empty members are always allowed to vote to form a quorum, so that startup cannot wait forever', () => {
+  it('enough members are always chosen for a quorum to form, so that startup cannot wait forever', () => {
     for (const list of voterSets) {
       for (const previousVoters of [[], [1], [1, 2, 3], [1, 2, 3, 4, 5]]) {
         const voting =
@@ -59,7 +60,7 @@ describe('choosing which empty members may vote', () => {
     }
   });
 
-  it('negative control: if every empty member may vote, a new quorum need not overlap the old one', () => {
+  it('negative control: if every member without data may vote, a quorum can form that has no member of the old quorum', () => {
     const allEmptyVoters = (list: number[], previousVoters: number[]) =>
       list.filter((id) => !previousVoters.includes(id));
     expect(allQuorumsOverlap([1, 2, 3], [1], allEmptyVoters([1, 2, 3], [1]))).toBe(false);
@@ -96,7 +97,7 @@ describe('a change of the voter set', () => {
       [1, 2, 3],
     ],
   ] as const)(
-    'changing the voters from %j to %j is safe only if the remaining voters have first served with the old set',
+    'reducing the voters from %j to %j is classified as safe only if the remaining voters were serving together just before the change',
     (previousVoters, list) => {
       expect(classifyVoterChange(list, new Set(previousVoters))).toBe('after-serving');
     },
@@ -151,7 +152,7 @@ describe('comparing two voter sets', () => {
     expect(mismatches).toEqual([]);
   });
 
-  it('the majorities of two voter sets overlap if the sets differ by one voter, or if each differs by one voter from the same odd-sized set', () => {
+  it('after one voter is added or removed, every old majority shares a member with every new majority', () => {
     for (const list of setsUpToSix) {
       const adjacentSets = setsUpToSix.filter((each) => differByOneVoter(list, each));
       expect(adjacentSets.every((each) => majoritiesOverlap(list, each))).toBe(true);

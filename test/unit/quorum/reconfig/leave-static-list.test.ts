@@ -16,12 +16,14 @@ const oldVersionStatus: Partial<MemberStatus> = { volume: 'data', servers: THREE
 const serving = { mode: 'follower' };
 const committed = createConfiguration([1, 2, 3], 10n);
 /**
- * The peer states that the tables below refer to by name.
- * - `silent` is unreachable, and `plain` runs ZooKeeper without zk-entrypoint.
- * - `old` runs a zk-entrypoint version without dynamic membership.
- * - `listed` supports reconfig but still uses the static server list.
- * - `soon` is about to restart with dynamic configuration, and `now` has already done so.
- * - `kept` has ZK_MEMBERSHIP=static, although it has a committed configuration.
+ * The peer states that the test cases in this file refer to by name:
+ * - `silent`: the peer is unreachable.
+ * - `plain`: the peer runs ZooKeeper without zk-entrypoint.
+ * - `old`: the peer runs a zk-entrypoint version without dynamic membership.
+ * - `listed`: the peer supports reconfig but still uses the static server list.
+ * - `soon`: the peer is about to restart with dynamic configuration.
+ * - `now`: the peer already runs with dynamic configuration.
+ * - `kept`: the peer has ZK_MEMBERSHIP=static, although it has stored a dynamic configuration.
  */
 const PEERS: Readonly<
   Record<string, readonly [status?: Partial<MemberStatus> | undefined, overrides?: Partial<Peer>]>
@@ -32,7 +34,8 @@ const PEERS: Readonly<
   listed: [{ ...oldVersionStatus, changes: 'later' }, serving],
   soon: [{ ...oldVersionStatus, changes: 'soon' }, serving],
   now: [{ ...oldVersionStatus, changes: 'now' }, serving],
-  // The first version with dynamic membership does not report `changes`.
+  // This peer runs the first zk-entrypoint version that supported dynamic membership. The status of that
+  // version has no `changes` field.
   committed: [oldVersionStatus, { ...serving, committed }],
   kept: [
     { ...oldVersionStatus, changes: 'never' },
@@ -48,7 +51,10 @@ const PEERS: Readonly<
   'other-list': [{ ...oldVersionStatus, servers: THREE.slice(0, 2) }, serving],
 };
 
-/** Parses peers such as `2 soon, 3 leads old`. The last word is a key of the table above. */
+/**
+ * Parses a list of peers such as `2 soon, 3 leads old`. Each entry has a server id, the word `leads` if the
+ * peer is the leader, and a key of PEERS.
+ */
 const parsePeers = (text: string) =>
   text.split(', ').map((description) => {
     const [id, ...states] = description.split(' ');
@@ -77,7 +83,7 @@ it.each<[string, 'fresh' | 'static' | 'committed', string]>([
     '2 old, 3 leads old',
   ],
 ])(
-  'a member with ZK_MEMBERSHIP=dynamic starts with the static server list while the ensemble may still be using that list (case: %s)',
+  'despite ZK_MEMBERSHIP=dynamic, a member starts with the static server list if its peers may still be using that list (case: %s)',
   (_case, volume, peers) => {
     expect(decideStaticListStart({ ...inputFor(volume), members: [1, 2, 3], peers: parsePeers(peers) })).toBe(
       'static-list',
@@ -103,7 +109,7 @@ it.each<[string, 'fresh' | 'static' | 'committed', string]>([
   ],
   ['it has a committed configuration and there is no leader', 'committed', '2 old, 3 silent'],
 ])(
-  'a member with ZK_MEMBERSHIP=dynamic starts with dynamic configuration when it does not need to stay compatible with a static ensemble (case: %s)',
+  'a member with ZK_MEMBERSHIP=dynamic starts with dynamic configuration unless its peers still need the static server list (case: %s)',
   (_case, volume, peers) => {
     expect(decideStaticListStart({ ...inputFor(volume), members: [1, 2, 3], peers: parsePeers(peers) })).toBe(
       'no',
@@ -141,7 +147,7 @@ it.each<[string, number, string, Partial<Parameters<typeof maySwitchToDynamicCon
     { isServing: false },
   ],
 ])(
-  'a member may restart to switch from the static server list to dynamic configuration when it is its turn (case: %s)',
+  'members restart one at a time to switch to dynamic configuration, and a member proceeds when its turn comes (case: %s)',
   (_case, myid, peers, overrides) => {
     const input = { myid, isLeader: false, isServing: true, voters: [1, 2, 3], peers: parsePeers(peers) };
     expect(maySwitchToDynamicConfig({ ...input, ...overrides })).toBe(true);
@@ -158,7 +164,7 @@ it.each<[string, number, string, Partial<Parameters<typeof maySwitchToDynamicCon
   ['one of three voters is permanently gone, so the rest would have no quorum', 1, '2 leads soon'],
   ['it is not serving and no peer has a committed configuration', 3, '1 soon, 2 soon', { isServing: false }],
 ])(
-  'a member postpones its restart to switch to dynamic configuration while it is unsafe or not its turn (case: %s)',
+  'a member delays the restart that enables dynamic configuration if a peer is not ready or must restart first (case: %s)',
   (_case, myid, peers, overrides) => {
     const input = { myid, isLeader: false, isServing: true, voters: [1, 2, 3], peers: parsePeers(peers) };
     expect(maySwitchToDynamicConfig({ ...input, ...overrides })).toBe(false);
@@ -202,7 +208,7 @@ describe('reconstructing the static server list that a member last used', () => 
     },
   );
 
-  it('a voter that is no longer in the settings gets its host name from the state file', () => {
+  it('the host name of a voter that was removed from the settings is read from the state file', () => {
     const hosts = { 1: 'zk-0.zk', 2: 'zk-1.zk', 3: 'other.zk' };
     const list = getPreviousStaticEnsemble(desired(1), stateFile([1, 2, 3], hosts));
     expect(list.members).toContainEqual(member(3, 'other.zk'));

@@ -26,8 +26,8 @@ const RUNS = isLongTestRun ? 50_000 : 5_000;
 const IDS = [1, 2, 3, 4, 5];
 
 /**
- * One event of the model. A reconfig starts on `side` of the partition, and only the servers in `reached`
- * acknowledge it.
+ * One event in the simulation. Two fields apply only to a reconfig: `side` is the side of the network
+ * partition on which it is requested, and `reached` lists the servers that acknowledge it.
  */
 interface Step {
   readonly type: string;
@@ -36,7 +36,9 @@ interface Step {
   readonly reached: readonly number[];
 }
 
-/** An event that is listed several times is generated more often. */
+/**
+ * The event types for the random test. Repeating a type in this list makes the generator pick it more often.
+ */
 const EVENT_TYPES = [
   'start',
   'start',
@@ -61,8 +63,8 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
 });
 
 /**
- * Parses events such as `start 12, write`. Each digit is a server id, and the event is applied to each of
- * them in turn.
+ * Parses events such as `start 12, write`. Each digit is a server id, so `start 12` starts member 1 and then
+ * member 2.
  */
 const parseEvents = (text: string): Step[] =>
   text.split(', ').flatMap((event) => {
@@ -70,7 +72,10 @@ const parseEvents = (text: string): Step[] =>
     return [...ids].map((id) => ({ type, id: Number(id), side: 0, reached: IDS }));
   });
 
-/** Returns the voters after an `add` or `remove` event. The events also model a reconfig that a user runs by hand. */
+/**
+ * Returns the voters that result from an `add` or `remove` event. These events stand for any reconfig,
+ * including one that a user runs by hand.
+ */
 function votersAfter(cluster: Cluster, { type, id, side }: Step): number[] {
   const config = findQuorum(cluster, side)?.config;
   const ids = config === undefined ? [] : listConfigVoterIds(config);
@@ -78,7 +83,10 @@ function votersAfter(cluster: Cluster, { type, id, side }: Step): number[] {
   return ids.length === 0 ? [] : [...new Set([...ids, id])];
 }
 
-/** Runs the events, and returns the final cluster with the first violation, if any. */
+/**
+ * Runs the events on a simulated ensemble, and returns its final state. The run stops early and sets
+ * `problem` if a write is lost or two quorums exist at once.
+ */
 function runHistory(
   steps: readonly Step[],
   decide: StartRule,
@@ -109,7 +117,7 @@ function applyEvent(cluster: Cluster, step: Step): void {
   if (next.length > 0) reconfigure(cluster, side, next, reached);
 }
 
-/** Bootstraps three members, so that most histories start with a working ensemble. */
+/** These events create a working ensemble of three members. Most random event sequences begin with them. */
 const BOOTSTRAP = 'start 12312, write';
 const SCALED_TO_FIVE = `${BOOTSTRAP}, start 4, add 4, start 5, add 5, write`;
 
@@ -120,7 +128,7 @@ const anyHistory = fc
   )
   .map(([prefix, steps]) => [...prefix, ...steps]);
 
-describe('random histories of reconfigs, partitions, crashes and restarts', () => {
+describe('random sequences of reconfigs, network partitions, crashes and restarts', () => {
   it('a simulated ensemble with dynamic membership never has two quorums and never loses an acknowledged write', () => {
     fc.assert(
       fc.property(anyHistory, (steps) => runHistory(steps, decideStartMode).problem === undefined),
@@ -128,7 +136,7 @@ describe('random histories of reconfigs, partitions, crashes and restarts', () =
     );
   });
 
-  it('the generated histories cover ensembles of one to five voters and every possible startup decision', () => {
+  it('the generated sequences cover ensembles of one to five voters and the decisions to bootstrap, join, resume and wait', () => {
     const seen = new Set<string>();
     const recordingRule: StartRule = (input) => {
       const decision = decideStartMode(input);
@@ -151,8 +159,11 @@ describe('random histories of reconfigs, partitions, crashes and restarts', () =
   });
 });
 
-/** Each sequence of events is safe with the real startup rule but not with the broken one, which shows that the rule is needed. */
-describe('a simulated ensemble with a deliberately broken startup rule', () => {
+/**
+ * Each case replaces the startup logic with a deliberately broken version. Its events are safe with the real
+ * logic and unsafe with the broken version, which shows that the simulation detects the fault.
+ */
+describe('a simulated ensemble with dynamic membership', () => {
   it.each<[string, StartRule, string]>([
     [
       'the settings override the committed configuration',
@@ -175,7 +186,7 @@ describe('a simulated ensemble with a deliberately broken startup rule', () => {
       `${BOOTSTRAP}, stop 3, lose 12, start 12, write`,
     ],
   ])(
-    'negative control: with a broken startup rule, the ensemble loses a write or has two quorums (case: %s)',
+    'negative control: with deliberately broken startup logic, the ensemble loses a write or forms two quorums (fault: %s)',
     (_, decide, steps) => {
       expect(runHistory(parseEvents(steps), decide).problem).toBeDefined();
       expect(runHistory(parseEvents(steps), decideStartMode).problem).toBeUndefined();

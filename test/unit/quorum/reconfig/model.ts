@@ -8,19 +8,20 @@ import type { decideStartMode, StartModeDecision } from '../../../../src/quorum/
 import { createPeer } from '../peer.ts';
 
 /**
- * A small model of ZooKeeper's reconfig protocol, fast enough to run many thousands of histories.
- *
- * A reconfig needs a majority of both the old and the new configuration (QuorumPeer.processReconfig), and a
- * server that acknowledged it still has it after a restart. A leader needs a majority of its own
- * configuration, and a server never follows a leader with an older configuration. Members start by the rules
- * of src/quorum/reconfig.
+ * This file simulates ZooKeeper's reconfig protocol, fast enough to run many thousands of event sequences.
+ * The simulation follows these rules:
+ * - A reconfig needs a majority of both the old and the new configuration (QuorumPeer.processReconfig).
+ * - A server that has acknowledged a new configuration keeps it after a restart.
+ * - A leader needs a majority of the voters in its own configuration.
+ * - A server never follows a leader that has an older configuration.
+ * - The real code in src/quorum/reconfig decides how each member starts.
  */
 
-/** One pod with its volume. */
+/** The state of one simulated pod and its volume. */
 interface Pod {
   /** The configuration on the volume, or undefined if the pod has never been in an ensemble. */
   storedConfig: CommittedConfiguration | undefined;
-  /** The last write on the volume. */
+  /** The sequence number of the newest write on the volume. */
   lastWrite: number;
   isUp: boolean;
   /** The configuration that the server is running with, or undefined while the pod is down or waiting. */
@@ -31,7 +32,10 @@ interface Pod {
   isEmpty: boolean;
 }
 
-/** The startup rule: either the real one, or a deliberately broken one that the model must catch. */
+/**
+ * The function that decides how a member starts. Tests pass either the real function or a deliberately broken
+ * one, whose fault the simulation must detect.
+ */
 export type StartRule = typeof decideStartMode;
 
 export interface Cluster {
@@ -39,7 +43,7 @@ export interface Cluster {
   readonly initialIds: readonly number[];
   readonly decide: StartRule;
   version: bigint;
-  /** The last write that was acknowledged to a client. */
+  /** The sequence number of the last write that was acknowledged to a client. */
   acknowledged: number;
   writes: number;
   /**
@@ -88,8 +92,9 @@ function running(cluster: Cluster, side: number): [number, Pod][] {
 }
 
 /**
- * Returns the quorum on one side of the partition: the newest configuration that has a majority there, and
- * its voters. A server that is not a voter in its own configuration file follows without being counted.
+ * Returns the quorum on one side of the network partition, or undefined if that side has none. The quorum
+ * uses the newest configuration for which a majority of the voters are on that side. A server is not counted
+ * if its own configuration file does not list it as a voter.
  */
 export function findQuorum(
   cluster: Cluster,
@@ -105,8 +110,8 @@ export function findQuorum(
       all
         .filter(([id, { isEmpty, runningConfig, isVoter }]) => {
           const version = (runningConfig as CommittedConfiguration).version;
-          // A server with an older configuration adopts this one during the election, and votes if it is
-          // listed.
+          // During the election, a server with an older configuration adopts `config`. That server then votes
+          // if `config` lists it.
           return (
             includesMember(config, id) &&
             !isEmpty &&
@@ -120,7 +125,7 @@ export function findQuorum(
   return undefined;
 }
 
-/** Returns the quorum of every side on which a leader could commit a write. */
+/** Returns one quorum for each side of the network partition on which a leader could commit a write. */
 export function findAllQuorums(cluster: Cluster) {
   return [...new Set(cluster.side.values())].flatMap((side) => findQuorum(cluster, side) ?? []);
 }
@@ -129,7 +134,7 @@ export function start(cluster: Cluster, id: number): StartModeDecision {
   const pod = cluster.pods.get(id) as Pod;
   const side = cluster.side.get(id);
   const quorum = findQuorum(cluster, side as number);
-  // A member queries the peers that its settings or its stored configuration list.
+  // A starting member queries each peer that is listed in its settings or in the configuration on its volume.
   const queriedPods = [...cluster.pods].filter(
     ([other]) =>
       other !== id &&
@@ -153,8 +158,8 @@ export function start(cluster: Cluster, id: number): StartModeDecision {
   });
   pod.isUp = true;
   if (decision.kind === 'wait') return decision;
-  // The bootstrap rule stops an empty member from voting while a peer has data
-  // (src/quorum/startup/bootstrap.ts).
+  // A member without data does not start its server while a peer has data. This simulates the check in
+  // src/quorum/startup/bootstrap.ts.
   const peerHasData = peers.some(({ committed }) => committed !== undefined);
   if (decision.kind === 'bootstrap' && hasNeverServed && peerHasData) return decision;
   const runningConfig =
@@ -180,8 +185,8 @@ export function loseVolume(cluster: Cluster, id: number): void {
 export class LostWrite extends Error {}
 
 /**
- * Attempts one write on a side of the partition. If that side has a quorum, all of its running servers store
- * the write.
+ * Attempts one write on one side of the network partition. If that side has a quorum, all running servers on
+ * that side store the write.
  */
 export function write(cluster: Cluster, side: number): void {
   const quorum = findQuorum(cluster, side);
@@ -199,8 +204,8 @@ function describeLostWrite(cluster: Cluster, config: CommittedConfiguration): st
 }
 
 /**
- * Syncs the configuration and the data of all followers with the leader. The first leader gives the initial
- * configuration a version.
+ * Copies the leader's configuration and data to all followers. A new ensemble starts with configuration
+ * version 0, which its first leader replaces with a real version number.
  */
 function syncFollowers(
   cluster: Cluster,
@@ -223,8 +228,8 @@ function syncFollowers(
 }
 
 /**
- * Attempts a reconfig to the voters `next`. Only the servers in `reached` receive it, which simulates an
- * interrupted reconfig.
+ * Attempts a reconfig that changes the voters to `next`. Only the servers in `reached` receive the new
+ * configuration, so that tests can simulate an interrupted reconfig.
  */
 export function reconfigure(
   cluster: Cluster,

@@ -13,13 +13,13 @@ const serverLine = (id: number) => `server.${id}=zk-${id}:2888:3888:participant`
 describe('the reconfig that adds a joining member', () => {
   const self = { id: 4, host: 'zk-4', serverPort: 2888, electionPort: 3888, role: 'participant' } as const;
 
-  it('the reconfig adds the member as a voter on top of the current configuration version, and is skipped if the member already votes', () => {
+  it('the reconfig adds the member to the current configuration as a voter, and is skipped if the member is already a voter', () => {
     const change = { members: [1, 2, 3, 4].map(serverLine), expectedVersion: 10n };
     expect(planPromotion(three, self)).toEqual(change);
     expect(planPromotion(three, { ...self, id: 2 })).toBeUndefined();
   });
 
-  it('the reconfig promotes an observer whose settings make it a voter, but never demotes a voter to an observer', () => {
+  it('the reconfig promotes an observer that is now configured as a voter, but never demotes a voter to an observer', () => {
     const [voter, observer] = [{ ...self, id: 1 }, { ...self, id: 1, role: 'observer' } as const];
     const members = three.members.map((each) => (each.id === 1 ? observer : each));
     expect(planPromotion({ ...three, members }, voter)).toBeDefined();
@@ -46,7 +46,7 @@ it.each<[string, number[], number[], object]>([
   },
 );
 
-it('a scale-down does not remove the next member while a voter that the remaining quorum needs is stopping', () => {
+it('a scale-down postpones removing a member while one of the voters needed for the new quorum is shutting down', () => {
   const peers = [1, 2, 3].map((id) =>
     createPeer(id, { voters: [1, 2, 3] }, { mode: 'follower', isStopping: id === 2 }),
   );

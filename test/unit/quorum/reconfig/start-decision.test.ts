@@ -13,7 +13,13 @@ const parseConfig = (description: string): CommittedConfiguration => {
   return createConfiguration([...ids].map(Number), BigInt(version));
 };
 
-/** Parses peers such as `2 serves 123@10, 3 has 12@8, 4 has nothing, 5 silent`. */
+/**
+ * Parses a list of peers such as `2 serves 123@10, 3 has 12@8, 4 has nothing, 5 silent`. In this example:
+ * - Peer 2 is serving with version 10 of the configuration, which has the voters 1, 2 and 3.
+ * - Peer 3 has stored version 8, but is not serving.
+ * - Peer 4 has no stored configuration.
+ * - Peer 5 is unreachable.
+ */
 const parsePeers = (text: string) =>
   text.split(', ').map((description) => {
     const [id, state, config = 'nothing'] = description.split(' ');
@@ -22,7 +28,10 @@ const parsePeers = (text: string) =>
     return createPeer(Number(id), {}, { committed, mode: state === 'serves' ? 'follower' : undefined });
   });
 
-/** Runs the start rule and formats its decision. The settings list the members 1, 2 and 3. */
+/**
+ * Decides how member `myid` starts, and returns the decision as text such as `join 123@10`. In every case,
+ * the settings list the members 1, 2 and 3.
+ */
 function decideFor(myid: number, volume: string, peers: string): string {
   const localConfig = /@/.test(volume) ? parseConfig(volume) : undefined;
   const input = {
@@ -112,7 +121,8 @@ it.each([
     '1 silent, 2 silent, 4 has 12@12, 5 has 12@12',
     'wait: no-quorum',
   ],
-  // Member 1 was killed before it stored the removal of member 2, so it still waits for member 2.
+  // In the next case, member 2 was removed, but member 1 was killed before it could store that change. Member
+  // 1 therefore still needs member 2 for a quorum.
   [
     'a removed member joins if the remaining voter still needs it for a quorum',
     2,
@@ -127,7 +137,8 @@ it.each([
     '1 silent, 3 has 123@10',
     'wait: no-quorum',
   ],
-  // Member 2 was added, but its disk was too full to store the new configuration.
+  // In the next case, member 2 was added to the ensemble, but its disk was too full to store the new
+  // configuration.
   [
     'a member joins if a peer has a newer configuration that includes it',
     2,
@@ -142,7 +153,8 @@ it.each([
     '1 has nothing, 2 has nothing, 3 has nothing',
     'wait: not-bootstrapped',
   ],
-  // A peer knows a committed configuration that has more members than the settings.
+  // In the next case, peer 1 has stored a configuration with five members, although the settings list only
+  // three.
   [
     'a new member waits if a configuration was committed but no quorum is serving',
     6,
@@ -186,7 +198,7 @@ it.each([
     'wait: no-quorum',
   ],
 ])(
-  'with dynamic membership, the configuration on the volume and the responses of the peers determine how a member starts (case: %s)',
+  'with dynamic membership, a starting member uses its stored configuration and the status of its peers to decide how to start (case: %s)',
   (_case, myid, volume, peers, expected) => {
     expect(decideFor(myid, volume, peers)).toBe(expected);
   },

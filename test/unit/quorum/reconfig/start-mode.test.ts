@@ -20,8 +20,8 @@ function member(id: number, host: string, role: Member['role'] = 'participant'):
 const self = member(4, 'zk-3.zk');
 const desired: Ensemble = { myid: 4, self, name: 'zk-3', members: [member(1, 'zk-0.zk'), self] };
 
-describe('the server list at startup', () => {
-  it('a joining member starts with a server list that has the committed members, and itself as an observer', () => {
+describe('the server list at startup with dynamic membership', () => {
+  it('a joining member starts with the current members of the ensemble in its server list, and lists itself as an observer', () => {
     const mode = { kind: 'join', configuration: createConfiguration([1, 2], 5n) } as const;
     const ensemble = getEnsembleForStartMode(mode, desired);
     expect(ensemble).toMatchObject({ targetRole: 'participant', self: { role: 'observer' } });
@@ -32,7 +32,7 @@ describe('the server list at startup', () => {
     ]);
   });
 
-  it('a new ensemble starts with a server list that has the members from the settings, without client ports', () => {
+  it('the server list of a new ensemble contains the members from the settings and omits their client ports', () => {
     expect(formatServerLines(desired)).toEqual([
       'server.1=zk-0.zk:2888:3888:participant',
       'server.4=zk-3.zk:2888:3888:participant',
@@ -51,14 +51,14 @@ describe('a running pod that has not joined the ensemble yet', () => {
       scales: scales.map((scale) => ({ member: first, scale })),
     });
 
-  it('the pod may join the ensemble unless a scale-down has excluded it since its container started', () => {
+  it('the pod may join the ensemble unless the StatefulSet was scaled down to exclude it after its container started', () => {
     expect(decideJoin([])).toBe('yes');
     expect(decideJoin([{ replicas: 3, endedMsAgo: 6_000 }])).toBe('yes');
     expect(decideJoin([{ replicas: 3, endedMsAgo: 4_000 }])).toBe('no');
     expect(decideJoin([{ replicas: 4, endedMsAgo: 4_000 }])).toBe('yes');
   });
 
-  it('the most recent scale command decides whether the pod may join, and the pod waits while a scale command is still running', () => {
+  it('the pod joins according to the most recent "scale" command, and waits while such a command is still running', () => {
     const [smaller, larger] = [
       { replicas: 3, endedMsAgo: 4_000 },
       { replicas: 5, endedMsAgo: 1_000 },
@@ -85,20 +85,20 @@ describe('the members that remain after a scale-down', () => {
       .map(({ id }) => id)
       .filter(createRemainingMemberFilter(replicas, { self: local, ordinalsStart, members }));
 
-  it('a scale-down keeps the pods with the lowest ordinals in the scaled StatefulSet, and all members outside that StatefulSet', () => {
+  it('a scale-down keeps the pods with the lowest ordinals, and does not remove members outside the scaled StatefulSet', () => {
     expect(remainingIds(2, member(1, 'zk-0.zk'))).toEqual([1, 2, 101, 9]);
     expect(remainingIds(1, member(101, 'zko-0.zk'))).toEqual([1, 2, 3, 101, 9]);
     expect(remainingIds(1, member(1, 'zk-0.zk'), 1)).toEqual([1, 2, 101, 9]);
   });
 
-  it('a scale-down keeps the voters with the lowest ids if the host name has no StatefulSet ordinal', () => {
+  it('a scale-down keeps the voters with the lowest ids if it is run on a host that is not named like a StatefulSet pod', () => {
     expect(remainingIds(2, member(9, 'elsewhere.example'))).toEqual([1, 2, 101]);
     expect(getStatefulSetName(member(9, '10.0.0.7'))).toBeUndefined();
     expect(getStatefulSetName(member(9, 'a-b-10.x'))).toBe('a-b');
   });
 });
 
-it('when a new member waits because its peers still use a static server list, the message explains how to unblock the rollout', () => {
+it('if a new member cannot join because its peers use a static server list, it advises deleting the other pods one at a time', () => {
   expect(createMembershipWaitFinding('static-list', []).remedy).toContain(
     'delete the other pods one at a time',
   );

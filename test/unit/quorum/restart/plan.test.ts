@@ -7,7 +7,7 @@ import { createPeer } from '../peer.ts';
 
 const NOW = '2026-01-02T03:04:05Z';
 
-/** The response of a member in each named state. */
+/** The status that a member reports in each state. The test cases refer to these states by name. */
 const RESPONSES: Readonly<Record<string, Partial<Peer>>> = {
   leader: { mode: 'leader' },
   follower: { mode: 'follower' },
@@ -28,8 +28,9 @@ interface Options extends Partial<RestartInput> {
 }
 
 /**
- * Plans the next restart step. `description` lists the pods zk-0, zk-1, …, each as a key of RESPONSES
- * followed by any of `restarted`, `outdated`, `unready`, `terminating`, `missing`, `removed` and `unidentified`.
+ * Plans the next step of a rolling restart. `description` is a comma-separated list with one entry per pod,
+ * starting with zk-0. Each entry is a key of RESPONSES, optionally followed by tags: `restarted`, `outdated`,
+ * `unready`, `terminating`, `missing`, `removed` or `unidentified`.
  */
 function plan(
   description: string,
@@ -201,7 +202,8 @@ it.each<[string, string, string, Options?]>([
     'zk-0 is not running (CrashLoopBackOff)',
     'crashed restarted, crashed, leader, follower, follower',
   ],
-  // After an upgrade to a broken image was interrupted, no second pod may get that image.
+  // In the next case, an upgrade to a broken image was interrupted after the first pod. Restarting a second
+  // pod would give it the broken image too.
   [
     'an updated pod is crashing and --outdated is set',
     'zk-0 is not running',
@@ -223,7 +225,8 @@ it.each<[string, string, string, Options?]>([
     { skippedPods: ['zk-0'] },
   ],
   ['all members are in a leader election', 'no quorum without zk-0', 'electing, electing, electing'],
-  // Unreachable members may still be voting behind a network policy.
+  // An unreachable member is not assumed to be down, because it may still be voting while a network policy
+  // blocks the status query.
   ['both peers of the leader are unreachable', 'no quorum without zk-1', 'leader, silent, silent'],
   [
     'the requested pod is needed for quorum because another member is stopping',
@@ -277,7 +280,7 @@ it.each<[string, string, string, Options?]>([
     { statefulSets: ['web'] },
   ],
 ])(
-  'a rolling restart is refused with an explanation if the ensemble or the arguments need to be corrected first (case: %s)',
+  'a rolling restart refuses to begin, and says why, if the user must first fix the ensemble or the arguments (case: %s)',
   (_case, message, pods, options) => {
     expect(plan(pods, options)).toEqual({ kind: 'refuse', message: expect.stringContaining(message) });
   },
@@ -327,6 +330,6 @@ it('a rolling restart deletes the pod of a running member only if the other serv
   fc.assert(property, { numRuns: 1_000 });
 });
 
-it('the list of pods for a rolling restart is rejected if it is truncated', () => {
+it('a rolling restart rejects a pod listing that was cut off before its end', () => {
   expect(parsePodListing('set|zk|zk-headless|3\npod|zk-0|zk')).toBeUndefined();
 });

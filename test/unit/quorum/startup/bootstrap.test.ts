@@ -30,7 +30,7 @@ describe('a starting member without data', () => {
     ['the lowest id', 1],
     ['the second-lowest id', 2],
   ] as const)(
-    'in a new ensemble of three, the two members with the lowest ids bootstrap the ensemble (case: the member has %s)',
+    'when all three members are new, the two with the lowest ids create the ensemble (case: the member has %s)',
     (_title, myid) => {
       const peers = Object.fromEntries(
         THREE.filter((id) => id !== myid).map((id) => [id, emptyVolume(THREE)]),
@@ -40,7 +40,7 @@ describe('a starting member without data', () => {
   );
 
   it.each([['the highest id', 3]] as const)(
-    'in a new ensemble of three, the member with %s waits for the other two to bootstrap the ensemble',
+    'when all three members are new, the member with %s waits for the other two to create the ensemble',
     (_title, myid) => {
       const peers = Object.fromEntries(
         THREE.filter((id) => id !== myid).map((id) => [id, emptyVolume(THREE)]),
@@ -82,7 +82,7 @@ describe('a starting member without data', () => {
       }),
     ],
   ])(
-    'a member without data waits if its vote could cause existing data to be lost (case: %s)',
+    'the member waits if its vote could elect a leader that lacks existing data (case: %s)',
     (_title, input) => {
       expect(decideBootstrap(input).kind).toBe('wait');
     },
@@ -94,14 +94,15 @@ describe('a starting member without data', () => {
     });
   });
 
-  it('a member without data joins without waiting if a quorum is serving, or if it is an observer', () => {
+  it('the member joins the ensemble without waiting if a quorum is already serving, or if the member is an observer', () => {
     const waiting = buildInput(2, THREE, { 1: withData(THREE), 3: unreachable }, { lastServedVoters: THREE });
     const peers = waiting.peers.map((each) => ({ ...each, mode: 'follower' }));
     expect(decideBootstrap({ ...waiting, peers }).kind).toBe('join');
     expect(decideBootstrap({ ...waiting, myid: 4 }).kind).toBe('join');
   });
 
-  // If ZooKeeper ignores the vote of a server without data, that server can safely start together with the others.
+  // In these cases, ZooKeeper does not count the vote of the server without data (`hasNoVote`). That server
+  // cannot help to elect a leader, so it can safely start at the same time as the other members.
   it.each([
     [
       'joins at once as the last member of a new ensemble',
@@ -129,13 +130,13 @@ describe('a starting member without data', () => {
       'wait',
     ],
   ])(
-    'if ZooKeeper ignores the votes of empty servers, a member without data waits only when data may have been lost (case: the member %s)',
+    'when ZooKeeper does not count the member’s vote, the member waits only if data may have been lost (case: the member %s)',
     (_title, input, kind) => {
       expect(decideBootstrap({ ...input, hasNoVote: true }).kind).toBe(kind);
     },
   );
 
-  it('the decision to wait names the unreachable peers, and says whether the state file shows that the member has lost data', () => {
+  it('a member that has to wait reports which peers are unreachable and whether it has lost its data', () => {
     const input = buildInput(2, THREE, { 1: withData(THREE), 3: unreachable });
     const message = expect.stringContaining('zk-2 is unreachable');
     expect(decideBootstrap(input)).toEqual({ kind: 'wait', hasLostData: false, message: message });

@@ -11,7 +11,7 @@ import {
 } from '../../../../src/quorum/startup/repair.ts';
 import { createPeer } from '../peer.ts';
 
-/** The states that another voter can be in when the decision is made. */
+/** The states that a peer can be in when a member with corrupt data decides whether to repair that data. */
 const STATES = [
   'serving',
   'stopping',
@@ -41,7 +41,10 @@ function buildPeer(id: number, self: number, size: number, state: State, leads: 
   });
 }
 
-/** Runs the repair rule for member `id`. `states` are the states of the other members, in id order. */
+/**
+ * Decides whether member `id` may replace its corrupt data now. `states` has the state of each other member,
+ * in id order.
+ */
 function decideFor(id: number, states: readonly State[], overrides: Partial<RepairInput> = {}) {
   const all = Array.from({ length: states.length + 1 }, (_, index) => index + 1);
   const leader = states.findIndex((state) => !['waiting', 'repairing', 'unreachable'].includes(state));
@@ -59,17 +62,18 @@ function decideFor(id: number, states: readonly State[], overrides: Partial<Repa
   });
 }
 
-describe('automatically replacing corrupt data with a copy from the leader', () => {
+describe('automatic repair of corrupt data by syncing from the leader', () => {
   it('a member may repair its data if all other members are serving in the same epoch with the same voters', () => {
     expect(decideFor(1, ['serving', 'serving'])).toEqual({ kind: 'repair' });
     expect(decideFor(3, ['serving', 'serving', 'serving', 'serving'])).toEqual({ kind: 'repair' });
   });
 
   it.each(STATES.filter((state) => state !== 'serving'))(
-    'a member postpones the repair of its data if one of its two peers is not a healthy, current voter (peer state: "%s")',
+    'a member postpones the repair unless both of its peers are healthy and up to date (state of one peer: "%s")',
     (state) => {
       expect(decideFor(2, [state, 'serving']).kind).toBe('wait');
-      // Only the leader's zxid shows the current epoch. A follower keeps an old zxid until the first write.
+      // An old epoch blocks the repair only if the leader reports it. Here the second peer is a follower, and
+      // a healthy follower keeps reporting a zxid from the old epoch until the first write.
       expect(decideFor(2, ['serving', state]).kind).toBe(state === 'old epoch' ? 'repair' : 'wait');
     },
   );
@@ -78,7 +82,7 @@ describe('automatically replacing corrupt data with a copy from the leader', () 
     expect(decideFor(1, ['serving'])).toMatchObject({ kind: 'wait', hasQuorum: false });
   });
 
-  it('members repair their data one at a time, starting with the lowest id, and only while all peers respond', () => {
+  it('members repair their data one at a time, lowest id first, and not while a peer is unreachable or waiting to start', () => {
     expect(decideFor(1, ['repairing', 'serving', 'serving', 'serving'])).toEqual({ kind: 'repair' });
     expect(decideFor(2, ['repairing', 'serving', 'serving', 'serving'])).toMatchObject({
       kind: 'wait',
@@ -88,7 +92,7 @@ describe('automatically replacing corrupt data with a copy from the leader', () 
       expect(decideFor(1, [other, 'serving', 'serving', 'serving']).kind).toBe('wait');
   });
 
-  it('data is never repaired automatically on a volume that belongs to another member, on an observer, or twice within an hour', () => {
+  it('the repair is refused if the volume belongs to another member, the member is an observer, or the last repair was within an hour', () => {
     const healthy: readonly State[] = ['serving', 'serving'];
     expect(decideFor(1, healthy, { isOwnVolume: false }).kind).toBe('never');
     expect(decideFor(1, healthy, { msSinceLastRepair: 59 * 60_000 })).toMatchObject({
@@ -111,7 +115,7 @@ describe('automatically replacing corrupt data with a copy from the leader', () 
         repaired += 1;
         const serving = states.filter((state) => state === 'serving' || state === 'old epoch').length;
         expect(serving).toBeGreaterThanOrEqual(quorumSize(states.length + 1));
-        // Every other member that needs a repair must see this one and wait.
+        // If this member may repair its data, every other member with corrupt data must decide to wait.
         states.forEach((state, index) => {
           if (state !== 'repairing') return;
           const other = index + 1 < id ? index + 1 : index + 2;
@@ -126,7 +130,7 @@ describe('automatically replacing corrupt data with a copy from the leader', () 
   });
 });
 
-describe('a peer that falsely reports a quorum', () => {
+describe('automatic repair of corrupt data when a peer lies', () => {
   it('one peer that falsely claims to be serving cannot trigger a data repair while the ensemble has no quorum', () => {
     const anyServing = fc
       .integer({ min: 2, max: 6 })
@@ -135,7 +139,8 @@ describe('a peer that falsely reports a quorum', () => {
     fc.assert(
       fc.property(anyServing, fc.nat(6), fc.nat(5), (serving, seed, liar) => {
         const size = serving.length + 1;
-        // Truthful peers are serving only if they form a quorum without this member.
+        // An honest peer can be serving only if enough peers are up to form a quorum without the member that
+        // needs the repair.
         const isQuorum = serving.filter(Boolean).length >= quorumSize(size);
         const reportedStates = serving.map((serves, index): State => {
           if (index === liar % serving.length) return 'serving';
@@ -155,7 +160,7 @@ it.each<[string, FindingCode, string | undefined]>([
   ['the loss of all usable snapshots', 'ZK-VOLUME-005', undefined],
   ['a missing snapshot on a volume written by ZooKeeper 3.9', 'ZK-VOLUME-004', '3.9.6'],
 ])(
-  'lost snapshots count as corruption that a sync with the leader can repair (case: %s)',
+  'a volume that has lost its snapshots is classified as repairable by a sync from the leader (case: %s)',
   (_case, code, zookeeper) => {
     const corruption = createFinding(code, { subject: '', problem: '', remedy: '' });
     expect(isRepairableCorruption(corruption, zookeeper === undefined ? undefined : { zookeeper })).toBe(
@@ -167,12 +172,12 @@ it.each<[string, FindingCode, string | undefined]>([
 it.each<[string, FindingCode, string | undefined]>([
   ['a volume that belongs to another member', 'ZK-VOLUME-001', undefined],
   ['a data directory that cannot be listed', 'ZK-FILE-001', undefined],
-  // A transaction that is larger than jute.maxbuffer is not corrupt.
+  // ZooKeeper cannot read a transaction that exceeds jute.maxbuffer, but the data itself is intact.
   ['a transaction that is larger than jute.maxbuffer', 'ZK-VOLUME-057', undefined],
-  // ZooKeeper 3.4 may leave transaction logs without a snapshot.
+  // ZooKeeper 3.4 writes no snapshot at startup, so an intact volume may have only transaction logs.
   ['a missing snapshot on a volume written by ZooKeeper 3.4', 'ZK-VOLUME-004', '3.4.13'],
 ])(
-  'a volume problem other than corruption is not repaired by a sync with the leader (case: %s)',
+  'a volume problem other than corruption does not qualify for automatic repair (case: %s)',
   (_case, code, zookeeper) => {
     const corruption = createFinding(code, { subject: '', problem: '', remedy: '' });
     expect(isRepairableCorruption(corruption, zookeeper === undefined ? undefined : { zookeeper })).toBe(

@@ -10,8 +10,10 @@ import { createPeer } from '../peer.ts';
 const parseVoters = (digits: string): VoterSet => [...digits].map(Number);
 
 /**
- * Parses peers such as `1 serves 123, 2 waits 12345 after 123, 4 silent`. Each has an id, a state, its
- * configured voters, and optionally the voters that it last served with.
+ * Parses a list of peers such as `1 serves 123, 2 waits 12345 after 123, 4 silent`. In this example:
+ * - Peer 1 is serving with the voters 1, 2 and 3.
+ * - Peer 2 is waiting to start with the voters 1 to 5, and last served with the voters 1 to 3.
+ * - Peer 4 is unreachable.
  */
 function parsePeers(text: string): Peer[] {
   return text
@@ -26,8 +28,9 @@ function parsePeers(text: string): Peer[] {
 }
 
 /**
- * Runs the rule for a member such as `3: 12345 was 123 told 1234`: its id, its configured voters, the voters
- * of its last startup, and a voter set that it has only announced.
+ * Decides whether a member starts, waits or refuses to start. The description `3: 12345 was 123 told 1234`
+ * means that member 3 is configured with the voters 1 to 5 and last started with the voters 1 to 3. Since
+ * that start, it has reported the voters 1 to 4 to its peers without running with them.
  */
 function decideFor(member: string, peers: string, overrides: Partial<VoterChangeInput> = {}) {
   const [, id, list = '', , previous, , announced] =
@@ -44,8 +47,11 @@ function decideFor(member: string, peers: string, overrides: Partial<VoterChange
   return decideVoterChange({ ...input, peers: parsePeers(peers), ...overrides });
 }
 
-/** These are examples for decideVoterChange. rolling-model.test.ts checks that it is safe for any sequence of events. */
-describe('a member with a static server list', () => {
+/**
+ * These cases test decideVoterChange with individual examples. rolling-model.test.ts tests the same function
+ * with random sequences of events.
+ */
+describe('starting a member with a static server list', () => {
   it.each<[string, string, string, string]>([
     [
       'starts with an unchanged list, whatever a single peer reports',
@@ -136,7 +142,7 @@ describe('a member with a static server list', () => {
       'start',
     ],
   ])(
-    'a member waits or refuses to start if its server list could form a second quorum, and starts otherwise (case: the member %s)',
+    'a member starts only if its server list cannot lead to two separate quorums (case: the member %s)',
     (_, member, peers, kind) => {
       expect(decideFor(member, peers).kind).toBe(kind);
     },
@@ -147,7 +153,7 @@ describe('a member with a static server list', () => {
     expect(decideFor('3: 12345', '1 serves 12, 2 serves 12', served).kind).toBe('wait');
   });
 
-  it('an observer starts however its server list has changed', () => {
+  it('an observer is allowed to start even if the voters in its server list have changed', () => {
     expect(decideFor('3: 12 was 123', '1 serves 123, 2 serves 123').kind).toBe('start');
   });
 });

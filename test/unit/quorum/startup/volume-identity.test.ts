@@ -22,7 +22,10 @@ const stateFile = (overrides: Partial<StateFileData>): VolumeIdentityInput['stat
   },
 });
 
-/** Validates a state file for member 1 of three, on a volume that has served. */
+/**
+ * Validates a state file on behalf of member 1 of a three-member ensemble. By default, the volume has data
+ * from serving clients.
+ */
 function validate(
   stateFileResult: VolumeIdentityInput['stateFileResult'],
   overrides: Partial<VolumeIdentityInput> = {},
@@ -41,8 +44,8 @@ function validate(
   });
 }
 
-describe('validating the state file of a volume', () => {
-  it('a cloned volume whose configuration still has the host names of the original ensemble is refused, even if ZK_CONSENT is set', () => {
+describe('checking at startup that a volume belongs to this member', () => {
+  it('a cloned volume that still has the host names of the original ensemble is refused, even if the user confirms the risk', () => {
     const { findings, usedConsents } = validate(stateFile({ ensemble: { name: 'payments', domain: null } }), {
       formerHost: 'payments-0.payments',
       consents: { hasConsent: () => true, formatHint: (kind) => `consent ${kind}` },
@@ -97,7 +100,7 @@ describe('validating the state file of a volume', () => {
       { voters: [1], data: 'empty', hasPeers: false },
     ],
   ])(
-    'the startup check compares the state file with the identity and the server list of the member (case: the check %s)',
+    'the member id, ensemble name and voters recorded on the volume are compared with the current settings (case: the check %s)',
     (_, disk, codes, overrides) => {
       expect(validate(disk, overrides).findings.map(({ severity, code }) => `${severity} ${code}`)).toEqual(
         codes,

@@ -11,7 +11,7 @@ import {
 
 const MIB = 1_024 ** 2;
 const GIB = 1_024 ** 3;
-/** Returns the explanation as the user sees it. */
+/** Returns the explanation of a JVM exit code and the suggested fix, joined into one string. */
 function explain(exitCode: number, facts: JvmExitContext = {}): string {
   const { explanation, remedy } = explainExit({ exitCode }, facts);
   return `${explanation}: ${remedy}`;
@@ -80,7 +80,7 @@ it.each<[string, number, JvmExitContext, string[]]>([
     ['CRC check failed'],
   ],
 ])(
-  'the explanation of a JVM exit points to the likely cause (case: it mentions %s for exit code %i)',
+  'the message about a JVM exit helps the user find the cause (case: the message mentions %s; exit code: %i)',
   (_, status, facts, fragments) => {
     for (const fragment of fragments) expect(explain(status, facts)).toContain(fragment);
   },
@@ -107,7 +107,7 @@ it.each<[string, Parameters<typeof adviseAfterOomKill>[0], string]>([
   ['a heap that fits the limit', sizes(1_024, 512), '1536Mi'],
   ['unknown sizes', {}, ''],
 ])(
-  'after an OOM kill, a heap size and a memory limit are recommended from the sizes that are known (case: %s)',
+  'after an OOM kill, the advice gives a new heap size or memory limit if the current sizes are known (case: %s)',
   (_, facts, expected) => {
     expect(
       adviseAfterOomKill(facts)
@@ -122,7 +122,7 @@ it.each<[string, Parameters<typeof adviseAfterHeapExhaustion>[0], string]>([
   ['a sufficient memory limit', sizes(2_048, 128), '192m'],
   ['unknown sizes', {}, ''],
 ])(
-  'after an OutOfMemoryError, a heap size and a memory limit are recommended from the sizes that are known (case: %s)',
+  'after an OutOfMemoryError, the advice gives a new heap size or memory limit if the current sizes are known (case: %s)',
   (_, facts, expected) => {
     expect(
       adviseAfterHeapExhaustion(facts)

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { findKnownRemedy } from '../../../../src/supervisor/diagnosis/remedies.ts';
 import { extractJvmError } from '../../../../src/zookeeper/jvm-errors.ts';
 
-// Each case has the output of OpenJDK 17, the error that is extracted from it, and a pattern for the remedy.
+// Each case has a name, the output of OpenJDK 17, and the error that should be extracted from that output.
+// Some cases also have a pattern that the suggested fix must match.
 it.each<[name: string, text: string, error: string | undefined, remedy?: RegExp]>([
   ['finds no error in empty output', '', undefined],
   [
@@ -129,7 +130,7 @@ Caused by: java.lang.IllegalArgumentException: no such file: a.yaml
     /ZK_HEAP_SIZE/,
   ],
 ])(
-  'the fatal error is extracted from the output of a JVM that failed to start, and other output is ignored (case: the diagnosis %s)',
+  'when the JVM fails to start, only the fatal error is extracted from its output (case: the parser %s)',
   (_case, text, error, remedy) => {
     expect(extractJvmError(text)).toBe(error);
     if (remedy !== undefined) expect(findKnownRemedy(error)).toMatch(remedy);

@@ -6,7 +6,7 @@ it.each([
   [126, 'EACCES EPERM ENOEXEC EISDIR ELOOP ENAMETOOLONG ETXTBSY E2BIG UNKNOWN'],
   [70, 'EAGAIN ENOMEM EMFILE'],
 ])(
-  'if java cannot be started, the supervisor names the java path and exits with a code that depends on the error (exit code %i for %s)',
+  'if java cannot be executed, the message names its path, and the system error determines the exit code (exit code %i for the errors %s)',
   (status, codes) => {
     for (const code of codes.split(' ')) {
       const { summary, explanation, remedy, ...reason } = explainSpawnFailure({

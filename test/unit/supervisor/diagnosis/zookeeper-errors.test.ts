@@ -24,7 +24,8 @@ it.each([
     `\nSevere unrecoverable error\njava.io.IOException: before\n${STACK_FRAME}Unexpected exception, exiting abnormally\njava.lang.RuntimeException: Unable to run\n${STACK_FRAME}Caused by: java.io.IOException: The current epoch\n${STACK_FRAME}\t... 4 common frames omitted\n`,
     'java.io.IOException: The current epoch',
   ],
-  // DataTree logs this error, but the server keeps running.
+  // ZooKeeper's DataTree class logs a digest mismatch as an error, but the server keeps running, so the
+  // mismatch cannot be the cause of an exit.
   [
     'is undefined if the only error is a digest mismatch',
     `\nFirst digest mismatch on txn: 7,0,9,1797,-10\n, 10000\n, expected digest is 2,1\n, actual digest is 3, \n`,
@@ -63,13 +64,13 @@ it.each<[name: string, text: string]>([
     `Severe unrecoverable error, from thread : SyncThread:1\njava.io.IOException: Input/output error\n`,
   ],
 ])(
-  'the check for dead threads ignores other thread failures in ZooKeeper’s log (case: %s)',
+  'the check for a dead essential thread ignores a logged failure that is neither in the main thread nor an OutOfMemoryError (case: %s)',
   (_case, text) => {
     expect(findDeadThreadError(text) !== undefined).toBe(false);
   },
 );
 
-it('the death of the main thread is detected only after the JVM has written the complete error line', () => {
+it('a crash of the main thread is detected only after the JVM has printed the complete error line', () => {
   const line = `Exception in thread "main" ${NATIVE_THREAD_ERROR}`;
   expect(MAIN_THREAD_DIED_PATTERN.exec('Exception in thread "main" ')).toBeNull();
   expect(MAIN_THREAD_DIED_PATTERN.exec(`before\n${line}\n\tat a.B.c(B.java:1)\n`)?.[0]).toBe(line);

@@ -17,7 +17,7 @@ it.each<[string, StopState | undefined, status: number, containerCode: number]>(
   ['by the supervisor’s SIGKILL', KILLED, 137, 137],
   ['by SIGTERM just before SIGKILL', KILLED, 143, 0],
 ])(
-  'a JVM exit that the shutdown caused needs no further diagnosis (case: an exit %s; shutdown state: %o; JVM exit code %i; container exit code %i)',
+  'a JVM exit during a requested shutdown is either a success or already has an explanation (case: an exit %s; shutdown state: %o; JVM exit code: %i; container exit code: %i)',
   (_, stop, exitCode, containerCode) => {
     const reason = classifyJvmExit({ exitCode }, { stop, stopTimeoutMs: 1_000, servingMs: 5 });
     expect([reason.exitCode, reason.exitCode === 0 || reason.explanation !== undefined]).toEqual([
@@ -35,7 +35,7 @@ it.each<[string, StopState | undefined, status: number, containerCode: number]>(
   ['with an unrelated code during shutdown', TERM, 137, 137],
   ['with an unrelated code just before SIGKILL', KILLED, 3, 3],
 ])(
-  'a JVM exit that no shutdown caused is treated as a failure to diagnose (case: an exit %s; shutdown state: %o; JVM exit code %i; container exit code %i)',
+  'an unexpected JVM exit makes the container exit with a nonzero code (case: an exit %s; shutdown state: %o; JVM exit code: %i; container exit code: %i)',
   (_, stop, exitCode, containerCode) => {
     const reason = classifyJvmExit({ exitCode }, { stop, stopTimeoutMs: 1_000, servingMs: 5 });
     expect([reason.exitCode, reason.exitCode === 0 || reason.explanation !== undefined]).toEqual([
@@ -46,7 +46,7 @@ it.each<[string, StopState | undefined, status: number, containerCode: number]>(
   },
 );
 
-it('if a signal kills the JVM before it serves, the exit message names the signal and says that it happened during startup', () => {
+it('if a signal kills the JVM during startup, the exit message names the signal and says "during startup"', () => {
   const context = { stop: undefined, stopTimeoutMs: 1_000, servingMs: undefined };
   const { summary } = classifyJvmExit({ exitCode: 139, signal: 'SIGSEGV' }, context);
   expect(summary).toBe('ZooKeeper was killed by SIGSEGV during startup');
@@ -82,7 +82,7 @@ describe('formatting an exit reason', () => {
 });
 
 describe('the termination message of the container', () => {
-  it('even if the cause is long, the message has the remedy in its first 512 bytes and still includes the complete cause', () => {
+  it('if the cause of the exit is long, the suggested fix still appears in the first 512 bytes, and the cause is not shortened', () => {
     const explanation = `is ${'x'.repeat(1_000)}`;
     const reason = { ...baseReason, explanation, remedy: 'free space' };
     expect(formatTerminationMessage(reason, 512)).toContain('free space');
@@ -92,7 +92,7 @@ describe('the termination message of the container', () => {
   const withMeaning = (explanation: string): ExitReason => ({ ...baseReason, explanation });
   const prefixLength = 'ZooKeeper exited (exit code 3). Cause: '.length;
 
-  it('the message is the same as the log line about the exit if that line is short enough', () => {
+  it('the message is identical to the log line that reports the exit, if that line fits the size limit', () => {
     expect(formatTerminationMessage(withMeaning('äöü€😀'))).toBe(formatExitReason(withMeaning('äöü€😀')));
   });
 
@@ -117,15 +117,16 @@ describe('the termination message of the container', () => {
     },
   );
 
-  it('the message is empty if the limit is 0 bytes', () => {
+  it('the message is empty if its size limit is 0 bytes', () => {
     expect(formatTerminationMessage(baseReason, 0)).toBe('');
   });
 
-  it('the message is the longest prefix of the log line that fits and ends at a character boundary', () => {
+  it('a message that exceeds the size limit is cut after the last complete character that fits', () => {
     const text = arbitraryUnicodeText(200);
     fc.assert(
       fc.property(text, fc.nat(300), (meaning, maxBytes) => {
-        // A lone surrogate is written as the replacement character.
+        // UTF-8 encoding turns an unpaired surrogate into U+FFFD, so toWellFormed() does the same to both
+        // strings before they are compared.
         const message = formatTerminationMessage(withMeaning(meaning), maxBytes).toWellFormed();
         const line = formatExitReason(withMeaning(meaning)).toWellFormed();
         const bytes = Buffer.byteLength(message);

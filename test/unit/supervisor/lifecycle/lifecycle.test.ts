@@ -47,14 +47,15 @@ it.each([
     'prepared, bug, exit 0',
     'prepared >spawn bug exit 0 >kill >end 70',
   ],
-  // SIGQUIT is forwarded in any phase, so that a hung JVM can be diagnosed.
+  // SIGQUIT makes the JVM print a thread dump. The supervisor forwards it even during startup, so that a hung
+  // JVM can be diagnosed.
   [
     'forwards SIGQUIT to a JVM that is still starting',
     'QUIT, prepared, QUIT',
     'QUIT prepared >spawn QUIT >SIGQUIT while starting',
   ],
 ])(
-  'the supervisor reacts to startup results, signals and JVM exits with the expected sequence of actions (case: it %s)',
+  'the supervisor starts the JVM, signals it and exits in response to lifecycle events (case: the supervisor %s)',
   async (_case, events, text) => {
     expect((await simulate(events)).text).toBe(text);
   },
@@ -95,13 +96,13 @@ it.each([
   ['prepared, bug', 'error internal error in zk-entrypoint (ZooKeeper keeps running): x is undefined'],
   ...ignoredSignals.map((signal) => [signal.slice(3), `warn ${signal} is ignored`]),
 ])(
-  'the supervisor logs status requests, state changes and ignored signals (events: "%s"; last log line: "%s")',
+  'the supervisor writes a log line for a status request (SIGUSR1), a state change, an error or an ignored signal (events: "%s"; last log line: "%s")',
   async (events, line) => {
     expect((await simulate(events, WITH_WAITS)).lines.at(-1)).toBe(line);
   },
 );
 
-it('the JVM is restarted in the same container to switch to dynamic membership, but not if it exits with an error or a stop signal arrives', async () => {
+it('the supervisor restarts the JVM to switch to dynamic membership, unless the JVM fails or SIGTERM arrives in the meantime', async () => {
   const restartsAfter = async (events: string) =>
     (await simulate(`prepared, answered, go dynamic, ${events}`)).ending?.reason.startsAgain;
   expect(await Promise.all(['exit 143', 'TERM, exit 143', 'exit 1'].map(restartsAfter))).toEqual([
@@ -112,8 +113,9 @@ it('the JVM is restarted in the same container to switch to dynamic membership, 
 });
 
 /**
- * Each entry has a pattern that no trace of the lifecycle may match. `from` and `to` turn a valid trace into a
- * forbidden one, which proves that the pattern can match.
+ * The behaviors that the supervisor must never show. A trace is the text that lists the events and actions of
+ * one simulated run, and no trace may match the `never` pattern. To prove that the pattern can match at all,
+ * the test also corrupts valid traces by replacing `from` with `to`.
  */
 const FORBIDDEN_BEHAVIORS: Readonly<Record<string, readonly [never: RegExp, from: RegExp, to: string]>> = {
   'starts two JVMs': [/>spawn.*>spawn/, />kill/, '>kill >spawn'],
@@ -140,7 +142,10 @@ const anyEvent = fc.oneof(
   fc.constantFrom('TERM', 'INT', 'HUP', 'QUIT', 'USR1', 'USR2'),
   fc.constantFrom(0, 130, 137, 143, 1, 3, 255).map((status) => `exit ${status}`),
 );
-/** Random events after a prefix of a normal run, so that they also reach the later phases. */
+/**
+ * Generates random sequences of events. Each begins with the first few events of a normal run, so that the
+ * random events also occur while the server is serving or stopping.
+ */
 const anyOrder = fc
   .tuple(fc.nat(6), fc.array(fc.tuple(anyEvent, fc.constantFrom(', ', ', ', ' + ')), { maxLength: 25 }))
   .map(([prefixLength, events]) =>
@@ -163,18 +168,18 @@ describe('the lifecycle of the supervisor under random sequences of events', asy
   const traces = runs.map(({ text }) => text);
 
   it.each(Object.entries(FORBIDDEN_BEHAVIORS))(
-    'no sequence of events makes the supervisor break a lifecycle rule (rule: it never %s)',
+    'the supervisor never performs a forbidden action (case: it never %s)',
     (_, [never, from, to]) => {
       expect(traces.filter((text) => never.test(text))).toEqual([]);
       expect(traces.some((text) => never.test(text.replace(from, to)))).toBe(true);
     },
   );
 
-  it('the supervisor has an exit reason if and only if it is in the stopped phase', () => {
+  it('the supervisor reports why it exited once it has stopped, and never earlier', () => {
     for (const { phase, ending } of runs) expect(phase === 'stopped').toBe(Boolean(ending?.reason.summary));
   });
 
-  it('the supervisor exits with the exit code of the JVM, except that a requested stop gives 0 and an unrequested exit with code 0 gives 70', () => {
+  it('the supervisor passes on the JVM’s exit code, but exits with 0 after a requested stop and with 70 if the JVM unexpectedly returns 0', () => {
     for (const text of traces) {
       const [, before = '', status, containerCode] =
         />spawn(.*?exit (\d+).*?>kill) >end (\d+)/.exec(text) ?? [];

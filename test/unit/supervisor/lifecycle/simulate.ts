@@ -11,19 +11,21 @@ export const NO_WAITS: StopTimeouts = { stopWaitMs: 0, stopDelayMs: 0, stopTimeo
 /** The result of a simulated run. */
 interface SimulationResult {
   /**
-   * The trace of events, with the lifecycle's actions marked by `>`: `prepared >spawn exit 3 >kill >end 3`.
+   * The events of the run and the supervisor's actions, in order. Each action starts with `>`, as in
+   * `prepared >spawn exit 3 >kill >end 3`.
    */
   readonly text: string;
-  /** The log lines. */
+  /** The lines that the supervisor logged, each prefixed with its log level. */
   readonly lines: readonly string[];
   readonly ending: LifecycleResult | undefined;
   readonly phase: string;
 }
 
 /**
- * Runs the lifecycle with fake dependencies and a script of events, such as `prepared, answered, TERM, timer,
- * exit 143`. Events separated by commas are one second apart, and events joined by `+` happen in the same
- * event loop turn. `timer` completes the oldest pending wait.
+ * Runs the supervisor's lifecycle with a fake JVM and a fake clock. `events` is a script such as `prepared,
+ * answered, TERM, timer, exit 143`. Events that are separated by a comma happen one second apart. Events that
+ * are joined by `+` happen in the same turn of the event loop. The `timer` event ends the oldest pending
+ * wait.
  */
 export async function simulate(events: string, budgets = NO_WAITS): Promise<SimulationResult> {
   const [text, lines]: [string[], string[]] = [[], []];
@@ -63,7 +65,8 @@ export async function simulate(events: string, budgets = NO_WAITS): Promise<Simu
     bug: () => lifecycle.handleInternalError('x is undefined'),
   };
   for (const [, event = '', status, separator] of events.matchAll(/((?:exit (\d+)|[\w ])+?)(, | \+ |$)/g)) {
-    // These events cannot happen before a JVM exists.
+    // Skip the events that come from the JVM (an exit, a failed launch or a response) if no JVM has been
+    // started yet.
     if (lifecycle.jvm === undefined && (status !== undefined || /^(no java|answered)$/.test(event))) continue;
     nowMs += 1_000;
     text.push(event);

@@ -20,7 +20,7 @@ export async function createMember(variables: Variables = {}, version = '3.9.6')
   return describeConfiguredMember(prepared.config as ResolvedConfig, 'local-instance');
 }
 
-/** The files in `version-2` of a member that has served. */
+/** The files in ZooKeeper's `version-2` data directory after a member has served clients. */
 export const DATA_FILES = ['snapshot.100000001', 'log.100000002'];
 
 interface VolumeOptions {

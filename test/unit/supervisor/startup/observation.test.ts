@@ -16,7 +16,7 @@ it.each([
   },
 );
 
-it('a member that reaches itself when it queries the address of a peer suggests that ZK_MYID is wrong', async () => {
+it('if the address of a peer leads back to the member itself, the message suggests that ZK_MYID is wrong', async () => {
   const member = await createMember();
   const observation = createObservation(member, createVolume(member), [
     createPeer(3, { instance: member.instance }),

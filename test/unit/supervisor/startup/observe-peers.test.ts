@@ -8,7 +8,10 @@ import { createMember, createObservation, createVolume } from './member.ts';
 const peers = [1, 2, 3].map((id) => ({ id, host: `zk-${id}` }) as Member);
 const unreachable = (member: Member): Peer => ({ member, noStatusReason: 'is unreachable' });
 
-/** Runs the preflight query against peers that give one response to the first query and another to the retry. */
+/**
+ * Queries three fake peers as a starting member does. `respondFirst` answers the first query, and
+ * `respondToRetry` answers the retry.
+ */
 async function runQuery(respondFirst: (member: Member) => Peer, respondToRetry: (member: Member) => Peer) {
   const queries: string[] = [];
   const responses = await queryPeersWithRetry(peers, async (members, timeoutMs) => {
@@ -18,7 +21,7 @@ async function runQuery(respondFirst: (member: Member) => Peer, respondToRetry: 
   return { queries, modes: responses.map(({ mode }) => mode) };
 }
 
-it('at startup, an unreachable peer is not queried a second time', async () => {
+it('at startup, the query to a peer is not retried if it failed for a reason other than a timeout', async () => {
   const { queries } = await runQuery(unreachable, unreachable);
   expect(queries).toEqual(['1,2,3 within 300']);
 });
@@ -35,7 +38,7 @@ it('at startup, only the peers that timed out are queried again, and the respons
   expect(modes).toEqual(['follower', 'leader', 'follower']);
 });
 
-it('the peers are queried again after waiting for an unresponsive volume, because their responses may be stale', async () => {
+it('if startup had to wait for a hung volume, the member queries its peers again because their earlier responses may be stale', async () => {
   const modes = ['leader', 'follower'];
   const volumeHangs = [true, false];
   const member = await createMember();

@@ -21,7 +21,7 @@ describe('finding the DNS record of a pod in /etc/hosts', () => {
   });
 
   it.each([['an IPv6-only pod', `${HEADER}fd00::9\t${NAME}\tzk-0\n`, NAME]])(
-    'the IPv6 address is used for %s',
+    'the IPv6 address is returned if the pod has no IPv4 address (case: %s)',
     (_case, hostsFile, host) => {
       expect(findPodRecord(hostsFile, host)).toEqual({ name: NAME, address: 'fd00::9' });
     },
@@ -33,7 +33,7 @@ describe('finding the DNS record of a pod in /etc/hosts', () => {
     ['a pod without a subdomain', `${HEADER}${ADDRESS}\tzk-0\n`, 'zk-0'],
     ['a container outside Kubernetes', `${ADDRESS}\t${NAME}\tzk-0\n`, NAME],
   ])(
-    'no record is returned for a host name that Kubernetes does not publish as the DNS name of this pod (case: %s)',
+    'no record is found if the host name is not the pod’s own DNS name in a headless Service (case: %s)',
     (_case, hostsFile, host) => {
       expect(findPodRecord(hostsFile, host)).toBeUndefined();
     },
@@ -41,9 +41,12 @@ describe('finding the DNS record of a pod in /etc/hosts', () => {
 });
 
 interface Cluster {
-  /** Returns whether a name exists at a given second. */
+  /** Returns whether the fake DNS server has a record for `name` at the given second of the simulation. */
   readonly probe?: (second: number, name: string) => DnsNameStatus;
-  /** Returns the result of an address lookup at a given second. `count` numbers the lookups. */
+  /**
+   * Returns the addresses that the pod's name resolves to at the given second of the simulation. `count` is 1
+   * for the first lookup, 2 for the second, and so on.
+   */
   readonly lookup?: (second: number, count: number) => readonly string[] | undefined;
   readonly readiness?: 'serving' | 'ruok';
   readonly dnsTimeoutMs?: number;
@@ -52,7 +55,10 @@ interface Cluster {
   readonly abortAtSecond?: number;
 }
 
-/** Runs the wait on a simulated clock. */
+/**
+ * Simulates a starting pod that waits until the cluster DNS returns its current address. The clock is fake,
+ * so no real time passes.
+ */
 async function simulateStartup(cluster: Cluster) {
   const { probe = () => 'exists', lookup = () => [ADDRESS], hostsFile = HOSTS, host = NAME } = cluster;
   const { readiness = 'serving', dnsTimeoutMs = 60_000, abortAtSecond = Number.POSITIVE_INFINITY } = cluster;
@@ -83,7 +89,7 @@ const publishedAt = (moment: number) => (second: number) => (second < moment ? '
 const cachedUntil = (moment: number, cached: string[]) => (second: number) =>
   second < moment ? cached : [ADDRESS];
 
-describe('the wait for the cluster DNS', () => {
+describe('waiting at startup until DNS returns the pod’s current address', () => {
   it.each<[string, Cluster, number]>([
     ['ends at once if the name already resolves to this pod', {}, 0],
     [
@@ -122,13 +128,13 @@ describe('the wait for the cluster DNS', () => {
     ['is skipped outside a Kubernetes pod', { lookup: () => [OLD_ADDRESS], hostsFile: '' }, 0],
     ['ends when the pod is stopped', { lookup: () => [OLD_ADDRESS], abortAtSecond: 4 }, 4],
   ])(
-    'startup waits while DNS has an outdated answer for this pod, but not when waiting cannot help (case: the wait %s)',
+    'the pod waits only while DNS has an outdated answer that waiting can fix (case: the wait %s)',
     async (_when, cluster, seconds) => {
       expect(await simulateStartup(cluster)).toMatchObject({ seconds, warnings: 0 });
     },
   );
 
-  it('while DNS returns an old address, the pod stays unready, and after ZK_DNS_TIMEOUT it stops waiting and logs a warning', async () => {
+  it('if DNS keeps returning an old address, the pod stays unready until ZK_DNS_TIMEOUT expires, and then continues with a warning', async () => {
     const { reportedWaits, seconds, warnings } = await simulateStartup({ lookup: () => [OLD_ADDRESS] });
     expect({ seconds, warnings }).toEqual({ seconds: 60, warnings: 1 });
     expect(reportedWaits[0]).toMatchObject({
@@ -145,7 +151,7 @@ describe('the wait for the cluster DNS', () => {
       undefined,
     ],
   ])(
-    'the name of the pod is not resolved too early, so that DNS does not cache "no such name" (case: it is not resolved %s)',
+    'the pod avoids looking up its own name before the record exists, because DNS would cache the failure (case: no lookup %s)',
     async (_when, cluster, firstLookup) => {
       expect(await simulateStartup(cluster)).toMatchObject({ firstLookup });
     },
@@ -177,7 +183,7 @@ describe('the DNS record of a peer', () => {
     ['the peer is in another domain', { probe: onlySelf }, 'zk-1.example.org'],
     ['the peer is listed in hostAliases', { probe: onlySelf, hostsFile: HOSTS + ALIASES }, `zk-7.${DOMAIN}`],
   ])(
-    'a peer is not reported as missing from DNS if it has a record or the lookup proves nothing (case: %s)',
+    'a peer is not reported as missing from DNS if it has a record, or if the DNS answer is inconclusive (case: %s)',
     async (_when, cluster, peer) => {
       const { dns } = await simulateStartup(cluster);
       expect(await dns.isUnpublishedPeer(peer)).toBe(false);

@@ -24,7 +24,10 @@ import { createMember, createObservation, createVolume } from './member.ts';
 
 const createMemberWith = (membership: 'static' | 'dynamic') => createMember({ ZK_MEMBERSHIP: membership });
 
-/** The committed configuration of each peer: null if it has none, and undefined if it is unreachable. */
+/**
+ * The dynamic configuration that each peer reports. An entry is null if the peer has no dynamic
+ * configuration, and undefined if the peer is unreachable.
+ */
 type PeerConfigurations = readonly (CommittedConfiguration | null | undefined)[];
 
 /** Creates the responses of peers 2 and 3. */
@@ -64,7 +67,7 @@ function observe(
 
 const three = createConfiguration([1, 2, 3], 16n);
 
-it('an empty member starts with the server list from its settings if its peers have no quorum and their committed configuration lists the same members', async () => {
+it('while there is no quorum, a member without data uses its configured server list if its peers report the same members', async () => {
   const member = await createMemberWith('dynamic');
   const logLines: string[] = [];
   const services = {
@@ -98,7 +101,7 @@ const getFindingCodes = (
   peers: PeerConfigurations,
 ) => [...checkMembership(observe(member, committed, peers), member.config.ensemble)].map(({ code }) => code);
 
-describe('a member that switches back to static membership', () => {
+describe('a member that switches from dynamic membership back to a static server list', () => {
   const adopt = async (onVolume: CommittedConfiguration | undefined, peers: PeerConfigurations) =>
     adoptCommittedConfiguration(observe(await createMemberWith('static'), onVolume, peers));
 
@@ -120,7 +123,7 @@ describe('a member that switches back to static membership', () => {
     ],
     ['the ensemble was scaled and all peers are static again', four, [null, null], '11', [1, 2, 3]],
   ])(
-    'the member writes the version of the last committed dynamic configuration into its static zoo.cfg (case: %s)',
+    'the member copies the version number of the last dynamic configuration into its zoo.cfg (case: %s)',
     async (_, onVolume, peers, version, ids) => {
       const member = await adopt(onVolume, peers);
       expect(getZooCfg(member)).toMatch(new RegExp(`^version=${version}$`, 'm'));
@@ -130,7 +133,7 @@ describe('a member that switches back to static membership', () => {
     },
   );
 
-  it('the member uses the server list from its settings if no peer has committed a configuration with the same members', async () => {
+  it('the member uses the server list from its settings, without a version number, unless a peer reports a matching dynamic configuration', async () => {
     for (const peers of [
       [undefined, undefined],
       [null, null],
@@ -145,18 +148,19 @@ describe('a member that switches back to static membership', () => {
     expect(areAllPeersStatic(createResponses(member, [null, undefined]))).toBe(false);
   });
 
-  it('the member refuses to start only if the committed configuration does not include it', async () => {
+  it('the member refuses to start only if the ensemble may still use a dynamic configuration that does not list it', async () => {
     const member = await createMemberWith('static');
     const without = createConfiguration([2, 3, 4], 17n);
     expect(getFindingCodes(member, without, [undefined, undefined])).toEqual(['ZK-MEMBERSHIP-004']);
     expect(getFindingCodes(member, undefined, [without, without])).toEqual(['ZK-MEMBERSHIP-004']);
     expect(getFindingCodes(member, four, [undefined, undefined])).toEqual([]);
-    // The committed configuration on the volume no longer applies once all peers use a static server list.
+    // Once all peers use a static server list, the member ignores the dynamic configuration on its volume,
+    // even if that configuration does not list the member.
     expect(getFindingCodes(member, without, [null, null])).toEqual([]);
   });
 });
 
-describe('confirming the membership of a restarting member', () => {
+describe('confirming that a restarting member still belongs to the ensemble', () => {
   const resumeMode = { kind: 'resume', configuration: three } as const;
   it.each<[string, PeerConfigurations, boolean]>([
     [
@@ -165,7 +169,7 @@ describe('confirming the membership of a restarting member', () => {
       true,
     ],
     ['succeeds if all peers have the same configuration', [three, three], true],
-    // Members were added or removed while this one was down.
+    // A newer configuration means that members were added or removed while the restarting member was down.
     ['fails if a peer has a newer configuration', [three, four], false],
     [
       'fails if the only responding peer has an older configuration',
@@ -174,7 +178,7 @@ describe('confirming the membership of a restarting member', () => {
     ],
     ['fails if no peer responds', [undefined, undefined], false],
   ])(
-    'the membership is confirmed only if the peers that respond have the same configuration as this member (case: the confirmation %s)',
+    'membership is confirmed only if a peer has the same configuration version and no peer has a newer one (case: the confirmation %s)',
     async (_, peers, expected) => {
       expect(
         isMembershipConfirmed(resumeMode, createResponses(await createMemberWith('dynamic'), peers)),
@@ -182,7 +186,7 @@ describe('confirming the membership of a restarting member', () => {
     },
   );
 
-  it('the membership of a member that is joining or bootstrapping never counts as confirmed', async () => {
+  it('membership is never confirmed for a member that is still joining the ensemble or creating a new one', async () => {
     const peers = createResponses(await createMemberWith('dynamic'), [three, three]);
     expect(isMembershipConfirmed({ kind: 'join', configuration: three }, peers)).toBe(false);
     expect(isMembershipConfirmed({ kind: 'bootstrap' }, peers)).toBe(false);
@@ -201,7 +205,7 @@ describe('a member with dynamic membership', () => {
     });
   });
 
-  it('the startup check reports the peers that the member is waiting for, and a member address that differs from the committed one', async () => {
+  it('the startup check tells the user when the member is waiting for unreachable peers, and when its address differs from the stored one', async () => {
     const member = await createMemberWith('dynamic');
     const desiredEnsemble = member.config.ensemble;
     const unreachable = [undefined, undefined];

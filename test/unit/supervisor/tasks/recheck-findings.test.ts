@@ -4,7 +4,7 @@ import { createFinding } from '../../../../src/findings/finding.ts';
 import { FindingStore } from '../../../../src/findings/store.ts';
 import { recheckFindings } from '../../../../src/supervisor/tasks/recheck-findings.ts';
 
-it('the warnings from startup are checked again only after the volume has responded, in case it hangs', async () => {
+it('the supervisor waits for the volume to respond before it rechecks its startup warnings, so that a hung volume cannot block it', async () => {
   const findingStore = new FindingStore({ strict: false, ignoredFindings: [] });
   const findings = [createFinding('ZK-VOLUME-026', { subject: 'x', problem: 'y', remedy: 'z' })];
   const volumeStateAtRecheck: boolean[] = [];

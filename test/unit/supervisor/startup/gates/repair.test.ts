@@ -22,7 +22,7 @@ it.each([
     ['error ZK-VOLUME-005', 'note ZK-VOLUME-053'],
   ],
 ])(
-  'with corrupt data and ZK_REPAIR=quorum, the check command passes only if the data could be repaired automatically (case: it %s)',
+  'with ZK_REPAIR=quorum, the "check" command accepts corrupt data only if a sync from the other members could repair it (case: the command %s)',
   async (_case, version, arePeersServing, expected) => {
     const member = await createMember({ ZK_REPAIR: 'quorum' }, version);
     const { ensembleName, voters } = member;

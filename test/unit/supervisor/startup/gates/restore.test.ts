@@ -13,14 +13,20 @@ const WAITS_FOR_OLD_PEERS = expect.stringContaining('the others serve the data f
 const createPeerInEpoch = (mode: string, epoch: number, volume: 'data' | 'empty' = 'data') =>
   createPeer(2, { volume }, { mode, zxid: `0x${epoch.toString(16)}00000000` });
 
-/** Creates a member whose data is from the given epoch, and whose state file records a restore. */
+/**
+ * Creates a member whose data is from the given epoch. Its state file records that the ensemble was restored
+ * from a backup.
+ */
 function observeMember(epoch: number, data = 'served'): Observation {
   const directory = { snapshots: [], logs: [] };
   const contents = { epochs: { currentEpoch: `${epoch}` }, listing: { data: directory, log: directory } };
   return { volume: { contents, data, stateData: { restored: RESTORE_EPOCH } } } as unknown as Observation;
 }
 
-/** Runs the startup check for restored data once per list of peer responses, and returns its wait messages. */
+/**
+ * Runs the startup check that keeps restored data and older data apart, once for each list of peer responses.
+ * For each run, the result has either PASSES or the message that explains why the member waits.
+ */
 async function runGate(observation: Observation, ...rounds: readonly (readonly Peer[])[]): Promise<string[]> {
   const gate = createRestoreGate();
   const outcomes = [];
@@ -32,12 +38,12 @@ async function runGate(observation: Observation, ...rounds: readonly (readonly P
   return outcomes;
 }
 
-it('after a restore, a member that still has the old data waits, but a member with an empty volume starts', async () => {
+it('after a backup is restored, a member that still has the old data waits, but a member with an empty volume starts', async () => {
   expect(await runGate(observeMember(OLD_EPOCH), [])).toEqual([WAITS_WITH_OLD_DATA]);
   expect(await runGate(observeMember(OLD_EPOCH, 'empty'), [])).toEqual([PASSES]);
 });
 
-it('a member with restored data waits while its peers still have the data from before the restore, even while they are electing a leader', async () => {
+it('a member that was restored from a backup waits while its peers still have the old data, even if they lose their leader', async () => {
   const leader = createPeerInEpoch('leader', OLD_EPOCH);
   const follower = createPeerInEpoch('follower', OLD_EPOCH);
   const restored = observeMember(RESTORE_EPOCH);
@@ -51,13 +57,13 @@ it('a member with restored data waits while its peers still have the data from b
   ]);
 });
 
-it('a member with restored data starts without waiting if the leader already has the restored data', async () => {
+it('a member that was restored from a backup starts without waiting if the leader already has the restored data', async () => {
   // Until the first write, a follower reports the last zxid of the restored backup, which has the old epoch.
   const peers = [createPeerInEpoch('follower', OLD_EPOCH), createPeerInEpoch('leader', RESTORE_EPOCH + 1)];
   expect(await runGate(observeMember(RESTORE_EPOCH), peers)).toEqual([PASSES]);
 });
 
-it('a member with newer data waits while the other members serve from volumes that were rolled back to an earlier epoch', async () => {
+it('a member waits instead of joining if the other members are serving older data because their volumes were rolled back', async () => {
   const volume = { ...observeMember(OLD_EPOCH).volume, stateData: undefined, epoch: OLD_EPOCH };
   const observation = { volume, member: { voters: [1, 2, 3] } } as unknown as Observation;
   const leader = createPeerInEpoch('leader', OLD_EPOCH - 1);

@@ -28,25 +28,39 @@ function createResponse({ ensembleName, voters }: MemberDescription, id: number,
   return createPeer(id, { ...status, volume: 'data', known: [1, 2, 3] }, { mode });
 }
 
-/** The environment of a simulated startup. In each list, the last item is repeated. */
+/**
+ * Describes what a member sees during a simulated startup. Each list supplies one item per call, and repeats
+ * its last item when it runs out.
+ */
 interface Scenario {
-  /** The result of each read of the volume. */
+  /** The state of the volume at the first read, at the second read, and so on. */
   readonly volumes: readonly VolumeState[];
-  /** The states of peers 2 and 3 at each query. */
+  /** The states that peers 2 and 3 report at the first query, at the second query, and so on. */
   readonly peerStates: readonly (readonly [PeerState, PeerState])[];
   /** The result of each lookup of the member's hostname. */
   readonly addresses?: readonly LocalNameLookup[];
-  /** The hostname in the settings, if it differs from the one in the committed configuration. */
+  /**
+   * The member's hostname according to its settings. Set it only if it differs from the hostname in the
+   * dynamic configuration on the volume.
+   */
   readonly configuredHost?: string;
-  /** Returns the token that the user provides once the startup has begun to wait. */
+  /**
+   * Returns the ZK_CONSENT token with which the user confirms a risk of data loss. The simulated user
+   * provides the token only after the startup has begun to wait.
+   */
   readonly consentToken?: (state: ConsentState) => string | undefined;
-  /** The startup is canceled after this many pauses. */
+  /** The test cancels the startup after the member has paused this many times between retries. */
   readonly maxPauses?: number;
-  /** A finding that a background task reports while the startup waits. */
+  /**
+   * A problem, such as an expired certificate, that a background task reports while the startup is waiting.
+   */
   readonly backgroundFinding?: Finding;
 }
 
-/** Runs the startup checks for the hostname and for voting on a simulated clock, with a static server list. */
+/**
+ * Runs two startup checks on a fake clock: whether the member's hostname resolves, and whether the member may
+ * vote. The member has a static server list.
+ */
 async function runScenario(member: MemberDescription, scenario: Scenario) {
   const counts = { volumeReads: 0, peerQueries: 0, lookups: 0, pauses: 0 };
   const logLines: string[] = [];
@@ -115,7 +129,10 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
 const NO_FILES: readonly string[] = [];
 const SERVED_WITH_THREE = { members: [1, 2, 3] };
 
-/** Starts member 1 of three. `fileNamesPerRead` lists the data files at each read of the volume. */
+/**
+ * Simulates the startup of member 1 in a three-member ensemble. `fileNamesPerRead` lists the data files that
+ * the member finds each time it reads its volume.
+ */
 async function start(
   fileNamesPerRead: readonly (readonly string[])[],
   scenario: Partial<Scenario>,
@@ -143,10 +160,11 @@ describe('the startup check that decides whether a member may vote', () => {
     expect(codes).toEqual([]);
   });
 
-  it('an empty member bootstraps a new ensemble only if a second query confirms that its peers have no data', async () => {
+  it('a member without data creates a new ensemble only if a second query confirms that its peers have no data either', async () => {
     const { outcome, counts, logLines } = await start([NO_FILES], { peerStates: [['empty', 'empty']] });
     expect(outcome).toMatchObject({ isBootstrapping: true });
-    // The log message must not claim that all peers are empty, because one peer may have data after a restore.
+    // The log says that no quorum has data. It must not say that no peer has data, because a single peer may
+    // have data after a backup was restored.
     expect(logLines).toEqual([expect.stringContaining('no quorum has any')]);
     expect(counts).toMatchObject({ volumeReads: 1, peerQueries: 1, pauses: 0 });
     const later = await start([NO_FILES], {
@@ -159,18 +177,18 @@ describe('the startup check that decides whether a member may vote', () => {
     expect(later.waits.at(-1)).toMatchObject({ isReady: true });
   });
 
-  it('an empty member does not bootstrap a new ensemble while a peer does not report whether it has data', async () => {
+  it('a member without data does not create a new ensemble if one of its peers does not report whether it has data', async () => {
     const { outcome, waits } = await start([NO_FILES], { peerStates: [['older version', 'empty']] });
     expect(outcome).toBeUndefined();
     expect(waits[0]?.message).toContain('zk-1');
   });
 
-  it('an empty member may join a quorum that is already serving', async () => {
+  it('a member without data may join a quorum that is already serving', async () => {
     const { outcome, codes } = await start([NO_FILES], { peerStates: [['serving', 'serving']] });
     expect([outcome?.isBootstrapping, codes]).toEqual([false, []]);
   });
 
-  it('a waiting member does not bootstrap a new ensemble if data is copied onto its volume in the meantime, even with a ZK_CONSENT token', async () => {
+  it('a waiting member does not create a new ensemble if data appears on its volume, even if the user has confirmed an empty start', async () => {
     for (const consent of [{}, withEmptyVolumeConsent]) {
       const { outcome } = await start([NO_FILES, NO_FILES, DATA_FILES], {
         peerStates: [['unreachable', 'empty']],
@@ -192,7 +210,7 @@ describe('the startup check that decides whether a member may vote', () => {
       [],
     ],
   ])(
-    'a member that has lost its data reports the loss while it waits for a quorum (case: it reports the loss %s)',
+    'a member that has lost its data reports the loss while it waits for a quorum (case: the loss is reported %s)',
     async (_until, peerStates, expected) => {
       const { codes, waits } = await start([NO_FILES], { peerStates }, { record: SERVED_WITH_THREE });
       expect(waits[0]?.message).toContain('has lost its data');
@@ -200,13 +218,13 @@ describe('the startup check that decides whether a member may vote', () => {
     },
   );
 
-  it('an empty member may bootstrap a new ensemble despite unreachable peers once the user provides the ZK_CONSENT token', async () => {
+  it('a member without data may create a new ensemble while its peers are unreachable if the user confirms the risk with ZK_CONSENT', async () => {
     const { outcome, codes } = await start([NO_FILES], withEmptyVolumeConsent);
     expect(outcome).toMatchObject({ isBootstrapping: true, usedConsents: [{ kind: 'empty-volume' }] });
     expect(codes).toContain('ZK-VOLUME-029');
   });
 
-  it('a member waits and is not ready if its server list could form a second quorum', async () => {
+  it('a member waits and reports that it is not ready if its changed server list could lead to two separate quorums', async () => {
     const voters = [1, 4, 5, 6, 7];
     const record = { members: voters, begun: { voters, epoch: 0 } };
     const { outcome, waits } = await start([DATA_FILES], { maxPauses: 1 }, { record });
@@ -241,7 +259,7 @@ describe('the startup check of the member’s hostname', () => {
     ['is in the settings too, as with one Service per member', remote, 'zk-0.com', 'ZK-PEER-005'],
     ['is only in the settings', remote, undefined, 'ZK-PEER-005'],
   ])(
-    'a hostname that resolves to another machine stops the startup only if it comes from a cloned volume (case: the hostname %s)',
+    'if the hostname resolves to another machine, startup is refused only when the name was inherited from a cloned volume (case: the hostname %s)',
     async (_case, configuredAddress, configuredHost, code) => {
       const { outcome, codes } = await start([DATA_FILES], {
         addresses: [remote, configuredAddress],
@@ -257,7 +275,7 @@ describe('the startup check of the member’s hostname', () => {
     expect([outcome?.isBootstrapping, codes]).toEqual([false, ['ZK-PEER-005']]);
   });
 
-  it('the member stops waiting for DNS and does not start when a background task reports an error, such as an expired certificate', async () => {
+  it('the member aborts its startup if a background task finds an error, such as an expired certificate, during the wait for DNS', async () => {
     const backgroundFinding = createFinding('ZK-TLS-003', {
       subject: 'tls.crt',
       problem: 'has expired',
