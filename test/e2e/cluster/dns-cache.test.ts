@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 
-it('a replacement pod is ready only when the other members resolve its new address', async () => {
+it('by the time a replacement pod is ready, another member already resolves its DNS name to the new IP address', async () => {
   const namespace = await useNamespace('dns-cache');
   const ensemble = await Ensemble.install(namespace);
   const writer = await useWriter(ensemble);
@@ -12,7 +12,8 @@ it('a replacement pod is ready only when the other members resolve its new addre
   };
   const addressOfPod = async () => (await ensemble.pods()).find(({ name }) => name === 'zk-2')?.address;
 
-  // This puts the old address into the cache. The highest ID could rejoin regardless, because it connects to the others itself.
+  // This lookup puts the old address of zk-2 into the DNS cache. The test checks DNS directly, because zk-2 has the
+  // highest server ID and could rejoin despite a stale record: it opens the connections to its peers itself.
   expect(await resolveFromPeer()).toBe(await addressOfPod());
   await namespace.kubectl('delete', 'pod', 'zk-2');
   await ensemble.waitUntilReady();

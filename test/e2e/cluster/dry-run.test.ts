@@ -10,7 +10,10 @@ interface KubernetesObject {
   readonly kind: string;
 }
 
-/** The cluster lacks these operators. test/integration/chart checks their objects against the published schemas. */
+/**
+ * The API groups of cert-manager and the Prometheus Operator, which the test cluster does not have. Their objects are
+ * left out of the dry run, and test/integration/chart validates them against the published schemas.
+ */
 const OPERATOR_GROUPS = /^(cert-manager\.io|monitoring\.coreos\.com)\//;
 
 const list = (directory: string) => readdirSync(join(REPOSITORY, directory));
@@ -18,18 +21,18 @@ const list = (directory: string) => readdirSync(join(REPOSITORY, directory));
 let namespace: Namespace;
 beforeAll(async () => {
   namespace = await Namespace.create('dry-run');
-  // Pod Security enforces its level only on pods. For a StatefulSet or CronJob it can only warn.
+  // Use the `warn` mode of Pod Security, because the `enforce` mode checks only pods, and not StatefulSets or CronJobs.
   await namespace.kubectl('label', 'namespace', namespace.name, 'pod-security.kubernetes.io/warn=restricted');
 });
 afterAll(() => namespace?.delete());
 
-/** Returns what the API server objects to, including its warnings. */
+/** Applies a manifest as a server-side dry run, and returns the errors and warnings from the API server. */
 async function dryRun(manifest: string): Promise<string> {
   const items = parseAllDocuments(manifest)
     .map((document) => document.toJS() as KubernetesObject | null)
     .filter((object) => object !== null)
     .filter(({ apiVersion }) => !OPERATOR_GROUPS.test(apiVersion));
-  // A pod is admitted only if its ServiceAccount really exists.
+  // Create the ServiceAccounts for real, because even a dry run rejects a pod whose ServiceAccount does not exist.
   const accounts = items.filter(({ kind }) => kind === 'ServiceAccount');
   if (accounts.length > 0) await namespace.apply(...accounts);
   namespace.writeFile('objects.json', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
@@ -48,7 +51,7 @@ it.each(['base', ...list('image/kubernetes/overlays').map((name) => `overlays/${
 it.each(list('image/kubernetes/components'))(
   'the API server accepts every kustomize component in a dry run (case: %s)',
   async (component) => {
-    // The restore component copies the pod of the backup job, so it cannot be used alone.
+    // The `restore` component copies the pod template of the backup job, so it needs the `backup-pvc` component too.
     const components = component === 'restore' ? ['backup-pvc', component] : [component];
     const overlay = namespace.writeOverlay({ components });
     expect(await dryRun(await namespace.kubectl('kustomize', overlay))).toBe('');

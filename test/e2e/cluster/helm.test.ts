@@ -12,7 +12,7 @@ async function heapOfEachMember(ensemble: Ensemble): Promise<(string | undefined
   return Promise.all((await ensemble.pods()).map(readHeap));
 }
 
-it('the chart can be installed as its README says, upgraded and rolled back, and the data survives an uninstall and reinstall', async () => {
+it('the data survives when the Helm chart is installed with the commands in its README, upgraded, rolled back, uninstalled and reinstalled', async () => {
   const namespace = await useNamespace('helm');
   stubRegistry(namespace);
   const output = await namespace.shell(readDocumentedCommands('chart/README.md', 'Install'));
@@ -42,7 +42,7 @@ it('the chart can be installed as its README says, upgraded and rolled back, and
 });
 
 if (isLongTestRun)
-  it('after kubectl zk scale, helm upgrade fails until replicaCount is set to the current number of replicas', async () => {
+  it('after `kubectl zk scale` has resized the ensemble, `helm upgrade` fails until replicaCount is set to the new size', async () => {
     const namespace = await useNamespace('helm-scale');
     await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=podAntiAffinityPreset=soft');
     const ensemble = new Ensemble(namespace, RELEASE);

@@ -3,7 +3,7 @@ import { readDocumentedCommands, stubRegistry } from '../../support/cluster/docu
 import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 
-it('the commands in the README start three members, which keep every write through a rolling restart', async () => {
+it('the commands in the README start a three-member ensemble that loses no write during a rolling restart', async () => {
   const namespace = await useNamespace('readme');
   stubRegistry(namespace);
   const output = await namespace.shell(readDocumentedCommands('README.md', 'Three members on Kubernetes'));
@@ -19,7 +19,7 @@ it('the commands in the README start three members, which keep every write throu
   expect(after.map(({ restarts }) => restarts)).toEqual([0, 0, 0]);
   await writer.verifyNoWriteLost();
 
-  // Negative control: the proof must notice a single missing write, on every member.
+  // Negative control: delete one written znode, to show that the check for lost writes reports it on every member.
   const path = writer.writes[0]?.path ?? '';
   await namespace.exec('zk-0', 'zkCli.sh', 'delete', path);
   expect(await writer.findMissing()).toEqual({ 'zk-0': [path], 'zk-1': [path], 'zk-2': [path] });

@@ -13,7 +13,10 @@ async function restart(namespace: Namespace, ...args: readonly string[]): Promis
   return [...output.matchAll(/^restarting (\S+)/gm)].map(([, pod]) => pod ?? '');
 }
 
-/** The epoch is the upper half of a zxid, and grows by one with each election. */
+/**
+ * Returns the current epoch of the leader. The epoch is the upper 32 bits of a zxid, and grows by one with each
+ * election.
+ */
 async function readEpoch(ensemble: Ensemble): Promise<bigint> {
   const status = await ensemble.namespace.exec(
     `${ensemble.name}-0`,
@@ -31,7 +34,7 @@ async function installChart(prefix: string, ...flags: readonly string[]): Promis
   return new Ensemble(namespace, { service: 'zk' });
 }
 
-it('kubectl zk restart rolls out a change to an OnDelete StatefulSet with only one leader election, and refuses to run while a member is stopped for maintenance', async () => {
+it('`kubectl zk restart` restarts all pods with only one leader election, and refuses to run while a member is stopped for maintenance', async () => {
   const namespace = await useNamespace('restart');
   const onDelete = [{ op: 'replace', path: '/spec/updateStrategy', value: { type: 'OnDelete' } }];
   const patches = [{ target: { kind: 'StatefulSet' }, patch: JSON.stringify(onDelete) }];
@@ -42,7 +45,7 @@ it('kubectl zk restart rolls out a change to an OnDelete StatefulSet with only o
   await namespace.kubectl('set', 'env', 'statefulset/zk', 'ZK_LOG_LEVEL=WARN');
   const order = await restart(namespace);
   expect([order.toSorted(), order.at(-1)]).toEqual([['zk-0', 'zk-1', 'zk-2'], leader.name]);
-  // Success means that all members are back, so nothing below has to wait.
+  // The `restart` command returns only when all members are serving again, so the assertions below do not need to poll.
   expect(await readEpoch(ensemble)).toBe(epoch + 1n);
   for (const pod of order) expect(await namespace.exec(pod, 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
   expect(await restart(namespace, '--outdated')).toEqual([]);
@@ -61,7 +64,7 @@ it('kubectl zk restart rolls out a change to an OnDelete StatefulSet with only o
 });
 
 if (isLongTestRun) {
-  it('kubectl zk restart upgrades from the previous version once one pod has been replaced by hand, and can downgrade again', async () => {
+  it('`kubectl zk restart` can finish an image upgrade once one pod has been upgraded by hand, and can also roll the upgrade back', async () => {
     const ensemble = await installChart(
       'restart-upgrade',
       '--set=updateStrategy.type=OnDelete',
@@ -86,7 +89,7 @@ if (isLongTestRun) {
     await writer.verifyNoWriteLost();
   });
 
-  it('kubectl zk restart begins with a crashed member if there is one and otherwise with the observer, and can be run again after an interruption', async () => {
+  it('`kubectl zk restart` restarts a crashed member first and an observer before healthy voters, and can be rerun after an interruption', async () => {
     const ensemble = await installChart(
       'restart-down',
       '--set=updateStrategy.type=OnDelete',
@@ -112,7 +115,7 @@ if (isLongTestRun) {
     await writer.verifyNoWriteLost();
   });
 
-  it('kubectl zk restart works on an ensemble that has only one member', async () => {
+  it('`kubectl zk restart` works on an ensemble that has only one member', async () => {
     const ensemble = await installChart('restart-single', '--set=replicaCount=1');
     await ensemble.waitUntilHealthy(1);
     const writer = await useWriter(ensemble);

@@ -8,7 +8,7 @@ import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { collectWrites, expectRestoredState, restore, takeBackup } from '../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
-/** The files of the previous version (scripts/lib/cluster/suite.sh). */
+/** The directory with the files of the previous zk-entrypoint version. scripts/lib/cluster/suite.sh prepares it. */
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
 
 async function installChart(prefix: string, ...flags: readonly string[]): Promise<Ensemble> {
@@ -17,7 +17,7 @@ async function installChart(prefix: string, ...flags: readonly string[]): Promis
   return new Ensemble(namespace, { service: 'zk' });
 }
 
-it('kubectl zk restore also restores the observer, and --without excludes a member whose pod cannot be scheduled', async () => {
+it('`kubectl zk restore` restores both voters and observers, and its --without flag skips a member whose pod cannot be scheduled', async () => {
   const ensemble = await installChart(
     'restore-observer',
     '--set=observers.replicaCount=1',
@@ -49,7 +49,7 @@ it('kubectl zk restore also restores the observer, and --without excludes a memb
 });
 
 if (isLongTestRun) {
-  it('an ensemble that helm upgrade has scaled from three to five members still has five voters after an older backup is restored', async () => {
+  it('restoring a backup that was taken before `helm upgrade` scaled the ensemble from three to five members leaves it with five members', async () => {
     const ensemble = await installChart('restore-helm', '--set=podAntiAffinityPreset=soft');
     const { namespace } = ensemble;
     await ensemble.waitUntilHealthy();
@@ -62,7 +62,7 @@ if (isLongTestRun) {
     await expectRestoredState(writer, backup);
   });
 
-  it('a single-member ensemble can be restored to a point in time, and --undo reverts that restore', async () => {
+  it('a single-member ensemble can be restored to a point in time, and `kubectl zk restore --undo` reverts that restore', async () => {
     const ensemble = await installChart('restore-single', '--set=replicaCount=1');
     const { namespace } = ensemble;
     await ensemble.waitUntilHealthy(1);
@@ -78,7 +78,7 @@ if (isLongTestRun) {
     await expectRestoredState(writer, { kept: [...kept, ...undone], undone: sinceRestore });
   });
 
-  it('kubectl zk restore works on an ensemble with TLS, SASL and a shared key that signs responses between members', async () => {
+  it('`kubectl zk restore` works on an ensemble that uses TLS, SASL and signed status responses between members', async () => {
     const namespace = await useNamespace('restore-secure');
     const tls = issueCertificate(namespace);
     await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
@@ -97,7 +97,7 @@ if (isLongTestRun) {
   });
 
   it.each([3, 5])(
-    'the kubectl-zk plugin of the previous version can restore an ensemble that was installed with three members (members at the time of the restore: %d)',
+    'the previous version of the kubectl-zk plugin can back up and restore an ensemble that runs the current image (members: %d)',
     async (size) => {
       const namespace = await useNamespace('restore-old-plugin');
       const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });

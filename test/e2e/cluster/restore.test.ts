@@ -27,14 +27,14 @@ const withEachSignal = (steps: readonly RestoreStep[]) =>
 const restartPods = (pods: string) =>
   `kubectl delete pod ${pods}; until kubectl wait --for=condition=Ready pod ${pods}; do sleep 1; done`;
 
-// The tests share one ensemble, and each leaves it healthy.
-describe('kubectl zk restore while a client is writing', () => {
+// These tests share one ensemble, so each test must leave the ensemble healthy.
+describe('`kubectl zk restore` while a client is writing', () => {
   let namespace: Namespace;
   let ensemble: Ensemble;
   let writer: Writer;
   let backup: Checkpoint;
 
-  /** The state of the backup, without the writes that are acknowledged now. */
+  /** Returns the state to expect after a restore: the writes in the backup are kept, and the most recent writes are gone. */
   const stateOfBackup = async (): Promise<Checkpoint> => ({
     kept: backup.kept,
     undone: await collectWrites(writer),
@@ -45,7 +45,8 @@ describe('kubectl zk restore while a client is writing', () => {
     ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
     writer = await Writer.start(ensemble);
     backup = await takeBackup(ensemble, writer);
-    // kubectl exec hangs if a command leaves more than about 100 KiB of its input unread. Zeros at the end of a tar file are harmless.
+    // Pad the archive with zeros, which tar ignores. This exposes any command that leaves its input unread, because
+    // `kubectl exec` hangs when more than about 100 KiB remain.
     await namespace.shell('head -c 2M /dev/zero >> zk.tar');
   });
   afterEach(async ({ task }) => {
@@ -56,7 +57,7 @@ describe('kubectl zk restore while a client is writing', () => {
     await namespace?.delete();
   });
 
-  it('the restore is refused without restarting ZooKeeper if the --at time is mistyped or is not covered by the archive', async () => {
+  it('if the time given with --at is invalid or earlier than the archive covers, the restore is refused and ZooKeeper is not restarted', async () => {
     const [jvms, kept] = [await listJvms(ensemble), await collectWrites(writer)];
     for (const [at, exitCode, message] of [
       ['2026-12-25T18.45Z', 64, 'not a valid time'],
@@ -70,7 +71,7 @@ describe('kubectl zk restore while a client is writing', () => {
     await expectRestoredState(writer, { kept, undone: [] });
   });
 
-  it('a restore that is interrupted at each of its steps in turn still completes, and can then be undone', async () => {
+  it('a restore that is interrupted several times, at different steps, completes when it is run again and can then be undone', async () => {
     const [jvms, state] = [await listJvms(ensemble), await stateOfBackup()];
     for (const step of STEPS_BEFORE_SWITCH)
       expect(await interruptRestore(namespace, step, 'INT', 'zk.tar')).toContain('nothing was changed');
@@ -78,7 +79,7 @@ describe('kubectl zk restore while a client is writing', () => {
     expect(await listJvms(ensemble)).toEqual(jvms);
 
     await interruptRestore(namespace, 'switch of a minority', 'KILL', 'zk.tar');
-    // Only the two members that have not switched yet have these writes.
+    // One member has already switched to the restored data, so the following writes reach only the other two members.
     const lastWrites = await collectWrites(writer);
     for (const step of ['switch of a majority', 'verify'] as const)
       expect(await interruptRestore(namespace, step, 'INT', 'zk.tar')).toContain(
@@ -112,7 +113,7 @@ describe('kubectl zk restore while a client is writing', () => {
       ['verify', 'KILL'],
       ['finish', 'INT'],
     ] as const)(
-      'an interrupted restore --undo completes when it is run again (step: %s, signal: SIG%s)',
+      'an interrupted `restore --undo` completes when it is run again (step: %s, signal: SIG%s)',
       async (step, signal) => {
         const kept = await collectWrites(writer);
         await restore(namespace, 'zk.tar');
@@ -147,7 +148,7 @@ describe('kubectl zk restore while a client is writing', () => {
       await expectRestoredState(writer, state);
     });
 
-    it('a restore also starts a member that was stopped for maintenance with kubectl zk hold', async () => {
+    it('a restore also starts a member that was stopped for maintenance with `kubectl zk hold`', async () => {
       await namespace.kubectl('zk', 'hold', 'zk-0');
       await eventually(async () =>
         expect(await namespace.exec('zk-0', 'zk-entrypoint', 'live')).toMatch(/held|hold/),
@@ -158,7 +159,7 @@ describe('kubectl zk restore while a client is writing', () => {
       await expectRestoredState(writer, state);
     });
 
-    it('--delete-quarantine deletes the data that earlier restores set aside, after which --undo is refused', async () => {
+    it('the --delete-quarantine flag deletes the old data that was kept for undoing a restore, so --undo is then refused', async () => {
       await restore(namespace, '--delete-quarantine');
       for (const { name } of await ensemble.pods())
         expect(await namespace.exec(name, 'find', '/var/lib/zookeeper', '-name', 'before-restore-*')).toBe(
@@ -168,7 +169,7 @@ describe('kubectl zk restore while a client is writing', () => {
     });
   }
 
-  it('a member in CrashLoopBackOff must be excluded with --without, and repairs itself after the restore', async () => {
+  it('the restore is refused until a member in CrashLoopBackOff is excluded with --without, and that member recovers after the restore', async () => {
     await corruptMembers(ensemble, 'zk-0');
     const state = await stateOfBackup();
     expect(await namespace.tryRun('kubectl', 'zk', 'restore', 'zk.tar')).toMatchObject({
@@ -176,13 +177,14 @@ describe('kubectl zk restore while a client is writing', () => {
       stderr: expect.stringMatching(/add --without zk-0.*nothing was changed/s),
     });
     await restore(namespace, 'zk.tar', '--without', 'zk-0');
-    // This only skips the kubelet's back-off. The volume stays.
+    // Delete the pod only to avoid waiting for the restart back-off of the kubelet. The volume with the corrupt data is
+    // kept.
     await namespace.kubectl('delete', 'pod', 'zk-0');
     await ensemble.waitUntilHealthy();
     await expectRestoredState(writer, state);
   });
 
-  it('an ensemble that was scaled from three to five members still has five voters after an older backup is restored', async () => {
+  it('restoring a backup that was taken before the ensemble grew from three to five members leaves it with five voters', async () => {
     await namespace.kubectl('zk', 'scale', '5');
     await ensemble.waitUntilHealthy(5);
     const state = await stateOfBackup();
@@ -192,7 +194,7 @@ describe('kubectl zk restore while a client is writing', () => {
     await expectRestoredState(writer, state);
     if (!isLongTestRun) return;
 
-    // The three voters that remain are a quorum only if the two new ones really vote.
+    // Stop two of the five members. Writes then succeed only if both newly added members really are voters.
     for (const pod of ['zk-0', 'zk-1']) await namespace.kubectl('zk', 'hold', pod);
     await collectWrites(writer);
   });

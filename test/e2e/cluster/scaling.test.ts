@@ -6,7 +6,7 @@ import { isLongTestRun } from '../../support/long.ts';
 
 const votersOf = async (ensemble: Ensemble) => (await ensemble.status()).membership?.voters;
 
-it('the documented commands scale from 3 members to 5 and back', async () => {
+it('the commands in docs/operations.md scale an ensemble from 3 to 5 members and back without losing writes', async () => {
   const namespace = await useNamespace('scaling');
   const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
   const writer = await useWriter(ensemble);
@@ -22,7 +22,7 @@ it('the documented commands scale from 3 members to 5 and back', async () => {
   expect(await votersOf(ensemble)).toEqual([1, 2, 3]);
 
   if (isLongTestRun) {
-    // This time the new members find their old PVCs.
+    // Scale up and down again. This time the added members reuse the PVCs that the first scale-up left behind.
     for (const replicas of [5, 3]) {
       await namespace.kubectl('zk', 'scale', String(replicas));
       await ensemble.waitUntilHealthy(replicas);
@@ -31,14 +31,14 @@ it('the documented commands scale from 3 members to 5 and back', async () => {
   await writer.verifyNoWriteLost();
 });
 
-it('with the leave-by-itself kustomize component, a member leaves the ensemble when the StatefulSet is scaled down, but not when its pod is only deleted', async () => {
+it('with the optional `leave-by-itself` kustomize component, scaling the StatefulSet down removes a member from the ensemble, but deleting a pod does not', async () => {
   const namespace = await useNamespace('leave');
   const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes', 'leave-by-itself'] });
   const writer = await useWriter(ensemble);
   await namespace.kubectl('scale', 'statefulset/zk', '--replicas=4');
   await ensemble.waitUntilHealthy(4);
 
-  // A member that left and joined again would have changed the version of the configuration.
+  // Record the configuration version. It would change if the deleted pod left the ensemble and then rejoined.
   const { membership } = await ensemble.status();
   await namespace.kubectl('delete', 'pod', 'zk-3');
   await ensemble.waitUntilHealthy(4);

@@ -15,7 +15,7 @@ import {
 import { useS3Server } from '../../support/cluster/s3.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
-/** The files of the previous version (scripts/lib/cluster/suite.sh). */
+/** The directory with the files of the previous zk-entrypoint version. scripts/lib/cluster/suite.sh prepares it. */
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
 const CHART_FLAGS = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--wait'];
 const PVC_FLAGS = [...CHART_FLAGS, '--set=backup.enabled=true'];
@@ -48,7 +48,7 @@ const TOOLS = [
 ];
 
 it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
-  'the backup job stores an archive in S3 while a member is down, and that archive restores the ensemble after its namespace is deleted (installed with $tool)',
+  'a backup that the backup job stored in S3 while one member was down can be restored into a new namespace (installed with $tool)',
   async ({ tool, install, service }) => {
     const [s3, old] = await Promise.all([useS3Server(), useNamespace('backup-s3')]);
     await s3.storeCredentials(old);
@@ -90,7 +90,8 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     const writer = await useWriter(ensemble);
     await expectRestoredState(writer, backup);
 
-    // The restore is still in the manifest. It must not matter that the bucket and the credentials are gone.
+    // The manifest still says to restore from S3. A member that loses its volume must nevertheless recover after the
+    // bucket and its credentials are gone.
     await s3.stop();
     await namespace.kubectl('delete', 'secret', 'zk-backup');
     await namespace.kubectl('delete', 'pvc', 'data-zk-0', '--wait=false');
@@ -101,7 +102,7 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
   },
 );
 
-it('when every member is in CrashLoopBackOff, uninstalling and reinstalling the chart with restore.from=latest restores the data from the backup PVC', async () => {
+it('when every member is in CrashLoopBackOff, reinstalling the Helm chart with restore.from=latest restores the data from the backup PVC', async () => {
   const namespace = await useNamespace('backup-pvc');
   await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS);
   const ensemble = new Ensemble(namespace, { service: 'zk' });
@@ -123,7 +124,7 @@ it('when every member is in CrashLoopBackOff, uninstalling and reinstalling the 
 });
 
 if (isLongTestRun) {
-  it('the backup PVC survives kubectl delete -k, and a new ensemble can be restored from it to a point in time', async () => {
+  it('the backup PVC survives `kubectl delete -k`, and its archive can restore a new ensemble to a point in time', async () => {
     const namespace = await useNamespace('backup-pvc-kustomize');
     const overlay = (components: string[], settings?: Record<string, string>) => {
       const directory = namespace.writeOverlay({ components, ...(settings && { settings }) });
@@ -151,7 +152,7 @@ if (isLongTestRun) {
     await expectRestoredState(writer, { kept, undone });
   });
 
-  it('if the archive in restore.from is missing, the members wait instead of starting with an empty database, and kubectl zk restore can then supply an archive', async () => {
+  it('if the Helm value restore.from names a missing archive, the members do not start empty but wait until `kubectl zk restore` supplies one', async () => {
     const old = await Ensemble.install(await useNamespace('restore-source'));
     const backup = await recordWritesAroundBackup(await useWriter(old), () =>
       old.namespace.shell('kubectl zk backup > zk.tar'),
@@ -179,7 +180,7 @@ if (isLongTestRun) {
     await expectRestoredState(await useWriter(ensemble), backup);
   });
 
-  it('a backup PVC that the previous chart version created keeps its archives through an upgrade to remote storage and a helm rollback', async () => {
+  it('the archives on a backup PVC from the previous chart version survive a `helm upgrade` that switches to remote storage, and a `helm rollback`', async () => {
     const namespace = await useNamespace('backup-upgrade');
     const single = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--set=replicaCount=1'];
     const enabled = [

@@ -5,7 +5,10 @@ import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import type { Namespace } from '../../support/cluster/namespace.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
-/** The steps of the Kubernetes tutorial "Running ZooKeeper, A Distributed System Coordinator". */
+/**
+ * The manifest of the Kubernetes tutorial "Running ZooKeeper, A Distributed System Coordinator", whose steps this file
+ * follows.
+ */
 const MANIFEST = 'image/kubernetes/tutorial.yaml';
 
 async function checkInspectionCommands(namespace: Namespace): Promise<void> {
@@ -29,7 +32,7 @@ async function checkInspectionCommands(namespace: Namespace): Promise<void> {
 }
 
 async function createHello(namespace: Namespace): Promise<void> {
-  // The client must not inherit flags that are meant for the server.
+  // Set JVM flags that are meant for the server, to check that zkCli.sh does not pass them to the client JVM.
   const serverFlags = 'JVMFLAGS=-Dcom.sun.management.jmxremote.port=9999 -Xmx9g';
   const command = ['env', serverFlags, 'zkCli.sh', 'create', '/hello', 'world'];
   const { stdout, stderr } = await namespace.tryRun('kubectl', 'exec', 'zk-0', '--', ...command);
@@ -41,7 +44,10 @@ async function createHello(namespace: Namespace): Promise<void> {
   ]);
 }
 
-/** Tests must not read `lastState`: the kubelet's garbage collection sometimes removes it during the restart. */
+/**
+ * Waits until the container of a pod has restarted once and is ready. This uses the restart count instead of
+ * `lastState`, which the garbage collection of the kubelet sometimes removes.
+ */
 async function waitForRestart(ensemble: Ensemble, pod: string): Promise<void> {
   await eventually(async () => {
     const restarted = (await ensemble.pods()).find(({ name }) => name === pod);
@@ -50,8 +56,9 @@ async function waitForRestart(ensemble: Ensemble, pod: string): Promise<void> {
   await ensemble.waitUntilHealthy();
 }
 
-it('the Kubernetes tutorial works with its unchanged manifest', async () => {
-  // The tutorial's pods set no seccomp profile and drop no capabilities, so they cannot pass `restricted`.
+it('the steps of the ZooKeeper tutorial in the Kubernetes documentation work with this image and the original manifest', async () => {
+  // Use the `baseline` Pod Security level. The tutorial's pods set no seccomp profile and drop no capabilities, so the
+  // `restricted` level would reject them.
   const namespace = await useNamespace('tutorial', { podSecurity: 'baseline' });
   await namespace.kubectl('apply', '-f', MANIFEST);
   const ensemble = new Ensemble(namespace, { service: 'zk-headless' });
@@ -63,7 +70,7 @@ it('the Kubernetes tutorial works with its unchanged manifest', async () => {
   await namespace.exec('zk-1', 'pkill', 'java');
   await waitForRestart(ensemble, 'zk-1');
 
-  // The liveness probe fails once its script is gone.
+  // Delete the script that the liveness probe runs, so that the probe fails and the kubelet restarts the container.
   await namespace.exec('zk-2', 'rm', '/opt/zookeeper/bin/zkOk.sh');
   await waitForRestart(ensemble, 'zk-2');
 

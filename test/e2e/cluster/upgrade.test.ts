@@ -7,7 +7,10 @@ import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
-/** The files and the image of the previous version (scripts/lib/cluster/suite.sh). */
+/**
+ * The directory with the files of the previous zk-entrypoint version. scripts/lib/cluster/suite.sh prepares it and the
+ * matching image.
+ */
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
 const PREVIOUS_IMAGE = `${IMAGE.registry}/${IMAGE.repository}:previous`;
 

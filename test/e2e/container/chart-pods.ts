@@ -8,7 +8,7 @@ import { buildPodContainerSpec, listStatefulSetPods } from './rendered-pod.ts';
 /** Renders the chart with these values, starts a container for each pod, and waits until all of them are serving. */
 export async function startChart(network: Network, values: Values = {}) {
   const [, repository = '', tag = ''] = /^(.*):([^:/]+)$/.exec(plainImage) ?? [];
-  // These limits let three members run on a small machine next to other tests.
+  // Keep the resource limits low, so that three members can run on a small machine alongside other tests.
   const resources = { limits: { cpu: '2', memory: '512Mi' } };
   const yaml = await renderChartTemplates({ image: { repository, tag }, resources, ...values });
   const objects: readonly KubernetesObject[] = extractObjects(parseYamlDocuments(yaml));

@@ -8,19 +8,22 @@ const MEMBERS = ['zk1', 'zk2', 'zk3'];
 const toComposeFile = (services: Record<string, object>[]) =>
   JSON.stringify({ services: Object.assign({}, ...services) });
 
-/** A script that simulates a host that publishes only the three ZooKeeper ports of the container in its argument. */
+/**
+ * A Node.js script that simulates a Docker host with published ports. It forwards only the three ZooKeeper ports to the
+ * container that its argument names.
+ */
 const PORT_FORWARDER = `for (const port of [2181, 2888, 3888]) net.createServer({ allowHalfOpen: true }, (client) => {
   const server = net.connect({ host: process.argv[1], port, allowHalfOpen: true });
   for (const [from, to] of [[client, server], [server, client]]) from.on('error', () => to.destroy()).pipe(to);
 }).listen(port)`;
 
-describe.skipIf(!hasCompose)('a Compose ensemble that was written for another ZooKeeper image', () => {
-  it('the ensemble forms on hosts that publish only ports 2181, 2888 and 3888, and a member passes its nc healthcheck while it waits for the others', async () => {
+describe.skipIf(!hasCompose)('a Docker Compose file that was written for another ZooKeeper image', () => {
+  it('the ensemble forms across hosts that publish only the three standard ZooKeeper ports, and a member that waits for its peers passes its healthcheck', async () => {
     const services = IDS.map((id) => ({
       [`host${id}`]: { image, command: ['node', '-e', PORT_FORWARDER, `zk${id}`], stop_grace_period: '0s' },
       [`zk${id}`]: {
         image,
-        // Other hosts cannot resolve the hostname of a container.
+        // Give the container a hostname that its peers cannot resolve, as when each container runs on a separate host.
         hostname: `private${id}`,
         environment: {
           ZK_HEAP_SIZE: '64m',
@@ -37,7 +40,8 @@ describe.skipIf(!hasCompose)('a Compose ensemble that was written for another Zo
     );
     await compose('up', '--detach', 'host1', 'host2', 'host3', 'zk1', 'zk2');
     await waitUntilHealthy('zk1');
-    // Two of three are a majority, but the third may have the data.
+    // The two empty members are a majority, but they must wait for the third member, because it might have existing
+    // data.
     await expect
       .poll(() => compose('logs', 'zk1'))
       .toMatch(/all members have responded: host3 [^()]*\([^()]*not published/);
@@ -47,13 +51,14 @@ describe.skipIf(!hasCompose)('a Compose ensemble that was written for another Zo
     await waitUntilServing(...MEMBERS);
     await exec('zk1', 'zk-entrypoint', 'sanity');
 
-    // The members with higher ids connect back to the address that this one announces (QuorumCnxManager.handleConnection).
+    // Restart the member with the lowest ID. It can rejoin only if it announces a reachable address, because members
+    // with higher IDs connect back to that address (QuorumCnxManager.handleConnection).
     await compose('restart', 'zk1');
     await waitUntilServing('zk1');
     expect(await compose('logs')).not.toContain('ZK-PEER-003');
   });
 
-  it('the ensemble forms when its members share a network namespace, and the status and hold commands tell the members apart by client port', async () => {
+  it('members that share one network namespace form an ensemble, and zk-entrypoint tells them apart by their client ports', async () => {
     const services = IDS.map((id) => ({
       [`zk${id}`]: {
         image,
@@ -82,8 +87,8 @@ describe.skipIf(!hasCompose)('a Compose ensemble that was written for another Zo
       members: IDS.map((id) => ({ id, port: 2180 + id })),
     });
 
-    // The remaining members must not mistake their own responses, or each other's, for those of the stopped
-    // member.
+    // All members have the same IP address. After zk1 stops, a response from zk2 or zk3 must not be mistaken for one
+    // from zk1.
     await compose('stop', 'zk1');
     await expect.poll(status).toMatchObject({ quorum: { serving: 2 }, members: [{ serves: false }, {}, {}] });
     for (const member of ['zk2', 'zk3']) await exec(member, 'zk-live');

@@ -5,10 +5,10 @@ import { createProject, hasCompose } from './compose.ts';
 const EXAMPLE = join(import.meta.dirname, '../../../image/compose/compose.yaml');
 const MEMBERS = ['zk1', 'zk2', 'zk3'];
 
-/** An override that removes the published ports, because they may be in use on this machine. */
+/** A Compose override file that removes the published ports, because those ports may be in use on the test machine. */
 const WITHOUT_PORTS = `services:\n${MEMBERS.map((name) => `  ${name}: {ports: !reset []}\n`).join('')}`;
 
-describe.skipIf(!hasCompose)('the Compose example', () => {
+describe.skipIf(!hasCompose)('the example Docker Compose file', () => {
   it('the containers become healthy once the ensemble has quorum, and the data survives `compose down` and `compose up`', async () => {
     const { compose, exec, waitUntilHealthy } = await createProject(WITHOUT_PORTS, EXAMPLE);
     await compose('up', '--detach', 'zk1');

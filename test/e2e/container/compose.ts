@@ -64,7 +64,10 @@ export async function createProject(text: string, ...files: readonly string[]) {
           ).toContain('Mode:'),
         );
     },
-    /** Waits until the healthcheck of a service passes. Podman schedules healthchecks only with systemd, so it is run here. */
+    /**
+     * Waits until the healthcheck of a service passes. With Podman, this function runs the healthcheck itself, because
+     * Podman schedules healthchecks only under systemd.
+     */
     waitUntilHealthy: (service: string) =>
       eventually(async () => {
         if (engine.endsWith('podman')) await runEngine('healthcheck', 'run', containerName(service));

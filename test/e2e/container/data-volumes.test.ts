@@ -79,7 +79,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
       ['-e', 'ZOOKEEPER_CLIENT_PORT=2181'],
     ],
   ])(
-    'the data survives recreating the container when volumes are mounted at the paths that other ZooKeeper images use (paths: %j, flags: %j)',
+    'the data survives recreating the container if the volumes use the mount paths of other ZooKeeper images (paths: %j, flags: %j)',
     async (paths, flags) => {
       await expectDataToSurvive([...mountNewVolumes(...paths), ...flags]);
     },
@@ -91,7 +91,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     expect(await container.log()).toContain('ZK-VOLUME-018');
   });
 
-  it('a custom command can use ZOO_DATA_DIR and ZOO_LOG_DIR, as it can in the official image', async () => {
+  it('a custom container command can read the ZOO_DATA_DIR and ZOO_LOG_DIR variables, as in the official ZooKeeper image', async () => {
     const script =
       'set -e; mkdir -p "$ZOO_DATA_DIR" "$ZOO_LOG_DIR"; echo 7 >"$ZOO_DATA_DIR/myid"; exec /docker-entrypoint.sh';
     const container = await startContainer(
@@ -102,7 +102,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     expect(await runEngine('exec', container.name, 'ls', '/data')).toContain('version-2');
   });
 
-  it('the container refuses to start on a root-owned host directory, and starts with either suggested fix: --user root or the -root image', async () => {
+  it('if the data directory is owned by root, the container refuses to start unless it is run as root', async () => {
     const hostDir = join(network().directory, createName());
     mkdirSync(hostDir, { mode: 0o755 });
     const refused = await startContainer(['-v', `${hostDir}:/data`, '-e', 'ZOO_MY_ID=1']);
@@ -124,7 +124,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     }
   });
 
-  it('only the -root variant of the image has root as its default user', async () => {
+  it('only the image whose tag ends in `-root` runs as root by default', async () => {
     const users = await runEngine(
       'image',
       'inspect',
@@ -137,7 +137,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     expect(users.split('\n')).toEqual(['1000:1000', '1000:1000', '0:0']);
   });
 
-  it('the error for an unwritable directory inside the image suggests an emptyDir or runAsGroup, because fsGroup applies only to volumes', async () => {
+  it('if a directory inside the image is not writable, the error message suggests mounting an emptyDir or setting runAsGroup', async () => {
     const pod = await startContainer([
       ...STANDALONE_ENV,
       ...KUBERNETES_ENV,
@@ -164,7 +164,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     expect(await container.log()).toMatch(/Reading snapshot \S+\.snappy/);
   });
 
-  it('the server uses the data on a reused anonymous volume even if an empty volume is mounted at /data', async () => {
+  it('the server keeps using its existing data on an anonymous volume when a new, empty volume is mounted at /data', async () => {
     const first = await startContainer(STANDALONE_ENV);
     await first.waitUntilServing();
     await first.write();
@@ -217,7 +217,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
       ],
     ],
   ])(
-    'zkServer.sh with a mounted zoo.cfg runs ZooKeeper under the supervisor, which locks the volume (directory: %s, command: %j)',
+    'running zkServer.sh with a mounted zoo.cfg starts ZooKeeper under zk-entrypoint, which locks the data directory (config directory: %s, command: %j)',
     async (directory, command) => {
       const hostDir = join(network().directory, createName());
       mkdirSync(hostDir);

@@ -15,9 +15,9 @@ export interface PodOptions {
   readonly ordinal: number;
   readonly replicas?: number;
   readonly variables?: Readonly<Record<string, string>>;
-  /** Flags for the engine's `run` command, such as `--read-only`. */
+  /** Flags for `docker run` or `podman run`, such as `--read-only`. */
   readonly flags?: readonly string[];
-  /** Overrides the image under test. */
+  /** The image to run instead of the image under test. */
   readonly image?: string;
   /** Overrides the entrypoint and command of the image, like `command` in a pod spec. */
   readonly command?: readonly string[];
@@ -42,14 +42,17 @@ export interface PodContainerSpec {
   /** The domain of the headless Service, such as `zk-headless.default.svc.cluster.local`. */
   readonly domain: string;
   readonly variables: Readonly<Record<string, string>>;
-  /** Flags for the engine's `run` command: mounts, user and resource limits. */
+  /** Flags for `docker run` or `podman run` that set the mounts, the user and the resource limits. */
   readonly flags: readonly string[];
   readonly image: string;
-  /** Overrides the entrypoint and command of the image, unless it is empty. */
+  /** Overrides the entrypoint and command of the image. An empty array keeps the defaults of the image. */
   readonly command: readonly string[];
 }
 
-/** Starts a pod. It reuses the volume of an earlier pod with the same ordinal. */
+/**
+ * Starts a container that simulates a StatefulSet pod. A pod with the same ordinal as an earlier pod reuses that pod's
+ * volume.
+ */
 export function startPod(network: Network, options: PodOptions): Promise<Pod> {
   const host = `zk-${options.ordinal}`;
   const variables = {
@@ -148,12 +151,15 @@ export async function waitForServingPod(pod: Pod): Promise<void> {
 }
 
 /**
- * Container addresses are reachable from the host only with a rootful engine. A rootless one uses its own network
- * namespace.
+ * Whether the host can reach container IP addresses. That requires a container engine that runs as root, because a
+ * rootless engine uses a separate network namespace.
  */
 const isNetworkReachable = process.getuid?.() === 0;
 
-/** Returns the mode that `srvr` reports, or an empty string if the member is not serving. */
+/**
+ * Returns the server mode (such as leader or follower) from the `srvr` command, or an empty string if the member is not
+ * serving.
+ */
 export async function queryPodMode(pod: Pod): Promise<string> {
   return (
     /^Mode: (\w+)/m.exec(
@@ -173,7 +179,7 @@ async function sendSrvrFromHost({ address: host }: Pod): Promise<string> {
   return 'text' in response ? response.text : '';
 }
 
-/** Sends `srvr` with only Bash, because the image may not contain nc. */
+/** Sends the `srvr` command from inside the container. It uses Bash's /dev/tcp, because the image may not contain `nc`. */
 async function sendSrvrFromContainer(pod: Pod): Promise<string> {
   const script = 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; timeout 2 cat <&3';
   const { stdout } = await pod.exec('bash', '-c', script);

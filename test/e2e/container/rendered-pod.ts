@@ -15,7 +15,7 @@ import type { PodContainerSpec } from './pod.ts';
 /** A pod that Kubernetes would create from rendered manifests. */
 interface RenderedPod {
   readonly objects: readonly KubernetesObject[];
-  /** The StatefulSet, or the Pod itself. */
+  /** The object that defines the pod: a StatefulSet, or a standalone Pod. */
   readonly workload: KubernetesObject;
   readonly podName: string;
   /** The DNS domain of the pod, without its hostname. */
@@ -43,8 +43,8 @@ const getPodSpec = ({ workload: { kind, tree } }: RenderedPod): YamlValue =>
 const getFirstContainer = (pod: RenderedPod): YamlValue => listAt(getPodSpec(pod), 'containers')[0];
 
 /**
- * Translates a rendered pod into container options. All values come from the manifests, so that those are what is
- * tested.
+ * Translates a pod from the rendered manifests into container options. No value is hard-coded here, so that the tests
+ * exercise the manifests.
  */
 export async function buildPodContainerSpec(pod: RenderedPod, network: Network): Promise<PodContainerSpec> {
   const container = getFirstContainer(pod);
@@ -67,7 +67,10 @@ export async function buildPodContainerSpec(pod: RenderedPod, network: Network):
   };
 }
 
-/** With --read-only, Podman mounts a tmpfs on /tmp and other directories by default. Kubernetes does not. */
+/**
+ * The flags for a read-only root file system. By default Podman would mount a writable tmpfs on /tmp and other
+ * directories, which Kubernetes does not do.
+ */
 const READ_ONLY_FLAGS = ['--read-only', ...(engine.endsWith('podman') ? ['--read-only-tmpfs=false'] : [])];
 
 function buildSecurityFlags(pod: RenderedPod, container: YamlValue): string[] {
@@ -89,7 +92,10 @@ function buildSecurityFlags(pod: RenderedPod, container: YamlValue): string[] {
   ];
 }
 
-/** Applies only the memory limit. A CPU limit would slow the tests down, and no assertion depends on it. */
+/**
+ * Returns the container flags for the memory limit. The CPU limit is left out, because it would slow the tests down and
+ * no assertion needs it.
+ */
 function buildLimitFlags(container: YamlValue): string[] {
   const [, number, unit] =
     /^(\d+)([MG])i$/.exec(stringAt(container, 'resources', 'limits', 'memory') ?? '') ?? [];
@@ -110,7 +116,7 @@ async function buildMountFlags(
 }
 
 /**
- * Creates a world-writable directory, as the kubelet does:
+ * Creates the directory for an emptyDir volume. Like the kubelet, this makes it world-writable:
  * https://kubernetes.io/docs/concepts/storage/volumes/#emptydir
  */
 function createEmptyDir(name: string, { pod, network }: { pod: RenderedPod; network: Network }): string {

@@ -42,8 +42,8 @@ describe.skipIf(!canRunContainers)('a container whose command is a shell script'
   }
 
   /**
-   * Variants of the command in the Kubernetes ZooKeeper tutorial. In each, a shell as PID 1 would not forward
-   * SIGTERM.
+   * Each case is a variant of the container command in the Kubernetes ZooKeeper tutorial. The commands start with a
+   * shell as PID 1, which does not forward SIGTERM by default.
    */
   it.each([
     ['sh -c', TUTORIAL_COMMAND],
@@ -52,7 +52,7 @@ describe.skipIf(!canRunContainers)('a container whose command is a shell script'
     ['sh -c', `export ZK_TICK_TIME=1000; ${TUTORIAL_COMMAND} 2>&1 | tee /tmp/log`],
     ['sh -c', 'zk-entrypoint start & pid=$!; trap "kill $pid" TERM; wait $pid; wait $pid'],
   ])(
-    'on SIGTERM, the container exits with code 0 and a termination message (command: %s %j)',
+    'on SIGTERM, the container exits with code 0 and writes a termination message (command: %s %j)',
     async (command, script) => {
       const { log, exitCode, reason } = await startAndStop(command, script);
       expect([exitCode, reason]).toEqual([0, expect.stringContaining('SIGTERM')]);
@@ -60,7 +60,7 @@ describe.skipIf(!canRunContainers)('a container whose command is a shell script'
     },
   );
 
-  it('if the shell cannot forward SIGTERM, the supervisor warns at startup, and stopping the container ends in SIGKILL with no termination message', async () => {
+  it('if the shell cannot forward SIGTERM, zk-entrypoint warns at startup, and the container is killed with SIGKILL when it is stopped', async () => {
     const { log, exitCode, reason } = await startAndStop('/bin/sh -c', `${TUTORIAL_COMMAND} 2>&1`, 1);
     expect([exitCode, reason]).toEqual([137, '']);
     expect(log).toContain('PID 1 is a shell');

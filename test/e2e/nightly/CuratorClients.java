@@ -16,7 +16,7 @@ public final class CuratorClients {
     public static void main(String[] args) throws Exception {
         long timeoutMs = Long.parseLong(args[0]);
         PrintStream responses = System.out;
-        // The libraries log to standard output, which is reserved for the responses.
+        // Send library logs to standard error, because standard output is reserved for the responses.
         System.setOut(System.err);
         List<CuratorFramework> clients = new ArrayList<>();
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));

@@ -12,19 +12,19 @@ import org.apache.curator.retry.RetryForever;
  * "acquire" with whether it got the lock within five seconds, "release" with "released", and "session" with its session id.
  */
 public final class CuratorLock {
-    /** Longer than any restore in the test, so that a session never expires merely by its timeout. */
+    /** The session timeout is longer than any restore in the test, so that only the restore itself can end a session. */
     private static final int SESSION_TIMEOUT_MS = 600_000;
 
     public static void main(String[] args) throws Exception {
         PrintStream answers = System.out;
-        // The libraries log to standard output.
+        // Send library logs to standard error, because standard output is reserved for the answers.
         System.setOut(System.err);
         CuratorFramework client = CuratorFrameworkFactory.newClient(args[0], SESSION_TIMEOUT_MS, 120_000, new RetryForever(200));
         client.start();
         InterProcessMutex lock = new InterProcessMutex(client, args[1]);
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
-            // This waits until the client is connected with a valid session.
+            // This request blocks until the client is connected with a valid session.
             client.checkExists().forPath("/");
             if (command.equals("acquire")) {
                 answers.println(lock.acquire(5, TimeUnit.SECONDS));

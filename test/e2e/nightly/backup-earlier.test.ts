@@ -45,7 +45,8 @@ it.each(['static', 'dynamic'])(
 
     await write(first, '/early', 'early');
     const at = new Date().toISOString();
-    // Transaction timestamps have millisecond resolution, so the next write must come at least a millisecond later.
+    // Wait so that the next write gets a later timestamp than the restore point. Transaction timestamps have
+    // millisecond resolution.
     await sleep(2);
     await write(first, '/late', 'late');
     const [plain, since] = [join(directory, 'plain.tar'), join(directory, 'since.tar')];

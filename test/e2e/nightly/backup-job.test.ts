@@ -31,7 +31,8 @@ beforeAll(async () => {
   });
   const variables = Object.entries(env).map(([name, value]) => `'${name}=${value}'`);
   writeFileSync(join(binDir, 'zk-entrypoint'), `#!/bin/sh\nexec ${file} "$@"\n`, { mode: 0o755 });
-  // Every pod is Ready, as with ZK_READINESS=ruok. With $TRUNCATE, archives end early although kubectl succeeds.
+  // This fake kubectl reports every pod as Ready, as ZK_READINESS=ruok would. If $TRUNCATE is set, it cuts the archive
+  // short but still exits with code 0.
   const kubectl = `#!/bin/sh
 if [ "$1" = get ]; then printf True; exit; fi
 while [ "$1" != -- ]; do shift; done
@@ -49,7 +50,10 @@ beforeEach(() => {
 
 const archiveName = (day: number) => `zk-2026-01-0${day}T031700Z.tar`;
 
-/** Runs the job with a fake date in January, and returns its exit code followed by the remaining files. */
+/**
+ * Runs the backup job as if it were the given day in January. Returns the job's exit code, followed by the file names
+ * in the archive directory.
+ */
 function runJob(day: number, variables: Readonly<Record<string, string>> = {}) {
   writeFileSync(join(binDir, 'date'), `#!/bin/sh\necho ${archiveName(day)}\n`, { mode: 0o755 });
   const PATH = [binDir, process.env['PATH'], join(runProjectScript('fetch-tool', 'rclone'), '..')].join(':');
@@ -78,7 +82,7 @@ it.each(['a directory', 'a remote'])(
   },
 );
 
-it('the backup job deletes partial archives, keeps the new archive if the clock was set back, and ignores other files', () => {
+it('the cleanup of the backup job deletes partial archives, but keeps unrelated files and the new archive, even if the clock was set back', () => {
   for (const name of [`${archiveName(1)}.partial`, archiveName(9), 'zk-manual.tar'])
     writeFileSync(join(archiveDir, name), '');
   expect(runJob(2, { KEEP: '1' })).toEqual([0, archiveName(2), 'zk-manual.tar']);
@@ -101,7 +105,7 @@ it('the backup job does not replace a good archive with the stale data of a memb
   await waitForServingMembers(member);
 });
 
-it('the backup job uses the custom shell commands in the SAVE, LOAD and TIDY variables to store, read and clean up archives', () => {
+it('users can replace how the backup job stores, reads and prunes archives by setting shell commands in the SAVE, LOAD and TIDY variables', () => {
   const custom = { SAVE: 'cat > "$DIRECTORY/own-$FILE"', LOAD: 'cat "$DIRECTORY/own-$FILE"' };
   expect(runJob(1, custom)).toEqual([0, `own-${archiveName(1)}`]);
   expect(runJob(2, { TIDY: 'cd "$DIRECTORY"; rm own-*; mv partial "$FILE"' })).toEqual([0, archiveName(2)]);

@@ -20,7 +20,7 @@ import {
 const MIB = 1_048_576;
 const VALUE = 'x'.repeat(500_000);
 
-// Only root can mount a small volume.
+// This test mounts a small tmpfs as the data volume, which requires root.
 it.runIf(process.getuid?.() === 0)(
   'a restore is refused if the volume is too small, and changes nothing if the volume fills up while the archive is being unpacked',
   async () => {
@@ -29,7 +29,8 @@ it.runIf(process.getuid?.() === 0)(
       createEntrypointLaunch({
         ZK_DATA_DIR: join(volumeOf(spec), 'data'),
         ZK_DATA_LOG_DIR: join(volumeOf(spec), 'datalog'),
-        // The supervisor would take its reserve from the space that the test has just measured.
+        // Turn off the file that reserves emergency disk space. It would use up some of the free space that this test
+        // sets precisely.
         ZK_DISK_RESERVE: '0',
       })(spec);
     const ensemble = await createLocalEnsemble({ size: 1, launch });
@@ -56,7 +57,7 @@ it.runIf(process.getuid?.() === 0)(
     const kubectlZk = createKubectlZk(ensemble, launch);
     const jvm = member.jvmPid();
 
-    // The archive alone would fit, but the restore needs more space than that.
+    // Leave enough free space for the archive itself, but less than the whole restore needs.
     leaveFree(statSync(archive).size + 5 * MIB);
     const refused = await kubectlZk(['restore', archive]);
     expect(refused).toEqual({
@@ -65,7 +66,7 @@ it.runIf(process.getuid?.() === 0)(
     });
     const neededMib = Number(/the restore needs ([\d.]+) MiB/.exec(refused.output)?.[1]);
 
-    // Another program takes the remaining space while the archive is being unpacked.
+    // Simulate another program that fills the volume while the archive is being unpacked.
     rmSync(filler);
     const exec = join(ensemble.directory, 'exec-zk-0');
     const script = readFileSync(exec, 'utf8');
@@ -83,7 +84,7 @@ it.runIf(process.getuid?.() === 0)(
     expect([member.jvmPid(), await read(member, '/after')]).toEqual([jvm, 'backup']);
     writeFileSync(exec, script);
 
-    // The space that the refusal named is enough to restore, to write and to restart.
+    // Free as much space as the earlier error message asked for. That must be enough to restore, write and restart.
     leaveFree(Math.ceil(neededMib + 1) * MIB);
     const { exitCode, output } = await kubectlZk(['restore', archive]);
     expect(exitCode, output).toBe(0);
@@ -94,7 +95,7 @@ it.runIf(process.getuid?.() === 0)(
   },
 );
 
-it('an archive with a TTL znode is restored only if extendedTypesEnabled is set', async () => {
+it('a backup that contains a TTL znode can be restored only into a server that has extendedTypesEnabled=true', async () => {
   const createTtlZnode = ({ host, port }: LocalMember) =>
     execFileSync(
       join(getTestJavaHome(), 'bin/java'),

@@ -34,7 +34,7 @@ function startLockClient(connectString: string, path: string) {
   };
 }
 
-it('no session survives a restore, so a lock that was released after the backup is free', async () => {
+it('a restore ends every client session, so a lock that was held at the time of the backup is free afterwards', async () => {
   const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic', ZK_MAX_SESSION_TIMEOUT: '600000' });
   const ensemble = await startMembers({ size: 3, launch });
   onTestFinished(() => ensemble.close());

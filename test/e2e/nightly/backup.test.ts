@@ -30,7 +30,10 @@ import { createQueueNode, ModelWriter, predictNextSequenceNumber, readServerTree
 
 const BACKUP_COUNT = Number(process.env['ZK_ENTRYPOINT_BACKUPS'] ?? 50);
 
-/** Restores an archive into the whole ensemble with the manual procedure: hold, restore, --join and release. */
+/**
+ * Restores an archive by hand: stops all members with `hold`, runs `restore` on the first member and `restore --join`
+ * on the others, and starts all members again with `release`.
+ */
 async function restore(
   archive: string,
   first: LocalMember,
@@ -78,7 +81,7 @@ it(`${BACKUP_COUNT} backups taken at random times under writes each restore the 
   }
 });
 
-it('a truncated transaction log is backed up as far as its last complete record, and restore --at can restore to the time of any record', async () => {
+it('a backup of a truncated transaction log ends at the last complete transaction, and `restore --at` can return to the time of any transaction', async () => {
   const source = await startMembers({ size: 1, launch: createEntrypointLaunch() });
   onTestFinished(() => source.close());
   const [member] = source.members;
@@ -110,10 +113,11 @@ it('a truncated transaction log is backed up as far as its last complete record,
   const [restored] = target.members;
   await putMembersOnHold(restored);
   for (const [index, { timeMs }] of records.entries()) {
-    // Several records can have the same timestamp.
+    // Find the last record with this timestamp, because several records can share one and the restore includes all of
+    // them.
     const last = records.findLast((record) => record.timeMs <= timeMs) as RecordPosition;
     await runMemberCommand(restored, 'restore', completeArchive, '--at', new Date(timeMs).toISOString());
-    // The restore appends one transaction log, in a new epoch.
+    // Expect the original transactions up to the restore point, followed by one new log file that starts a new epoch.
     const zxidsOf = (list: readonly RecordPosition[]) => list.map(({ zxid }) => zxid);
     const [history = [], appended = [], ...otherLogs] = listTransactionLogs(restored).map((log) =>
       zxidsOf(readRecords(log)),
@@ -161,7 +165,7 @@ describe('a backup of a three-member ensemble', () => {
     for (const member of five.members) expect(await read(member, '/written')).toBe('before');
   });
 
-  it('an ensemble with dynamic membership keeps its own server list when it restores the backup, and its own backup can be restored into a standalone server', async () => {
+  it('an ensemble with dynamic membership keeps its own server list when the backup is restored into it', async () => {
     const archive = join(source.directory, 'static.tar');
     await runMemberCommand(source.members[1], 'backup', '--to', archive);
     const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
@@ -190,7 +194,7 @@ describe('a backup of a three-member ensemble', () => {
     await write(standalone.members[0], '/afterwards', 'works');
   });
 
-  it('if two members that were excluded from the restore return and serve the old data, the restored member waits instead of syncing from them', async () => {
+  it('if two members were left out of the restore and still serve the old data, the restored member waits instead of syncing from them', async () => {
     const [first, ...others] = source.members;
     const archive = join(source.directory, 'forgotten.tar');
     await runMemberCommand(first, 'backup', '--to', archive);
@@ -205,7 +209,7 @@ describe('a backup of a three-member ensemble', () => {
     first.start();
     await waitForMemberLog(first, /others serve the data from before the restore, with .* as leader/);
     expect(first.jvmPid()).toBeUndefined();
-    // This is the remedy that the message recommends.
+    // Follow the advice in the log message: make the other two members discard their old data with `restore --join`.
     await putMembersOnHold(...source.members);
     for (const other of others) await runMemberCommand(other, 'restore', '--join');
     for (const member of source.members) await runMemberCommand(member, 'release');
@@ -215,14 +219,15 @@ describe('a backup of a three-member ensemble', () => {
 });
 
 it.each(['3.4', '3.8'])(
-  'a backup of an older ZooKeeper version can be restored into the version under test (older version: %s)',
+  'a backup from an older ZooKeeper version can be restored into the ZooKeeper version under test (older version: %s)',
   async (release) => {
     const installation = {
       zkHome: runProjectScript('fetch-zookeeper', '--release', release),
       javaHome: getTestJavaHome(),
       program: LAUNCHER_PATH,
     };
-    // In 3.4, a standalone server or a leader has no snapshot for a long time, so the test backs up a member that has one.
+    // Use three members and back up one that has a snapshot. In ZooKeeper 3.4, a leader or a standalone server writes
+    // its first snapshot only after many writes.
     const source = await startMembers({ size: 3, launch: createEntrypointLauncher(installation) });
     onTestFinished(() => source.close());
     await write(source.members[0], '/written', 'before');

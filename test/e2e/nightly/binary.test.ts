@@ -14,7 +14,7 @@ const canUnshare = execaSync('unshare', ['--pid', '--fork', 'true'], { reject: f
 const runBinary = (args: readonly string[], variables: Readonly<Record<string, string>> = {}) =>
   execa(binary, args, { env: { ...variables, PATH: '/none' }, extendEnv: false, reject: false });
 
-describe('the single executable', () => {
+describe('zk-entrypoint built as a single executable file', () => {
   beforeAll(async () => {
     await execa(join(root, 'scripts/build-binary'));
   }, 240_000);
@@ -53,11 +53,11 @@ describe('the single executable', () => {
   it('the executable ignores NODE_OPTIONS', async () => {
     const invalidOptions = { NODE_OPTIONS: '--require /none' };
     expect((await runBinary(['--version'], invalidOptions)).exitCode).toBe(0);
-    // Control: Node.js fails to start with the same options.
+    // Negative control: the same NODE_OPTIONS make the regular Node.js launcher fail.
     expect((await runEntrypoint(['--version'], invalidOptions)).exitCode).not.toBe(0);
   });
 
-  it('the executable answers probes, exits with code 0 after forwarding SIGTERM, and propagates the exit code of the JVM', async () => {
+  it('the executable answers probes, exits with code 0 on SIGTERM, and exits with the code of the JVM if the JVM fails', async () => {
     const container = startContainer({ serve: true }, {}, { program: [binary] });
     await container.waitUntilResponding();
     expect((await runBinary(['live'], container.variables)).exitCode).toBe(0);
@@ -68,7 +68,7 @@ describe('the single executable', () => {
   });
 
   it.skipIf(!canUnshare || tini === '')(
-    'when it is PID 1, the executable replaces itself with tini and continues as the child of tini',
+    'when the executable is started as PID 1, it makes tini the init process and runs as a child of tini',
     async () => {
       const wrapper = ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child'];
       const PATH = `${dirname(tini)}:${process.env['PATH']}`;

@@ -21,7 +21,7 @@ const cases = CHART_VALUE_SETS.flatMap(({ name, values }) =>
 it.skipIf(HELM_PATH === '').each(cases)(
   'every Helm value that a test fixture sets has an effect on the rendered chart (value: $path, fixture: $name)',
   async ({ path, values }) => {
-    // If the chart rejects the remaining values, the removed value had an effect too.
+    // Render the chart without this value. A rendering error also counts as proof that the value has an effect.
     const renderedWithout = await renderChartTemplates(withoutValue(values, path)).catch(() => 'refused');
     expect(renderedWithout).not.toBe(await renderChartTemplates(values));
   },

@@ -77,8 +77,9 @@ async function startReplica(
 }
 
 /**
- * Inserts consecutive ids into the replicas in turn. A failed insert is sent again, as applications do. ClickHouse recognizes a
- * repeated block by a checksum that it keeps in ZooKeeper, so a write that ZooKeeper loses shows as a missing or a duplicate row.
+ * Keeps inserting rows with consecutive IDs, alternating between the replicas, and retries failed inserts. ClickHouse
+ * deduplicates retries with checksums that it stores in ZooKeeper. A lost ZooKeeper write therefore causes a missing or
+ * duplicate row.
  */
 function keepInserting(replicas: readonly Query[]) {
   let rows = 0;
@@ -104,7 +105,7 @@ function keepInserting(replicas: readonly Query[]) {
       const before = rows;
       await expect.poll(() => rows).toBeGreaterThan(before + 2 * ROWS_PER_INSERT);
     },
-    /** Returns the number of acknowledged rows. */
+    /** Stops inserting, and returns the number of rows that ClickHouse has acknowledged. */
     async stop() {
       isStopping = true;
       await done;

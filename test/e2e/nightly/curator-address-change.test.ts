@@ -66,7 +66,7 @@ async function runRollingUpdate(
 }
 
 describe.skipIf(!canUnshare || curator.status !== 0 || !hasDynamicMembership)(
-  'Apache Curator clients, which track the dynamic configuration',
+  'Apache Curator clients of an ensemble with dynamic membership',
   () => {
     it.each(['plain', 'tls'] as const)(
       'the clients reconnect after every pod has restarted with a new IP address (connection type: %s)',

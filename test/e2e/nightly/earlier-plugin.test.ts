@@ -13,7 +13,10 @@ import {
 
 const PLUGIN_COMMIT = '9e4596ff';
 
-/** Restarts a member after its next exit, as the kubelet does when a hold ends the container. */
+/**
+ * Starts a member again after its next exit. This simulates the kubelet, which restarts a container that the `hold`
+ * command has stopped.
+ */
 async function restartAfterExit(member: LocalMember): Promise<void> {
   await member.exited;
   member.start();
@@ -47,7 +50,8 @@ it.each(['static', 'dynamic'])(
     await write(first, '/before-backup', 'kept');
     await runPlugin(['backup'], archive);
     await write(first, '/after-backup', 'undone');
-    // This version of the plugin puts every member on hold for a restore.
+    // The earlier plugin stops every member with the `hold` command during a restore, so the test must restart each
+    // member.
     await Promise.all([runPlugin(['restore', archive]), ...members.map(restartAfterExit)]);
     await waitForServingMembers(...members);
 

@@ -1,4 +1,4 @@
-/** Rolling upgrades and rollbacks between each released commit and the current build. */
+/** Tests rolling upgrades and rollbacks between each earlier release of zk-entrypoint and the current build. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
@@ -39,14 +39,14 @@ async function forceFailover(ensemble: LocalEnsemble, writer: Writer): Promise<v
   await ensemble.waitUntilServing(SERVING_TIMEOUT);
 }
 
-describe.runIf(hasDynamicMembership)('compatibility with released versions', () => {
+describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-entrypoint', () => {
   it.each([
-    // This release supports only a static server list.
+    // Release d71d1b45 supports only a static server list, so it gets no dynamic membership setting.
     ['d71d1b45', {}],
     ['081c2795', DYNAMIC],
     ['9e4596ff', DYNAMIC],
   ])(
-    'a rolling upgrade loses no write, even if members are rolled back and the leader fails while versions are mixed (earlier release: %s)',
+    'a rolling upgrade loses no write, even with rollbacks and leader failures partway through (earlier release: %s)',
     async (commit, settings) => {
       const earlier = createEarlierEntrypointLaunch(commit, settings);
       const current = createEntrypointLaunch(DYNAMIC);
@@ -72,7 +72,8 @@ describe.runIf(hasDynamicMembership)('compatibility with released versions', () 
       }
 
       const { acknowledged } = await writer.end();
-      // A resumed leader serves stale data briefly, until it learns of its successor.
+      // Poll, because a leader that was frozen serves stale data for a moment, until it learns that a new leader was
+      // elected.
       for (const member of members)
         await expect.poll(() => findMissingWrites(member, '/writes', acknowledged)).toEqual([]);
     },

@@ -28,7 +28,10 @@ interface Znode {
 
 type Tree = Map<string, Znode>;
 
-/** Makes random changes below /known and records them. As the only writer, it can compute the expected tree at any zxid. */
+/**
+ * A client that makes random changes to the znodes under /known and records each change. Because no other client writes
+ * there, this class can compute the expected tree at any zxid.
+ */
 export class ModelWriter {
   readonly #session: Session;
   readonly #random: RandomGenerator;
@@ -202,7 +205,10 @@ async function openSession({ host, port }: LocalMember): Promise<Session> {
   return session;
 }
 
-/** Reads the tree below /known from a member, and the znode count of its quota. */
+/**
+ * Reads all znodes under /known from a member, along with the znode count that ZooKeeper tracks for the quota on that
+ * path.
+ */
 export async function readServerTree(member: LocalMember): Promise<{ tree: Tree; quotaCount: number }> {
   const session = await openSession(member);
   const send = async <Value>(
@@ -258,7 +264,10 @@ export async function createQueueNode(member: LocalMember): Promise<number> {
   return Number(reply.value.slice(-10));
 }
 
-/** Returns the next sequence number in the queue, which is the number of children ever created. cversion also counts deletions. */
+/**
+ * Returns the number that ZooKeeper will give the next sequential znode in the queue. That is the number of children
+ * ever created. `cversion` counts creations plus deletions, and the current children are creations minus deletions.
+ */
 export function predictNextSequenceNumber(tree: Tree): number {
   const { cversion } = tree.get(QUEUE) as Znode;
   const queued = [...tree.keys()].filter((path) => path.startsWith(`${QUEUE}/`)).length;

@@ -4,7 +4,10 @@ import { SOURCE_IMAGES } from '../../support/migration/source-images.ts';
 import { getTestJavaHome, getTestZooKeeperHome, runProjectScript } from '../../support/real-members.ts';
 import { LAUNCHER_PATH } from '../../support/run-program.ts';
 
-/** Every layout in docs/migration.md with both migration methods. It needs root, because each member gets its own root directory. */
+/**
+ * Every source image in docs/migration.md, combined with both migration methods. These tests must run as root, because
+ * each member gets its own root file system.
+ */
 const migrations = SOURCE_IMAGES.flatMap((source) =>
   (['in place and back', 'to a new StatefulSet'] as const).map(
     (method) => [source.name, method, source] as const,

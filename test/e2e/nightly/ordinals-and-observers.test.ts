@@ -39,7 +39,7 @@ const launchAsPod: Launcher = (spec: MemberSpec) => {
 };
 
 it.runIf(process.getuid?.() === 0)(
-  'a StatefulSet of voters whose ordinals start at 5 and a StatefulSet of observers form one ensemble, and each can be scaled down separately',
+  'two StatefulSets, one of voters (ordinals from 5) and one of observers, form a single ensemble and can be scaled down separately',
   async () => {
     const ensemble = await createLocalEnsemble({ size: 5, launch: launchAsPod });
     try {

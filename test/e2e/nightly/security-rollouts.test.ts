@@ -50,12 +50,12 @@ it('the CA can be rotated by replacing the certificates, without restarting a me
     await expect.poll(answer).toBe('imok');
   }
   expect(members.map((member) => member.jvmPid())).toEqual(jvms);
-  // A restarted member must be able to join with only the new CA.
+  // Check that a restarted member can rejoin, now that the members trust only the new CA.
   await restartMemberAndWait(members[2]);
   newAuthority.remove();
 });
 
-it('the key that signs responses between members can be rotated with two rolling restarts, and no member complains about an unsigned response', async () => {
+it('the shared key with which members sign their status responses can be rotated in two rolling restarts without a signature warning', async () => {
   const { ensemble, mount } = await startSecureEnsemble({ ZK_PEER_KEY_FILE: 'key' });
   for (const keys of [`${OLD_KEY}\n${NEW_KEY}`, NEW_KEY]) {
     mount('key', keys);
@@ -64,7 +64,7 @@ it('the key that signs responses between members can be rotated with two rolling
   for (const member of ensemble.members) expect(member.readLog()).not.toContain('ZK-PEER-011');
 });
 
-it('the quorum password can be rotated with three rolling restarts', async () => {
+it('the SASL password that members use to authenticate to each other can be rotated in three rolling restarts without losing writes', async () => {
   const { ensemble, mount } = await startSecureEnsemble({
     ZK_QUORUM_USER: 'zk',
     ZK_QUORUM_PASSWORD_FILE: 'password',
@@ -85,7 +85,7 @@ it('the quorum password can be rotated with three rolling restarts', async () =>
   mount('password', '');
 });
 
-it('the status, sanity and scale commands work in an ensemble that has dynamic membership and requires TLS and SASL from clients', async () => {
+it('the `status`, `sanity` and `scale` commands work on an ensemble that requires TLS and SASL from clients', async () => {
   const { ensemble } = await startSecureEnsemble({
     ZK_MEMBERSHIP: 'dynamic',
     ZK_QUORUM_USER: 'zk',

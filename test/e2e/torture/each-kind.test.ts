@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 const torture = join(import.meta.dirname, '../../../scripts/torture/start');
 
-it('an ensemble survives each kind of fault once, and keeps every acknowledged write', async () => {
+it('an ensemble keeps every acknowledged write when the fault injection script applies each kind of fault once', async () => {
   const { exitCode, all } = await execa(torture, ['--each-kind', '--seed', '1'], {
     all: true,
     reject: false,

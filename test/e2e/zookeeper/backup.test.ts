@@ -28,7 +28,7 @@ describe('backup and manual restore', () => {
   });
   afterAll(() => ensemble?.close());
 
-  it('a backup that was taken under load is restored on every member, with all writes from before the backup and none from after it', async () => {
+  it('restoring a backup that was taken under load gives every member the writes from before the backup, and discards later writes', async () => {
     const { members } = ensemble;
     const [first, second, third] = members;
     const archive = join(first.directory, 'zk.tar');
@@ -59,7 +59,7 @@ describe('backup and manual restore', () => {
     await write(second, '/afterwards', 'works');
   });
 
-  it('two members that were excluded from a restore with --without wait when they return, so that their old data cannot replace the restored data', async () => {
+  it('when two members that were left out of a restore come back, they wait instead of overwriting the restored data with their old data', async () => {
     const [first, second, third] = ensemble.members;
     const archive = join(first.directory, 'zk.tar');
     await runMemberCommand(first, 'backup', '--to', archive);
@@ -85,7 +85,7 @@ describe('backup and manual restore', () => {
     expect(await read(third, '/afterwards')).toBe('works');
   });
 
-  it('the restore command changes nothing if ZooKeeper starts again while the archive is being read, or if the archive is truncated', async () => {
+  it('the `restore` command changes nothing if the archive is truncated, or if ZooKeeper is started while the archive is being read', async () => {
     const standalone = await startMembers({ size: 1, launch: createEntrypointLaunch() });
     onTestFinished(() => standalone.close());
     const [member] = standalone.members;
@@ -114,7 +114,7 @@ describe('backup and manual restore', () => {
     await write(member, '/afterwards', 'works');
   });
 
-  it('a standalone server can be restored to a point in time, and its zxid is then higher than any that clients have seen', async () => {
+  it('a standalone server can be restored to a point in time, and its zxid does not go backwards', async () => {
     const [first, , third] = ensemble.members;
     const archive = join(first.directory, 'zk.tar');
     const restorePoint = new Date();
@@ -127,7 +127,8 @@ describe('backup and manual restore', () => {
     const [member] = standalone.members;
     await putMembersOnHold(member);
     await runMemberCommand(member, 'restore', archive, '--at', restorePoint.toISOString());
-    // A standalone server has no peer to sync from, so --join would make it start empty.
+    // `restore --join` discards the local data in order to sync from a peer. A standalone server has no peer, so the
+    // command must be refused.
     const refused = await member.run(['restore', '--join']);
     expect([refused.exitCode, refused.stderr]).toEqual([78, expect.stringContaining('only this member')]);
     await runMemberCommand(member, 'release');
@@ -140,7 +141,7 @@ describe('backup and manual restore', () => {
 });
 
 describe('backup and restore safeguards in a three-member ensemble', () => {
-  it('backup --since is refused on a member that caught up from a snapshot (SNAP sync), because its transaction logs have a gap', async () => {
+  it('`backup --since` is refused on a member whose transaction logs have a gap because it caught up from a snapshot', async () => {
     const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
     onTestFinished(() => ensemble.close());
     const oldLeader = await ensemble.leader();
@@ -151,7 +152,8 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
     await stop(oldLeader);
     await waitForServingMembers(...others);
     const writer = new Writer(others, '/written', { pauseMs: 0 });
-    // The leader keeps only its last 500 transactions for a DIFF sync.
+    // Write more than the 500 transactions that the leader keeps in memory, so that the stopped member must catch up
+    // from a snapshot.
     await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(700);
     const { acknowledged } = await writer.end();
     oldLeader.start();
@@ -174,7 +176,7 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
     expect(await findMissingWrites(oldLeader, '/written', acknowledged)).toEqual([]);
   });
 
-  it('if every member is told to discard its data with restore --join, the last one refuses, and no member starts with an empty database', async () => {
+  it('`restore --join`, which discards the data of a member, is refused on the last member that still has data', async () => {
     const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
     onTestFinished(() => ensemble.close());
     const [first, second, third] = ensemble.members;
@@ -197,11 +199,12 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
 });
 
 describe.each(['gz', 'snappy'])('a server with compressed snapshots (method: %s)', (method) => {
-  // Debian's snappy-java needs the package libsnappy-jni.
+  // On Debian, snappy compression needs the native library from the libsnappy-jni package. Without it, the snappy case
+  // is skipped.
   const lacksSnappy = globSync('/usr/lib/*/jni/libsnappyjava.so').length === 0;
 
   it.skipIf(method === 'snappy' && lacksSnappy)(
-    'a server with a large znode can be backed up, and logs that jute.maxbuffer is too small if it restarts with the default value',
+    'a server with a large znode can be backed up, and reports that jute.maxbuffer is too small if it restarts with the default limit',
     async () => {
       const config = { ZK_EXTRA_CONFIG: `snapshot.compression.method=${method}` };
       const largeBuffer = { env: { JVMFLAGS: '-Djute.maxbuffer=8388608' } };

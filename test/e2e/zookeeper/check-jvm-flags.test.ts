@@ -12,7 +12,7 @@ async function createMember() {
   return ensemble.members[0];
 }
 
-describe('the check command with a real JVM', () => {
+describe('the `check` command with a real JVM', () => {
   it.each<[Variables, code: string]>([
     [{ JVMFLAGS: '-Xms3g' }, 'ZK-MEMORY-003'],
     [{ JVMFLAGS: '-XX:+UseG1GC', JAVA_TOOL_OPTIONS: '-XX:+UseSerialGC' }, 'ZK-JVM-009'],
@@ -28,7 +28,7 @@ describe('the check command with a real JVM', () => {
     [{ JMXPORT: '9010', JMXAUTH: 'true' }, 'ZK-JVM-009'],
     [{ ZK_MIN_SESSION_TIMEOUT: '20000', ZK_MAX_SESSION_TIMEOUT: '10000' }, 'ZK-TIMING-002'],
   ])(
-    'the check command reports an error for settings that really make startup fail (case: %j)',
+    'the command reports an error for settings that also make a real startup fail (settings: %j)',
     async (env, code) => {
       const member = await createMember();
       expect(await member.run(['check'], { env })).toMatchObject({
@@ -40,7 +40,7 @@ describe('the check command with a real JVM', () => {
     },
   );
 
-  it('the check command accepts valid JVM flags, and does not create the GC log file that they specify', async () => {
+  it('the command accepts valid JVM flags, and does not create the GC log file that the flags specify', async () => {
     const member = await createMember();
     const logDir = join(member.directory, 'created-at-startup');
     const flags = `-XX:+UseG1GC -XX:+AlwaysPreTouch -ea --add-opens java.base/java.lang=ALL-UNNAMED -Xlog:gc:file=${logDir}/gc.log`;

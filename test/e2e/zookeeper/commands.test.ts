@@ -24,20 +24,20 @@ async function runJsonCommand(
   return { exitCode, ...JSON.parse(stdout) };
 }
 
-/** test/integration/process/status.test.ts covers ensembles without quorum, where only the supervisors respond. */
-describe('the status and sanity commands on a three-member ensemble', () => {
-  it('the status command reports the role of each member and how many failures the quorum tolerates', async () => {
+/** These tests use a healthy ensemble. Ensembles without a quorum are covered in test/integration/process/status.test.ts. */
+describe('the `status` and `sanity` commands on a three-member ensemble', () => {
+  it('the `status` command reports the role of each member and how many member failures the ensemble can tolerate', async () => {
     await expect.poll(() => runJsonCommand('status')).toMatchObject({ exitCode: 0 });
     const { members, ...report } = await runJsonCommand('status');
     expect(members.map(({ mode }) => mode)).toEqual([...(await ensemble.roles()).values()]);
     expect(report).toMatchObject({ quorum: { exists: true, serving: 3, survives: 1 } });
   });
 
-  it('the sanity command removes the test znodes that it created, and keeps the znodes that existed before', async () => {
+  it('the `sanity` command removes the test znodes that it created, and keeps the znodes that existed before', async () => {
     const [first] = ensemble.members;
     await write(first, '/kept', 'precious');
-    // Create the parent first. With concurrent runs, the run that created it could not delete it while the other
-    // run still has a child znode there.
+    // Create /busy in advance, because two concurrent `sanity` runs use it. If one run created /busy, that run could
+    // not delete it while the other run still had a child znode there.
     await write(first, '/busy', '');
     const runs = ['/made/for/it', '/kept', '/busy/node', '/busy/node'].map((path) =>
       runJsonCommand('sanity', '--path', path),

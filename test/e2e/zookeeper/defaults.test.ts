@@ -21,16 +21,16 @@ async function overwrite(member: LocalMember, count: number, value: string): Pro
   return acknowledged;
 }
 
-describe('the default settings', () => {
+describe('the default settings of zk-entrypoint', () => {
   it('a leader keeps accepting large writes even when their total size exceeds its heap', async () => {
-    // With dynamic membership, a single member is a leader and keeps a commit log.
+    // Use dynamic membership so that the single member runs as a leader, which keeps recent transactions in memory.
     const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic', ZK_HEAP_SIZE: '1024m' });
     const ensemble = await startMembers({ size: 1, launch });
     onTestFinished(() => ensemble.close());
     expect(await overwrite(ensemble.members[0], 1_200, 'x'.repeat(600_000))).toBe(1_200);
   });
 
-  // Only root can mount a file system.
+  // This test mounts a small tmpfs for the transaction logs, which requires root.
   it.runIf(process.getuid?.() === 0).each([
     [512, ''],
     [64, ''],

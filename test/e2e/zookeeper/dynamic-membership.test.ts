@@ -21,7 +21,10 @@ const DYNAMIC = { ZK_MEMBERSHIP: 'dynamic' };
 const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
   fetchVerboseStatus({ host, port, timeoutMs: 2_000 });
 
-/** Returns the ids with the given role in the committed configuration that this member reports. */
+/**
+ * Returns the IDs of the servers that have the given role, according to the committed ensemble configuration on
+ * `member`.
+ */
 async function fetchCommittedIds(member: LocalMember, role: 'participant' | 'observer'): Promise<number[]> {
   const servers = (await fetchStatus(member))?.member?.committed?.servers ?? [];
   return servers
@@ -50,7 +53,10 @@ function dropLastReconfig({ directory }: LocalMember): void {
     rmSync(join(configDir, name));
 }
 
-/** These tests share one ensemble and run in order, from static to dynamic membership and back. */
+/**
+ * These tests share one ensemble and must run in order. The first test switches it to dynamic membership, and the last
+ * one switches it back.
+ */
 describe.skipIf(isZooKeeper34)('dynamic membership', () => {
   let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<5>>>;
   beforeAll(async () => {
@@ -58,7 +64,10 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
   });
   afterAll(() => ensemble?.close());
 
-  /** Starts members with the first `size` servers as their server list. A different `uid` simulates a new pod. */
+  /**
+   * Starts the given members with a server list that has the first `size` servers. Passing a new `uid` simulates
+   * recreated pods.
+   */
   const start = (size: number, members: readonly LocalMember[], uid = 'first') => {
     for (const member of members)
       member.start({
@@ -78,7 +87,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     await waitForVoters([1, 2, 3], ...voters);
   });
 
-  it('the ensemble grows from 3 to 5 members, and the scale command shrinks it to 3 again, without losing writes', async () => {
+  it('no write is lost when the ensemble grows from 3 to 5 members and the `scale` command shrinks it back to 3', async () => {
     const [one, two, three, four, five] = ensemble.members;
     await expectNoLostWritesDuring([one, two, three], async () => {
       start(5, [four, five]);
@@ -88,7 +97,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     });
   });
 
-  it('a removed member is added again when its pod is recreated, but not when only its container restarts, and no other member restarts', async () => {
+  it('a member that was removed from the ensemble rejoins when its pod is recreated, but not when only its container restarts', async () => {
     const [one, two, three, four, five] = ensemble.members;
     const listJvmPids = () => [one, two, three].map((member) => member.jvmPid());
     const pidsBefore = listJvmPids();
@@ -103,7 +112,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     expect(listJvmPids()).toEqual(pidsBefore);
   });
 
-  it('the status command and the metrics count the members that ZooKeeper has committed, not those in the configured server list', async () => {
+  it('after a scale-down, the `status` command and the metrics count only the remaining members, although the configured server list is longer', async () => {
     const [one, two, , four] = ensemble.members;
     expect(await one.run(['scale', '3'])).toMatchObject({ exitCode: 0 });
     await stop(four);
@@ -117,7 +126,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     expect(await metrics.text()).toContain('\nzk_entrypoint_voters_wished 3\n');
   });
 
-  it('removed members that start again pass the liveness probe but fail the readiness probe until there is a quorum to join', async () => {
+  it('removed members that are started while the ensemble has no quorum pass the liveness probe but fail readiness, and join once the quorum returns', async () => {
     const [one, two, three, four, five] = ensemble.members;
     await stop(three, two, one);
     start(5, [four, five], 'third');
@@ -133,10 +142,11 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     await stop(five, four);
   });
 
-  it('a second scale command is rejected while the first is in progress', async () => {
+  it('a second `scale` command is rejected while the first is in progress', async () => {
     const [one, two, three] = ensemble.members;
     const fetchScaleTarget = async () => (await fetchStatus(one))?.member?.scale?.replicas;
-    // While the second member is down, removing the third would lose quorum, so the command waits.
+    // Stop the second member so that `scale 2` has to wait. Removing the third member now would leave the ensemble
+    // without a quorum.
     await stop(two);
     const { file, env } = createEntrypointLaunch(DYNAMIC)({
       ...one,

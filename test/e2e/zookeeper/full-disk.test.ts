@@ -38,8 +38,8 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
           ZK_DATA_DIR: join(volumePath(spec), 'data'),
           ZK_DATA_LOG_DIR: join(volumePath(spec), 'datalog'),
           ZK_PURGE_INTERVAL: '0',
-          // Before ZooKeeper 3.6, transaction logs roll over only by transaction count, so one could fill the
-          // volume.
+          // Before ZooKeeper 3.6, a transaction log has no size limit and could fill the volume. A low snapCount makes
+          // ZooKeeper start new log files often.
           ...(isKeySupportedBy(getTestZooKeeperVersion(), 'txnLogSizeLimitInKb')
             ? {}
             : { ZK_EXTRA_CONFIG: 'snapCount=50' }),
@@ -86,7 +86,7 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
     await session.close();
   }
 
-  it('a member starts on a full volume by deleting the file that reserves emergency space, and recreates that file when space is free again', async () => {
+  it('the member frees space to start by deleting a placeholder file that it keeps for emergencies, and recreates the file once there is room', async () => {
     const [, second] = ensemble.members;
     await expect.poll(() => existsSync(reserveFilePath(second))).toBe(true);
     await stop(second);
@@ -103,8 +103,8 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
     const [first, , third] = ensemble.members;
     expect(() => fillVolume(third, VOLUME_MIB * MIB)).toThrow('ENOSPC');
     await overwrite([first], 4);
-    // ZooKeeper exits by itself with code 10 if it fails to write a snapshot first. Otherwise the supervisor kills
-    // it.
+    // The exit code is 10 if ZooKeeper fails to write a snapshot and exits by itself. Otherwise the supervisor kills
+    // the JVM, which gives 137.
     expect([10, 137]).toContain((await third.exited).status);
     rmSync(fillerFilePath(third));
     third.start();
@@ -112,7 +112,7 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
     await expectAcknowledgedWrites(third);
   });
 
-  it('members delete old snapshots and logs in time to accept more writes than their volumes can store, and lose no acknowledged write', async () => {
+  it('members purge old snapshots and logs in time, so they can accept more writes than fit on their volumes without losing any', async () => {
     let isFinished = false;
     // Restart members as the kubelet would, because a member exits if there is no space for a snapshot.
     const restartOnExit = async (member: LocalMember) => {

@@ -19,10 +19,16 @@ import { runEntrypoint } from '../../support/run-program.ts';
 
 const WORK_DIR = join('/dev/shm', `zk-kerberos-test-${process.pid}`);
 const krb5kdcPath = fetchKrb5kdc();
-/** ZooKeeper 3.4 cannot require authentication (enforce.auth was added in 3.7). */
+/**
+ * Whether the server can reject unauthenticated clients. ZooKeeper 3.4 cannot, because the enforce.auth settings were
+ * added in 3.7.
+ */
 const enforcesAuthentication = !getTestZooKeeperHome().includes('3.4.');
 
-/** Returns the path of krb5kdc, or undefined if it is unavailable. The tests are then reported as skipped. */
+/**
+ * Returns the path of the Kerberos server krb5kdc, or undefined if it is unavailable, in which case the tests are
+ * skipped.
+ */
 function fetchKrb5kdc(): string | undefined {
   try {
     const script = join(import.meta.dirname, '../../../scripts/fetch-tool');
@@ -94,8 +100,8 @@ describe.runIf(krb5kdcPath !== undefined)('an ensemble with Kerberos authenticat
     if (anonymous.kind === 'connected') await anonymous.close();
     if (enforcesAuthentication)
       expect(anonymousResult).toMatchObject({ kind: 'failed', reason: 'not-allowed' });
-    // The generated jaas.conf has a Client section for running the CLI inside the container. The ZooKeeper 3.4
-    // client does reverse DNS lookups, so its result is not checked.
+    // Run the ZooKeeper CLI with the Client section of the generated jaas.conf, as a user inside the container would.
+    // The result is not checked on ZooKeeper 3.4, whose client depends on reverse DNS.
     const flags = [
       `-Djava.security.auth.login.config=${join(WORK_DIR, '1/jaas.conf')}`,
       `-Djava.security.krb5.conf=${kdc.krb5ConfPath}`,

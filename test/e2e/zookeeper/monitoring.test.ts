@@ -11,7 +11,10 @@ const prometheus = spawnSync(join(root, 'scripts/fetch-tool'), ['prometheus'], {
 if (prometheus.status !== 0)
   process.stderr.write(`SKIPPED: no Prometheus to scrape with: ${prometheus.stderr}\n`);
 
-/** The shipped rules, with their durations shortened to seconds. */
+/**
+ * The Prometheus rules that ship with the project, with their durations shortened to seconds so that alerts fire
+ * quickly.
+ */
 const rules = readFileSync(join(root, 'image/monitoring/zookeeper-rules.yaml'), 'utf8')
   .replaceAll(/for: \d+[mh]/g, 'for: 2s')
   .replaceAll(/\[\d+[mh]\]/g, '[10s]');
@@ -22,7 +25,7 @@ const rules = readFileSync(join(root, 'image/monitoring/zookeeper-rules.yaml'), 
  */
 function startPrometheus({ directory, members }: LocalEnsemble) {
   const listen = `127.0.0.1:${(members[0]?.port ?? 0) + 12}`;
-  // The last member has no pod label, as under Docker Compose.
+  // Leave the `pod` label off the last member, to cover deployments outside Kubernetes such as Docker Compose.
   const targets = members.map(({ host, healthPort }, index) => ({
     targets: [`${host}:${healthPort}`],
     labels: { namespace: 'shop', ...(index < 2 && { pod: `zk-${index}` }) },
@@ -65,9 +68,10 @@ function listQueries({ targets = [] }: Panel): string[] {
 }
 
 it.skipIf(prometheus.status !== 0)(
-  'a real Prometheus answers the dashboard queries, raises no alert for a healthy ensemble, and raises alerts when a member is killed',
+  'a real Prometheus server accepts the dashboard queries, and the alert rules fire only after a member is killed',
   async () => {
-    // Older ZooKeeper versions have known defects, and that finding would raise an alert.
+    // Silence the warning about known bugs in older ZooKeeper versions, because it would fire an alert on a healthy
+    // ensemble.
     const env = { ZK_IGNORE_FINDINGS: 'ZK-DISTRIBUTION-007' };
     const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(env) });
     try {
@@ -77,7 +81,7 @@ it.skipIf(prometheus.status !== 0)(
         return [...new Set(alerts.map(({ alertname }) => alertname))].toSorted();
       };
       await expect.poll(() => runQuery('count_over_time(up[20s]) > 10 and up == 1')).toHaveLength(3);
-      // On a busy machine, a scrape can fail temporarily.
+      // Poll until no alert fires, because a scrape that fails on a busy machine can cause a brief alert.
       await expect.poll(listFiringAlerts).toEqual([]);
 
       const queryPanel = async (title: string) => {

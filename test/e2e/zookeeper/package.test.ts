@@ -27,7 +27,8 @@ beforeAll(async () => {
   repository = join(tempDir, 'repository');
   mkdirSync(join(root, '.cache'), { recursive: true });
   npmCache = mkdtempSync(join(root, '.cache/npm-'));
-  // In a GitHub Actions container job, the checkout belongs to another user.
+  // Set safe.directory, because in a GitHub Actions container job the checkout belongs to another user and Git would
+  // refuse to read it.
   const git = (cwd: string, ...args: string[]) =>
     execa('git', ['-c', `safe.directory=${cwd}`, ...args], { cwd });
   const { stdout } = await git(

@@ -7,12 +7,16 @@ import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../
 
 let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
 beforeAll(async () => {
-  // The delay keeps a stopping server in the quorum until the next command runs.
+  // ZK_STOP_DELAY keeps a stopping member in the quorum for a few seconds, so that a test can run a second command
+  // during the shutdown.
   ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch({ ZK_STOP_DELAY: '4s' }) });
 });
 afterAll(() => ensemble?.close());
 
-/** Waits until the member on hold has exited, and asserts that the other members accept a write. */
+/**
+ * Waits until the member that the `hold` command stopped has exited, and asserts that the other members still accept a
+ * write.
+ */
 async function expectQuorumWithout(memberOnHold: LocalMember): Promise<void> {
   await memberOnHold.exited;
   const others = ensemble.members.filter((member) => member !== memberOnHold);
@@ -29,19 +33,20 @@ afterEach(async () => {
   await expect.poll(async () => (await ensemble.members[0].run(['status'])).exitCode).toBe(0);
 });
 
-it('the hold command, which stops a member for maintenance, is refused on a second member while the first is still stopping', async () => {
+it('a request to stop a second member for maintenance (`hold` command) is refused while the first member is still shutting down', async () => {
   const first = await ensemble.leader();
   const [second, third] = ensemble.members.filter((member) => member !== first) as [LocalMember, LocalMember];
   await runMemberCommand(third, 'hold');
   const hold = await second.run(['hold']);
   expect(hold).toMatchObject({ exitCode: 69, stderr: expect.stringContaining('--without-quorum') });
-  // The leader may still have a cached peer status that includes the refused hold request.
+  // Poll, because the leader may have cached the status of the second member while its refused `hold` request was still
+  // pending.
   const quorum = async () => JSON.parse((await first.run(['status', '--output', 'json'])).stdout).quorum;
   await expect.poll(quorum).toMatchObject({ serving: 2, survives: 0 });
   await expectQuorumWithout(third);
 });
 
-it('when all three members are asked to stop for maintenance at the same time (hold command), exactly one request is accepted', async () => {
+it('when all three members are asked at the same time to stop for maintenance (`hold` command), exactly one request is accepted', async () => {
   const results = await Promise.all(ensemble.members.map((member) => member.run(['hold'])));
   const exitCodes = results.map(({ exitCode }) => exitCode);
   expect(exitCodes.toSorted()).toEqual([0, 69, 69]);

@@ -42,7 +42,10 @@ function findNewestTxnLog(member: LocalMember): string {
   return join(versionDirPath(member, 'datalog'), newest);
 }
 
-/** More transactions than the leader keeps in memory for a DIFF sync (zookeeper.commitLogCount, default 500). */
+/**
+ * Enough writes to force a sync from a snapshot, because the leader keeps only 500 transactions in memory
+ * (zookeeper.commitLogCount).
+ */
 const WRITES_FOR_SNAP_SYNC = 600;
 
 async function createManyZnodes(member: LocalMember, parent: string): Promise<void> {
@@ -65,7 +68,10 @@ function flipBit(path: string): void {
   writeFileSync(path, bytes);
 }
 
-/** Removes quarantined data, so that the limit of one repair per hour does not block the next test. */
+/**
+ * Deletes the corrupt data that earlier repairs moved aside. A member repairs itself at most once per hour, and that
+ * data would count as a recent repair.
+ */
 function clearQuarantine(members: readonly LocalMember[]): void {
   for (const { directory } of members)
     for (const name of ['data', 'datalog'])
@@ -73,8 +79,8 @@ function clearQuarantine(members: readonly LocalMember[]): void {
 }
 
 /**
- * These tests share one ensemble and repeatedly corrupt the data of its third member. Repair needs ZooKeeper 3.6,
- * because in earlier versions an empty member cannot join without voting.
+ * These tests share one ensemble and repeatedly corrupt the data of its third member. Automatic repair needs ZooKeeper
+ * 3.6 or later, because in earlier versions an empty member cannot join without voting.
  */
 describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member with corrupt data', () => {
   let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
@@ -98,10 +104,11 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     expect(readdirSync(quarantinePath(third))).toHaveLength(1);
   });
 
-  it('when a flipped bit in the transaction log makes ZooKeeper exit, the member fetches the data again at its next start', async () => {
+  it('when a flipped bit in the transaction log makes ZooKeeper exit, the member fetches the data from its peers at its next start', async () => {
     const [first, , third] = ensemble.members;
     await write(first, '/flipped', 'a value that flips');
-    // Valid records must follow the corrupt one, or it would look like an interrupted last write.
+    // Write more transactions after the one that will be corrupted. A corrupt last record would look like a harmless
+    // interrupted write.
     for (const path of ['/after', '/last']) await write(first, path, 'kept');
     await stop(third);
     const log = findNewestTxnLog(third);
@@ -117,12 +124,13 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     expect(await read(third, '/flipped')).toBe('a value that flips');
   });
 
-  it('while the other members have no quorum, the member postpones the repair, keeps its data and passes the liveness probe', async () => {
+  it('while the other members have no quorum, the member postpones replacing its corrupt data and keeps passing the liveness probe', async () => {
     const [, second, third] = ensemble.members;
     await cutPower(second);
     await stop(third);
     writeFileSync(join(versionDirPath(third, 'data'), 'currentEpoch'), '');
-    // ZooKeeper detects this corruption, and the next startup repairs it.
+    // The first start fails when ZooKeeper reads the empty currentEpoch file. zk-entrypoint attempts the repair at the
+    // second start.
     third.start();
     expect(await third.exited).toEqual({ status: 78, signal: null });
     third.start();
@@ -141,7 +149,8 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     second.start();
     await waitForServingMembers(first, second);
     await write(first, '/meanwhile', 'kept');
-    // Before it acknowledges a sync, a learner has written acceptedEpoch and the snapshot, but not currentEpoch.
+    // Recreate the files of a follower that was killed during a sync: acceptedEpoch and the snapshot are new, but
+    // currentEpoch is still old.
     const epoch = readFileSync(join(versionDirPath(first, 'data'), 'acceptedEpoch'), 'utf8');
     writeFileSync(join(versionDirPath(third, 'data'), 'acceptedEpoch'), epoch);
     const [peerSnapshot = ''] = [first, second].flatMap(listMemberSnapshots);
@@ -164,8 +173,8 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
 });
 
 /**
- * A member that has missed too many transactions receives a snapshot (SNAP sync). Its own transaction logs then
- * have a gap, so its older snapshots cannot replace that one.
+ * A member that has missed too many transactions receives a snapshot from the leader (SNAP sync), which leaves a gap in
+ * its transaction logs. If that snapshot is damaged later, loading an older snapshot would lose the writes in the gap.
  */
 describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
   'a member that caught up by receiving a snapshot from the leader (SNAP sync)',
@@ -181,13 +190,14 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
       ['is truncated', (path: string) => truncateSync(path, 200)],
       ['has a flipped bit', flipBit],
     ])(
-      'if the received snapshot is damaged later, the member fetches the data again instead of loading an older snapshot (case: the snapshot %s)',
+      'if that snapshot is damaged later, the member syncs from its peers again instead of loading an older snapshot (case: the snapshot %s)',
       async (label, damage) => {
         const [first, second, third] = ensemble.members;
         const oldSnapshots = listMemberSnapshots(third);
         await stop(third);
         await createManyZnodes(first, `/${label}`);
-        // Force a new epoch, because ZooKeeper cannot detect missing transactions across epochs.
+        // Restart a member to force a new epoch. This is the dangerous case, because ZooKeeper does not notice a log
+        // gap that spans two epochs.
         await stop(second);
         second.start();
         await waitForServingMembers(first, second);
@@ -203,7 +213,8 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
         const logOffset = third.readLog().length;
         third.start();
         if (damage === flipBit) {
-          // Only ZooKeeper reads the whole snapshot, so it fails once and the next startup repairs the data.
+          // zk-entrypoint does not read the whole snapshot, so it misses the flipped bit. ZooKeeper fails once, and the
+          // next start repairs the data.
           expect(await third.exited).toEqual({ status: 78, signal: null });
           third.start();
         }

@@ -27,7 +27,7 @@ const readAll = (members: readonly LocalMember[], path: string) =>
   Promise.all(members.map((member) => read(member, path)));
 const isStaged = ({ directory }: LocalMember) => existsSync(join(directory, 'data/zk-entrypoint.restore'));
 
-describe('kubectl zk restore', () => {
+describe('`kubectl zk restore`', () => {
   const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
   let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
   let kubectlZk: ReturnType<typeof createKubectlZk>;
@@ -46,7 +46,7 @@ describe('kubectl zk restore', () => {
   });
   afterAll(() => ensemble?.close());
 
-  it('a restore expires every client session, keeps zxids below 2^53, and can be undone with --undo', async () => {
+  it('a restore brings back the data of the backup, expires client sessions, and can be undone with --undo', async () => {
     const { members } = ensemble;
     const [first] = members;
     const client = await connectClient(ensemble.connectString);
@@ -79,7 +79,7 @@ describe('kubectl zk restore', () => {
     expect(await kubectlZk(['restore', '--undo'])).toMatchObject({ exitCode: 69 });
   });
 
-  it('the ensemble keeps running after a dry run, after invalid arguments, and after a restore that fails before it replaces the data', async () => {
+  it('ZooKeeper is not restarted by a dry run, by invalid arguments, or by a restore that fails before it replaces the data', async () => {
     const jvmPids = ensemble.members.map((member) => member.jvmPid());
     expect(await runRestore(archive, '--dry-run')).toContain('Members:   zk-0, zk-1, zk-2');
     for (const [flags, failAt, exitCode, message] of [
@@ -101,7 +101,8 @@ describe('kubectl zk restore', () => {
     expect(ensemble.members.map((member) => member.jvmPid())).toEqual(jvmPids);
   });
 
-  // test/e2e/cluster interrupts every step, and covers the other cases that run only nightly here.
+  // Only the first case runs by default, because test/e2e/cluster already interrupts a restore at every step. The
+  // nightly run adds the other cases.
   it.each([
     'zk-[12] restore-step switch*',
     ...(isLongTestRun ? ['zk-2 restore-step switch*', '* restore-step verify*'] : []),
@@ -145,7 +146,7 @@ describe('kubectl zk restore', () => {
     expect(await readAll(ensemble.members, '/before')).toEqual(['backup', 'backup', 'backup']);
   });
 
-  it('a new ensemble starts with the data of the archive in ZK_RESTORE_FROM, and a member that later loses its volume does not restore it again', async () => {
+  it('ZK_RESTORE_FROM loads an archive into a new ensemble, but does not load it again when a member later loses its volume', async () => {
     execFileSync('gzip', ['-k', archive]);
     const fresh = await startMembers({
       size: 3,

@@ -20,7 +20,7 @@ function buildStepEnv(tls: string, login: string): Readonly<Record<string, strin
 
 /** ZooKeeper 3.4 does not support TLS. */
 it.skipIf(getTestZooKeeperHome().includes('3.4'))(
-  'quorum TLS and SASL are enabled with one rolling restart per step without losing writes, and skipping a step is refused',
+  'quorum TLS and SASL can be enabled in three rolling restarts without losing writes, and a member that skips a step refuses to start',
   async () => {
     const { ensemble, close } = await createSecureMembers({ ZK_CLIENT_TLS: 'plain' });
     const { members } = ensemble;

@@ -23,7 +23,7 @@ const SECURE_CLIENT_PORT = 30_000 + (process.pid % 2_000);
 
 /** These tests share three members that use every kind of secret. ZooKeeper 3.4 does not support TLS. */
 describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
-  'an ensemble with TLS, SASL and a shared key that signs responses between members',
+  'an ensemble that uses TLS, SASL and signed status responses between members',
   () => {
     let secure: Awaited<ReturnType<typeof createSecureMembers>>;
     beforeAll(async () => {
@@ -52,8 +52,8 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       sendRuokOverTls(host, SECURE_CLIENT_PORT, { authority: secure.authority, hasClientCertificate });
 
     /**
-     * Creates a znode over the plaintext port, which is loopback-only in a pod. Returns 'done' or the failure
-     * reason.
+     * Tries to create a znode through the plaintext client port, which in a pod listens only on loopback. Returns
+     * 'done', or the reason for the failure.
      */
     async function tryCreate({ host, port }: LocalMember, path: string, user?: SaslUser): Promise<string> {
       const session = await connectToMember({ host, port, timeoutMs: 10_000, credentials: { user } });
@@ -93,7 +93,7 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       else await expect.poll(async () => (await sendRuok(first)).serial).not.toBe(serial);
     });
 
-    it('a member with the wrong quorum password cannot join, and the other members keep serving', async () => {
+    it('a member with the wrong quorum SASL password cannot join, and the other members keep serving', async () => {
       const [first, , third] = secure.ensemble.members;
       await stop(third);
       const logOffset = third.readLog().length;
@@ -106,7 +106,7 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
       await restartMemberAndWait(third);
     });
 
-    it('no secret appears in process arguments, the environment, /status, the output of the render command, logs, or files that other users can read', async () => {
+    it('no secret leaks into process arguments, environment variables, logs, status output, printed configuration, or files that other users can read', async () => {
       const { members } = secure.ensemble;
       for (const member of members) {
         for (const { pid } of member.processes())
@@ -125,7 +125,8 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
         const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
           .filter((name) => !name.startsWith('secrets/') && statSync(join(directory, name)).isFile())
           .filter((name) => readFileSync(join(directory, name), 'latin1').includes(SECRET_MARKER));
-        // ZooKeeper can read the content of ZK_EXTRA_CONFIG_FILE only from zoo.cfg.
+        // Only zoo.cfg may contain a secret, because the settings from ZK_EXTRA_CONFIG_FILE must be copied there for
+        // ZooKeeper to read them.
         expect(files).toEqual(['conf/zoo.cfg']);
         expect(statSync(join(directory, 'conf/zoo.cfg')).mode & 0o777).toBe(0o600);
       }

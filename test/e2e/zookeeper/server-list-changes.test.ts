@@ -15,19 +15,22 @@ import {
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
-/** These tests share one ensemble with a changing static server list, and run in order. */
+/**
+ * The tests in this file share this ensemble and must run in order, because each one builds on the server list that the
+ * previous test left.
+ */
 let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<5>>>;
 beforeAll(async () => {
   ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
 });
 afterAll(() => ensemble?.close());
 
-/** Starts members with the first `size` servers as their server list. */
+/** Starts the given members with a server list that has the first `size` servers. */
 function startWithListSize(size: number, ...members: readonly LocalMember[]): void {
   for (const member of members) member.start({ memberAddresses: ensemble.memberAddresses.slice(0, size) });
 }
 
-/** Waits until each member's state file records that it served with a server list of this size. */
+/** Waits until each member has recorded in its state file that it served clients with a server list of `size` servers. */
 async function waitForRecordedListSize(size: number, ...members: readonly LocalMember[]): Promise<void> {
   for (const member of members)
     await expect.poll(() => readMemberStateFile(member).members).toHaveLength(size);
@@ -35,7 +38,7 @@ async function waitForRecordedListSize(size: number, ...members: readonly LocalM
 
 const CONFIG_ERROR_EXIT = { status: 78, signal: null };
 
-it('when the server list shrinks from 5 to 3, a member with the new list passes liveness but fails readiness until the other members have that list too', async () => {
+it('when the server list shrinks from 5 to 3, the first member to restart stays alive but unready until the others have the new list', async () => {
   const [one, two, three, four, five] = ensemble.members;
   startWithListSize(5, one, two, three, four, five);
   await waitForServingMembers(one, two, three, four, five);
@@ -52,13 +55,14 @@ it('when the server list shrinks from 5 to 3, a member with the new list passes 
     startWithListSize(3, member);
   }
   await waitForServingMembers(one, two, three);
-  // The finding clears without a restart once no member has the old server list.
+  // Once no member has the old server list, the warning about differing lists (ZK-PEER-003) must disappear without
+  // another restart.
   for (const member of [one, two, three])
     await expect.poll(() => fetchMemberFindingCodes(member)).not.toContain('ZK-PEER-003');
   expect(await read(three, '/before')).toBe('agreed');
 });
 
-it('growing a running ensemble from 3 to 5 members in one step is refused, but a fourth member can join', async () => {
+it('a static server list cannot grow from 3 to 5 members in one step, but it can grow from 3 to 4', async () => {
   const [one, two, three, four, five] = ensemble.members;
   await waitForRecordedListSize(3, one, two, three);
   for (const member of [four, five]) wipeMemberVolume(member);
@@ -75,7 +79,7 @@ it('growing a running ensemble from 3 to 5 members in one step is refused, but a
   for (const path of ['/before', '/meanwhile']) expect(await read(four, path)).toBe('agreed');
 });
 
-it('after two of three volumes are lost, the empty members wait until the operator approves with ZK_CONSENT, and then sync from the member that has data', async () => {
+it('after two of three volumes are lost, the empty members sync from the remaining member only after an operator approves by setting ZK_CONSENT', async () => {
   const [one, two, three, four] = ensemble.members;
   await stop(four, three, two, one);
   for (const member of [two, three]) wipeMemberVolume(member);

@@ -44,9 +44,12 @@ async function startWithBlockedEpochWrite(member: LocalMember, skip: (reason: st
   return () => rmSync(triggerFile);
 }
 
-/** ZooKeeper 3.4 and 3.8.0 write currentEpoch before the data, so this state cannot occur. */
+/**
+ * These tests pause a follower after it has written the synced data but before it writes currentEpoch. They skip
+ * ZooKeeper 3.4 and 3.8.0, which write currentEpoch first.
+ */
 describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(getTestZooKeeperHome()))(
-  'a follower that is still syncing',
+  'a follower that is still syncing with the leader',
   () => {
     let ensemble: Awaited<ReturnType<typeof createLocalEnsemble<4>>>;
     beforeAll(async () => {
@@ -56,8 +59,8 @@ describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(getTestZooKeeperHome()))(
         ZK_SYNC_LIMIT: '120',
       });
       ensemble = await createLocalEnsemble({ size: 4, launch });
-      // The fourth member must not become leader. Removing a leader causes an election, which would spread the new
-      // configuration to all members by itself.
+      // Give the first three members a list without the fourth, so that the fourth cannot become the leader. A test
+      // removes that member, and removing a leader would trigger an election that hides a missed configuration change.
       for (const member of ensemble.members)
         member.start({ memberAddresses: ensemble.memberAddresses.slice(0, Math.max(3, member.id)) });
     });
@@ -71,7 +74,8 @@ describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(getTestZooKeeperHome()))(
       await stop(slow);
       await write(three, '/missed', 'kept');
       const unblock = await startWithBlockedEpochWrite(slow, skip);
-      // The command returns once all members have persisted the new configuration.
+      // Do not await the `scale` command yet. It returns only when all members, including the blocked follower, have
+      // saved the new configuration.
       const scaling = three.run(['scale', '3', '--timeout', '2m']);
       await waitForMemberLog(three, 'is removed');
       unblock();
@@ -79,7 +83,7 @@ describe.skipIf(/zookeeper-3\.(4|8\.0)/.test(getTestZooKeeperHome()))(
       await stop(four);
     });
 
-    it('the status command says that the follower is syncing with the leader, and does not claim that there is no quorum', async ({
+    it('the `status` command says that the follower is syncing, and does not wrongly report a lost quorum', async ({
       skip,
     }) => {
       const [one, two, three] = ensemble.members;

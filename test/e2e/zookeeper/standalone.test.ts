@@ -33,7 +33,10 @@ const splitLines = (text: string) => text.trimEnd().split('\n');
 describe('a standalone server', () => {
   it('the server includes its myid in every log line, logs nothing for health probes, and prints a thread dump on SIGQUIT', async () => {
     const splitAtThreadDumps = () => member.readLog().split('Full thread dump');
-    /** Returns the log lines so far. It requests a thread dump as a marker, so that all earlier lines have arrived. */
+    /**
+     * Returns the lines that the server has logged so far. It first requests a thread dump and waits for it, which
+     * guarantees that all earlier lines have arrived.
+     */
     const collectLogLines = async () => {
       const count = splitAtThreadDumps().length;
       member.kill('SIGQUIT');
@@ -53,7 +56,7 @@ describe('a standalone server', () => {
     expect(keepServerLines(await collectLogLines())).toEqual(keepServerLines(before));
   });
 
-  it('when the JVM is killed, zk-entrypoint logs the exit code as its last line and exits, and the data survives the restart', async () => {
+  it('when the JVM is killed, zk-entrypoint logs the exit code and exits, and the data is intact after a restart', async () => {
     await write(member, '/kept', 'yes');
     process.kill(member.jvmPid() as number, 'SIGKILL');
     expect(await member.exited).toEqual({ status: 137, signal: null });
@@ -89,13 +92,14 @@ describe('a standalone server', () => {
 
 describe('a server with ZK_LOG_FORMAT=json', () => {
   const LONG_ZNODE_NAME = `${'l'.repeat(200 * 1_024)}-"quoted" \\u0041 {} %m ${'${x}'} äöü ✓ \u2028 end`;
-  /** Parses the log from an offset. Throws if a line is not JSON. */
+  /** Parses each log line after `logOffset` as JSON, and throws if a line is not valid JSON. */
   const parseJsonLog = (logOffset: number) =>
     splitLines(member.readLog().slice(logOffset)).map((line) => JSON.parse(line));
 
   it('every log line from startup to shutdown is a JSON object with the same keys, and no line is dropped', async () => {
     const logOffset = member.readLog().length;
-    // The audit log (ZooKeeper 3.6 and later) records the path of each write.
+    // Turn on the audit log (ZooKeeper 3.6 and later). It logs the path of each write, which lets the test check that
+    // no line is dropped.
     const audit = isAtLeast36 ? 'audit.enable=true' : '';
     member.start({ env: { ZK_LOG_FORMAT: 'json', ZK_EXTRA_CONFIG: audit } });
     await waitForServingMembers(member);
@@ -118,9 +122,10 @@ describe('a server with ZK_LOG_FORMAT=json', () => {
     expect(all.at(-1)).toMatchObject({ logger: 'zk-entrypoint' });
   });
 
-  // This test needs metrics providers, which were added in ZooKeeper 3.6.
+  // This test causes the exception with a missing metrics provider class, and metrics providers exist only since
+  // ZooKeeper 3.6.
   it.runIf(isAtLeast36)(
-    'when ZooKeeper fails with an exception, the whole stack trace is in one JSON record, and zk-entrypoint exits with the exit code of ZooKeeper',
+    'when ZooKeeper fails with an exception, the whole stack trace is logged as one JSON record',
     async () => {
       const logOffset = member.readLog().length;
       const env = { ZK_LOG_FORMAT: 'json', ZK_EXTRA_CONFIG: 'metricsProvider.className=example.Missing' };
@@ -133,7 +138,7 @@ describe('a server with ZK_LOG_FORMAT=json', () => {
   );
 });
 
-describe('a server that refuses probe connections because their source address has reached maxClientCnxns', () => {
+describe('a server that rejects probe connections because the maxClientCnxns limit is reached', () => {
   const MAX_CONNECTIONS = 20;
   const idleSockets = new Set<Socket>();
   afterAll(() => {
@@ -141,8 +146,8 @@ describe('a server that refuses probe connections because their source address h
   });
 
   /**
-   * Opens a connection and keeps it open. Reconnects if the server closes it, which happens while a probe is using
-   * the last slot.
+   * Opens an idle connection that counts toward maxClientCnxns. It reconnects if the server closes it, which happens
+   * when a probe has taken the last free connection.
    */
   function holdConnection(): Promise<void> {
     const { host, port } = member;
@@ -156,7 +161,7 @@ describe('a server that refuses probe connections because their source address h
     });
   }
 
-  it('the liveness and readiness probes still pass and mention the connection limit, but liveness fails once the JVM is frozen', async () => {
+  it('the liveness and readiness probes still pass and mention the limit, but the liveness probe fails if the JVM is frozen', async () => {
     member.start({ env: { ZK_MAX_CLIENT_CNXNS: String(MAX_CONNECTIONS) } });
     await waitForServingMembers(member);
     await expect.poll(() => queryMemberProbe(member, '/startupz')).toMatch(/^200/);
@@ -175,7 +180,8 @@ describe('a server that refuses probe connections because their source address h
   });
 });
 
-// This suite must run last, because the large znode stays in the transaction logs.
+// This suite must run last, because its large znode stays in the transaction logs and would stop the shared server from
+// starting in later tests.
 describe('a server with a znode that is larger than jute.maxbuffer', () => {
   const largeBuffer = { JVMFLAGS: '-Djute.maxbuffer=8388608' };
 

@@ -16,7 +16,10 @@ import { findClosedPort } from '../../support/tcp-servers.ts';
 type Variables = Readonly<Record<string, string>>;
 
 const NETTY = 'org.apache.zookeeper.server.NettyServerCnxnFactory';
-/** A socket that is bound to all addresses is reachable at this address, but one bound to 127.0.0.1 is not. */
+/**
+ * A second loopback address. A server that listens on all addresses is reachable here, but a server that listens only
+ * on 127.0.0.1 is not.
+ */
 const OTHER_ADDRESS = '127.0.0.9';
 
 const authority = new TestCertificateAuthority();
@@ -63,7 +66,7 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('a server that is conf
       (port) => ({ ZK_CLIENT_TLS: 'tls', ZK_EXTRA_CONFIG: buildTlsConfigLines(port).join('\n') }),
     ],
   ])(
-    'the server accepts TLS connections on other addresses, but plaintext connections only on 127.0.0.1 (configured through %s)',
+    'the TLS port listens on all addresses, but the plaintext port listens only on 127.0.0.1 (configured through %s)',
     async (_, buildEnv) => {
       const ensemble = await createLocalEnsemble({
         size: 1,

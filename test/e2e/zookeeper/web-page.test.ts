@@ -11,10 +11,10 @@ const chromium = spawnSync(join(import.meta.dirname, '../../../scripts/fetch-too
 });
 if (chromium.status !== 0)
   process.stderr.write(`SKIPPED: no browser to open the page in: ${chromium.stderr}\n`);
-/** If this directory is set, the tests save their screenshots in it. */
+/** The directory in which the tests save their screenshots. If the variable is not set, no screenshots are saved. */
 const screenshotDir = process.env['ZK_ENTRYPOINT_TEST_PICTURES'];
 
-/** These settings make every member report the same finding. */
+/** Settings that make every member report the same configuration problem (ZK-CLIENT-002). */
 const ONE_FINDING = { ZK_MAX_CLIENT_CNXNS: '0', POD_NAME: 'zk-0' };
 
 const PHONE_WIDTH = 360;
@@ -23,7 +23,10 @@ const VIEWPORTS: readonly (ViewportOptions & { readonly name: string })[] = [
   { name: 'a desktop in light mode', width: 1_100, colorScheme: 'light' },
 ];
 
-/** A script that returns the texts with a contrast ratio below WCAG 1.4.3, and the number of texts that it checked. */
+/**
+ * A browser script that returns the texts whose contrast is below the WCAG 1.4.3 minimum of 4.5:1, and the number of
+ * texts that it checked.
+ */
 const CHECK_CONTRAST = `(() => {
   const rgb = (text) => text.match(/[\\d.]+/g).map(Number);
   const luminance = (color) => {
@@ -49,7 +52,7 @@ const CHECK_CONTRAST = `(() => {
 
 const HORIZONTAL_OVERFLOW = 'document.documentElement.scrollWidth - document.documentElement.clientWidth';
 
-describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
+describe.skipIf(chromium.status !== 0)('the status web page in a real browser', () => {
   let ensemble: LocalEnsemble;
   let browser: Browser;
   let url: string;
@@ -66,9 +69,9 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
 
   const fetchPage = async () => (await fetch(url)).text();
 
-  it('the page shows the quorum and the role of every member, and lists a problem that all members report only once', async () => {
+  it('the page shows the quorum and the role of each member, and does not repeat a problem that several members share', async () => {
     await expect.poll(fetchPage).toContain('Healthy: 3 of 3 voters are serving');
-    // Disk and memory usage are measured once a member is serving.
+    // Wait until all three members show their disk usage, which is measured only after a member starts serving.
     await expect.poll(fetchPage).toMatch(/(free of[\s\S]*){3}/);
     const page = await browser.open(url, { width: PHONE_WIDTH, colorScheme: 'light' });
     const text = await page.evaluate<string>('document.body.innerText');
@@ -113,12 +116,12 @@ describe.skipIf(chromium.status !== 0)('the web page in a browser', () => {
       'footer',
     ]);
     const headings = ['ZooKeeper ensemble', 'Needs attention', 'Members', 'Disk and memory'];
-    // Whether there are notes depends on the ZooKeeper version under test.
+    // Ignore the "Notes" heading, because that section appears only for some ZooKeeper versions.
     const actual = await selectAll('h1, main h2', 'textContent');
     expect(actual.filter((heading) => heading !== 'Notes')).toEqual(headings);
   });
 
-  it('on a desktop screen, the rows of all member cards are aligned', async () => {
+  it('on a desktop screen, the cards that describe the members appear side by side with their rows aligned', async () => {
     const page = await browser.open(url, { width: 1_100, colorScheme: 'light' });
     const tops = await page.evaluate<number[]>(
       `[...document.querySelectorAll('dt')].filter((label) => label.textContent === 'Address').map((label) => label.getBoundingClientRect().top)`,

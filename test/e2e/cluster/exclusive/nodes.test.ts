@@ -6,10 +6,13 @@ import type { Namespace } from '../../../support/cluster/namespace.ts';
 import { expectRestoredState, restore, takeBackup } from '../../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../../support/long.ts';
 
-/** The flags that docs/operations.md names. */
+/** The `kubectl drain` arguments that docs/operations.md tells users to run. */
 const DRAIN = ['drain', '--ignore-daemonsets', '--delete-emptydir-data'];
 
-/** Leaves only the given nodes schedulable, so that an evicted member has nowhere to go in a cluster of any size. */
+/**
+ * Cordons every worker node except those in `keep`, so that an evicted pod cannot be rescheduled, however large the
+ * cluster is. Returns a function that uncordons the nodes.
+ */
 async function cordonOtherNodes(
   namespace: Namespace,
   keep: readonly string[],
@@ -30,7 +33,7 @@ it('draining a node evicts the leader, and the PodDisruptionBudget then blocks t
   const leader = await ensemble.leader();
   const otherNodes = pods.filter(({ name }) => name !== leader.name).map(({ node }) => node);
   const uncordon = await cordonOtherNodes(namespace, otherNodes);
-  // Pods of earlier tests may still be stopping, and are not this test's business.
+  // Drain only ZooKeeper pods, so that the drain does not wait for other pods that earlier tests left terminating.
   const drain = [...DRAIN, '--pod-selector=app.kubernetes.io/name=zookeeper'];
 
   await namespace.kubectl(...drain, leader.node);
@@ -45,7 +48,7 @@ it('draining a node evicts the leader, and the PodDisruptionBudget then blocks t
   await writer.verifyNoWriteLost();
 });
 
-it("the ensemble serves while the leader's node is dead, and the member rejoins when the node boots", async () => {
+it('the ensemble keeps serving while the node of the leader is powered off, and the former leader rejoins when its node boots', async () => {
   const namespace = await useNamespace('dead-node');
   const ensemble = await Ensemble.install(namespace);
   const writer = await useWriter(ensemble);
@@ -65,14 +68,15 @@ it("the ensemble serves while the leader's node is dead, and the member rejoins 
 });
 
 if (isLongTestRun)
-  it('kubectl zk restore --without succeeds while the node of the excluded member is down, and that member syncs when its node boots', async () => {
+  it('`kubectl zk restore --without` can skip a member whose node is down, and that member receives the restored data when its node boots', async () => {
     const namespace = await useNamespace('restore-dead-node');
     const ensemble = await Ensemble.install(namespace);
     const writer = await useWriter(ensemble);
     const node = (await ensemble.pods())[0]?.node ?? '';
     const backup = await takeBackup(ensemble, writer);
 
-    // Kubernetes still lists the pod as Ready for most of a minute.
+    // After the node is powered off, Kubernetes still lists its pod as Ready for almost a minute. The restore runs
+    // during that time.
     onTestFinished(() => setNodePower(node, 'on'));
     await setNodePower(node, 'off');
     await restore(namespace, 'zk.tar', '--without', 'zk-0');

@@ -10,9 +10,9 @@ public class Beans {
     byte[][] kept = new byte[20][];
     for (int i = 0; i < 2_000; i++) kept[i % 20] = new byte[100_000];
     System.gc();
-    // The first report loads classes, which changes the counters, so it is discarded.
+    // Discard the first report, because building it loads classes and so changes the counters.
     report();
-    // Report again for each input line, because a collector such as ZGC can run at any time.
+    // Print a new report for each input line. The test needs values from before and after its own read, because GC can run at any time.
     do System.out.println(report() + "end");
     while (System.in.read() == '\n');
   }

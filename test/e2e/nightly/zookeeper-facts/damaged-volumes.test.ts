@@ -25,9 +25,15 @@ const SERVING_TIMEOUT = { timeoutMs: 60_000 };
 const isVersionAtLeast = (first: Parameters<typeof isAtLeast>[1]) =>
   isAtLeast(getTestZooKeeperVersion(), first);
 
-/** Changes to files in `version-2`: new content, a function that edits the content, or undefined to delete the file. */
+/**
+ * Maps a file name in ZooKeeper's `version-2` directory to a change: new content, a function that edits the content, or
+ * undefined to delete the file.
+ */
 type FileChanges = Readonly<Record<string, string | undefined | ((content: string) => string)>>;
-/** A kind of damage, with the expected finding code and a part of its remedy. Without a code, the member must start. */
+/**
+ * A test case: the damage to apply, the expected error code, and a phrase from the expected advice. If there is no
+ * error code, the server must start.
+ */
 type DamageCase = readonly [
   description: string,
   files: FileChanges,
@@ -44,10 +50,13 @@ const UNREADABLE_LOG = 'ZK-VOLUME-007';
 const INVALID_EPOCH = 'ZK-VOLUME-010';
 const CORRUPT_LOG = 'ZK-VOLUME-051';
 const RESYNC_REMEDY = 'join with an empty volume';
-/** Since 3.5.4, ZooKeeper does not start from transaction logs without a snapshot. */
+/**
+ * The error code to expect if there are transaction logs but no snapshot. ZooKeeper refuses to start in that state
+ * since 3.5.4.
+ */
 const codeWithoutSnapshot = isVersionAtLeast('3.5.4') ? NO_USABLE_SNAPSHOT : undefined;
 
-/** Returns the cases only if the version under test is at least `first`. */
+/** Returns the cases if the ZooKeeper version under test is at least `first`, and otherwise an empty list. */
 const casesSince = (first: Parameters<typeof isVersionAtLeast>[0], cases: readonly DamageCase[]) =>
   isVersionAtLeast(first) ? cases : [];
 
@@ -80,13 +89,20 @@ const standaloneWithoutWrites: readonly DamageCase[] = [
 
 /** Corrupts one byte of a znode value in a transaction log. */
 const corruptValue = (log: string) => log.replace('kept value', 'lept value');
-/** Overwrites the length field of the first record, which follows its checksum. */
+/**
+ * Returns a function that overwrites the length field of the first record in a transaction log. That field follows the
+ * record's checksum.
+ */
 const withRecordLength = (length: string) => (log: string) => log.slice(0, 24) + length + log.slice(28);
 
-/** Cases for a standalone server with two transaction logs and, except in 3.4, two snapshots. */
+/**
+ * Cases for a standalone server that has two transaction logs and two snapshots. ZooKeeper 3.4 writes no snapshots in
+ * this setup.
+ */
 const standaloneWithData: readonly DamageCase[] = [
   ['no damage', {}],
-  // 3.4 has not written a snapshot yet and starts from the logs alone, so the content of a lost snapshot would be unknown.
+  // Skip these cases on ZooKeeper 3.4. It has written no snapshot at this point, so there is no way to tell what the
+  // damaged snapshot contained.
   ...casesSince('3.5.0', [
     ['the newest snapshot is empty', { 'snapshot.ffff': '' }],
     ['the newest snapshot contains only zeros', { 'snapshot.ffff': ZEROS }],
@@ -217,7 +233,10 @@ afterAll(async () => {
   for (const { ensemble } of fixtures) await ensemble.close();
 });
 
-/** Starts an ensemble once per value, writes that value and cuts the power. Then saves a copy of the first member's volume. */
+/**
+ * Prepares a volume as a power failure leaves it. Each of `values` rounds starts the ensemble, writes one znode and
+ * kills all members. The volume of the first member is then copied for the test cases.
+ */
 async function createFixture(size: number, values: number): Promise<Fixture> {
   const ensemble = await createLocalEnsemble({ size, launch: createEntrypointLaunch() });
   const { members } = ensemble;
@@ -267,8 +286,9 @@ function expandFileName(name: string, directory: string): string[] {
 }
 
 /**
- * Starts the member, and returns its termination message, or undefined once it has loaded its data. A standalone server answers ruok
- * before loading, so it is checked with srvr. An ensemble member cannot serve alone, but answers ruok only after loading.
+ * Starts the member. Returns its termination message if it exits, or undefined once it has loaded its data. A
+ * standalone server is polled with `srvr`, because it answers `ruok` before loading. An ensemble member is polled with
+ * `ruok`, because it cannot serve without a quorum.
  */
 async function startAndReadFailure({ ensemble, member }: Fixture): Promise<string | undefined> {
   const [command, expectedResponse] =
@@ -300,7 +320,10 @@ const scenarios: readonly Scenario[] = [
   ['a standalone server without a usable snapshot', standaloneWithoutSnapshot, { size: 1, values: 1 }],
   ['an ensemble member', memberWithData, { size: 3, values: 3 }],
 ];
-/** Before 3.5, such a member has either a snapshot from the leader or no data, depending on the start order. */
+/**
+ * Scenarios that need ZooKeeper 3.5 or later. In 3.4, the start order decides whether a member without writes has a
+ * snapshot at all.
+ */
 const scenariosSince35: readonly Scenario[] = [
   ['an ensemble member without writes', memberWithoutWrites, { size: 3, values: 0 }],
 ];
@@ -345,9 +368,9 @@ function defineCases(cases: readonly DamageCase[], { size, values }: Scenario[2]
 let ensemble: LocalEnsemble | undefined;
 afterEach(() => ensemble?.close());
 
-// In 3.4 the other members have no data before the first write, so there is nothing to sync from.
+// This test skips ZooKeeper 3.4, where members have no data before the first write and so have nothing to sync from.
 it.skipIf(!isVersionAtLeast('3.5.0'))(
-  'a former leader whose first snapshot file was left empty syncs from the other members',
+  'a former leader whose initial snapshot file is empty starts and syncs from the other members',
   async () => {
     const started = await startMembers({ size: 3, launch: createEntrypointLaunch() });
     ensemble = started;

@@ -10,7 +10,10 @@ import { getTestJavaHome } from '../../../support/real-members.ts';
 let child: ChildProcess | undefined;
 afterEach(() => child?.kill('SIGKILL'));
 
-/** Reads the metrics of a JVM from outside, and returns them with its MXBean values from just before and just after. */
+/**
+ * Starts a JVM and reads its metrics the way zk-entrypoint does, from another process. Also returns the values that the
+ * JVM's own MXBeans reported just before and just after that read.
+ */
 async function sampleJvm(...flags: readonly string[]) {
   const java = join(getTestJavaHome(), 'bin/java');
   const jvm = spawn(java, [...flags, '-Xmx128m', join(import.meta.dirname, 'Beans.java')], {
@@ -55,7 +58,7 @@ describe('the JVM metrics', () => {
     ['G1GC', 14],
     ['ZGC', 10],
   ])(
-    'the metrics that are read from outside the JVM match the values of its own MXBeans (garbage collector: %s)',
+    'the values that zk-entrypoint reads from outside the JVM match those that the JVM reports through its MXBeans (garbage collector: %s)',
     async (collector, minimumSamples) => {
       const { before, after, families, stats } = await sampleJvm(`-XX:+Use${collector}`);
       let compared = 0;
@@ -65,7 +68,8 @@ describe('the JVM metrics', () => {
           if (/^process_|_(?:un)?loaded_total$/.test(key)) continue;
           const [first, second] = [before.get(key), after.get(key)];
           if (first === undefined || second === undefined) throw new Error(`${key} has no MXBean value`);
-          // Counts and limits must match exactly. MXBeans round each collection to milliseconds, and memory use changes between reads.
+          // Counts and limits must match exactly. GC times get a tolerance because MXBeans round them to milliseconds.
+          // Memory usage and loaded classes get one because they change between reads.
           const [scale, tolerance] = key.startsWith('jvm_gc_collection_seconds_sum')
             ? [MILLISECONDS, 60]
             : key.includes('_used')

@@ -17,19 +17,20 @@ const version = readdirSync(join(home, 'lib')).flatMap(
   (name) => /^zookeeper-(\d+\.\d+\.\d+)/.exec(name)?.[1] ?? [],
 )[0] as string;
 
-// The unit tests compare the table of zoo.cfg keys with this recording, so the recording must match the real jars.
+// The repository has a recorded list of the zoo.cfg keys in each ZooKeeper version. Unit tests rely on that list, so
+// this test checks it against the real jar.
 it('the zoo.cfg keys in the ZooKeeper jar match the list that this repository has recorded for that version', () => {
   const recorded = [...readRecordedKeys()].filter(([, releases]) => releases.includes(version));
   expect(extractConfigKeys(home)).toEqual(recorded.map(([name]) => name));
 });
 
-it('the exit code names in the ZooKeeper jar match the names that zk-entrypoint uses', () => {
+it('zk-entrypoint uses the same names for exit codes as the ExitCode enum in the ZooKeeper jar', () => {
   const names = extractClassStrings(home, /^org\/apache\/zookeeper\/server\/ExitCode$/);
-  // The ExitCode enum was added in 3.5.
+  // ZooKeeper 3.4 has no ExitCode enum, so no names are expected there.
   expect(names).toEqual(version.startsWith('3.4.') ? [] : Object.values(ZOOKEEPER_EXIT_CODE_NAMES));
 });
 
-it('zk-entrypoint knows every four-letter word in the ZooKeeper jar, and the newest jar supports every word that zk-entrypoint knows', () => {
+it('the list of four-letter commands in zk-entrypoint matches the commands in the ZooKeeper jar', () => {
   const strings = extractClassStrings(
     home,
     /^org\/apache\/zookeeper\/server\/(ServerCnxn|command\/FourLetterCommands)$/,
@@ -37,15 +38,16 @@ it('zk-entrypoint knows every four-letter word in the ZooKeeper jar, and the new
   const words = strings.filter((text) => /^[a-z]{4}$/.test(text) && text !== 'true');
   expect(words).not.toEqual([]);
   expect(FOUR_LETTER_WORDS).toEqual(expect.arrayContaining(words));
-  // No version has removed a four-letter word.
+  // ZooKeeper has never removed a four-letter command, so the newest version must support every command that
+  // zk-entrypoint lists.
   if (version === formatZooKeeperVersion(NEWEST_TESTED_VERSION))
     expect(words).toEqual(expect.arrayContaining([...FOUR_LETTER_WORDS]));
 });
 
-/** The mntr keys that only 3.4 reports. */
+/** The keys in the output of the `mntr` command that only ZooKeeper 3.4 reports. */
 const KEYS_ONLY_IN_3_4 = ['followers', 'fsync_threshold_exceed_count'];
 
-it('the newest ZooKeeper jar contains every mntr key that zk-entrypoint knows, except those that only ZooKeeper 3.4 reports', () => {
+it('every `mntr` metric name that zk-entrypoint uses exists in the newest ZooKeeper jar, except for names that are specific to ZooKeeper 3.4', () => {
   const strings = new Set(extractClassStrings(home, /^org\/apache\/zookeeper\/server\//));
   // ZooKeeper builds the per-namespace keys at runtime, so they are not in the jar.
   const literalKeys = [...MNTR_METRIC_NAMES.keys()].filter((key) => !key.endsWith('_per_namespace'));

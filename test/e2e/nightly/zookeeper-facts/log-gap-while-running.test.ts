@@ -1,6 +1,7 @@
 /**
- * Shows why a check of the transaction logs at startup cannot replace snapshotSizeFactor=-1. A SNAP sync does not start a new log
- * file (Learner.syncWithLeader), so a running server gets a gap in the middle of the file that it has open.
+ * These tests show why zk-entrypoint sets snapshotSizeFactor=-1, which stops a leader from syncing followers from its
+ * on-disk log. Checking the log for gaps at startup would not be enough. A running server that receives a snapshot
+ * (SNAP sync) keeps writing to its open log file, so the gap appears later (Learner.syncWithLeader).
  */
 import { afterEach, describe, expect, it } from 'vitest';
 import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
@@ -9,12 +10,16 @@ import { cutPower, stop, write } from '../../../../scripts/lib/local-ensemble/me
 import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
 import { createEntrypointLaunch, getTestZooKeeperHome } from '../../../support/real-members.ts';
 
-/** More than the transactions that a leader keeps in memory (commitLogCount, 500). */
+/**
+ * The number of writes that a member misses. It exceeds the 500 transactions that a leader keeps in memory
+ * (commitLogCount).
+ */
 const WRITES = 700;
 const POLL = { timeout: 60_000 };
 /**
- * The strictest way to allow a sync from the log. The size limit is far below the 64 MiB of a log file, and the first file does not
- * count toward it (FileTxnIterator.getStorageSize), so the leader sends transactions only from its newest file.
+ * A setting that lets the leader sync followers only from its newest log file. The resulting size limit is far below
+ * the 64 MiB of one log file, but the first file that is read does not count toward the limit
+ * (FileTxnIterator.getStorageSize).
  */
 const NEWEST_LOG_ONLY = 'snapshotSizeFactor=0.01';
 
@@ -40,8 +45,8 @@ async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void
 }
 
 /**
- * Lets the third member miss writes, receive a snapshot and become the leader. Returns how many of those writes the first member
- * lacks after it has synced with that leader.
+ * Makes the third member miss some writes, catch up from a snapshot, and become the leader. The first member then syncs
+ * from that leader. Returns how many of those writes are missing on the first member.
  */
 async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: string): Promise<number> {
   const created = await createLocalEnsemble({
@@ -60,7 +65,8 @@ async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: str
   const thirdJvm = third.jvmPid() ?? Number.NaN;
   if (absence === 'frozen') process.kill(thirdJvm, 'SIGSTOP');
   else await cutPower(third);
-  // After a restart, the other two write to new log files, so the third member needs a snapshot.
+  // Restart the other two members so that they begin new log files. The third member can then catch up only from a
+  // snapshot.
   await stop(first, second);
   for (const member of [first, second]) member.start();
   await waitUntilServing(first, second);
@@ -74,7 +80,8 @@ async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: str
   await waitUntilServing(second, third);
   await writeBelow('/after-the-gap', third);
   await waitUntilInSync(second, third);
-  // Of two members with the same zxid, the one with the higher id is elected.
+  // Force an election. The third member wins it, because both members have the same zxid and the third has the higher
+  // ID.
   await stop(second);
   second.start();
   await waitUntilServing(second, third);
@@ -84,19 +91,19 @@ async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: str
   return (await findMissingWrites(first, '/gap', writesInGap)).length;
 }
 
-// ZooKeeper 3.4 never syncs a follower from the log on disk.
+// These tests skip ZooKeeper 3.4, whose leader never syncs a follower from the on-disk transaction log.
 describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
-  'a leader that has a gap in its transaction log because it once caught up from a snapshot',
+  'a leader with a gap in its transaction log, left by an earlier snapshot sync',
   () => {
-    it('with the defaults of zk-entrypoint, a follower that syncs from this leader gets every write, even if the leader has not restarted since the gap began', async () => {
+    it('with the default settings of zk-entrypoint, a follower that syncs from this leader receives every write', async () => {
       expect(await countLostWrites('frozen', '')).toBe(0);
     });
 
-    it('when syncing from the newest log file is enabled, a follower still gets every write if the leader restarted before it received the snapshot', async () => {
+    it('if the leader began a new log file after the gap, a follower that is synced from that file receives every write', async () => {
       expect(await countLostWrites('restarted', NEWEST_LOG_ONLY)).toBe(0);
     });
 
-    it('negative control: when syncing from the newest log file is enabled and the leader has not restarted since the gap began, a follower misses writes', async () => {
+    it('negative control: if the gap is inside the newest log file, a follower that is synced from that file misses writes', async () => {
       expect(await countLostWrites('frozen', NEWEST_LOG_ONLY)).toBeGreaterThan(WRITES);
     });
   },

@@ -10,9 +10,15 @@ import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-
 import { createEntrypointLaunch, getTestZooKeeperHome } from '../../../support/real-members.ts';
 
 const SERVING = { timeoutMs: 60_000 };
-/** More than the changes that a leader keeps in memory (zookeeper.commitLogCount, 500). */
+/**
+ * The number of writes that a stopped member misses. It exceeds the 500 transactions that a leader keeps in memory
+ * (zookeeper.commitLogCount).
+ */
 const CHANGES = 700;
-/** The leader syncs from its logs only if they are small relative to the snapshot, so the tree is large and logs do not preallocate 64 MiB. */
+/**
+ * A leader syncs followers from its transaction logs only if the logs are small compared with the snapshot. These
+ * constants therefore make the snapshot large and the log files small.
+ */
 const LARGE_NODES = 200;
 const LARGE = 'x'.repeat(10_000);
 const SMALL_LOGS = 'preAllocSize=64';
@@ -55,7 +61,10 @@ async function zxid({ host, port }: LocalMember): Promise<string | undefined> {
   return srvr.serving ? srvr.zxid : undefined;
 }
 
-/** Returns the acknowledged writes that the last member lacks after it has synced from a leader that was also down for a while. */
+/**
+ * Makes a member with a gap in its transaction log the leader, and lets the fifth member sync from it. Returns the
+ * acknowledged writes that are then missing on the fifth member.
+ */
 async function missingAfterwards(extra: string): Promise<number[]> {
   ensemble = await createLocalEnsemble({
     size: 5,
@@ -75,7 +84,8 @@ async function missingAfterwards(extra: string): Promise<number[]> {
   four.start();
   await serving(...five);
   await create(one, ['/last-that-both-have'], '');
-  // Wait until both members have also logged the closing of that session.
+  // Wait until the fourth and fifth members have logged every transaction, including the one that closed the client
+  // session above.
   await expect.poll(() => Promise.all([four, last].map(zxid))).toEqual([await zxid(one), await zxid(one)]);
   await cutPower(four, last);
   const numbers = Array.from({ length: CHANGES }, (_, number) => number);
@@ -84,16 +94,18 @@ async function missingAfterwards(extra: string): Promise<number[]> {
     numbers.map((number) => `/w/${String(number).padStart(10, '0')}`),
     LARGE.slice(0, 3_000),
   );
-  // A new leader takes a snapshot first, and a purge then removes the older logs.
+  // Restart the three running members so that they write new snapshots, and then delete their older transaction logs.
   await stop(one, two, three);
   for (const member of [one, two, three]) member.start();
   await serving(one, two, three);
   for (const { directory } of [one, two, three]) purge(directory);
-  // The fourth member therefore receives a snapshot, which leaves a gap in its own log.
+  // With those logs gone, the fourth member must catch up from a snapshot, which leaves a gap in its own transaction
+  // log.
   four.start();
   await serving(one, two, three, four);
   expect(await findMissingWrites(four, '/w', numbers)).toEqual([]);
-  // Among members with the same zxid, the one with the highest id is elected.
+  // Force an election. The fourth member wins it, because all running members have the same zxid and the fourth has the
+  // highest ID.
   const led = five[((await leader()) ?? 0) - 1] as LocalMember;
   await stop(led);
   await serving(...[one, two, three, four].filter((each) => each !== led));
@@ -105,13 +117,13 @@ async function missingAfterwards(extra: string): Promise<number[]> {
   return findMissingWrites(last, '/w', numbers);
 }
 
-// Before 3.5, ZooKeeper never syncs a follower from the log on disk.
+// These tests skip ZooKeeper 3.4, whose leader never syncs a follower from the on-disk transaction log.
 describe.skipIf(getTestZooKeeperHome().includes('3.4'))('a leader with a gap in its transaction log', () => {
-  it('with the defaults of zk-entrypoint, a returning member receives every write that it missed', async () => {
+  it('with the default settings of zk-entrypoint, a member that syncs from this leader after an outage receives every write that it missed', async () => {
     expect(await missingAfterwards(SMALL_LOGS)).toEqual([]);
   });
 
-  it('negative control: with ZooKeeper’s default snapshotSizeFactor, a returning member does not receive the writes in the gap (ZOOKEEPER-2846)', async () => {
+  it('negative control: with ZooKeeper’s default snapshotSizeFactor, a member that syncs from this leader misses the writes in the gap (ZOOKEEPER-2846)', async () => {
     const missing = await missingAfterwards(`${SMALL_LOGS}\nsnapshotSizeFactor=0.33`);
     expect(missing.length).toBeGreaterThan(CHANGES - 10);
   });

@@ -50,8 +50,9 @@ async function writeWithRetry(member: LocalMember, path: string, value: string):
   await expect.poll(attempt).toBe('acknowledged');
 }
 
-// Each scenario is the reason for a safety check in zk-entrypoint, whose finding code is in the title.
-describe('negative controls: ZooKeeper without the safety checks of zk-entrypoint', () => {
+// Each test shows a failure of plain ZooKeeper that zk-entrypoint prevents. The title ends with the error code of the
+// check that prevents it.
+describe('failures of plain ZooKeeper that the safety checks of zk-entrypoint prevent', () => {
   it('an acknowledged write is lost when two of three members start with empty volumes and form a quorum (prevented by ZK-VOLUME-028)', async () => {
     const [one, two, three] = (await startPlainEnsemble(3)).members;
     await stop(one, two, three);
@@ -78,7 +79,8 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
     for (const member of [cloned, lagging]) member.start();
     await waitForServingMembers(cloned, lagging);
     expect(await read(cloned, '/later')).toBe(LOST);
-    // A script that rewrites myid at every start, like the one in the Kubernetes tutorial, hides the mistake.
+    // The launcher has rewritten myid, as the script in the Kubernetes tutorial does, so nothing shows that the volume
+    // came from another member.
     expect(readFileSync(join(cloned.directory, 'data/myid'), 'utf8').trim()).toBe(String(cloned.id));
   });
 
@@ -93,7 +95,8 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
     await write(one, '/orders', 'kept');
     await stop(one, two, three, ...other);
     swapVolumes(one, other[0]);
-    // Start the third member last, so that the quorum needs the foreign volume. Otherwise the two intact members could elect a leader first.
+    // Start the third member last, so that the first election includes the member with the other ensemble's volume.
+    // Otherwise the two intact members could elect a leader on their own.
     for (const member of [one, two]) member.start();
     await waitForServingMembers(one, two);
     three.start();
@@ -144,7 +147,8 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
     });
     await waitForServingMembers(second);
     for (const name of ['a', 'b', 'c', 'd']) await write(first, `/first-${name}`, 'x');
-    // The restart writes a snapshot with a higher zxid than the second server has reached.
+    // Restart the first server so that it writes a snapshot. That snapshot has a higher zxid than the second server's
+    // next write, so recovery will skip that write.
     await stop(first);
     first.start({ memberAddresses: memberAddresses.slice(0, 1) });
     await waitForServingMembers(first);
@@ -155,7 +159,8 @@ describe('negative controls: ZooKeeper without the safety checks of zk-entrypoin
     expect(await read(first, '/second')).toBe(LOST);
   });
 
-  // Before 3.6, a member never bootstraps an empty database while another member has data.
+  // This test needs ZooKeeper 3.6 or later. With older versions, a member never creates an empty database while another
+  // member has data.
   it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
     'an acknowledged write is lost when the server list shrinks before new, empty members have synced (prevented by ZK-VOLUME-028)',
     async () => {

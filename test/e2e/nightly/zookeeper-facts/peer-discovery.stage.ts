@@ -17,17 +17,23 @@ const { FOLDER = '', PROGRAM = '', NAMES = '', JVMFLAGS = '', SCENARIO = '' } = 
 const MEMBERS = [0, 1, 2];
 const TIMEOUT_MS = 90_000;
 
-/** Just after the sixth election notification, at 12.6 s. With ZooKeeper's default backoff, the next one follows at 25.4 s. */
+/**
+ * How long the DNS record stays missing. It returns just after the member sends its sixth election notification, at
+ * 12.6 s. With ZooKeeper's default backoff, the member would not try again until 25.4 s.
+ */
 const DNS_RECORD_DELAY_MS = 13_600;
 
-/** Endpoints are updated some time after a pod ends, so its name still resolves to the old address. */
+/**
+ * How long the name of a deleted pod still resolves to its old address, because Kubernetes updates endpoints with a
+ * delay.
+ */
 const ENDPOINTS_LAG_MS = 1_500;
 /** How long Java caches a DNS lookup by default (networkaddress.cache.ttl). */
 const DEFAULT_DNS_CACHE_MS = 30_000;
 /** Slightly more than the DNS cache time that zk-entrypoint sets (sun.net.inetaddr.ttl=1). */
 const SHORT_DNS_CACHE_MS = 2_000;
 
-/** How long the new leader is unreachable. A busy node can delay the port by this much. */
+/** How long the quorum port of the new leader is unreachable. On a busy node, the port can really open this late. */
 const PORT_DELAY_MS = 1_000;
 
 const hostOf = (member: number) => `zk-${member}.zk.test`;
@@ -39,7 +45,10 @@ function publishDnsRecords(members: readonly number[]): void {
   writeFileSync(NAMES, JSON.stringify(names));
 }
 
-/** Starts a member. As in a pod, its own name is in its hosts file, regardless of DNS. */
+/**
+ * Starts a member. Like a pod, the member has its own name in /etc/hosts, so it can resolve that name without a DNS
+ * record.
+ */
 function start(member: number) {
   const directory = join(FOLDER, String(member));
   mkdirSync(directory, { recursive: true });
@@ -95,7 +104,7 @@ async function kill(member: number): Promise<void> {
 async function runLateDnsRecord(): Promise<number> {
   publishDnsRecords([1, 2]);
   await kill(0);
-  // Otherwise the other members would still reach it through their DNS caches.
+  // Wait until the DNS caches of the other members expire, so that they can no longer resolve zk-0.
   await sleep(SHORT_DNS_CACHE_MS);
   start(0);
   await waitUntil(() => readFileSync(join(FOLDER, '0/out'), 'utf8').includes('LOOKING'));
@@ -131,7 +140,8 @@ async function runNewAddress(): Promise<number> {
 /** Blocks the quorum port while `action` runs. The routing rules affect only this script's network namespace. */
 async function withQuorumPortBlocked(action: () => Promise<unknown>): Promise<void> {
   const rule = ['pref', '50', 'ipproto', 'tcp', 'dport', '2888', 'prohibit'];
-  // The kernel's rule for local addresses comes first by default, so move it behind the blocking rule.
+  // By default, the routing rule for local addresses has the highest priority. Lower its priority, so that the blocking
+  // rule applies first.
   await execa('ip', ['rule', 'add', 'pref', '100', 'lookup', 'local']);
   await execa('ip', ['rule', 'del', 'pref', '0']);
   await execa('ip', ['rule', 'add', ...rule]);

@@ -50,46 +50,53 @@ async function measureRecoveryMs(
   return Number(stdout);
 }
 
-/** Restores ZooKeeper's default election backoff and the JVM's default caching of failed DNS lookups. */
+/**
+ * JVM flags that undo the tuning of zk-entrypoint. They restore ZooKeeper's default election backoff and Java's default
+ * caching of failed DNS lookups.
+ */
 const DEFAULT_DNS_FLAGS =
   '-Dzookeeper.fastleader.maxNotificationInterval=60000 -Djava.security.properties=/dev/null';
 
-/** Before 3.9, the other members connect to the address that they resolved earlier. */
+/**
+ * Whether a restarted member needs a DNS record to rejoin. Before ZooKeeper 3.9, its peers reuse the address that they
+ * resolved earlier.
+ */
 const needsDnsRecord = isAtLeast(getTestZooKeeperVersion(), '3.9.0');
 
 describe.runIf(canUnshare && needsDnsRecord)(
-  'a member whose DNS record is published only when it is ready',
+  'a restarted member whose DNS record is temporarily missing',
   () => {
-    it('the member serves soon after its DNS record is published again', async () => {
+    it('the member serves clients within 9 seconds after its DNS record returns', async () => {
       expect(await measureRecoveryMs('late DNS record')).toBeLessThan(9_000);
     });
 
-    it('negative control: with the default election backoff of ZooKeeper and the default DNS caching of Java, the member takes much longer to serve', async () => {
+    it('negative control: with the default settings of ZooKeeper and Java, the member needs more than 9 seconds to serve after its DNS record returns', async () => {
       expect(await measureRecoveryMs('late DNS record', DEFAULT_DNS_FLAGS)).toBeGreaterThan(9_000);
     });
   },
 );
 
 describe.skipIf(!canUnshare)('a former leader that restarts with a new IP address', () => {
-  it('a member that needs the former leader for a quorum finds its new address promptly', async () => {
+  it('another member finds the new address and forms a quorum with the former leader within 9 seconds', async () => {
     expect(await measureRecoveryMs('new address')).toBeLessThan(9_000);
   });
 
-  it('negative control: with the default DNS cache time of Java, the new address is found much later', async () => {
+  it('negative control: with the default DNS cache time of Java, another member needs more than 9 seconds to find the new address', async () => {
     expect(await measureRecoveryMs('new address', '-Dsun.net.inetaddr.ttl=30')).toBeGreaterThan(9_000);
   });
 });
 
-/** Restores ZooKeeper's default timeouts for connecting to a new leader. */
+/** JVM flags that restore ZooKeeper's default timeouts for a follower that connects to a new leader. */
 const DEFAULT_CONNECT_FLAGS =
   '-Dzookeeper.leaderConnectDelayDuringRetryMs=100 -Dzookeeper.leader.maxTimeToWaitForEpoch=-1';
 
-describe.runIf(canUnshare)('a new leader whose port opens a second late', () => {
+describe.runIf(canUnshare)('a newly elected leader whose quorum port opens one second late', () => {
   it('the followers connect to the leader without another election', async () => {
     expect(await measureRecoveryMs('late port')).toBeLessThan(12_000);
   });
 
-  // Before 3.6, a follower retries for four seconds.
+  // This test needs ZooKeeper 3.6 or later. In older versions, a follower retries for four seconds, so a one-second
+  // delay is harmless.
   it.runIf(isAtLeast(getTestZooKeeperVersion(), '3.6.0'))(
     'negative control: with the default connection timeouts of ZooKeeper, the leader has no followers until initLimit expires',
     async () => {

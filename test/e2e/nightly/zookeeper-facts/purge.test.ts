@@ -14,7 +14,10 @@ import {
 
 const ROUNDS = 40;
 const release = getTestZooKeeperVersion();
-/** 3.4 does not read files with a suffix but still purges them by name, whereas zk-entrypoint keeps them. */
+/**
+ * Whether this ZooKeeper version reads data files with a name suffix, such as `.bak`. ZooKeeper 3.4 does not read such
+ * files but does purge them, whereas zk-entrypoint keeps them.
+ */
 const readsSuffixedFiles = hasFeature(release, 'allowsFileNameSuffix');
 const SUFFIXES = readsSuffixedFiles ? ['', '', '', '', '.tmp', '.bak'] : [''];
 
@@ -43,7 +46,8 @@ it('when zk-entrypoint purges old snapshots and transaction logs, it deletes the
         );
     }
     const intactCount = new Set(snapshots.filter((name) => !damaged.has(name))).size;
-    // ZooKeeper also deletes the unusable snapshots that startup has renamed.
+    // At startup, zk-entrypoint renames unusable snapshots. Add such a file to check that ZooKeeper's own purge deletes
+    // it.
     if (intactCount >= 3) writeFileSync(join(zooKeeperDir, 'version-2/snapshot.unusable.5'), '');
     await purgeOldDataFiles(
       await lockVolume({ dataDir: entrypointDir, dataLogDir: entrypointDir }),
@@ -59,7 +63,8 @@ it('when zk-entrypoint purges old snapshots and transaction logs, it deletes the
       stdio: 'ignore',
     });
     const listRemaining = (directory: string) => readdirSync(join(directory, 'version-2')).toSorted();
-    // With fewer than three intact snapshots, zk-entrypoint deletes nothing but ZooKeeper may. 3.4 also counts damaged snapshots.
+    // zk-entrypoint may keep more files than ZooKeeper in two cases. It deletes nothing if fewer than three snapshots
+    // are intact. And unlike ZooKeeper 3.4, it does not count damaged snapshots among those to keep.
     if (intactCount >= 3 && readsSuffixedFiles)
       expect(listRemaining(entrypointDir)).toEqual(listRemaining(zooKeeperDir));
     else expect(listRemaining(entrypointDir)).toEqual(expect.arrayContaining(listRemaining(zooKeeperDir)));

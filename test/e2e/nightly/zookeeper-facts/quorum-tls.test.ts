@@ -9,8 +9,9 @@ import { TestCertificateAuthority } from '../../../support/mounted-secret.ts';
 import { getTestJavaHome, getTestZooKeeperHome } from '../../../support/real-members.ts';
 
 /**
- * Checks that the findings of `check` about a quorum certificate match how the servers behave. Each of the three servers has its own
- * IP address. Reverse DNS does not return the member's name, as for a pod that is not published yet.
+ * These tests compare what the `check` command reports about a quorum TLS certificate with how real servers behave.
+ * Each of the three servers has its own IP address. A reverse DNS lookup does not return the member's name, as for a
+ * pod that has no DNS record yet.
  */
 const IDS = [1, 2, 3];
 const network = process.pid & 0xffff;
@@ -34,7 +35,8 @@ beforeAll(() => {
   writeFileSync(join(directory, 'ca.crt'), authority.certificate);
   writeKeyStores('names', (id) => `DNS:${hostOf(id)}`);
   writeKeyStores('both', (id) => `DNS:${hostOf(id)},IP:${net.getMemberAddress(id)}`);
-  // A reverse lookup returns the name in the first line for an address.
+  // A reverse lookup returns the first name that the hosts file lists for an address. Put another name first, so that
+  // the lookup does not return the member's name.
   const lines = IDS.flatMap((id) => [
     `${net.getMemberAddress(id)} pod-${id}`,
     `${net.getMemberAddress(id)} ${hostOf(id)}`,
@@ -69,7 +71,10 @@ const tlsConfigLines = (kind: string, id: number, keys: readonly string[]) => [
   ...keys,
 ];
 
-/** Runs `check` in the network namespace of member 1, and returns the codes of its findings about settings. */
+/**
+ * Runs the `check` command in the network namespace of member 1, and returns the codes of the configuration problems
+ * that it reports.
+ */
 async function runCheck(kind: string, keys: readonly string[]): Promise<string[]> {
   const [file, ...wrapperArgs] = net.wrapCommand(1, [process.execPath]) as [string, ...string[]];
   const program = join(import.meta.dirname, '../../../../bin/zk-entrypoint');
@@ -89,7 +94,7 @@ async function runCheck(kind: string, keys: readonly string[]): Promise<string[]
   child.stdout.on('data', (chunk: Buffer) => (text += chunk));
   await new Promise((resolve) => child.once('close', resolve));
   const { findings } = JSON.parse(text) as { findings: { code: string; severity: string }[] };
-  // Findings about this machine's directories and memory are irrelevant here.
+  // Ignore problems with the test machine, such as its directories and memory, because they are unrelated to TLS.
   const relevant = findings.filter(({ code }) => !/^ZK-(VOLUME|SPACE|DISTRIBUTION|MEMORY)-/.test(code));
   return [...new Set(relevant.map(({ code }) => code))];
 }
@@ -158,7 +163,10 @@ const release = /zookeeper-(\d+\.\d+\.\d+)/.exec(getTestZooKeeperHome())?.[1] ??
 const NO_HOSTNAME_VERIFICATION = 'ssl.quorum.hostnameVerification=false';
 const NO_CLIENT_HOSTNAME_VERIFICATION = 'ssl.quorum.clientHostnameVerification=false';
 
-/** For certificates with only DNS names, per ZooKeeper version: the findings, whether the members serve, and the key that fixes it. */
+/**
+ * The expected results per ZooKeeper version if the certificates have only DNS names. `code` lists what the `check`
+ * command reports, `serve` says whether the members serve, and `remedy` is the zoo.cfg setting that makes them serve.
+ */
 const EXPECTATIONS: Readonly<Record<string, { code: string[]; serve: boolean; remedy: string }>> = {
   '3.8.0': { code: [], serve: false, remedy: NO_HOSTNAME_VERIFICATION },
   '3.9.3': { code: [], serve: true, remedy: NO_HOSTNAME_VERIFICATION },
@@ -168,21 +176,23 @@ const EXPECTATIONS: Readonly<Record<string, { code: string[]; serve: boolean; re
 describe.runIf(Object.hasOwn(EXPECTATIONS, release))(`quorum TLS in ZooKeeper ${release}`, () => {
   const expected = EXPECTATIONS[release] as (typeof EXPECTATIONS)[string];
 
-  it('if the certificates have both DNS names and IP addresses, the check command reports no problem and all members serve', async () => {
+  it('if the certificates have both DNS names and IP addresses, the `check` command reports no problem and all members serve', async () => {
     expect(await runCheck('both', [])).toEqual([]);
     startServers('both', []);
     expect(await countServing(60_000)).toBe(3);
   });
 
-  // 3.8 verifies a peer with a reverse lookup, which does not return the member's name here.
-  it('if the certificates have only DNS names, the result of the check command and whether the members serve are as recorded for this ZooKeeper version', async () => {
+  // ZooKeeper 3.8 cannot form a quorum in this test. It verifies a peer with a reverse DNS lookup, which does not
+  // return the member's name here.
+  it('if the certificates have only DNS names, the `check` command and the servers behave as expected for this ZooKeeper version', async () => {
     expect(await runCheck('names', [])).toEqual(expected.code);
     startServers('names', []);
-    // A working ensemble serves within seconds. One that is expected to fail gets the time of two elections.
+    // If the ensemble is expected to fail, wait only 15 seconds. That allows two elections, and a working ensemble
+    // would serve sooner.
     expect(await countServing(expected.serve ? 60_000 : 15_000)).toBe(expected.serve ? 3 : 0);
   });
 
-  it('if the certificates have only DNS names and the recommended setting turns off hostname verification, the check command reports no problem and all members serve', async () => {
+  it('if the certificates have only DNS names and hostname verification is off, the `check` command reports no problem and all members serve', async () => {
     expect(await runCheck('names', [expected.remedy])).toEqual([]);
     startServers('names', [expected.remedy]);
     expect(await countServing(60_000)).toBe(3);
