@@ -28,8 +28,8 @@ async function resolveExpiryTimes(stores: Readonly<Record<string, TlsStore>>, ho
   return (await resolveConfig(machine, options)).certificates;
 }
 
-describe('the certificate expiry times for /metrics', () => {
-  it('the metrics give the earliest certificate expiry of the key store and of the trust store separately', async () => {
+describe('certificate expiry metrics', () => {
+  it('the key store and the trust store each report the expiry time of the certificate that expires first', async () => {
     const stores: Record<string, TlsStore> = {
       '/tls/key.pem': {
         readAtMs: 1,
@@ -51,7 +51,7 @@ describe('the certificate expiry times for /metrics', () => {
     ['an expiry date that cannot be parsed', [{ ...certificateValidUntil(2031), validTo: 'some day' }]],
     ['another pod, whose files are not accessible', [certificateValidUntil(2031)], 'zk-1'],
   ])(
-    'no expiry time is exported if the expiry date of a certificate is not available (case: %s)',
+    'no expiry metric is exported if the expiry date of the certificate cannot be read (case: %s)',
     async (_, storedCertificates, hostName) => {
       const stores = { '/tls/key.pem': { readAtMs: 1, certificates: storedCertificates } };
       expect(await resolveExpiryTimes(stores, hostName)).toEqual([]);

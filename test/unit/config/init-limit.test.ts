@@ -24,7 +24,7 @@ describe('the default initLimit', () => {
     [645, '171'],
     [50_000, '200'],
   ])(
-    'the default initLimit grows with the snapshot size, from 10 up to 200 ticks (%i MiB gives %s)',
+    'the default initLimit grows with the snapshot size, from 10 up to 200 ticks (a snapshot of %i MiB gives %s ticks)',
     async (snapshotMib, initLimit) => {
       expect((await renderEntries(snapshotMib))['initLimit']).toBe(initLimit);
     },
@@ -34,12 +34,12 @@ describe('the default initLimit', () => {
     expect((await renderEntries(64, { ZK_TICK_TIME: '500' }))['initLimit']).toBe('74');
   });
 
-  it('an initLimit that was raised for a large snapshot does not lengthen the wait for an unreachable leader', async () => {
+  it('when initLimit is raised for a large snapshot, the timeout for connecting to the leader stays at 10 ticks', async () => {
     expect((await renderEntries(645))['connectToLearnerMasterLimit']).toBe('10');
     expect(await renderEntries(0)).not.toHaveProperty('connectToLearnerMasterLimit');
   });
 
-  it('an explicit ZK_INIT_LIMIT=10 is used even if the snapshot size would call for a higher limit', async () => {
+  it('an explicit ZK_INIT_LIMIT=10 is not raised, even if the snapshot is large', async () => {
     const entries = await renderEntries(645, { ZK_INIT_LIMIT: '10' });
     expect(entries['initLimit']).toBe('10');
     expect(entries).not.toHaveProperty('connectToLearnerMasterLimit');

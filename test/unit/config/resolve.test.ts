@@ -12,18 +12,19 @@ async function listFindings(variables: string): Promise<string[]> {
   return findings.map(({ severity, code, subject }) => `${severity} ${code} ${subject}`);
 }
 
-// An invalid variable falls back to its default, and findings about that default would be misleading.
+// When a variable is invalid, validation continues with its default value. Errors about that default would
+// confuse the user, who never set it.
 it.each([
   ['ZK_REPLICAS=3 ZK_DOMAIN=-x', ['error ZK-SETTING-001 ZK_DOMAIN']],
   ['ZK_REPLICAS=1 ZK_QUORUM_USER=zk ZK_QUORUM_PASSWORD=short', ['error ZK-SETTING-001 ZK_QUORUM_PASSWORD']],
   ['ZK_REPLICAS=1 ZK_CLIENT_PORT=abc ZK_HEALTH_PORT=2181', ['error ZK-SETTING-001 ZK_CLIENT_PORT']],
-  // An unrelated problem is reported in the same run.
+  // The invalid ZK_TICK_TIME must not hide the unrelated port conflict of ZK_HEALTH_PORT.
   [
     'ZK_REPLICAS=1 ZK_TICK_TIME=abc ZK_HEALTH_PORT=2181',
     ['error ZK-SETTING-001 ZK_TICK_TIME', 'error ZK-SETTING-012 ZK_HEALTH_PORT'],
   ],
 ])(
-  'an invalid variable causes one error and no follow-up errors about its default value (variables: %s)',
+  'an invalid variable is reported once, without follow-up errors about the default value that replaces it (variables: %s)',
   async (variables, expected) => {
     expect(await listFindings(variables)).toEqual(expected);
   },
@@ -44,7 +45,7 @@ it.each([
   'ZOO_CFG_EXTRA=x',
   'ZOO_FOO=1',
 ])(
-  'a variable that the first release accepted with ZK_STRICT=true still causes no error (case: %s)',
+  'with ZK_STRICT=true, a variable that the first zk-entrypoint release accepted is still accepted (variable: %s)',
   async (variables) => {
     const reported = await listFindings(`ZK_REPLICAS=3 ZK_STRICT=true ${variables}`);
     expect(reported.filter((line) => line.startsWith('error'))).toEqual([]);
@@ -52,7 +53,7 @@ it.each([
 );
 
 it.each(['ZOO_CFG_EXTRA=reconfigEnabled=true', 'ZOO_ENABLE_AUTH=yes', 'ZOO_PEER_TYPE=observer'])(
-  'if a variable of a third-party image causes an error, the message names that variable (case: %s)',
+  'if a ZOO_* variable from another ZooKeeper image causes an error, the error message names that variable (variable: %s)',
   async (variables) => {
     const machine = createFakeMachine({
       release: '3.9.6',
@@ -71,12 +72,12 @@ const SERVER_LIST = 'ZK_ENSEMBLE=server.1=zk-0:2888:3888;server.2=zk-1:2888:3888
 it.each([
   ['ZK_REPLICAS=2', 'ZK_MYID=1', 'zk-1', 2],
   [SERVER_LIST, 'ZK_MYID=1', 'zk-1', 2],
-  // In the remaining cases, the native variables and the host name do not determine the id.
+  // In the rows below, the ZK_* variables and the host name do not determine the server id, so ZOO_MY_ID is used.
   [SERVER_LIST, 'ZK_MYID=1', 'db3f', 1],
   ['ZK_REPLICAS=1', 'ZK_MYID=1', 'db3f', 1],
   ['', 'ZK_ENSEMBLE=server.1=a:2888:3888;server.2=b:2888:3888 ZK_MYID=2', 'zk-0', 2],
 ])(
-  'a server id in a third-party variable such as ZOO_MY_ID is used only if nothing else determines the id (ZK_* variables %s, third-party values %s, host %s, expected id %i)',
+  'ZOO_MY_ID sets the server id only if the ZK_* variables and the host name do not determine it (variables %s, translated from ZOO_*: %s, host %s, expected id %i)',
   async (variables, foreignVariables, hostName, expected) => {
     const machine = createFakeMachine({ hostName });
     const origin = { kind: 'foreign', label: 'ZOO_MY_ID' } as const;
@@ -95,7 +96,7 @@ it.each<['client' | 'quorum', string]>([
   ['quorum', ''],
   ['client', 'ZK_MEMBERSHIP=dynamic ZK_CLIENT_LOGIN=require'],
 ])(
-  'a certificate must allow client authentication if the member also presents it as a TLS client (%s certificate, variables "%s")',
+  'a certificate must be valid for client authentication if the server also uses it for outgoing TLS connections (%s certificate, variables "%s")',
   (side, variables) => {
     const input = parseVariables(`ZK_TLS_DIR=/tls ${variables}`);
     const { settings } = readSettings({ variables: input, files: new Map() });
@@ -106,10 +107,11 @@ it.each<['client' | 'quorum', string]>([
 it.each<['client' | 'quorum', string]>([
   ['quorum', 'ZK_EXTRA_CONFIG=ssl.quorum.clientAuth=none'],
   ['client', ''],
-  // The supervisor commits a reconfig over the plaintext port on loopback, unless client certificates are mandatory.
+  // With dynamic membership, zk-entrypoint connects to its own server to run reconfig. That connection uses the
+  // plaintext port on loopback, so it needs a certificate only if clients are required to present one.
   ['client', 'ZK_MEMBERSHIP=dynamic'],
 ])(
-  'a certificate does not have to allow client authentication if the member never presents it as a TLS client (%s certificate, variables "%s")',
+  'a certificate need not be valid for client authentication if the server never presents it on outgoing connections (%s certificate, variables "%s")',
   (side, variables) => {
     const input = parseVariables(`ZK_TLS_DIR=/tls ${variables}`);
     const { settings } = readSettings({ variables: input, files: new Map() });
@@ -126,7 +128,7 @@ it.each([
   [NETTY, 'zookeeper.jsa', 'zookeeper.jsa'],
   ['', '', undefined],
 ])(
-  'the class data sharing archive that was built for Netty is used only if the server uses Netty (variables "%s", installed archives "%s", selected archive %s)',
+  'the JVM gets the Netty variant of the class data sharing (CDS) archive only if the server uses Netty (variables "%s", installed archives "%s", expected archive %s)',
   async (variables, present, expected) => {
     const machine = {
       ...createFakeMachine({ release: '3.9.6', variables: parseVariables(`ZK_REPLICAS=3 ${variables}`) }),
@@ -140,8 +142,9 @@ it.each([
   },
 );
 
-// Variable names such as IP, TLS or JVM also occur as words in many messages, and must not suppress them.
-it('if a manifest does not reveal the value of a variable, only the warnings about that variable are suppressed', async () => {
+// A manifest may have variables with short names such as IP, TLS or JVM. A warning must not be suppressed
+// just because its text contains the same word.
+it('if the value of a variable cannot be determined from a manifest, only the warnings about that variable are suppressed', async () => {
   const variables = parseVariables(
     'ZK_REPLICAS=3 ZK_TICK_TIME=0 ZK_PURGE_INTERVAL=0 ZK_SYNC_LIMIT=9000 JMXPORT=2181',
   );
@@ -156,7 +159,7 @@ it('if a manifest does not reveal the value of a variable, only the warnings abo
   expect(await codes(['ZK_PURGE_INTERVAL'])).toEqual(reported.filter((code) => code !== 'ZK-PURGE-001'));
 });
 
-it('JAVA_TOOL_OPTIONS in an env file determines the heap size', async () => {
+it('an -Xmx flag in JAVA_TOOL_OPTIONS sets the heap size even if the variable comes from an env file', async () => {
   const envFile = { path: '/pod.env', variables: { JAVA_TOOL_OPTIONS: '-Xmx222m' }, findings: [] };
   const machine = createFakeMachine({ release: '3.9.6', variables: { ZK_REPLICAS: '1' } });
   const { config } = await resolveConfig(machine, { versionAssumption: { kind: 'newest' }, envFile });

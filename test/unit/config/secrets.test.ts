@@ -10,7 +10,10 @@ import { createFakeMachine, type MachineDescription } from '../../support/fake-m
 
 const SECRET = 'Zq7-pLanTed-9xK';
 
-/** Returns all output for a configuration, together with the rendered files that other users can read. */
+/**
+ * Returns all text in which a secret could leak: the validation messages, the output of the `render` command,
+ * and the generated files that other users can read.
+ */
 async function collectOutput(description: MachineDescription): Promise<string> {
   const machine = createFakeMachine({ release: '3.9.6', ...description });
   const prepared = await resolveConfig(machine, { versionAssumption: { kind: 'nothing' } });
@@ -34,7 +37,7 @@ const key = fc
 const nonSecretPrefixes = new Set(['server', 'group', 'weight', 'authProvider']);
 const unknownKey = key.filter((name) => !nonSecretPrefixes.has(name.split('.')[0] ?? ''));
 
-describe('masking secrets in messages, render output and non-private files', () => {
+describe('keeping secrets out of messages, command output and files that other users can read', () => {
   it('the value of an unknown zoo.cfg key is masked, because it may be a secret', async () => {
     await fc.assert(
       fc.asyncProperty(unknownKey, async (name) => {
@@ -110,7 +113,7 @@ describe('masking secrets in messages, render output and non-private files', () 
     .filter(([, { kind }]) => !kind.parse(`${SECRET} %`).ok)
     .map(([, { variable }]) => variable);
   it.each(validatedVariables)(
-    'if %s_FILE points to a secret file by mistake, the error does not reveal the content',
+    'if %s_FILE points to a password file by mistake, the error message does not reveal the content of the file',
     async (variable) => {
       const variables = { ZK_REPLICAS: '3', [`${variable}_FILE`]: '/run/secrets/x' };
       if (variable === 'ZK_REPLICAS') Object.assign(variables, { ZK_REPLICAS: '' });
@@ -120,7 +123,7 @@ describe('masking secrets in messages, render output and non-private files', () 
     },
   );
 
-  it('if ZK_CLIENT_PORT_FILE points to a numeric secret by mistake, the error does not reveal the number', async () => {
+  it('if ZK_CLIENT_PORT_FILE points to a file with a numeric password by mistake, the error message does not reveal the password', async () => {
     const text = await collectOutput({
       variables: { ZK_CLIENT_PORT_FILE: '/f', ZK_REPLICAS: '1' },
       files: { '/f': '480815162342' },
@@ -172,7 +175,7 @@ describe('values that are not secrets', () => {
     expect(await collectOutputWith({ JVMFLAGS: flag })).toContain(flag);
   });
 
-  it('among the known zoo.cfg keys, only passwords and superDigest are masked', () => {
+  it('the value of a known zoo.cfg key is masked only if it is a password or the superDigest', () => {
     const hidden = KNOWN_CONFIG_KEYS.filter((name) => !isNonSecretKey(name));
     expect(hidden.length).toBeGreaterThan(4);
     expect(hidden.filter((name) => !/password$|superDigest$/i.test(name))).toEqual([]);

@@ -8,7 +8,7 @@ import {
   validateSecuritySteps,
 } from '../../../src/config/security-rollout.ts';
 
-/** The protocol that a member uses for outgoing connections at each step. */
+/** Maps each value of ZK_QUORUM_TLS and ZK_QUORUM_LOGIN to the kind of connection that a member opens to its peers. */
 const SENDS: Readonly<Record<string, string>> = {
   plain: 'plain',
   accept: 'plain',
@@ -17,7 +17,10 @@ const SENDS: Readonly<Record<string, string>> = {
   off: 'plain',
   require: 'secure',
 };
-/** The protocols that a member accepts on incoming connections at each step. */
+/**
+ * Maps each value of ZK_QUORUM_TLS and ZK_QUORUM_LOGIN to the kinds of connection that a member accepts from
+ * its peers.
+ */
 const ACCEPTS: Readonly<Record<string, readonly string[]>> = {
   plain: ['plain'],
   accept: ['plain', 'secure'],
@@ -28,13 +31,13 @@ const ACCEPTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 describe.each(['quorumTls', 'quorumLogin'] as const)(
-  'the steps for enabling %s in a running ensemble',
+  'enabling quorum TLS or SASL in a running ensemble, one rollout step at a time (%s)',
   (rollout) => {
     const { steps, code, variable } = SECURITY_ROLLOUTS[rollout];
     const [none, accept, both, last] = steps as [string, string, string, string];
     /**
-     * Returns the findings for a member that moves from `previous` to `current` while its peers are at the
-     * steps `others`.
+     * Returns the validation errors for a member that restarts at the rollout step `current` after it ran at
+     * the step `previous`. `others` lists the steps of the other members.
      */
     const findingsFor = (current: string, previous: string, others: readonly string[], voters = 3) => {
       const step = (name: string) => ({ [rollout]: name });
@@ -46,7 +49,7 @@ describe.each(['quorumTls', 'quorumLogin'] as const)(
       return [...validateSecuritySteps(configured, step(previous), others.map(step), voters)];
     };
 
-    it('two members at different steps are compatible only if each accepts the protocol that the other sends', () => {
+    it('two members are compatible only if each accepts the kind of connection (plain or secure) that the other opens', () => {
       for (const one of steps)
         for (const other of steps) {
           const isCompatible =
@@ -55,7 +58,7 @@ describe.each(['quorumTls', 'quorumLogin'] as const)(
         }
     });
 
-    it('a member may move one step forward or one step back', () => {
+    it('a member may restart with the next or the previous rollout step', () => {
       for (const [from, to] of [
         [none, accept],
         [accept, both],
@@ -70,14 +73,14 @@ describe.each(['quorumTls', 'quorumLogin'] as const)(
         }
     });
 
-    it('a member that skips a step is refused, and the error names the step to roll out first', () => {
+    it('skipping a rollout step is an error, and the message names the step to roll out first', () => {
       const [skipped] = findingsFor(last, none, []);
       expect(skipped).toMatchObject({ code, subject: variable, severity: 'error' });
       expect(skipped?.remedy).toMatch(/^roll out accept to all members first/);
       expect(findingsFor(none, last, [])[0]?.remedy).toMatch(/^roll out both /);
     });
 
-    it('a member is refused if most other members are two steps behind it, but not if only one is', () => {
+    it('in a three-member ensemble, a member may not start if both peers are two rollout steps behind, but may if only one is', () => {
       expect(findingsFor(both, accept, [none, accept])).toEqual([]);
       expect(findingsFor(both, accept, [none, none])).toHaveLength(1);
       expect(findingsFor(both, accept, [none, none], 1)).toEqual([]);
@@ -85,7 +88,7 @@ describe.each(['quorumTls', 'quorumLogin'] as const)(
   },
 );
 
-describe('detecting from zoo.cfg how far quorum TLS and SASL have been enabled', () => {
+describe('reading the quorum TLS and SASL modes from zoo.cfg', () => {
   const toConfigLines = (values: Readonly<Record<string, string>>) =>
     createEntries('ZK_EXTRA_CONFIG', values);
 
@@ -96,7 +99,7 @@ describe('detecting from zoo.cfg how far quorum TLS and SASL have been enabled',
     ['both', { sslQuorum: 'true', portUnification: 'true' }],
     ['tls', { sslQuorum: 'true' }],
   ])(
-    'sslQuorum and portUnification determine the current ZK_QUORUM_TLS step (step %s for %j)',
+    'the ZK_QUORUM_TLS mode is inferred from the sslQuorum and portUnification keys (expected mode %s, keys %j)',
     (step, lines) => {
       expect(readSecuritySteps(toConfigLines(lines)).quorumTls).toBe(step);
     },
@@ -111,7 +114,10 @@ describe('detecting from zoo.cfg how far quorum TLS and SASL have been enabled',
     ['accept', { [enabled]: 'True', [learner]: 'false', [server]: 'false' }],
     ['both', { [enabled]: 'True', [learner]: 'true', [server]: 'false' }],
     ['require', { [enabled]: 'True', [learner]: 'true', [server]: 'true' }],
-  ])('the quorum.auth.* keys determine the current ZK_QUORUM_LOGIN step (step %s for %j)', (step, lines) => {
-    expect(readSecuritySteps(toConfigLines(lines)).quorumLogin).toBe(step);
-  });
+  ])(
+    'the SASL mode (ZK_QUORUM_LOGIN) is inferred from the quorum.auth.* keys (expected mode %s, keys %j)',
+    (step, lines) => {
+      expect(readSecuritySteps(toConfigLines(lines)).quorumLogin).toBe(step);
+    },
+  );
 });

@@ -24,13 +24,13 @@ const WITHOUT_SPREADING: Change[] = [
   [`${POD}.topologySpreadConstraints`, undefined],
 ];
 
-describe('check --manifest on the kustomize base', () => {
+describe('check --manifest on the project’s kustomize base manifest', () => {
   it('the unmodified manifest causes no error, warning or note', async () => {
     expect(await listFindings(loadBaseManifest())).toEqual([]);
   });
 
   it.for<TestCase>([
-    // Members and pods.
+    // These cases have mistakes in the server list or in the identity of the pods.
     [
       'three replicas with a single-member server list',
       'error ZK-MANIFEST-015',
@@ -53,13 +53,13 @@ describe('check --manifest on the kustomize base', () => {
       ['StatefulSet spec.ordinals', { start: 1 }],
     ],
     ['a missing POD_UID', 'note ZK-MANIFEST-034', [`${CONTAINER}.env[1]`, { name: 'A', value: 'a' }]],
-    // Services.
+    // This case has a mistake in the headless Service.
     [
       'a headless Service without publishNotReadyAddresses',
       'warning ZK-MANIFEST-004',
       ['Service/zk-headless spec.publishNotReadyAddresses', undefined],
     ],
-    // Disruptions.
+    // In these cases, an eviction, a rolling update or a node failure could take down several members at once.
     [
       'a PodDisruptionBudget that allows two evictions',
       'warning ZK-MANIFEST-005',
@@ -86,7 +86,7 @@ describe('check --manifest on the kustomize base', () => {
         [{ labelSelector: UNRELATED_SELECTOR, topologyKey: 'kubernetes.io/hostname' }],
       ],
     ],
-    // Shutdown.
+    // In these cases, the termination grace period is too short for a clean shutdown.
     [
       'a grace period shorter than the shutdown timeouts',
       'warning ZK-MANIFEST-009',
@@ -97,7 +97,7 @@ describe('check --manifest on the kustomize base', () => {
       'warning ZK-MANIFEST-009',
       [`${CONTAINER}.lifecycle`, { preStop: { sleep: { seconds: 10 } } }],
     ],
-    // Volumes.
+    // In these cases, the data is not on a persistent volume.
     [
       'data on an emptyDir',
       'warning ZK-MANIFEST-014 StatefulSet/zk volumeMounts (ZK_DATA_DIR)',
@@ -110,7 +110,7 @@ describe('check --manifest on the kustomize base', () => {
       ...setConfig({ ZK_DATA_DIR: '/data' }),
       [`${CONTAINER}.securityContext.readOnlyRootFilesystem`, false],
     ],
-    // Findings that `start` would report.
+    // These cases have invalid settings, which the `start` command would also reject when the pod starts.
     ['a heap above the container memory limit', 'error ZK-MEMORY-001', ...setConfig({ ZK_HEAP_SIZE: '2G' })],
     [
       'a heap above the pod-level memory limit',
@@ -184,7 +184,7 @@ describe('check --manifest on the kustomize base', () => {
     },
   );
 
-  it('if two objects have the same name, the last one is used, as with kubectl', async () => {
+  it('if a manifest defines the same object twice, the last definition is used, as with kubectl', async () => {
     const fiveReplicas = applyChanges(
       loadBaseManifest().filter((tree) => valueAt(tree, 'kind') === 'ConfigMap'),
       ['ConfigMap data.ZK_REPLICAS', '5'],
@@ -263,7 +263,7 @@ describe('check --manifest with a cert-manager Certificate', () => {
     { kind: 'Certificate', metadata: { name: 'zk' }, spec: { secretName: 'zk-tls', dnsNames } },
   ];
 
-  it('a Certificate whose DNS names belong to another namespace is an error', async () => {
+  it('a Certificate is rejected if its DNS names are for a different namespace than the StatefulSet’s', async () => {
     expect(await listFindings(withCertificate('*.zk-headless.default.svc.cluster.local'))).toEqual([]);
     expect(await listFindings(withCertificate('*.zk-headless.prod.svc.cluster.local'))).toEqual([
       'error ZK-TLS-005 Certificate/zk spec.dnsNames',

@@ -14,7 +14,7 @@ export function readManifestFiles(...files: readonly string[]): string {
   return files.map((file) => readFileSync(join(KUBERNETES_MANIFESTS_DIR, file), 'utf8')).join('\n---\n');
 }
 
-/** Returns the documents of the three-member kustomize base. */
+/** Returns the parsed YAML documents of the kustomize base in image/kubernetes, which deploys three members. */
 export const loadBaseManifest = () =>
   parseYamlDocuments(
     readManifestFiles(
@@ -25,7 +25,7 @@ export const loadBaseManifest = () =>
     ),
   );
 
-/** Returns the documents of the Kubernetes tutorial manifest. */
+/** Returns the parsed YAML documents of the manifest from the Kubernetes ZooKeeper tutorial. */
 export const loadTutorialManifest = () => parseYamlDocuments(readManifestFiles('tutorial.yaml'));
 
 /** Parses YAML text into documents, and throws if it is invalid. */
@@ -35,14 +35,20 @@ export function parseYamlDocuments(text: string): YamlValue[] {
   return [...parsed.documents];
 }
 
-/** The locations of the pod spec and the container in the base StatefulSet. */
+/**
+ * The paths to the pod spec and to the ZooKeeper container in the StatefulSet, in the format that
+ * applyChanges expects.
+ */
 export const POD = 'StatefulSet spec.template.spec';
 export const CONTAINER = `${POD}.containers[0]`;
 
-/** A new value for a location such as `StatefulSet spec.replicas` or `Service/zk-client spec.selector`. */
+/**
+ * One edit to a manifest: the location of a field and its new value. A location names an object and a path in it,
+ * such as `StatefulSet spec.replicas` or `Service/zk-client spec.selector`.
+ */
 export type Change = readonly [location: string, value: YamlValue];
 
-/** Returns a copy of the documents with the changes applied. The value undefined deletes a field. */
+/** Returns a copy of the documents with the changes applied. A change whose value is undefined deletes the field. */
 export function applyChanges(documents: readonly YamlValue[], ...changes: readonly Change[]): YamlValue[] {
   const copies = structuredClone([...documents]);
   for (const [location, value] of changes) setAt(copies, location, value);
@@ -56,7 +62,7 @@ function setAt(documents: readonly YamlValue[], location: string, value: YamlVal
     (tree) =>
       valueAt(tree, 'kind') === kind && (name === undefined || valueAt(tree, 'metadata', 'name') === name),
   );
-  // A key that contains dots goes in brackets: metadata.labels[app.kubernetes.io/name].
+  // Split the path into keys. A key that contains dots is written in brackets: metadata.labels[app.kubernetes.io/name].
   const keys = path.match(/[^.[\]]+|(?<=\[)[^\]]+/g) ?? [];
   const last = keys.pop() as string;
   let parent = document as Record<string, YamlValue>;
@@ -69,19 +75,22 @@ function setAt(documents: readonly YamlValue[], location: string, value: YamlVal
   else parent[last] = value;
 }
 
-/** Runs the manifest check on the documents. */
+/** Checks the YAML documents as the `check --manifest` command does, and returns one result per workload. */
 export function checkManifestDocuments(documents: readonly YamlValue[]): Promise<CheckResult[]> {
   return checkKubernetesObjects(extractObjects(documents), { kind: 'newest' });
 }
 
-/** Returns the severity, code and subject of each finding, such as `error ZK-MANIFEST-015 StatefulSet/zk spec.replicas`. */
+/**
+ * Checks the documents and summarizes each error, warning or note like `error ZK-MANIFEST-015 StatefulSet/zk
+ * spec.replicas`.
+ */
 export async function listFindings(documents: readonly YamlValue[]): Promise<string[]> {
   return (await checkManifestDocuments(documents)).flatMap(({ findings }) =>
     findings.map(({ severity, code, subject }) => `${severity} ${code} ${subject}`),
   );
 }
 
-/** Returns the findings of all workloads as formatted lines. */
+/** Checks the documents and returns the full text of each error, warning or note. */
 export async function listManifestFindingLines(documents: readonly YamlValue[]): Promise<string[]> {
   return (await checkManifestDocuments(documents)).flatMap(({ findings }) => findings.map(formatFindingLine));
 }

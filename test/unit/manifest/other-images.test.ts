@@ -13,7 +13,10 @@ interface WorkloadOptions {
   readonly kind?: string;
 }
 
-/** Creates three members behind a headless Service, like the public Helm charts do. */
+/**
+ * Creates a manifest with a three-replica workload and a headless Service, similar to the public ZooKeeper
+ * Helm charts.
+ */
 function createManifest({
   image,
   env = {},
@@ -64,7 +67,7 @@ const getHost = (ordinal: number) => `zk-${ordinal}.zk-headless.default.svc.clus
 const joinHosts = (format: (ordinal: number) => string, separator = ' ') =>
   [0, 1, 2].map(format).join(separator);
 
-describe('workloads that do not run a ZooKeeper server', () => {
+describe('recognizing which workloads in a manifest run a ZooKeeper server', () => {
   it.each([
     ['confluentinc/cp-kafka:7.5.0', ['/etc/confluent/docker/run']],
     ['clickhouse/clickhouse-server', ['/entrypoint.sh']],
@@ -79,7 +82,7 @@ describe('workloads that do not run a ZooKeeper server', () => {
     ['confluentinc/cp-zookeeper', ['cub', 'zk-ready', 'zk:2181', '30']],
     ['zookeeper:3.9', ['sh', '-c', 'until nc -z zk 2181; do sleep 1; done; zkCli.sh -server zk create /a']],
   ])(
-    'a workload that does not run a supported ZooKeeper server is skipped with a note (image %s, command %j)',
+    'a workload that does not run a supported ZooKeeper server is reported as skipped (image %s, command %j)',
     async (image, command) => {
       const result = await checkWorkload({ image, containerFields: { command } });
       expect([result.ours, listCodes(result)]).toEqual([false, ['ZK-MANIFEST-001']]);
@@ -99,7 +102,7 @@ describe('workloads that do not run a ZooKeeper server', () => {
   );
 
   it.each(['Job', 'CronJob', 'ZookeeperCluster'])(
-    'an object of an unsupported kind is ignored even if it uses a ZooKeeper image (kind: %s)',
+    'a Job, CronJob or custom resource is ignored even if it uses a ZooKeeper image (kind: %s)',
     async (kind) => {
       expect(await checkDocuments(...createManifest({ image: 'zookeeper:3.9', kind }))).toEqual([]);
     },
@@ -116,7 +119,7 @@ describe('check --manifest on a Deployment', () => {
     expect([getSetting(other, '(id)'), listCodes(other, 'error')]).toEqual(['1', []]);
   });
 
-  it('a missing server list is an error if no variable or volume shows which third-party image the manifest was written for', async () => {
+  it('a Deployment of the zookeeper image without any variables causes an error about the missing server list', async () => {
     expect(listCodes(await checkWorkload({ image: 'zookeeper:3.9', ...single }), 'error')).toEqual([
       'ZK-SETTING-006',
     ]);
@@ -133,7 +136,7 @@ describe('check --manifest on a Deployment', () => {
 });
 
 describe('check --manifest on a manifest for a third-party ZooKeeper image', () => {
-  it('a manifest like Bitnami’s chart is accepted, and the result shows the equivalent ZK_* settings', async () => {
+  it('a manifest like the one from Bitnami’s Helm chart is accepted, and the result lists the equivalent ZK_* settings', async () => {
     const result = await checkWorkload({
       image: 'docker.io/bitnamilegacy/zookeeper:3.9.3-debian-12-r22',
       env: {
@@ -160,7 +163,7 @@ describe('check --manifest on a manifest for a third-party ZooKeeper image', () 
     { httpGet: { path: '/commands/ruok', port: 8080 } },
     { exec: { command: ['sh', '-c', 'curl -s localhost:8080/commands/ruok | grep null'] } },
   ])(
-    'a probe that calls the AdminServer is an error, because the AdminServer is disabled (probe: %j)',
+    'a probe that calls the AdminServer is an error, because zk-entrypoint disables the AdminServer by default (probe: %j)',
     async (probe) => {
       const livenessProbe = { ...probe, timeoutSeconds: 5 };
       const env = {
@@ -171,7 +174,7 @@ describe('check --manifest on a manifest for a third-party ZooKeeper image', () 
     },
   );
 
-  it('the server id and server list are derived for Confluent’s chart, although its shell command rewrites both variables', async () => {
+  it('the server id and server list are determined for Confluent’s Helm chart, even though its startup command computes them in a shell', async () => {
     const start =
       'ZOOKEEPER_SERVER_ID=$((${HOSTNAME##*-}+1)) ZOOKEEPER_SERVERS=`echo $ZOOKEEPER_SERVERS | sed s/a/b/` /etc/confluent/docker/run';
     const result = await checkWorkload({
@@ -236,7 +239,7 @@ describe('check --manifest on a manifest for a third-party ZooKeeper image', () 
       { 'zoo.cfg': 'dataDir=/data\ndynamicConfigFile=/data/zoo.cfg.dynamic' },
     ],
   ])(
-    'the server list is treated as unknown, with a note and no error, if the manifest does not show the final zoo.cfg (case: %s)',
+    'if the manifest does not contain the final zoo.cfg, the server list is reported as unknown instead of causing an error (case: %s)',
     async (_, data, containerFields) => {
       const [result] = (await withConfig(data, containerFields)) as [CheckResult];
       expect([listCodes(result, 'error'), getSetting(result, '(members)')]).toEqual([[], undefined]);
@@ -249,7 +252,7 @@ it.each([
   ['a hostPath volume', { hostPath: { path: '/srv/zk' } }, undefined],
   ['an init container', { emptyDir: {} }, [{ command: ['sh', '-c', 'cp -rL /in/* /conf/'] }]],
 ])(
-  'the server list and data directory are treated as unknown if zoo.cfg may be supplied at run time (source: %s)',
+  'the manifest check treats the server list and data directory as unknown if zoo.cfg may be supplied at run time (source: %s)',
   async (_, source, initContainers) => {
     const containerFields = { volumeMounts: [{ name: 'conf', mountPath: '/conf' }] };
     const [statefulSet, service] = createManifest({ image: 'zookeeper:3.9', containerFields });
@@ -262,10 +265,11 @@ it.each([
   },
 );
 
-describe('values from a Secret that is not in the input', () => {
+describe('variables that refer to a Secret that is missing from the manifest', () => {
   const secret = (name: string) => ({ name, valueFrom: { secretKeyRef: { name: 'zk-auth', key: 'x' } } });
 
-  // `kubectl get statefulset,configmap,service` leaves Secrets out.
+  // Secrets are often missing from the input, for example when it comes from `kubectl get
+  // statefulset,configmap,service`.
   it.each([
     [
       'bitnami/zookeeper',
@@ -281,7 +285,7 @@ describe('values from a Secret that is not in the input', () => {
     ],
     ['zk-entrypoint', secret('ZK_REPLICAS')],
   ])(
-    'a variable from a Secret that is not in the input causes a note, and no error about its missing value (image: %s)',
+    'the check notes that the value is unknown, and does not report the variable as unset (image: %s)',
     async (image, ...env) => {
       const result = await checkWorkload({ image, containerFields: { env } });
       expect(listCodes(result)).toContain('ZK-MANIFEST-018');
@@ -290,7 +294,7 @@ describe('values from a Secret that is not in the input', () => {
   );
 });
 
-it('a missing server list is not an error if envFrom refers to a ConfigMap that is not in the input', async () => {
+it('the manifest check does not report a missing server list if envFrom refers to a ConfigMap that is not in the manifest', async () => {
   const envFrom = [{ configMapRef: { name: 'c' } }];
   const result = await checkWorkload({ image: 'zk-entrypoint', containerFields: { envFrom } });
   expect([listCodes(result, 'error'), listCodes(result, 'note')]).toEqual([

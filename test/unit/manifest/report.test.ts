@@ -24,7 +24,7 @@ describe('the text report of check --manifest', () => {
     expect(format(createResult([]))).toEqual(['StatefulSet/zk: 2 pods would start (0 errors, 0 warnings)']);
   });
 
-  it('a warning for all pods is printed once, and a warning for some pods is printed under their names', () => {
+  it('a warning that applies to every pod is printed once, and a pod-specific warning is printed below the names of the affected pods', () => {
     expect(
       format(
         createResult([

@@ -9,13 +9,20 @@ import { parseRenderedZooCfg } from './zoo-cfg.ts';
 type Environment = Readonly<Record<string, string>>;
 
 /**
- * The states that a case can give a directory. `data` is a volume with snapshots, `logs` is a volume that also has transaction
- * logs, `apart` has only transaction logs, `mount` is an empty volume, `empty` is an empty directory outside any volume,
- * and `anonymous` has data on the image's anonymous volume.
+ * The words that a test case can use to describe a directory:
+ * - `data`: a volume with snapshots
+ * - `logs`: a volume with snapshots and transaction logs
+ * - `apart`: a directory with only transaction logs
+ * - `empty`: an empty directory outside any volume
+ * - `mount`: an empty volume
+ * - `anonymous`: data on an anonymous Docker volume that the image declares
  */
 const DIRECTORY_STATES = ['data', 'logs', 'apart', 'empty', 'mount', 'anonymous'];
 
-/** Resolves the configuration of a case. Keys that start with a slash describe directories and files, and the rest are variables. */
+/**
+ * Builds the configuration for one test case. A key that starts with a slash describes a directory or file.
+ * Every other key is an environment variable.
+ */
 function resolveCase({ HOSTNAME = 'abc123', ...rest }: Environment) {
   const entries = Object.entries(rest);
   const variables = Object.fromEntries(entries.filter(([name]) => !name.startsWith('/')));
@@ -45,7 +52,10 @@ function resolveCase({ HOSTNAME = 'abc123', ...rest }: Environment) {
   return resolveConfig({ ...machine, foreignDirectories }, { versionAssumption: { kind: 'nothing' } });
 }
 
-/** Summarizes the result of a case: the members, everything that differs from the defaults, and the findings. */
+/**
+ * Returns the result of a test case as lines of text: the server list, the non-default settings, and any
+ * errors or warnings.
+ */
 async function summarizeCase(environment: Environment, omittedCodes: readonly string[]): Promise<string[]> {
   const result = await resolveCase(environment);
   const { config, settings } = result;
@@ -74,8 +84,8 @@ async function summarizeCase(environment: Environment, omittedCodes: readonly st
   return [`  ${summary.join(' ')}`, ...findings.map((finding) => `  ${finding}`)];
 }
 
-// Each fixture has one case per line, with the expected result indented below it. The first case is the minimal environment,
-// and its findings are omitted from the results of the other cases.
+// Each fixture file has one test case per line, with the expected result indented below it. The first case is the
+// minimal environment. Its warnings and notes would repeat in the other cases, so they are listed only once.
 it.each(['bitnami', 'docker-library', 'confluent', 'several', 'directories'])(
   'the environments in compat-cases/%s.txt resolve to the recorded configurations',
   async (name) => {

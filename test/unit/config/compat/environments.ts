@@ -7,7 +7,10 @@ type Image = 'bitnami' | 'docker-library' | 'confluent';
 const integerBetween = (min: number, max: number) => fc.integer({ min, max }).map(String);
 const oneOf = (...texts: readonly string[]) => fc.constantFrom(...texts);
 
-/** Generators of realistic values, by a pattern for the end of the variable name. */
+/**
+ * Generators of realistic variable values. Each key is a regular expression that matches the end of a
+ * variable name.
+ */
 const VALUES_BY_SUFFIX: Readonly<Record<string, fc.Arbitrary<string>>> = {
   TICK_TIME: integerBetween(1_000, 3_000),
   INIT_LIMIT: integerBetween(5, 50),
@@ -31,7 +34,10 @@ const VALUES_BY_SUFFIX: Readonly<Record<string, fc.Arbitrary<string>>> = {
   CFG_EXTRA: oneOf('snapCount=5000 quorumListenOnAllIPs=true', 'tickTime=2500'),
 };
 
-/** Records which variables an image's scripts read, except those that define the server id and the server list. */
+/**
+ * Returns the names of the variables that a third-party image reads, by running the model of its startup script.
+ * The variables for the server id, server list and peer type are left out.
+ */
 function recordVariableNames(rules: ZooCfgModel): string[] {
   const names = new Set<string>();
   const get = (_: object, name: string) => names.add(name) && 'yes';
@@ -39,14 +45,20 @@ function recordVariableNames(rules: ZooCfgModel): string[] {
   return [...names].filter((name) => !/SERVERS$|MY_ID$|PEER_TYPE$/.test(name));
 }
 
-/** The variables that each image's scripts write to zoo.cfg. */
+/**
+ * Lists, for each third-party ZooKeeper image, the environment variables that its startup script turns into
+ * zoo.cfg entries.
+ */
 export const imageVariables: Readonly<Record<Image, readonly string[]>> = {
   bitnami: [...recordVariableNames(bitnamiRules), 'ZOO_CFG_globalOutstandingLimit', 'ZOO_CFG_leaderServes'],
   'docker-library': recordVariableNames(dockerLibraryRules),
   confluent: Object.keys(CONFLUENT_KEYS),
 };
 
-/** Returns a generator of values for a variable. Bitnami's scripts accept more spellings of a boolean than ZooKeeper does. */
+/**
+ * Returns a generator of values for a variable. Bitnami's scripts accept more spellings of a boolean than
+ * ZooKeeper does.
+ */
 function arbitraryValue(image: Image, name: string): fc.Arbitrary<string> {
   const [, value] =
     Object.entries(VALUES_BY_SUFFIX).find(([suffix]) => new RegExp(`(${suffix})$`).test(name)) ?? [];
@@ -56,7 +68,10 @@ function arbitraryValue(image: Image, name: string): fc.Arbitrary<string> {
 const listThreeServers = (entry: (id: number) => string, separator: string) =>
   [1, 2, 3].map(entry).join(separator);
 
-/** The minimal variables that identify each image, for a standalone server and for three members. */
+/**
+ * Minimal environments for each third-party image. The first is a standalone server, and the others have
+ * three members.
+ */
 const BASE_ENVIRONMENTS: Readonly<Record<Image, readonly Environment[]>> = {
   bitnami: [
     { ALLOW_ANONYMOUS_LOGIN: 'yes' },
@@ -82,7 +97,10 @@ const BASE_ENVIRONMENTS: Readonly<Record<Image, readonly Environment[]>> = {
   ],
 };
 
-/** Generates environments with a random subset of an image's variables. */
+/**
+ * Generates test environments for a third-party image: a minimal environment plus a random subset of the
+ * image's variables.
+ */
 export function arbitraryEnvironment(image: Image): fc.Arbitrary<Environment> {
   const extras = fc.record(
     Object.fromEntries(imageVariables[image].map((name) => [name, arbitraryValue(image, name)])),

@@ -1,10 +1,16 @@
-/** A reference model of another image: returns the zoo.cfg entries that its scripts generate from an environment. */
+/**
+ * A function that imitates the startup script of a third-party ZooKeeper image. It takes environment variables
+ * and returns the zoo.cfg entries that the script would generate.
+ */
 export type ZooCfgModel = (env: Readonly<Record<string, string>>) => ReadonlyMap<string, string>;
 
 const isYes = (text: string | undefined) => /^(1|yes|true)$/i.test(text ?? '');
 const toBooleanText = (text: string | undefined) => String(isYes(text));
 
-/** Models zookeeper_generate_conf in Bitnami's libzookeeper.sh (3.9), including the functions that it calls. */
+/**
+ * Imitates how Bitnami's image generates zoo.cfg: zookeeper_generate_conf in libzookeeper.sh (3.9) and the
+ * functions that it calls.
+ */
 export const bitnamiRules: ZooCfgModel = (env) => {
   const get = (name: string, fallback = '') => env[name] || fallback;
   const keys = new Map<string, string>([
@@ -79,7 +85,10 @@ function addStoreKeys(
     }
 }
 
-/** Models the official image's docker-entrypoint.sh (3.9.4) with the defaults from its Dockerfile. A line without a separator is ignored. */
+/**
+ * Imitates how the official zookeeper image generates zoo.cfg: docker-entrypoint.sh (3.9.4) with the defaults
+ * from the Dockerfile. A generated line without `=` or `:` is ignored.
+ */
 export const dockerLibraryRules: ZooCfgModel = (env) => {
   const get = (name: string, fallback: string) => env[name] || fallback;
   const lines = [
@@ -112,7 +121,10 @@ export const dockerLibraryRules: ZooCfgModel = (env) => {
   return keys;
 };
 
-/** Models Confluent's zookeeper.properties.template and configure script. */
+/**
+ * Imitates how Confluent's image generates its configuration: zookeeper.properties.template and the
+ * `configure` script.
+ */
 export const confluentRules: ZooCfgModel = (env) => {
   const keys = new Map<string, string>([
     ['dataDir', '/var/lib/zookeeper/data'],
@@ -136,7 +148,10 @@ export const confluentRules: ZooCfgModel = (env) => {
   return keys;
 };
 
-/** The TLS properties that exist for both client and quorum connections: `ZOOKEEPER_SSL_CRL` is ssl.crl, `ZOOKEEPER_SSL_QUORUM_CRL` is ssl.quorum.crl. */
+/**
+ * Maps the suffixes of Confluent's TLS variables to the suffixes of their zoo.cfg keys. Each has a client and a
+ * quorum variant: `ZOOKEEPER_SSL_CRL` sets ssl.crl, and `ZOOKEEPER_SSL_QUORUM_CRL` sets ssl.quorum.crl.
+ */
 const TLS_PROPERTIES = {
   CLIENT_AUTH: 'clientAuth',
   KEYSTORE_LOCATION: 'keyStore.location',
@@ -150,12 +165,15 @@ const TLS_PROPERTIES = {
   CIPHER_SUITES: 'ciphersuites',
   HOSTNAME_VERIFICATION: 'hostnameVerification',
   CRL: 'crl',
-  // The image misspells OCSP as OCPS.
+  // Confluent's image misspells OCSP as OCPS in the variable name.
   OCPS: 'ocsp',
   HANDSHAKE_DETECTION_TIMEOUT_MILLIS: 'handshakeDetectionTimeoutMillis',
 };
 
-/** The keys whose variable is the key in upper snake case: clientPort is `ZOOKEEPER_CLIENT_PORT`. */
+/**
+ * The zoo.cfg keys whose Confluent variable follows the regular naming pattern: `ZOOKEEPER_CLIENT_PORT` sets
+ * clientPort.
+ */
 const REGULAR_KEYS = [
   'clientPort',
   'clientPortAddress',
@@ -178,7 +196,10 @@ const REGULAR_KEYS = [
   'electionAlg',
 ];
 
-/** Maps the template's variables to their keys, except the keys that ZooKeeper ignores in zoo.cfg. */
+/**
+ * Maps the variables of Confluent's image to the zoo.cfg keys that they set. Keys that ZooKeeper ignores are
+ * left out.
+ */
 export const CONFLUENT_KEYS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     REGULAR_KEYS.map((key) => [`ZOOKEEPER_${key.replaceAll(/[A-Z]/g, '_$&').toUpperCase()}`, key]),

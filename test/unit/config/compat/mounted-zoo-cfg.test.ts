@@ -26,7 +26,7 @@ function getRenderedLines({ config }: Prepared): string[] {
 
 const listFindings = ({ findings }: Prepared) => findings.map(({ code, subject }) => `${code} ${subject}`);
 
-describe('a zoo.cfg mounted for a third-party ZooKeeper image', () => {
+describe('reusing a zoo.cfg that was mounted for another ZooKeeper image', () => {
   it.each(['/conf/zoo.cfg', '/opt/bitnami/zookeeper/conf/zoo.cfg'])(
     'a zoo.cfg mounted at %s is read and is not overwritten',
     async (path) => {
@@ -51,7 +51,7 @@ describe('a zoo.cfg mounted for a third-party ZooKeeper image', () => {
     expect(settings.tickTimeMs).toBe(4_000);
   });
 
-  it('a zoo.cfg in the output directory (ZK_CONF_DIR) is not read as input', async () => {
+  it('a zoo.cfg in ZK_CONF_DIR is not read as input, because zk-entrypoint writes its own files there', async () => {
     const files = { '/conf/zoo.cfg': 'tickTime=5000' };
     const { settings } = await resolveFor({
       files,
@@ -95,13 +95,13 @@ describe('a zoo.cfg mounted for a third-party ZooKeeper image', () => {
     );
   });
 
-  it('the server list is read from the file that dynamicConfigFile names in a mounted zoo.cfg', async () => {
+  it('if a mounted zoo.cfg sets dynamicConfigFile, the server list is read from that file', async () => {
     const files = { '/conf/zoo.cfg': 'dynamicConfigFile=/conf/members', '/conf/members': SERVERS.join('\n') };
     const { config } = await resolveFor({ files, variables: { ZOO_MY_ID: '0' } });
     expect(config?.ensemble.members).toHaveLength(3);
   });
 
-  it('render --explain shows the mounted zoo.cfg as the origin of the settings that it contains', async () => {
+  it('`render --explain` names the mounted zoo.cfg as the source of each setting that the file contains', async () => {
     const files = { '/conf/zoo.cfg': 'tickTime=3000' };
     const lines = explainSettings(await resolveFor({ files }));
     expect(lines.find(({ setting }) => setting === 'ZK_TICK_TIME')).toMatchObject({
@@ -208,7 +208,7 @@ describe('files next to a mounted zoo.cfg', () => {
   );
 });
 
-describe('the file in ZK_ZOO_CFG', () => {
+describe('selecting an existing configuration file with ZK_ZOO_CFG', () => {
   const CONFIG = 'tickTime=3000\ndataDir=/data';
 
   it.each([
@@ -217,7 +217,7 @@ describe('the file in ZK_ZOO_CFG', () => {
     ['/conf/my.cfg', 'my.cfg', {}],
     ['/opt/zookeeper/conf/zoo.cfg', '/opt/zookeeper/bin/../conf/zoo.cfg', {}],
   ])(
-    'the file that ZK_ZOO_CFG names is read and is not overwritten (file %s, ZK_ZOO_CFG=%s)',
+    'the selected file is read and is not overwritten (file %s, ZK_ZOO_CFG=%s)',
     async (path, ZK_ZOO_CFG, more) => {
       const files = { '/conf/zoo.cfg': 'tickTime=4000', [path]: CONFIG };
       const prepared = await resolveFor({ files, variables: { ZK_ZOO_CFG, ...more } });
@@ -229,22 +229,19 @@ describe('the file in ZK_ZOO_CFG', () => {
   it.each([
     ['is missing', { ZK_ZOO_CFG: '/etc/zk/missing.cfg', ZK_REPLICAS: '1' }],
     ['would be overwritten', { ZK_ZOO_CFG: '/etc/zk/zoo.cfg', ZK_CONF_DIR: '/etc/zk' }],
-  ])(
-    'startup is refused if the file that ZK_ZOO_CFG names cannot be used (case: the file %s)',
-    async (_, variables) => {
-      const prepared = await resolveFor({ files: { '/etc/zk/zoo.cfg': CONFIG }, variables });
-      expect(listFindings(prepared)).toContain(`ZK-DIALECT-010 ${variables.ZK_ZOO_CFG}`);
-      expect(prepared.config).toBeUndefined();
-    },
-  );
+  ])('startup fails if the selected file cannot be used (case: the file %s)', async (_, variables) => {
+    const prepared = await resolveFor({ files: { '/etc/zk/zoo.cfg': CONFIG }, variables });
+    expect(listFindings(prepared)).toContain(`ZK-DIALECT-010 ${variables.ZK_ZOO_CFG}`);
+    expect(prepared.config).toBeUndefined();
+  });
 
-  it('if ZK_ZOO_CFG names the file that zk-entrypoint generates, the mounted /conf/zoo.cfg is read instead', async () => {
+  it('if ZK_ZOO_CFG points to zk-entrypoint’s own generated zoo.cfg, the mounted /conf/zoo.cfg is read instead', async () => {
     const variables = { ZK_ZOO_CFG: '/opt/zookeeper/conf/zoo.cfg' };
     const prepared = await resolveFor({ files: { '/conf/zoo.cfg': CONFIG }, variables });
     expect(getRenderedLines(prepared)).toContain('tickTime=3000');
   });
 
-  it('the file that ZK_ZOO_CFG names may be missing if the official zookeeper image would generate it from ZOO_* variables', async () => {
+  it('ZK_ZOO_CFG may point to a missing /conf/zoo.cfg, because the official zookeeper image generates that file from ZOO_* variables', async () => {
     const variables = { ZK_ZOO_CFG: '/conf/zoo.cfg', ZOO_TICK_TIME: '3000' };
     expect(getRenderedLines(await resolveFor({ variables }))).toContain('tickTime=3000');
   });

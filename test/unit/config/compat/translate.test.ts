@@ -15,7 +15,10 @@ const resolveFor = (description: MachineDescription, from?: Image) =>
     ...(from ? { from } : {}),
   });
 
-/** Variables that map to a setting without a zoo.cfg key, or that are ignored with a warning. */
+/**
+ * Variables of each third-party image that produce no zoo.cfg entry. zk-entrypoint either translates them into
+ * another setting, such as the heap size, or ignores them with a warning.
+ */
 const NON_ZOO_CFG_VARIABLES: Readonly<Record<Image, readonly string[]>> = {
   bitnami: ['ZOO_SERVER_ID', 'ZOO_HEAP_SIZE', 'ZOO_LOG_LEVEL', 'ZOO_DATA_DIR'],
   'docker-library': ['ZOO_MY_ID', 'ZOO_LOG_DIR', 'ZOO_PORT', 'ZOO_LOG4J_PROP'],
@@ -34,11 +37,12 @@ const names = (Object.keys(imageVariables) as Image[]).flatMap((image) =>
   [...imageVariables[image], ...NON_ZOO_CFG_VARIABLES[image]].map((name) => [image, name] as const),
 );
 
-describe('a variable of a third-party ZooKeeper image', () => {
+describe('environment variables of third-party ZooKeeper images', () => {
   it.each(names)(
-    'every variable of a third-party image changes a setting or causes a message, whether it is set directly or through its _FILE variant (image %s, variable %s)',
+    'no variable is silently ignored, and its _FILE variant has the same effect (image %s, variable %s)',
     async (image, name) => {
-      // ZooKeeper reads `yes` as false, and only Bitnami's scripts read it as true.
+      // Confluent's image passes booleans to ZooKeeper unchanged, and ZooKeeper reads `yes` as false. The Confluent
+      // variables therefore need `true`.
       const value = name.includes('ENABLE') ? (image === 'confluent' ? 'true' : 'yes') : '2345';
       const resolveWith = async ({ variables: more, ...files }: MachineDescription) => {
         const featureFlags = image === 'bitnami' ? { ...FEATURE_FLAGS, [name]: '' } : {};
@@ -54,7 +58,7 @@ describe('a variable of a third-party ZooKeeper image', () => {
       const direct = await resolveWith({ variables: { [name]: value } });
       const path = '/run/secrets/value';
       expect(direct).not.toEqual(await resolveWith({ variables: {} }));
-      // Bitnami's image supports _FILE only for the variables that it lists explicitly.
+      // Bitnami's ZOO_CFG_* variables have no _FILE variant, so skip the _FILE comparison for them.
       if (name.startsWith('ZOO_CFG_')) return;
       expect(direct).toEqual(
         await resolveWith({ variables: { [`${name}_FILE`]: path }, files: { [path]: `${value}\n` } }),
@@ -62,7 +66,7 @@ describe('a variable of a third-party ZooKeeper image', () => {
     },
   );
 
-  it('a variable of one image has no effect if the --from flag selects a different image', async () => {
+  it('with `--from bitnami`, the official image’s ZOO_MY_ID is ignored and causes a warning', async () => {
     const given = { variables: { ZOO_MY_ID: '1', ZOO_SERVER_ID: '2' } };
     const { settings, findings } = await resolveFor(given, 'bitnami');
     expect(settings.myid).toBe(2);
@@ -71,7 +75,7 @@ describe('a variable of a third-party ZooKeeper image', () => {
     );
   });
 
-  it('render --explain and error messages name the third-party variable that a setting came from', async () => {
+  it('`render --explain` and error messages name the original third-party variable that a setting came from', async () => {
     const withTickTime = (tick: string) => ({ variables: { ZOO_SERVER_ID: '1', ZOO_TICK_TIME: tick } });
     const row = explainSettings(await resolveFor(withTickTime('2500'))).find(
       ({ setting }) => setting === 'ZK_TICK_TIME',
@@ -89,7 +93,7 @@ describe('a variable of a third-party ZooKeeper image', () => {
 });
 
 describe('Bitnami’s authentication variables', () => {
-  it('the user and password lists in Bitnami’s variables are translated into the client and quorum authentication settings', async () => {
+  it('Bitnami’s user and password lists are translated into the settings for client and quorum authentication', async () => {
     const { settings, findings } = await resolveFor({
       variables: {
         ZOO_ENABLE_AUTH: 'yes',
@@ -120,7 +124,7 @@ describe('Bitnami’s authentication variables', () => {
   });
 });
 
-// The integration tests check that no command prints the passwords in the variables of other images.
+// A separate integration test checks that no zk-entrypoint command prints the values of these password variables.
 describe('a password variable of a third-party ZooKeeper image', () => {
   it('password variables are removed from the environment of the JVM', () => {
     const given = {

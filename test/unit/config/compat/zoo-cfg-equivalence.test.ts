@@ -44,16 +44,20 @@ function resolveFor(variables: Readonly<Record<string, string>>, data: readonly 
 
 const isServerKey = (key: string) => key.startsWith('server.');
 
-/** Returns the zoo.cfg keys whose value differs from the other image's without a finding that mentions the key. */
+/**
+ * Compares the zoo.cfg of zk-entrypoint with the zoo.cfg that a third-party image would generate (`expected`).
+ * Returns the differences that no message tells the user about.
+ */
 function findUnreportedDifferences(
   expected: ReadonlyMap<string, string>,
   prepared: ConfigResolution,
 ): string[] {
   const actual = parseRenderedZooCfg(prepared);
-  // It is also a difference if zk-entrypoint opens the client port and the other image does not.
+  // `expected` has no clientPort if the third-party image leaves the plaintext port closed. If zk-entrypoint opens
+  // that port, count it as a difference too.
   const closed =
     actual.has('clientPort') && !expected.has('clientPort') ? [['clientPort', 'closed'] as const] : [];
-  // A standalone server behaves the same with any `server.N` line or with none.
+  // With fewer than two `server.N` lines, ZooKeeper runs standalone, so differences in those lines do not matter.
   const areBothStandalone = [expected, actual].every(
     (keys) => [...keys.keys()].filter(isServerKey).length < 2,
   );
@@ -72,7 +76,7 @@ function isOurDefault(key: string, { origins }: ConfigResolution): boolean {
 }
 
 function isEquivalent(key: string, expected: string, all: ReadonlyMap<string, string>): boolean {
-  // The metricsProvider keys need not be rendered, because the supervisor serves the same metrics on that port.
+  // zoo.cfg may omit the metricsProvider keys, because zk-entrypoint itself serves the metrics on the configured port.
   if (key.startsWith('metricsProvider.')) return true;
   const actual = all.get(key) ?? ZOOKEEPER_DEFAULTS[key];
   if (key === '4lw.commands.whitelist') {
@@ -89,8 +93,8 @@ function mentionsKey({ subject, problem }: Finding, key: string): boolean {
   return names.some((name) => `${subject} ${problem}`.includes(name));
 }
 
-describe.each(images)('the variables of $image', ({ image, rules, data }) => {
-  it('for random variables, zk-entrypoint renders the same zoo.cfg as the third-party image or prints a message about each difference', async () => {
+describe.each(images)('compatibility with the $image ZooKeeper image', ({ image, rules, data }) => {
+  it('given the same random variables, zk-entrypoint generates the same zoo.cfg as that image, or reports each difference', async () => {
     await fc.assert(
       fc.asyncProperty(arbitraryEnvironment(image), async (environment) => {
         const prepared = await resolveFor(environment, data);
@@ -102,7 +106,7 @@ describe.each(images)('the variables of $image', ({ image, rules, data }) => {
   });
 });
 
-it('negative control: the zoo.cfg comparison in this test file detects a missing key and a different value', async () => {
+it('negative control: the helper that compares two zoo.cfg files detects a missing key and a changed value', async () => {
   const prepared = await resolveFor({ ZOO_MY_ID: '1', ZOO_TICK_TIME: '2500' }, ['/data']);
   const expected = new Map([
     ['clientPort', '2181'],

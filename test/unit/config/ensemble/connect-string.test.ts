@@ -33,7 +33,7 @@ it.each([
   expect(connectStringType.parse(text).ok).toBe(false),
 );
 
-describe('a znode path', () => {
+describe('znode path validation', () => {
   it.each(['/', '/hello', '/a/b/c', '/zookeeper-test', '/größe', '/a b', '/...'])(
     'a valid znode path is accepted (case: %s)',
     (path) => {
@@ -53,6 +53,9 @@ it.each([
   ['/', []],
   ['/a', []],
   ['/a/b/c', ['/a', '/a/b']],
-])('the parents of the znode %s are %j', (path, expected) => {
-  expect(listParentPaths(path)).toEqual(expected);
-});
+])(
+  'listParentPaths returns every ancestor of a znode except the root (path %s, ancestors %j)',
+  (path, expected) => {
+    expect(listParentPaths(path)).toEqual(expected);
+  },
+);

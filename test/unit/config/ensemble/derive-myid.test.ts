@@ -9,7 +9,7 @@ interface Host extends Partial<HostIdentity> {
   readonly onVolume?: number;
 }
 
-/** Derives the identity of a pod. By default its domain is known and its volume is empty. */
+/** Derives the server id and server list of a pod. By default, the pod has a DNS domain and no myid file. */
 function deriveIdentity(text: string, hostName: string, { onVolume, ...host }: Host = {}) {
   const { settings } = readSettings({ variables: parseVariables(text), files: new Map() });
   const readIdFromVolume = () => onVolume;
@@ -26,7 +26,7 @@ function deriveIdentity(text: string, hostName: string, { onVolume, ...host }: H
   return { ensemble, findings, members, codes: findings.map(({ code }) => code) };
 }
 
-describe('the server id', () => {
+describe('deriving the server id (myid)', () => {
   it.each<[string, string, number, Host?]>([
     ['ZK_REPLICAS=3', 'zk-0', 1],
     ['ZK_REPLICAS=3', `zk-1.${DOMAIN}`, 2, { domain: undefined }],
@@ -47,7 +47,7 @@ describe('the server id', () => {
     ['ZK_ENSEMBLE=server.0=a:1:2;server.1=b:1:2', 'a', 0],
     ['ZK_ENSEMBLE=alpha:1:2::0;0.0.0.0:1:2::7', 'beta', 7],
     ['ZK_ENSEMBLE=server.4=service-a;server.7=service-b', 'pod', 7, { onVolume: 7 }],
-    // If the host name determines the id, a different myid on the volume (from another pod) must not change it.
+    // In the next two rows, the volume has the myid file of another pod. The id from the host name must still win.
     ['ZK_ENSEMBLE=service-a;service-b', 'pod-0', 1, { onVolume: 2 }],
     ['ZK_REPLICAS=3', 'zk-0', 1, { onVolume: 2 }],
   ])(
@@ -58,7 +58,7 @@ describe('the server id', () => {
   );
 });
 
-describe('the server list', () => {
+describe('deriving the server list', () => {
   it.each<[string, string, string, Host?]>([
     ['ZK_REPLICAS=3', 'zk-0', '1 zk-0, 2 zk-1, 3 zk-2'],
     ['ZK_REPLICAS=2 ZK_ORDINALS_START=5', 'zk-6', '6 zk-5, 7 zk-6'],
@@ -68,7 +68,8 @@ describe('the server list', () => {
     ['ZK_REPLICAS=3 ZK_OBSERVER_OF=zk', 'zko-1', '1 zk-0, 2 zk-1, 3 zk-2, 102 zko-1'],
     ['ZK_REPLICAS=1 ZK_OBSERVER_OF=zk.other.svc', 'zko-0', '1 zk-0.other.svc, 101 zko-0'],
     ['ZK_REPLICAS=2 ZK_MEMBERSHIP=dynamic', 'zk-4', '1 zk-0, 2 zk-1, 5 zk-4'],
-    // A standalone server can have any name and keeps the id on its volume, unless it is a pod with an ordinal.
+    // A standalone server may have any host name. A StatefulSet pod gets its id from its ordinal. Any other
+    // standalone server keeps the id from its existing myid file (`onVolume`).
     ['ZK_REPLICAS=1', 'zk-0', '1 zk-0', { domain: undefined, onVolume: 2 }],
     ['ZK_REPLICAS=1', 'zookeeper', '3 zookeeper', { domain: undefined, onVolume: 3 }],
     ['ZK_REPLICAS=1', 'zookeeper-7d9f8b6c5d-24579', '1 zookeeper-7d9f8b6c5d-24579', { domain: undefined }],
@@ -94,17 +95,18 @@ describe('the server list', () => {
   );
 });
 
-describe('a server id or server list that is inconsistent or cannot be derived', () => {
+describe('errors in the server id or server list', () => {
   it.each<[string, string, string, string, Host?]>([
     ['ZK-SETTING-006', '', 'zk-0', 'ZK_REPLICAS'],
     ['ZK-SETTING-012', 'ZK_REPLICAS=3 ZK_ELECTION_PORT=2888', 'zk-0', '2888'],
     ['ZK-IDENTITY-001', 'ZK_REPLICAS=3', 'laptop', '"laptop"'],
-    // ZK_MYID is not enough for a host without an ordinal, because the other host names cannot be derived.
+    // This host name has no StatefulSet ordinal, so the host names of the other members cannot be derived from
+    // it. Setting ZK_MYID does not help.
     ['ZK-IDENTITY-001', 'ZK_REPLICAS=3 ZK_MYID=2', 'laptop', 'ZK_ENSEMBLE'],
     ['ZK-IDENTITY-001', 'ZK_ENSEMBLE=service-a;service-b', 'pod', 'ZK_MYID', { onVolume: 0 }],
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=3', 'zk-3', 'id 4'],
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=1', 'zk-2', 'id 3', { onVolume: 3 }],
-    // The same ZK_MYID for all pods of a StatefulSet would make them all the same member.
+    // A ZK_MYID in the pod template would give every pod of the StatefulSet the same server id.
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=3 ZK_MYID=1', 'zk-1', 'member 2'],
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=3 ZK_MYID=1 ZK_MEMBERSHIP=dynamic', 'zk-4', 'member 5'],
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=1 ZK_MYID=4', 'zk-0', 'ZK_MYID_OFFSET'],
@@ -123,11 +125,11 @@ describe('a server id or server list that is inconsistent or cannot be derived',
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=3 ZK_PEER_TYPE=observer', 'zk-0', 'member 1'],
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=3 ZK_OBSERVER_OF=zk', 'zk-1', 'member 2'],
     ['ZK-IDENTITY-002', 'ZK_ENSEMBLE=zk-0:1:2:observer;zk-1:1:2:observer', 'zk-0', 'observer'],
-    // An offset in the second StatefulSet would also shift the ids of the voters, but only in those pods'
-    // configuration.
+    // Here only the observer pods set ZK_MYID_OFFSET. The offset shifts every id in their server list, so the
+    // observers and the voters would disagree about the ids of the voters.
     ['ZK-IDENTITY-002', 'ZK_ENSEMBLE=zk-0;zko-0:1:2:observer ZK_MYID_OFFSET=4', 'zko-0', 'all members'],
   ])(
-    'an inconsistent or incomplete member configuration is rejected with an explanation (error %s, variables %s, host %s, message mentions %s)',
+    'contradictory or incomplete membership settings are rejected with an explanation (error %s, variables %s, host %s, message mentions %s)',
     (code, variables, hostName, expectedText, host) => {
       const { ensemble, findings } = deriveIdentity(variables, hostName, host);
       expect(ensemble).toBeUndefined();

@@ -19,7 +19,7 @@ function parse(text: string): CommittedConfiguration {
   return result.configuration;
 }
 
-it('a parsed dynamic configuration keeps its version, and its server lines are formatted in id order without client ports', () => {
+it('parsing and formatting a dynamic configuration keeps its version, sorts the servers by id and drops their client ports', () => {
   const configuration = parse(TEXT);
   expect(configuration).toMatchObject({ version: 0x10000000an, hasClientPorts: true });
   expect(listConfigVoterIds(configuration)).toEqual([2]);

@@ -28,7 +28,7 @@ it('a missing myid file is accepted, and a directory named myid is rejected', ()
   ]);
 });
 
-it('the error for a wrong myid file suggests ZK_MYID_OFFSET=0 if the file contains the pod ordinal', () => {
+it('if the myid file contains the pod ordinal instead of the expected id, the error suggests ZK_MYID_OFFSET=0', () => {
   const remedy = (name: string) => checkMyid({ kind: 'text', text: '1\n' }, name)[0]?.remedy;
   expect(remedy('zk-1')).toContain('ZK_MYID_OFFSET=0');
   expect(remedy('zk-2')).not.toContain('ZK_MYID_OFFSET');

@@ -4,7 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
 import { createFakeMachine, type MachineDescription } from '../../../support/fake-machine.ts';
 
-/** Complete inputs with their exact output. `vitest -u` updates the files, and `git diff` shows what changed. */
+/**
+ * Each subdirectory contains one test input (machine.json) and the exact files that it must produce.
+ * Run `vitest -u` to update the expected files, and review the changes with `git diff`.
+ */
 const GOLDEN_DIR = join(import.meta.dirname, '../../../fixtures/golden');
 const directories = readdirSync(GOLDEN_DIR, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
@@ -21,7 +24,8 @@ describe.each(directories.map(({ name }) => name))('the golden configuration %s'
       const file = basename(path);
       if (file !== 'logback.xml') await expect(content).toMatchFileSnapshot(join(directory, file));
       else {
-        // All configurations share one golden logback.xml, which differs only in the server id.
+        // The generated logback.xml differs between test cases only in the server id. The test replaces the id
+        // with a placeholder, so that all cases can share one expected file.
         const myidTag = `[myid:${config?.ensemble.myid}]`;
         expect(content).toContain(myidTag);
         const sharedPath = join(GOLDEN_DIR, file);

@@ -36,9 +36,9 @@ async function renderFiles(variables: Record<string, string>, logging: 'log4j' |
   );
 }
 
-describe('a malicious value in any setting', () => {
+describe('injection through setting values', () => {
   it.each(['log4j', 'logback'] as const)(
-    'a malicious setting value cannot inject a line or key into a rendered file (logging backend: %s)',
+    'a malicious setting value cannot inject a line or key into a generated configuration file (logging backend: %s)',
     async (logging) => {
       await fc.assert(
         fc.asyncProperty(variable, injection, fc.string({ maxLength: 5 }), async (name, payload, prefix) => {
@@ -56,7 +56,7 @@ describe('a malicious value in any setting', () => {
     },
   );
 
-  it('negative control: a key that is added on purpose through ZK_EXTRA_CONFIG does appear in the rendered zoo.cfg', async () => {
+  it('negative control: a key that is set on purpose in ZK_EXTRA_CONFIG does appear in the generated zoo.cfg', async () => {
     const files = await renderFiles({ ZK_EXTRA_CONFIG: 'skipACL=yes' }, 'logback');
     expect(files?.['zoo.cfg']).toContain('skipACL=yes');
   });

@@ -11,7 +11,7 @@ async function renderJavaArgs(variables: Record<string, string>): Promise<readon
 const CHUNK_SIZE_FLAG = /^-Dio\.netty\.allocator\.maxOrder=/;
 const standalone = { ZK_REPLICAS: '1' };
 
-describe('the Netty chunk size flag', () => {
+describe('the JVM flag that sets the size of Netty’s memory chunks', () => {
   it.each([
     ['TLS for clients', { ZK_CLIENT_TLS_DIR: '/tls' }],
     [
@@ -31,7 +31,7 @@ describe('the Netty chunk size flag', () => {
     expect((await renderJavaArgs(standalone)).some((flag) => CHUNK_SIZE_FLAG.test(flag))).toBe(false);
   });
 
-  it('a -Dio.netty.allocator.maxOrder flag in JVMFLAGS overrides the generated one', async () => {
+  it('a -Dio.netty.allocator.maxOrder flag in JVMFLAGS overrides the value that zk-entrypoint sets', async () => {
     const userFlag = '-Dio.netty.allocator.maxOrder=11';
     const args = await renderJavaArgs({ ...standalone, ZK_CLIENT_TLS_DIR: '/tls', JVMFLAGS: userFlag });
     expect(args.findLast((flag) => CHUNK_SIZE_FLAG.test(flag))).toBe(userFlag);

@@ -26,7 +26,7 @@ describe('formatPropertyLine', () => {
     },
   );
 
-  it('a properties parser reads back any formatted key and value unchanged', () => {
+  it('any key and value that formatPropertyLine writes is read back unchanged by a .properties parser', () => {
     fc.assert(
       fc.property(
         text.filter((key) => key !== ''),

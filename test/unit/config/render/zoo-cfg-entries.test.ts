@@ -6,7 +6,7 @@ import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../../src/zo
 
 const GIB = 1_024 ** 3;
 
-/** Returns the zoo.cfg entries for these variables, without the entries that every server has. */
+/** Returns the zoo.cfg entries that the variables produce. Omits basic entries such as clientPort and dataDir. */
 function renderEntries(variables: Variables, { release = '3.9.6', logVolumeBytes = 0 } = {}) {
   const { settings } = readSettings({ variables, files: new Map() });
   const distribution = {
@@ -66,11 +66,12 @@ describe('the TLS entries of zoo.cfg', () => {
     ['3.9.4', 'false', undefined],
     ['3.9.6', 'false', 'false'],
   ])(
-    'hostname verification is configured so that members accept certificates with DNS names but no IP addresses (ZooKeeper %s)',
+    'quorum hostname verification is configured so that certificates need only DNS names, not IP addresses (ZooKeeper %s)',
     (release, verification, reverseLookup) => {
       const entries = renderEntries({ ZK_TLS_DIR: '/tls' }, { release });
       expect(entries['ssl.quorum.clientHostnameVerification']).toBe(verification);
-      // On versions that cannot disable client hostname verification, the reverse DNS lookup must stay enabled.
+      // Older ZooKeeper versions always verify the host name of a connecting peer. They need the reverse DNS lookup
+      // to match its IP address to the certificate, so the lookup must stay enabled there.
       expect(entries['ssl.quorum.allowReverseDnsLookup']).toBe(reverseLookup);
     },
   );
@@ -83,7 +84,7 @@ describe('the TLS entries of zoo.cfg', () => {
     ],
     [{ ZK_CLIENT_TLS: 'both' }, {}],
   ])(
-    'the plaintext client port is restricted to loopback if clients must use TLS, and not otherwise (variables: %j)',
+    'the plaintext client port is bound to loopback only when clients are required to use TLS (variables: %j)',
     (variables, expected) => {
       const lines = renderEntries({ ZK_TLS_DIR: '/tls', ...variables });
       const addresses = Object.entries(lines).filter(([key]) => /PortAddress$/.test(key));
@@ -93,7 +94,7 @@ describe('the TLS entries of zoo.cfg', () => {
 });
 
 describe('the transaction log size limit', () => {
-  it('snapSizeLimitInKb is set to a tenth of the volume size if that is less than ZooKeeper’s default', () => {
+  it('snapSizeLimitInKb is set to a tenth of the transaction log volume if that is less than ZooKeeper’s default', () => {
     expect(renderEntries({}, { logVolumeBytes: 10 * GIB })).toEqual({
       snapSizeLimitInKb: String(1_024 ** 2),
     });
@@ -103,28 +104,28 @@ describe('the transaction log size limit', () => {
     expect(renderEntries(variables, { logVolumeBytes: GIB / 2 })).toEqual(expected);
   }
 
-  it('on a small volume, both snapSizeLimitInKb and preAllocSize are lowered', () =>
+  it('on a small transaction log volume, both snapSizeLimitInKb and preAllocSize are set below ZooKeeper’s defaults', () =>
     expectEntriesOnSmallVolume({}, { snapSizeLimitInKb: '52428', preAllocSize: '17476' }));
 
-  it('on a small volume, snapSizeLimitInKb stays above a preAllocSize that is set in ZK_EXTRA_CONFIG', () =>
+  it('if ZK_EXTRA_CONFIG sets preAllocSize, the generated snapSizeLimitInKb is larger than that value, even on a small volume', () =>
     expectEntriesOnSmallVolume(
       { ZK_EXTRA_CONFIG: 'preAllocSize=65536' },
       { snapSizeLimitInKb: '196608', preAllocSize: '65536' },
     ));
 
-  it('on a small volume, snapSizeLimitInKb stays above a preAllocSize that is set with a JVM flag', () =>
+  it('if a JVM flag sets preAllocSize, the generated snapSizeLimitInKb is larger than that value, even on a small volume', () =>
     expectEntriesOnSmallVolume(
       { JVMFLAGS: '-Dzookeeper.preAllocSize=131072' },
       { snapSizeLimitInKb: '393216' },
     ));
 
-  it('if a JVM flag has a preAllocSize that ZooKeeper cannot parse, snapSizeLimitInKb is based on the default preAllocSize', () =>
+  it('if a JVM flag sets preAllocSize to an unparsable value, snapSizeLimitInKb is computed from ZooKeeper’s default preAllocSize', () =>
     expectEntriesOnSmallVolume({ JVMFLAGS: '-Dzookeeper.preAllocSize=1m' }, { snapSizeLimitInKb: '196608' }));
 
   it('a very large preAllocSize does not raise snapSizeLimitInKb above ZooKeeper’s default', () =>
     expectEntriesOnSmallVolume({ JVMFLAGS: '-Dzookeeper.preAllocSize=2000000' }, {}));
 
-  it('snapSizeLimitInKb is not generated if the volume is large or of unknown size, ZooKeeper is too old, or the user set a snapshot threshold', () => {
+  it('snapSizeLimitInKb is not set automatically for a large volume, an unknown volume size, ZooKeeper 3.5 or a user-defined snapshot threshold', () => {
     expect(renderEntries({}, { logVolumeBytes: 100 * GIB })).toEqual({});
     expect(renderEntries({})).toEqual({});
     expect(renderEntries({}, { logVolumeBytes: GIB, release: '3.5.9' })).toEqual({});

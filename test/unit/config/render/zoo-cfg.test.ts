@@ -27,24 +27,21 @@ async function renderZooCfg(variables: Record<string, string>): Promise<Readonly
   return parse(file?.content ?? '') as Readonly<Record<string, string>>;
 }
 
-describe('a setting definition', () => {
-  it.each(generatedKeys)(
-    'the variable $owner is rendered to the zoo.cfg key $key',
-    async ({ key, owner }) => {
-      expect(getKeyFirstVersions(key)).toBeDefined();
-      expect(findVariableForZooCfgKey(key)).toBe(owner);
-      const entries = await renderZooCfg({
-        ZK_CLIENT_ADDRESS: '0.0.0.0',
-        ZK_QUORUM_LISTEN_ON_ALL_IPS: 'true',
-        ZK_ADMIN_PORT: '8080',
-        ZK_ENSEMBLE: 'zk-0.d,zk-1.d,zk-2.d:2888:3888:observer',
-        ZK_REPLICAS: '',
-        POD_NAME: 'zk-2',
-        ZK_DOMAIN: 'd',
-      });
-      expect(Object.keys(entries)).toContain(key);
-    },
-  );
+describe('mapping ZK_* variables to zoo.cfg keys', () => {
+  it.each(generatedKeys)('the variable $owner sets the zoo.cfg key $key', async ({ key, owner }) => {
+    expect(getKeyFirstVersions(key)).toBeDefined();
+    expect(findVariableForZooCfgKey(key)).toBe(owner);
+    const entries = await renderZooCfg({
+      ZK_CLIENT_ADDRESS: '0.0.0.0',
+      ZK_QUORUM_LISTEN_ON_ALL_IPS: 'true',
+      ZK_ADMIN_PORT: '8080',
+      ZK_ENSEMBLE: 'zk-0.d,zk-1.d,zk-2.d:2888:3888:observer',
+      ZK_REPLICAS: '',
+      POD_NAME: 'zk-2',
+      ZK_DOMAIN: 'd',
+    });
+    expect(Object.keys(entries)).toContain(key);
+  });
 
   it('optional keys such as peerType and admin.serverPort are left out of zoo.cfg with the default settings', async () => {
     const entries = await renderZooCfg({});
@@ -58,41 +55,43 @@ describe('a setting definition', () => {
     [settingDefinitions.adminPort, 'zoo.cfg admin.enableServer, admin.serverPort'],
     [settingDefinitions.heap, '-Xmx and -Xms, java.env JVMFLAGS'],
   ])(
-    'the description of a setting names the zoo.cfg keys, files and JVM flags that receive its value (case %#)',
+    'the documentation of a setting lists the zoo.cfg keys, files and JVM flags that the setting controls (case %#)',
     (row, expected) => {
       expect(describeSettingUsage(row as never)).toBe(expected);
     },
   );
 });
 
-describe('the zk-entrypoint default for leaderConnectDelayDuringRetryMs', () => {
+describe('the delay between attempts to connect to the leader (leaderConnectDelayDuringRetryMs)', () => {
   const KEY = 'leaderConnectDelayDuringRetryMs';
-  // The entry must be omitted if a flag sets the key, because zoo.cfg would override the flag.
+  // If the user sets the delay with a JVM flag, zoo.cfg must omit the key. Otherwise, the default in zoo.cfg
+  // would override the flag.
   async function expectRenderedValue(variables: Record<string, string>, value: string | undefined) {
     expect((await renderZooCfg(variables))[KEY]).toBe(value);
   }
 
-  it('a member of an ensemble gets a delay of 250 ms in zoo.cfg', () => expectRenderedValue({}, '250'));
+  it('zoo.cfg sets the delay to 250 ms by default for a member of an ensemble', () =>
+    expectRenderedValue({}, '250'));
 
-  it('a single member with dynamic membership also gets a delay of 250 ms in zoo.cfg', () =>
+  it('zoo.cfg sets the delay to 250 ms for a one-member ensemble with dynamic membership', () =>
     expectRenderedValue({ ZK_REPLICAS: '1', ZK_MEMBERSHIP: 'dynamic' }, '250'));
 
-  it('a standalone server gets no delay entry in zoo.cfg', () =>
+  it('zoo.cfg does not set the delay for a standalone server', () =>
     expectRenderedValue({ ZK_REPLICAS: '1' }, undefined));
 
   it('a delay in ZK_EXTRA_CONFIG replaces the default in zoo.cfg', () =>
     expectRenderedValue({ ZK_EXTRA_CONFIG: `${KEY}=700` }, '700'));
 
-  it('the default is left out of zoo.cfg if JVMFLAGS sets the delay', () =>
+  it('zoo.cfg does not set the delay if JVMFLAGS already sets it', () =>
     expectRenderedValue({ JVMFLAGS: `-Dzookeeper.${KEY}=700` }, undefined));
 
-  it('the default is left out of zoo.cfg if JAVA_TOOL_OPTIONS sets the delay', () =>
+  it('zoo.cfg does not set the delay if JAVA_TOOL_OPTIONS already sets it', () =>
     expectRenderedValue({ JAVA_TOOL_OPTIONS: `-Dzookeeper.${KEY}=700` }, undefined));
 
-  it('the default is left out of zoo.cfg if a JVM argument file sets the delay', () =>
+  it('zoo.cfg does not set the delay if a JVM argument file already sets it', () =>
     expectRenderedValue({ JVMFLAGS: '@/flags' }, undefined));
 
-  it('the default is left out of zoo.cfg if SERVER_JVMFLAGS sets the delay', () =>
+  it('zoo.cfg does not set the delay if SERVER_JVMFLAGS already sets it', () =>
     expectRenderedValue({ SERVER_JVMFLAGS: `-Xss1m -Dzookeeper.${KEY}=700` }, undefined));
 });
 

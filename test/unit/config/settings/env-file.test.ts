@@ -33,7 +33,7 @@ describe('the --env-file parser', () => {
     ['YAML', 'data:\n  A: 1\n- hunter2\n', [1, 3]],
     ['an invalid line after a multiline value', 'A="x\ny"\nhunter2', [3]],
   ])(
-    'the error for an invalid line gives the line number but not the content, which may be a secret (case: %s)',
+    'the error for an invalid line gives its line number but hides its content, which may be a secret (case: %s)',
     (_, text, numbers) => {
       const lines = formatFindings(text);
       expect(lines).toEqual(numbers.map((line) => expect.stringContaining(`line ${line} is not NAME=value`)));

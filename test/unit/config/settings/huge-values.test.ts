@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { ignoredCodesType } from '../../../../src/config/settings/definitions/supervisor.ts';
 import { readSettings } from '../../../../src/config/settings/read.ts';
 
-/** Makes a value larger than the kernel allows for an environment variable, which is still possible through NAME_FILE. */
+/**
+ * How often a test repeats an item to build a huge value. The value is too large for an environment variable,
+ * but a user can still supply it in a file through a *_FILE variable.
+ */
 const REPETITIONS = 100_000;
 
 function readFromFile(name: string, text: string) {
@@ -14,7 +17,7 @@ function readFromFile(name: string, text: string) {
 it.each([
   ['ZK_IGNORE_FINDINGS', 'nonsense,'],
   ['ZK_IGNORE_FINDINGS', 'ZK-VOLUME-001,'],
-  // Without a separator, the whole value is one huge item.
+  // This item has no trailing comma, so repeating it produces one huge list item instead of many small ones.
   ['ZK_IGNORE_FINDINGS', 'ZK-PURGE-001'],
   ['ZK_4LW_WHITELIST', 'nope,'],
   ['ZK_CONSENT', 'yes,'],
@@ -29,13 +32,13 @@ it.each([
   },
 );
 
-it('the error for 1,000 unknown codes in ZK_IGNORE_FINDINGS lists only the first five', () => {
+it('if ZK_IGNORE_FINDINGS lists 1,000 unknown warning codes, the error message shows only the first five', () => {
   const codes = Array.from({ length: 1_000 }, (_, index) => `no-code-${index}`);
   const problem = expect.stringContaining('(no-code-0, no-code-1, no-code-2, no-code-3, no-code-4, …)');
   expect(ignoredCodesType.parse(codes.join())).toMatchObject({ problem });
 });
 
-it('duplicate codes in ZK_IGNORE_FINDINGS are dropped', () => {
+it('a warning code that is listed many times in ZK_IGNORE_FINDINGS is kept only once', () => {
   const { findings, settings } = readFromFile(
     'ZK_IGNORE_FINDINGS',
     'ZK-PURGE-001 zk-timing-001 '.repeat(REPETITIONS),

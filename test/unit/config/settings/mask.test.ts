@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { maskSecretValues } from '../../../../src/config/settings/mask.ts';
 import { truncateForMessage } from '../../../../src/util/escape.ts';
 
-describe('masking the values of Secrets in a message', () => {
+describe('masking the values of Kubernetes Secrets in messages', () => {
   it.each([
     ['a whole value', '"a b=c" is too short', ['a b=c'], '"********" is too short'],
     ['one word of a value', 'cde is no port', ['a b=cde'], '******** is no port'],
@@ -34,9 +34,12 @@ describe('masking the values of Secrets in a message', () => {
     ['digits in the middle of a password', 'raise it to 512Mi', ['xQ512zzTop']],
     ['a boolean', 'set publishNotReadyAddresses: true', ['sslQuorum=true']],
     ['common words of a passphrase', 'the pod is not ready', ['this is not the passphrase']],
-  ])('text that matches a Secret value only by coincidence is not masked (case: %s)', (_, text, secrets) => {
-    expect(maskSecretValues(text, secrets)).toBe(text);
-  });
+  ])(
+    'ordinary message text is not masked just because it also occurs in a Secret value (case: %s)',
+    (_, text, secrets) => {
+      expect(maskSecretValues(text, secrets)).toBe(text);
+    },
+  );
 
   it('a long Secret value is masked even if the message shows only its beginning', () => {
     const secret = 'k9Xw'.repeat(30);

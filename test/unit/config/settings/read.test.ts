@@ -13,7 +13,7 @@ const FILES: Readonly<Record<string, string>> = {
   '/run/dir': '/data',
 };
 
-/** Reads the settings, with FILES available to NAME_FILE variables. */
+/** Reads the settings from the variables. A *_FILE variable may point to any of the fake files in FILES. */
 function read(variables: Variables, overrides: Partial<Parameters<typeof readSettings>[0]> = {}) {
   const files = new Map(Object.entries(FILES).map(([path, text]) => [path, { ok: true as const, text }]));
   return readSettings({ variables, files, ...overrides });
@@ -41,7 +41,7 @@ it.each<[string, SettingKey, unknown]>([
   ['', 'replicas', undefined],
   ['ZK_DOMAIN=zk.default.', 'domain', 'zk.default'],
 ])(
-  'a setting has the parsed value of its variable, or else its default (environment %j, setting %s, value %j)',
+  'a setting is parsed from its environment variable, or gets its default if the variable is unset (environment %j, setting %s, expected value %j)',
   (variables, key, value) => {
     expect(read(parseVariables(variables)).settings[key]).toEqual(value);
   },
@@ -53,7 +53,7 @@ it('JVM flags are split on spaces, and roles in ZK_ENSEMBLE are case-insensitive
   expect(settings.ensemble?.map(({ role }) => role)).toEqual(['participant', 'observer']);
 });
 
-describe('an invalid value', () => {
+describe('invalid values in environment variables', () => {
   it.each<[string, string, string?]>([
     ['ZK_CLIENT_PORT', 'abc'],
     ['ZK_CLIENT_PORT', '65536', '65535'],
@@ -116,13 +116,13 @@ describe('the sources of a setting', () => {
   };
   const image = parseVariables('ZK_DATA_DIR=/var/lib/zookeeper/data ZK_USER=zookeeper');
 
-  it('the environment overrides the env file, and the origin of each value is recorded', () => {
+  it('an environment variable overrides the same variable in the env file, and the source of each value is recorded', () => {
     const { settings, origins } = read(parseVariables('ZK_CLIENT_PORT=2 ZK_DATA_DIR=/mine'), { envFile });
     expect(settings).toMatchObject({ clientPort: 2, dataDir: '/mine', tickTimeMs: 1_000 });
     expect(origins.get('tickTimeMs')?.label).toBe('ZK_TICK_TIME in zk.env');
   });
 
-  it('the env file and a *_FILE variable both override a default that the image sets', () => {
+  it('a default from the container image can be overridden by the env file or by a *_FILE variable', () => {
     expect(read(image).settings).toMatchObject({ dataDir: '/var/lib/zookeeper/data', user: 'zookeeper' });
     expect(read(image, { envFile }).settings).toMatchObject({ dataDir: '/data', user: '1000' });
     expect(read({ ...image, ZK_DATA_DIR_FILE: '/run/dir' })).toMatchObject({
@@ -140,12 +140,13 @@ describe('the sources of a setting', () => {
   it.each<[string, string]>([
     ['ZK-SETTING-001 ZK_CLIENT_PORT', 'ZK_CLIENT_PORT=1 ZK_CLIENT_PORT_FILE=/run/port'],
     ['ZK-SETTING-003 ZK_CLIENT_PORT_FILE', 'ZK_CLIENT_PORT_FILE=/run/missing'],
-    // Treating an empty credentials file as unset would disable authentication.
+    // An empty credentials file must be an error. Treating it as an unset variable would silently disable
+    // authentication.
     ...['ZK_CLIENT_USERS', 'ZK_QUORUM_PASSWORD', 'ZK_SUPER_DIGEST', 'ZK_PEER_KEY'].map(
       (name): [string, string] => [`ZK-SETTING-003 ${name}_FILE`, `${name}_FILE=/run/empty`],
     ),
   ])(
-    'a *_FILE variable is an error if the plain variable is also set, the file is missing, or a credentials file is empty (error %s, variables %s)',
+    'a *_FILE variable is rejected if its file is missing, its credentials file is empty, or the variable without _FILE is also set (error %s, variables %s)',
     (expected, variables) => {
       expect(listFindings(parseVariables(variables))).toEqual([expected]);
     },
@@ -159,15 +160,15 @@ describe('the sources of a setting', () => {
   });
 });
 
-describe('an unknown variable', () => {
+describe('unknown environment variables', () => {
   it.each<[string, string | undefined]>([
     ['ZK_CLEINT_PORT', 'ZK_CLIENT_PORT?'],
     ['ZK_HEAPSIZE', 'ZK_HEAP_SIZE?'],
     ['zk-heap.size', 'ZK_HEAP_SIZE?'],
     ['ZK_CLIENT_PORT_FILE_X', 'ZK_CLIENT_PORT_FILE?'],
     ['ZK_ZZZZZZZZZZZZZZZZZ', 'settings'],
-    // ZK_SERVER_HEAP and ZK_CLIENT_HEAP belong to ZooKeeper's own scripts. Kubernetes injects the ZK_CS_*
-    // variables for a Service named zk-cs.
+    // The variables below are not typos. ZooKeeper's own scripts read ZK_SERVER_HEAP and ZK_CLIENT_HEAP, and
+    // Kubernetes injects the ZK_CS_* variables for a Service named zk-cs.
     ['ZK_SERVER_HEAP', 'ZK_HEAP_SIZE?'],
     ['ZK_CLIENT_HEAP', undefined],
     ['ZK_CS_SERVICE_HOST', undefined],
@@ -175,7 +176,7 @@ describe('an unknown variable', () => {
     ['ZK_CS_PORT_2181_TCP_ADDR', undefined],
     ['PATH', undefined],
   ])(
-    'an unknown variable gets a suggestion only if it may be a misspelled setting (variable %s, suggestion %s)',
+    'a correction is suggested only for an unknown variable that looks like a misspelled setting (variable %s, suggestion %s)',
     (name, expectedText) => {
       expect(read({ [name]: 'x' }).findings[0]?.remedy).toEqual(
         expectedText && expect.stringContaining(expectedText),
@@ -200,7 +201,7 @@ describe('an unknown variable', () => {
     ['ZK_CS_PORT', []],
     ['ZK_CLIENT_PORT', ['ZK-SETTING-005 ZK_CLIENT_PORT']],
   ])(
-    'a tcp://address:port value that Kubernetes injects for a Service does not change the client port (variable: %s)',
+    'the tcp://address:port variables that Kubernetes injects for Services do not change the client port (variable: %s)',
     (name, expected) => {
       const variables = { [name]: 'tcp://10.0.0.1:2181' };
       expect([read(variables).settings.clientPort, listFindings(variables)]).toEqual([2181, expected]);

@@ -16,7 +16,10 @@ const documents = [
   ...pages.map((name) => join('docs', name)),
 ];
 
-/** Matches the ZK_* variables of ZooKeeper's own scripts (bin/zkEnv.sh) and of the development scripts. */
+/**
+ * Matches ZK_* variables that the docs may mention although they are not settings. They are read by ZooKeeper's
+ * bin/zkEnv.sh or by this project's development scripts.
+ */
 const NON_SETTING_VARIABLE = /^ZK_(SERVER_HEAP|CLIENT_HEAP|ENTRYPOINT_[A-Z_]+)$/;
 
 /** Returns the ZK_* names in a document that are not settings. */
@@ -25,7 +28,7 @@ function findUnknownSettings(text: string): string[] {
   return names.filter((name) => !knownVariables.has(name) && !NON_SETTING_VARIABLE.test(name));
 }
 
-it('docs/settings.md is up to date (run npm run docs) and has well-formed tables', () => {
+it('docs/settings.md matches what `npm run docs` generates, and its tables are well-formed', () => {
   const document = readFileSync(join(root, 'docs/settings.md'), 'utf8');
   expect(document).toBe(renderSettingsPage());
   const cells = document
@@ -39,6 +42,6 @@ it.each(documents)('the documentation mentions only settings that exist (page: %
   expect(findUnknownSettings(readFileSync(join(root, name), 'utf8'))).toEqual([]);
 });
 
-it('negative control: the documentation check detects a misspelled setting', () => {
+it('negative control: the search for unknown settings in the documentation finds a deliberately misspelled name', () => {
   expect(findUnknownSettings('`ZK_CLIENT_PRT=2181`, ZK_CLIENT_PORT_FILE, ZK_*')).toEqual(['ZK_CLIENT_PRT']);
 });

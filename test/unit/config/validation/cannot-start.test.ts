@@ -31,7 +31,7 @@ it.each<[Record<string, string>, string[]]>([
   [{ ZK_EXTRA_CONFIG: `${DIGEST}=sha256` }, []],
   [{ ZK_EXTRA_CONFIG: `${DIGEST}=SHA3-256` }, []],
 ])(
-  'a key or value is an error only if it would make ZooKeeper exit at startup (variables %j, findings %j)',
+  'a ZooKeeper property that would make the server exit at startup is rejected, and its valid variants are accepted (variables %j, expected errors %j)',
   async (variables, expected) => {
     expect(await listFindings(variables)).toEqual(expected);
   },

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { resolveWith } from './resolve-config.ts';
 
 it.each(['/opt/extra/auth.jar', '.:/opt/extra/*', '/zk-plugins/auth.jar'])(
-  'the user is told that jars outside ZK_HOME in CLASSPATH are not used (CLASSPATH=%s)',
+  'a CLASSPATH with jars outside ZK_HOME causes a warning that those jars are not loaded (CLASSPATH=%s)',
   async (CLASSPATH) => {
     const { findings } = await resolveWith({ CLASSPATH, ZK_HOME: '/zk' });
     expect(findings.some(({ code }) => code === 'ZK-DISTRIBUTION-011')).toBe(true);
@@ -10,7 +10,7 @@ it.each(['/opt/extra/auth.jar', '.:/opt/extra/*', '/zk-plugins/auth.jar'])(
 );
 
 it.each(['/zk/lib/*:/zk/zookeeper.jar', '.', ''])(
-  'a CLASSPATH that adds no jar outside ZK_HOME causes no message about unused jars (CLASSPATH=%s)',
+  'a CLASSPATH without jars outside ZK_HOME causes no warning about ignored jars (CLASSPATH=%s)',
   async (CLASSPATH) => {
     const { findings } = await resolveWith({ CLASSPATH, ZK_HOME: '/zk' });
     expect(findings.some(({ code }) => code === 'ZK-DISTRIBUTION-011')).toBe(false);

@@ -9,7 +9,7 @@ it.each<[membership: string, committedVoters: number | undefined, expected: stri
   ['dynamic', undefined, [WARNING]],
   ['static', 3, [WARNING]],
 ])(
-  'ZK_REPLICAS=4 causes a warning about an even ensemble size, unless dynamic membership has committed an odd number of voters (%s membership, %s voters, expected %j)',
+  'ZK_REPLICAS=4 causes a warning about an even number of voters, unless the committed dynamic configuration has an odd number (%s membership, %s voters, expected %j)',
   async (ZK_MEMBERSHIP, committedVoters, expected) => {
     const machine = { countCommittedVoters: () => committedVoters };
     expect(await listFindings({ ZK_REPLICAS: '4', ZK_MEMBERSHIP }, {}, machine)).toEqual(expected);

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { listFindings, resolveWith } from './resolve-config.ts';
 
-/** ZK_EXTRA_CONFIG values, grouped by the expected finding. */
+/**
+ * Maps each expected error, warning or note to the ZK_EXTRA_CONFIG values that cause it. The empty key lists
+ * valid values.
+ */
 const CONFIG_BY_FINDING: Readonly<Record<string, readonly string[]>> = {
   'error ZK-SETTING-007': ['clientPort=2182', 'admin.enableServer=true', 'tickTime=1', 'server.7=a:1:2'],
   // These keys are misspelled, or can be set only as a JVM flag.
@@ -9,7 +12,7 @@ const CONFIG_BY_FINDING: Readonly<Record<string, readonly string[]>> = {
     'snapcount=5',
     'jute.maxbuffer=4194304',
     'zookeeper.snapCount=5',
-    // These only look like security keys: no version of ZooKeeper reads them.
+    // The keys below look like security settings, but no version of ZooKeeper reads them from zoo.cfg.
     'ssl.client.enable=true',
     'ssl.sessionTimeout=10',
     'ssl.endpoint.identification.algorithm=HTTPS',
@@ -18,7 +21,7 @@ const CONFIG_BY_FINDING: Readonly<Record<string, readonly string[]>> = {
     'enforce.auth.enable=true',
     'requireClientSASLAuth=true',
   ],
-  // A newer ZooKeeper version may support these keys.
+  // These unknown keys cause only a note, because a newer ZooKeeper version may support them.
   'note ZK-SETTING-018': ['brandNewKey=1', 'toString=anything', 'client.secure=true'],
   'error ZK-CONFIG-002': ['zookeeper.sslQuorum=true', 'requireClientAuthScheme=sasl'],
   // ZooKeeper would misread or reject these values.
@@ -38,7 +41,7 @@ const CONFIG_BY_FINDING: Readonly<Record<string, readonly string[]>> = {
     'largeRequestMaxBytes=1m',
     'cnxTimeout=5s',
     'authProvider.sasl=org.apache.zookeeper.server.auth.SaslAuthProvider',
-    // These groups omit a voter, include an unknown id, or list a voter twice.
+    // These hierarchical quorum groups are invalid: they omit a voter, include an unknown id, or list a voter twice.
     'group.1=1:2',
     'group.1=1:2:3:4',
     'group.1=1:2\ngroup.2=2:3',
@@ -73,7 +76,7 @@ const cases = Object.entries(CONFIG_BY_FINDING).flatMap(([code, lines]) =>
   lines.map((line) => [line, code] as const),
 );
 
-describe('ZK_EXTRA_CONFIG', () => {
+describe('additional zoo.cfg lines in ZK_EXTRA_CONFIG', () => {
   it.each(cases)(
     'ZK_EXTRA_CONFIG is checked for unknown keys, invalid values and unsafe settings (lines %j, expected result %j)',
     async (line, code) => {
@@ -104,8 +107,8 @@ describe('ZK_EXTRA_CONFIG', () => {
     ['3.8.0', 'client.certReload=true', 'warning ZK-SETTING-009'],
     ['3.8.5', 'client.certReload=true', ''],
     ['3.8.0', 'fips-mode=false', 'warning ZK-SETTING-009'],
-    // An unsupported key is an error if ignoring it would weaken security. The key in the last row only relaxes
-    // a check, so it gets a warning.
+    // In the rows below, the ZooKeeper version does not support the key. That is an error if the server would be
+    // less secure without the key. The key in the last row only turns a check off, so it causes a warning.
     ['3.4.13', 'secureClientPort=2281', 'error ZK-CONFIG-002'],
     ['3.4.13', 'sslQuorum=true', 'error ZK-CONFIG-002'],
     ['3.6.0', 'enforce.auth.enabled=true', 'error ZK-CONFIG-002'],
@@ -114,7 +117,7 @@ describe('ZK_EXTRA_CONFIG', () => {
     ['3.9.3', 'ssl.clientHostnameVerification=true', 'error ZK-CONFIG-002'],
     ['3.4.13', 'ssl.quorum.hostnameVerification=false', 'warning ZK-SETTING-009'],
   ])(
-    'an extra key is written to zoo.cfg unless the ZooKeeper version is known not to support it (ZooKeeper %s, line %s)',
+    'a key is written to zoo.cfg unless the installed ZooKeeper version is known not to support it (ZooKeeper %s, line %s)',
     async (release, line, code) => {
       const args = [{ ZK_EXTRA_CONFIG: line }, { release }] as const;
       expect(await listFindings(...args)).toEqual(code === '' ? [] : [`${code} ZK_EXTRA_CONFIG`]);
@@ -124,7 +127,7 @@ describe('ZK_EXTRA_CONFIG', () => {
     },
   );
 
-  it('a key that the ZooKeeper version does not support and that also has an invalid value causes both errors', async () => {
+  it('sslQuorum=yes on ZooKeeper 3.4 causes two errors: one for the unsupported key and one for the invalid value', async () => {
     expect(await listFindings({ ZK_EXTRA_CONFIG: 'sslQuorum=yes' }, { release: '3.4.13' })).toEqual([
       'error ZK-CONFIG-002 ZK_EXTRA_CONFIG',
       'error ZK-CONFIG-001 ZK_EXTRA_CONFIG',

@@ -15,7 +15,7 @@ const withPeerKey = (variables: Variables, key: string, isWorldReadable: boolean
     },
   ] as const;
 
-describe('the peer key', () => {
+describe('the key that members use to authenticate each other (peer key)', () => {
   async function expectPeerKeyFindings(
     variables: Variables,
     key: string,
@@ -33,22 +33,22 @@ describe('the peer key', () => {
   it('the peer key is rejected if its file is world-readable', () =>
     expectPeerKeyFindings({}, KEY, true, ['error ZK-PEER-012 ZK_PEER_KEY_FILE']));
 
-  it('ZK_PEER_AUTH=need without a peer key is an error', () =>
+  it('requiring peer authentication (ZK_PEER_AUTH=need) without setting a peer key is an error', () =>
     expectPeerKeyFindings({ ZK_PEER_AUTH: 'need', ZK_PEER_KEY_FILE: '' }, KEY, false, [
       'error ZK-SETTING-006 ZK_PEER_AUTH',
     ]));
 
-  it('the peer key is accepted with ZK_PEER_AUTH=want', () =>
+  it('the peer key is accepted when peer authentication is optional (ZK_PEER_AUTH=want)', () =>
     expectPeerKeyFindings({ ZK_PEER_AUTH: 'want' }, KEY, false, []));
 });
 
-describe('a health endpoint on loopback', () => {
+describe('binding the health endpoint to a loopback address', () => {
   const localServers = '127.0.0.1:2888:3888;127.0.0.2:2889:3889;127.0.0.3:2890:3890';
   async function expectLoopbackFindings(variables: Variables, expected: string[]) {
     expect(await listFindings({ ZK_HEALTH_ADDRESS: '127.0.0.1', ...variables })).toEqual(expected);
   }
 
-  it('a health endpoint on loopback causes a warning, because the other members cannot query it', () =>
+  it('in an ensemble, a loopback health address causes a warning, because the other members cannot reach it', () =>
     expectLoopbackFindings({}, ['warning ZK-PEER-014 ZK_HEALTH_ADDRESS']));
 
   it('a standalone server may bind its health endpoint to loopback', () =>

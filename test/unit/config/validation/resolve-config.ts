@@ -3,7 +3,7 @@ import { resolveConfig } from '../../../../src/config/resolve.ts';
 import type { Variables } from '../../../../src/util/input.ts';
 import { createFakeMachine, type MachineDescription } from '../../../support/fake-machine.ts';
 
-/** Resolves a configuration. By default it has three members on ZooKeeper 3.9.6. */
+/** Builds and validates the configuration on a fake machine. The default is three members on ZooKeeper 3.9.6. */
 export function resolveWith(
   variables: Variables,
   description: MachineDescription = {},
@@ -14,10 +14,16 @@ export function resolveWith(
   return resolveConfig({ ...machine, ...machineOverrides }, { versionAssumption: { kind: 'nothing' } });
 }
 
-/** Findings that older ZooKeeper versions get regardless of the settings. */
+/**
+ * The codes of warnings that depend on the ZooKeeper version and not on the settings under test. listFindings
+ * omits them.
+ */
 const OLD_VERSION_CODES = ['ZK-DISTRIBUTION-007'];
 
-/** Returns the findings of a configuration, each formatted like `warning ZK-TIMING-001 ZK_SYNC_LIMIT`. */
+/**
+ * Returns the errors, warnings and notes for a configuration, each formatted like `warning ZK-TIMING-001
+ * ZK_SYNC_LIMIT`.
+ */
 export async function listFindings(...args: Parameters<typeof resolveWith>): Promise<string[]> {
   const { findings } = await resolveWith(...args);
   return findings

@@ -29,7 +29,7 @@ describe('validating the settings', () => {
     [{ ZK_SECURE_CLIENT_PORT: '2281' }, 'error ZK-SETTING-006 ZK_SECURE_CLIENT_PORT'],
     [{ ZK_TLS_KEY_PASSWORD: 'hunter2' }, 'error ZK-SETTING-006 ZK_TLS_KEY_PASSWORD'],
     [{ SERVER_JVMFLAGS: '-Dcom.sun.management.jmxremote.port=2181' }, 'error ZK-SETTING-012 JMXPORT'],
-    // An invalid ZK_ENSEMBLE causes only one finding. The server list is not also reported as missing.
+    // An invalid ZK_ENSEMBLE must cause only one error, without a second error that the server list is missing.
     [{ ZK_REPLICAS: '', ZK_ENSEMBLE: 'a..b;c' }, 'error ZK-SETTING-001 ZK_ENSEMBLE'],
   ])(
     'a risky setting causes a warning, and an invalid setting causes an error (variables %j, expected %s)',
@@ -71,7 +71,7 @@ describe('validating the settings', () => {
   });
 });
 
-describe('the memory check', () => {
+describe('checking the heap size against the available memory', () => {
   it.each<[memoryMiB: number, ZK_HEAP_SIZE: string | undefined, expected: string[]]>([
     [512, undefined, []],
     [256, undefined, []],
@@ -102,13 +102,13 @@ describe('the memory check', () => {
 
   it.each<[highMiB: number, heap: string, expected: string[]]>([
     [486, '256m', []],
-    // The JVM needs the heap plus 143 MiB of non-heap memory.
+    // The JVM needs 399 MiB here: 256 MiB of heap plus 143 MiB of non-heap memory.
     [399, '256m', []],
     [398, '256m', ['warning ZK-MEMORY-007 memory.high']],
-    // If the limit itself is too low, only that is reported.
+    // If the heap does not fit in the hard memory limit either, the error about that limit replaces the warning.
     [300, '410m', ['error ZK-MEMORY-001 ZK_HEAP_SIZE']],
   ])(
-    'the warning about the cgroup’s memory.high appears only if the JVM exceeds it but fits in the memory limit (memory.high %i MiB, heap %s, expected %j)',
+    'a JVM that fits in the memory limit but exceeds the cgroup’s memory.high threshold causes a warning (memory.high %i MiB, heap %s, expected %j)',
     async (highMiB, ZK_HEAP_SIZE, expected) => {
       const memory = { memoryBytes: 512 * MIB, memorySource: 'limit', highBytes: highMiB * MIB } as const;
       expect(await listFindings({ ZK_HEAP_SIZE }, {}, { memory })).toEqual(expected);
@@ -117,7 +117,7 @@ describe('the memory check', () => {
 
   it.each<[heap: string, expected: string[]]>([
     ['2G', []],
-    // This heap exceeds the total memory of the machine.
+    // An 8 GiB heap exceeds the 4 GiB of memory that the fake machine has.
     ['8G', ['error ZK-MEMORY-001 ZK_HEAP_SIZE']],
   ])(
     'without a memory limit, the heap is checked against the total memory of the machine (heap %s, expected %j)',

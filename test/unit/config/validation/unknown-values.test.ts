@@ -4,7 +4,10 @@ import { createFakeMachine } from '../../../support/fake-machine.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
-/** Resolves the configuration as for a manifest that sets the `unknown` variables without showing their values. */
+/**
+ * Validates the configuration and returns its errors and warnings. The variables listed in `unknown` are treated
+ * as set to an unknown value, as when a manifest takes them from a Secret that is not in the input.
+ */
 async function findingsWith(environment: Environment, unknown: readonly string[] = []): Promise<string[]> {
   const variables = Object.fromEntries(
     Object.entries(environment).filter(([name]) => !unknown.includes(name)),
@@ -23,7 +26,7 @@ const CLIENT_SASL = { ZK_CLIENT_USERS: 'alice:of-clients-1' };
 const KEYTAB = { ZK_KERBEROS_KEYTAB: '/keytab' };
 const NETTY = 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory';
 
-describe('a setting whose value the manifest does not reveal', () => {
+describe('validating a manifest in which the value of a variable is unknown', () => {
   it.each<[unknown: string, Environment, expected: string]>([
     ['ZK_CLIENT_TLS', { ZK_EXTRA_CONFIG: 'sslQuorum=true' }, 'ZK-TLS-002 ZK_EXTRA_CONFIG'],
     ['ZK_CLIENT_TLS_DIR', { ZK_QUORUM_TLS: 'tls' }, 'ZK-TLS-016 ZK_QUORUM_TLS'],
@@ -35,13 +38,14 @@ describe('a setting whose value the manifest does not reveal', () => {
     ['ZK_SERVER_PORT', { ZK_MYID: '2' }, 'ZK-IDENTITY-002 ZK_MYID'],
     ['ZK_DOMAIN', { ZK_MYID: '2' }, 'ZK-IDENTITY-002 ZK_MYID'],
   ])(
-    'one variable with an unknown value does not hide a problem in other variables (unknown %s, other variables %j)',
+    'a mistake in the other variables is still reported (unknown variable %s, other variables %j)',
     async (unknown, environment, expected) => {
       expect(await findingsWith({ ZK_REPLICAS: '3', ...environment }, [unknown])).toContain(expected);
     },
   );
 
-  // Each configuration is valid, but would be invalid if one of its variables had the default value.
+  // Each configuration below is valid only because its variables fit together. If validation replaced an unknown
+  // value with the default, it would report a problem that does not exist.
   it.each<Environment>([
     { ZK_CLIENT_PORT: '8090', ZK_HEALTH_PORT: '2181' },
     { ZK_CLIENT_PORT: '2888', ZK_SERVER_PORT: '3888', ZK_ELECTION_PORT: '3999' },
@@ -76,7 +80,7 @@ describe('a setting whose value the manifest does not reveal', () => {
     { ZK_MIN_SESSION_TIMEOUT: '1000', ZK_MAX_SESSION_TIMEOUT: '10000', ZK_TICK_TIME: '8000' },
     { ZK_ADMIN_PORT: '0', ZK_4LW_WHITELIST: 'ruok', ZK_MYID: '7', ZK_MYID_OFFSET: '7' },
   ])(
-    'a valid configuration causes no false warning or error when the value of any one variable is unknown (variables: %j)',
+    'a valid configuration causes no warning or error, no matter which one of its variables is unknown (variables: %j)',
     async (more) => {
       const environment = { ZK_REPLICAS: '3', ...more };
       expect(await findingsWith(environment)).toEqual([]);

@@ -11,7 +11,7 @@ const RUOK_READINESS: Change = ['ConfigMap data.ZK_READINESS', 'ruok'];
 const checkProbe = (name: string, probe: object, ...changes: Change[]) =>
   listFindings(applyChanges(loadBaseManifest(), [`${CONTAINER}.${name}`, probe], ...changes));
 
-describe('the probe check of check --manifest', () => {
+describe('check --manifest on container probes', () => {
   it.for<readonly [name: string, probe: object, expected: string, ...changes: Change[]]>([
     ['livenessProbe', http('/readyz'), 'warning ZK-MANIFEST-011'],
     ['livenessProbe', shell('echo mntr | nc 127.0.0.1 2181 | grep zk_'), 'warning ZK-MANIFEST-011'],
@@ -23,7 +23,8 @@ describe('the probe check of check --manifest', () => {
       'warning ZK-MANIFEST-040',
       [`${CONTAINER}.startupProbe`, undefined],
     ],
-    // Deadlock: the second pod is created only after the first is ready, and the first waits for the second.
+    // These readiness probes deadlock with podManagementPolicy: OrderedReady. Kubernetes creates the second pod only
+    // after the first is ready, but the first needs the second to form a quorum.
     ['readinessProbe', http('/readyz'), 'error ZK-MANIFEST-003', ORDERED_READY],
     ['readinessProbe', exec('zk-ready'), 'error ZK-MANIFEST-003', ORDERED_READY],
     [
@@ -41,7 +42,7 @@ describe('the probe check of check --manifest', () => {
       RUOK_READINESS,
     ],
     ['readinessProbe', exec('zkServer.sh', 'status'), 'error ZK-MANIFEST-003', ORDERED_READY, RUOK_READINESS],
-    // Probes that always fail.
+    // The ZK-MANIFEST-026 rows are probes that can never succeed, for example because they use the wrong port.
     ['readinessProbe', shell('echo stat | nc localhost 2181 | grep Mode'), 'error ZK-MANIFEST-026'],
     ['livenessProbe', http('/livez', 8080), 'error ZK-MANIFEST-026'],
     ['livenessProbe', http('/livez', 'client'), 'error ZK-MANIFEST-026'],
@@ -50,7 +51,7 @@ describe('the probe check of check --manifest', () => {
     ['livenessProbe', http('/livez'), 'error ZK-MANIFEST-026', ['ConfigMap data.ZK_HEALTH_PORT', '0']],
     ['readinessProbe', http('/metrics'), 'warning ZK-MANIFEST-036'],
   ])(
-    'a harmful or ineffective probe causes a warning or error (%s %j, expected %s)',
+    'a misconfigured probe causes a warning or error (probe: %s %j, expected: %s)',
     async ([name, probe, expected, ...changes]) => {
       expect(await checkProbe(name, probe, ...changes)).toContainEqual(
         expect.stringContaining(`${expected} StatefulSet/zk ${name}`),
@@ -77,7 +78,10 @@ describe('the probe check of check --manifest', () => {
       shell('echo stat | nc localhost 2181 | grep Mode'),
       ['ConfigMap data.ZK_4LW_WHITELIST', 'stat'],
     ],
-  ])('a suitable probe causes no warning or error (%s %j)', async ([name, probe, ...changes]) => {
-    expect(await checkProbe(name, probe, ...changes)).toEqual([]);
-  });
+  ])(
+    'a correctly configured probe causes no warning or error (probe: %s %j)',
+    async ([name, probe, ...changes]) => {
+      expect(await checkProbe(name, probe, ...changes)).toEqual([]);
+    },
+  );
 });

@@ -65,7 +65,7 @@ describe('check --manifest on a Compose service', () => {
     ['x: &x {ZOO_TICK_TIME: 2900}\nenvironment: {<<: *x, ZOO_INIT_LIMIT: 5}', '2900', '5'],
     ['volumes: ["./zoo.cfg:/conf/zoo.cfg:ro", "d:/data"]', '2700', undefined],
   ])(
-    'settings are read from the environment, env files and mounted zoo.cfg of a service (case: %j)',
+    'the settings of a service are read from its environment, its env files or a mounted zoo.cfg (case: %j)',
     async (lines, tick, init) => {
       const result = await checkService(`image: zookeeper:3.9\nhostname: zk\n${lines}`);
       const [tickTime, initLimit] = getSettings(result, 'ZK_TICK_TIME', 'ZK_INIT_LIMIT');
@@ -75,7 +75,7 @@ describe('check --manifest on a Compose service', () => {
   );
 
   it.each(['file: ./zoo.cfg', 'content: tickTime=2700'])(
-    'zoo.cfg is read from an entry in the top-level configs section (case: %s)',
+    'a zoo.cfg that is mounted through the top-level `configs` section is read (case: %s)',
     async (source) => {
       const [result] = await checkCompose(
         `services: {zk: {image: zookeeper, hostname: zk, configs: [{source: c, target: /conf/zoo.cfg}]}}\nconfigs: {c: {${source}}}`,
@@ -84,12 +84,12 @@ describe('check --manifest on a Compose service', () => {
     },
   );
 
-  it('a standalone server with deploy.replicas: 3 is flagged as a mistake', async () => {
+  it('a service that is configured as a standalone server but has three replicas is an error', async () => {
     const lines = 'image: zookeeper\nenvironment: [ZOO_MY_ID=1]\ndeploy: {replicas: 3}';
     expect(listCodes(await checkService(lines))).toContain('ZK-MANIFEST-015');
   });
 
-  it('the check adds a note if an override file or an included file may change the service', async () => {
+  it('the result notes that it may be incomplete if a Compose override file or an included file could change the service', async () => {
     const codes = async (name: string) => listCodes(await checkService('image: zookeeper:3.9', name));
     expect(await codes('zookeeper.yml')).not.toContain('ZK-MANIFEST-018');
     expect(await codes('compose.yaml')).toContain('ZK-MANIFEST-018');
@@ -109,7 +109,7 @@ describe('check --manifest on a Compose service', () => {
     'command: zkServer.sh start-foreground /etc/zk/zoo.cfg\nvolumes: [config:/etc/zk]',
     'command: zkServer.sh start-foreground $$CONFIG',
   ])(
-    'a value that cannot be determined from the Compose file causes a note and no error (case: %s)',
+    'a setting that cannot be determined from the Compose file is reported as unknown, not as an error (case: %s)',
     async (lines) => {
       const result = await checkService(`image: zookeeper:3.9\n${lines}`);
       expect(listCodes(result)).toContain('ZK-MANIFEST-018');
@@ -120,12 +120,12 @@ describe('check --manifest on a Compose service', () => {
   it.each([
     ['zkServer.sh start-foreground /etc/zk/my.cfg', '2700', []],
     ['/opt/zookeeper/bin/zkServer.sh --config /etc/zk start-foreground my.cfg', '2700', []],
-    // The official image generates this file from its variables.
+    // /conf/zoo.cfg is not mounted, but that is no error: the official image generates the file from its variables.
     ['zkServer.sh start-foreground /conf/zoo.cfg', '2000', []],
     ['zkServer.sh start /etc/zk/my.cfg', '2700', ['ZK-MANIFEST-042']],
     ['zkServer.sh start-foreground /etc/zk/mistyped.cfg', undefined, ['ZK-DIALECT-010']],
   ])(
-    'the check uses the configuration file that the zkServer.sh command specifies (command: %s)',
+    'if the service passes a configuration file to zkServer.sh, the check reads that file (command: %s)',
     async (command, tick, errors) => {
       const volumes = '[./zoo.cfg:/etc/zk/my.cfg, d:/data, l:/datalog]';
       const result = await checkService(
@@ -155,14 +155,14 @@ describe('check --manifest on a Compose service', () => {
     },
   );
 
-  it('one data volume is enough with Confluent’s variables, because the transaction logs are stored there too', async () => {
+  it('a service with Confluent’s ZOOKEEPER_* variables needs only a data volume, because the transaction logs are stored on it too', async () => {
     const result = await checkService(
       'image: zk-entrypoint\nenvironment: [ZOOKEEPER_CLIENT_PORT=2181]\nvolumes: [d:/var/lib/zookeeper/data]',
     );
     expect(result).toMatchObject({ checked: true, findings: [] });
   });
 
-  it('a Compose file named compose.json is not mistaken for its own override file', async () => {
+  it('a Compose file named compose.json is not also treated as an override file for itself', async () => {
     const result = await checkService(
       'image: zk-entrypoint\nenvironment: [ZK_REPLICAS=1]\nvolumes: [d:/var/lib/zookeeper/data]',
       'compose.json',
@@ -208,10 +208,11 @@ describe('check --manifest on a Compose service', () => {
 
   it.each([
     'image: zookeeper:3.9',
-    // The Confluent image declares volumes under this mount, and they hide it.
+    // Confluent's image declares anonymous volumes in subdirectories of /var/lib/zookeeper. The data goes to those
+    // volumes, and not to the volume that is mounted here.
     'image: confluentinc/cp-zookeeper\nvolumes: ["d:/var/lib/zookeeper"]',
   ])(
-    'the user is told if the data is on an anonymous volume and would be left behind when the image is replaced (case: %j)',
+    'data on an anonymous volume causes a warning, because it would be left behind when the image is replaced (case: %j)',
     async (lines) => {
       expect(listCodes(await checkService(lines)).includes('ZK-MANIFEST-033')).toBe(true);
     },
@@ -223,7 +224,7 @@ describe('check --manifest on a Compose service', () => {
     'image: bitnami/zookeeper\nvolumes: ["d:/zk:/bitnami"]',
     'image: confluentinc/cp-zookeeper\nvolumes: ["d:/var/lib/zookeeper/data", "l:/var/lib/zookeeper/log"]',
   ])(
-    'there is no message about data being left behind if the data directories are mounted explicitly (case: %j)',
+    'there is no warning about anonymous volumes if the data directories are mounted explicitly (case: %j)',
     async (lines) => {
       expect(listCodes(await checkService(lines)).includes('ZK-MANIFEST-033')).toBe(false);
     },

@@ -28,7 +28,10 @@ function checkServices(services: Record<string, object>, images: readonly string
   return checkComposeFile({ name: 'zk.yml', document: { services }, images, ...HOST }, { kind: 'newest' });
 }
 
-/** Returns the errors of all services as formatted lines, and asserts that no finding gives Kubernetes advice. */
+/**
+ * Checks the Compose services and returns their error messages. Also asserts that no message mentions Kubernetes
+ * concepts, which would not help a Compose user.
+ */
 async function listErrors(services: Record<string, object>): Promise<string[]> {
   const findings = (await checkServices(services)).flatMap((result) => result.findings);
   expect(findings.map(formatFindingLine).join('\n')).not.toMatch(/fsGroup|StatefulSet|kubectl/);
@@ -47,7 +50,7 @@ const createThreeServices = (member: (id: number) => object) =>
   Object.fromEntries([1, 2, 3].map((id) => [`zk${id}`, member(id)]));
 const SERVER_LIST = 'server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181 server.3=zk3:2888:3888;2181';
 
-it('the example in image/compose/compose.yaml causes no error, warning or note', async () => {
+it('the example Compose file, image/compose/compose.yaml, passes the manifest check without any message', async () => {
   const [document] = parseYamlDocuments(
     readFileSync(new URL('../../../../image/compose/compose.yaml', import.meta.url), 'utf8'),
   );
@@ -55,7 +58,7 @@ it('the example in image/compose/compose.yaml causes no error, warning or note',
   expect(results).toMatchObject([1, 2, 3].map(() => ({ checked: true, findings: [] })));
 });
 
-describe('the Compose check of a single server', () => {
+describe('check --manifest on a Compose file with one server', () => {
   it.each<[string, object, ...RegExp[]]>([
     ['no settings at all', official()],
     ['the zoo.cfg that the official image writes', official({ volumes: ['./single.cfg:/conf/zoo.cfg'] })],
@@ -115,7 +118,7 @@ describe('the Compose check of a single server', () => {
       /ZK-LOGIN-007.*PlainLoginModule.*DigestLoginModule/,
     ],
   ])(
-    'a service causes an error only if its server would fail to start (case: %s)',
+    'an error is reported only if the server would fail to start (case: %s)',
     async (_title, service, ...errors) => {
       expect(await listErrors({ zk: service })).toEqual(matching(...errors));
     },
@@ -130,7 +133,7 @@ describe('the Compose check of a single server', () => {
     ['zookeeper-shell localhost:2181 ls /'],
     [['NONE']],
   ])(
-    'a healthcheck causes an error only if it could never pass in the zk-entrypoint image (case: %j)',
+    'a healthcheck is reported as an error only if it could never pass in the zk-entrypoint image (healthcheck: %j)',
     async (test, ...errors) => {
       for (const image of ['zookeeper', 'zk-entrypoint:3.9'])
         expect(await listErrors({ zk: { image, healthcheck: { test } } })).toEqual(matching(...errors));
@@ -146,7 +149,7 @@ describe('the Compose check of a single server', () => {
     ['/apache-zookeeper-3.9.2-bin/bin/zkServer.sh start-foreground', 'not checked completely'],
     ['java -jar zookeeper.jar', 'not checked'],
   ])(
-    'the summary line says whether the command of the service could be checked (command `%s`, summary "%s")',
+    'the summary says "would start" only if the service has a startup command that the check fully understands (command `%s`, summary "%s")',
     async (command, verdict) => {
       const lines = formatCheckResults(await checkServices({ zk: confluent({}, { command }) }));
       expect(lines.at(-1)?.replace(/ \(.*/, '')).toBe(`service/zk: ${verdict}`);
@@ -163,7 +166,7 @@ describe('the Compose check of a single server', () => {
   });
 });
 
-describe('the Compose check of an ensemble', () => {
+describe('check --manifest on a Compose file with an ensemble', () => {
   const member = (id: number, overrides: object = {}) =>
     official({ environment: { ZOO_MY_ID: id, ZOO_SERVERS: SERVER_LIST }, ...overrides });
   const onOwnHost = (...ports: string[]) => ({ zk1: member(1, { ports }) });
@@ -227,13 +230,13 @@ describe('the Compose check of an ensemble', () => {
       },
     ],
   ])(
-    'an ensemble causes an error only if its members could not start or reach each other (case: an ensemble %s)',
+    'an error is reported only if the members could not start or could not reach each other (case: an ensemble %s)',
     async (_title, services, ...errors) => {
       expect(await listErrors(services)).toEqual(matching(...errors));
     },
   );
 
-  it('the user is told that services with server ids but no server list would run as separate standalone servers', async () => {
+  it('services that have server ids but no server list cause a warning, because each would run as a standalone server', async () => {
     const results = await checkServices(
       createThreeServices((id) => official({ environment: { ZOO_MY_ID: id } })),
     );

@@ -41,12 +41,9 @@ describe('parseManifest', () => {
     ['an empty file', '', []],
     ['a scalar', 'hello', []],
     ['a List that contains itself', 'kind: List\nitems: &a [{ kind: List, items: *a }]', []],
-  ])(
-    'parseManifest extracts the Kubernetes objects, if any, from YAML as real tools write it (case: %s)',
-    (_, text, expected) => {
-      expect(parseObjectNames(text)).toEqual(expected);
-    },
-  );
+  ])('the Kubernetes objects in a YAML file are extracted correctly (case: %s)', (_, text, expected) => {
+    expect(parseObjectNames(text)).toEqual(expected);
+  });
 
   it.each([
     ['a template', 'kind: {{ .Values.kind }}\n', 'line 1, column 8: a mapping'],
@@ -73,7 +70,7 @@ it.each([
   [{ kind: 'Template', objects: [{ kind: 'Pod' }] }, ['document 1 is an OpenShift template']],
   [{ replicas: 3 }, [expect.stringContaining('neither')]],
 ])(
-  'explainUnsupportedDocuments returns a reason only for a document that cannot be checked: %j',
+  'explainUnsupportedDocuments gives a reason only for a YAML document that is not a supported manifest (document: %j)',
   (tree, expected) => {
     expect(explainUnsupportedDocuments([tree])).toEqual(expected);
   },

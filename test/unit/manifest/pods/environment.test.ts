@@ -53,7 +53,7 @@ describe('resolving the environment of a container', () => {
     expect(resolveEnvironment({ envFrom: [{ configMapRef: { name: 'c' } }], env }).texts['X']).toBe(expected);
   });
 
-  it('envFrom variables get their prefix, and an env entry overrides an envFrom variable with the same name', () => {
+  it('the prefix of an envFrom source is applied, and an env entry overrides an envFrom variable with the same name', () => {
     const envFrom = [
       { configMapRef: { name: 'c' } },
       { prefix: 'P_', configMapRef: { name: 'c' } },
@@ -77,13 +77,13 @@ describe('resolving the environment of a container', () => {
       [{ name: 'IP', ...fieldRef('status.podIP')[0], value: undefined }],
     ],
   ])(
-    'a ZK_* variable causes a note if its value cannot be determined from the manifest (source: %s)',
+    'a ZK_* variable is reported as unknown if its value cannot be determined from the manifest (source: %s)',
     (_, env) => {
       const asSettings = env.map((entry) => ({ ...entry, name: 'ZK_X' }));
       expect(resolveEnvironment({ env: asSettings }).findings.map(({ code }) => code)).toEqual([
         'ZK-MANIFEST-018',
       ]);
-      // A variable that is not a setting gets no note.
+      // The same unknown value is not reported if the variable is not a zk-entrypoint setting.
       expect(resolveEnvironment({ env }).findings).toEqual([]);
     },
   );
@@ -97,7 +97,7 @@ describe('resolving the environment of a container', () => {
     ['if true; then export ZK_X=1; fi; run', undefined],
     ['java -DZK_X=1 run', 'old'],
   ])(
-    'the value of a variable is treated as unknown only if the container’s shell command replaces it (command: %s)',
+    'a variable is treated as unknown if the container’s shell command assigns it an unrelated new value (command: %s)',
     (line, expected) => {
       expect(resolveEnvironment({ env: [{ name: 'ZK_X', value: 'old' }] }, line).texts['ZK_X']).toBe(
         expected,
@@ -123,7 +123,7 @@ describe('parseMemoryQuantity', () => {
   );
 });
 
-it('the server id is treated as unknown if the container’s shell command recomputes the variable from its previous value', () => {
+it('the manifest check treats ZOOKEEPER_SERVER_ID as unknown if the container’s shell command computes a new value for it', () => {
   const env = [{ name: 'ZOOKEEPER_SERVER_ID', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }];
   const line =
     'sh -c export ZOOKEEPER_SERVER_ID=$((${ZOOKEEPER_SERVER_ID#zk-} + 1)); exec /etc/confluent/docker/run';

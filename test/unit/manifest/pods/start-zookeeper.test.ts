@@ -21,7 +21,7 @@ it.each<[string, Readonly<Record<string, string>>]>([
   },
 );
 
-it('the manifest check translates every start-zookeeper flag into the variable that `start-zookeeper --help` lists for it', () => {
+it('the manifest check maps each start-zookeeper flag to the same variable that `start-zookeeper --help` documents', () => {
   const script = join(import.meta.dirname, '../../../../image/bin/start-zookeeper');
   const help = spawnSync('bash', [script, '--help'], { encoding: 'utf8' }).stdout;
   const documentedFlags = [...help.matchAll(/^ {2}--(\w+) +([A-Z_]+) /gm)].map(([, flag = '', name]) => [

@@ -13,17 +13,21 @@ it.each([
     'rejected',
     ['', 'short', 'aaaaaaaabbbb', ' leading-blank', 'two\nlines-of-it', 'password123', '--ChangeMe!!'],
   ],
-  // Java would expand ${home} in a JAAS file, and alice-1234 consists mostly of the user name.
+  // The first password is rejected because Java would expand ${home} in a JAAS file. The last one is rejected
+  // because it consists mostly of the user name, alice.
   ['rejected', ['has${home}inside', 'zookeeper-2181', 'alice-1234']],
   ['accepted', ['qwertz1234$%', 'my password is long', 'x"y\\z {};=#1', '✓ äöü ß 12']],
-])('only strong passwords that are safe in a JAAS file are accepted (%s: %j)', (verdict, passwords) => {
-  for (const password of passwords) {
-    const problem = findPasswordProblem(password, 'alice');
-    expect([password, problem === undefined ? 'accepted' : 'rejected']).toEqual([password, verdict]);
-  }
-});
+])(
+  'a password is accepted only if it is strong and can be written safely to a JAAS file (expected: %s, passwords: %j)',
+  (verdict, passwords) => {
+    for (const password of passwords) {
+      const problem = findPasswordProblem(password, 'alice');
+      expect([password, problem === undefined ? 'accepted' : 'rejected']).toEqual([password, verdict]);
+    }
+  },
+);
 
-describe('a list of users', () => {
+describe('parsing a list of user:password lines', () => {
   it('a user list has one user per line, and everything after the first colon is the password', () => {
     const value = [{ name: 'alice', password: 'pass:with:colons1' }];
     expect(userListType.parse('# who\nalice:pass:with:colons1\r\n')).toEqual({ ok: true, value });
@@ -47,7 +51,7 @@ describe('a list of users', () => {
   );
 });
 
-describe('ZK_PEER_KEY', () => {
+describe('the key that members use to authenticate each other (ZK_PEER_KEY)', () => {
   const KEY = '0123456789abcdef0123456789abcdef';
   const OTHER = 'fedcba9876543210fedcba9876543210';
 
@@ -84,20 +88,23 @@ it.each([
     ['zookeeper/_HOST', 'zk/zk-0.zk@E'],
     ['zookeeper', 'zookeeper/', 'a/b/c', 'zk/"x"@E', 'zk/h@'],
   ],
-])('the %s parser accepts valid values and rejects invalid ones', (_, type, valid, invalid) => {
-  for (const text of valid) expect(type.parse(text).ok).toBe(true);
-  for (const text of invalid) expect(type.parse(text).ok).toBe(false);
-});
+])(
+  'the parser for an authentication setting accepts valid values and rejects invalid ones (setting type: %s)',
+  (_, type, valid, invalid) => {
+    for (const text of valid) expect(type.parse(text).ok).toBe(true);
+    for (const text of invalid) expect(type.parse(text).ok).toBe(false);
+  },
+);
 
 it.each(['ZK_CLIENT_USERS', 'ZK_QUORUM_USERS', 'ZK_QUORUM_PASSWORD'])(
-  'the reference for %s states that the user name does not count toward the password length',
+  'the documentation of %s says that a password needs 8 characters, not counting the user name',
   (name) => {
     const reference = buildSettingsReference().find(({ variable }) => variable === name);
     expect(reference?.meaning).toContain('at least 8 characters, not counting the user name');
   },
 );
 
-it('the error for kafka:kafka-secret explains that the user name does not count toward the password length', () => {
+it('the password kafka-secret is too short for the user kafka, and the error explains that the user name does not count', () => {
   const problem = expect.stringContaining('fewer than 8 characters, not counting the user name');
   expect(userListType.parse('kafka:kafka-secret')).toMatchObject({ ok: false, problem });
 });

@@ -31,7 +31,7 @@ interface Cases {
   readonly type: ValueType<unknown>;
   readonly invalid: readonly string[];
   readonly valid: readonly string[];
-  /** Valid values that the parser changes, with their expected form. */
+  /** Maps valid inputs that the parser normalizes to their expected normalized form. */
   readonly normalized: Readonly<Record<string, string>>;
 }
 
@@ -70,13 +70,13 @@ describe.each<Cases>([
     normalized: { 'zk_0.zk.:2888:3888': 'zk_0.zk:2888:3888' },
   },
 ])('the $name parser', ({ type, invalid, valid, normalized }) => {
-  /** Parses and formats a value. Returns undefined if it is rejected. */
+  /** Parses the text and formats the result as text again. Returns undefined if the parser rejects the text. */
   function roundTrip(text: string): string | undefined {
     const result = type.parse(text);
     return result.ok ? (type.format ?? String)(result.value) : undefined;
   }
 
-  it('the parser rejects invalid hosts and syntax that does not belong in this kind of value', () => {
+  it('the parser rejects invalid host names and malformed values', () => {
     for (const text of [...INVALID_HOSTS, ...invalid])
       expect([text, roundTrip(text)]).toEqual([text, undefined]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { dedicatedDirectory } from '../../../../../src/config/settings/types/strings.ts';
 
-describe('a directory setting', () => {
+describe('validating a directory setting such as ZK_DATA_DIR', () => {
   it.each([
     '/',
     '//',
@@ -19,7 +19,7 @@ describe('a directory setting', () => {
     '/home',
     '/tmp/../etc',
     '/data/../../usr/./lib',
-  ])('a system directory is rejected as a ZooKeeper directory (case: %s)', (path) => {
+  ])('a system directory such as /etc or /usr is rejected (path: %s)', (path) => {
     const problem = expect.stringContaining('is a system directory');
     expect(dedicatedDirectory.parse(path)).toMatchObject({ ok: false, problem });
   });

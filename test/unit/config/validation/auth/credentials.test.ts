@@ -31,7 +31,7 @@ describe('the SASL settings', () => {
       expect(await findingsWithKrb5(variables, { release })).toEqual([]);
   });
 
-  it('SASL settings are rendered to zoo.cfg, and FIPS mode is disabled only on versions where it would forbid DIGEST-MD5', async () => {
+  it('SASL settings are written to zoo.cfg, with fips-mode=false only on ZooKeeper versions whose FIPS mode would block DIGEST-MD5', async () => {
     expect(await renderEntries({ ...QUORUM, ZK_QUORUM_LOGIN: 'both' }, '3.9.3')).toEqual([
       'quorum.auth.enableSasl=true',
       'quorum.auth.learnerRequireSasl=true',
@@ -66,7 +66,7 @@ describe('the SASL settings', () => {
   });
 });
 
-it('a world-readable file in a *_FILE variable causes a warning only if the setting is a secret', async () => {
+it('a *_FILE variable that points to a world-readable file causes a warning only if the file contains a secret', async () => {
   const files = { '/users': 'alice:of-clients-1\n', '/port': '2181', '/more': 'zk2:of-members-1' };
   const variables = {
     ...QUORUM,
@@ -109,10 +109,10 @@ it.each([
   },
 );
 
-describe('a keytab', () => {
+describe('validating the Kerberos keytab', () => {
   const withLengthPrefix = (text: string) =>
     Buffer.concat([Buffer.from([0, text.length]), Buffer.from(text)]);
-  /** Builds a keytab as MIT Kerberos ktutil writes it, with an 8-byte hole before the entry. */
+  /** Builds a keytab file in the MIT Kerberos format. An 8-byte unused gap (a "hole") precedes its only entry. */
   const buildKeytab = (realm: string, ...parts: string[]) => {
     const keyFields = Buffer.from([0, 0, 0, 1, 0, 0, 0, 0, 2, 0, 18, 0, 4, 1, 2, 3, 4]);
     const entry = Buffer.concat([
@@ -131,13 +131,13 @@ describe('a keytab', () => {
     expect(await findingsWithKrb5({ ...KEYTAB, ...variables }, { files })).toEqual(expected);
   }
 
-  it('a keytab is accepted if it has the key of this member', () =>
+  it('a keytab is accepted if it contains the principal of the local server', () =>
     expectKeytabFindings({}, localKeytab, []));
 
   it('a keytab is accepted if the principal is configured without a realm', () =>
     expectKeytabFindings({ ZK_KERBEROS_PRINCIPAL: 'zookeeper/_HOST' }, localKeytab, []));
 
-  it('a keytab is rejected if it has only the key of another member', () =>
+  it('a keytab is rejected if it contains only the principal of another server', () =>
     expectKeytabFindings({}, buildKeytab('E.COM', 'zookeeper', 'zk-1'), [`${KERBEROS_ERROR}_KEYTAB`]));
 
   it('a missing keytab and a missing krb5.conf are both reported in one run', () =>

@@ -45,7 +45,7 @@ describe('SASL for clients', () => {
     ['3.8.0', SASL, section('Server', DIGEST), ''],
     ['3.9.6', required, section('Server', KERBEROS), ''],
   ])(
-    'client SASL causes a warning or error if its JAAS section is missing or FIPS mode forbids DIGEST-MD5 (ZooKeeper %s, config %j, JAAS file %j, expected codes %j)',
+    'a missing JAAS server section is reported, and so is DIGEST-MD5 in FIPS mode (ZooKeeper %s, config %j, JAAS file %j, expected codes %j)',
     expectCodes,
   );
 });
@@ -69,24 +69,27 @@ describe('SASL between the members', () => {
     ['3.8.5', enabled, quorumSections(DIGEST), ''],
     ['3.8.5', `${enabled}\nfips-mode=true`, quorumSections(DIGEST), 'ZK-CONFIG-009'],
   ])(
-    'quorum SASL with DIGEST-MD5 is flagged only if FIPS mode forbids that mechanism (ZooKeeper %s, config %j, JAAS file %j, expected codes %j)',
+    'DIGEST-MD5 is rejected only if ZooKeeper’s FIPS mode would block it (ZooKeeper %s, config %j, JAAS file %j, expected codes %j)',
     expectCodes,
   );
 });
 
-describe('a JAAS section', () => {
+describe('finding the server’s section in the JAAS file', () => {
   const ZK_EXTRA_CONFIG = `${SASL}\nsasl.serverconfig=Zoo`;
   it.each([
     'Zoo { m.B REQUIRED; };',
     '"Zoo" { m.B optional x="//" y=z; m.C sufficient; };',
     'A { m.B required\n  principal="zk/_HOST@EXAMPLE.COM"; }; Zoo{ };',
-  ])('the configured JAAS section is found in any valid JAAS syntax (file: %j)', async (jaas) => {
-    const expected: string[] = [];
-    expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS: FLAG }, jaas)).toEqual(expected);
-  });
+  ])(
+    'the section is found regardless of quoting, spacing and other sections in the file (file: %j)',
+    async (jaas) => {
+      const expected: string[] = [];
+      expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS: FLAG }, jaas)).toEqual(expected);
+    },
+  );
 
   it.each(['// Zoo { m.B required; };', '/* all of it\nZoo { */', 'MyZoo { m.B required; };', ''])(
-    'a warning is given if the configured JAAS section is commented out or absent (file: %j)',
+    'a section that is missing or commented out causes a warning (file: %j)',
     async (jaas) => {
       const expected = ['warning ZK-CONFIG-014 JVMFLAGS'];
       expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS: FLAG }, jaas)).toEqual(expected);
@@ -94,7 +97,7 @@ describe('a JAAS section', () => {
   );
 
   it.each(['=/', '==/', '=file:/', '=file:///'])(
-    'the JAAS file is read with every path syntax of -Djava.security.auth.login.config (prefix: %s)',
+    'the JAAS file is found whether -Djava.security.auth.login.config gives a path or a file: URL (prefix: %s)',
     async (prefix) => {
       const JVMFLAGS = FLAG.replace('=/', prefix);
       expect(await findingsWithJaas({ ZK_EXTRA_CONFIG, JVMFLAGS }, '')).toEqual([

@@ -4,8 +4,8 @@ import type { Variables } from '../../../../../src/util/input.ts';
 import { listFindings, resolveWith } from '../resolve-config.ts';
 
 it.each<[Variables, heap: string, expected?: string]>([
-  // Without ZK_HEAP_SIZE, a flag in any variable sets the heap. The last size wins, and a percentage applies only
-  // without a size.
+  // Without ZK_HEAP_SIZE, a heap flag in any of the JVM option variables sets the heap size. The last -Xmx wins.
+  // -XX:MaxRAMPercentage applies only if there is no -Xmx.
   [{ _JAVA_OPTIONS: '-XX:MaxHeapSize=512M' }, '512m'],
   [{ JAVA_TOOL_OPTIONS: '-Xmx512m' }, '512m'],
   [{ JDK_JAVA_OPTIONS: '-Xmx512m' }, '512m'],
@@ -22,7 +22,8 @@ it.each<[Variables, heap: string, expected?: string]>([
   [{ ZK_SERVER_HEAP: '700' }, '700m'],
   [{ ZK_SERVER_HEAP: '700', JVMFLAGS: '-Xmx512m' }, '512m'],
   [{ ZK_SERVER_HEAP: '700', JAVA_TOOL_OPTIONS: '-Xmx512m' }, '700m'],
-  // A flag after the generated -Xmx overrides ZK_HEAP_SIZE, and a flag before it does not.
+  // ZK_HEAP_SIZE becomes an -Xmx flag. The user's own -Xmx overrides that flag only if Java reads it later, which
+  // is true for JVMFLAGS and _JAVA_OPTIONS but not for JAVA_TOOL_OPTIONS.
   [{ ZK_HEAP_SIZE: '256m', ZK_SERVER_HEAP: '700' }, '256m'],
   [{ ZK_HEAP_SIZE: '256m', JVMFLAGS: '-Xmx256m' }, '256m'],
   [{ ZK_HEAP_SIZE: '256m', JVMFLAGS: '-XX:MaxRAMPercentage=70' }, '256m'],
@@ -31,13 +32,13 @@ it.each<[Variables, heap: string, expected?: string]>([
   [{ ZK_HEAP_SIZE: '256m', JVMFLAGS: '@/args' }, '384m', 'warning ZK-JVM-004 JVMFLAGS'],
   [{ ZK_HEAP_SIZE: '256m', JAVA_TOOL_OPTIONS: '-Xmx1g' }, '256m', 'warning ZK-JVM-004 JAVA_TOOL_OPTIONS'],
 ])(
-  'the heap size comes from whichever of ZK_HEAP_SIZE and the JVM flags has the highest precedence (%j gives %s)',
+  'the heap size is taken from ZK_HEAP_SIZE or from a JVM flag, following Java’s order of precedence (variables %j, expected heap %s)',
   async (variables, heap, expected) => {
     const files = { '/args': '-Xmx384m -Xms384m' };
     expect(await listFindings(variables, { files })).toEqual(expected === undefined ? [] : [expected]);
     const { unvalidatedConfig } = await resolveWith(variables, { files });
     expect(unvalidatedConfig && formatStartMessage(unvalidatedConfig.input)).toContain(`heap ${heap},`);
-    // The generated -Xms must match, because the JVM exits if it exceeds the maximum.
+    // The generated -Xms must equal the effective maximum heap size. The JVM would exit if -Xms were larger.
     expect(unvalidatedConfig?.plan.java.args).toContain(`-Xms${heap}`);
   },
 );
@@ -88,11 +89,14 @@ it.each<[Variables, remedy?: string]>([
   [{ JVMFLAGS: '-Xms1500m -Xms64m' }],
   [{ JVMFLAGS: '-Xms1200m -Xmx1200m' }],
   [{ JAVA_TOOL_OPTIONS: '-Xms3g' }],
-])('the initial heap size is an error only if it exceeds the maximum: %j', async (variables, remedy) => {
-  const { findings } = await resolveWith(variables);
-  const error = expect.objectContaining({
-    code: 'ZK-MEMORY-003',
-    remedy: expect.stringContaining(remedy ?? ''),
-  });
-  expect(findings).toEqual(remedy === undefined ? [] : [error]);
-});
+])(
+  'an initial heap size (-Xms) is rejected only if it exceeds the maximum heap size (variables: %j)',
+  async (variables, remedy) => {
+    const { findings } = await resolveWith(variables);
+    const error = expect.objectContaining({
+      code: 'ZK-MEMORY-003',
+      remedy: expect.stringContaining(remedy ?? ''),
+    });
+    expect(findings).toEqual(remedy === undefined ? [] : [error]);
+  },
+);

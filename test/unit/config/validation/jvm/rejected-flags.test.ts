@@ -5,7 +5,7 @@ import { resolveWith } from '../resolve-config.ts';
 
 const SENTINEL_FLAG = '-Xssnone';
 const ERROR_FOOTER = 'Error: Could not create the Java Virtual Machine.\n';
-/** The error that Java 17 prints for each invalid flag. Java reports only the first one. */
+/** Maps each invalid flag to the error that Java 17 prints for it. Java stops at the first invalid flag. */
 const JAVA_ERRORS: Record<string, string> = {
   '-XX:+Foo': "Unrecognized VM option 'Foo'\n",
   '-XX:+UseG1GCC': "Unrecognized VM option 'UseG1GCC'\nDid you mean '(+/-)UseG1GC'? ",
@@ -36,7 +36,7 @@ async function checkFlags(JVMFLAGS: string, more: Variables = {}) {
   };
 }
 
-describe('the check for flags that Java rejects', () => {
+describe('testing the JVM flags with a trial run of Java', () => {
   it.each([
     ['-XX:+Foo', "JVMFLAGS Java rejects a flag: Unrecognized VM option 'Foo'; correct"],
     ['-XX:+UseG1GC -XX:+UseG1GCC', "did you mean '(+/-)UseG1GC'?"],
@@ -62,11 +62,11 @@ describe('the check for flags that Java rejects', () => {
   });
 
   it.each(['', '-Dx=y -javaagent:/agent.jar -Xlog:gc:file=/gc.log -Xloggc:/gc.log --module=a/b'])(
-    'the check does not run Java if there are no flags, or only flags that could have side effects (flags: %j)',
+    'Java is not run if there are no flags, or only flags that could have side effects (flags: %j)',
     async (flags) => expect((await checkFlags(flags)).invocations).toEqual([]),
   );
 
-  it('the check reports no error if it does not recognize the output of Java', async () => {
+  it('no error is reported if Java prints a message that zk-entrypoint does not recognize', async () => {
     JAVA_ERRORS['-XX:+Strange'] = 'Something new\n';
     expect((await checkFlags('-XX:+Strange')).lines).toEqual([]);
   });

@@ -17,7 +17,7 @@ interface Scenario {
   readonly addresses?: readonly string[];
 }
 
-/** Describes a machine whose key store `/tls/key.pem` has a certificate for these names. */
+/** Describes a machine whose key store `/tls/key.pem` has a certificate for the given host names and IP addresses. */
 const machineWith = (names: readonly string[]) => {
   const [validFrom, validTo] = ['Jan  1 00:00:00 2020 GMT', 'Jan  1 00:00:00 2040 GMT'];
   const certificates = [{ name: 'zk', validFrom, validTo, names }];
@@ -37,8 +37,9 @@ const buildScenario = ({ release, names, keys, addresses = [ADDRESS] }: Scenario
 const extractCodes = (lines: readonly string[]) => lines.map((line) => line.split(' ')[1]).join();
 const listCodes = async (scenario: Scenario) => extractCodes(await listFindings(...buildScenario(scenario)));
 
-// The last column of the first table is the observed result with three real servers, each with its own IP
-// address: the number that served clients, or that success depends on a reverse DNS lookup.
+// Each row of the table below was also tried on three real ZooKeeper servers with separate IP addresses. The last
+// column records how many of them served clients. 'by reverse look-up' means that the ensemble works only if
+// reverse DNS lookups succeed.
 describe('hostname verification of the quorum certificate', () => {
   it.each<[string, readonly string[], readonly string[], string, 0 | 3 | 'by reverse look-up']>([
     ['3.8.0', [WILDCARD_NAME, ADDRESS], [], '', 3],
@@ -68,7 +69,7 @@ describe('hostname verification of the quorum certificate', () => {
     ['3.9.6', [WILDCARD_NAME], [NO_FIPS, NO_VERIFICATION], '', 3],
     ['3.10.0', [WILDCARD_NAME], [], 'ZK-TLS-005', 0],
   ])(
-    'a quorum certificate is an error only if it would fail ZooKeeper’s hostname verification (ZooKeeper %s, names %j, config %j, expected code %j, result on real servers: %s)',
+    'a certificate is rejected only if it would fail ZooKeeper’s hostname verification (ZooKeeper %s, certificate names %j, config %j, expected error %j, result on real servers: %s)',
     async (release, names, keys, expected) => {
       expect(await listCodes({ release, names, keys })).toBe(expected);
     },
@@ -124,7 +125,7 @@ describe('client hostname verification', () => {
     ['3.9.6', ['ssl.clientHostnameVerification=false'], ''],
     ['3.9.6', [], ''],
   ])(
-    'ssl.clientHostnameVerification=true is flagged only in combination with FIPS mode and client certificates (ZooKeeper %s, config %j, expected code %j)',
+    'ssl.clientHostnameVerification=true is rejected only if FIPS mode is on and the server asks for client certificates (ZooKeeper %s, config %j, expected error %j)',
     async (release, keys, expected) => {
       const variables = { ZK_EXTRA_CONFIG: [...CLIENT, ...keys].join('\n'), ZK_CLIENT_TLS: 'tls' };
       expect(extractCodes(await listFindings(variables, { release, ...machineWith([]) }))).toBe(expected);

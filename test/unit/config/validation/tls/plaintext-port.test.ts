@@ -5,7 +5,10 @@ import { resolveWith } from '../resolve-config.ts';
 const SECURE = 'secureClientPort=2281';
 const SERVERS = 'server.1=a:2888:3888 server.2=b:2888:3888 server.3=c:2888:3888';
 
-/** Returns the address of the plaintext port and the findings about it. A variable named zoo.cfg is a mounted file. */
+/**
+ * Returns the bind address of the plaintext client port, followed by the codes of any warnings about the client ports.
+ * The special key `zoo.cfg` is not a variable: it gives the content of a mounted /conf/zoo.cfg.
+ */
 async function prepareListeners({ 'zoo.cfg': zooCfg, ...variables }: Variables) {
   const files = zooCfg === undefined ? {} : { '/conf/zoo.cfg': zooCfg };
   const { validationInput, findings } = await resolveWith({ ZK_REPLICAS: '', ...variables }, { files });
@@ -32,7 +35,7 @@ describe('the plaintext client port', () => {
     { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_TLS_CLIENT_ENABLE: 'true', ZK_CLIENT_TLS: 'tls' },
     { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_TLS_CLIENT_ENABLE: 'true', ZK_CLIENT_ADDRESS: '127.0.0.1' },
   ])(
-    'the plaintext port listens only on loopback if clients are meant to use TLS alone: %j',
+    'the plaintext port is bound to loopback if the configuration allows only TLS clients (variables: %j)',
     async (variables) => {
       expect(await prepareListeners(variables)).toEqual(['127.0.0.1']);
     },
@@ -47,19 +50,20 @@ describe('the plaintext client port', () => {
     { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: SECURE, ZK_CLIENT_TLS: 'both' },
     { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: `${SECURE}\nssl.clientAuth=none` },
   ])(
-    'the plaintext port listens on all addresses, with no warning, if the configuration allows plaintext clients on purpose: %j',
+    'the plaintext port listens on all addresses, without a warning, if the configuration deliberately allows plaintext clients (variables: %j)',
     async (variables) => {
       expect(await prepareListeners(variables)).toEqual(['all addresses']);
     },
   );
 
-  // These configurations open port 2181 by default, so existing clients may depend on it.
+  // These configurations enable TLS but also open the plaintext port 2181 by default. Existing clients may depend
+  // on that port, so zk-entrypoint keeps it open and only warns.
   it.each<Variables>([
     { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_TLS_CLIENT_ENABLE: 'true' },
     { ZOO_CFG_EXTRA: SECURE, ZOO_MY_ID: '1' },
     { ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: SECURE },
   ])(
-    'the user is told if the default plaintext port lets clients bypass certificate authentication (variables: %j)',
+    'a warning is given if clients could bypass certificate authentication by using the default plaintext port (variables: %j)',
     async (variables) => {
       expect(await prepareListeners(variables)).toEqual(['all addresses', 'ZK-TLS-021']);
     },
@@ -70,7 +74,7 @@ it.each<Variables>([
   { ZK_CLIENT_ADDRESS: '127.0.0.1' },
   { ZK_CLIENT_ADDRESS: 'localhost', ZK_REPLICAS: '1' },
   { ZK_CLIENT_ADDRESS: '::1', ZK_CLIENT_TLS: 'both' },
-])('the user is told if the TLS client port listens only on loopback (variables: %j)', async (variables) => {
+])('a TLS client port that listens only on loopback causes a warning (variables: %j)', async (variables) => {
   const [, ...codes] = await prepareListeners({ ZK_REPLICAS: '3', ZK_TLS_DIR: '/tls', ...variables });
   expect(codes).toEqual(['ZK-TLS-022']);
 });
@@ -79,7 +83,7 @@ it.each<Variables>([
   { ZK_CLIENT_ADDRESS: '0.0.0.0' },
   { ZK_CLIENT_ADDRESS: '127.0.0.1', ZK_CLIENT_TLS: 'plain' },
 ])(
-  'there is no message about a TLS port on loopback if the port listens on all addresses or TLS is off (variables: %j)',
+  'the warning about a loopback-only TLS port is not given if the port listens on all addresses or TLS is off (variables: %j)',
   async (variables) => {
     const [, ...codes] = await prepareListeners({ ZK_REPLICAS: '3', ZK_TLS_DIR: '/tls', ...variables });
     expect(codes).toEqual([]);

@@ -17,13 +17,13 @@ const buildScenario = (lines: readonly string[], overrides: MachineDescription =
     { jars: ['netty-codec-4.1.48.Final.jar'], ...overrides },
   ] as const;
 
-/** Returns the codes of the findings, such as `ZK-TLS-002`. */
+/** Validates a TLS configuration and returns the codes of its errors and warnings, such as `ZK-TLS-002`. */
 const listCodes = async (...args: Parameters<typeof buildScenario>) =>
   (await listFindings(...buildScenario(...args))).map((line) => line.split(' ')[1]);
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.UTC(2030, 0);
-/** Returns the date that is this many days from now. */
+/** Returns the date that is the given number of days after the fake current time, NOW_MS. */
 const daysFromNow = (days: number) => new Date(NOW_MS + days * DAY_MS).toUTCString();
 
 const certificate = (overrides: Partial<TlsCertificate> = {}): TlsCertificate => ({
@@ -43,7 +43,7 @@ const machineWithStore = (
 });
 const storeProblem = { problem: 'the file contains something else', remedy: 'replace it' };
 
-describe('a TLS configuration', () => {
+describe('invalid TLS configurations', () => {
   it.each<[string, readonly string[], MachineDescription, string]>([
     [
       'port unification without Netty',
@@ -101,7 +101,7 @@ describe('the certificate expiry warning', () => {
       };
       const expected = ['warning ZK-TLS-008 /tls/key.pem'];
       expect(await listFindings(...buildScenario(CLIENT, machineWithStore([times])))).toEqual(expected);
-      // An intermediate CA in the chain is treated like the certificate itself.
+      // The result must be the same if an intermediate CA certificate in the chain has these validity dates.
       expect(await listFindings(...buildScenario(CLIENT, machineWithStore([{}, times])))).toEqual(expected);
     },
   );
@@ -111,7 +111,7 @@ describe('the certificate expiry warning', () => {
     ['with 12 of 30 days left, before automatic renewal is due', 30, 12],
     ['with 3 of 7 days left', 7, 3],
   ])(
-    'a certificate with enough validity left causes no warning (case: %s)',
+    'a certificate that is not close to expiry causes no warning (case: %s)',
     async (_, lifetimeDays, remainingDays) => {
       const times = {
         validFrom: daysFromNow(remainingDays - lifetimeDays),
@@ -119,12 +119,12 @@ describe('the certificate expiry warning', () => {
       };
       const expected: string[] = [];
       expect(await listFindings(...buildScenario(CLIENT, machineWithStore([times])))).toEqual(expected);
-      // An intermediate CA in the chain is treated like the certificate itself.
+      // The result must be the same if an intermediate CA certificate in the chain has these validity dates.
       expect(await listFindings(...buildScenario(CLIENT, machineWithStore([{}, times])))).toEqual(expected);
     },
   );
 
-  it('an expired CA certificate in the key store causes a warning, not an error, if the server certificate is still valid', async () => {
+  it('an expired CA certificate in the key store causes only a warning if the server certificate is still valid', async () => {
     expect(await listCodes(CLIENT, machineWithStore([{}, { validTo: daysFromNow(-3) }]))).toEqual([
       'ZK-TLS-008',
     ]);
@@ -178,7 +178,7 @@ describe('valid TLS configurations', () => {
   });
 });
 
-it('an expired certificate is reported even if the manifest does not reveal the value of JVMFLAGS', async () => {
+it('an expired certificate is reported even if the value of JVMFLAGS cannot be determined from the manifest', async () => {
   const [variables, description] = buildScenario(CLIENT, machineWithStore([{ validTo: daysFromNow(-1) }]));
   const machine = createFakeMachine({
     release: '3.9.6',
