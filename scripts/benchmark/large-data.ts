@@ -31,6 +31,11 @@ export async function generateDataSet(
   ]);
 }
 
+/** Returns the heap for a data set: 512 MiB for 300,000 znodes, as in the manifests, and 3 GiB for 3 million. */
+export function chooseHeapMib(znodes: number): number {
+  return 512 * Math.ceil(znodes / 500_000);
+}
+
 /** Copies a generated data set to the volumes of members that have never started. */
 export function copyDataSet(directory: string, members: readonly LocalMember[]): void {
   for (const { directory: memberDirectory, id } of members) {

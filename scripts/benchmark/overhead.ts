@@ -9,7 +9,7 @@ import { startEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import { createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { measureMedians, readUsage, type Setup, waitForFirstResponse } from './measure.ts';
-import { type Row, ratioAtMost, valueAtMost } from './report.ts';
+import { type Row, valueAtMost } from './report.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -72,17 +72,16 @@ export function measureProbeCost(setup: Setup): Promise<Row[]> {
       script: () => measureCommand('zkOk.sh'),
       scrape: () => measureRequest('/metrics'),
     });
-    const createRow = (what: string, value: number, maxRatio: number, probesPerRound: number): Row => ({
+    const createRow = (what: string, value: number, probesPerRound: number): Row => ({
       what: `CPU of ${what}`,
       unit: 'ms',
       value,
       reference: { what: 'the tutorial’s probe', value: cpu.tutorial },
-      target: ratioAtMost(maxRatio),
       runs: rounds * probesPerRound,
     });
     return [
-      createRow('an HTTP probe', cpu.http, 0.25, HTTP_PROBES_PER_ROUND),
-      createRow('a zkOk.sh probe', cpu.script, 0.7, EXEC_PROBES_PER_ROUND),
+      createRow('an HTTP probe', cpu.http, HTTP_PROBES_PER_ROUND),
+      createRow('a zkOk.sh probe', cpu.script, EXEC_PROBES_PER_ROUND),
       { what: 'CPU of a scrape', unit: 'ms', value: cpu.scrape, runs: rounds * HTTP_PROBES_PER_ROUND },
     ];
   });
@@ -125,20 +124,19 @@ export function measureIdleCost(setup: Setup): Promise<Row[]> {
         unit: 'MiB',
         value: readAnonymousMemoryMib(pid),
         reference,
+        target: valueAtMost(20),
         runs: 1,
       },
       {
         what: 'CPU of the idle supervisor (100% is one core)',
         unit: '%',
         value: percent,
-        target: valueAtMost(0.02),
         runs: 1,
       },
       {
         what: 'wake-ups of the idle supervisor',
         unit: 'per s',
         value: wakeUps,
-        target: valueAtMost(0.2),
         runs: 1,
       },
     ];

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { buildMinimalEnv, createEntrypointLauncher, type Launcher } from '../lib/local-ensemble/launch.ts';
 import { startWatchdog } from '../lib/local-ensemble/start-watchdog.ts';
 import type { BenchFlags } from './flags.ts';
-import { generateDataSet } from './large-data.ts';
+import { chooseHeapMib, generateDataSet } from './large-data.ts';
 import { PRODUCTION_SETTINGS, type Setup } from './measure.ts';
 import { type Measurement, type Row, ratioAtLeast, ratioAtMost, type Target, valueAtMost } from './report.ts';
 import { type Figure, runScenario, type Scenario, type Variant } from './size-scenario.ts';
@@ -81,11 +81,6 @@ export async function measureAtSize(
     rmSync(directory, { recursive: true });
     dismissWatchdog();
   }
-}
-
-/** Returns 512 MiB for 300,000 znodes, as in the manifests, and 3 GiB for 3 million. */
-function chooseHeapMib(znodes: number): number {
-  return 512 * Math.ceil(znodes / 500_000);
 }
 
 /**

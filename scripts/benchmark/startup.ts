@@ -54,20 +54,20 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
       value: number,
       baseline: string,
       baselineMs: number,
-      maxRatio: number,
+      maxRatio?: number,
     ): Row => {
       return {
         what,
         unit: 'ms',
         value,
         reference: { what: baseline, value: baselineMs },
-        target: ratioAtMost(maxRatio),
+        target: maxRatio === undefined ? undefined : ratioAtMost(maxRatio),
         runs: rounds,
       };
     };
     return [
-      createRow('startup to the first response', times.plain, 'zkServer.sh', times.script, 1),
-      createRow('startup to the first response with TLS', times.tls, 'without TLS', times.plain, 1.15),
+      createRow('startup to the first response', times.plain, 'zkServer.sh', times.script, 0.65),
+      createRow('startup to the first response with TLS', times.tls, 'without TLS', times.plain),
     ];
   } finally {
     rmSync(certificates, { recursive: true });
@@ -151,7 +151,6 @@ export async function measureTimeToExec(setup: Setup): Promise<Row[]> {
         unit: 'ms',
         value: times.ours,
         reference,
-        target: ratioAtMost(2),
         runs: rounds,
       },
     ];

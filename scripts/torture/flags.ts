@@ -16,6 +16,7 @@ export interface Flags extends RandomRun {
 }
 
 export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 3|5] [--release R] [--only KINDS]
+                         [--znodes N]
        npm run torture -- --leaders [--faults N] [--seed N]
        npm run torture -- --elastic [--faults N] [--seed N]
        npm run torture -- --healthy [--release R [--other R]]
@@ -32,6 +33,7 @@ machine does not support are skipped and listed.
   --release R    the ZooKeeper version (default: 3.9)
   --other R      the ZooKeeper version for upgrades and downgrades (default: 3.8.0)
   --only K[,K]   inject only these kinds of fault, for example "volume full,data damaged"
+  --znodes N     start with N generated znodes, and with the default JVM flags and initLimit (N from 1000 to 1000000)
   --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy and --self-test;
                  the chart torture.svg is no longer produced
   --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
@@ -56,12 +58,18 @@ export function readFlags(args: string[]): Flags | string {
     if (values.help) return USAGE;
     const members = parseInteger('members', values.members, 3);
     if (members !== 3 && members !== 5) return '--members must be 3 or 5';
+    const znodes = parseInteger('znodes', values.znodes, 0);
+    const mode = (['self-test', 'elastic', 'healthy'] as const).find((name) => values[name]) ?? 'random';
+    if (values.znodes !== undefined && (znodes < 1_000 || znodes > 1_000_000))
+      return '--znodes must be from 1000 to 1000000';
+    if (znodes > 0 && mode !== 'random') return `--znodes cannot be combined with --${mode}`;
     return {
+      znodes,
       faults: values['each-kind'] ? 'each kind' : parseInteger('faults', values.faults, 100),
       seed: parseInteger('seed', values.seed, Date.now() % 100_000),
       members,
       release: values.release ?? '3.9',
-      mode: (['self-test', 'elastic', 'healthy'] as const).find((mode) => values[mode]) ?? 'random',
+      mode,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
@@ -80,6 +88,7 @@ const OPTIONS = {
   // Read by scripts/torture/start.
   other: { type: 'string' },
   only: { type: 'string' },
+  znodes: { type: 'string' },
   out: { type: 'string' },
   docs: { type: 'boolean' },
   leaders: { type: 'boolean' },

@@ -10,6 +10,7 @@ import type { TortureResult } from './report/outcome.ts';
 import { TestCluster } from './runner/cluster.ts';
 import type { RunEnvironment } from './runner/cluster-member.ts';
 import { FaultRun } from './runner/fault-run.ts';
+import { generatePreloadedData } from './runner/preloaded-data.ts';
 import { WriteHistory } from './workload/history.ts';
 import { Workload } from './workload/workload.ts';
 
@@ -27,6 +28,8 @@ export interface RandomRun {
   readonly members: number;
   /** The kinds of fault to draw from. An empty list means all kinds. */
   readonly only: readonly string[];
+  /** The number of generated znodes that every volume has at the beginning. */
+  readonly znodes?: number;
 }
 
 /** A run with a fixed sequence of faults. */
@@ -54,10 +57,17 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
     const { environment, unsupported } = setUp(workspace, options);
     for (const [kind, reason] of unsupported) print(`SKIPPED on this machine: ${kind}: ${reason}`);
     const { present: initialPodCount = members, isHealthy = false } = 'rounds' in options ? options : {};
+    const znodes = 'faults' in options ? options.znodes : undefined;
+    const preloadedData = znodes ? await generatePreloadedData(environment, znodes) : undefined;
     const extraEnv = isHealthy ? HEALTHY_RUN_ENV : {};
-    // `--each-kind` runs in the test suite, possibly on a busy machine, so its timeouts are longer.
-    const timeoutFactor = 'faults' in options && options.faults === 'each kind' ? 4 : 1;
-    const cluster = new TestCluster(environment, { seed, initialPodCount, extraEnv, timeoutFactor });
+    // `--each-kind` runs in the test suite, possibly on a busy machine, and large data slows every restart.
+    const needsMoreTime =
+      preloadedData !== undefined || ('faults' in options && options.faults === 'each kind');
+    const timeoutFactor = needsMoreTime ? 4 : 1;
+    const cluster = new TestCluster(
+      { ...environment, preloadedData },
+      { seed, initialPodCount, extraEnv, timeoutFactor },
+    );
     const rounds = 'rounds' in options ? options.rounds : makeRandomPlan(options, unsupported);
     const plan = rounds.filter((round) => round.every(({ kind }) => !unsupported.has(kind)));
     const history = new WriteHistory(join(workspace.directory, 'history.jsonl'));

@@ -130,7 +130,10 @@ export class BackupCheck {
   ): Promise<{ tree: ZnodeTree; zxid: bigint }> {
     const scratchEnsemble = await createLocalEnsemble({
       size: 1,
-      launch: createEntrypointLauncher(this.#cluster.environment, { ZK_HEAP_SIZE: '256m' }),
+      launch: createEntrypointLauncher(this.#cluster.environment, {
+        ZK_HEAP_SIZE: '256m',
+        ...this.#cluster.environment.preloadedData?.env,
+      }),
     });
     try {
       const [server] = scratchEnsemble.members;

@@ -66,11 +66,12 @@ export function printHarnessError(error: unknown, flags: PrintOptions): number {
 }
 
 /** Formats the command that repeats a run. */
-function formatRepeatCommand({ mode, faults, seed, members, release, only }: Flags): string {
+function formatRepeatCommand({ mode, faults, seed, members, release, only, znodes }: Flags): string {
   const faultCountFlag = faults === 'each kind' ? '--each-kind' : `--faults ${faults}`;
   const onlyFlag = only.length === 0 ? '' : ` --only ${JSON.stringify(only.join(','))}`;
+  const znodesFlag = znodes ? ` --znodes ${znodes}` : '';
   const modeFlags = {
-    random: `${faultCountFlag} --members ${members}${onlyFlag}`,
+    random: `${faultCountFlag} --members ${members}${onlyFlag}${znodesFlag}`,
     elastic: `--elastic ${faultCountFlag}`,
     healthy: '--healthy',
     'self-test': '--self-test',

@@ -15,6 +15,7 @@ import { PipedMember } from '../kubelet/piped-member.ts';
 import { HEALTH_PORT, Pod } from '../kubelet/pod.ts';
 import type { Network } from '../machine/network.ts';
 import { Volume } from '../machine/volume.ts';
+import type { PreloadedData } from './preloaded-data.ts';
 
 /** The resources and programs that all members of a torture run share. */
 export interface RunEnvironment {
@@ -32,6 +33,8 @@ export interface RunEnvironment {
   readonly otherZkHome: string | undefined;
   /** The previous version of zk-entrypoint, for upgrade tests. */
   readonly previousProgram?: string | undefined;
+  /** The data that every volume has before the first startup. */
+  readonly preloadedData?: PreloadedData | undefined;
   onExit(exit: ContainerExit): void;
 }
 
@@ -94,6 +97,7 @@ export class ClusterMember extends PipedMember {
     this.zkHome = environment.zkHome;
     this.isScaledDown = isScaledDown;
     this.volume = new Volume({ directory, name: this.name, isMounted: hasMountedVolumes });
+    environment.preloadedData?.copyTo(this.volume.path, id);
     this.pod = new Pod({ member: this, kubeletAddress: network.kubeletAddress, isScaledDown, onExit });
   }
 
@@ -188,6 +192,7 @@ export class ClusterMember extends PipedMember {
       ZK_ENSEMBLE: this.formatServerList(members),
       ZK_DATA_DIR: join(this.volume.path, 'data'),
       ZK_DATA_LOG_DIR: join(this.volume.path, 'log'),
+      ...this.#environment.preloadedData?.env,
       ...this.extraEnv,
     };
   }

@@ -15,6 +15,7 @@ export async function verifyMembers(
   const violations: Violation[] = [];
   for (const member of cluster.membersWithPods) {
     treesByMember.set(member.name, await readTree(member, roots));
+    violations.push(...((await cluster.environment.preloadedData?.verify(member)) ?? []));
     const serverId = await member.queryServerId();
     if (serverId !== member.id)
       violations.push({

@@ -15,6 +15,8 @@ describe('the command line of the fault-injection test', () => {
     [['--faults', '-1'], /faults/],
     [['--seed', 'x'], /--seed must be a non-negative integer/],
     [['--only', 'flood'], /"flood" is not a known fault; expected one of: jvm KILL,/],
+    [['--znodes', '5'], /--znodes must be from 1000/],
+    [['--znodes', '5000', '--elastic'], /--znodes cannot be combined with --elastic/],
     [['--nonsense'], /--nonsense/],
   ])(
     'invalid arguments are rejected with a message that names the mistake (arguments: %j)',
