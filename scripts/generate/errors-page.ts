@@ -75,15 +75,16 @@ A finding is a problem that zk-entrypoint detected. It is printed as one line:
   and may lose data.
 - A **warning** or a **note** is only reported. To ignore some, set \`ZK_IGNORE_FINDINGS=CODE,CODE\`.
 
-\`ZK_STRICT\` turns warnings that you have not ignored into errors. Each warning below says which value applies to it.
+\`ZK_STRICT\` turns warnings that you have not ignored into errors. Each warning below says which value does so.
 
 | \`ZK_STRICT\` | Warnings that become errors |
 |---|---|
 | \`false\` | None. This is the default. |
 | \`true\` | A fixed set, so that upgrading zk-entrypoint never stops a pod that starts today. |
-| \`all\` | Also all other configuration warnings, including those that future versions add. Use it in CI and for new installations. |
+| \`all\` | All configuration warnings, including those that future versions add. Use it in CI and for new installations. |
 
-Warnings that rest on the response of a single peer, or that report an event such as a full disk, always remain warnings.`;
+Two kinds of warning never become errors: those that are based on the response of a single peer, and those that report an
+event such as a full disk.`;
 
 /** Renders docs/errors.md. */
 export function renderErrorsPage(): string {

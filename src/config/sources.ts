@@ -79,10 +79,10 @@ export async function collectSettingSources(
       ? processVariables
       : { ...envFile.variables, ...Object.fromEntries(nonEmptyVariables) };
   const foreignVariables = listOtherImageVariables(variables);
-  const foreignDirectories = foreignVariables
+  const dataDirsFromVariables = foreignVariables
     .filter(([name]) => /_DATA_(LOG_)?DIR$/.test(name))
     .map(([, path]) => path);
-  await waitForVolumes?.([...OTHER_IMAGE_DATA_DIRS, ...foreignDirectories]);
+  await waitForVolumes?.([...OTHER_IMAGE_DATA_DIRS, ...dataDirsFromVariables]);
   const needsTranslation =
     foreignVariables.length > 0 ||
     from !== undefined ||

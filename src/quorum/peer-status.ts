@@ -66,7 +66,7 @@ export function parsePeerStatus(body: string): PeerStatus | undefined {
   return {
     mode: validOrUndefined(getAtPath(status, 'zookeeper', 'mode'), patternValidator(/^[a-z-]{1,32}$/)),
     member: validOrUndefined(getAtPath(status, 'member'), isMemberStatus),
-    waiting: validOrUndefined(getAtPath(status, 'entrypoint', 'waiting'), isPeerWaiting),
+    waiting: validOrUndefined(getAtPath(status, 'entrypoint', 'waiting'), isValidWaitingStatus),
     ...(isValidServerId(myid) ? { myid } : {}),
     isStopping: supervisorState === 'stopping' || supervisorState === 'stopped' || pendingStop !== undefined,
     ...(pendingStop && { pendingStop }),
@@ -118,7 +118,7 @@ function isPrintableLine(value: unknown): value is string {
   return isString(value) && value.length < 4_000 && !hasControlChars(value);
 }
 
-const isPeerWaiting = objectValidator<PeerWaiting>({
+const isValidWaitingStatus = objectValidator<PeerWaiting>({
   for: isPrintableLine,
   since: isPrintableLine,
   remedy: isPrintableLine,

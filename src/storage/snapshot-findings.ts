@@ -48,7 +48,7 @@ export function checkLogsWithoutSnapshot(
       code: 'ZK-VOLUME-004',
       subject: data.path,
       problem: `the directory has no snapshot, but ${log.path} has ${pluralize(log.logs.length, 'transaction log')}, so ZooKeeper ${formatZooKeeperVersion(version)} would exit with code 1`,
-      remedy: `${RESYNC_OR_RESTORE_REMEDY} (override this error only if the volume never had a snapshot, as after an upgrade from ZooKeeper 3.4; the override sets snapshot.trust.empty once)`,
+      remedy: `${RESYNC_OR_RESTORE_REMEDY} (a ZK_CONSENT token overrides this error by enabling snapshot.trust.empty for one startup; use it only if the volume never had a snapshot, as after an upgrade from ZooKeeper 3.4)`,
     },
   ];
 }

@@ -40,7 +40,7 @@ interface StartedMember {
   readonly member: MemberContext;
   readonly resolution: ConfigResolution;
   readonly tasks: BackgroundTasks;
-  readonly fatalErrors: FatalErrorMonitor;
+  readonly fatalErrorMonitor: FatalErrorMonitor;
 }
 
 /**
@@ -112,7 +112,7 @@ class Supervisor {
       oomKillsAtStart: this.#oomKillsAtStart,
       resolution: this.#resolution,
       member: this.#startedMember?.member,
-      fatalErrors: this.#startedMember?.fatalErrors,
+      fatalErrors: this.#startedMember?.fatalErrorMonitor,
     };
     // The container must exit even if the cleanup fails.
     return exitContainer(exitContext, lifecycleResult).catch(() => lifecycleResult.reason.exitCode);
@@ -165,7 +165,7 @@ class Supervisor {
       member,
       resolution,
       tasks,
-      fatalErrors: new FatalErrorMonitor(member, lifecycle),
+      fatalErrorMonitor: new FatalErrorMonitor(member, lifecycle),
     };
 
     await healthEndpoint.releaseClientPort();
@@ -197,14 +197,14 @@ class Supervisor {
   #spawn(): Jvm {
     try {
       const startedMember = this.#requireStartedMember();
-      const { member, resolution, fatalErrors } = startedMember;
+      const { member, resolution, fatalErrorMonitor } = startedMember;
       const jvm = launchJvm(member, {
         variables: resolution.validationInput.jvm.variables,
         lock: this.#volumeLock,
         outputForwarder: this.#outputForwarder,
         jsonConverter:
           resolution.settings.logFormat === 'json' ? new JsonLogConverter(this.#logContext) : undefined,
-        fatalErrors,
+        fatalErrorMonitor,
       });
       if (jvm.pid !== undefined) {
         startedMember.tasks.startSyncMonitor(member, jvm.pid);

@@ -53,9 +53,9 @@ const INTRODUCTION = `# Settings
 
 zk-entrypoint is configured with environment variables. \`zk-entrypoint settings NAME\` prints the entry for one variable.
 
-- Values are trimmed, an empty variable is treated as not set, and numbers are decimal integers.
+- Spaces around a value are ignored, and an empty variable counts as not set. Write numbers as decimal integers.
 - Every setting can be read from a file by appending \`_FILE\` to its name, as in \`ZK_EXTRA_CONFIG_FILE=/run/secrets/extra\`.
-  Setting both forms is an error.
+  It is an error to set both \`NAME\` and \`NAME_FILE\`.
 - ZooKeeper's own \`ZK_SERVER_HEAP\` (in MiB) applies if \`ZK_HEAP_SIZE\` is not set. \`ZK_CLIENT_HEAP\` affects only \`zkCli.sh\`.
 
 ## Common settings

@@ -15,7 +15,7 @@ export const configurationCodes = {
     failsStrict: true,
     title: 'All four-letter commands are enabled',
     cause:
-      '`ZK_4LW_WHITELIST` contains `*`. Four-letter commands need no authentication. `wchp` and `wchc` are expensive enough to slow the server down, and `envi` and `dump` reveal its environment and sessions.',
+      '`ZK_4LW_WHITELIST` contains `*`. Four-letter commands need no authentication. Anyone can therefore slow the server down with `wchp` and `wchc`, or read its environment and sessions with `envi` and `dump`.',
     fix: 'List only the commands that you need, for example `ZK_4LW_WHITELIST=stat,cons`. The commands that the probes use are always enabled.',
   },
   'ZK-CLIENT-004': {
@@ -30,14 +30,14 @@ export const configurationCodes = {
     severity: 'error',
     title: 'A zoo.cfg value is invalid',
     cause:
-      'ZooKeeper would misread a zoo.cfg value, or would exit because of it. For example, it silently ignores a number with a unit (`snapCount=100k`) and uses the default. The error also appears if a key lacks another key that it requires, or if `group.N` lines do not match the voters. Further causes are an unknown digest algorithm and a `jute.maxbuffer` below 1024 bytes.',
+      'ZooKeeper would misread a zoo.cfg value, or would exit because of it. For example, it silently ignores a number with a unit (`snapCount=100k`) and uses the default. The error also appears if a key works only together with a second key that is not set. Other causes are `group.N` lines that do not match the voters, an unknown digest algorithm, and a `jute.maxbuffer` below 1024 bytes.',
     fix: 'Correct the key that the message names, in `ZK_EXTRA_CONFIG` or in the JVM flags. Write numbers without units, and put comments on their own lines.',
   },
   'ZK-CONFIG-002': {
     severity: 'error',
     title: 'This ZooKeeper version does not support a security setting',
     cause:
-      'A TLS or authentication setting would be ignored by the installed ZooKeeper version, so the server would run without the protection that you configured. For example, mandatory client authentication needs ZooKeeper 3.7 or later.',
+      'The installed ZooKeeper version would ignore one of your TLS or authentication settings. The server would run without the protection that you configured. For example, mandatory client authentication needs ZooKeeper 3.7 or later.',
     fix: 'Upgrade ZooKeeper, or use the alternative that the message suggests. If you accept running without the protection, remove the setting.',
   },
   'ZK-CONFIG-003': {
@@ -54,13 +54,13 @@ export const configurationCodes = {
     title: 'ACL checks are disabled',
     cause:
       'With `skipACL=yes`, anyone who can reach the client port can read, change and delete every znode.',
-    fix: 'Remove `skipACL=yes` from `ZK_EXTRA_CONFIG`, or `-Dzookeeper.skipACL=yes` from `JVMFLAGS`. If you need it to repair ACLs, set it on one server and only during the repair.',
+    fix: 'Remove `skipACL=yes` from `ZK_EXTRA_CONFIG`, or `-Dzookeeper.skipACL=yes` from `JVMFLAGS`. If you need `skipACL` to repair ACLs, enable it on only one server, and remove it after the repair.',
   },
   'ZK-CONFIG-005': {
     severity: 'error',
     title: 'Dynamic reconfiguration is enabled with static membership',
     cause:
-      '`reconfigEnabled=true` or `dynamicConfigFile` is set while `ZK_MEMBERSHIP` is `static`. With static membership, zk-entrypoint rewrites zoo.cfg at every startup, so a restarted member would forget every reconfig. Members with the old server list could then form a second quorum (split brain).',
+      '`reconfigEnabled=true` or `dynamicConfigFile` is set while `ZK_MEMBERSHIP` is `static`. With static membership, zk-entrypoint rewrites zoo.cfg at every startup, so a restarted member would lose all changes that were made with the `reconfig` command. Members with the old server list could then form a second quorum (split brain).',
     fix: 'Remove `reconfigEnabled` and `dynamicConfigFile` from the configuration. To change the members while the ensemble runs, set `ZK_MEMBERSHIP=dynamic`. Otherwise, change `ZK_REPLICAS` or `ZK_ENSEMBLE` and do a rolling restart.',
   },
   'ZK-CONFIG-006': {
@@ -74,28 +74,28 @@ export const configurationCodes = {
     severity: 'error',
     title: 'FIPS mode conflicts with the authentication settings',
     cause:
-      'ZooKeeper runs in FIPS mode, and the configuration uses a feature that FIPS mode does not allow: SASL DIGEST-MD5, or hostname verification of client certificates. The server would start, but would reject the clients or members that depend on that feature.',
-    fix: 'Add `fips-mode=false` to `ZK_EXTRA_CONFIG`. Clients of version 3.9.4 or later that use DIGEST-MD5 also need `-Dzookeeper.fips-mode=false`. To stay in FIPS mode, use Kerberos or TLS, and remove `ssl.clientHostnameVerification`.',
+      'ZooKeeper runs in FIPS mode, which does not allow SASL DIGEST-MD5 or hostname verification of client certificates. The configuration uses one of these two features. The server would start, but would reject the clients or members that depend on that feature.',
+    fix: 'Add `fips-mode=false` to `ZK_EXTRA_CONFIG`. If your clients use DIGEST-MD5 and version 3.9.4 or later, also start them with `-Dzookeeper.fips-mode=false`. To stay in FIPS mode instead, authenticate with Kerberos or TLS certificates, and remove `ssl.clientHostnameVerification`.',
   },
   'ZK-CONFIG-013': {
     severity: 'error',
     title: 'SASL is required, but the JAAS file has no Server section',
     cause:
-      'Clients must authenticate with SASL, but there is no JAAS file, or it has no section for the server. Authentication would fail for every client.',
+      'Clients must authenticate with SASL, but the JAAS file is missing or has no `Server` section. Authentication would fail for every client.',
     fix: 'Mount a JAAS file with a `Server` section and set `JVMFLAGS=-Djava.security.auth.login.config=/path/to/jaas.conf`. Alternatively, remove the SASL keys from `ZK_EXTRA_CONFIG` and list the users in `ZK_CLIENT_USERS_FILE`. zk-entrypoint then generates the JAAS file.',
   },
   'ZK-CONFIG-014': {
     severity: 'warning',
     title: 'SASL is enabled, but the JAAS file has no Server section',
     cause:
-      '`SASLAuthenticationProvider` is configured, but there is no JAAS file, or it has no section for the server. Clients can connect, but none can authenticate with SASL.',
+      '`SASLAuthenticationProvider` is configured, but the JAAS file is missing or has no `Server` section. Clients can connect, but none can authenticate with SASL.',
     fix: 'Mount a JAAS file with a `Server` section and set `JVMFLAGS=-Djava.security.auth.login.config=/path/to/jaas.conf`, or remove the `authProvider` key.',
   },
   'ZK-CONFIG-016': {
     severity: 'warning',
     title: 'Followers may sync from a transaction log that has a gap',
     cause:
-      "`snapshotSizeFactor` is 0 or more, which lets a leader sync a follower from the transaction log on the leader's disk. If the leader was itself once synced with a full snapshot, its log lacks the transactions that the snapshot covered. The follower can then silently miss acknowledged writes (ZOOKEEPER-2846).",
+      "`snapshotSizeFactor` is 0 or more, which lets a leader sync a follower from the transaction log on the leader's disk. That log can have a gap: if the leader once caught up by receiving a full snapshot, it never logged the transactions in that snapshot. A follower that syncs from such a log can silently miss acknowledged writes (ZOOKEEPER-2846).",
     fix: 'Remove `snapshotSizeFactor` from `ZK_EXTRA_CONFIG` and from the JVM flags.',
   },
   'ZK-CONFIG-017': {
@@ -117,14 +117,14 @@ export const configurationCodes = {
     severity: 'error',
     title: 'A setting has an invalid value',
     cause:
-      'A variable has a value of the wrong type or out of range, such as `ZK_TICK_TIME=2s`, or contains an unexpanded reference such as `$(NAME)`. The error also appears if both `NAME` and `NAME_FILE` are set, or if the file given with `--env-file` has a malformed line.',
+      'The value of a variable is out of range or has the wrong type, as in `ZK_TICK_TIME=2s`. The error also appears if a value contains an unexpanded reference such as `$(NAME)`, or if both `NAME` and `NAME_FILE` are set. Another cause is a malformed line in the file that you pass to `--env-file`.',
     fix: 'Correct the variable that the message names. `zk-entrypoint settings` shows the type and default of every setting.',
   },
   'ZK-SETTING-003': {
     severity: 'error',
     title: 'The file that a _FILE variable points to cannot be read',
     cause:
-      'A `NAME_FILE` variable points to a file that is missing, unreadable or not UTF-8 text. An empty file is also an error if it should contain a password or key.',
+      'A `NAME_FILE` variable points to a file that is missing, unreadable or not UTF-8 text. The error also appears if a password file or key file is empty.',
     fix: "Mount the Secret or ConfigMap at that path, or correct the path. Check that the container's user can read the file (`defaultMode`, `fsGroup`).",
   },
   'ZK-SETTING-004': {
@@ -140,14 +140,14 @@ export const configurationCodes = {
     failsStrict: true,
     title: 'A Kubernetes service link overwrote a setting',
     cause:
-      'Kubernetes injects variables for every Service in the namespace. For example, a Service named `zk-client` produces `ZK_CLIENT_PORT=tcp://10.0.0.1:2181`. That name is also a zk-entrypoint setting, so zk-entrypoint ignores the injected value and uses the default of the setting.',
+      'Kubernetes injects variables for every Service in the namespace. For example, a Service named `zk-client` produces `ZK_CLIENT_PORT=tcp://10.0.0.1:2181`. `ZK_CLIENT_PORT` is also the name of a zk-entrypoint setting. zk-entrypoint ignores the injected value and uses the default of that setting.',
     fix: 'Set `enableServiceLinks: false` in the pod spec, or rename the Service.',
   },
   'ZK-SETTING-006': {
     severity: 'error',
     title: 'A required setting is missing',
     cause:
-      'Usually neither `ZK_REPLICAS` nor `ZK_ENSEMBLE` is set, so zk-entrypoint cannot build the server list. The error also appears if one setting requires another that is not set. For example, a TLS option may require a certificate directory.',
+      'Usually neither `ZK_REPLICAS` nor `ZK_ENSEMBLE` is set, so zk-entrypoint cannot build the server list. The error also appears if a setting works only together with a second setting that is missing. For example, a TLS option may require a certificate directory.',
     fix: 'Set `ZK_REPLICAS` to the number of replicas of the StatefulSet (1 for a standalone server), or set the variable that the message names.',
   },
   'ZK-SETTING-007': {
@@ -169,7 +169,7 @@ export const configurationCodes = {
     severity: 'error',
     title: 'Two listeners use the same port',
     cause:
-      'Two ports of one member have the same number, so one of them could not be opened. The client, TLS, server, election, admin, health and metrics ports must all differ.',
+      'Two port settings of this member have the same value, so one of the two listeners would fail to start. The client, TLS, server, election, admin, health and metrics ports must all differ.',
     fix: 'Change one of the two ports that the message names.',
   },
   'ZK-SETTING-018': {
@@ -191,7 +191,7 @@ export const configurationCodes = {
     severity: 'error',
     title: 'The minimum session timeout exceeds the maximum',
     cause:
-      '`ZK_MIN_SESSION_TIMEOUT` is greater than `ZK_MAX_SESSION_TIMEOUT`, so ZooKeeper would exit at startup. If only one of them is set, it is compared with the default of the other: 2 ticks for the minimum and 20 ticks for the maximum.',
+      '`ZK_MIN_SESSION_TIMEOUT` is greater than `ZK_MAX_SESSION_TIMEOUT`, so ZooKeeper would exit at startup. This can happen even if you set only one of the two variables, because the other keeps its default. The default minimum is 2 ticks, and the default maximum is 20 ticks.',
     fix: 'Lower `ZK_MIN_SESSION_TIMEOUT` or raise `ZK_MAX_SESSION_TIMEOUT`. Both are in milliseconds.',
   },
   'ZK-TIMING-003': {
@@ -206,7 +206,7 @@ export const configurationCodes = {
     severity: 'warning',
     title: 'A sync with the leader takes almost as long as initLimit allows',
     cause:
-      "Writing, transferring or storing a snapshot took more than half of the time that `initLimit` allows, or a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
+      "A follower must sync with the leader within `initLimit`. Writing, transferring or storing a snapshot took more than half of that time, or a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
     fix: 'Raise `ZK_INIT_LIMIT` on all members, or give them a faster volume or more CPU. Restart the leader too, because the leader enforces its own limit on the followers. If the sync was aborted because the leader failed, no change is needed.',
   },
   'ZK-TIMING-007': {
@@ -214,7 +214,7 @@ export const configurationCodes = {
     failsStrict: true,
     title: 'A session timeout limit is unusually short or long',
     cause:
-      'ZooKeeper silently forces the session timeout that a client requests into the range from `ZK_MIN_SESSION_TIMEOUT` to `ZK_MAX_SESSION_TIMEOUT`. With short limits, sessions expire during brief pauses. With long limits, the ephemeral znodes and locks of a dead client remain for a long time.',
+      'If a client requests a session timeout below `ZK_MIN_SESSION_TIMEOUT` or above `ZK_MAX_SESSION_TIMEOUT`, ZooKeeper silently uses that limit instead. With short limits, sessions expire during brief pauses. With long limits, the ephemeral znodes and locks of a dead client remain for a long time.',
     fix: 'Set `ZK_MIN_SESSION_TIMEOUT` to between 1000 and 30000 ms, and `ZK_MAX_SESSION_TIMEOUT` to between 10000 and 600000 ms. The defaults are 2 and 20 ticks.',
   },
 } satisfies CodeDefinitions;

@@ -7,14 +7,14 @@ export const ensembleCodes = {
     failsStrict: true,
     title: 'The number of voters is even, or greater than seven',
     cause:
-      'An even number of voters tolerates no more failures than the next smaller odd number: 4 voters tolerate 1 failure, as 3 do. With more than 7 voters, every write waits for a large quorum.',
+      'An even number of voters adds no fault tolerance. For example, 3 voters survive 1 failure, and 4 voters also survive only 1. With more than 7 voters, every write waits for a large quorum.',
     fix: 'Run 1, 3, 5 or 7 voters, and make any additional members observers.',
   },
   'ZK-ENSEMBLE-004': {
     severity: 'error',
     title: 'A member has a loopback or wildcard address',
     cause:
-      'The server list gives a member an address such as `localhost`, `127.0.0.1` or `0.0.0.0`, so each of the other members would connect to itself instead.',
+      'The server list gives a member an address such as `localhost`, `127.0.0.1` or `0.0.0.0`. Any other member that connects to this address would reach its own host, and not the intended member.',
     fix: 'In `ZK_ENSEMBLE`, use a DNS name or IP address at which all members can reach that member.',
   },
   'ZK-IDENTITY-001': {
@@ -28,7 +28,7 @@ export const ensembleCodes = {
     severity: 'error',
     title: 'This server does not match the server list',
     cause:
-      "This server's id, name or role is not in the server list, or the list is inconsistent. A common cause is scaling up the StatefulSet without raising `ZK_REPLICAS`. Other causes are an id outside 0 to 255, a server list that contains only observers, and a `ZK_REPLICAS` that disagrees with `ZK_ENSEMBLE`.",
+      "The server list has no entry that matches this server's id, name and role, or the list is inconsistent. A common cause is scaling up the StatefulSet without raising `ZK_REPLICAS`. Other causes are an id outside 0 to 255, a server list that contains only observers, and a `ZK_REPLICAS` that disagrees with `ZK_ENSEMBLE`.",
     fix: 'Correct the setting that the message names, and use the same server list on every member.',
   },
   'ZK-IDENTITY-003': {
@@ -49,21 +49,22 @@ export const ensembleCodes = {
     severity: 'error',
     title: 'A setting is incompatible with dynamic membership',
     cause:
-      '`ZK_MEMBERSHIP=dynamic` cannot work with this ZooKeeper version or configuration. Old ZooKeeper versions cannot restrict reconfig to an authenticated user. In zoo.cfg, the following conflict with dynamic membership: `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, a super user digest, `group.N` and `weight.N`.',
+      '`ZK_MEMBERSHIP=dynamic` is set, but the ZooKeeper version is too old or a zoo.cfg key conflicts with dynamic membership. Old versions are refused because they cannot restrict the `reconfig` command to an authenticated user. The conflicting zoo.cfg entries are `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, a super user digest, `group.N` and `weight.N`.',
     fix: 'Remove the key that the message names, or upgrade to ZooKeeper 3.8 or 3.9. If you need the key, set `ZK_MEMBERSHIP=static`.',
   },
   'ZK-MEMBERSHIP-004': {
     severity: 'error',
-    title: "This member has a static server list, and is not in the ensemble's dynamic one",
+    title:
+      'This member uses static membership, but the ensemble uses dynamic membership and does not include it',
     cause:
-      'This member has `ZK_MEMBERSHIP=static`, but the other members use dynamic reconfiguration. The server list that they have committed does not include this member. Running with two different server lists could result in two leaders (split brain) and lose acknowledged writes.',
-    fix: 'Set `ZK_MEMBERSHIP=dynamic`, so that this member joins through a reconfig.',
+      'This member has `ZK_MEMBERSHIP=static`, but the other members use dynamic reconfiguration. Their current server list does not include this member. Running with two different server lists could result in two leaders (split brain) and lose acknowledged writes.',
+    fix: 'Set `ZK_MEMBERSHIP=dynamic`, so that this member is added to the server list of the running ensemble.',
   },
   'ZK-MEMBERSHIP-005': {
     severity: 'warning',
     title: "This member's address differs from the committed configuration",
     cause:
-      "With dynamic reconfiguration, the ensemble stores its own server list, called the committed configuration. This member's host or quorum ports in that list differ from those in its settings. zk-entrypoint uses the address from the committed configuration.",
+      "With dynamic reconfiguration, the ensemble stores its own server list, called the committed configuration. That list has a different host or different quorum ports for this member than the member's own settings do. zk-entrypoint uses the address from the committed configuration.",
     fix: "Change this member's settings back to the host and ports in the committed configuration. The message shows those values.",
   },
   'ZK-MEMBERSHIP-006': {
@@ -77,7 +78,7 @@ export const ensembleCodes = {
     severity: 'note',
     title: 'This member is waiting to join the ensemble',
     cause:
-      'With `ZK_MEMBERSHIP=dynamic`, a member must be added to the server list that the ensemble has committed. This member is not in that list yet, so it waits until the other members have quorum and can add it. This is normal while you scale up. A member that was removed does not start voting again automatically.',
+      'With `ZK_MEMBERSHIP=dynamic`, the running ensemble must add each new member to its server list. This member has not been added yet. It waits until the other members have quorum, because only a quorum can change the list. This is normal while you scale up. A member that was removed does not start voting again automatically.',
     fix: 'If the wait does not end, run `zk-entrypoint status` and start the members that are down. The message says what this member is waiting for.',
   },
   'ZK-PEER-001': {
@@ -98,7 +99,7 @@ export const ensembleCodes = {
     severity: 'warning',
     title: 'A peer has a different server list',
     cause:
-      'Another member was started with a different server list. That is expected during a rolling update that changes the list. The difference alone cannot create a second quorum.',
+      'Another member was started with a different server list. That is expected during a rolling update that changes the list. A difference that could create a second quorum is reported separately, as ZK-PEER-008 or ZK-PEER-009.',
     fix: 'Wait for the rolling update to finish. If none is in progress, set the same `ZK_REPLICAS` or `ZK_ENSEMBLE` on all members.',
   },
   'ZK-PEER-005': {
@@ -107,28 +108,28 @@ export const ensembleCodes = {
     title: "This member's DNS name does not resolve to this pod",
     cause:
       'The member\'s own name did not resolve within `ZK_DNS_TIMEOUT`, or it resolves to another machine. Until the name resolves to this pod, the other members cannot connect to it, and they log `UnknownHostException` or "Cannot open channel". The server is started anyway.',
-    fix: "Check that the headless Service exists, selects the pods and has `publishNotReadyAddresses: true`. Check the StatefulSet's `serviceName` and `ZK_DOMAIN`.",
+    fix: 'Check that the headless Service exists, selects the pods and has `publishNotReadyAddresses: true`. Also check `ZK_DOMAIN`, and the `serviceName` of the StatefulSet.',
   },
   'ZK-PEER-007': {
     severity: 'warning',
     title: 'This member has stale data from before it was removed',
     cause:
-      'A peer reports that the ensemble has run without this member, but this member still has data. This happens when an old PVC is reused after scaling down and up again. If enough members return with stale data, they could form a quorum that lacks the latest writes. The warning can also appear briefly while you add members.',
+      "A peer reports that the ensemble has been running without this member. The data on this member's volume may therefore be out of date. This happens when an old PVC is reused after scaling down and up again. If enough members return with stale data, they could form a quorum that lacks the latest writes. The warning can also appear briefly while you add members.",
     fix: 'If this member was removed by scaling down, stop it and empty its volume, so that it syncs from the quorum. If you are adding members, wait for the rolling update to finish.',
   },
   'ZK-PEER-008': {
     severity: 'error',
     title: 'The running quorum has an incompatible voter list',
     cause:
-      "The voters in this member's server list differ too much from the voters that the running members use. A majority of one list would not have to overlap with a majority of the other. The two groups could then elect two leaders (split brain) and lose acknowledged writes.",
+      "The voters in this member's server list differ too much from the voters that the running members use. Two separate groups of members could each form a majority, one under each list. They could then elect two leaders (split brain) and lose acknowledged writes.",
     fix: 'Revert this member to the server list of the running members. Then change the list in the smaller steps that the message shows, and complete a rolling update after each step.',
   },
   'ZK-PEER-009': {
     severity: 'note',
     title: 'This member is waiting for a safe change of the voter list',
     cause:
-      'This member was restarted with a changed list of voters. If it started now, the members that still have the old list could form a second quorum. It therefore waits and stays not ready, which pauses the rolling update.',
-    fix: 'Start the members that are unreachable, and wait until all of them are running with the previous voter list. Alternatively, revert this member to the previous voter list. The message names the members that it is waiting for.',
+      'This member was restarted with a changed list of voters. If it started now, the members that still have the old list could form a second quorum. This member therefore waits and fails its readiness probe, which pauses the rolling update.',
+    fix: 'Start the members that are unreachable, and wait until all of them are running with the previous voter list. Alternatively, revert this member to the previous voter list. The message names the members that this member is waiting for.',
   },
   'ZK-PEER-010': {
     severity: 'error',
@@ -156,6 +157,6 @@ export const ensembleCodes = {
     title: 'The health endpoint listens only on loopback',
     cause:
       "`ZK_HEALTH_ADDRESS` is a loopback address. The other members cannot query this member's state, and the kubelet's HTTP probes cannot reach it.",
-    fix: 'Remove `ZK_HEALTH_ADDRESS`. To protect the endpoint, use a NetworkPolicy and `ZK_PEER_KEY_FILE`.',
+    fix: 'Remove `ZK_HEALTH_ADDRESS`. To protect the health endpoint, use a NetworkPolicy and `ZK_PEER_KEY_FILE`.',
   },
 } satisfies CodeDefinitions;

@@ -6,14 +6,14 @@ export const jvmCodes = {
     severity: 'error',
     title: 'ZooKeeper is not installed in ZK_HOME',
     cause:
-      '`ZK_HOME` contains no zookeeper-VERSION.jar, either directly or in lib/, or the version cannot be determined from the jar names.',
+      'There is no zookeeper-VERSION.jar in `ZK_HOME` or in its lib/ directory. The error also appears if the jar names do not show which version is installed.',
     fix: 'Set `ZK_HOME` to a directory that contains exactly one ZooKeeper version.',
   },
   'ZK-DISTRIBUTION-004': {
     severity: 'note',
     title: 'No ZooKeeper is installed, so the newest version is assumed',
     cause:
-      'The `render` or `check` command is running on a machine without ZooKeeper, such as a laptop or a CI job. The result applies to the newest version that zk-entrypoint knows.',
+      'The `render` or `check` command is running on a machine without ZooKeeper, such as a laptop or a CI job. The command therefore assumes the newest ZooKeeper version that zk-entrypoint knows.',
     fix: 'To check against another version, pass `--zookeeper-version`.',
   },
   'ZK-DISTRIBUTION-007': {
@@ -21,8 +21,8 @@ export const jvmCodes = {
     failsStrict: true,
     title: 'This ZooKeeper version can lose acknowledged writes',
     cause:
-      'The installed ZooKeeper version has a bug that lets a follower skip transactions in its transaction log. The follower can later pass that gap on to other members (ZOOKEEPER-4712, ZOOKEEPER-4785, ZOOKEEPER-4925).',
-    fix: 'Upgrade to the version that the message names. If a member exits with "Committed proposal cached out of order" after the upgrade, its transaction log already has a gap. In that case, make sure that the other members have quorum. Then move all data out of the data directories of that member, so that it syncs from the leader.',
+      'The installed ZooKeeper version has a bug that lets a follower skip transactions in its transaction log. Other members that later sync from that server can miss the same transactions (ZOOKEEPER-4712, ZOOKEEPER-4785, ZOOKEEPER-4925).',
+    fix: 'Upgrade to the version that the message names. If a member exits with "Committed proposal cached out of order" after the upgrade, its transaction log already has a gap. In that case, make sure that the other members have quorum. Then move all data out of the failing member\'s data directories, so that it syncs from the leader.',
   },
   'ZK-DISTRIBUTION-010': {
     severity: 'note',
@@ -42,14 +42,14 @@ export const jvmCodes = {
     severity: 'error',
     title: 'The JVM flags contain an argument that is not a JVM option',
     cause:
-      '`JVMFLAGS` or a similar variable contains an argument that would keep Java from starting ZooKeeper. That is a word that is not an option, or an option such as `-version` or `-jar`. A common cause is a quoted value with a space: as in zkServer.sh, the flags are split at every space, even inside quotes.',
-    fix: 'Remove the argument that the message names. If an option contains spaces, write it in quotes in a separate file, and set `JVMFLAGS=@/path/to/file`.',
+      '`JVMFLAGS` or a similar variable contains an argument that would prevent Java from starting ZooKeeper. Java treats an argument without a leading `-` as the name of the class to run. Options such as `-version` and `-jar` also make Java do something other than start ZooKeeper. A common cause is a quoted value that contains a space. Like zkServer.sh, zk-entrypoint splits the flags at every space, even inside quotes.',
+    fix: 'Remove the argument that the message names. To pass an option that contains spaces, put the quoted option in a file and set `JVMFLAGS=@/path/to/file`.',
   },
   'ZK-JVM-004': {
     severity: 'warning',
     title: 'The heap size is set twice',
     cause:
-      '`ZK_HEAP_SIZE` and a JVM flag such as `-Xmx` specify different sizes. Flags in `SERVER_JVMFLAGS`, `JVMFLAGS` and `_JAVA_OPTIONS` override `ZK_HEAP_SIZE`. Flags in `JAVA_TOOL_OPTIONS` and `JDK_JAVA_OPTIONS` do not.',
+      '`ZK_HEAP_SIZE` and a JVM flag such as `-Xmx` specify different sizes. The flag takes precedence if it is in `SERVER_JVMFLAGS`, `JVMFLAGS` or `_JAVA_OPTIONS`. `ZK_HEAP_SIZE` takes precedence if the flag is in `JAVA_TOOL_OPTIONS` or `JDK_JAVA_OPTIONS`.',
     fix: 'Remove either the heap flag (such as `-Xmx`) or `ZK_HEAP_SIZE`. The message shows which size is in effect.',
   },
   'ZK-JVM-005': {
@@ -70,14 +70,14 @@ export const jvmCodes = {
     severity: 'error',
     title: 'The JVM would exit at startup',
     cause:
-      'Java rejects a flag ("Unrecognized VM option") or a combination of flags, or a flag refers to a missing file, such as an agent jar or a JMX password file.',
+      'Java rejects a flag ("Unrecognized VM option") or a combination of flags. The error also appears if a flag refers to a missing file, such as an agent jar or a JMX password file.',
     fix: 'Correct or remove the flag that the message names, or mount the missing file. After a Java upgrade, look for options that were removed, such as those of the CMS collector.',
   },
   'ZK-JVM-013': {
     severity: 'error',
     title: 'The JVM is limited to IPv4, but must listen on an IPv6 address',
     cause:
-      '`-Djava.net.preferIPv4Stack=true` is set, and ZooKeeper is configured to listen on an IPv6 address, which it then cannot bind.',
+      'ZooKeeper is configured to listen on an IPv6 address. It cannot bind that address, because `-Djava.net.preferIPv4Stack=true` disables IPv6 in the JVM.',
     fix: 'Remove `-Djava.net.preferIPv4Stack=true` from the JVM flags.',
   },
   'ZK-MEMORY-001': {
@@ -112,7 +112,7 @@ export const jvmCodes = {
     severity: 'warning',
     title: 'The previous container was probably OOMKilled',
     cause:
-      'The previous container exited without recording a reason, and the kernel has killed a process on this node for lack of memory since that container started. An OOM kill leaves no termination message, because since Kubernetes 1.28 the kernel kills all processes of the container at once.',
+      "The previous container exited without recording a reason. After that container started, the kernel's OOM killer killed a process on this node. In Kubernetes 1.28 and later, an OOM kill stops all processes of the container at once, so zk-entrypoint cannot write a termination message.",
     fix: 'Confirm the cause with `kubectl describe pod`. Then raise `resources.limits.memory` or lower `ZK_HEAP_SIZE`, as the message suggests.',
   },
 } satisfies CodeDefinitions;

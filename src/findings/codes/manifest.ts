@@ -44,7 +44,7 @@ export const manifestCodes = {
     failsStrict: true,
     title: 'The termination grace period is too short',
     cause:
-      '`terminationGracePeriodSeconds` is not longer than a graceful shutdown can take, so the kubelet could send SIGKILL before the shutdown is complete. The longest shutdown is the sum of the preStop hook, `ZK_STOP_WAIT`, `ZK_STOP_DELAY`, `ZK_STOP_TIMEOUT` and a margin of 2 seconds.',
+      'A graceful shutdown can take as long as `terminationGracePeriodSeconds` or longer, so the kubelet could send SIGKILL before the shutdown is complete. The maximum shutdown time is the sum of the preStop hook, `ZK_STOP_WAIT`, `ZK_STOP_DELAY`, `ZK_STOP_TIMEOUT` and a margin of 2 seconds.',
     fix: 'Raise `terminationGracePeriodSeconds` to the value in the message, or lower `ZK_STOP_WAIT`, `ZK_STOP_DELAY` or `ZK_STOP_TIMEOUT`.',
   },
   'ZK-MANIFEST-011': {
@@ -76,7 +76,7 @@ export const manifestCodes = {
     title: 'The server list has members without a pod',
     cause:
       '`ZK_REPLICAS` or `ZK_ENSEMBLE` includes a member for which the checked files define no pod. A member that never runs reduces fault tolerance.',
-    fix: 'Make `ZK_REPLICAS` and `ZK_ORDINALS_START` match the StatefulSet. If the ensemble spans several StatefulSets, pass all of their files.',
+    fix: 'Make `ZK_REPLICAS` and `ZK_ORDINALS_START` match the StatefulSet. If the ensemble spans several StatefulSets, pass the file of each one with `--manifest`.',
   },
   'ZK-MANIFEST-018': {
     severity: 'note',
@@ -110,7 +110,7 @@ export const manifestCodes = {
     severity: 'note',
     title: 'POD_UID is not set',
     cause:
-      'With `ZK_MEMBERSHIP=dynamic`, zk-entrypoint needs `POD_UID` to tell a restarted container from a new pod. Without it, a member that `zk-entrypoint scale` has removed from the ensemble joins again when its container restarts.',
+      'With `ZK_MEMBERSHIP=dynamic`, zk-entrypoint needs `POD_UID` to tell a restarted container from a new pod. Without `POD_UID`, a member that you removed with `zk-entrypoint scale` would rejoin the ensemble when its container restarts.',
     fix: 'Add the variable `POD_UID` with `valueFrom.fieldRef.fieldPath: metadata.uid`.',
   },
   'ZK-MANIFEST-036': {
@@ -152,15 +152,15 @@ export const manifestCodes = {
     severity: 'error',
     title: 'The user of a Compose service cannot write to a directory',
     cause:
-      "The service's `user` has no write permission for a directory that ZooKeeper needs. For a bind mount, the permissions are read on the machine where you run the `check` command. A named volume is assumed to be newly created.",
+      "The service's `user` has no write permission for a directory that ZooKeeper needs. For a bind mount, the `check` command reads the permissions of the host directory on the machine where it runs. For a named volume, it assumes the permissions of a newly created volume.",
     fix: "Change the owner of the directory, or the service's `user`, as the message suggests.",
   },
   'ZK-MANIFEST-045': {
     severity: 'error',
     title: 'The members of a Compose ensemble cannot query each other',
     cause:
-      'Before a new ensemble starts for the first time, each member asks the others whether they have data. With the ports, addresses or peer keys of these services, those queries cannot succeed. The members would wait forever.',
-    fix: 'Change the setting that the message names. Use the same `ZK_HEALTH_PORT` on all members, and do not bind it to loopback.',
+      'Before a new ensemble starts for the first time, each member asks the others whether they have data. These queries would fail because of the port, address or peer key settings of the services, so the members would wait forever.',
+    fix: 'Change the setting that the message names. Use the same `ZK_HEALTH_PORT` on all members, and do not set `ZK_HEALTH_ADDRESS` to a loopback address.',
   },
   'ZK-MANIFEST-046': {
     severity: 'warning',

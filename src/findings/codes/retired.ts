@@ -4,15 +4,21 @@
  */
 export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-CLIENT-001': 'ZK-CLIENT-002',
-  'ZK-CONFIG-007': 'ZooKeeper logs "Server ID is too large", and that member never becomes the leader',
-  'ZK-CONFIG-008': 'ZooKeeper exits and logs which authentication scheme is not available',
-  'ZK-CONFIG-010': 'ZooKeeper exits and logs which JAAS section is missing',
-  'ZK-CONFIG-011': 'ZooKeeper exits and logs the path of the JAAS file',
-  'ZK-CONFIG-012': 'ZooKeeper exits and logs which JAAS section is missing',
+  'ZK-CONFIG-007':
+    'If extendedTypesEnabled is set, a member with server id 255 logs "Server ID is too large" and never becomes the leader',
+  'ZK-CONFIG-008':
+    'If an enforced authentication scheme has no provider, ZooKeeper exits and logs the name of the scheme',
+  'ZK-CONFIG-010':
+    'If the JAAS configuration lacks a section that quorum authentication needs, ZooKeeper exits and logs the name of the section',
+  'ZK-CONFIG-011': 'If the JAAS file is missing or unreadable, ZooKeeper exits and logs the path of the file',
+  'ZK-CONFIG-012':
+    'If the JAAS configuration lacks a section that quorum authentication needs, ZooKeeper exits and logs the name of the section',
   'ZK-CONFIG-015': 'ZK-CONFIG-009',
   'ZK-DIALECT-004': 'ZK-DIALECT-005',
-  'ZK-DIALECT-006': 'No action is needed: the variable that this code was about can stay set',
-  'ZK-DIALECT-007': 'The defaults of zk-entrypoint apply, and `zk-entrypoint settings` lists them',
+  'ZK-DIALECT-006':
+    'No action is needed: a variable of another image that zk-entrypoint does not need can stay set',
+  'ZK-DIALECT-007':
+    'Where the previous image had a different default, the default of zk-entrypoint applies, as listed by `zk-entrypoint settings`',
   'ZK-DIALECT-009': 'ZK-DIALECT-005',
   'ZK-DISTRIBUTION-002': 'ZK-DISTRIBUTION-001',
   'ZK-DISTRIBUTION-003': 'SLF4J reports a missing logging library at startup',
@@ -50,20 +56,22 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-MANIFEST-012': 'ZK-SETTING-005',
   'ZK-MANIFEST-013': 'Startup reports a volume that is not writable (ZK-VOLUME-003)',
   'ZK-MANIFEST-017':
-    'The kubelet reports the problem in a pod event, and check --manifest reports the value as unknown (ZK-MANIFEST-018)',
+    'If a variable refers to a missing ConfigMap or Secret key, the kubelet reports that in a pod event, and `check --manifest` reports the value as unknown (ZK-MANIFEST-018)',
   'ZK-MANIFEST-019':
-    'The container runtime reports the problem in a pod event, or zk-entrypoint or start-zookeeper logs it',
+    'An unknown container command or start-zookeeper flag is reported in a pod event or in the container log',
   'ZK-MANIFEST-020': 'Use `kubectl apply --dry-run=server` to detect an invalid value',
   'ZK-MANIFEST-021': 'Use `kubectl apply --dry-run=server` to detect an unknown field',
   'ZK-MANIFEST-022': 'Use `kubectl apply --dry-run=server` to detect an invalid name',
   'ZK-MANIFEST-023': 'Use `kubectl apply --dry-run=server` to detect an invalid reference',
   'ZK-MANIFEST-024': 'Use `kubectl apply --dry-run=server` to detect an invalid value',
   'ZK-MANIFEST-025': 'Startup reports a directory that is not writable (ZK-VOLUME-003)',
-  'ZK-MANIFEST-027': 'The kubelet reports the problem in a pod event',
+  'ZK-MANIFEST-027':
+    'If a probe runs a program that is not in the image, the kubelet reports that in a pod event',
   'ZK-MANIFEST-028': 'The Service has empty EndpointSlices, and kube-linter detects the problem in manifests',
   'ZK-MANIFEST-029':
     'kubectl warns about duplicate variables, and the other cases that this code covered were harmless',
-  'ZK-MANIFEST-030': 'The startup log shows the value as it was set',
+  'ZK-MANIFEST-030':
+    'If Kubernetes does not expand a $(NAME) reference, the startup log shows the unexpanded value',
   'ZK-MANIFEST-032': 'ZK-MANIFEST-026',
   'ZK-MANIFEST-035': 'ZK-MANIFEST-005',
   'ZK-MANIFEST-037': 'A waiting member logs which peers are unreachable',
@@ -110,11 +118,12 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-TLS-018': 'ZK-LOGIN-005',
   'ZK-VOLUME-002': 'ZK-VOLUME-001',
   'ZK-VOLUME-006': 'No data is lost: ZooKeeper uses another snapshot, and the purge deletes the corrupt one',
-  'ZK-VOLUME-008': 'Startup deletes the empty transaction log and logs that it did',
+  'ZK-VOLUME-008': 'Startup deletes an empty transaction log and logs the deletion',
   'ZK-VOLUME-009': 'ZK-VOLUME-014',
   'ZK-VOLUME-011':
-    'ZooKeeper 3.4 does not read the file that this code was about, and a wrong epoch is reported as ZK-VOLUME-010',
-  'ZK-VOLUME-012': 'No action is needed: the file that this code was about has no effect where it is',
+    'ZooKeeper 3.4 does not read a leftover currentEpoch.tmp file, and a wrong epoch is reported as ZK-VOLUME-010',
+  'ZK-VOLUME-012':
+    'No action is needed: a file named initialize in dataDir has no effect if dataLogDir is a different directory',
   'ZK-VOLUME-015': 'Either ZooKeeper can read the data, or startup is refused (ZK-VOLUME-014)',
   'ZK-VOLUME-016': 'ZK-VOLUME-003',
   'ZK-VOLUME-019':
@@ -128,6 +137,8 @@ export const retiredCodes: Readonly<Record<string, string>> = {
   'ZK-VOLUME-036': 'No data is lost: ZooKeeper writes the snapshot again',
   'ZK-VOLUME-041': 'ZK-VOLUME-040',
   'ZK-VOLUME-043': 'ZK-FILE-001',
-  'ZK-VOLUME-055': 'Startup moves the affected snapshots aside and logs that it did',
-  'ZK-VOLUME-056': 'Startup moves the affected copy of the data aside and logs that it did',
+  'ZK-VOLUME-055':
+    'If an older snapshot depends on a truncated transaction log, startup moves that snapshot aside and logs the move',
+  'ZK-VOLUME-056':
+    'If an interrupted sync with the leader left a snapshot behind, startup moves that snapshot aside and logs the move',
 };

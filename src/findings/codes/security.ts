@@ -13,7 +13,7 @@ export const securityCodes = {
     severity: 'error',
     title: 'A step was skipped while enabling or disabling quorum authentication',
     cause:
-      '`ZK_QUORUM_LOGIN` must go through the values `off`, `accept`, `both` and `require` in order, in either direction, but a value was skipped. Restarted members could not connect to the members that still have the old value, and the ensemble would lose quorum.',
+      'A change of `ZK_QUORUM_LOGIN` skipped a step. To enable authentication, the steps are `off`, `accept`, `both` and `require`. To disable it, the order is reversed. Restarted members would be unable to connect to the members that still have the old value, and the ensemble would lose quorum.',
     fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step.',
   },
   'ZK-LOGIN-004': {
@@ -34,7 +34,7 @@ export const securityCodes = {
     severity: 'warning',
     title: 'Client authentication is not actually enforced',
     cause:
-      'The configuration appears to require client authentication, but any client can still connect. `enforce.auth.schemes` has no effect without `enforce.auth.enabled=true`. Enforcing the scheme `digest` or `ip` keeps nobody out, because `digest` accepts any password and every client has an IP address.',
+      'The configuration appears to require client authentication, but any client can still connect. `enforce.auth.schemes` has no effect without `enforce.auth.enabled=true`. Enforcing the scheme `digest` or `ip` rejects no client, because `digest` accepts any password and every client has an IP address.',
     fix: 'Set `ZK_CLIENT_USERS_FILE`, which enforces SASL. Alternatively, enforce the scheme `sasl` or `x509` with `enforce.auth.enabled=true`.',
   },
   'ZK-LOGIN-007': {
@@ -62,7 +62,7 @@ export const securityCodes = {
     severity: 'error',
     title: "The quorum certificate does not match this member's name",
     cause:
-      "Hostname verification between members would fail, because the certificate's subject alternative names (SANs) are incomplete. They lack either the member's DNS name from the server list, or its IP address. The other members verify the IP address when they accept a connection from this member.",
+      "Hostname verification between members would fail, because the certificate's subject alternative names (SANs) are incomplete. Either the member's IP address or its DNS name from the server list is missing. The other members verify the IP address when they accept a connection from this member.",
     fix: "Reissue the certificate with the member's DNS name, or with a wildcard for the headless Service. If only the IP address is missing, set `ssl.quorum.clientHostnameVerification=false` on all members (ZooKeeper 3.9.4 or later).",
   },
   'ZK-TLS-008': {
@@ -70,7 +70,7 @@ export const securityCodes = {
     failsStrict: true,
     title: 'A certificate expires soon',
     cause:
-      'A certificate in a key store expires within 14 days, or an issuer certificate in its chain has expired. For a certificate that is valid for less than 42 days in total, the warning appears only in the last third of that time.',
+      'A certificate in a key store expires within 14 days, or an issuer certificate in its chain has expired. For a short-lived certificate (less than 42 days), the warning appears only in the last third of its lifetime.',
     fix: 'Renew the certificate. With cert-manager, check the status of the Certificate. Certificates in `ZK_TLS_DIR` are reloaded automatically. If you mount your own key stores instead, do a rolling restart after the renewal.',
   },
   'ZK-TLS-011': {
@@ -84,15 +84,15 @@ export const securityCodes = {
     severity: 'warning',
     title: 'Other members or clients would reject this certificate',
     cause:
-      "The TLS handshake with this member would fail. The certificate's CA is not in the quorum trust store, the certificate lacks a required key usage, or Java does not accept the certificate.",
-    fix: 'Add the CA to the trust store, or reissue the certificate as the message describes. The warning is harmless if you deliberately give each member its own CA, which only the other members trust. In that case, add this code to `ZK_IGNORE_FINDINGS`.',
+      'The TLS handshake with this member would fail for one of three reasons. The CA that issued its certificate is not in the quorum trust store, the certificate lacks a required key usage, or Java does not accept the certificate.',
+    fix: 'Add the CA to the trust store, or reissue the certificate as the message describes. This check assumes that all members use the same trust store. If the other members have their own trust stores, and those contain the CA, a warning about the CA is harmless. In that case, add this code to `ZK_IGNORE_FINDINGS`.',
   },
   'ZK-TLS-015': {
     severity: 'error',
     title: 'A file in the certificate directory cannot be used',
     cause:
-      'The file tls.crt, tls.key or ca.crt in the certificate directory is missing or corrupt. The error also appears if the key is encrypted and no password is set, if the key does not match the certificate, or if Java would reject the certificate.',
-    fix: 'Correct the file that the message names in the Secret that is mounted at `ZK_TLS_DIR`. For an encrypted key, set `ZK_TLS_KEY_PASSWORD_FILE`. For a separate CA bundle, set `ZK_TLS_CA`.',
+      'The file tls.crt, tls.key or ca.crt in the certificate directory is missing or corrupt. Other causes are an encrypted key without a configured password, a key that does not match the certificate, and a certificate that Java would reject.',
+    fix: 'The message names the faulty file. Correct it in the Secret that is mounted at `ZK_TLS_DIR`. For an encrypted key, set `ZK_TLS_KEY_PASSWORD_FILE`. For a separate CA bundle, set `ZK_TLS_CA`.',
   },
   'ZK-TLS-016': {
     severity: 'error',
@@ -105,7 +105,7 @@ export const securityCodes = {
     severity: 'error',
     title: 'A step was skipped while enabling or disabling quorum TLS',
     cause:
-      '`ZK_QUORUM_TLS` must go through the values `plain`, `accept`, `both` and `tls` in order, in either direction, but a value was skipped. Restarted members could not connect to the members that still have the old value, and the ensemble would lose quorum.',
+      'A change of `ZK_QUORUM_TLS` skipped a step. To enable TLS, the steps are `plain`, `accept`, `both` and `tls`. To disable it, the order is reversed. Restarted members would be unable to connect to the members that still have the old value, and the ensemble would lose quorum.',
     fix: 'Change `ZK_QUORUM_TLS` one step at a time, with a complete rolling update after each step.',
   },
   'ZK-TLS-019': {
@@ -119,7 +119,7 @@ export const securityCodes = {
     severity: 'warning',
     title: 'The renewed certificates are invalid and were not loaded',
     cause:
-      'The mounted certificate files changed while the server was running, and the new files have an error. The server keeps using the last valid certificates, but would not start with the new ones.',
+      'The mounted certificate files changed while the server was running, and the new files have an error. The server keeps using the last valid certificates, but it would fail to start after a restart.',
     fix: 'Correct the Secret before the pod restarts or the old certificates expire. The files are checked again when they change.',
   },
   'ZK-TLS-021': {

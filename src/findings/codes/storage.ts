@@ -13,8 +13,8 @@ export const storageCodes = {
     severity: 'warning',
     title: 'The disk is almost full',
     cause:
-      'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes the placeholder file with which it reserves disk space for emergencies. If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
-    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. One candidate is the zk-entrypoint.set-aside directory, where zk-entrypoint keeps old data that it has moved out of the way. Do not delete snapshots or transaction logs by hand.',
+      'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes its reserve file, which holds disk space for such emergencies (see `ZK_DISK_RESERVE`). If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
+    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Do not delete snapshots or transaction logs by hand.',
   },
   'ZK-VOLUME-001': {
     severity: 'error',
@@ -35,13 +35,13 @@ export const storageCodes = {
     title: 'There are transaction logs but no snapshot',
     cause:
       'The volume has transaction logs but no snapshot, so ZooKeeper would exit with "No snapshot found, but there are log entries" (ZOOKEEPER-3056). Either the snapshots were lost, or the data comes from ZooKeeper 3.4, which can run without ever writing a snapshot.',
-    fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. If you are sure that a snapshot was never written, override this check: set `ZK_CONSENT` to the `trust-empty-snapshots` token that the message shows.",
+    fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. If you are sure that this server never wrote a snapshot, you can override this check. To do so, set `ZK_CONSENT` to the `trust-empty-snapshots` token that the message shows.",
   },
   'ZK-VOLUME-005': {
     severity: 'error',
     title: 'No usable snapshot is left',
     cause:
-      'ZooKeeper cannot rebuild its data from the snapshots on this volume. Either every snapshot is corrupt ("Not able to find valid snapshots"), or the newest snapshot is corrupt and the transaction logs do not reach back to an older one.',
+      'ZooKeeper cannot rebuild its data from the snapshots on this volume. Either every snapshot is corrupt ("Not able to find valid snapshots"), or only an older snapshot is intact and some of the transaction logs after it are missing.',
     fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
   },
   'ZK-VOLUME-007': {
@@ -91,7 +91,7 @@ export const storageCodes = {
     severity: 'error',
     title: 'The volume belongs to another ensemble',
     cause:
-      'The volume was last used by an ensemble with another name or DNS domain, according to its state file (zk-entrypoint.json) or its dynamic configuration file. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
+      'The volume was last used by an ensemble with a different name or DNS domain. zk-entrypoint reads these from the state file (zk-entrypoint.json) or the dynamic configuration file on the volume. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
     fix: 'Attach the right volume, or set `ZK_CLUSTER_NAME` to the ensemble name that is recorded on the volume. To copy data between ensembles, use `zk-entrypoint backup` and restore the archive on empty volumes (docs/backup-restore.md).',
   },
   'ZK-VOLUME-023': {
@@ -106,7 +106,7 @@ export const storageCodes = {
     title: 'Too many voters were removed at once',
     cause:
       'Too many voters have been removed from the server list since this member last ran, for example by changing `ZK_REPLICAS` from 3 to 1. Acknowledged writes may exist only on the removed members, and would be lost.',
-    fix: 'Correct `ZK_REPLICAS` or `ZK_ENSEMBLE`, or scale down in steps that each keep more than half of the voters. If the other members are permanently lost and you accept possible data loss, override this check: set `ZK_CONSENT` to the `shrink` token that the message shows.',
+    fix: 'Correct `ZK_REPLICAS` or `ZK_ENSEMBLE`, or scale down in steps that each keep more than half of the voters. If the removed members are permanently lost and you accept possible data loss, you can override this check. To do so, set `ZK_CONSENT` to the `shrink` token that the message shows.',
   },
   'ZK-VOLUME-026': {
     severity: 'warning',
@@ -135,14 +135,14 @@ export const storageCodes = {
     severity: 'note',
     title: 'A safety check was overridden with ZK_CONSENT',
     cause:
-      'A safety check would have prevented startup, but `ZK_CONSENT` contained the token that overrides that check. The time of the override is recorded in zk-entrypoint.json on the volume. A token works only once, only for this member, and only while the volume is in the state for which the token was issued.',
-    fix: 'Remove the token from `ZK_CONSENT`. If writes were lost, the server rejects clients that have seen a newer zxid than its own. Restart those clients.',
+      'A safety check would have prevented startup, but `ZK_CONSENT` contained the token that overrides that check. The time of the override is recorded in zk-entrypoint.json on the volume. A token works only once, and only for this member. It becomes invalid if the state of the volume changes.',
+    fix: 'Remove the token from `ZK_CONSENT`. If writes were lost, restart the clients that saw those writes. The server rejects a client that has seen a newer transaction id (zxid) than the server has.',
   },
   'ZK-VOLUME-031': {
     severity: 'error',
     title: 'Another server is using the volume',
     cause:
-      'Another process holds the lock on the volume and did not release it in time. For example, a pod that was force-deleted may still be running on its node. Two servers that write to the same volume lose acknowledged writes.',
+      'Another process holds the lock on the volume and did not release it in time. For example, a pod that was force-deleted may still be running on its node. If two servers write to the same volume, acknowledged writes are lost.',
     fix: 'Stop the other server, or give each server its own volume.',
   },
   'ZK-VOLUME-032': {
@@ -156,8 +156,8 @@ export const storageCodes = {
     severity: 'error',
     title: 'A directory cannot be chowned safely',
     cause:
-      'When started as root, zk-entrypoint changes the owner of its directories to `ZK_USER`. It refuses if doing so could change the owner of an unrelated file. That is possible if the path contains a symbolic link that other users can change. It is also possible if the directory has an unsafe entry, such as a hard link that may point to a system file.',
-    fix: 'Remove the link or file that the message names, or start the container as the ZooKeeper user with `runAsUser` and `fsGroup`.',
+      "When started as root, zk-entrypoint changes the owner of its directories to `ZK_USER`. It refuses to do so if a link could redirect the change to an unrelated file, such as a system file. Either the directory's path contains a symbolic link that other users can change, or the directory contains a file with several hard links.",
+    fix: 'Delete the link or file that the message names, or start the container as the ZooKeeper user with `runAsUser` and `fsGroup`.',
   },
   'ZK-VOLUME-042': {
     severity: 'error',
@@ -184,14 +184,14 @@ export const storageCodes = {
     severity: 'warning',
     title: 'Corrupt data was moved aside',
     cause:
-      "This member's data was corrupt. Because `ZK_REPAIR=quorum` is set, zk-entrypoint moved the data to the zk-entrypoint.set-aside directory, and the member syncs from the other members. That directory keeps the two most recent copies.",
+      "This member's data was corrupt. Because `ZK_REPAIR=quorum` is set, zk-entrypoint moved the data to the zk-entrypoint.set-aside directory, and the member syncs from the other members. The directory keeps the data from the two most recent repairs.",
     fix: 'Check the health of the disk. When the member is serving again, delete the zk-entrypoint.set-aside directory to free its space.',
   },
   'ZK-VOLUME-053': {
     severity: 'note',
     title: 'The other members were checked for an automatic repair',
     cause:
-      'This note accompanies an error about corrupt data, and says whether an automatic repair is possible. This member can discard its data and sync again only if the other members have quorum and have all of the data.',
+      "This note accompanies an error about corrupt data, and says whether an automatic repair is possible. A repair discards this member's data and syncs it again from the other members. That is safe only if they have quorum and have all of the data.",
     fix: 'If the message says that the other members have quorum and all of the data, set `ZK_REPAIR=quorum` or follow the manual steps in the message. Otherwise, keep every volume, and start the other members or restore a backup.',
   },
   'ZK-VOLUME-054': {
@@ -205,7 +205,7 @@ export const storageCodes = {
     severity: 'error',
     title: 'The data contains a record larger than jute.maxbuffer',
     cause:
-      'The data is intact, but it was written with a higher `jute.maxbuffer` than the current one, so ZooKeeper exits with "Unreasonable length". Automatic repair does not touch such data.',
+      'The data was written while `jute.maxbuffer` was higher than it is now, so ZooKeeper exits with "Unreasonable length". The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
     fix: 'Set `jute.maxbuffer` back to its previous, higher value on all members, for example with `JVMFLAGS=-Djute.maxbuffer=8388608`.',
   },
   'ZK-VOLUME-058': {

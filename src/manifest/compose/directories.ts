@@ -67,8 +67,8 @@ export function* checkDirectoryPermissions(
   const problems = [dataDir, dataLogDir, confDir, logDir].flatMap(
     (directory) => explainUnwritable(directory, user, service, context) ?? [],
   );
-  for (const message of new Map(problems.map((entry) => [entry.problem, entry])).values())
-    yield createFinding('ZK-MANIFEST-044', { subject: `${title} volumes`, ...message });
+  for (const problemAndRemedy of new Map(problems.map((entry) => [entry.problem, entry])).values())
+    yield createFinding('ZK-MANIFEST-044', { subject: `${title} volumes`, ...problemAndRemedy });
 }
 
 /**

@@ -114,9 +114,13 @@ export function maySwitchToDynamicConfig(input: StopInput & { readonly isServing
 }
 
 /**
- * Reconstructs the static server list that this member last started with. The list in the settings may
- * already include new members, but those must join through a reconfig. If the host of a previous voter is
- * unknown, the list in the settings is returned.
+ * Returns the static server list that this member last started with, rebuilt from the voter ids in its state
+ * file.
+ *
+ * A member that is switching from static to dynamic membership must keep that previous list, because its peers
+ * still use it. The current settings (`configuredEnsemble`) may already name new members, and adding those
+ * without a reconfig would change the quorum. If the previous list cannot be rebuilt, for example because the
+ * host of a voter is unknown, `configuredEnsemble` is returned unchanged.
  */
 export function getPreviousStaticEnsemble(
   configuredEnsemble: Ensemble,

@@ -157,7 +157,7 @@ function validateSelection(input: RestartInput, targets: readonly RestartTarget[
   if (unknownPod !== undefined) return `${unknownPod} is not a pod of this ensemble (${podNames.join(', ')})`;
   const foreignPodName = podNames.find((name) => foreignPods.includes(name) && !skippedPods.includes(name));
   if (foreignPodName !== undefined)
-    return `${foreignPodName} belongs to another ensemble; name the StatefulSet to restart, or skip the pod with --without ${foreignPodName}`;
+    return `${foreignPodName} belongs to another ensemble; restart only one StatefulSet with kubectl zk restart STATEFULSET, or skip the pod with --without ${foreignPodName}`;
   const targetInRollingUpdate = targets.find(
     (target) => target.set.isLatestSpecObserved && target.set.isRollingUpdate && isOutdated(target),
   );

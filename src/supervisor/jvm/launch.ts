@@ -137,15 +137,15 @@ interface LaunchOptions {
   readonly outputForwarder: OutputForwarder;
   /** Converts the JVM's output to JSON. It is defined only with ZK_LOG_FORMAT=json. */
   readonly jsonConverter: JsonLogConverter | undefined;
-  readonly fatalErrors: FatalErrorMonitor;
+  readonly fatalErrorMonitor: FatalErrorMonitor;
 }
 
 /** Starts the JVM, and begins to watch it for fatal errors. */
 export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
-  const { variables, lock, outputForwarder, jsonConverter, fatalErrors } = options;
+  const { variables, lock, outputForwarder, jsonConverter, fatalErrorMonitor } = options;
   const { input, plan } = context.state.member.config;
   context.log.write('info', formatStartMessage(input));
-  fatalErrors.watchErrorLog();
+  fatalErrorMonitor.watchErrorLog();
   const lockDescriptors = lock.descriptors;
   return startJvm({
     command: plan.java,
@@ -153,7 +153,7 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
     inheritedDescriptors: lockDescriptors,
     outputForwarder,
     jsonConverter,
-    onStderr: (text) => fatalErrors.handleStderr(text),
+    onStderr: (text) => fatalErrorMonitor.handleStderr(text),
   });
 }
 

@@ -44,7 +44,7 @@ function chownDirectory(path: string, user: UserIds): Finding[] {
       createFinding('ZK-VOLUME-040', {
         subject: error.path,
         problem: `the path ${error.message}, so it is not chowned to uid ${user.uid}`,
-        remedy: `remove the path, or run the container as that user: ${formatRunAsAdvice(user)}`,
+        remedy: `delete this link or file from its directory, or run the container as that user: ${formatRunAsAdvice(user)}`,
       }),
     ];
   }

@@ -8,7 +8,8 @@ import { booleanType, fourLetterWords, oneOf } from '../types/strings.ts';
 
 export const networkSettings = {
   clientPort: defineSetting('ZK_CLIENT_PORT', portType, 2181, {
-    description: 'The plaintext port for clients. The probes also use it, over loopback.',
+    description:
+      'The plaintext port for clients. The probes also connect to this port, on the loopback address.',
     zooCfg: { clientPort: writeUnchanged },
   }),
   serverPort: defineSetting('ZK_SERVER_PORT', portType, 2888, {
@@ -22,7 +23,7 @@ export const networkSettings = {
   clientAddress: defineOptionalSetting('ZK_CLIENT_ADDRESS', bindAddress, {
     whenUnset: 'all addresses',
     description:
-      'The bind address of the client port, and of the TLS port if ZK_TLS_DIR is set. The probes must be able to reach it over loopback.',
+      'The address on which the client port listens. If ZK_TLS_DIR is set, it also applies to the TLS port. The probes must still be able to reach the client port on the loopback address.',
     zooCfg: { clientPortAddress: writeUnchanged },
   }),
   maxClientCnxns: defineSetting('ZK_MAX_CLIENT_CNXNS', defineJavaIntType('connections', 0), 60, {
@@ -58,7 +59,7 @@ export const probeSettingDefinitions = {
   }),
   readiness: defineSetting('ZK_READINESS', oneOf(['ruok', 'serving']), 'ruok', {
     description:
-      'The condition for readiness. ruok: the server responds. serving: the server is part of a quorum and serves clients.',
+      'When the member counts as ready. With `ruok`, the server only has to respond. With `serving`, it must also be part of a quorum and serve clients.',
     goesTo: 'the ready command and /readyz',
   }),
 };

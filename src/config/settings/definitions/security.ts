@@ -14,7 +14,7 @@ export const tlsSettings = {
   tlsDir: defineOptionalSetting('ZK_TLS_DIR', absolutePath, {
     whenUnset: 'TLS is disabled',
     description:
-      'Enables client and quorum TLS with the certificates in this directory. It must contain ca.crt, and either tls.crt and tls.key or credentialbundle.pem.',
+      'The certificate directory. Setting it enables TLS for clients and between members. The directory must contain ca.crt, tls.crt and tls.key. A single credentialbundle.pem can replace tls.crt and tls.key.',
     goesTo: 'zoo.cfg ssl.*, ssl.quorum.*',
   }),
   clientTlsDir: defineOptionalSetting('ZK_CLIENT_TLS_DIR', absolutePath, {
@@ -30,7 +30,7 @@ export const tlsSettings = {
   clientTls: defineOptionalSetting('ZK_CLIENT_TLS', oneOf(['plain', 'both', 'tls']), {
     whenUnset: 'tls if a certificate directory is set, otherwise plain',
     description:
-      'How clients connect. plain: without TLS, on ZK_CLIENT_PORT. tls: with TLS, on ZK_SECURE_CLIENT_PORT, while ZK_CLIENT_PORT listens only on loopback. both: on either port.',
+      'Whether clients use TLS. With `plain`, they connect to ZK_CLIENT_PORT without TLS. With `tls`, they connect to ZK_SECURE_CLIENT_PORT with TLS, and ZK_CLIENT_PORT listens only on loopback. With `both`, they can use either port.',
     goesTo: 'zoo.cfg secureClientPort, clientPortAddress',
   }),
   secureClientPort: defineSetting('ZK_SECURE_CLIENT_PORT', portType, 2182, {
@@ -39,13 +39,13 @@ export const tlsSettings = {
   }),
   clientCertificates: defineSetting('ZK_CLIENT_CERTIFICATES', oneOf(['none', 'want', 'need']), 'need', {
     description:
-      'Whether a client certificate signed by a CA in ca.crt (mTLS) is required (need), optional (want) or not requested (none).',
+      'Whether TLS clients must present a certificate (mTLS). It is required with `need`, optional with `want`, and not requested with `none`. The certificate must be signed by a CA in ca.crt.',
     goesTo: 'zoo.cfg ssl.clientAuth',
   }),
   quorumTls: defineOptionalSetting('ZK_QUORUM_TLS', oneOf(['plain', 'accept', 'both', 'tls']), {
     whenUnset: 'tls if a certificate directory is set, otherwise plain',
     description:
-      'How members connect to each other. plain: only plaintext. accept: connect in plaintext, and also accept TLS. both: connect with TLS, and also accept plaintext. tls: only TLS. In a running ensemble, change it one step at a time, with a rolling update after each step.',
+      'Whether members use TLS with each other. `plain` allows only plaintext, and `tls` allows only TLS. The two steps in between accept both kinds of incoming connection. Outgoing connections use plaintext with `accept`, and TLS with `both`. In a running ensemble, change the value one step at a time, with a rolling update after each step.',
     goesTo: 'zoo.cfg sslQuorum, portUnification',
   }),
   tlsCaFile: defineOptionalSetting('ZK_TLS_CA', absolutePath, {
@@ -89,7 +89,7 @@ export const authSettings = {
   quorumLogin: defineOptionalSetting('ZK_QUORUM_LOGIN', oneOf(['off', 'accept', 'both', 'require']), {
     whenUnset: 'require if ZK_QUORUM_USER or a keytab is set, otherwise off',
     description:
-      'SASL authentication between members. off: disabled. accept: peers may authenticate, but this member does not. both: this member authenticates, but also accepts peers that do not. require: all must authenticate. In a running ensemble, change it one step at a time, with a rolling update after each step.',
+      'Whether members authenticate to each other with SASL. `off` disables authentication, and `require` makes it mandatory. The two steps in between accept peers with or without authentication. With `accept`, this member does not send its own credentials. With `both`, it does. In a running ensemble, change the value one step at a time, with a rolling update after each step.',
     goesTo: 'zoo.cfg quorum.auth.*',
   }),
   clientUsers: defineOptionalSetting('ZK_CLIENT_USERS', userListType, {
@@ -102,19 +102,19 @@ export const authSettings = {
   clientLogin: defineOptionalSetting('ZK_CLIENT_LOGIN', oneOf(['off', 'accept', 'require']), {
     whenUnset: 'require if ZK_CLIENT_USERS or a keytab is set, otherwise off',
     description:
-      'Whether client authentication is disabled (off), optional (accept) or mandatory (require). Without users or a keytab, require means that clients must present a certificate.',
+      'Whether client authentication is disabled (`off`), optional (`accept`) or mandatory (`require`). If neither ZK_CLIENT_USERS nor a keytab is set, `require` means that clients must present a TLS certificate.',
     goesTo: 'zoo.cfg authProvider.sasl, enforce.auth.*',
   }),
   superUser: defineOptionalSetting('ZK_SUPER_USER', saslUserName, {
     whenUnset: 'no super user',
     description:
-      'The user that bypasses all ACLs: a user in ZK_CLIENT_USERS, or the name of a Kerberos principal.',
+      'The user that bypasses all ACLs. Set it to a user from ZK_CLIENT_USERS, or to the name of a Kerberos principal.',
     goesTo: 'zoo.cfg superUser',
   }),
   superDigest: defineOptionalSetting('ZK_SUPER_DIGEST', superDigestType, {
     whenUnset: 'no super user',
     description:
-      'The password digest of the super user for the digest authentication scheme. Prefer ZK_SUPER_DIGEST_FILE.',
+      "The hashed password of the super user, for clients that authenticate with ZooKeeper's `digest` scheme. Prefer ZK_SUPER_DIGEST_FILE.",
     goesTo: 'zoo.cfg DigestAuthenticationProvider.superDigest',
     secret: 'password',
     rejectsEmptyFile: true,

@@ -25,9 +25,9 @@ const mergeJvmFlags = (userFlags: readonly string[], translatedFlags: readonly s
 export const jvmSettings = {
   heap: defineOptionalSetting('ZK_HEAP_SIZE', heapSize, {
     whenUnset:
-      "-Xmx or -XX:MaxRAMPercentage in the JVM flags, or ZK_SERVER_HEAP (in MiB). Otherwise half of the container's memory limit, at most 2G, and less if the rest of the JVM would not fit. Without a limit, half of ZK_MEMORY_REQUEST or of the machine's memory",
+      "the size from -Xmx, -XX:MaxRAMPercentage or ZK_SERVER_HEAP (in MiB), if one is set. Otherwise, half of the container's memory limit, up to 2G. The heap is reduced if it would leave too little non-heap memory. Without a memory limit, half of ZK_MEMORY_REQUEST or of the machine's memory",
     description:
-      'The initial and maximum heap size. Leave part of the memory limit for the rest of the JVM, or the container is OOMKilled.',
+      'The initial and maximum heap size. Keep it well below the memory limit. The JVM also needs memory outside the heap, and the container is OOMKilled if the total exceeds the limit.',
     goesTo: '-Xmx and -Xms, java.env JVMFLAGS',
   }),
   memoryRequest: defineOptionalSetting('ZK_MEMORY_REQUEST', sizeOrZeroType, {
@@ -44,14 +44,15 @@ export const jvmSettings = {
     secret: true,
   }),
   serverJvmFlags: defineSetting('SERVER_JVMFLAGS', jvmFlags, [], {
-    description: 'Additional JVM flags for the server only. They come before JVMFLAGS.',
+    description:
+      'Additional JVM flags for the server only. They come before JVMFLAGS on the command line, so JVMFLAGS overrides them.',
     goesTo: 'java command',
     merge: mergeJvmFlags,
     secret: true,
   }),
   home: defineSetting('ZK_HOME', absolutePath, '/opt/zookeeper', {
     description:
-      'The ZooKeeper installation directory, which contains lib/ and bin/. If the default does not exist, the installation whose zkServer.sh is on PATH is used.',
+      'The ZooKeeper installation directory, which contains lib/ and bin/. If the default directory does not exist, zk-entrypoint finds the installation by searching PATH for zkServer.sh.',
     goesTo: 'class path',
   }),
   javaHome: defineOptionalSetting('JAVA_HOME', absolutePath, {
@@ -60,13 +61,15 @@ export const jvmSettings = {
     goesTo: 'java command',
   }),
   user: defineSetting('ZK_USER', systemUser, 'zookeeper', {
-    description: 'The user that owns the directories and runs the JVM if the container starts as root.',
+    description:
+      "The user to switch to if the container starts as root. This user becomes the owner of ZooKeeper's directories and runs the JVM.",
     goesTo: 'owner of the directories, user of the JVM',
     setByImage: true,
   }),
   jmxDisable: defineOptionalSetting('JMXDISABLE', booleanType, {
     whenUnset: 'JMX is disabled unless another JMX variable enables it',
-    description: 'true disables JMX regardless of the other JMX variables. false enables local JMX.',
+    description:
+      'Set it to `true` to disable JMX regardless of the other JMX variables. Set it to `false` to enable local JMX.',
     goesTo: 'java command',
   }),
   jmxPort: defineOptionalSetting('JMXPORT', portType, {
@@ -76,7 +79,8 @@ export const jvmSettings = {
   }),
   jmxLocalOnly: defineOptionalSetting('JMXLOCALONLY', booleanType, {
     whenUnset: 'the local JMX agent is not started',
-    description: 'Starts the local JMX agent. With true, it accepts connections only from this machine.',
+    description:
+      'Setting this variable to either value starts the local JMX agent. With `true`, the agent accepts connections only from this machine.',
     goesTo: '-Dcom.sun.management.jmxremote.local.only',
   }),
   jmxAuth: defineSetting('JMXAUTH', booleanType, false, {
@@ -102,11 +106,11 @@ export const storageSettings = {
   diskReserve: defineOptionalSetting('ZK_DISK_RESERVE', sizeOrZeroType, {
     whenUnset: '5% of the volume, at most 64m',
     description:
-      'The size of a reserve file on each volume, limited to one eighth of the volume. The file is deleted when the disk is almost full, so that the server can still write a snapshot and shut down. 0 disables it.',
+      'The size of a file that reserves disk space on each volume. When the disk is almost full, zk-entrypoint deletes the file, so that the server can still write a snapshot and shut down. The file never takes more than one eighth of the volume. 0 disables the reserve.',
   }),
   dataDir: defineSetting('ZK_DATA_DIR', dedicatedDirectory, DEFAULT_DIRECTORIES.ZK_DATA_DIR, {
     description:
-      'The directory for snapshots and the myid file. It must be on a persistent volume. For a non-root user outside a container, if /var/lib/zookeeper does not exist, this and the other directories default to ~/.local/share/zookeeper.',
+      'The directory for snapshots and the myid file. It must be on a persistent volume. Outside a container, the default differs for a non-root user if /var/lib/zookeeper does not exist. All directories are then under ~/.local/share/zookeeper.',
     goesTo: 'myid',
     setByImage: true,
     zooCfg: { dataDir: writeUnchanged },
@@ -141,9 +145,9 @@ export const fileSettings = {
     goesTo: 'the paths of the files',
   }),
   zooCfgFile: defineOptionalSetting('ZK_ZOO_CFG', singleLineText, {
-    whenUnset: "a zoo.cfg mounted at another image's path, if there is one",
+    whenUnset: 'a zoo.cfg that is mounted where another ZooKeeper image expects it, if there is one',
     description:
-      'Your own zoo.cfg, which is read but never modified. `zkServer.sh start-foreground FILE` sets this variable. A name without a slash is looked up in the configuration directories.',
+      'The path of your own zoo.cfg. zk-entrypoint reads settings from the file, but never modifies it. `zkServer.sh start-foreground FILE` sets this variable to FILE. A file name without a slash is looked up in ZOOCFGDIR or ZOO_CONF_DIR, or by default in the configuration directories of the common ZooKeeper images.',
     goesTo: 'the settings that correspond to its keys',
   }),
   logDir: defineSetting('ZK_LOG_DIR', dedicatedDirectory, DEFAULT_DIRECTORIES.ZK_LOG_DIR, {
@@ -158,11 +162,12 @@ export const fileSettings = {
   }),
   logFormat: defineSetting('ZK_LOG_FORMAT', oneOf(['text', 'json']), 'text', {
     description:
-      "The log format of both ZooKeeper and the supervisor: ZooKeeper's usual text lines, or one JSON object per line.",
+      "The log format of both ZooKeeper and zk-entrypoint. `text` is ZooKeeper's usual format, and `json` writes one JSON object per line.",
     goesTo: 'log4j.properties or logback.xml, the supervisor',
   }),
   extraConfig: defineSetting('ZK_EXTRA_CONFIG', extraConfig, [], {
-    description: 'Additional lines for zoo.cfg. A key that has its own setting is an error.',
+    description:
+      'Additional lines for zoo.cfg. Do not use it for a key that has its own variable, such as tickTime (ZK_TICK_TIME). Such a key causes an error.',
     goesTo: 'zoo.cfg',
     merge: mergeExtraConfig,
     secret: true,

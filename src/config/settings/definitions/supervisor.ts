@@ -22,7 +22,7 @@ export const healthSettings = {
   zone: defineOptionalSetting('ZK_ZONE', singleLineText, {
     whenUnset: 'no zone is reported',
     description:
-      "The availability zone of this member's node, for /metrics. Set it from the pod label topology.kubernetes.io/zone, which Kubernetes copies from the node.",
+      "The availability zone of this member's node, which is reported in /metrics. Set it from the pod label topology.kubernetes.io/zone, which Kubernetes copies from the node.",
     goesTo: '/metrics',
   }),
   healthPage: defineSetting('ZK_HEALTH_PAGE', booleanType, true, {
@@ -31,36 +31,36 @@ export const healthSettings = {
   peerKey: defineOptionalSetting('ZK_PEER_KEY', peerKeysType, {
     whenUnset: 'responses from peers are not verified',
     description:
-      'A key that all members share. They sign their responses on ZK_HEALTH_PORT with it, so that nobody can impersonate a member. Prefer ZK_PEER_KEY_FILE.',
+      'A secret key that all members share. Members query each other on ZK_HEALTH_PORT and sign their responses with this key, so that nobody can impersonate a member. Prefer ZK_PEER_KEY_FILE.',
     secret: 'password',
     rejectsEmptyFile: true,
   }),
   peerAuth: defineOptionalSetting('ZK_PEER_AUTH', oneOf(['want', 'need']), {
     whenUnset: 'need if ZK_PEER_KEY is set',
     description:
-      'How to treat peer responses that are not signed with ZK_PEER_KEY. want: accept them with a warning, while you roll out the key. need: ignore them.',
+      'How to treat peer responses that are not signed with ZK_PEER_KEY. With `need`, they are ignored. With `want`, they are accepted with a warning. Use `want` while you roll out the key.',
   }),
 };
 
 export const lifecycleSettings = {
   stopDelayMs: defineSetting('ZK_STOP_DELAY', duration, 0, {
     description:
-      'How long a graceful shutdown waits between failing readiness and sending SIGTERM to the JVM. Raise it if a load balancer needs more than 2 s to stop routing to a deleted pod.',
+      'How long the server keeps running during a graceful shutdown, after the readiness probe starts to fail and before the JVM gets SIGTERM. Raise it if a load balancer needs more than 2 s to stop routing to a deleted pod.',
   }),
   stopWaitMs: defineSetting('ZK_STOP_WAIT', duration, 5_000, {
     description:
-      'The maximum time that a graceful shutdown waits for the other members to have quorum without this one. In Kubernetes, it includes 2 s for Services to stop routing to the pod. 0 disables the wait.',
+      'Before this member shuts down, it waits until the other members can keep quorum without it. This setting limits that wait. In Kubernetes, the wait also includes 2 s for Services to stop routing to the pod. 0 disables the wait.',
   }),
   stopTimeoutMs: defineSetting('ZK_STOP_TIMEOUT', duration, 20_000, {
     description: 'How long the JVM may take to exit after SIGTERM before it gets SIGKILL.',
   }),
   repair: defineSetting('ZK_REPAIR', oneOf(['off', 'quorum']), 'off', {
     description:
-      'What to do if corrupt data prevents startup. off: nothing. quorum: move the data aside and sync from the other members, if they have quorum without this member.',
+      'What to do if corrupt data prevents startup. With `off`, no repair is attempted. With `quorum`, this member moves its data aside and syncs from the other members, but only if they have quorum without it.',
   }),
   terminationLog: defineSetting('ZK_TERMINATION_LOG', absolutePath, '/dev/termination-log', {
     description:
-      "The file to which the reason for the container's exit is written, if the file exists. kubectl describe pod shows it as the termination message.",
+      'The file in which zk-entrypoint records why the container exited. The file must already exist. `kubectl describe pod` shows its content as the termination message.',
   }),
 };
 
@@ -88,17 +88,17 @@ const restoreSourceType: ValueType<string> = {
 export const backupSettings = {
   isBackupScheduled: defineSetting('ZK_BACKUP_SCHEDULED', booleanType, false, {
     description:
-      'Set this if a job takes regular backups. The ZooKeeperBackupOld alert then also fires if no backup has ever succeeded, and the time of the last backup is stored on the data volume.',
+      'Set it to `true` if a job takes regular backups. The time of the last backup is then stored on the data volume. The ZooKeeperBackupOld alert then also fires if no backup has ever succeeded.',
     goesTo: '/metrics',
   }),
   restoreFrom: defineOptionalSetting('ZK_RESTORE_FROM', restoreSourceType, {
     whenUnset: 'a new ensemble starts with no data',
     description:
-      'The archive, data directory or snapshot from which a new ensemble bootstraps. With upload, the members wait until the restore job sends the archive. It has no effect once the ensemble exists: a member that loses its volume later syncs from the others.',
+      'The backup archive, data directory or snapshot that provides the initial data of a new ensemble. With the value `upload`, the members wait until the restore job sends an archive. The setting has no effect on an existing ensemble. A member that later loses its volume syncs from the other members instead.',
   }),
   restoreAtMs: defineOptionalSetting('ZK_RESTORE_AT', timestampType, {
     whenUnset: 'the whole archive is restored',
-    description: 'The point in time to which ZK_RESTORE_FROM is restored.',
+    description: 'Restores the data from ZK_RESTORE_FROM as it was at this time.',
   }),
 };
 
@@ -110,12 +110,12 @@ const metricNamesType = defineListType(`naming schemes (${METRIC_NAMING_SCHEMES.
 export const metricsSettings = {
   metricNames: defineSetting('ZK_METRIC_NAMES', metricNamesType, ['provider', 'prometheus'], {
     description:
-      "The naming schemes for ZooKeeper's metrics in /metrics. provider: the names of ZooKeeper's Prometheus provider, which existing dashboards use. prometheus: zookeeper_* names that follow Prometheus conventions, in seconds and bytes. exporter: the zk_* names of mntr-based exporters.",
+      "The naming schemes for ZooKeeper's metrics in /metrics. `provider` uses the same names as ZooKeeper's Prometheus provider, so that existing dashboards work. `prometheus` uses zookeeper_* names that follow Prometheus conventions, with values in seconds and bytes. `exporter` uses the zk_* names of exporters that read the mntr command.",
     goesTo: '/metrics',
   }),
   metricsPorts: defineSetting('ZK_METRICS_PORTS', portListType, [], {
     description:
-      "Additional ports that serve only /metrics, for scrape configurations written for other images: for example 9141 (an exporter sidecar) or 7000 (ZooKeeper's Prometheus provider).",
+      "Additional ports that serve only /metrics. Use them to keep a scrape configuration that was written for another image. For example, exporter sidecars use 9141, and ZooKeeper's Prometheus provider uses 7000.",
   }),
 };
 
@@ -155,7 +155,7 @@ const strictModeType: ValueType<StrictMode> = defineValueType('true, false or al
 export const findingSettings = {
   strict: defineSetting('ZK_STRICT', strictModeType, false, {
     description:
-      'Turns warnings into errors that prevent startup. true covers a fixed set of warnings that does not grow with upgrades. all covers every configuration warning, including future ones. docs/errors.md shows which value applies to each warning.',
+      'Turns warnings into errors that prevent startup. The value `true` applies to a fixed set of warnings, which does not grow when you upgrade. The value `all` applies to every configuration warning, including those that future versions add. docs/errors.md shows which value turns each warning into an error.',
     goesTo: 'the severity of findings',
   }),
   ignoredFindings: defineSetting('ZK_IGNORE_FINDINGS', ignoredCodesType, [], {

@@ -14,7 +14,7 @@ const COMMON_PASSWORD_PATTERN =
   /^[\W\d_]*(password|passw0rd|secret|changeme|change-?it|zookeeper|administrator|admin|kafka|default|letmein|qwertyui?o?p?|abcdefgh?i?j?)[\W\d_]*$/i;
 
 /** The password requirements, as text that is appended to the description of each password setting. */
-export const PASSWORD_RULES = `A password needs at least ${MIN_PASSWORD_LENGTH} characters, not counting the user name, and ${MIN_DISTINCT_PASSWORD_CHARACTERS} distinct characters. Common words such as "changeme" and the sequence \${ are rejected.`;
+export const PASSWORD_RULES = `A password needs at least ${MIN_PASSWORD_LENGTH} characters, not counting the user name if the password contains it. It also needs at least ${MIN_DISTINCT_PASSWORD_CHARACTERS} different characters. It must not be a common word such as "changeme", or contain the sequence \${.`;
 
 const PASSWORD_REMEDY = 'generate a random password, for example with: openssl rand -base64 24';
 const USER_LINE_REMEDY =
