@@ -4,6 +4,7 @@ import type { CertificateExpiry } from '../util/certificate.ts';
 import { setUsesDockerAdvice } from '../util/platform-advice.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { resolveHeapSize } from './heap-size.ts';
+import { shouldRequestHugePages } from './huge-pages.ts';
 import type { Machine } from './machine.ts';
 import { listCertificateExpiries, parseJavaVersion, readPodFiles } from './pod-files.ts';
 import { makePlan, type Plan } from './render/plan.ts';
@@ -89,13 +90,15 @@ export async function resolveConfig(
 
   // Build the zoo.cfg entries.
   const isInitLimitSet = (origins.get('initLimitTicks')?.kind ?? 'default') !== 'default';
+  const flags = listJvmArguments({ ...jvmInput, settings }).map(({ argument }) => argument);
   const renderInput = {
     settings,
     ensemble,
     distribution,
     java: javaPath,
     heapBytes,
-    flags: listJvmArguments({ ...jvmInput, settings }).map(({ argument }) => argument),
+    flags,
+    requestsHugePages: shouldRequestHugePages(machine, settings.dataDir, flags),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),
     snapshotBytes: isInitLimitSet ? undefined : machine.estimateSnapshotBytes?.(settings.dataDir),
     classArchive: chooseClassArchive(machine, distribution, { settings, java: jvm.java }),

@@ -40,6 +40,7 @@ export function buildJavaCommand(
       ...buildDefaultJvmFlags(settings),
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
+      ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
       '-cp',
       distribution.jars.join(':'),
       `-Xmx${heap}`,

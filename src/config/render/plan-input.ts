@@ -13,6 +13,8 @@ export interface PlanInput {
   readonly heapBytes: number;
   /** All JVM arguments, including those from @argument files and from variables such as JAVA_TOOL_OPTIONS. */
   readonly flags?: readonly string[];
+  /** True if the JVM should request transparent huge pages for its heap. */
+  readonly requestsHugePages?: boolean;
   /** The size of the transaction log volume, if known. */
   readonly logVolumeBytes?: number | undefined;
   /**

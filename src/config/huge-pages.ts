@@ -1,0 +1,24 @@
+import { MIB } from '../util/units.ts';
+import type { Machine } from './machine.ts';
+
+const HUGE_PAGE_MODE_FILE = '/sys/kernel/mm/transparent_hugepage/enabled';
+/** With less data, huge pages do not measurably shorten the startup (docs/performance.md). */
+const MIN_SNAPSHOT_BYTES = 256 * MIB;
+/** Matches the JVM flags that configure large pages, and the flags that load an options file, which may do so. */
+const LARGE_PAGE_FLAG_PATTERN = /^-XX:([+-]Use(TransparentHugePages|LargePages)$|(Flags|VMOptionsFile)=)/;
+
+/**
+ * Decides whether the JVM should request transparent huge pages, which make it load large data faster. The request has
+ * an effect only if the kernel is in `madvise` mode. In `always` mode the heap gets huge pages anyway, and in `never`
+ * mode the JVM prints a warning. Outside Linux, the JVM rejects the flag.
+ */
+export function shouldRequestHugePages(
+  machine: Machine,
+  dataDir: string,
+  userJvmFlags: readonly string[],
+): boolean {
+  if (userJvmFlags.some((flag) => LARGE_PAGE_FLAG_PATTERN.test(flag))) return false;
+  if ((machine.estimateSnapshotBytes?.(dataDir) ?? 0) < MIN_SNAPSHOT_BYTES) return false;
+  const mode = machine.readText(HUGE_PAGE_MODE_FILE);
+  return mode.ok && mode.text.includes('[madvise]');
+}
