@@ -36,6 +36,8 @@ export type Figure =
   | 'rejoinTransfers'
   | 'rollingGapMs'
   | 'leaderKillGapMs'
+  | 'electionMs'
+  | 'leaderSnapshotMs'
   | 'throughput'
   | 'peakRssMib'
   | 'emptyMemberMs'
@@ -112,6 +114,9 @@ export async function runScenario(
       await ensemble.waitUntilServing({ timeoutMs: TIMEOUT_MS, members: survivors });
     });
     record('leaderKillGapMs', leaderKill.gapMs);
+    const takeover = readTakeoverTimes(await ensemble.leader());
+    record('electionMs', takeover.electionMs);
+    record('leaderSnapshotMs', takeover.snapshotMs);
     await rejoin(leader);
 
     const replaced = await stopFollower();
@@ -141,6 +146,18 @@ export async function runScenario(
  */
 function countSnapshotTransfers(member: LocalMember): number {
   return member.readLog().split('Getting a snapshot from leader').length - 1;
+}
+
+/**
+ * Reads from a leader's log how long its election took (Leader.lead), and how long it then needed for the snapshot
+ * that it writes before it accepts followers (ZooKeeperServer.loadData).
+ */
+function readTakeoverTimes(leader: LocalMember): { electionMs: number; snapshotMs: number } {
+  const lastTerm = leader.readLog().split('LEADING - LEADER ELECTION TOOK - ').at(-1) ?? '';
+  const [, electionMs, snapshotMs] = /^(\d+).*?Snapshot taken in (\d+) ms/s.exec(lastTerm) ?? [];
+  if (snapshotMs === undefined)
+    throw new Error('the log of the new leader does not report its election and snapshot');
+  return { electionMs: Number(electionMs), snapshotMs: Number(snapshotMs) };
 }
 
 function readPeakRssMib(member: LocalMember): number {

@@ -30,6 +30,8 @@ const FIGURES: Readonly<Record<Figure, readonly [what: string, unit: Measurement
     emptyMemberMs: ['join of an empty member', 'ms', ratioAtMost(0.9)],
     emptyMemberTransfers: ['snapshot transfers to an empty member', 'in all', valueAtMost(1)],
     leaderKillGapMs: ['write gap after a leader kill', 'ms', ratioAtMost(0.5)],
+    electionMs: ['election after the leader kill', 'ms'],
+    leaderSnapshotMs: ['snapshot that the new leader writes first', 'ms'],
     rollingGapMs: ['total write gap of a rolling restart', 'ms', ratioAtMost(0.5)],
     throughput: ['write throughput', 'per s', ratioAtLeast(1)],
     p99Ms: ['p99 write latency', 'ms', ratioAtMost(1)],
