@@ -45,7 +45,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
     memory: readMemoryLimits(),
     readText: readTextWithReason,
     listLocalAddresses,
-    foreignDirectories: {
+    otherImageDirectoryInspector: {
       findData,
       hasTransactionLogs: (directory) => listDataDir(directory).logs.length > 0,
       findSeparateLogDirs: (directory) => findSeparateLogDirs(directory).map(({ path }) => dirname(path)),

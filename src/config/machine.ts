@@ -46,7 +46,7 @@ export interface Machine {
   /** Reads the `release` file, which states the Java version, of the installation that contains this executable. */
   readJavaRelease?(javaPath: string): string | undefined;
   /** Inspects the directories in which other ZooKeeper images, such as Bitnami's, keep their data. */
-  readonly foreignDirectories?: DirectoryInspector;
+  readonly otherImageDirectoryInspector?: DirectoryInspector;
   /** Returns directories that replace the built-in defaults on this machine, by variable name (such as ZK_DATA_DIR). */
   getDefaultDirectories?(): ReadonlyMap<string, string>;
   /** Returns the server id that is stored in a data directory, if any. */

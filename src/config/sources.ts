@@ -62,7 +62,7 @@ export async function collectSettingSources(
   machine: Machine,
   { envFile, from, waitForVolumes }: ResolveOptions,
 ) {
-  const { readText, foreignDirectories: inspector = {} } = machine;
+  const { readText, otherImageDirectoryInspector: inspector = {} } = machine;
   const environment = { variables: machine.variables, ...(envFile === undefined ? {} : { envFile }) };
   const files = new Map(listSettingFiles(environment).map((path) => [path, readText(path)]));
   const defaultDirectories = machine.getDefaultDirectories?.();

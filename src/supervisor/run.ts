@@ -112,7 +112,7 @@ class Supervisor {
       oomKillsAtStart: this.#oomKillsAtStart,
       resolution: this.#resolution,
       member: this.#startedMember?.member,
-      fatalErrors: this.#startedMember?.fatalErrorMonitor,
+      fatalErrorMonitor: this.#startedMember?.fatalErrorMonitor,
     };
     // The container must exit even if the cleanup fails.
     return exitContainer(exitContext, lifecycleResult).catch(() => lifecycleResult.reason.exitCode);

@@ -174,7 +174,7 @@ export async function resolvePod(
       return { ok: true, text: file.text };
     },
     // A manifest shows which volumes are mounted, but not their contents.
-    foreignDirectories: {
+    otherImageDirectoryInspector: {
       isMounted,
       mountPoints: () => compose?.mountPoints ?? [],
       findData: (directory) => (isMounted(directory) ? 'empty' : 'absent'),

@@ -89,11 +89,11 @@ async function diagnoseIfUnexplained(
   context: ExitContext,
   { reason, exit }: LifecycleResult,
 ): Promise<ExitReason> {
-  const { resolution, member, fatalErrors, oomKillsAtStart } = context;
+  const { resolution, member, fatalErrorMonitor, oomKillsAtStart } = context;
   const isExplained = reason.exitCode === 0 || reason.explanation !== undefined;
-  if (isExplained || exit === undefined || !resolution || !member || !fatalErrors) return reason;
+  if (isExplained || exit === undefined || !resolution || !member || !fatalErrorMonitor) return reason;
   try {
-    return await diagnoseJvmExit({ resolution, member, fatalErrors, oomKillsAtStart }, reason, exit);
+    return await diagnoseJvmExit({ resolution, member, fatalErrorMonitor, oomKillsAtStart }, reason, exit);
   } catch (error) {
     // The fault that stopped the server may also prevent its diagnosis.
     context.log.write('warn', `the exit of the JVM could not be diagnosed: ${getErrorMessage(error)}`);

@@ -42,7 +42,7 @@ const REJECTED_FLAG_PATTERN = /option|allowed range|^Invalid/i;
 export interface ExitEvidence {
   readonly resolution: ConfigResolution;
   readonly member: MemberContext;
-  readonly fatalErrors: FatalErrorMonitor;
+  readonly fatalErrorMonitor: FatalErrorMonitor;
   /** The cgroup's OOM kill count before the JVM was started. */
   readonly oomKillsAtStart: number | undefined;
 }
@@ -53,13 +53,14 @@ export async function diagnoseJvmExit(
   reason: ExitReason,
   exit: JvmExit,
 ): Promise<ExitReason> {
-  const { resolution, member, fatalErrors, oomKillsAtStart } = evidence;
-  if (fatalErrors.fatalLine !== undefined)
-    return { ...reason, ...explainCriticalThreadFailure(fatalErrors.fatalLine) };
+  const { resolution, member, fatalErrorMonitor, oomKillsAtStart } = evidence;
+  if (fatalErrorMonitor.fatalLine !== undefined)
+    return { ...reason, ...explainCriticalThreadFailure(fatalErrorMonitor.fatalLine) };
   const config = member.state.member.config;
   const { settings } = config;
   const errorLog = readErrorLog(settings);
-  const mayBeStartupFailure = exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrors.hasUnsafeFallback;
+  const mayBeStartupFailure =
+    exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrorMonitor.hasUnsafeFallback;
   // A hanging volume may be the cause of the exit, so the volume is read only if it responds.
   const isVolumeResponsive = await withTimeout(
     VOLUME_TIMEOUT_MS,
@@ -75,7 +76,7 @@ export async function diagnoseJvmExit(
   let errorMessage = findLastRootCause(errorLog);
   if (errorMessage === undefined && !hasResponded) {
     errorMessage =
-      extractJvmError(fatalErrors.stderrTail) ??
+      extractJvmError(fatalErrorMonitor.stderrTail) ??
       (mayBeStartupFailure ? await reproduceJvmError(config) : undefined);
     const isFlagError = mayBeStartupFailure && REJECTED_FLAG_PATTERN.test(errorMessage ?? '');
     const flagFinding = isFlagError ? await findRejectedFlag(config, resolution) : undefined;

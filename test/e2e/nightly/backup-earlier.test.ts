@@ -14,7 +14,7 @@ import {
 const PREVIOUS_COMMIT = '9e4596ff';
 
 it.each(['static', 'dynamic'])(
-  `restores archives written by ${PREVIOUS_COMMIT}, and that version can open the restored volumes (%s membership)`,
+  `the current build restores archives written by ${PREVIOUS_COMMIT}, and that version can open the restored volumes (%s membership)`,
   async (membership) => {
     const env = { ZK_MEMBERSHIP: membership };
     const current = createEntrypointLaunch(env);

@@ -6,7 +6,7 @@ import { createEmptyVolume } from './members.ts';
 
 // Users may still run an older copy of the kubectl-zk plugin. Its `restore` command waits until the output of
 // `zk-entrypoint live` contains the word "held", so that word must not change.
-it('the `live` command prints "held" for a member that is stopped for maintenance, because older kubectl-zk plugins wait for that word', async () => {
+it('the liveness probe prints "held" while ZooKeeper is stopped for maintenance, because a restore with an older kubectl-zk plugin waits for that word', async () => {
   const volume = createEmptyVolume();
   mkdirSync(volume.ZK_DATA_DIR);
   writeFileSync(join(volume.ZK_DATA_DIR, 'zk-entrypoint.hold'), 'restore\n');

@@ -27,7 +27,7 @@ describe.each([
 ])('build-image --engine %s', (engine, name) => {
   const client = findClient(name);
 
-  it.skipIf(client === '')(`passes only flags that ${name} accepts`, async () => {
+  it.skipIf(client === '')(`build-image passes only flags that ${name} accepts`, async () => {
     const directory = createTempDirectory();
     const env = { DOCKER_HOST: `unix://${directory}/absent.sock`, DOCKER_CONFIG: directory };
     const parse = (args: readonly string[]) => execa(client, [...args, '--help'], { env, reject: false });

@@ -162,7 +162,7 @@ describe('failures of plain ZooKeeper that the safety checks of zk-entrypoint pr
   // This test needs ZooKeeper 3.6 or later. With older versions, a member never creates an empty database while another
   // member has data.
   it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
-    'an acknowledged write is lost when the server list shrinks before new, empty members have synced (prevented by ZK-VOLUME-028)',
+    'the data loss that ZK-VOLUME-028 prevents is real: an acknowledged write is lost if the server list grows and then shrinks before the new members have synced',
     async () => {
       const ensemble = await createLocalEnsemble({ size: 4, launch: createEntrypointLaunch() });
       ensembles.push(ensemble);

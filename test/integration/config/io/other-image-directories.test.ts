@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { createLocalMachine } from '../../../../src/cli/machine.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-const { foreignDirectories: places, readServerId: findId } = createLocalMachine({});
+const { otherImageDirectoryInspector: places, readServerId: findId } = createLocalMachine({});
 
 /** Creates a temporary ZooKeeper data directory that contains the given files, and returns its path. */
 function directory(...files: readonly (readonly [path: string, text: string])[]): string {

@@ -31,7 +31,7 @@ function resolveCase({ HOSTNAME = 'abc123', ...rest }: Environment) {
     Object.entries(paths).filter(([, text]) => !DIRECTORY_STATES.includes(text)),
   );
   const hasState = (path: string, ...states: readonly string[]) => states.includes(paths[path] ?? '');
-  const foreignDirectories = {
+  const otherImageDirectoryInspector = {
     findData: (path: string) =>
       hasState(path, 'data', 'logs', 'anonymous')
         ? 'data'
@@ -49,7 +49,10 @@ function resolveCase({ HOSTNAME = 'abc123', ...rest }: Environment) {
     release: '3.9.6',
     memoryMiB: 4_096,
   });
-  return resolveConfig({ ...machine, foreignDirectories }, { versionAssumption: { kind: 'nothing' } });
+  return resolveConfig(
+    { ...machine, otherImageDirectoryInspector },
+    { versionAssumption: { kind: 'nothing' } },
+  );
 }
 
 /**

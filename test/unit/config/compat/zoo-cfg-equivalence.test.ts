@@ -37,7 +37,7 @@ function resolveFor(variables: Readonly<Record<string, string>>, data: readonly 
   const machine = createFakeMachine({ variables, hostName: 'zk-0', release: '3.9.6', memoryMiB: 4_096 });
   const findData = (directory: string) => (data.includes(directory) ? 'data' : 'absent');
   return resolveConfig(
-    { ...machine, foreignDirectories: { findData } },
+    { ...machine, otherImageDirectoryInspector: { findData } },
     { versionAssumption: { kind: 'nothing' } },
   );
 }

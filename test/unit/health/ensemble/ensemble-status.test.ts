@@ -184,7 +184,7 @@ it.each([
   ['is omitted if its node is unreachable', forBothCommands(connectTimeout), 3, true],
   ['is shown if it is running and waiting to join', createWaitingMember(4), 4, false],
 ])(
-  'a configured member that has not joined the ensemble appears in the status only while it is running (case: the member %s)',
+  'the `status` command lists a member that no reconfig has added yet only while that member is running (case: the member %s)',
   async (_case, fourth, memberCount, isHealthy) => {
     const ensemble = { version: '10000000a', voters: [1, 2, 3], observers: [] };
     const status = await collectFakeStatus([leader, follower, follower, fourth], [3], ensemble);

@@ -20,7 +20,7 @@ function fetchStatusWithoutQuorum() {
   return JSON.parse(respondToRequest({ method: 'GET', url: '/status' }, facts).body);
 }
 
-describe('reporting a lost quorum between different zk-entrypoint versions', () => {
+describe('members that run different zk-entrypoint versions', () => {
   it('the /status of a member without quorum has both the cause "no-quorum" and the exact message that older versions look for', () => {
     expect(fetchStatusWithoutQuorum().survey).toMatchObject({
       cause: 'no-quorum',
@@ -48,7 +48,7 @@ describe('reporting a lost quorum between different zk-entrypoint versions', () 
     ],
     ['only another message, as older versions do for a frozen JVM', { problem: 'no response' }],
   ])(
-    'a peer is not shown as being in a leader election if its /status indicates a different problem (case: it sends %s)',
+    'a peer is not shown as being in a leader election if its /status reports a problem other than a lost quorum (case: it sends %s)',
     async (_case, survey) => {
       const report = parsePeerStatus(JSON.stringify({ ...fetchStatusWithoutQuorum(), survey }));
       const { members } = await collectFakeStatus([{ report }]);

@@ -208,7 +208,7 @@ describe('reconstructing the static server list that a member last used', () => 
     },
   );
 
-  it('the host name of a voter that was removed from the settings is read from the state file', () => {
+  it('if the settings no longer list a voter, its host name comes from the state file on the volume', () => {
     const hosts = { 1: 'zk-0.zk', 2: 'zk-1.zk', 3: 'other.zk' };
     const list = getPreviousStaticEnsemble(desired(1), stateFile([1, 2, 3], hosts));
     expect(list.members).toContainEqual(member(3, 'other.zk'));

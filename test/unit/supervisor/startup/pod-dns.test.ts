@@ -144,14 +144,14 @@ describe('waiting at startup until DNS returns the pod’s current address', () 
   });
 
   it.each<[string, Cluster, number | undefined]>([
-    ['until it is published', { probe: publishedAt(2) }, 2],
+    ['the lookup is delayed until the record exists', { probe: publishedAt(2) }, 2],
     [
-      'at all if it is published only after readiness',
+      'there is no lookup if the record is published only for ready pods',
       { probe: () => 'missing', readiness: 'ruok' },
       undefined,
     ],
   ])(
-    'the pod avoids looking up its own name before the record exists, because DNS would cache the failure (case: no lookup %s)',
+    'the pod does not cause DNS to cache a failed lookup of its own name (case: %s)',
     async (_when, cluster, firstLookup) => {
       expect(await simulateStartup(cluster)).toMatchObject({ firstLookup });
     },
