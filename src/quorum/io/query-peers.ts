@@ -108,12 +108,14 @@ async function queryPeer(
 function toPeer(member: Member, report: PeerStatus): Peer {
   const { member: status, waiting, isStopping, pendingStop, server } = report;
   const reason =
-    waiting === undefined ? 'it runs an older zk-entrypoint version' : `it is waiting (${waiting.for})`;
+    waiting === undefined
+      ? 'runs an older zk-entrypoint version that does not report the data on its volume'
+      : `has not started ZooKeeper (${waiting.for})`;
   const { committed } = status ?? {};
   return {
     member,
     status,
-    noStatusReason: status === undefined ? `does not report the data on its volume: ${reason}` : '',
+    noStatusReason: status === undefined ? reason : '',
     // Version 0 does not count as a committed configuration, because it is only the initial server list.
     committed: committed && committed.version !== '0' ? parseReportedConfig(committed) : undefined,
     isStopping,

@@ -69,6 +69,11 @@ describe('the consent command, with which an operator confirms a risky start', (
     return { container, token, volume, file: join(volume.ZK_DATA_DIR, 'zk-entrypoint.consent') };
   }
 
+  it('an empty member warns of data loss before it offers the token that lets it vote', async () => {
+    const { container } = await startWaitingMember();
+    expect(container.output()).toMatch(/all data can be lost[^\n]*ZK_CONSENT=/);
+  });
+
   it('the correct token lets a waiting member start with an empty volume, and is accepted only once', async () => {
     const { container, token, volume } = await startWaitingMember();
     expect(await container.run('consent', token.toUpperCase())).toMatchObject({ exitCode: 0, stderr: '' });

@@ -115,7 +115,7 @@ describe('the kubectl zk plugin', () => {
     expect(await runPlugin(['backup', 'zk', ...since], { ARCHIVE: 'archive', TMPDIR })).toEqual({
       exitCode: 0,
       stdout: 'archive',
-      stderr: 'verified',
+      stderr: 'checking the copy that arrived on this machine\nverified',
       calls: [
         exec('zk-1', 'backup', '--to', '-', ...since),
         execWithStdin('zk-1', 'backup', '--verify', '-'),

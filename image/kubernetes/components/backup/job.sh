@@ -76,6 +76,7 @@ back_up() { # POD...
     in_pod "$pod" zk-entrypoint backup --to - </dev/null | save "$partial" || continue
     # Read the stored archive back and verify it, to detect a failed or truncated transfer. The verification also
     # updates the metric that the alert ZooKeeperBackupOld uses.
+    echo "checking the stored copy"
     load "$partial" | in_pod "$pod" zk-entrypoint backup --verify - || continue
     if [ -n "${TIDY-}" ]; then sh -euc "$TIDY"; elif [ -z "${SAVE-}" ]; then publish "$partial"; fi
     return

@@ -19,6 +19,9 @@ import {
 import type { Gate, GateResult } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
+const EMPTY_VOTE_WARNING =
+  'read "Recover from quorum loss" in the manual first, because all data can be lost if a majority of the voters start empty';
+
 /**
  * Creates the last startup check, which protects acknowledged writes. It passes only if this member's vote can neither
  * form a second quorum nor elect a leader that lacks data. It also decides whether the server bootstraps an empty
@@ -87,7 +90,7 @@ export function createVoteGate(services: StartupServices): Gate {
     );
     observation = consentResult.observation;
     if (consentResult.isAccepted) return allowStart(observation, { isBootstrapping: true });
-    const remedy = formatConsentAdvice('empty-volume', observation, services);
+    const remedy = `${EMPTY_VOTE_WARNING}; ${formatConsentAdvice('empty-volume', observation, services)}`;
     const findings = decision.hasLostData ? [createDataLossFinding(observation.member, remedy)] : [];
     return {
       kind: 'wait',

@@ -77,7 +77,7 @@ describe('querying the status of another member', () => {
     [
       'explains that a peer sent no member status because it runs an older zk-entrypoint',
       {},
-      { status: undefined, noStatusReason: /it runs an older zk-entrypoint version$/ },
+      { status: undefined, noStatusReason: /^runs an older zk-entrypoint version / },
     ],
   ])('the query parses the member’s /status response (case: the query %s)', async (_, status, expected) => {
     const body = JSON.stringify({
