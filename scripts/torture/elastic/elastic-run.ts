@@ -286,5 +286,5 @@ async function queryVoters({ host, healthPort: port }: ClusterMember): Promise<s
   const voterIds = committedConfig.servers
     .filter((line) => line.includes(':participant'))
     .map((line) => /^server\.(\d+)/.exec(line)?.[1]);
-  return `${committedConfig.version} ${voterIds.join()}`;
+  return `${committedConfig.version} ${voterIds.toSorted().join()}`;
 }
