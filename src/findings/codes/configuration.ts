@@ -207,7 +207,7 @@ export const configurationCodes = {
     title: 'A sync with the leader takes almost as long as initLimit allows',
     cause:
       "A follower must sync with the leader within `initLimit`. Writing, transferring or storing a snapshot took more than half of that time, or a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
-    fix: 'Raise `ZK_INIT_LIMIT` on all members, or give them a faster volume or more CPU. Restart the leader too, because the leader enforces its own limit on the followers. If the sync was aborted because the leader failed, no change is needed.',
+    fix: 'Raise `ZK_INIT_LIMIT` on all members, or give them a faster volume or more CPU. Restart the leader too, because the leader enforces its own limit on the followers. If your writes are small, raising `commitLogCount` lets a restarted member rejoin without a snapshot. If the sync was aborted because the leader failed, no change is needed.',
   },
   'ZK-TIMING-007': {
     severity: 'warning',
