@@ -1,10 +1,10 @@
-import { describe, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parseMemberDetails } from '../../../src/health/ensemble/details.ts';
 import { summarizeQuorum } from '../../../src/health/ensemble/ensemble-status.ts';
 import type { MemberState } from '../../../src/health/ensemble/member-state.ts';
 import { buildStatusView } from '../../../src/health/ensemble/status-view.ts';
 import { html } from '../../../src/health/ensemble/web-page.ts';
-import { parsePeerStatus } from '../../../src/quorum/peer-status.ts';
+import { type PeerStatus, parsePeerStatus } from '../../../src/quorum/peer-status.ts';
 import { formatStateFile, parseStateFile, type StateFileData } from '../../../src/storage/state-file.ts';
 import { assertInvariant, fuzz } from './harness.ts';
 import { textLike } from './inputs.ts';
@@ -82,6 +82,30 @@ const tokens = [
   '\\u0000',
 ];
 
+const isId = (value: unknown) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= 255;
+const isText = (value: unknown) => typeof value === 'string' && value.length <= 1_024;
+const isLine = (value: unknown) => typeof value === 'string' && !/\p{Cc}/u.test(value);
+const isListOf = (value: unknown, isItem: (item: unknown) => boolean) =>
+  Array.isArray(value) && value.length <= 256 && value.every(isItem);
+
+/** Checks the fields that the sample response contains, without using the parser's own validators. */
+function assertMatchesSchema({ member, mode, waiting }: PeerStatus): void {
+  assertInvariant(mode === undefined || (typeof mode === 'string' && /^[a-z-]{1,32}$/.test(mode)), mode);
+  if (waiting !== undefined)
+    assertInvariant([waiting.for, waiting.since, waiting.remedy].every(isLine), waiting);
+  if (member === undefined) return;
+  assertInvariant(
+    isId(member.id) &&
+      isText(member.instance) &&
+      [member.ensemble, member.domain].every((name) => name === null || isText(name)) &&
+      isListOf(member.servers, isText) &&
+      isListOf(member.voters, isId) &&
+      isListOf(member.known, isId) &&
+      ['empty', 'data'].includes(member.volume),
+    member,
+  );
+}
+
 describe('parsing randomly corrupted JSON', () => {
   it('a state file is either parsed into fully valid data or rejected', () => {
     const read = (text: string) => {
@@ -99,13 +123,19 @@ describe('parsing randomly corrupted JSON', () => {
 
   it('the /status response of a peer is accepted only if it matches the schema', () => {
     const read = (text: string) => {
-      const parsed = parsePeerStatus(text)?.member;
-      if (parsed === undefined) return;
-      assertInvariant(
-        parsed.known.every((id) => Number.isInteger(id)) && Array.isArray(parsed.servers),
-        parsed,
-      );
+      const parsed = parsePeerStatus(text);
+      if (parsed !== undefined) assertMatchesSchema(parsed);
     };
+    expect(parsePeerStatus(JSON.stringify(peerStatus))).toMatchObject({
+      member,
+      mode: 'leader',
+      waiting: peerStatus.entrypoint.waiting,
+    });
+    // Random corruption rarely leaves valid JSON, so each field is also replaced with values of other types.
+    const replacements = [undefined, null, true, -1, 1.5, 256, '\0', 'x'.repeat(1_025), {}, [null], [256]];
+    for (const field of [...Object.keys(member), 'mode', 'for', 'since', 'remedy'])
+      for (const replacement of replacements)
+        read(JSON.stringify(peerStatus, (key, value) => (key === field ? replacement : value)));
     fuzz({
       inputs: textLike([JSON.stringify(peerStatus), JSON.stringify({ ...peerStatus, member: null })], tokens),
       read,

@@ -1,4 +1,4 @@
-import { cpSync, lstatSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa, execaSync } from 'execa';
@@ -138,7 +138,7 @@ it.each<
 >([
   ['status', ['--timeout', '1s', '--output', 'json'], 69, (_, port) => `"port": ${port},`],
   ['scale', ['1'], 69, (directory) => `${directory}/conf/`],
-  ['hold', [], 0, () => 'held'],
+  ['hold', [], 0, () => 'held: this member is on hold'],
 ])(
   'the %s command reads its settings from --env-file',
   async (command, args, expectedExitCode, expectedOutput) => {
@@ -164,6 +164,8 @@ it.each<
       expectedExitCode,
       expect.stringContaining(expectedOutput(directory, port)),
     ]);
+    // The output of `hold` names no setting, but its marker must be in the data directory that the file sets.
+    expect(existsSync(join(directory, 'data/zk-entrypoint.hold'))).toBe(command === 'hold');
   },
 );
 

@@ -79,8 +79,22 @@ describe('the script that replaces nc (netcat) in the image', () => {
 
   it('nc -w times out if the server does not respond', async () => {
     await using server = await startTcpServer(() => undefined);
-    expect((await runScript('nc', ['-w', '1', '127.0.0.1', String(server.port)], 'ruok')).stdout).toBe('');
+    const { exitCode, stdout, stderr } = await runScript(
+      'nc',
+      ['-w', '1', '127.0.0.1', String(server.port)],
+      'ruok',
+    );
+    // The script applies the limit twice, and either can expire first: `timeout` gives 124, and `read` gives 0.
+    expect([124, 0]).toContain(exitCode);
+    expect({ stdout, stderr }).toEqual({ stdout: '', stderr: '' });
     expect(server.acceptedConnections).toBe(1);
+  });
+
+  it('nc -w times out with exit code 124 if the server does not respond and the input stays open', async () => {
+    await using server = await startTcpServer(() => undefined);
+    const args = ['-w', '1', '127.0.0.1', String(server.port)];
+    const { exitCode, stdout } = await execa(join(scripts, 'nc'), args, { stdin: 'pipe', reject: false });
+    expect({ exitCode, stdout }).toEqual({ exitCode: 124, stdout: '' });
   });
 
   it.each([[['-e', 'sh', 'localhost', '2181']], [['local;host', '2181']]])(

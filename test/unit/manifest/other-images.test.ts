@@ -273,6 +273,7 @@ describe('variables that refer to a Secret that is missing from the manifest', (
   it.each([
     [
       'bitnami/zookeeper',
+      { name: 'ZOO_SERVERS', value: joinHosts((ordinal) => `${getHost(ordinal)}:2888:3888::${ordinal + 1}`) },
       { name: 'ZOO_ENABLE_AUTH', value: 'yes' },
       { name: 'ZOO_SERVER_USERS', value: 'a,b' },
       secret('ZOO_SERVER_PASSWORDS'),
@@ -289,7 +290,7 @@ describe('variables that refer to a Secret that is missing from the manifest', (
     async (image, ...env) => {
       const result = await checkWorkload({ image, containerFields: { env } });
       expect(listCodes(result)).toContain('ZK-MANIFEST-018');
-      expect(listCodes(result, 'error').filter((code) => code !== 'ZK-MANIFEST-015')).toEqual([]);
+      expect(listCodes(result, 'error')).toEqual([]);
     },
   );
 });

@@ -34,7 +34,7 @@ describe('reading a file that the user provides', () => {
     },
   );
 
-  it.each([...allKinds, 'in an inaccessible directory'] as const)(
+  it.each([...allKinds, 'below a symlink loop'] as const)(
     'a file that cannot be read is distinguished from a file that does not exist (case: %s)',
     (thing) => {
       const path = join(createTempDirectory(), 'file');

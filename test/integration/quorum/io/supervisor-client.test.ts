@@ -1,4 +1,6 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { createServer } from 'node:http';
+import type { Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startHealthServer } from '../../../../src/health/io/http-server.ts';
 import {
@@ -77,10 +79,12 @@ describe('the HTTP client for the supervisor’s health port', () => {
 
   it('the client times out and closes its socket if the body never arrives', async () => {
     await using server = await startTcpServer((socket) => socket.write(VALID_HEADERS));
+    const clientSockets: Socket[] = [];
+    const recordSocket = (message: unknown) => clientSockets.push((message as { socket: Socket }).socket);
+    subscribe('net.client.socket', recordSocket);
+    onTestFinished(() => void unsubscribe('net.client.socket', recordSocket));
     expect(await requestLivez(server.port, 100)).toMatchObject({ kind: 'timeout', stage: 'answer' });
-    await expect
-      .poll(() => process.getActiveResourcesInfo().filter((name) => name === 'TCPSocketWrap').length)
-      .toBeLessThanOrEqual(server.openConnections);
+    expect(clientSockets.map(({ destroyed }) => destroyed)).toEqual([true]);
   });
 });
 

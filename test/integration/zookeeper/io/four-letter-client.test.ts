@@ -1,4 +1,5 @@
 import { createServer as createHttpServer } from 'node:http';
+import { connect } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { evaluateRuok } from '../../../../src/zookeeper/four-letter/responses.ts';
@@ -33,13 +34,14 @@ function activeSockets(): string[] {
     .filter((name) => name.startsWith('TCPSocket') || name.startsWith('TCPServer'));
 }
 
-/**
- * Waits until the client has closed all its sockets. Only the test server's listener and the server's side of each
- * connection may remain.
- */
+/** Counts the client's sockets, leaving out the test server's listener and the server's side of each connection. */
+function countClientSockets(server: TestServer): number {
+  return activeSockets().length - socketsBefore - 1 - server.openConnections;
+}
+
+/** Waits until the client has closed all its sockets. */
 function expectNoClientSockets(server: TestServer): Promise<void> {
-  const countClientSockets = () => activeSockets().length - socketsBefore - 1 - server.openConnections;
-  return expect.poll(countClientSockets, { interval: 5 }).toBeLessThanOrEqual(0);
+  return expect.poll(() => countClientSockets(server), { interval: 5 }).toBeLessThanOrEqual(0);
 }
 
 let socketsBefore: number;
@@ -183,7 +185,13 @@ describe('reading the response to a four-letter command', () => {
 
 it('negative control: the socket leak detection of these tests notices a socket that is still open', async () => {
   await using server = await startTcpServer(() => undefined);
-  const pending = sendCommand(server.port, { timeoutMs: TIMEOUT_MS });
-  expect(activeSockets().length).toBeGreaterThan(socketsBefore);
-  await pending;
+  expect(countClientSockets(server)).toBe(0);
+  const socket = connect(server.port, '127.0.0.1');
+  try {
+    await expect.poll(() => server.openConnections, { interval: 5 }).toBe(1);
+    expect(countClientSockets(server)).toBe(1);
+  } finally {
+    socket.destroy();
+  }
+  await expectNoClientSockets(server);
 });

@@ -88,11 +88,15 @@ describe('reusing a zoo.cfg that was mounted for another ZooKeeper image', () =>
 
   it('the values in a mounted zoo.cfg are validated like the equivalent ZK_* variables', async () => {
     const files = { '/conf/zoo.cfg': 'tickTime=3000\nsslQuorm=true\nautopurge.purgeInterval=never' };
-    const found = listFindings(await resolveFor({ files, variables: { ZOO_MY_ID: '1' } }));
-    expect(found).toContain('ZK-SETTING-001 ZK_PURGE_INTERVAL');
-    expect(found.filter((line) => line.includes('sslQuorm') || line.includes('ZK_EXTRA_CONFIG'))).not.toEqual(
-      [],
-    );
+    const prepared = await resolveFor({ files, variables: { ZOO_MY_ID: '1' } });
+    expect(listFindings(prepared)).toContain('ZK-SETTING-001 ZK_PURGE_INTERVAL');
+    expect(prepared.findings.filter(({ problem }) => problem.includes('sslQuorm'))).toMatchObject([
+      {
+        subject: 'ZK_EXTRA_CONFIG',
+        problem: expect.stringContaining('sslQuorm is not a known key'),
+        remedy: 'did you mean sslQuorum?',
+      },
+    ]);
   });
 
   it('if a mounted zoo.cfg sets dynamicConfigFile, the server list is read from that file', async () => {

@@ -102,6 +102,14 @@ describe('HTML escaping', () => {
 
   it('escapeHtml replaces every character that could close a tag or an attribute, and every invisible character', () => {
     fc.assert(fc.property(arbitraryUnicodeText(), (text) => !/[<>"'\0\u202e\n]/.test(escapeHtml(text))));
+    const unsafe = /[<>"'\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Default_Ignorable_Code_Point}]/u;
+    const notEscaped: string[] = [];
+    for (let codePoint = 0; codePoint <= 0x10ffff; codePoint += 1) {
+      const character = String.fromCodePoint(codePoint);
+      if (unsafe.test(character) && !/^(&#\d+;|\\[\w{}]+)$/.test(escapeHtml(character)))
+        notEscaped.push(codePoint.toString(16));
+    }
+    expect(notEscaped).toEqual([]);
     expect(escapeHtml('a\u202eb\x1b[2J')).toBe('a\\u{202e}b\\x1b[2J');
     expect(escapeHtml('x'.repeat(1_000_000)).length).toBeLessThanOrEqual(20_000);
   });

@@ -125,9 +125,8 @@ describe('the certificate expiry warning', () => {
   );
 
   it('an expired CA certificate in the key store causes only a warning if the server certificate is still valid', async () => {
-    expect(await listCodes(CLIENT, machineWithStore([{}, { validTo: daysFromNow(-3) }]))).toEqual([
-      'ZK-TLS-008',
-    ]);
+    const scenario = buildScenario(CLIENT, machineWithStore([{}, { validTo: daysFromNow(-3) }]));
+    expect(await listFindings(...scenario)).toEqual([expect.stringMatching(/^warning ZK-TLS-008 /)]);
   });
 
   it('a trust store certificate that expires soon causes no warning', async () => {
