@@ -87,7 +87,7 @@ async function createNetwork(name: string): Promise<Network> {
   };
   const dnsAddress = allocateAddress();
   const addDnsRecord = createDnsPublisher(directory);
-  await startDns({ name, folder: directory, dns: dnsAddress });
+  await startDns({ name, workDir: directory, dns: dnsAddress });
   return { name, directory, allocateAddress, dnsAddress, addDnsRecord };
 }
 
@@ -108,14 +108,14 @@ function createDnsPublisher(directory: string) {
 }
 
 /** Starts container-dns.ts in the image under test, because that image already contains Node.js. */
-async function startDns({ name, folder, dns }: { name: string; folder: string; dns: string }) {
+async function startDns({ name, workDir, dns }: { name: string; workDir: string; dns: string }) {
   const modules = join(import.meta.dirname, '../../node_modules');
   const dependencies = ['dns-packet', '@leichtgewicht/ip-codec'];
   await runEngine(
     ...['run', '-d', '--name', `${name}-dns`, '--network', name, '--ip', dns, '--user', '0'],
     ...[
       '-v',
-      `${folder}/dns:/dns:ro`,
+      `${workDir}/dns:/dns:ro`,
       '-v',
       `${import.meta.dirname}/container-dns.ts:/run/cluster-dns.ts:ro`,
     ],

@@ -108,11 +108,11 @@ export async function startPodContainer(network: Network, spec: PodContainerSpec
 
 /** Writes the hosts file and the termination log that the kubelet mounts into a pod, and returns their directory. */
 function writeKubeletFiles(network: Network, hosts: string): string {
-  const folder = mkdtempSync(join(network.directory, 'pod-'));
-  writeFileSync(join(folder, 'hosts'), hosts, { mode: 0o644 });
-  writeFileSync(join(folder, 'termination-log'), '');
-  chmodSync(join(folder, 'termination-log'), 0o666);
-  return folder;
+  const podFilesDir = mkdtempSync(join(network.directory, 'pod-'));
+  writeFileSync(join(podFilesDir, 'hosts'), hosts, { mode: 0o644 });
+  writeFileSync(join(podFilesDir, 'termination-log'), '');
+  chmodSync(join(podFilesDir, 'termination-log'), 0o666);
+  return podFilesDir;
 }
 
 interface StartedContainer {

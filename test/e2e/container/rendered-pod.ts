@@ -120,10 +120,10 @@ async function buildMountFlags(
  * https://kubernetes.io/docs/concepts/storage/volumes/#emptydir
  */
 function createEmptyDir(name: string, { pod, network }: { pod: RenderedPod; network: Network }): string {
-  const folder = join(network.directory, `${pod.podName}-${name}`);
-  mkdirSync(folder, { recursive: true });
-  chmodSync(folder, 0o777);
-  return folder;
+  const volumeDir = join(network.directory, `${pod.podName}-${name}`);
+  mkdirSync(volumeDir, { recursive: true });
+  chmodSync(volumeDir, 0o777);
+  return volumeDir;
 }
 
 /**
@@ -155,7 +155,7 @@ function writeProjectedVolume(
   volume: YamlValue,
   { pod, network }: { pod: RenderedPod; network: Network },
 ): string {
-  const folder = join(network.directory, `${pod.podName}-${stringAt(volume, 'name')}`);
+  const volumeDir = join(network.directory, `${pod.podName}-${stringAt(volume, 'name')}`);
   for (const source of listAt(volume, 'projected', 'sources')) {
     const name = stringAt(source, 'secret', 'name') ?? '';
     const secret = findKubernetesObject(pod.objects, {
@@ -165,10 +165,10 @@ function writeProjectedVolume(
     });
     if (secret === undefined) throw new Error(`the Secret ${name} was not rendered`);
     for (const [key, text] of readDataEntries(secret.tree)) {
-      const file = join(folder, key);
+      const file = join(volumeDir, key);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text, { mode: 0o644 });
     }
   }
-  return folder;
+  return volumeDir;
 }

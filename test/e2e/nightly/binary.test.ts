@@ -38,10 +38,10 @@ describe('zk-entrypoint built as a single executable file', () => {
   );
 
   it('the executable reads the file given with --env-file, and names the file in the error if it is missing', async () => {
-    const folder = createTempDirectory();
-    writeFileSync(join(folder, 'zk.env'), 'ZK_TICK_TIME=1234\n');
-    const variables = buildStandaloneEnv(folder);
-    const rendered = await runBinary(['render', '--env-file', join(folder, 'zk.env')], variables);
+    const workDir = createTempDirectory();
+    writeFileSync(join(workDir, 'zk.env'), 'ZK_TICK_TIME=1234\n');
+    const variables = buildStandaloneEnv(workDir);
+    const rendered = await runBinary(['render', '--env-file', join(workDir, 'zk.env')], variables);
     expect(rendered.stdout).toContain('tickTime=1234');
     const absent = await runBinary(['render', '--env-file', '/none'], variables);
     expect(absent).toMatchObject({

@@ -28,22 +28,22 @@ type Query = (sql: string) => Promise<string>;
 /** Starts a ClickHouse server on loopback with one replica of the table `events`, and returns a function that queries it. */
 async function startReplica(
   name: string,
-  folder: string,
+  workDir: string,
   zooKeepers: readonly LocalMember[],
 ): Promise<Query> {
   const { ports, release } = await reservePortBlock(2);
   const [httpPort, interserverPort] = ports;
   const nodes = zooKeepers.map(({ host, port }) => `<node><host>${host}</host><port>${port}</port></node>`);
-  const config = join(folder, `${name}.xml`);
+  const config = join(workDir, `${name}.xml`);
   writeFileSync(
     config,
     `<yandex>
-      <logger><level>warning</level><log>${folder}/${name}.log</log></logger>
+      <logger><level>warning</level><log>${workDir}/${name}.log</log></logger>
       <listen_host>127.0.0.1</listen_host>
       <http_port>${httpPort}</http_port>
       <interserver_http_host>127.0.0.1</interserver_http_host>
       <interserver_http_port>${interserverPort}</interserver_http_port>
-      <path>${folder}/${name}/</path>
+      <path>${workDir}/${name}/</path>
       <mark_cache_size>16777216</mark_cache_size>
       <profiles><default/></profiles>
       <quotas><default/></quotas>
@@ -54,7 +54,7 @@ async function startReplica(
     </yandex>`,
   );
   const server = execa(clickHouse.stdout.trim(), [`--config-file=${config}`], {
-    cwd: folder,
+    cwd: workDir,
     env: { TZ: 'UTC' },
     reject: false,
   });

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * curator-address-change.test.ts runs this script under `unshare --mount --net --pid`, so all child processes end with it. It prints
  * the state of two clients before and after the update. The first client starts before the ensemble, and the second after it.
  */
-const { FOLDER = '', PROGRAM = '', CURATOR = '', SECRET, PATH, JAVA_HOME = '', ZK_HOME } = process.env;
+const { WORK_DIR = '', PROGRAM = '', CURATOR = '', SECRET, PATH, JAVA_HOME = '', ZK_HOME } = process.env;
 const MEMBERS = [0, 1, 2];
 const READY_TIMEOUT_MS = 120_000;
 const CONNECT_TIMEOUT_MS = 30_000;
@@ -43,7 +43,7 @@ function start(member: number) {
   run(`ip -n zk-${member} address add ${addressOf(member)}/16 dev eth0`);
   const names = MEMBERS.map((peer) => `${addressOf(peer)} ${hostOf(peer)}`);
   writeFileSync('/etc/hosts', ['127.0.0.1 localhost', ...names, ''].join('\n'));
-  const directory = join(FOLDER, `zk-${member}`);
+  const directory = join(WORK_DIR, `zk-${member}`);
   mkdirSync(directory, { recursive: true });
   const logFile = openSync(join(directory, 'out'), 'a');
   return spawn('nsenter', [`--net=/run/netns/zk-${member}`, PROGRAM, 'start'], {

@@ -46,13 +46,13 @@ async function runRollingUpdate(
   const script = `
     ip link set lo up
     mount -t tmpfs none /run && mkdir /run/netns
-    touch "$FOLDER/hosts" && mount --bind "$FOLDER/hosts" /etc/hosts
+    touch "$WORK_DIR/hosts" && mount --bind "$WORK_DIR/hosts" /etc/hosts
     exec "$NODE" '${join(import.meta.dirname, 'curator-address-change.stage.ts')}'`;
   const { stdout } = await execa('unshare', [...UNSHARE_FLAGS, 'bash', '--norc', '-c', script], {
     env: {
       PATH: `${join(process.execPath, '..')}:${process.env['PATH']}`,
       NODE: process.execPath,
-      FOLDER: directory,
+      WORK_DIR: directory,
       PROGRAM: LAUNCHER_PATH,
       ZK_HOME: getTestZooKeeperHome(),
       JAVA_HOME: getTestJavaHome(),

@@ -37,7 +37,7 @@ const buildTlsConfigLines = (port: number) => [
 ];
 
 describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('a server that is configured for TLS only', () => {
-  it.each<[string, (port: number, folder: string) => Variables]>([
+  it.each<[string, (port: number, confDir: string) => Variables]>([
     [
       'Confluent’s variables',
       (port) => ({
@@ -56,9 +56,9 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('a server that is conf
     ],
     [
       'a mounted zoo.cfg',
-      (port, folder) => {
-        writeFileSync(join(folder, 'zoo.cfg'), buildTlsConfigLines(port).join('\n'));
-        return { ZOOCFGDIR: folder };
+      (port, confDir) => {
+        writeFileSync(join(confDir, 'zoo.cfg'), buildTlsConfigLines(port).join('\n'));
+        return { ZOOCFGDIR: confDir };
       },
     ],
     [

@@ -258,13 +258,13 @@ async function createFixture(size: number, values: number): Promise<Fixture> {
 
 const COPY = { recursive: true } as const;
 
-function applyDamage({ member: { directory: folder }, savedVolume }: Fixture, files: FileChanges): void {
+function applyDamage({ member: { directory: memberDir }, savedVolume }: Fixture, files: FileChanges): void {
   for (const name of ['data', 'datalog']) {
-    rmSync(join(folder, name), { recursive: true, force: true });
-    cpSync(join(savedVolume, name), join(folder, name), COPY);
+    rmSync(join(memberDir, name), { recursive: true, force: true });
+    cpSync(join(savedVolume, name), join(memberDir, name), COPY);
   }
   for (const [name, content] of Object.entries(files)) {
-    const directory = join(folder, name.startsWith('log.') ? 'datalog' : 'data', 'version-2');
+    const directory = join(memberDir, name.startsWith('log.') ? 'datalog' : 'data', 'version-2');
     for (const path of expandFileName(name, directory).map((item) => join(directory, item)))
       if (content === undefined) rmSync(path, { force: true });
       else

@@ -49,8 +49,8 @@ async function leader(): Promise<number | undefined> {
 }
 
 /** Removes the transaction logs of the first epoch. Every member has started a newer log by then. */
-function purge(folder: string): void {
-  const logs = join(folder, 'datalog', 'version-2');
+function purge(memberDir: string): void {
+  const logs = join(memberDir, 'datalog', 'version-2');
   for (const name of readdirSync(logs).filter((each) => each.startsWith('log.1'))) rmSync(join(logs, name));
 }
 

@@ -13,7 +13,7 @@ import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-
  * - `new address`: the leader zk-2 restarts with a new IP address, and then zk-1 dies. zk-0 now needs zk-2, but has cached its old address.
  * - `late port`: the leader dies, and the quorum port of the new leader is unreachable for its first second.
  */
-const { FOLDER = '', PROGRAM = '', NAMES = '', JVMFLAGS = '', SCENARIO = '' } = process.env;
+const { WORK_DIR = '', PROGRAM = '', NAMES = '', JVMFLAGS = '', SCENARIO = '' } = process.env;
 const MEMBERS = [0, 1, 2];
 const TIMEOUT_MS = 90_000;
 
@@ -50,7 +50,7 @@ function publishDnsRecords(members: readonly number[]): void {
  * record.
  */
 function start(member: number) {
-  const directory = join(FOLDER, String(member));
+  const directory = join(WORK_DIR, String(member));
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, 'hosts'), `127.0.0.1 localhost\n${addressOf(member)} ${hostOf(member)}\n`);
   const logFile = openSync(join(directory, 'out'), 'w');
@@ -107,7 +107,7 @@ async function runLateDnsRecord(): Promise<number> {
   // Wait until the DNS caches of the other members expire, so that they can no longer resolve zk-0.
   await sleep(SHORT_DNS_CACHE_MS);
   start(0);
-  await waitUntil(() => readFileSync(join(FOLDER, '0/out'), 'utf8').includes('LOOKING'));
+  await waitUntil(() => readFileSync(join(WORK_DIR, '0/out'), 'utf8').includes('LOOKING'));
   await sleep(DNS_RECORD_DELAY_MS);
   if (await isServing(0)) throw new Error('zk-0 serves although it has no DNS record');
   publishDnsRecords(MEMBERS);
@@ -154,7 +154,7 @@ async function runLatePort(): Promise<number> {
   const leading = await Promise.all(MEMBERS.map(isLeader));
   const leader = leading.indexOf(true);
   const others = MEMBERS.filter((member) => member !== leader);
-  const readLog = (member: number) => readFileSync(join(FOLDER, String(member), 'out'), 'utf8');
+  const readLog = (member: number) => readFileSync(join(WORK_DIR, String(member), 'out'), 'utf8');
   const before = new Map(others.map((member) => [member, readLog(member).length]));
   const isElected = () =>
     others.some((member) => readLog(member).slice(before.get(member)).includes('LEADING - '));

@@ -26,8 +26,8 @@ async function measureRecoveryMs(
   const directory = createTempDirectory();
   const script = `
     ip link set lo up
-    printf 'nameserver 127.0.0.1\\noptions timeout:1 attempts:1\\n' >"$FOLDER/resolv.conf"
-    mount --bind "$FOLDER/resolv.conf" /etc/resolv.conf
+    printf 'nameserver 127.0.0.1\\noptions timeout:1 attempts:1\\n' >"$WORK_DIR/resolv.conf"
+    mount --bind "$WORK_DIR/resolv.conf" /etc/resolv.conf
     echo '{}' >"$NAMES"
     "$NODE" '${join(here, '../../../support/container-dns.ts')}' &
     exec "$NODE" '${join(here, 'peer-discovery.stage.ts')}'`;
@@ -36,7 +36,7 @@ async function measureRecoveryMs(
     env: {
       PATH: `${join(process.execPath, '..')}:${process.env['PATH']}`,
       NODE: process.execPath,
-      FOLDER: directory,
+      WORK_DIR: directory,
       NAMES: join(directory, 'names.json'),
       PROGRAM: LAUNCHER_PATH,
       ZK_HOME: getTestZooKeeperHome(),

@@ -50,7 +50,7 @@ type Options = Partial<Parameters<typeof convertTlsDirectory>[0]> & { readonly m
  * in `files` replace the default files, and an undefined entry removes one.
  */
 function compose(files: Files, { mode = 0o640, ...options }: Options = {}) {
-  const directory = mkdtempSync(join(opensslDirectory, 'folder-'));
+  const directory = mkdtempSync(join(opensslDirectory, 'tls-'));
   const defaultFiles = { 'tls.crt': text('rsa.crt'), 'tls.key': text('pkcs8.key'), 'ca.crt': text('ca.crt') };
   for (const [name, content] of Object.entries({ ...defaultFiles, ...files })) {
     if (content === undefined) continue;
@@ -71,7 +71,7 @@ function compose(files: Files, { mode = 0o640, ...options }: Options = {}) {
   const found = findings.map(({ code, subject, problem }) => {
     expect(code).toBe(/every user/.test(problem) ? 'ZK-LOGIN-005' : 'ZK-TLS-015');
     expect(problem).not.toContain('undefined');
-    return `${subject === directory ? 'folder' : basename(subject)} ${problem}`;
+    return `${subject === directory ? 'DIR' : basename(subject)} ${problem}`;
   });
   return { found: found.join(', '), key: stores?.key, trust: stores?.trust };
 }
@@ -132,7 +132,7 @@ describe('loading a TLS certificate directory', () => {
     expect(compose({ 'ca.crt': undefined }, { requiresCa: false }).found).toBe('');
     expect(compose({ 'ca.crt': text('rsa.crt') }).found).toBe('');
     expect(compose({ 'ca.crt': undefined }).found).toMatch(
-      /^folder the directory contains no CA file \(ca\.crt/,
+      /^DIR the directory contains no CA file \(ca\.crt/,
     );
     const other = { ...chain(), 'ca.crt': text('other-ca.crt') };
     expect(compose(other, { isClientCertificate: false }).found).toBe('');
@@ -160,7 +160,7 @@ describe('loading a TLS certificate directory', () => {
   });
 
   it.each<[string, () => Files]>([
-    ['folder the directory contains neither', () => NO_FILES],
+    ['DIR the directory contains neither', () => NO_FILES],
     ['tls.key the file does not exist', () => ({ 'tls.key': undefined })],
     ['tls.crt the file does not exist', () => ({ 'tls.crt': undefined })],
     ['tls.key the file contains no complete PEM private key', () => ({ 'tls.key': '\n \n' })],

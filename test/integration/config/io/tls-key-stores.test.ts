@@ -4,10 +4,10 @@ import { inspectTlsStore } from '../../../../src/config/io/tls-key-stores.ts';
 import type { TlsStoreRequest } from '../../../../src/config/validation/tls/store-contents.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../../../support/openssl.ts';
 
-const { directory: folder, text, write, openssl, issue } = createOpensslWorkspace();
+const { directory: opensslDir, text, write, openssl, issue } = createOpensslWorkspace();
 const describeStore = (name: string, overrides: Partial<TlsStoreRequest> = {}): TlsStoreRequest => ({
   key: 'ssl.keyStore',
-  path: join(folder, name),
+  path: join(opensslDir, name),
   type: 'PEM',
   password: undefined,
   java: 25,

@@ -8,7 +8,7 @@ import { readStatefulSetSize } from '../../../../src/platform/network/kubernetes
 import { createOpensslWorkspace } from '../../../support/openssl.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
-const { directory: folder, write, text, issue } = createOpensslWorkspace();
+const { directory: serviceAccountDir, write, text, issue } = createOpensslWorkspace();
 let server: Server | undefined;
 issue('api', { extensions: ['subjectAltName=IP:127.0.0.1,IP:::ffff:127.0.0.1'] });
 issue('other');
@@ -48,11 +48,11 @@ async function startApiServer(
 describe('reading the StatefulSet from the Kubernetes API', () => {
   it('the client returns the replica count and the first ordinal, or an HTTP 403 error if access is denied', async () => {
     const variables = await startApiServer('{"spec":{"replicas":3,"ordinals":{"start":2}}}');
-    expect(await readStatefulSetSize('zk', variables, 5_000, folder)).toEqual({
+    expect(await readStatefulSetSize('zk', variables, 5_000, serviceAccountDir)).toEqual({
       replicas: 3,
       ordinalsStart: 2,
     });
-    expect(await readStatefulSetSize('other', variables, 5_000, folder)).toMatchObject({
+    expect(await readStatefulSetSize('other', variables, 5_000, serviceAccountDir)).toMatchObject({
       problem: 'responded with HTTP 403',
     });
   });
@@ -61,7 +61,7 @@ describe('reading the StatefulSet from the Kubernetes API', () => {
     'the client retries after temporary HTTP errors (status codes: %j)',
     async (initialErrors) => {
       const variables = await startApiServer('{"spec":{}}', initialErrors);
-      expect(await readStatefulSetSize('zk', variables, 5_000, folder)).toEqual({
+      expect(await readStatefulSetSize('zk', variables, 5_000, serviceAccountDir)).toEqual({
         replicas: 1,
         ordinalsStart: 0,
       });
@@ -70,20 +70,25 @@ describe('reading the StatefulSet from the Kubernetes API', () => {
 
   it('the client returns an error if the request times out or the response is malformed', async () => {
     const problem = expect.any(String);
-    expect(await readStatefulSetSize('zk', await startApiServer(undefined), 300, folder)).toEqual({
+    expect(await readStatefulSetSize('zk', await startApiServer(undefined), 300, serviceAccountDir)).toEqual({
       problem,
     });
-    expect(await readStatefulSetSize('zk', await startApiServer('{}'), 300, folder)).toEqual({ problem });
+    expect(await readStatefulSetSize('zk', await startApiServer('{}'), 300, serviceAccountDir)).toEqual({
+      problem,
+    });
   });
 
   it('the client accepts an API server on an IPv6 address if the server’s certificate lists that address', async () => {
     const variables = await startApiServer('{"spec":{}}', [], '::ffff:127.0.0.1');
-    expect(await readStatefulSetSize('zk', variables, 5_000, folder)).toHaveProperty('replicas', 1);
+    expect(await readStatefulSetSize('zk', variables, 5_000, serviceAccountDir)).toHaveProperty(
+      'replicas',
+      1,
+    );
   });
 
   it('the client rejects an API server whose certificate does not list its address', async () => {
     const variables = await startApiServer('{"spec":{}}', [], '127.0.0.2');
-    expect(await readStatefulSetSize('zk', variables, 300, folder)).toHaveProperty('problem');
+    expect(await readStatefulSetSize('zk', variables, 300, serviceAccountDir)).toHaveProperty('problem');
   });
 
   it('the client rejects an API server whose certificate was issued by an untrusted CA', async () => {
@@ -95,8 +100,10 @@ describe('reading the StatefulSet from the Kubernetes API', () => {
   });
 
   it('the client returns nothing if it runs outside a pod or has no service account token', async () => {
-    expect(await readStatefulSetSize('zk', {}, 100, folder)).toBeUndefined();
+    expect(await readStatefulSetSize('zk', {}, 100, serviceAccountDir)).toBeUndefined();
     const variables = { KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: '1' };
-    expect(await readStatefulSetSize('zk', variables, 100, join(folder, 'nowhere'))).toBeUndefined();
+    expect(
+      await readStatefulSetSize('zk', variables, 100, join(serviceAccountDir, 'nowhere')),
+    ).toBeUndefined();
   });
 });

@@ -11,7 +11,7 @@ import { CertificateMonitor } from '../../../../src/supervisor/tasks/certificate
 import { createFakeMachine } from '../../../support/fake-machine.ts';
 import { createOpensslWorkspace } from '../../../support/openssl.ts';
 
-const { directory: folder, text, write, issue } = createOpensslWorkspace();
+const { directory: opensslDir, text, write, issue } = createOpensslWorkspace();
 const DAY_MS = 86_400_000;
 for (const [name, days] of [
   ['old', 3],
@@ -27,11 +27,11 @@ write('damaged', 'not a key store');
  * function replaces the key store.
  */
 function mountKeyStore(): { path: string; renew(from: string): void } {
-  const mountDir = mkdtempSync(join(folder, 'tls-'));
+  const mountDir = mkdtempSync(join(opensslDir, 'tls-'));
   const path = join(mountDir, 'key.pem');
   const renew = (from: string) => {
     const version = mkdtempSync(join(mountDir, '..version-'));
-    copyFileSync(join(folder, from), join(version, 'key.pem'));
+    copyFileSync(join(opensslDir, from), join(version, 'key.pem'));
     symlinkSync(version, join(mountDir, '..new'));
     renameSync(join(mountDir, '..new'), join(mountDir, '..data'));
   };
