@@ -3,7 +3,8 @@ import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 
 /**
- * Sums up vitest JSON reports. Prints the ten slowest files, every skipped test, and the total on the last line.
+ * Sums up vitest JSON reports. Prints the ten slowest files, every skipped or failed test, and the total on the
+ * last line.
  *
  * Usage: count-tests.ts [--forbid-skips] [--failed-step DESCRIPTION]... REPORT...
  */
@@ -12,7 +13,13 @@ interface TestFileResult {
   readonly status: string;
   readonly startTime: number;
   readonly endTime: number;
-  readonly assertionResults: readonly { readonly status: string; readonly fullName: string }[];
+  readonly assertionResults: readonly TestResult[];
+}
+
+interface TestResult {
+  readonly status: string;
+  readonly fullName: string;
+  readonly failureMessages?: readonly string[];
 }
 
 const { values: flags, positionals: reportPaths } = parseArgs({
@@ -43,6 +50,14 @@ const getDurationSeconds = ({ startTime, endTime }: TestFileResult) =>
 for (const file of testFiles.toSorted((a, b) => getDurationSeconds(b) - getDurationSeconds(a)).slice(0, 10))
   console.log(`${String(getDurationSeconds(file)).padStart(4)} s  ${relative(process.cwd(), file.name)}`);
 for (const { fullName } of skippedTests) console.log(`SKIPPED ${fullName}`);
+for (const { name, assertionResults } of testFiles) {
+  for (const { fullName, failureMessages } of assertionResults.filter(({ status }) => status === 'failed')) {
+    const reason = failureMessages?.[0]?.split('\n')[0] ?? 'no error message';
+    console.log(`FAILED ${relative(process.cwd(), name)}: ${fullName} (${reason})`);
+  }
+}
+for (const { name } of filesThatFailedSetup)
+  console.log(`FAILED ${relative(process.cwd(), name)}: outside a test`);
 for (const step of failedSteps) console.log(`FAILED ${step}`);
 const failureCount = failedTests.length + filesThatFailedSetup.length + failedSteps.length;
 console.log(`${passedTests.length} passed, ${failureCount} failed, ${skippedTests.length} skipped`);

@@ -9,7 +9,11 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Writes a vitest report for one test file, with its duration and the status of each test. Returns the path. */
 function writeReport(name: string, seconds: number, status: string, tests: Readonly<Record<string, string>>) {
-  const assertionResults = Object.entries(tests).map(([fullName, status]) => ({ fullName, status }));
+  const assertionResults = Object.entries(tests).map(([fullName, status]) => ({
+    fullName,
+    status,
+    failureMessages: status === 'failed' ? ['Error: timed out\n    at stop'] : [],
+  }));
   const path = join(directory, name);
   const times = { startTime: 0, endTime: seconds * 1000 };
   const file = { name: join(process.cwd(), name), status, ...times, assertionResults };
@@ -17,7 +21,7 @@ function writeReport(name: string, seconds: number, status: string, tests: Reado
   return path;
 }
 
-it('the count-tests script prints the duration of each test file, the skipped tests and the totals from vitest reports', async () => {
+it('the count-tests script prints the duration of each test file, the skipped and failed tests, and the totals from vitest reports', async () => {
   const reports = [
     writeReport('quick', 1, 'passed', { serves: 'passed', 'needs root': 'skipped' }),
     writeReport('slow', 70, 'failed', { stops: 'failed', starts: 'passed' }),
@@ -32,6 +36,8 @@ it('the count-tests script prints the duration of each test file, the skipped te
     '   0 s  without-set-up',
     'SKIPPED needs root',
     'SKIPPED reads',
+    'FAILED slow: stops (Error: timed out)',
+    'FAILED without-set-up: outside a test',
     '2 passed, 2 failed, 2 skipped',
   ]);
 });

@@ -142,6 +142,17 @@ describe('.ci/run', () => {
     expect(run.output).toMatch(/^apt-get .*install .*\bgcc\b/m);
   });
 
+  it('the CI script repeats the failures of an earlier test run directly before the totals', async () => {
+    const run = await runInCheckout('.ci/run', {
+      'scripts/test': `if [ "$1" = --cluster ]; then echo "2 passed, 0 failed, 0 skipped"; exit; fi
+        echo "FAILED a.test.ts: a test"; echo "6 passed, 1 failed, 0 skipped"; exit 1`,
+    });
+    expect(run.output.split('\n').slice(-2)).toEqual([
+      'FAILED a.test.ts: a test',
+      '8 passed, 1 failed, 0 skipped',
+    ]);
+  });
+
   it.for([
     ['apt-get fails', { 'path/dpkg-query': 'exit 1', 'path/apt-get': 'exit 100' }, 'Debian packages'],
     ['micromamba is missing', { 'path/micromamba': null }, 'micromamba is not on PATH'],
