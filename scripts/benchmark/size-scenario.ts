@@ -31,6 +31,7 @@ export interface Scenario {
 export type Figure =
   | 'coldStartMs'
   | 'p99Ms'
+  | 'stopMs'
   | 'rejoinMs'
   | 'rejoinCpuMs'
   | 'rejoinTransfers'
@@ -97,7 +98,9 @@ export async function runScenario(
       : members.toReversed();
     const rollingRestart = await writer.observe(async () => {
       for (const member of order) {
+        const stopStartMs = performance.now();
         await stop(member);
+        record('stopMs', performance.now() - stopStartMs);
         const { ms, transfers } = await rejoin(member);
         record('rejoinMs', ms);
         record('rejoinTransfers', transfers);

@@ -22,6 +22,7 @@ const SLOW_BYTES_PER_SECOND_AND_ZNODE = 25 / 3;
 const FIGURES: Readonly<Record<Figure, readonly [what: string, unit: Measurement['unit'], target?: Target]>> =
   {
     coldStartMs: ['cold start', 'ms', ratioAtMost(0.9)],
+    stopMs: ['stop after SIGTERM', 'ms'],
     rejoinMs: ['rejoin after a restart', 'ms', ratioAtMost(1)],
     rejoinCpuMs: ['CPU time of a rejoining JVM', 'ms'],
     rejoinTransfers: ['snapshot transfers per rejoin', 'in all'],
