@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
@@ -23,7 +23,7 @@ const fillerFilePath = (member: LocalMember) => join(volumePath(member), 'filler
 
 /** Uses up space on the member's volume, as another program might. */
 const fillVolume = (member: LocalMember, bytes: number) =>
-  writeFileSync(fillerFilePath(member), Buffer.alloc(bytes));
+  appendFileSync(fillerFilePath(member), Buffer.alloc(bytes));
 
 /** These tests share three members with small tmpfs volumes and run in order. Mounting requires root. */
 describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () => {
@@ -101,6 +101,12 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
 
   it('a member exits when it cannot write to its transaction log, and has every acknowledged write after it restarts', async () => {
     const [first, , third] = ensemble.members;
+    await waitForServingMembers(...ensemble.members);
+    await expect.poll(() => existsSync(reserveFilePath(third))).toBe(true);
+    expect(() => fillVolume(third, VOLUME_MIB * MIB)).toThrow('ENOSPC');
+    // The supervisor deletes the reserve file of a full volume. Use up that space too, because the writes below would
+    // fit into it.
+    await expect.poll(() => existsSync(reserveFilePath(third))).toBe(false);
     expect(() => fillVolume(third, VOLUME_MIB * MIB)).toThrow('ENOSPC');
     await overwrite([first], 4);
     // The exit code is 10 if ZooKeeper fails to write a snapshot and exits by itself. Otherwise the supervisor kills
