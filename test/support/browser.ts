@@ -3,6 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
+import { waitOrThrow } from '../../scripts/lib/wait-or-throw.ts';
+
+/** Shorter than the timeout of `expect.poll`, so that a call that hangs inside a poll is reported by name. */
+const BROWSER_TIMEOUT_MS = 90_000;
 
 /** The viewport width and color scheme to emulate. */
 export interface ViewportOptions {
@@ -58,7 +62,7 @@ export class Browser {
   #call<T>(method: string, params: object, sessionId?: string): Promise<T> {
     this.#lastId += 1;
     const id = this.#lastId;
-    return new Promise((resolve, reject) => {
+    const response = new Promise<T>((resolve, reject) => {
       this.#pendingCalls.set(id, ({ result, error }) => {
         this.#pendingCalls.delete(id);
         if (error === undefined) resolve(result as T);
@@ -66,6 +70,7 @@ export class Browser {
       });
       (this.#process.stdio[3] as Writable).write(`${JSON.stringify({ id, method, params, sessionId })}\0`);
     });
+    return waitOrThrow(response, BROWSER_TIMEOUT_MS, () => `the browser to respond to ${method}`);
   }
 
   /** Opens a URL in a new tab and waits for the load event. */
@@ -99,7 +104,7 @@ export class Browser {
     const features = [{ name: 'prefers-color-scheme', value: colorScheme }];
     await call('Emulation.setEmulatedMedia', { features });
     await call('Page.navigate', { url });
-    await pageLoaded;
+    await waitOrThrow(pageLoaded, BROWSER_TIMEOUT_MS, () => `the load event of ${url}`);
     return {
       async evaluate<T>(expression: string) {
         const params = { expression, returnByValue: true };
@@ -118,8 +123,8 @@ export class Browser {
 
   async close(): Promise<void> {
     const exited = new Promise((resolve) => this.#process.once('exit', resolve));
-    this.#process.kill('SIGKILL');
-    await exited;
+    // `kill` returns false if the browser has already exited, in which case no exit event follows.
+    if (this.#process.kill('SIGKILL')) await exited;
     rmSync(this.#userDataDir, { recursive: true, force: true, maxRetries: 5 });
   }
 }

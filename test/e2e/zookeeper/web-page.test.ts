@@ -56,11 +56,17 @@ describe.skipIf(chromium.status !== 0)('the status web page in a real browser', 
   let ensemble: LocalEnsemble;
   let browser: Browser;
   let url: string;
+  /**
+   * The page without auto-refresh. Chromium never responds to a screenshot request if the page reloads during the
+   * capture, and a script that runs during a reload may see an incomplete document.
+   */
+  let stillUrl: string;
   beforeAll(async () => {
     ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(ONE_FINDING) });
     browser = new Browser(chromium.stdout.trim());
     const [first] = ensemble.memberAddresses;
     url = `http://${first?.host}:${first?.healthPort}/`;
+    stillUrl = `${url}?still`;
   });
   afterAll(async () => {
     await browser?.close();
@@ -73,7 +79,7 @@ describe.skipIf(chromium.status !== 0)('the status web page in a real browser', 
     await expect.poll(fetchPage).toContain('Healthy: 3 of 3 voters are serving');
     // Wait until all three members show their disk usage, which is measured only after a member starts serving.
     await expect.poll(fetchPage).toMatch(/(free of[\s\S]*){3}/);
-    const page = await browser.open(url, { width: PHONE_WIDTH, colorScheme: 'light' });
+    const page = await browser.open(stillUrl, { width: PHONE_WIDTH, colorScheme: 'light' });
     const text = await page.evaluate<string>('document.body.innerText');
     expect(text.match(/^leader$/gm)).toHaveLength(1);
     expect(text.match(/^follower$/gm)).toHaveLength(2);
@@ -87,14 +93,14 @@ describe.skipIf(chromium.status !== 0)('the status web page in a real browser', 
   it.each(VIEWPORTS)(
     'the page fits the screen width, has enough contrast and loads no other resource (case: $name)',
     async (viewport) => {
-      const page = await browser.open(url, viewport);
+      const page = await browser.open(stillUrl, viewport);
       expect(await page.evaluate<number>(HORIZONTAL_OVERFLOW)).toBe(0);
       const { checked, poor } = await page.evaluate<{ checked: number; poor: string[] }>(CHECK_CONTRAST);
       expect(poor).toEqual([]);
       expect(checked).toBeGreaterThan(30);
       const background = await page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
       expect(background).toBe(viewport.colorScheme === 'dark' ? 'rgb(20, 23, 28)' : 'rgb(255, 255, 255)');
-      expect(page.requestedUrls.filter((address) => !address.startsWith('data:'))).toEqual([url]);
+      expect(page.requestedUrls.filter((address) => !address.startsWith('data:'))).toEqual([stillUrl]);
       expect(page.browserLogEntries).toEqual([]);
       const screenshot = await page.takeScreenshot();
       expect(screenshot.length).toBeGreaterThan(10_000);
@@ -104,7 +110,7 @@ describe.skipIf(chromium.status !== 0)('the status web page in a real browser', 
   );
 
   it('the page has landmarks and headings for screen readers', async () => {
-    const page = await browser.open(url, { width: PHONE_WIDTH, colorScheme: 'light' });
+    const page = await browser.open(stillUrl, { width: PHONE_WIDTH, colorScheme: 'light' });
     const selectAll = (selector: string, property: string) =>
       page.evaluate<string[]>(
         `[...document.querySelectorAll('${selector}')].map((each) => each.${property})`,
@@ -122,7 +128,7 @@ describe.skipIf(chromium.status !== 0)('the status web page in a real browser', 
   });
 
   it('on a desktop screen, the cards that describe the members appear side by side with their rows aligned', async () => {
-    const page = await browser.open(url, { width: 1_100, colorScheme: 'light' });
+    const page = await browser.open(stillUrl, { width: 1_100, colorScheme: 'light' });
     const tops = await page.evaluate<number[]>(
       `[...document.querySelectorAll('dt')].filter((label) => label.textContent === 'Address').map((label) => label.getBoundingClientRect().top)`,
     );
