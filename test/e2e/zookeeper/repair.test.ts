@@ -43,6 +43,15 @@ function findNewestTxnLog(member: LocalMember): string {
 }
 
 /**
+ * Waits until the member has written the creation of a znode to its newest transaction log. A write is acknowledged as
+ * soon as a quorum has logged it, and that quorum may not include this member.
+ */
+async function waitUntilLogged(member: LocalMember, path: string): Promise<void> {
+  const isLogged = () => readFileSync(findNewestTxnLog(member)).includes(path);
+  await expect.poll(isLogged, { message: `${member.name} has not logged ${path}`, interval: 250 }).toBe(true);
+}
+
+/**
  * Enough writes to force a sync from a snapshot, because the leader keeps only 500 transactions in memory
  * (zookeeper.commitLogCount).
  */
@@ -110,6 +119,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     // Write more transactions after the one that will be corrupted. A corrupt last record would look like a harmless
     // interrupted write.
     for (const path of ['/after', '/last']) await write(first, path, 'kept');
+    await waitUntilLogged(third, '/last');
     await stop(third);
     const log = findNewestTxnLog(third);
     const bytes = readFileSync(log);
@@ -204,6 +214,8 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
         third.start();
         await waitForServingMembers(third);
         await write(first, `/${label}/last`, 'kept');
+        // The transaction logs have a gap only once they contain a transaction from after the snapshot.
+        await waitUntilLogged(third, `/${label}/last`);
         await stop(third);
         const [syncedSnapshot = '', ...others] = listMemberSnapshots(third).filter(
           (path) => !oldSnapshots.includes(path),
