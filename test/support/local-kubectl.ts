@@ -64,6 +64,7 @@ export function createKubectlZk(
     const { exitCode, all: output } = await execa(plugin, args, {
       env,
       reject: false,
+      timeout: 300_000,
       all: true,
       stdin: 'ignore',
       stdout: stdoutFile === undefined ? 'pipe' : { file: stdoutFile },

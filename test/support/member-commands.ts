@@ -16,7 +16,7 @@ export async function runMemberCommand(member: LocalMember, ...args: readonly st
 export async function putMembersOnHold(...members: readonly LocalMember[]): Promise<void> {
   for (const member of members) {
     await runMemberCommand(member, 'hold', '--without-quorum');
-    await member.exited;
+    await member.waitForExit();
     member.start();
   }
   for (const member of members) await expect.poll(() => queryMemberProbe(member, '/livez')).toMatch(/held/);

@@ -58,7 +58,6 @@ export interface LocalEnsemble<Members = readonly LocalMember[]> {
 /** Each member needs a client, quorum, election and health port. */
 const PORTS_PER_MEMBER = 4;
 const POLL_INTERVAL_MS = 100;
-const LOG_TAIL_LINES = 15;
 
 /** Creates an ensemble and starts all members. A watchdog process cleans up even if this process is killed. */
 export async function startEnsemble<Size extends number>(options: {
@@ -136,7 +135,7 @@ function formatTimeoutError(roles: MemberRoles, timeoutMs: number): string {
   const nonServingMembers = [...roles].filter(([, mode]) => mode === '-').map(([member]) => member);
   const logTails = nonServingMembers.map(
     (member) =>
-      `${member.name}:\n${member.readLog().trimEnd().split('\n').slice(-LOG_TAIL_LINES).join('\n')}`,
+      `${member.name}:\n${member.readLogTail()}`,
   );
   const memberNames = nonServingMembers.map(({ name }) => name).join(', ');
   return `these members are not serving after ${timeoutMs / 1_000} s: ${memberNames}\n${logTails.join('\n')}`;

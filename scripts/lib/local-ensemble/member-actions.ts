@@ -11,13 +11,13 @@ const REQUEST_TIMEOUT_MS = 10_000;
 /** Stops members with SIGTERM, as a kubelet does, and waits until they have exited. */
 export async function stop(...members: readonly LocalMember[]): Promise<void> {
   for (const member of members) member.kill('SIGTERM');
-  await Promise.all(members.map(({ exited }) => exited));
+  await Promise.all(members.map((member) => member.waitForExit()));
 }
 
 /** Simulates a power failure by killing all processes of the members, including their JVMs. */
 export async function cutPower(...members: readonly LocalMember[]): Promise<void> {
   for (const { pid } of members.flatMap((member) => member.processes())) sendSignal(pid, 'SIGKILL');
-  await Promise.all(members.map(({ exited }) => exited));
+  await Promise.all(members.map((member) => member.waitForExit()));
 }
 
 /** Deletes the member's data, which simulates a replaced volume. */

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { interpretSrvrResult, type SrvrResult } from '../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
+import { waitOrThrow } from '../wait-or-throw.ts';
 import type { Command, Launcher, LocalMemberAddress } from './launch.ts';
 import { buildProcessTags, listOwnedProcesses, type OwnedProcess, sendSignal } from './processes.ts';
 
@@ -31,6 +32,9 @@ export interface StartOverrides extends Partial<Pick<MemberOptions, 'memberAddre
 }
 
 const SRVR_TIMEOUT_MS = 1_000;
+/** The time limit for a command or an exit. It only catches hangs, and expires before the timeout of a test. */
+const HANG_TIMEOUT_MS = 300_000;
+const LOG_TAIL_LINES = 15;
 
 /** A member that runs on this machine. Its directory, which acts as its volume, persists across restarts. */
 export class LocalMember {
@@ -80,18 +84,20 @@ export class LocalMember {
 
   /** Waits until the process has exited, and starts it again on the same volume, as a kubelet would. */
   async restart(overrides?: StartOverrides): Promise<void> {
-    await this.exited;
+    await this.waitForExit();
     this.start(overrides);
   }
 
-  /** Runs a zk-entrypoint command with the member's environment, as `kubectl exec` does. */
+  /** Runs a zk-entrypoint command with the member's environment, as `kubectl exec` does. Throws if it hangs. */
   async run(commandArgs: readonly string[], overrides?: StartOverrides) {
     const { file, args, env } = this.#buildCommand(overrides);
     const taggedEnv = { ...env, ...buildProcessTags(this.#options.ensembleDirectory) };
-    const options = { env: taggedEnv, extendEnv: false, reject: false } as const;
+    const options = { env: taggedEnv, extendEnv: false, reject: false, timeout: HANG_TIMEOUT_MS } as const;
     // The command that starts the member ends with the argument `start`. Replace that argument with
     // `commandArgs`.
-    const { exitCode, stdout, stderr } = await execa(file, [...args.slice(0, -1), ...commandArgs], options);
+    const result = await execa(file, [...args.slice(0, -1), ...commandArgs], options);
+    if (result.timedOut) throw new Error(`${this.name}: ${result.message}`);
+    const { exitCode, stdout, stderr } = result;
     return { exitCode, stdout, stderr };
   }
 
@@ -113,6 +119,11 @@ export class LocalMember {
   /** Resolves when the most recently started process has exited. */
   get exited(): Promise<ProcessExit> {
     return this.#exited;
+  }
+
+  /** Waits until the most recently started process has exited. After a timeout, throws with the end of its log. */
+  waitForExit(): Promise<ProcessExit> {
+    return waitOrThrow(this.#exited, HANG_TIMEOUT_MS, () => `${this.name} to exit:\n${this.readLogTail()}`);
   }
 
   /** The pid of the started process (zk-entrypoint or java), or undefined after it has exited. */
@@ -152,5 +163,10 @@ export class LocalMember {
   /** Returns the output of all starts so far. */
   readLog(): string {
     return readFileSync(this.logFile, 'utf8');
+  }
+
+  /** Returns the last lines of the output, for error messages. */
+  readLogTail(): string {
+    return this.readLog().trimEnd().split('\n').slice(-LOG_TAIL_LINES).join('\n');
   }
 }

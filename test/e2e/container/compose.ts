@@ -21,7 +21,8 @@ let projectCount = 0;
 async function startDockerApi(directory: string): Promise<Record<string, string>> {
   if (!engine.endsWith('podman')) return {};
   const socket = join(directory, 'podman.sock');
-  const service = execa(engine, ['system', 'service', '--time=0', `unix://${socket}`], { reject: false });
+  // The service gets no pipes, because execa would also wait for any child process that inherits them.
+  const service = execa(engine, ['system', 'service', '--time=0', `unix://${socket}`], { reject: false, stdio: 'ignore' });
   onTestFinished(async () => {
     service.kill();
     await service;
@@ -44,7 +45,7 @@ export async function createProject(text: string, ...files: readonly string[]) {
   const env = { ...(await startDockerApi(directory)), ZOOKEEPER_IMAGE: image };
   const flags = ['-p', name, ...[...files, file].flatMap((path) => ['-f', path])];
   const compose = async (...args: readonly string[]) =>
-    (await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], { env, stdin: 'ignore' })).stdout;
+    (await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], { env, stdin: 'ignore', timeout: 300_000 })).stdout;
   onTestFinished(async () => void (await compose('down', '--volumes', '--timeout', '0')));
   const containerName = (service: string) => `${name}-${service}-1`;
   const exec = (service: string, ...command: readonly string[]) =>

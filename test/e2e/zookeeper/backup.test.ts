@@ -104,7 +104,9 @@ describe('backup and manual restore', () => {
       const pipeStream = createWriteStream(pipe);
       const bytes = readFileSync(archive);
       pipeStream.write(bytes.subarray(0, 512));
-      await once(pipeStream, 'open');
+      // Opening a FIFO blocks until it has a reader, so also watch for a command that exits without opening it.
+      const earlyExit = await Promise.race([once(pipeStream, 'open').then(() => undefined), restoring]);
+      expect(earlyExit, 'the command exited before it opened the archive').toBeUndefined();
       await runMemberCommand(member, 'release');
       await waitForServingMembers(member);
       pipeStream.end(bytes.subarray(512, bytes.length - missingBytes));
@@ -225,7 +227,7 @@ describe.each(['gz', 'snappy'])('a server with compressed snapshots (method: %s)
       // Remove the initial snapshot, as a purge would, so that the server cannot fall back to it.
       rmSync(join(member.directory, `data/version-2/snapshot.0.${method}`));
       member.start({ env: { JVMFLAGS: '' } });
-      expect(await member.exited).toMatchObject({ status: 78 });
+      expect(await member.waitForExit()).toMatchObject({ status: 78 });
       await waitForMemberLog(member, 'ZK-VOLUME-057');
     },
   );

@@ -36,7 +36,7 @@ describe('the `check` command with a real JVM', () => {
         stdout: expect.stringContaining(`error ${code}`),
       });
       member.start({ env });
-      expect((await member.exited).status).toBeGreaterThan(0);
+      expect((await member.waitForExit()).status).toBeGreaterThan(0);
     },
   );
 

@@ -111,7 +111,7 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
     await overwrite([first], 4);
     // The exit code is 10 if ZooKeeper fails to write a snapshot and exits by itself. Otherwise the supervisor kills
     // the JVM, which gives 137.
-    expect([10, 137]).toContain((await third.exited).status);
+    expect([10, 137]).toContain((await third.waitForExit()).status);
     rmSync(fillerFilePath(third));
     third.start();
     await waitForServingMembers(third);

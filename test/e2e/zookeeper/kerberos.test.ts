@@ -79,6 +79,7 @@ async function runZkCli({ host, port }: LocalMember, flags: readonly string[], .
   ];
   const { stdout, stderr } = await execa(java, [...commonFlags, ...flags, ...mainArgs, ...args], {
     reject: false,
+    timeout: 300_000,
   });
   return `${stdout}\n${stderr}`;
 }

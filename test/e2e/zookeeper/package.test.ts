@@ -83,7 +83,7 @@ it.each([
       await write(member, '/first', 'hour');
       expect(await read(member, '/first')).toBe('hour');
       await stop(member);
-      expect(await member.exited).toEqual({ status: 0, signal: null });
+      expect(await member.waitForExit()).toEqual({ status: 0, signal: null });
     } finally {
       await ensemble.close();
     }

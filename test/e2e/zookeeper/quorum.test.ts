@@ -18,7 +18,7 @@ afterAll(() => ensemble?.close());
  * write.
  */
 async function expectQuorumWithout(memberOnHold: LocalMember): Promise<void> {
-  await memberOnHold.exited;
+  await memberOnHold.waitForExit();
   const others = ensemble.members.filter((member) => member !== memberOnHold);
   await waitForServingMembers(...others);
   await write(others[0] as LocalMember, `/${randomUUID()}`, '');

@@ -127,7 +127,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     bytes[offset] = (bytes[offset] as number) ^ 1;
     writeFileSync(log, bytes);
     third.start();
-    expect((await third.exited).status).not.toBe(0);
+    expect((await third.waitForExit()).status).not.toBe(0);
     third.start();
     await waitForServingMembers(third);
     expect(third.readLog()).toContain('ZK-VOLUME-051');
@@ -142,7 +142,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     // The first start fails when ZooKeeper reads the empty currentEpoch file. zk-entrypoint attempts the repair at the
     // second start.
     third.start();
-    expect(await third.exited).toEqual({ status: 78, signal: null });
+    expect(await third.waitForExit()).toEqual({ status: 78, signal: null });
     third.start();
     await waitForMemberLog(third, /cannot be quarantined yet.* if they have lost data too: \S/);
     expect(await queryMemberProbe(third, '/livez')).toMatch(/^200 /);
@@ -176,7 +176,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     await stop(third);
     writeFileSync(join(versionDirPath(third, 'data'), 'currentEpoch'), 'x');
     third.start({ env: { ZK_REPAIR: 'off' } });
-    expect(await third.exited).toEqual({ status: 78, signal: null });
+    expect(await third.waitForExit()).toEqual({ status: 78, signal: null });
     expect(third.readLog()).toContain('note ZK-VOLUME-053');
     expect(existsSync(quarantinePath(third))).toBe(false);
   });
@@ -227,7 +227,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
         if (damage === flipBit) {
           // zk-entrypoint does not read the whole snapshot, so it misses the flipped bit. ZooKeeper fails once, and the
           // next start repairs the data.
-          expect(await third.exited).toEqual({ status: 78, signal: null });
+          expect(await third.waitForExit()).toEqual({ status: 78, signal: null });
           third.start();
         }
         await waitForServingMembers(third);

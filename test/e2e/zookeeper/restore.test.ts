@@ -209,7 +209,7 @@ describe('`kubectl zk restore`', () => {
     onTestFinished(() => fresh.close());
     const [first, ...others] = fresh.members;
     for (const member of fresh.members) member.start();
-    expect(await first.exited).toMatchObject({ status: 78 });
+    expect(await first.waitForExit()).toMatchObject({ status: 78 });
     await waitForMemberLog(first, 'ZK-VOLUME-058');
     for (const member of others) await waitForMemberLog(member, 'waits to restore');
     expect(others.map((member) => member.jvmPid())).toEqual([undefined, undefined]);

@@ -35,7 +35,7 @@ it.skipIf(getTestZooKeeperHome().includes('3.4'))(
         [buildStepEnv('plain', 'require'), 'ZK-LOGIN-003'],
       ] as const) {
         third.start({ env: skippingEnv });
-        expect(await third.exited).toEqual({ status: 78, signal: null });
+        expect(await third.waitForExit()).toEqual({ status: 78, signal: null });
         expect(third.readLog()).toContain(`error ${code}`);
       }
       third.start({ env: buildStepEnv('plain', 'off') });

@@ -67,10 +67,10 @@ it('a static server list cannot grow from 3 to 5 members in one step, but it can
   await waitForRecordedListSize(3, one, two, three);
   for (const member of [four, five]) wipeMemberVolume(member);
   startWithListSize(5, four, five);
-  for (const member of [four, five]) expect(await member.exited).toEqual(CONFIG_ERROR_EXIT);
+  for (const member of [four, five]) expect(await member.waitForExit()).toEqual(CONFIG_ERROR_EXIT);
   await stop(three);
   startWithListSize(5, three);
-  expect(await three.exited).toEqual(CONFIG_ERROR_EXIT);
+  expect(await three.waitForExit()).toEqual(CONFIG_ERROR_EXIT);
   expect(three.readLog()).toContain('error ZK-PEER-008');
   await write(one, '/meanwhile', 'agreed');
   startWithListSize(3, three);

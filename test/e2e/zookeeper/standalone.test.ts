@@ -59,7 +59,7 @@ describe('a standalone server', () => {
   it('when the JVM is killed, zk-entrypoint logs the exit code and exits, and the data is intact after a restart', async () => {
     await write(member, '/kept', 'yes');
     process.kill(member.jvmPid() as number, 'SIGKILL');
-    expect(await member.exited).toEqual({ status: 137, signal: null });
+    expect(await member.waitForExit()).toEqual({ status: 137, signal: null });
     expect(splitLines(member.readLog()).at(-1)).toContain('exit code 137');
     member.start();
     await waitForServingMembers(member);
@@ -68,7 +68,7 @@ describe('a standalone server', () => {
 
   it('zk-entrypoint exits with code 0 on SIGTERM', async () => {
     await stop(member);
-    expect(await member.exited).toEqual({ status: 0, signal: null });
+    expect(await member.waitForExit()).toEqual({ status: 0, signal: null });
   });
 
   it.each([
@@ -79,7 +79,7 @@ describe('a standalone server', () => {
     async (_, env, status, expectedText) => {
       const before = member.readLog().length;
       member.start({ env });
-      expect(await member.exited).toEqual({ status, signal: null });
+      expect(await member.waitForExit()).toEqual({ status, signal: null });
       expect(member.readLog().slice(before)).toContain(expectedText);
       if (status !== 78) return;
       const checkResult = await member.run(['check', '--output', 'json'], { env });
@@ -130,7 +130,7 @@ describe('a server with ZK_LOG_FORMAT=json', () => {
       const logOffset = member.readLog().length;
       const env = { ZK_LOG_FORMAT: 'json', ZK_EXTRA_CONFIG: 'metricsProvider.className=example.Missing' };
       member.start({ env });
-      expect(await member.exited).toEqual({ status: 2, signal: null });
+      expect(await member.waitForExit()).toEqual({ status: 2, signal: null });
       expect(
         parseJsonLog(logOffset).some(({ stack = '' }) => /^\S+Exception[^\n]*\n\s+at /.test(stack)),
       ).toBe(true);
@@ -193,7 +193,7 @@ describe('a server with a znode that is larger than jute.maxbuffer', () => {
     await stop(member);
     const before = member.readLog().length;
     member.start({ env: { ZK_REPAIR: 'quorum' } });
-    expect(await member.exited).toEqual({ status: 78, signal: null });
+    expect(await member.waitForExit()).toEqual({ status: 78, signal: null });
     expect(member.readLog().slice(before)).toMatch(
       /exit code 78[^)]*\)\. Cause: ZK-VOLUME-057 .*-Djute.maxbuffer=3145728/,
     );
