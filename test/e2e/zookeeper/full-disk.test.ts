@@ -10,6 +10,7 @@ import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
+  waitForMemberLog,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
@@ -106,7 +107,7 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
     expect(() => fillVolume(third, VOLUME_MIB * MIB)).toThrow('ENOSPC');
     // The supervisor deletes the reserve file of a full volume. Use up that space too, because the writes below would
     // fit into it.
-    await expect.poll(() => existsSync(reserveFilePath(third))).toBe(false);
+    await waitForMemberLog(third, 'its reserve file was deleted');
     expect(() => fillVolume(third, VOLUME_MIB * MIB)).toThrow('ENOSPC');
     await overwrite([first], 4);
     // The exit code is 10 if ZooKeeper fails to write a snapshot and exits by itself. Otherwise the supervisor kills
