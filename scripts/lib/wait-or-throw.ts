@@ -12,6 +12,7 @@ export async function waitOrThrow<T>(
   describeWait: () => string,
 ): Promise<T> {
   const result = await withTimeout(timeoutMs, pendingResult, TIMED_OUT);
-  if (result === TIMED_OUT) throw new Error(`timed out after ${timeoutMs / 1_000} s waiting for ${describeWait()}`);
+  if (result === TIMED_OUT)
+    throw new Error(`timed out after ${timeoutMs / 1_000} s waiting for ${describeWait()}`);
   return result;
 }

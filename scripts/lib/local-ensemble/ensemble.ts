@@ -133,10 +133,7 @@ export async function waitUntilServing(
 
 function formatTimeoutError(roles: MemberRoles, timeoutMs: number): string {
   const nonServingMembers = [...roles].filter(([, mode]) => mode === '-').map(([member]) => member);
-  const logTails = nonServingMembers.map(
-    (member) =>
-      `${member.name}:\n${member.readLogTail()}`,
-  );
+  const logTails = nonServingMembers.map((member) => `${member.name}:\n${member.readLogTail()}`);
   const memberNames = nonServingMembers.map(({ name }) => name).join(', ');
   return `these members are not serving after ${timeoutMs / 1_000} s: ${memberNames}\n${logTails.join('\n')}`;
 }

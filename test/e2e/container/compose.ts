@@ -22,7 +22,10 @@ async function startDockerApi(directory: string): Promise<Record<string, string>
   if (!engine.endsWith('podman')) return {};
   const socket = join(directory, 'podman.sock');
   // The service gets no pipes, because execa would also wait for any child process that inherits them.
-  const service = execa(engine, ['system', 'service', '--time=0', `unix://${socket}`], { reject: false, stdio: 'ignore' });
+  const service = execa(engine, ['system', 'service', '--time=0', `unix://${socket}`], {
+    reject: false,
+    stdio: 'ignore',
+  });
   onTestFinished(async () => {
     service.kill();
     await service;
@@ -45,7 +48,13 @@ export async function createProject(text: string, ...files: readonly string[]) {
   const env = { ...(await startDockerApi(directory)), ZOOKEEPER_IMAGE: image };
   const flags = ['-p', name, ...[...files, file].flatMap((path) => ['-f', path])];
   const compose = async (...args: readonly string[]) =>
-    (await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], { env, stdin: 'ignore', timeout: 300_000 })).stdout;
+    (
+      await execa(composeTool?.stdout.trim() ?? '', [...flags, ...args], {
+        env,
+        stdin: 'ignore',
+        timeout: 300_000,
+      })
+    ).stdout;
   onTestFinished(async () => void (await compose('down', '--volumes', '--timeout', '0')));
   const containerName = (service: string) => `${name}-${service}-1`;
   const exec = (service: string, ...command: readonly string[]) =>
