@@ -92,13 +92,20 @@ export interface ContainerLaunchOptions {
 }
 
 /**
- * Every container gets new ports, because the `start` command refuses a port that is in use. The ports are
- * below the ephemeral range, where outgoing connections cannot take them.
+ * The containers use the ports 10000 to 19999, which are divided among the vitest workers. The ports from
+ * 20000 belong to the real servers of parallel tests (scripts/lib/local-ensemble/ports.ts), and outgoing
+ * connections use the ephemeral range from 32768.
  */
-let lastPort = 10_000 + ((process.pid * 64) % 20_000);
+const PORTS_PER_WORKER = 2_500;
+const FIRST_PORT = 10_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 4) * PORTS_PER_WORKER;
+
+/** The offset starts at a value that depends on the pid, because several checkouts may be tested at once. */
+let portOffset = process.pid * 64;
+
+/** Every container gets new ports, because the `start` command refuses a port that is in use. */
 function nextPort(): string {
-  lastPort += 1;
-  return String(lastPort);
+  portOffset += 1;
+  return String(FIRST_PORT + (portOffset % PORTS_PER_WORKER));
 }
 
 /** Runs `zk-entrypoint start` as a container would. Any remaining processes are killed when the test finishes. */
