@@ -68,6 +68,7 @@ export function buildStandaloneEnv(
 /**
  * Runs a zk-entrypoint command with only PATH and the given variables in its environment. Node.js is started
  * with `--`, because it would otherwise treat the command's `--env-file` flag as its own option.
+ * @throws if the command times out. The message contains the command line and the output.
  */
 export async function runEntrypoint(
   args: readonly string[],
@@ -81,6 +82,7 @@ export async function runEntrypoint(
     timeout: 300_000,
     ...options,
   });
+  if (result.timedOut) throw new Error(result.message);
   return {
     exitCode: result.exitCode,
     stdout: String(result.stdout ?? ''),

@@ -108,6 +108,9 @@ function nextPort(): string {
   return String(FIRST_PORT + (portOffset % PORTS_PER_WORKER));
 }
 
+/** A frozen supervisor still accepts connections, and fetch would wait five minutes for each response. */
+const REQUEST_TIMEOUT_MS = 60_000;
+
 /** Runs `zk-entrypoint start` as a container would. Any remaining processes are killed when the test finishes. */
 export function startContainer(
   jvm: FakeJvmOptions | string,
@@ -161,10 +164,20 @@ export function startContainer(
     );
   const get = async (path: string) => {
     const { ZK_HEALTH_ADDRESS: host, ZK_HEALTH_PORT: port } = variables;
-    const response = await fetch(`http://${host}:${port}${path}`, { headers: { connection: 'close' } });
+    const response = await fetch(`http://${host}:${port}${path}`, {
+      headers: { connection: 'close' },
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+    });
     return { status: response.status, body: await response.text() };
   };
   const waitForExit = async () => {
+    // The wait also continues while a process that has outlived the supervisor keeps the output pipes open.
+    const listRemaining = () =>
+      listTestProcesses(directory).map((id) => `${id} ${readProcessCommandLine(id)}`);
+    await pollUntil(
+      () => hasExited,
+      () => `the exit of ${pid}; still running:\n${listRemaining().join('\n')}\noutput:\n${output()}`,
+    );
     const { exitCode, signal } = await child;
     return { exitCode, signal, reason: readFileSync(terminationLog, 'utf8'), output: output() };
   };

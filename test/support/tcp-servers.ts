@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 
 /** A TCP server for a test. `await using` closes the server and all of its connections. */
@@ -39,7 +40,7 @@ export async function listenForTest(
     socket.on('error', () => undefined);
     socket.on('close', () => openSockets.delete(socket));
   });
-  await new Promise<void>((resolve) => server.listen(port, host, resolve));
+  await once(server.listen(port, host), 'listening');
   const address = server.address();
   if (typeof address !== 'object' || address === null) throw new Error('the server has no port');
   return {

@@ -141,7 +141,7 @@ describe.skipIf(!canMount)('while DNS lookups hang', () => {
         ...createVolumeWithData(),
       };
       const container = startContainer({}, variables, { wrapper: resolver.wrapper });
-      await resolver.firstQuery;
+      await expect.poll(resolver.countQueries, { message: 'the number of DNS queries' }).toBeGreaterThan(0);
       const { exitCode, reason } = await container.stop();
       expect([exitCode, reason]).toEqual([0, expect.stringContaining('SIGTERM')]);
     },

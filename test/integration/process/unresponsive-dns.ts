@@ -15,8 +15,8 @@ if (!canMount)
 export interface UnresponsiveDns {
   /** A command prefix. A program that is run with this prefix sends its DNS queries to the unresponsive server. */
   readonly wrapper: readonly string[];
-  /** Resolves when the first query arrives. */
-  readonly firstQuery: Promise<unknown>;
+  /** Returns the number of queries that have arrived. */
+  countQueries(): number;
 }
 
 /** Starts the DNS server, which is closed when the test finishes. */
@@ -27,6 +27,10 @@ export async function startUnresponsiveDns(): Promise<UnresponsiveDns> {
   socket.bind(53, `127.${100 + (process.pid % 100)}.53.1`);
   await once(socket, 'listening');
   onTestFinished(() => void socket.close());
+  let queryCount = 0;
+  socket.on('message', () => {
+    queryCount += 1;
+  });
   const conf = join(createTempDirectory(), 'resolv.conf');
   // The timeout and the number of attempts are the highest that resolv.conf(5) allows. Code that waits for a lookup
   // therefore hangs long enough to fail the test.
@@ -35,6 +39,6 @@ export async function startUnresponsiveDns(): Promise<UnresponsiveDns> {
   const script = `mount --bind '${conf}' /etc/resolv.conf && exec "$@"`;
   return {
     wrapper: ['unshare', '--mount', 'bash', '--norc', '-c', script, 'bash'],
-    firstQuery: once(socket, 'message'),
+    countQueries: () => queryCount,
   };
 }

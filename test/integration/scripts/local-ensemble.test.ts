@@ -1,8 +1,6 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { createInterface } from 'node:readline/promises';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { startEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { listOwnedProcesses } from '../../../scripts/lib/local-ensemble/processes.ts';
 
@@ -26,7 +24,13 @@ it.each(['SIGKILL', 'SIGTERM'] as const)(
       console.log((await startEnsemble({ size: 2, launch })).directory);`;
     const nodeArgs = ['--input-type=module', '--eval', program];
     const parent = spawn(process.execPath, nodeArgs, { stdio: ['ignore', 'pipe', 'inherit'] });
-    const [directory = ''] = await once(createInterface(parent.stdout), 'line');
+    onTestFinished(() => void parent.kill('SIGKILL'));
+    let output = '';
+    parent.stdout.on('data', (chunk) => {
+      output += chunk;
+    });
+    await expect.poll(() => output, { message: 'the directory that the ensemble prints' }).toMatch(/\n$/);
+    const directory = output.trimEnd();
     await expect.poll(() => listOwnedProcesses(directory).length).toBe(4);
     parent.kill(signal);
     await expect.poll(() => listOwnedProcesses(directory).length || existsSync(directory)).toBe(false);
