@@ -80,6 +80,8 @@ describe.skipIf(!hasCompiler)('a volume on which disk I/O hangs', () => {
       const { env, hang } = createHangingVolume(prefix);
       const container = startContainer({ mode: 'standalone' }, env);
       const jvm = await container.waitForJvm();
+      // The supervisor lists the snapshots synchronously between spawning the JVM and logging this line.
+      await container.waitForOutput(/started the JVM/);
       hang();
       await container.waitForOutput(/ZooKeeper is responding/);
       for (const path of ['/metrics', '/status', '/livez', '/startupz', '/readyz'])
