@@ -135,9 +135,11 @@ describe('the lock that prevents two servers from using one volume', () => {
     const killed = await startFirstServer();
     await killed.first.stop('SIGKILL');
     await killed.startSecond().waitForJvm();
-    const { first, startSecond } = await startFirstServer(
-      'setsid sleep 600 >/dev/null 2>&1 & echo "ready $$"; sleep 0.2',
-    );
+    // The fake JVM exits only after its child has left the process group, which the supervisor kills.
+    const { first, startSecond } = await startFirstServer(`
+      setsid sleep 600 >/dev/null 2>&1 &
+      until [ "$(cat /proc/$!/comm)" = sleep ]; do sleep 0.01; done
+      echo "ready $$"`);
     await first.waitForExit();
     const survivors = listTestProcesses(first.directory).filter((pid) =>
       readProcessCommandLine(pid).startsWith('sleep 600'),
