@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { createSeededRandom } from '../../../../scripts/torture/plan/random.ts';
 import { purgeOldDataFiles } from '../../../../src/storage/io/free-space.ts';
 import { hasFeature } from '../../../../src/zookeeper/features.ts';
 import { lockVolume } from '../../../support/locked-volume.ts';
@@ -11,6 +12,7 @@ import {
   getTestZooKeeperHome,
   getTestZooKeeperVersion,
 } from '../../../support/real-members.ts';
+import { seed } from '../../../support/seed.ts';
 
 const ROUNDS = 40;
 const release = getTestZooKeeperVersion();
@@ -21,7 +23,8 @@ const release = getTestZooKeeperVersion();
 const readsSuffixedFiles = hasFeature(release, 'allowsFileNameSuffix');
 const SUFFIXES = readsSuffixedFiles ? ['', '', '', '', '.tmp', '.bak'] : [''];
 
-const random = (below: number) => Math.floor(Math.random() * below);
+const nextFraction = createSeededRandom(seed);
+const random = (below: number) => Math.floor(nextFraction() * below);
 const randomFileNames = (kind: string, count: number) =>
   Array.from(
     { length: count },
