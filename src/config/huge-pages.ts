@@ -2,8 +2,11 @@ import { MIB } from '../util/units.ts';
 import type { Machine } from './machine.ts';
 
 const HUGE_PAGE_MODE_FILE = '/sys/kernel/mm/transparent_hugepage/enabled';
-/** With less data, huge pages do not measurably shorten the startup (docs/performance.md). */
-const MIN_SNAPSHOT_BYTES = 256 * MIB;
+/**
+ * Huge pages measurably help only with data that needs at least this heap (docs/performance.md). The data on the volume
+ * is no guide, because an empty member receives its data after the JVM has started.
+ */
+const MIN_HEAP_BYTES = 1_024 * MIB;
 /** Matches the JVM flags that configure large pages, and the flags that load an options file, which may do so. */
 const LARGE_PAGE_FLAG_PATTERN = /^-XX:([+-]Use(TransparentHugePages|LargePages)$|(Flags|VMOptionsFile)=)/;
 
@@ -14,11 +17,11 @@ const LARGE_PAGE_FLAG_PATTERN = /^-XX:([+-]Use(TransparentHugePages|LargePages)$
  */
 export function shouldRequestHugePages(
   machine: Machine,
-  dataDir: string,
+  heapBytes: number,
   userJvmFlags: readonly string[],
 ): boolean {
   if (userJvmFlags.some((flag) => LARGE_PAGE_FLAG_PATTERN.test(flag))) return false;
-  if ((machine.estimateSnapshotBytes?.(dataDir) ?? 0) < MIN_SNAPSHOT_BYTES) return false;
+  if (heapBytes < MIN_HEAP_BYTES) return false;
   const mode = machine.readText(HUGE_PAGE_MODE_FILE);
   return mode.ok && mode.text.includes('[madvise]');
 }

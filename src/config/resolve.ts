@@ -98,7 +98,7 @@ export async function resolveConfig(
     java: javaPath,
     heapBytes,
     flags,
-    requestsHugePages: shouldRequestHugePages(machine, settings.dataDir, flags),
+    requestsHugePages: shouldRequestHugePages(machine, heapBytes, flags),
     logVolumeBytes: machine.readVolumeBytes?.(settings.dataLogDir),
     snapshotBytes: isInitLimitSet ? undefined : machine.estimateSnapshotBytes?.(settings.dataDir),
     classArchive: chooseClassArchive(machine, distribution, { settings, java: jvm.java }),

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
@@ -28,6 +28,19 @@ describe('the default settings of zk-entrypoint', () => {
     const ensemble = await startMembers({ size: 1, launch });
     onTestFinished(() => ensemble.close());
     expect(await overwrite(ensemble.members[0], 1_200, 'x'.repeat(600_000))).toBe(1_200);
+  });
+
+  it('a JVM with a large heap asks the kernel for huge pages exactly if the kernel is in madvise mode', async () => {
+    const modeFile = '/sys/kernel/mm/transparent_hugepage/enabled';
+    const isMadviseMode = existsSync(modeFile) && readFileSync(modeFile, 'utf8').includes('[madvise]');
+    const ensemble = await startMembers({
+      size: 1,
+      launch: createEntrypointLaunch({ ZK_HEAP_SIZE: '1024m' }),
+    });
+    onTestFinished(() => ensemble.close());
+    // proc(5): the flag "hg" marks a mapping on which the process has called madvise(MADV_HUGEPAGE).
+    const mappings = readFileSync(`/proc/${ensemble.members[0].jvmPid()}/smaps`, 'utf8');
+    expect(/^VmFlags:.* hg\b/m.test(mappings)).toBe(isMadviseMode);
   });
 
   // This test mounts a small tmpfs for the transaction logs, which requires root.

@@ -1,27 +1,26 @@
 import { expect, it } from 'vitest';
 import { resolveConfig } from '../../../src/config/resolve.ts';
-import { MIB } from '../../../src/util/units.ts';
 import { createFakeMachine } from '../../support/fake-machine.ts';
 
 const FLAG = '-XX:+UseTransparentHugePages';
 
-async function renderJavaArgs({ snapshotMib = 256, mode = 'always [madvise] never\n', variables = {} }) {
+async function renderJavaArgs({ mode = 'always [madvise] never\n', variables = {} }) {
   const files = mode === '' ? {} : { '/sys/kernel/mm/transparent_hugepage/enabled': mode };
-  const machine = {
-    ...createFakeMachine({ variables: { ZK_REPLICAS: '3', ...variables }, release: '3.9.6', files }),
-    estimateSnapshotBytes: () => snapshotMib * MIB,
-  };
+  const machine = createFakeMachine({
+    variables: { ZK_REPLICAS: '3', ZK_HEAP_SIZE: '1G', ...variables },
+    release: '3.9.6',
+    files,
+  });
   const { unvalidatedConfig } = await resolveConfig(machine, { versionAssumption: { kind: 'nothing' } });
   return unvalidatedConfig?.plan.java.args;
 }
 
-it.each([{}, { ZK_INIT_LIMIT: '50' }])(
-  'the JVM requests huge pages if the snapshot is large and the kernel is in madvise mode (variables: %j)',
-  async (variables) => expect(await renderJavaArgs({ variables })).toContain(FLAG),
-);
+it('the JVM of an empty member requests huge pages if its heap is large and the kernel is in madvise mode', async () => {
+  expect(await renderJavaArgs({})).toContain(FLAG);
+});
 
 it.each([
-  ['the snapshot is smaller than 256 MiB', { snapshotMib: 255 }],
+  ['the heap is smaller than 1 GiB', { variables: { ZK_HEAP_SIZE: '1023m' } }],
   ['the kernel has huge pages disabled', { mode: 'always madvise [never]\n' }],
   ['the kernel always uses huge pages', { mode: '[always] madvise never\n' }],
   ['the system has no transparent huge pages', { mode: '' }],
