@@ -96,21 +96,34 @@ select_archive() {
   export FILE
 }
 
+wants_upload() { in_pod "$1" zk-entrypoint restore-step wants-upload </dev/null 2>/dev/null; } # POD
+
 # Uploads the archive to the members of a new ensemble that ask for it. Members of an existing ensemble never ask, so
 # the job then exits without contacting the backup storage.
 restore() { # POD...
-  FILE=''
+  FILE='' is_restored=false
   echo 'waiting until the ensemble serves, or until its new members ask for the archive'
   while :; do
     for pod; do
       if is_serving "$pod"; then
-        if [ -n "$FILE" ]; then echo "the ensemble serves the data of $FILE"; else echo 'the ensemble exists, so nothing was restored'; fi
+        if "$is_restored"; then
+          echo "the ensemble serves the data of $FILE"
+        else
+          echo 'the ensemble exists, so nothing was restored; to replace its data, even if it is empty, use kubectl zk restore'
+        fi
         return
       fi
-      in_pod "$pod" zk-entrypoint restore-step wants-upload </dev/null 2>/dev/null || continue
+      wants_upload "$pod" || continue
       [ -n "$FILE" ] || select_archive
       echo "uploading $FILE to $pod"
-      load "$FILE" | in_pod "$pod" zk-entrypoint restore-step upload || fail "$pod did not restore $FILE"
+      if load "$FILE" | in_pod "$pod" zk-entrypoint restore-step upload; then
+        is_restored=true
+      elif "$is_restored" && ! wants_upload "$pod"; then
+        # A member stops waiting as soon as the members that already have the archive form a quorum.
+        echo "$pod no longer needs the archive, and syncs from the restored members"
+      else
+        fail "$pod did not restore $FILE"
+      fi
     done
     sleep 2
   done

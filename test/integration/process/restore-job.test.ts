@@ -1,0 +1,52 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import { createTempDirectory, writeShellScript } from '../../support/run-program.ts';
+
+const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/backup/job.sh');
+
+/**
+ * A fake kubectl for new members that wait for an archive. The upload to the pod in $FAILING fails, and that pod then
+ * stops waiting if $STOPS_WAITING is set. The pods are Ready once every one of them has stopped waiting.
+ */
+const FAKE_KUBECTL = `
+cd "$DIRECTORY"
+case "$*" in
+  get*) [ ! -e zk-0 ] || [ ! -e zk-1 ] || [ ! -e zk-2 ] || printf True ;;
+  *' wants-upload') [ ! -e "$5" ] ;;
+  *" $FAILING "*' upload') [ -z "$STOPS_WAITING" ] || touch "$5"; exit 69 ;;
+  *' upload') touch "$5" ;;
+esac`;
+
+async function runRestoreJob(variables: Readonly<Record<string, string>>) {
+  const directory = createTempDirectory();
+  writeShellScript(join(directory, 'kubectl'), FAKE_KUBECTL);
+  writeFileSync(join(directory, 'zk.tar'), '');
+  const env = {
+    PATH: `${directory}:/usr/bin:/bin`,
+    DIRECTORY: directory,
+    RESTORE_FROM: 'zk.tar',
+    ...variables,
+  };
+  const options = { env, extendEnv: false, reject: false, all: true, timeout: 120_000 } as const;
+  const { exitCode, all } = await execa('sh', [JOB, 'restore', 'zk-0', 'zk-1', 'zk-2'], options);
+  return { exitCode, lastLine: all.split('\n').at(-1) };
+}
+
+it('the restore job succeeds if a member stops waiting for its upload after other members have restored the archive', async () => {
+  expect(await runRestoreJob({ FAILING: 'zk-2', STOPS_WAITING: '1' })).toEqual({
+    exitCode: 0,
+    lastLine: 'the ensemble serves the data of zk.tar',
+  });
+});
+
+it.each([
+  ['the member still waits for the archive', { FAILING: 'zk-2' }],
+  ['no member has restored the archive', { FAILING: 'zk-0', STOPS_WAITING: '1' }],
+])('the restore job fails if an upload fails and %s', async (_, variables) => {
+  expect(await runRestoreJob(variables)).toEqual({
+    exitCode: 1,
+    lastLine: `error: ${variables.FAILING} did not restore zk.tar`,
+  });
+});
