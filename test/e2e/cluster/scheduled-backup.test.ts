@@ -30,6 +30,10 @@ function fetchArchive(namespace: Namespace, claim: string): Promise<string> {
   return runDocumented(namespace, 'List and fetch the archives on the PVC', `CLAIM=${claim}`);
 }
 
+function fetchS3Archive(namespace: Namespace): Promise<string> {
+  return runDocumented(namespace, 'List and fetch the archives in S3', 'REMOTE=store:zk-backups/zk');
+}
+
 function readJobLogs(namespace: Namespace): Promise<string> {
   return namespace.kubectl('logs', '--selector=app.kubernetes.io/name=zookeeper-backup', '--tail=-1');
 }
@@ -89,6 +93,8 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     await ensemble.waitUntilHealthy();
     const writer = await useWriter(ensemble);
     await expectRestoredState(writer, backup);
+    expect(await fetchS3Archive(namespace)).toMatch(/ zk-2020-01-03T031700Z\.tar$/m);
+    expect(await restore(namespace, 'zk.tar', '--dry-run', '--of', 'zk')).toContain('would succeed');
 
     // The manifest still says to restore from S3. A member that loses its volume must nevertheless recover after the
     // bucket and its credentials are gone.
@@ -121,6 +127,35 @@ it('when every member is in CrashLoopBackOff, reinstalling the Helm chart with r
   await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', '--wait', '--wait-for-jobs');
   expect(await readJobLogs(namespace)).toContain('nothing was restored');
   await expectRestoredState(writer, { kept, undone: [] });
+});
+
+it('after all volumes are lost and the members have restarted empty, the documented commands restore the last backup', async () => {
+  const namespace = await useNamespace('lost-volumes');
+  await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS);
+  const ensemble = new Ensemble(namespace, { service: 'zk' });
+  const pods = ['zk-0', 'zk-1', 'zk-2'];
+  await namespace.exec('zk-0', 'zkCli.sh', 'create', '/before-the-loss');
+  const archive = /stored (\S+)/.exec(await runBackupJob(namespace))?.[1];
+
+  await namespace.kubectl('delete', 'pvc', ...pods.map((pod) => `data-${pod}`), '--wait=false');
+  await namespace.kubectl('delete', 'pod', ...pods, '--now');
+  await ensemble.waitUntilHealthy();
+  expect(await namespace.exec('zk-0', 'zkCli.sh', 'ls', '/')).toContain('[zookeeper]');
+  // The newest archive now contains the empty ensemble.
+  await runBackupJob(namespace);
+
+  await runDocumented(namespace, 'Disaster recovery');
+  expect(await namespace.kubectl('get', 'cronjob/zk-backup', '--output=jsonpath={.spec.suspend}')).toBe(
+    'true',
+  );
+  await runDocumented(
+    namespace,
+    'List and fetch the archives on the PVC',
+    `CLAIM=zk-backup ARCHIVE=${archive}`,
+  );
+  expect(await runDocumented(namespace, 'Restore after losing all volumes')).toContain(
+    '[before-the-loss, zookeeper]',
+  );
 });
 
 if (isLongTestRun) {

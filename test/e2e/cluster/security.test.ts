@@ -33,6 +33,9 @@ it('with TLS and SASL, only authenticated clients can write, and no write is los
     control: undefined,
   });
 
+  const shellCommands = readDocumentedCommands('docs/clients.md', 'Use zkCli.sh in a pod with SASL');
+  expect(await namespace.shell(shellCommands)).toMatch(/^\[.*zookeeper.*\]$/m);
+
   await namespace.kubectl('delete', 'pod', leader.name);
   await ensemble.waitUntilHealthy();
   if (isLongTestRun) await ensemble.rollingRestart();
