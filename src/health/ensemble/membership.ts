@@ -96,7 +96,7 @@ function describeMembership(comparison: MembershipComparison, hasQuorum: boolean
   }
   if (silent.length > 0) {
     messages.push(
-      `${formatNamesWithVerb(silent)} in the configuration but not responding; if the pod is gone permanently, run zk-entrypoint scale <replicas> on a serving member`,
+      `${formatNamesWithVerb(silent)} in the configuration but not responding; only if you scaled down on purpose, run zk-entrypoint scale <replicas> on a serving member`,
     );
   }
   return messages;
