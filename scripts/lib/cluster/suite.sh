@@ -4,9 +4,9 @@
 # The version that the upgrade test starts from and goes back to.
 previous_commit=9e4596ff
 
-# Loads the image under the names that the documentation and the manifests use. The image name in the chart's
-# README refers to the variant without the compatibility scripts for other images. That proves that the chart
-# does not need those scripts.
+# Loads the image under the names that the documentation and the manifests use. The Helm test reinstalls the
+# chart with the last name, which refers to the variant without the compatibility scripts for other images. That
+# proves that the chart does not need those scripts.
 load_test_image() { # CLUSTER IMAGE
   scripts/cluster --name "$1" load "$2" registry.example/zk-entrypoint:3.9 zk-entrypoint:3.9 &&
     scripts/cluster --name "$1" load "$2-plain" registry.example/zookeeper/zk-entrypoint:3.9

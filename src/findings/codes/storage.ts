@@ -14,7 +14,7 @@ export const storageCodes = {
     title: 'The disk is almost full',
     cause:
       'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes its reserve file, which holds disk space for such emergencies (see `ZK_DISK_RESERVE`). If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
-    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Do not delete snapshots or transaction logs by hand.',
+    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Without its `before-restore-*` subdirectories, a restore cannot be undone. Do not delete snapshots or transaction logs by hand.',
   },
   'ZK-VOLUME-001': {
     severity: 'error',
@@ -185,7 +185,7 @@ export const storageCodes = {
     title: 'Corrupt data was moved aside',
     cause:
       "This member's data was corrupt. Because `ZK_REPAIR=quorum` is set, zk-entrypoint moved the data to the zk-entrypoint.set-aside directory, and the member syncs from the other members. The directory keeps the data from the two most recent repairs.",
-    fix: 'Check the health of the disk. When the member is serving again, delete the zk-entrypoint.set-aside directory to free its space.',
+    fix: 'Check the health of the disk. When the member is serving again, delete the subdirectories of zk-entrypoint.set-aside to free their space. Keep those named `before-restore-*` if you may want to undo a restore.',
   },
   'ZK-VOLUME-053': {
     severity: 'note',

@@ -135,7 +135,7 @@ it('after all volumes are lost and the members have restarted empty, the documen
   const ensemble = new Ensemble(namespace, { service: 'zk' });
   const pods = ['zk-0', 'zk-1', 'zk-2'];
   await namespace.exec('zk-0', 'zkCli.sh', 'create', '/before-the-loss');
-  const archive = /stored (\S+)/.exec(await runBackupJob(namespace))?.[1];
+  const archive = /^stored (\S+)/m.exec(await runBackupJob(namespace))?.[1];
 
   await namespace.kubectl('delete', 'pvc', ...pods.map((pod) => `data-${pod}`), '--wait=false');
   await namespace.kubectl('delete', 'pod', ...pods, '--now');
