@@ -37,7 +37,7 @@ it('the data survives when the Helm chart is installed with the commands in its 
     '',
   );
   // This repository has the `-plain` image, which lacks the compatibility scripts for other images.
-  const plainImageFlag = '--set=image.repository=zookeeper/zk-entrypoint';
+  const plainImageFlag = '--set-string=image.repository=zookeeper/zk-entrypoint';
   await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, plainImageFlag, '--wait');
   await ensemble.waitUntilHealthy();
   await writer.verifyNoWriteLost();
