@@ -89,8 +89,8 @@ revisionHistoryLimit: null
 ## ZooKeeper
 
 # The JVM heap size, as a number of megabytes, a size (`512m`, `2G`) or a percentage of the memory limit (`60%`). The
-# default is half of the memory limit, at most 2G. The default memory limit in `resources` is raised if the heap does
-# not fit.
+# default is half of the memory limit, at most 2G. The default memory request and limit in `resources` are raised
+# if the heap does not fit.
 # schema: {type: [integer, string], minimum: 32}
 heapSize: ""
 # Additional JVM flags. They take precedence over all other flags.

@@ -100,7 +100,7 @@ export const ensembleCodes = {
     title: 'A peer has a different server list',
     cause:
       'Another member was started with a different server list. That is expected during a rolling update that changes the list, and for a short time after you add members. A difference that could create a second quorum is reported separately, as ZK-PEER-008 or ZK-PEER-009.',
-    fix: 'Wait for the rolling update to finish, or for the new members to join. If the warning stays, set the same `ZK_REPLICAS` or `ZK_ENSEMBLE` on all members.',
+    fix: 'Wait for the rolling update to finish, or for the new members to join. If the warning stays and you use static membership, set the same `ZK_REPLICAS` or `ZK_ENSEMBLE` on all members.',
   },
   'ZK-PEER-005': {
     severity: 'warning',
