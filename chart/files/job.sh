@@ -120,7 +120,7 @@ restore() { # POD...
         is_restored=true
       elif "$is_restored" && ! wants_upload "$pod"; then
         # A member stops waiting as soon as the members that already have the archive form a quorum.
-        echo "$pod no longer needs the archive, and syncs from the restored members"
+        echo "$pod has stopped waiting for the archive; waiting until the ensemble serves"
       else
         fail "$pod did not restore $FILE"
       fi
