@@ -3,8 +3,8 @@ import type { Machine } from './machine.ts';
 
 const HUGE_PAGE_MODE_FILE = '/sys/kernel/mm/transparent_hugepage/enabled';
 /**
- * Huge pages measurably help only with data that needs at least this heap (docs/performance.md). The data on the volume
- * is no guide, because an empty member receives its data after the JVM has started.
+ * Huge pages helped with a heap of 3 GiB, but not with 512 MiB (docs/performance.md). The threshold applies to the heap
+ * instead of the data on the volume, because an empty member receives its data after the JVM has started.
  */
 const MIN_HEAP_BYTES = 1_024 * MIB;
 /** Matches the JVM flags that configure large pages, and the flags that load an options file, which may do so. */
