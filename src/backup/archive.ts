@@ -1,86 +1,57 @@
 import { createHash, type Hash } from 'node:crypto';
-import type { EnsembleName } from '../config/ensemble/ensemble-name.ts';
-import {
-  arrayValidator,
-  isBoolean,
-  isNonNegativeInteger,
-  isString,
-  objectValidator,
-  orNull,
-  parseJson,
-  patternValidator,
-} from '../util/json.ts';
+import * as v from 'valibot';
+import { EnsembleNameSchema } from '../config/ensemble/ensemble-name.ts';
+import { HistorySchema } from '../storage/history.ts';
+import { parseJson } from '../util/json.ts';
+import { CountSchema, listOf, TimestampSchema, textMatching } from '../util/schema.ts';
+
+const TransactionPointSchema = v.object({ zxid: textMatching(/^[0-9a-f]{1,16}$/), time: TimestampSchema });
+
+const ArchivedFileSchema = v.object({
+  /** The file name, such as `snapshot.100000000` or `log.100000001`. */
+  name: textMatching(/^(snapshot|log)\.[0-9a-f]{1,16}(\.gz|\.snappy)?$/),
+  bytes: CountSchema,
+});
+
+export type ArchivedFile = Readonly<v.InferOutput<typeof ArchivedFileSchema>>;
 
 /**
  * The content of manifest.json, the first file of an archive. The key names are part of the archive format.
  * Times are ISO 8601, and zxids are hexadecimal.
  */
-export interface Manifest {
-  readonly format: 1;
-  readonly ensemble: EnsembleName;
+const ManifestSchema = v.object({
+  format: v.literal(1),
+  ensemble: EnsembleNameSchema,
+  /** The history to which the data belongs. Absent if the member had none, as in earlier versions. */
+  history: v.optional(HistorySchema),
   /** The member on which the backup was taken. */
-  readonly member: string;
+  member: v.string(),
   /** The ensemble's server list at the time of the backup. A restore does not apply this list. */
-  readonly members: readonly string[];
+  members: listOf(v.string(), 255),
   /** The ZooKeeper version of the member on which the backup was taken. */
-  readonly zookeeper: string;
+  zookeeper: v.string(),
   /** The highest epoch on the volume that was backed up. */
-  readonly epoch: number;
+  epoch: CountSchema,
   /** The earliest transaction to which the archive can be restored. */
-  readonly first: TransactionPoint;
+  first: TransactionPointSchema,
   /** The latest transaction to which the archive can be restored. */
-  readonly last: TransactionPoint;
-  readonly takenAt: string;
+  last: TransactionPointSchema,
+  takenAt: TimestampSchema,
   /**
    * True if the archive has only committed transactions. False if the member was not serving clients during
    * the backup, because its last logged transactions may then never have been committed.
    */
-  readonly isCommitted: boolean;
-  readonly files: readonly ArchivedFile[];
-}
+  isCommitted: v.boolean(),
+  files: listOf(ArchivedFileSchema, 10_000),
+});
 
-interface TransactionPoint {
-  readonly zxid: string;
-  readonly time: string;
-}
-
-export interface ArchivedFile {
-  /** The file name, such as `snapshot.100000000` or `log.100000001`. */
-  readonly name: string;
-  readonly bytes: number;
-}
+export type Manifest = Readonly<v.InferOutput<typeof ManifestSchema>>;
 
 /**
  * Thrown when an archive cannot be restored. The message has no subject (for example "is truncated"), because
  * the caller puts the name of the archive in front of it.
  */
 export class InvalidArchiveError extends Error {}
-
-const isTimestamp = (value: unknown) => isString(value) && !Number.isNaN(Date.parse(value));
-const isTransactionPoint = objectValidator<TransactionPoint>({
-  zxid: patternValidator(/^[0-9a-f]{1,16}$/),
-  time: isTimestamp,
-});
-
-const isManifest = objectValidator<Manifest>({
-  format: (value) => value === 1,
-  ensemble: objectValidator<EnsembleName>({ name: orNull(isString), domain: orNull(isString) }),
-  member: isString,
-  members: arrayValidator(isString, 255),
-  zookeeper: isString,
-  epoch: isNonNegativeInteger,
-  first: isTransactionPoint,
-  last: isTransactionPoint,
-  takenAt: isTimestamp,
-  isCommitted: isBoolean,
-  files: arrayValidator(
-    objectValidator<ArchivedFile>({
-      name: patternValidator(/^(snapshot|log)\.[0-9a-f]{1,16}(\.gz|\.snappy)?$/),
-      bytes: isNonNegativeInteger,
-    }),
-    10_000,
-  ),
-});
 
 export type ArchiveBytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -241,8 +212,9 @@ function parseHeader(block: Buffer): { size: number; seconds: number } {
  */
 export function parseManifest(manifestBytes: Buffer): Manifest {
   const manifest = parseJson(manifestBytes.toString('utf8'));
-  if (!isManifest(manifest)) throw new InvalidArchiveError(explainInvalidManifest(manifest, manifestBytes));
-  return manifest;
+  if (!v.is(ManifestSchema, manifest))
+    throw new InvalidArchiveError(explainInvalidManifest(manifest, manifestBytes));
+  return manifest as Manifest;
 }
 
 function explainInvalidManifest(manifest: unknown, manifestBytes: Buffer): string {

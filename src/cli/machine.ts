@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname, join } from 'node:path';
+import { is } from 'valibot';
 import { listConfigVoterIds } from '../config/ensemble/dynamic-config.ts';
 import { detectDefaultDirectories } from '../config/io/default-directories.ts';
 import { findDistribution, findFile, findJava, readJavaRelease } from '../config/io/installation.ts';
@@ -21,9 +22,9 @@ import { findSeparateLogDirs, listDataDir } from '../storage/io/list-data-files.
 import { readStateFile } from '../storage/io/marker-files.ts';
 import { estimateSnapshotBytes } from '../storage/io/snapshot-sizes.ts';
 import { isUserMount } from '../storage/mounts.ts';
-import { isValidServerId } from '../storage/state-file.ts';
 import type { Variables } from '../util/input.ts';
 import { findMountForPath } from '../util/mounts.ts';
+import { ServerIdSchema } from '../util/schema.ts';
 
 /**
  * The directory with the scripts that imitate other ZooKeeper images. It exists in the default image, but not in the
@@ -90,7 +91,7 @@ function readServerIdFromVolume(directory: string): number | undefined {
   const path = join(directory, 'myid');
   const text = tryReadText(path, 'latin1');
   const [, digits] = /^(\d{1,3})\r?\n?$/.exec(text ?? '') ?? [];
-  if (digits !== undefined) return isValidServerId(Number(digits)) ? Number(digits) : undefined;
+  if (digits !== undefined) return is(ServerIdSchema, Number(digits)) ? Number(digits) : undefined;
   const { stateFileResult } = readStateFile(directory);
   return stateFileResult.kind === 'valid' ? stateFileResult.stateData.id : undefined;
 }

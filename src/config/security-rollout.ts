@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import type { ZooCfgEntry } from './render/entry.ts';
 import type { QuorumAuthMode } from './settings/sasl.ts';
@@ -8,9 +9,14 @@ import type { QuorumTlsMode } from './settings/tls.ts';
  * change, because they are stored in the state file and reported in /status.
  */
 export interface SecuritySteps {
-  readonly quorumTls?: QuorumTlsMode;
-  readonly quorumLogin?: QuorumAuthMode;
+  readonly quorumTls?: QuorumTlsMode | undefined;
+  readonly quorumLogin?: QuorumAuthMode | undefined;
 }
+
+export type ConfiguredSteps = { readonly [Key in keyof SecuritySteps]-?: NonNullable<SecuritySteps[Key]> };
+
+const TLS_STEPS = ['plain', 'accept', 'both', 'tls'] as const;
+const SASL_STEPS = ['off', 'accept', 'both', 'require'] as const;
 
 /**
  * The steps for enabling quorum TLS (UnifiedServerSocket) and quorum SASL authentication
@@ -19,12 +25,12 @@ export interface SecuritySteps {
  */
 export const SECURITY_ROLLOUTS = {
   quorumTls: {
-    steps: ['plain', 'accept', 'both', 'tls'] as readonly string[],
+    steps: TLS_STEPS as readonly string[],
     variable: 'ZK_QUORUM_TLS',
     code: 'ZK-TLS-017',
   },
   quorumLogin: {
-    steps: ['off', 'accept', 'both', 'require'] as readonly string[],
+    steps: SASL_STEPS as readonly string[],
     variable: 'ZK_QUORUM_LOGIN',
     code: 'ZK-LOGIN-003',
   },
@@ -33,7 +39,7 @@ export const SECURITY_ROLLOUTS = {
 type Rollout = keyof typeof SECURITY_ROLLOUTS;
 
 /** Derives this member's quorum TLS step and quorum SASL step from its zoo.cfg entries. */
-export function readSecuritySteps(entries: readonly ZooCfgEntry[]): Required<SecuritySteps> {
+export function readSecuritySteps(entries: readonly ZooCfgEntry[]): ConfiguredSteps {
   const isEnabled = (key: string) =>
     entries.some((entry) => entry.key === key && entry.value.toLowerCase() === 'true');
   return { quorumTls: readTlsStep(isEnabled), quorumLogin: readSaslStep(isEnabled) };
@@ -66,7 +72,7 @@ export function areStepsCompatible(rollout: Rollout, firstStep: string, secondSt
  * `previousSteps` comes from the state file. It is undefined if no server has served clients from this volume yet.
  */
 export function* validateSecuritySteps(
-  configuredSteps: Required<SecuritySteps>,
+  configuredSteps: ConfiguredSteps,
   previousSteps: SecuritySteps | undefined,
   peerSteps: readonly SecuritySteps[],
   voterCount: number,
@@ -97,7 +103,10 @@ export function* validateSecuritySteps(
   }
 }
 
-/** Returns a function that checks whether a value is a step of the rollout, such as `accept` for quorum TLS. */
-export function createSecurityStepValidator(rollout: Rollout) {
-  return (value: unknown) => SECURITY_ROLLOUTS[rollout].steps.some((candidate) => candidate === value);
-}
+/** The schema fields with which the state file and /status record the step of each rollout. */
+export const SECURITY_STEP_FIELDS = {
+  /** The value of ZK_QUORUM_TLS. Quorum TLS is enabled in steps, with one rolling restart per value. */
+  quorumTls: v.optional(v.picklist(TLS_STEPS)),
+  /** The value of ZK_QUORUM_LOGIN, which enables SASL between members in the same way. */
+  quorumLogin: v.optional(v.picklist(SASL_STEPS)),
+};

@@ -78,7 +78,7 @@ export interface VolumeUsage {
    * The time until the volume is full at the recent growth rate. Undefined if the volume is not filling up, or if
    * there are too few measurements.
    */
-  readonly fullInMs: number | undefined;
+  readonly fullInMs?: number | undefined;
 }
 
 export interface ResourceUsageReport {

@@ -1,4 +1,7 @@
-import type { SerializedDynamicConfig } from '../config/ensemble/dynamic-config.ts';
+import * as v from 'valibot';
+import { SECURITY_STEP_FIELDS } from '../config/security-rollout.ts';
+import { HistorySchema } from '../storage/history.ts';
+import { CountSchema, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 
 /**
  * Why a member wants to stop: for maintenance (the `hold` command), or because its container is shutting
@@ -10,51 +13,60 @@ export type PendingStop = 'hold' | 'shutdown';
 /**
  * The values with which a member reports whether it can take part in a reconfig. See `MemberStatus.changes`.
  */
-export const RECONFIG_READINESS = ['never', 'later', 'soon', 'now'] as const;
+const RECONFIG_READINESS = ['never', 'later', 'soon', 'now'] as const;
+
+/** The longest list that is accepted from a peer. It allows one entry for each possible server id. */
+const MAX_LIST_LENGTH = 256;
+
+const ShortTextSchema = textOfLength(1_024);
+const ServerLinesSchema = listOf(ShortTextSchema, MAX_LIST_LENGTH);
+const ServerIdsSchema = listOf(ServerIdSchema, MAX_LIST_LENGTH);
 
 /**
  * The status that a member reports about itself in the `member` object of /status. Peers use it to find out
  * which volumes have the ensemble's data. Other versions read these fields, so their names and values must
  * not change.
  */
-export interface MemberStatus {
-  readonly id: number;
+export const MemberStatusSchema = v.object({
+  id: ServerIdSchema,
   /**
    * A random id of the supervisor process, generated at every startup. If a response contains a member's own
    * instance id, the member has accidentally queried itself instead of a peer.
    */
-  readonly instance: string;
+  instance: ShortTextSchema,
   /** The name of the ensemble, or null if it is unknown. */
-  readonly ensemble: string | null;
-  readonly domain: string | null;
+  ensemble: v.nullable(ShortTextSchema),
+  domain: v.nullable(ShortTextSchema),
   /** The member's server list, with entries such as `1=zk-0.zk:2888:3888`. */
-  readonly servers: readonly string[];
-  readonly voters: readonly number[];
+  servers: ServerLinesSchema,
+  voters: ServerIdsSchema,
   /**
    * Whether the member's volume has data. It is `empty` only if the volume has certainly never been used to
    * serve clients.
    */
-  readonly volume: 'empty' | 'data';
+  volume: v.picklist(['empty', 'data']),
+  /** The history to which the data on the volume belongs. Absent until it has an identity, and in older versions. */
+  history: v.optional(HistorySchema),
   /**
    * The server ids of the voters at the time this member last served clients, as recorded on its volume.
    * Empty if it has never served.
    */
-  readonly known: readonly number[];
+  known: ServerIdsSchema,
   /** True while the supervisor waits and has not started ZooKeeper yet. */
-  readonly waiting: boolean;
+  waiting: v.boolean(),
   /** The first epoch after the last restore of the ensemble. Absent if the ensemble was never restored. */
-  readonly restored?: number;
+  restored: v.optional(CountSchema),
   /** An id of the data that `kubectl zk restore` or ZK_RESTORE_FROM restored on this member. */
-  readonly restoreId?: string;
+  restoreId: v.optional(ShortTextSchema),
   /**
    * True if this member has restored the archive in ZK_RESTORE_FROM, but has not been part of a quorum since.
    */
-  readonly isRestorePending?: boolean;
+  isRestorePending: v.optional(v.boolean()),
   /**
    * The committed dynamic configuration on this member's volume. Version 0 is the initial server list, before
    * any reconfig. Null with static membership.
    */
-  readonly committed?: SerializedDynamicConfig | null;
+  committed: v.nullish(v.object({ version: textMatching(/^[0-9a-f]{1,16}$/), servers: ServerLinesSchema })),
   /**
    * Whether this member can take part in a reconfig. Absent with static membership, and in older versions.
    * - `never`: it is configured with ZK_MEMBERSHIP=static, although a committed configuration exists.
@@ -62,26 +74,20 @@ export interface MemberStatus {
    * - `soon`: a reconfig was requested, and it is about to restart with a dynamic configuration.
    * - `now`: it runs with a dynamic configuration.
    */
-  readonly changes?: (typeof RECONFIG_READINESS)[number];
+  changes: v.optional(v.picklist(RECONFIG_READINESS)),
   /** True if this member was removed from the committed configuration but its pod is still running. */
-  readonly isRemoved?: boolean;
+  isRemoved: v.optional(v.boolean()),
   /**
    * The role that this member requests while it is not a voter in the committed configuration. Older versions
    * do not report it.
    */
-  readonly joinsAs?: 'participant' | 'observer';
+  joinsAs: v.optional(v.picklist(['participant', 'observer'])),
   /**
    * The last `zk-entrypoint scale` command that ran on this member: its replica count, and how long ago it
    * ended. `endedMsAgo` is null while the command is running.
    */
-  readonly scale?: { readonly replicas: number; readonly endedMsAgo: number | null };
-  /**
-   * This member's value of ZK_QUORUM_TLS. Quorum TLS is enabled in steps, with one rolling restart per value.
-   */
-  readonly quorumTls?: 'plain' | 'accept' | 'both' | 'tls';
-  /**
-   * This member's value of ZK_QUORUM_LOGIN. SASL authentication between members is enabled in steps, with one
-   * rolling restart per value.
-   */
-  readonly quorumLogin?: 'off' | 'accept' | 'both' | 'require';
-}
+  scale: v.optional(v.object({ replicas: ServerIdSchema, endedMsAgo: v.nullable(CountSchema) })),
+  ...SECURITY_STEP_FIELDS,
+});
+
+export type MemberStatus = Readonly<v.InferOutput<typeof MemberStatusSchema>>;

@@ -39,9 +39,12 @@ export interface Peer {
   readonly isRepairing?: boolean;
   readonly zxid?: string | undefined;
   /**
-   * True if the peer accepted the connection but did not respond in time, as happens on an overloaded host.
+   * True if there is no status because a query timed out. The peer's state is unknown: its host may be down, or either
+   * host may be overloaded.
    */
   readonly isTimedOut?: true;
+  /** True if the peer's client port responds, but connections to its health port time out, as with a firewall. */
+  readonly isHealthPortBlocked?: true;
   /** True if the peer's supervisor responded on the client port, because its health port is unreachable. */
   readonly isOnClientPort?: boolean;
   /**

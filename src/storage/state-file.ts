@@ -1,116 +1,122 @@
-import type { EnsembleName } from '../config/ensemble/ensemble-name.ts';
+import * as v from 'valibot';
+import { EnsembleNameSchema } from '../config/ensemble/ensemble-name.ts';
 import type { Member } from '../config/ensemble/member.ts';
-import { createSecurityStepValidator, type SecuritySteps } from '../config/security-rollout.ts';
-import type { Role } from '../config/settings/types/server-list.ts';
-import type { ProblemAndRemedy } from '../findings/finding.ts';
-import {
-  arrayValidator,
-  findInvalidField,
-  isObject,
-  isString,
-  objectValidator,
-  optional,
-  orNull,
-  parseJson,
-} from '../util/json.ts';
-import type { OomKillBaseline } from '../util/resources.ts';
+import { SECURITY_STEP_FIELDS } from '../config/security-rollout.ts';
+import { isObject, parseJson } from '../util/json.ts';
+import { listOf, ServerIdSchema } from '../util/schema.ts';
 import type { VolumeDataState } from './data-files.ts';
+import { HistorySchema } from './history.ts';
 
 /** The name of the state file in the data directory. */
 export const STATE_FILE_NAME = 'zk-entrypoint.json';
 
-/** The voters and the epoch at the time of a member's last startup. */
-export interface StartupVoters {
-  readonly voters: readonly number[];
-  /** The epoch on the volume before the server was started. */
-  readonly epoch: number;
-  /** The host of each voter, by id. Absent in state files of earlier versions. */
-  readonly hosts?: Readonly<Record<string, string>>;
-}
+const IntegerSchema = v.pipe(v.number(), v.safeInteger());
 
-/**
- * The content of the state file (zk-entrypoint.json). The key names are stored on the volume and must not
- * change. Times are ISO 8601.
- */
-export interface StateFileData extends SecuritySteps {
-  readonly format: 1;
-  readonly ensemble: EnsembleName;
-  readonly id: number;
-  readonly role: Role;
-  /**
-   * The server ids of the ensemble's voters when this member last served clients. Empty until it has served.
-   */
-  readonly members: readonly number[];
-  /**
-   * The voters and the epoch at this member's last startup. Absent in state files from earlier versions of
-   * zk-entrypoint.
-   */
-  readonly begun?: StartupVoters;
-  /**
-   * The lists of voter ids that this member has announced to its peers since ZooKeeper was last started. They
-   * are saved because the peers may have relied on them when deciding to start.
-   */
-  readonly promised?: readonly (readonly number[])[];
-  /** The time of the first startup with this data. */
-  readonly firstStart: string;
-  /**
-   * The time of the last clean shutdown. ZK_CONSENT tokens are derived from the content of the state file, so
-   * each clean shutdown also invalidates the earlier tokens.
-   */
-  readonly lastCleanStop: string | null;
-  /**
-   * The error with which ZooKeeper last failed to load this data. Removed once the server has served again.
-   */
-  readonly refused?: SavedLoadError | undefined;
-  /**
-   * The node's OOM kill count when the server started. The supervisor removes this field when it sees the
-   * server exit. If the next startup still finds the field, the whole container was killed, and the count
-   * shows whether an OOM kill was the likely cause.
-   */
-  readonly running?: OomKillBaseline | undefined;
-  /**
-   * True until the server has logged its first transaction. ZooKeeper 3.4 writes no data file before then, so
-   * an empty data directory does not mean that data was lost.
-   */
-  readonly isUnwritten?: boolean | undefined;
-  /**
-   * The uid of the pod in which this member last ran as part of the ensemble's committed dynamic
-   * configuration, if any.
-   */
-  readonly memberIn?: string | undefined;
-  /**
-   * The epoch in which the data of the last restore started. A member with data from an earlier epoch must
-   * not rejoin.
-   */
-  readonly restored?: number | undefined;
-  /**
-   * The id of the archive that was last restored. Absent after a manual restore, in which only one member
-   * gets the archive.
-   */
-  readonly restoreId?: string | undefined;
-  /** The ZooKeeper version of the last startup. */
-  readonly zookeeper: string;
-  readonly dataLogDir: string;
-  /**
-   * The ZK_CONSENT tokens with which operators have overridden startup errors. Recording a token here makes
-   * it invalid, because tokens are derived from the content of the state file.
-   */
-  readonly consents: readonly { readonly kind: string; readonly token: string; readonly at: string }[];
-}
+/** The voters and the epoch at the time of a member's last startup. */
+const StartupVotersSchema = v.object({
+  voters: listOf(ServerIdSchema),
+  /** The epoch on the volume before the server was started. */
+  epoch: IntegerSchema,
+  /** The host of each voter, by id. Absent in state files of earlier versions. */
+  hosts: v.optional(v.record(v.string(), v.string())),
+});
 
 /**
  * The error with which ZooKeeper failed to load its data. It is saved so that the next startup and the
  * `check` command can report it.
  */
-export interface SavedLoadError extends ProblemAndRemedy {
-  readonly code: string;
-  readonly subject: string;
+const SavedLoadErrorSchema = v.object({
+  code: v.string(),
+  subject: v.string(),
+  problem: v.string(),
+  remedy: v.string(),
   /**
    * A fingerprint of the data files and of the server that failed to load them. The saved error applies only
    * while the fingerprint is unchanged.
    */
-  readonly state: string;
-}
+  state: v.string(),
+});
+
+export type SavedLoadError = Readonly<v.InferOutput<typeof SavedLoadErrorSchema>>;
+
+/**
+ * The content of the state file (zk-entrypoint.json). The key names are stored on the volume and must not
+ * change. Times are ISO 8601.
+ */
+const StateFileSchema = v.object({
+  format: v.literal(1),
+  ensemble: EnsembleNameSchema,
+  id: ServerIdSchema,
+  role: v.picklist(['participant', 'observer']),
+  /**
+   * The server ids of the ensemble's voters when this member last served clients. Empty until it has served.
+   */
+  members: listOf(ServerIdSchema),
+  /**
+   * The voters and the epoch at this member's last startup. Absent in state files from earlier versions of
+   * zk-entrypoint.
+   */
+  begun: v.optional(StartupVotersSchema),
+  /**
+   * The lists of voter ids that this member has announced to its peers since ZooKeeper was last started. They
+   * are saved because the peers may have relied on them when deciding to start.
+   */
+  promised: v.optional(listOf(listOf(ServerIdSchema))),
+  /** The time of the first startup with this data. */
+  firstStart: v.string(),
+  /**
+   * The time of the last clean shutdown. ZK_CONSENT tokens are derived from the content of the state file, so
+   * each clean shutdown also invalidates the earlier tokens.
+   */
+  lastCleanStop: v.nullable(v.string()),
+  /**
+   * The error with which ZooKeeper last failed to load this data. Removed once the server has served again.
+   */
+  refused: v.optional(SavedLoadErrorSchema),
+  /**
+   * The node's OOM kill count when the server started. The supervisor removes this field when it sees the
+   * server exit. If the next startup still finds the field, the whole container was killed, and the count
+   * shows whether an OOM kill was the likely cause.
+   */
+  running: v.optional(
+    v.object({ boot: v.string(), oomKills: IntegerSchema, limitBytes: v.optional(IntegerSchema) }),
+  ),
+  /**
+   * True until the server has logged its first transaction. ZooKeeper 3.4 writes no data file before then, so
+   * an empty data directory does not mean that data was lost.
+   */
+  isUnwritten: v.optional(v.boolean()),
+  /**
+   * The uid of the pod in which this member last ran as part of the ensemble's committed dynamic
+   * configuration, if any.
+   */
+  memberIn: v.optional(v.string()),
+  /**
+   * The epoch in which the data of the last restore started. A member with data from an earlier epoch must
+   * not rejoin.
+   */
+  restored: v.optional(IntegerSchema),
+  /**
+   * The id of the archive that was last restored. Absent after a manual restore, in which only one member
+   * gets the archive.
+   */
+  restoreId: v.optional(v.string()),
+  /** The history to which the data belongs. Absent until the members have agreed on its identity. */
+  history: v.optional(HistorySchema),
+  /** The ZooKeeper version of the last startup. */
+  zookeeper: v.string(),
+  dataLogDir: v.string(),
+  ...SECURITY_STEP_FIELDS,
+  /**
+   * The ZK_CONSENT tokens with which operators have overridden startup errors. Recording a token here makes
+   * it invalid, because tokens are derived from the content of the state file.
+   */
+  consents: listOf(
+    v.object({ kind: v.optional(v.string()), token: v.optional(v.string()), at: v.optional(v.string()) }),
+  ),
+});
+
+export type StateFileData = Readonly<v.InferOutput<typeof StateFileSchema>>;
 
 export type StateFileReadResult =
   | { readonly kind: 'absent' }
@@ -134,12 +140,11 @@ export function parseStateFile(text: string): StateFileReadResult {
       problem: `the state file has format ${format}, but this version of zk-entrypoint reads only format 1`,
       remedy: 'use the image that last ran on this volume, or a later one',
     };
-  if (format !== 1) return createUnreadableResult('the state file has no valid "format"');
-  const invalidField = findInvalidField(json, FIELD_VALIDATORS);
-  if (invalidField !== undefined)
-    return createUnreadableResult(`the state file has no valid "${invalidField}"`);
-  // The cast is safe, because every field was validated above.
-  return { kind: 'valid', stateData: json as unknown as StateFileData };
+  const { issues } = v.safeParse(StateFileSchema, json, { abortEarly: true });
+  if (issues !== undefined)
+    return createUnreadableResult(`the state file has no valid "${issues[0].path?.[0].key}"`);
+  // Return the input, because the schema's output omits the keys that later versions add, and those must be kept.
+  return { kind: 'valid', stateData: json as StateFileData };
 }
 
 function createUnreadableResult(problem: string): StateFileReadResult {
@@ -149,54 +154,6 @@ function createUnreadableResult(problem: string): StateFileReadResult {
 export function formatStateFile(stateData: StateFileData): string {
   return `${JSON.stringify(stateData, null, 2)}\n`;
 }
-
-export function isValidServerId(value: unknown): value is number {
-  return Number.isInteger(value) && (value as number) >= 0 && (value as number) <= 255;
-}
-
-const FIELD_VALIDATORS: Required<
-  Record<Exclude<keyof StateFileData, 'format'>, (value: unknown) => boolean>
-> = {
-  ensemble: objectValidator<EnsembleName>({ name: orNull(isString), domain: orNull(isString) }),
-  id: isValidServerId,
-  role: (value) => value === 'participant' || value === 'observer',
-  members: arrayValidator(isValidServerId),
-  begun: optional(
-    objectValidator<StartupVoters>({
-      voters: arrayValidator(isValidServerId),
-      epoch: Number.isSafeInteger,
-      hosts: optional((value) => isObject(value) && Object.values(value).every(isString)),
-    }),
-  ),
-  promised: optional(arrayValidator(arrayValidator(isValidServerId))),
-  firstStart: isString,
-  lastCleanStop: orNull(isString),
-  refused: optional(
-    objectValidator<SavedLoadError>({
-      code: isString,
-      subject: isString,
-      problem: isString,
-      remedy: isString,
-      state: isString,
-    }),
-  ),
-  running: optional(
-    objectValidator<OomKillBaseline>({
-      boot: isString,
-      oomKills: Number.isSafeInteger,
-      limitBytes: optional(Number.isSafeInteger),
-    }),
-  ),
-  isUnwritten: optional((value) => typeof value === 'boolean'),
-  memberIn: optional(isString),
-  restored: optional(Number.isSafeInteger),
-  restoreId: optional(isString),
-  zookeeper: isString,
-  dataLogDir: isString,
-  quorumTls: optional(createSecurityStepValidator('quorumTls')),
-  quorumLogin: optional(createSecurityStepValidator('quorumLogin')),
-  consents: arrayValidator(isObject),
-};
 
 /** Whether a volume has data, and the epoch of that data. */
 export interface VolumeHistory {

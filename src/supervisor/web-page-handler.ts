@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import packageJson from '../../package.json' with { type: 'json' };
-import { parseMemberDetails } from '../health/ensemble/details.ts';
 import { collectEnsembleStatus, type EnsembleStatus } from '../health/ensemble/ensemble-status.ts';
 import type { MemberResponses, MemberTarget } from '../health/ensemble/member-state.ts';
 import {
@@ -96,7 +95,6 @@ async function queryEnsembleForPage(
   const localResponses: MemberResponses = {
     address: undefined,
     report: localReport,
-    details: parseMemberDetails(localStatus),
   };
   if (config === undefined)
     return collectEnsembleStatus({ members: [UNIDENTIFIED_MEMBER] }, async () => localResponses);

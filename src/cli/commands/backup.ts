@@ -7,6 +7,7 @@ import { formatQuorumAddress } from '../../config/ensemble/member.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { readStoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import type { History } from '../../storage/history.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
@@ -99,6 +100,11 @@ function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined
   });
 }
 
+function readHistory(dataDir: string): History | undefined {
+  const { stateFileResult } = readStateFile(dataDir);
+  return stateFileResult.kind === 'valid' ? stateFileResult.stateData.history : undefined;
+}
+
 function writeAndVerify(
   config: ResolvedConfig,
   source: BackupSource,
@@ -108,6 +114,7 @@ function writeAndVerify(
   const manifest: Manifest = {
     format: 1,
     ensemble: deriveEnsembleName(settings, ensemble),
+    history: readHistory(settings.dataDir),
     member: ensemble.name,
     members: ensemble.members.map((member) => `${member.id}=${formatQuorumAddress(member)}`),
     zookeeper: formatZooKeeperVersion(distribution.version),

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { Settings } from '../settings/table.ts';
 import { type Ensemble, getIdOffset, parsePodOrdinal } from './member.ts';
 
@@ -5,10 +6,9 @@ import { type Ensemble, getIdOffset, parsePodOrdinal } from './member.ts';
  * Identifies the ensemble that a volume belongs to. `name` or `domain` is null if it is unknown, and then matches any
  * value in a comparison.
  */
-export interface EnsembleName {
-  readonly name: string | null;
-  readonly domain: string | null;
-}
+export const EnsembleNameSchema = v.object({ name: v.nullable(v.string()), domain: v.nullable(v.string()) });
+
+export type EnsembleName = Readonly<v.InferOutput<typeof EnsembleNameSchema>>;
 
 type NamingSettings = Pick<Settings, 'clusterName' | 'ensemble' | 'myid' | 'myidOffset' | 'observerOf'>;
 

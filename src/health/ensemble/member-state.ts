@@ -2,7 +2,7 @@ import type { EnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { explainMissingVote, type QuorumPeer } from '../../quorum/count-quorum.ts';
 import type { MemberStatus } from '../../quorum/member-status.ts';
 import { explainWrongIdentity } from '../../quorum/peer.ts';
-import type { PeerStatus } from '../../quorum/peer-status.ts';
+import type { MemberDetails, PeerStatus } from '../../quorum/peer-status.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
@@ -12,7 +12,6 @@ import {
   WITHOUT_QUORUM_MESSAGE,
 } from '../../zookeeper/four-letter/responses.ts';
 import { isServerInSync, readQuorumUptimeSeconds } from '../status-json.ts';
-import type { MemberDetails } from './details.ts';
 
 /**
  * The identity and addresses of a member that the `status` command queries. The field names are part of `status
@@ -46,10 +45,6 @@ export interface MemberResponses {
   readonly mntr?: RequestResult | undefined;
   /** The parsed /status response of the member's supervisor. */
   readonly report?: PeerStatus | undefined;
-  /**
-   * The parts of the supervisor's /status response that are meant for display, such as probe results and disk usage.
-   */
-  readonly details?: MemberDetails | undefined;
 }
 
 /** What a ZooKeeper server reports about itself, directly or through its supervisor. */
@@ -146,7 +141,7 @@ export function deriveMemberState(
       ...(memberStatus.joinsAs && { joinsAs: memberStatus.joinsAs }),
     },
     configuration: memberStatus?.committed?.version,
-    details: report && responses.details,
+    details: report?.details,
     withoutQuorumSeconds: report?.server?.withoutQuorumSeconds,
     ...DEFAULT_OBSERVED_STATE,
     ...observedState,

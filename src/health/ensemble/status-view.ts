@@ -1,10 +1,13 @@
 import { bracketIPv6 } from '../../config/settings/types/server-list.ts';
 import { formatProblem } from '../../findings/finding.ts';
+import type { MemberDetails } from '../../quorum/peer-status.ts';
 import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../../util/units.ts';
-import type { ReportedFinding, ResourceUsageReport } from '../supervisor-state.ts';
+import type { ReportedFinding } from '../supervisor-state.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import type { MemberState } from './member-state.ts';
 import { areAllMembersHealthy, describeQuorum } from './quorum-verdict.ts';
+
+type Resources = NonNullable<MemberDetails['resources']>;
 
 /**
  * How a text is highlighted, usually with a color. The color is only an aid: the text alone must carry the meaning.
@@ -201,10 +204,7 @@ function listFindings(members: readonly MemberState[], severity: ReportedFinding
 
 const VOLUME_LABELS = { data: 'Data volume', log: 'Log volume' } as const;
 
-function describeResources(
-  resources: ResourceUsageReport,
-  nowMs: number,
-): NonNullable<StatusEntry['fields']> {
+function describeResources(resources: Resources, nowMs: number): NonNullable<StatusEntry['fields']> {
   const { volumes, snapshots, logs, lastPurgeMs, setAside, memory } = resources;
   const volumeFields = volumes.map(({ name, freeBytes, sizeBytes, fullInMs }) => {
     const timeUntilFullText =
@@ -225,11 +225,11 @@ function describeResources(
   };
 }
 
-function formatFileUsage({ count, bytes }: ResourceUsageReport['logs']): string {
+function formatFileUsage({ count, bytes }: Resources['logs']): string {
   return `${pluralize(count, 'file')} (${formatSize(bytes)})`;
 }
 
-function formatMemory({ usedBytes, limitBytes }: ResourceUsageReport['memory']): string {
+function formatMemory({ usedBytes, limitBytes }: Resources['memory']): string {
   // The memory usage is unknown if the member's supervisor cannot read its cgroup files.
   if (usedBytes === undefined)
     return limitBytes === undefined ? 'unknown' : `usage unknown, limit ${formatSize(limitBytes)}`;

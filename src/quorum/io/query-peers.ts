@@ -7,12 +7,10 @@ import { withTimeout } from '../../platform/clock.ts';
 import { hasLocalAddress, lookUpAddresses } from '../../platform/network/hostname.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
-import { sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 import { type Peer, verifyPeerIdentity } from '../peer.ts';
 import type { PeerStatus } from '../peer-status.ts';
 import { describeSignatureProblem } from '../startup/peer-findings.ts';
-import { findSupervisor, isResponseFrom } from './find-supervisor.ts';
-import { fetchSignedStatus, type StatusRequestOptions, type StatusResult } from './supervisor-client.ts';
+import { type MemberObservation, observeMember, requiresSignature } from './observe-member.ts';
 
 /**
  * The settings for querying peers and verifying their responses. A health port of 0 means that the health
@@ -45,41 +43,39 @@ export async function queryEnsembleMembers(
   return (await queryPeers(...query)).map((peer) => verifyPeerIdentity(peer, thisMember));
 }
 
-/**
- * Queries a peer's supervisor, and also sends `srvr` to the peer's ZooKeeper server. `srvr` shows whether a
- * quorum is serving even if the peer runs without zk-entrypoint. It is skipped if responses must be signed
- * (ZK_PEER_KEY), because ZooKeeper cannot sign its response.
- */
 async function queryPeer(
   member: Member,
   settings: PeerQuerySettings,
   timeoutMs: number,
   requestsReconfig: boolean,
 ): Promise<Peer> {
-  const requiresSignature = settings.peerKey !== undefined && settings.peerAuth !== 'want';
-  const { host } = member;
-  const { healthPort: port } = settings;
-  const request: StatusRequestOptions = { host, port, timeoutMs, requestsReconfig };
-  const [healthPortResult, { mode, hasTimedOut, hasNoQuorum, isSupervisor }] = await Promise.all([
-    port === 0 ? undefined : findSupervisor(member, request, settings),
-    requiresSignature ? UNKNOWN_SERVER_STATE : queryServerState(member, settings, timeoutMs),
-  ]);
-  // If the health port gave no response, request /status on the client port, because some hosts publish only
-  // ZooKeeper's own ports. A supervisor serves /status on the client port until it starts ZooKeeper.
-  const clientPortResult =
-    isSupervisor && !(healthPortResult !== undefined && isResponseFrom(member, healthPortResult))
-      ? await fetchSignedStatus({ ...request, port: member.clientPort ?? settings.clientPort }, settings)
-      : undefined;
-  const isOnClientPort = clientPortResult !== undefined && isResponseFrom(member, clientPortResult);
-  const result = isOnClientPort ? clientPortResult : healthPortResult;
-  const { report, signature } = result ?? {};
+  const { healthPort } = settings;
+  const port = member.clientPort ?? settings.clientPort;
+  const {
+    report,
+    supervisor,
+    srvr: srvrResult,
+  } = await observeMember(
+    { ...member, port, healthPort },
+    { kind: 'decide', requestsReconfig },
+    settings,
+    timeoutMs,
+  );
+  const isFromLocalServer =
+    srvrResult?.kind === 'answer' && (await isLocalClientPort({ host: member.host, port }, settings));
+  const srvr = srvrResult === undefined || isFromLocalServer ? undefined : interpretSrvrResult(srvrResult);
+  const mode = srvr?.serving ? srvr.mode : undefined;
+  const hasNoQuorum = srvr?.serving === false && srvr.cause === 'no-quorum';
+  const { signature, answer } = supervisor ?? {};
   const signatureProblem: Partial<Peer> =
     signature === undefined || signature === 'right' ? {} : { signature };
   if (report !== undefined) {
     // A valid signature shows only that some member sent the response. If the response has a different server
     // id, it says nothing about the queried member, so its mode is ignored.
     const isFromOtherMember =
-      requiresSignature && member.id >= 0 && (report.member?.id ?? report.myid ?? member.id) !== member.id;
+      requiresSignature(settings) &&
+      member.id >= 0 &&
+      (report.member?.id ?? report.myid ?? member.id) !== member.id;
     // If `srvr` reports that there is no quorum, ignore the mode in /status. The supervisor caches /status
     // briefly, so that mode may be outdated.
     const currentMode = isFromOtherMember || hasNoQuorum ? undefined : (report.mode ?? mode);
@@ -90,15 +86,20 @@ async function queryPeer(
       mode: currentMode,
       isElecting: isElecting && !isFromOtherMember,
       ...signatureProblem,
-      ...(isOnClientPort && { isOnClientPort }),
+      ...(supervisor?.port === port && port !== healthPort && { isOnClientPort: true }),
     };
   }
-  const noStatusReason = explainMissingStatus(result, healthPortResult?.port ?? port, timeoutMs);
-  const peer: Peer = { member, noStatusReason, ...signatureProblem };
-  if (mode !== undefined) return { ...peer, mode };
-  if (hasNoQuorum) return { ...peer, isElecting: true };
-  const isTimedOut = hasTimedOut || (result?.answer.kind === 'timeout' && result.answer.stage === 'answer');
-  return isTimedOut ? { ...peer, isTimedOut: true } : peer;
+  return {
+    member,
+    noStatusReason: explainMissingStatus(supervisor, timeoutMs),
+    ...signatureProblem,
+    ...(mode !== undefined && { mode }),
+    ...(hasNoQuorum && { isElecting: true }),
+    ...((answer?.kind === 'timeout' || srvrResult?.kind === 'timeout') && { isTimedOut: true }),
+    ...(answer?.kind === 'timeout' &&
+      answer.stage === 'connect' &&
+      srvrResult?.kind === 'answer' && { isHealthPortBlocked: true }),
+  };
 }
 
 /**
@@ -126,48 +127,10 @@ function toPeer(member: Member, report: PeerStatus): Peer {
   };
 }
 
-/** What the response to `srvr` shows about a peer's ZooKeeper server. */
-interface ServerState {
-  readonly mode: string | undefined;
-  readonly hasTimedOut: boolean;
-  readonly hasNoQuorum: boolean;
-  /** True if a waiting supervisor responded on the client port instead of ZooKeeper. */
-  readonly isSupervisor: boolean;
-}
-
-const UNKNOWN_SERVER_STATE: ServerState = {
-  mode: undefined,
-  hasTimedOut: false,
-  hasNoQuorum: false,
-  isSupervisor: false,
-};
-
-async function queryServerState(
-  { host, clientPort }: Member,
-  settings: PeerQuerySettings,
-  timeoutMs: number,
-): Promise<ServerState> {
-  const port = clientPort ?? settings.clientPort;
-  const result = await sendFourLetterCommand({ host, port, command: 'srvr', timeoutMs, maxBytes: 65_536 });
-  if (result.kind === 'answer' && (await isLocalClientPort({ host, port }, settings)))
-    return UNKNOWN_SERVER_STATE;
-  const srvr = interpretSrvrResult(result);
-  return {
-    mode: srvr.serving ? srvr.mode : undefined,
-    hasTimedOut: result.kind === 'timeout' && result.stage === 'answer',
-    hasNoQuorum: !srvr.serving && srvr.cause === 'no-quorum',
-    isSupervisor: result.isStandIn === true,
-  };
-}
-
 /** Explains why a supervisor reported no status, as text that follows the host name of the peer. */
-function explainMissingStatus(
-  result: StatusResult | undefined,
-  healthPort: number,
-  timeoutMs: number,
-): string {
+function explainMissingStatus(result: MemberObservation['supervisor'], timeoutMs: number): string {
   if (result === undefined) return 'cannot be queried because ZK_HEALTH_PORT is 0';
-  const { answer: response, signature } = result;
+  const { answer: response, signature, port: healthPort } = result;
   if (response.kind === 'refused')
     return `does not listen on port ${healthPort} (${selectPlatformAdvice({ kubernetes: 'it has not started, or it uses a different ZK_HEALTH_PORT', docker: 'it has not started, the port is not published, or it uses a different ZK_HEALTH_PORT' })})`;
   if (signature === 'none' || signature === 'wrong') return describeSignatureProblem(signature);

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { parseMemberDetails } from '../../../src/health/ensemble/details.ts';
 import { summarizeQuorum } from '../../../src/health/ensemble/ensemble-status.ts';
 import type { MemberState } from '../../../src/health/ensemble/member-state.ts';
 import { buildStatusView } from '../../../src/health/ensemble/status-view.ts';
@@ -144,7 +143,7 @@ describe('parsing randomly corrupted JSON', () => {
 
   it('the status page shows a peer’s warnings and resource usage without NaN, undefined or unescaped HTML', () => {
     const read = (text: string) => {
-      const parsed = parseMemberDetails(text);
+      const parsed = parsePeerStatus(text)?.details;
       if (parsed === undefined) return;
       const member = {
         name: 'zk-0',

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { createEntries } from '../../../src/config/render/entry.ts';
 import {
   areStepsCompatible,
+  type ConfiguredSteps,
   readSecuritySteps,
   SECURITY_ROLLOUTS,
-  type SecuritySteps,
   validateSecuritySteps,
 } from '../../../src/config/security-rollout.ts';
 
@@ -45,7 +45,7 @@ describe.each(['quorumTls', 'quorumLogin'] as const)(
         quorumTls: 'plain',
         quorumLogin: 'off',
         ...step(current),
-      } as Required<SecuritySteps>;
+      } as ConfiguredSteps;
       return [...validateSecuritySteps(configured, step(previous), others.map(step), voters)];
     };
 

@@ -21,7 +21,7 @@ const parseWith = (overrides: object) =>
 
 describe('parsing the /status response of a peer', () => {
   it('the parser returns the status of the peer, why it is waiting, and whether it is stopping', () => {
-    expect(parseWith({})).toEqual({ mode: undefined, member, waiting: WAITING, isStopping: false });
+    expect(parseWith({})).toMatchObject({ mode: undefined, member, waiting: WAITING, isStopping: false });
     expect(parseWith({ entrypoint: { state: 'stopping' } })?.isStopping).toBe(true);
   });
 
@@ -45,6 +45,7 @@ describe('parsing the /status response of a peer', () => {
     ['voters', { voters: [1, 2, 300] }],
     ['volume', { volume: 'full' }],
     ['known', { known: {} }],
+    ['waiting', { waiting: 'no' }],
     ['instance', { instance: null }],
     ['committed', { committed: { version: 'x', servers: [] } }],
     ['committed', { committed: { version: '1', servers: 'x' } }],

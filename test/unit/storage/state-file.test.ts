@@ -7,7 +7,6 @@ import {
   findRemovedVoters,
   formatStateFile,
   parseStateFile,
-  type StartupVoters,
   type StateFileData,
   type VolumeHistory,
 } from '../../../src/storage/state-file.ts';
@@ -80,7 +79,7 @@ describe('the state file that zk-entrypoint keeps on the data volume', () => {
  * `epoch` are the values that were recorded at its last startup.
  */
 const stateFileWith = (members: number[], voters?: number[], epoch = 0) => {
-  const begun: StartupVoters | undefined = voters && { voters, epoch };
+  const begun: StateFileData['begun'] = voters && { voters, epoch };
   return { members, ...(begun && { begun }) } as unknown as StateFileData;
 };
 

@@ -1,23 +1,19 @@
+import * as v from 'valibot';
 import type { CommittedConfiguration } from '../../../config/ensemble/dynamic-config.ts';
 import { getFirstOrdinal } from '../../../config/ensemble/member.ts';
 import { type ControlResponseLine, listenOnControlSocket } from '../../../quorum/io/control-socket.ts';
 import { createRemainingMemberFilter, getStatefulSetName } from '../../../quorum/reconfig/scaling.ts';
 import { ExitCode } from '../../../util/exit-codes.ts';
-import { isNonNegativeInteger, objectValidator } from '../../../util/json.ts';
+import { CountSchema } from '../../../util/schema.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../startup/observation.ts';
 import { queryMembersAndService, removeMembers } from './commit-change.ts';
 
 /** The request that `zk-entrypoint scale` sends over the control socket. */
-interface ScaleRequest {
+const ScaleRequestSchema = v.object({
   /** The desired number of replicas. */
-  readonly scale: number;
-  readonly timeoutMs: number;
-}
-
-const isScaleRequest = objectValidator<ScaleRequest>({
-  scale: (value) => isNonNegativeInteger(value) && value > 0,
-  timeoutMs: isNonNegativeInteger,
+  scale: v.pipe(CountSchema, v.minValue(1)),
+  timeoutMs: CountSchema,
 });
 
 /** Handles `zk-entrypoint scale` requests on the control socket, one at a time, until the supervisor exits. */
@@ -26,7 +22,7 @@ export function serveScaleRequests(context: MemberContext): void {
   listenOnControlSocket(
     state.member.config.settings.confDir,
     async (request, reply, clientDisconnected) => {
-      if (!isScaleRequest(request))
+      if (!v.is(ScaleRequestSchema, request))
         return reply({
           say: 'this version of zk-entrypoint does not support the request',
           status: ExitCode.wrongFlags,

@@ -55,12 +55,11 @@ describe('querying the status of another member', () => {
     expect(result?.isTimedOut).toBeUndefined();
   });
 
-  it('the query is not reported as timed out if the member’s ZooKeeper responds, even though its health port does not', async () => {
+  it('the query is reported as timed out if the member’s ZooKeeper responds, but its supervisor does not', async () => {
     await using busy = await startTcpServer(() => undefined);
     await using server = await startRespondingServer(() => 'Zookeeper version: 3.9.6\nMode: follower\n');
     const result = await queryPeer({ healthPort: busy.port, clientPort: server.port }, 3_000);
-    expect(result).toMatchObject({ mode: 'follower' });
-    expect(result?.isTimedOut).toBeUndefined();
+    expect(result).toMatchObject({ mode: 'follower', isTimedOut: true });
   });
 
   it.each<[string, object, Partial<Record<keyof Peer, unknown>>]>([

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { parseMemberDetails } from '../../../../src/health/ensemble/details.ts';
 import {
   collectEnsembleStatus,
   countTransactionsBehind,
@@ -7,6 +6,7 @@ import {
 import type { MemberResponses, MemberState } from '../../../../src/health/ensemble/member-state.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { areAllMembersHealthy } from '../../../../src/health/ensemble/quorum-verdict.ts';
+import type { MemberDetails } from '../../../../src/quorum/peer-status.ts';
 import {
   collectFakeStatus,
   connectionRefused,
@@ -18,6 +18,7 @@ import {
   forBothCommands,
   leader,
   loadResponses,
+  parseDetails,
   readOnly,
   responseTimeout,
   standalone,
@@ -99,11 +100,10 @@ it.each<[string, Verdict, string[], number?]>([
 
 it('if there is no quorum while a member is writing a snapshot, the ensemble status advises waiting rather than checking the network ports', async () => {
   const description = 'ZooKeeper has been writing a snapshot for 9 s';
-  const details = parseMemberDetails(
-    JSON.stringify({ zookeeper: { activity: { phase: 'writing', description } } }),
-  );
+  const electing = createElectingMember(1, 9);
+  const details = parseDetails({ zookeeper: { activity: { phase: 'writing', description } } });
   const { quorum, members } = await collectFakeStatus([
-    { ...createElectingMember(1, 9), details },
+    { ...electing, report: electing.report && { ...electing.report, details: details as MemberDetails } },
     ...parseMemberStates('no quorum, down'),
   ]);
   expect(members[0]?.problems).toEqual([description]);

@@ -138,3 +138,7 @@ export function collectFakeStatus(
   });
   return collectEnsembleStatus({ members, committed, name: { name: 'zk', domain: null } }, query);
 }
+
+/** Parses a /status response that has only the given top-level fields, and returns the parts that are displayed. */
+export const parseDetails = (fields: object) =>
+  parsePeerStatus(JSON.stringify({ entrypoint: {}, ...fields }))?.details;

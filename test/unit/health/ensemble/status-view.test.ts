@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { parseMemberDetails } from '../../../../src/health/ensemble/details.ts';
 import type { EnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
 import type { MemberState } from '../../../../src/health/ensemble/member-state.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
@@ -17,6 +16,7 @@ import {
   follower,
   forBothCommands,
   leader,
+  parseDetails,
   SINCE,
 } from './members.ts';
 
@@ -57,23 +57,21 @@ const RESOURCES = {
   memory: { usedBytes: GIB / 2, limitBytes: GIB, heapLimitBytes: GIB / 4 },
 };
 
-const DETAILS = parseMemberDetails(
-  JSON.stringify({
-    probes: { live: { ok: true }, ready: { ok: false } },
-    findings: [
-      { code: 'ZK-TIME-1', severity: 'note', subject: 'A', problem: 'the value is\nodd', remedy: 'fix it' },
-      {
-        code: 'ZK-TIME-2',
-        severity: 'warning',
-        subject: 'B',
-        problem: 'the value is low',
-        remedy: 'raise it',
-      },
-      { code: 'ZK-TIME-3', severity: 'error', subject: 'C', problem: 'the value is wrong', remedy: 'set D' },
-    ],
-    resources: RESOURCES,
-  }),
-);
+const DETAILS = parseDetails({
+  probes: { live: { ok: true }, ready: { ok: false } },
+  findings: [
+    { code: 'ZK-TIME-1', severity: 'note', subject: 'A', problem: 'the value is\nodd', remedy: 'fix it' },
+    {
+      code: 'ZK-TIME-2',
+      severity: 'warning',
+      subject: 'B',
+      problem: 'the value is low',
+      remedy: 'raise it',
+    },
+    { code: 'ZK-TIME-3', severity: 'error', subject: 'C', problem: 'the value is wrong', remedy: 'set D' },
+  ],
+  resources: RESOURCES,
+});
 
 /** Returns the status of a leader, a follower that is six transactions behind, and a member that is down. */
 async function createDegradedStatus(): Promise<EnsembleStatus> {
@@ -182,7 +180,7 @@ describe('the default output of the status command', () => {
   });
 
   it('a member without quorum is shown as "no quorum", not as "ready", even if its readiness probe passes', async () => {
-    const details = parseMemberDetails(JSON.stringify({ probes: { ready: { ok: true } } }));
+    const details = parseDetails({ probes: { ready: { ok: true } } });
     const status = await collectFakeStatus([
       createElectingMember(1, 5),
       forBothCommands(connectionRefused),
@@ -214,7 +212,7 @@ describe('the default output of the status command', () => {
   });
 
   it('the output shows how many client connections a member has rejected, and names the setting that limits connections', async () => {
-    const details = parseMemberDetails(JSON.stringify({ survey: { rejectedConnections: 12 } }));
+    const details = parseDetails({ survey: { rejectedConnections: 12 } });
     const status = await collectFakeStatus([leader, follower, follower]);
     const rejecting = updateMembers(status, ({ id }) => (id === 2 ? { details } : {}));
     expect(renderCompact(rejecting).join(' ')).toMatch(/rejected 12 connections.*ZK_MAX_CLIENT_CNXNS/);
@@ -270,9 +268,9 @@ describe('the wide output of the status command (--output wide)', () => {
   ])(
     'if a member\'s memory usage cannot be read, the wide output shows "unknown" rather than 0 bytes (memory limit: %s)',
     async (limitBytes, expected) => {
-      const details = parseMemberDetails(
-        JSON.stringify({ resources: { ...RESOURCES, memory: { limitBytes, heapLimitBytes: GIB } } }),
-      );
+      const details = parseDetails({
+        resources: { ...RESOURCES, memory: { limitBytes, heapLimitBytes: GIB } },
+      });
       const status = updateMembers(await collectFakeStatus([leader]), () => ({ details }));
       expect(renderWide(status).at(-1)?.split(/ {2,}/).at(-2)).toBe(expected);
     },

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type MemberDetails, parseMemberDetails } from '../../../../src/health/ensemble/details.ts';
 import type { EnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
 import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
 import { escapeHtml, html, renderStatusPage } from '../../../../src/health/ensemble/web-page.ts';
+import { type MemberDetails, parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
 import { arbitraryUnicodeText } from '../../../support/hostile-strings.ts';
-import { collectFakeStatus, connectionRefused, forBothCommands, leader } from './members.ts';
+import { collectFakeStatus, connectionRefused, forBothCommands, leader, parseDetails } from './members.ts';
 
 const renderPage = (status: EnsembleStatus, refreshSeconds: number | undefined = 5, reportedBy = 'zk-0') =>
   renderStatusPage({
@@ -19,13 +19,11 @@ const renderPage = (status: EnsembleStatus, refreshSeconds: number | undefined =
 const HOSTILE = `</style><script>alert('x')</script><img src="https://evil.example/x" onerror=alert(1)>`;
 
 const createFindings = (count: number, text: string): MemberDetails =>
-  parseMemberDetails(
-    JSON.stringify({
-      findings: Array.from({ length: count }, (_, index) => {
-        return { code: `${index}${text}`, severity: 'note', subject: text, problem: text, remedy: text };
-      }),
+  parseDetails({
+    findings: Array.from({ length: count }, (_, index) => {
+      return { code: `${index}${text}`, severity: 'note', subject: text, problem: text, remedy: text };
     }),
-  ) as MemberDetails;
+  }) as MemberDetails;
 
 describe('the status web page', () => {
   it('the page HTML-escapes all text that it receives from ensemble members', async () => {
@@ -82,7 +80,7 @@ describe('parsing the /status response of another member', () => {
       '{"probes":{"live":{"ok":"yes"}},"findings":[1,{"code":2}],"resources":{"volumes":[{"name":"x"}]}}',
     ],
   ])('a malformed /status response is ignored without an error (case: %s)', (_case, body) => {
-    const details = parseMemberDetails(body);
+    const details = parsePeerStatus(body)?.details;
     expect([details?.alive, details?.findings ?? [], details?.resources?.volumes ?? []]).toEqual([
       undefined,
       [],

@@ -1,0 +1,17 @@
+import * as v from 'valibot';
+import { TimestampSchema, textMatching } from '../util/schema.ts';
+
+/**
+ * The identity of a history: the sequence of transactions that began with one empty or restored database. Epochs and
+ * zxids cannot serve as the identity, because they start again in every ensemble that starts empty. The state file,
+ * /status and archives record it, so the key names must not change.
+ */
+export const HistorySchema = v.object({
+  id: textMatching(/^[0-9a-f]{16}$/),
+  /** How the history began. `existing` is data that was written before it had an identity. */
+  origin: v.picklist(['empty', 'restore', 'existing']),
+  /** When the identity was created. */
+  since: TimestampSchema,
+});
+
+export type History = Readonly<v.InferOutput<typeof HistorySchema>>;
