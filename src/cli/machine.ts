@@ -50,6 +50,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
       findData,
       hasTransactionLogs: (directory) => listDataDir(directory).logs.length > 0,
       findSeparateLogDirs: (directory) => findSeparateLogDirs(directory).map(({ path }) => dirname(path)),
+      readLastLogDir,
       // Look up the mount that contains the path, because the directory itself may not exist yet. The volume
       // may be mounted at a parent directory, such as /bitnami/zookeeper.
       isMounted: (directory) => isUserMount(findMountForPath(readMountTable(), resolveRealPath(directory))),
@@ -94,6 +95,11 @@ function readServerIdFromVolume(directory: string): number | undefined {
   if (digits !== undefined) return is(ServerIdSchema, Number(digits)) ? Number(digits) : undefined;
   const { stateFileResult } = readStateFile(directory);
   return stateFileResult.kind === 'valid' ? stateFileResult.stateData.id : undefined;
+}
+
+function readLastLogDir(dataDir: string): string | undefined {
+  const { stateFileResult } = readStateFile(dataDir);
+  return stateFileResult.kind === 'valid' ? stateFileResult.stateData.dataLogDir : undefined;
 }
 
 function countCommittedVoters(dataDir: string): number | undefined {

@@ -2,6 +2,7 @@ import { type Finding, hasErrors } from '../findings/finding.ts';
 import { FindingStore } from '../findings/store.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
 import { setUsesDockerAdvice } from '../util/platform-advice.ts';
+import { checkUnusedServerLists } from './compat/server-lists.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { resolveHeapSize } from './heap-size.ts';
 import { shouldRequestHugePages } from './huge-pages.ts';
@@ -22,7 +23,7 @@ import {
 } from './sources.ts';
 import type { ValidationInput } from './validation/input.ts';
 import { listJvmArguments } from './validation/jvm/command-line.ts';
-import type { UnknownSettings } from './validation/unknown-values.ts';
+import { areValuesKnown, type UnknownSettings } from './validation/unknown-values.ts';
 import { validateSettings } from './validation/validate.ts';
 
 /** The result of resolving and validating the configuration. */
@@ -82,6 +83,9 @@ export async function resolveConfig(
     origins,
     unknown: unknownSettings,
   });
+  const serverListFindings = areValuesKnown({ unknown: unknownSettings }, 'replicas', 'ensemble')
+    ? checkUnusedServerLists(settings, { variables: collected.variables, readText: machine.readText })
+    : [];
   const { distribution, ...distributionChoice } = chooseDistribution(
     machine,
     parsedWithHeap,
@@ -125,6 +129,7 @@ export async function resolveConfig(
       ...collected.findings,
       ...parsedWithHeap.findings,
       ...privilegeFindings,
+      ...serverListFindings,
       ...identity.findings,
       ...distributionChoice.findings,
       ...validateSettings(validationInput),

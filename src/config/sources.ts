@@ -7,6 +7,7 @@ import {
   type ZooKeeperVersion,
 } from '../zookeeper/version.ts';
 import {
+  type DirectoryInspector,
   dropImageDefaults,
   hasUserZooCfg,
   IMAGE_DATA_DIRS,
@@ -14,13 +15,21 @@ import {
   listOtherImageVariables,
   OTHER_IMAGE_DATA_DIRS,
 } from './compat/detect.ts';
-import type { ImageProfile } from './compat/image-profile.ts';
+import { shouldLogToDataDir } from './compat/directories.ts';
+import { createTranslatedValue, type ImageProfile } from './compat/image-profile.ts';
 import { mapValuesToSettings } from './compat/map-to-settings.ts';
 import { translateImageConfig } from './compat/translate.ts';
 import type { Machine } from './machine.ts';
+import { DEFAULT_DIRECTORIES } from './settings/data-directories.ts';
 import type { EnvFile } from './settings/env-file.ts';
 import { listSettingFiles, type ParsedSettings } from './settings/read.ts';
-import type { Settings } from './settings/table.ts';
+import {
+  type RawValue,
+  readSingleSetting,
+  type SettingSources,
+  type TranslatedSettingValues,
+} from './settings/read-setting.ts';
+import { type Settings, settingDefinitions } from './settings/table.ts';
 import { usesNetty } from './settings/tls.ts';
 
 /**
@@ -89,20 +98,44 @@ export async function collectSettingSources(
     machine.isDropIn ||
     hasUserZooCfg(variables, readText) ||
     OTHER_IMAGE_DATA_DIRS.some((path) => isDataDirCandidate(path, inspector));
-  if (!needsTranslation) return { sources, findings: [] };
-  await waitForVolumes?.(Object.values(IMAGE_DATA_DIRS).flatMap(({ data, log }) => [data, log]));
-  const { values, findings } = translateImageConfig({
-    foreignVariables,
-    variables,
-    readText,
-    inspector,
-    from,
-    isDropIn: machine.isDropIn,
-  });
+  if (needsTranslation)
+    await waitForVolumes?.(Object.values(IMAGE_DATA_DIRS).flatMap(({ data, log }) => [data, log]));
+  const { values, findings } = needsTranslation
+    ? translateImageConfig({
+        foreignVariables,
+        variables,
+        readText,
+        inspector,
+        from,
+        isDropIn: machine.isDropIn,
+      })
+    : { values: new Map<string, RawValue>(), findings: [] };
+  const translatedSources = { ...sources, foreign: mapValuesToSettings(values) };
   return {
-    sources: { ...sources, foreign: mapValuesToSettings(values) },
+    sources: await keepLogsOnDataVolume(translatedSources, inspector, waitForVolumes),
     findings: findings.map(({ code, ...message }) => createFinding(code, message)),
+    /** The variables of the process and of the env file. */
+    variables,
   };
+}
+
+/** Adds ZK_DATA_LOG_DIR if nothing has set it, and the default directory would not outlive the container. */
+async function keepLogsOnDataVolume(
+  sources: SettingSources & { readonly foreign: TranslatedSettingValues },
+  inspector: DirectoryInspector,
+  waitForVolumes: ResolveOptions['waitForVolumes'],
+): Promise<SettingSources> {
+  const { foreign, defaults } = sources;
+  const { ZK_DATA_DIR: defaultDataDir, ZK_DATA_LOG_DIR: logDir } = DEFAULT_DIRECTORIES;
+  const { configured } = readSingleSetting(settingDefinitions.dataLogDir, sources);
+  if (configured !== undefined || foreign.has('ZK_DATA_LOG_DIR') || defaults?.has('ZK_DATA_LOG_DIR'))
+    return sources;
+  const ownDataDir = readSingleSetting(settingDefinitions.dataDir, sources).configured?.value;
+  const dataDir = String(ownDataDir ?? foreign.get('ZK_DATA_DIR')?.text ?? defaultDataDir);
+  await waitForVolumes?.([dataDir, logDir]);
+  if (!shouldLogToDataDir(dataDir, logDir, inspector)) return sources;
+  const value = createTranslatedValue(dataDir, `the data volume at ${dataDir}`);
+  return { ...sources, foreign: new Map([...foreign, ['ZK_DATA_LOG_DIR', value]]) };
 }
 
 interface DistributionChoice {

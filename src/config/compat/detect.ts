@@ -113,6 +113,11 @@ export function isVariableSet(variable: string, variables: Variables): boolean {
   return Boolean(variables[variable]?.trim() || variables[`${variable}_FILE`]?.trim());
 }
 
+/** Checks whether ZK_REPLICAS or ZK_ENSEMBLE is set, which shows that the deployment was written for zk-entrypoint. */
+export function hasReplicasOrEnsemble(variables: Variables): boolean {
+  return isVariableSet('ZK_REPLICAS', variables) || isVariableSet('ZK_ENSEMBLE', variables);
+}
+
 /**
  * Checks whether the user has left a variable alone. That is true if the variable is not set, or if it is a directory
  * variable that still has its default from the zk-entrypoint image.
@@ -123,7 +128,7 @@ export function isUnsetOrDefault(variable: string, variables: Variables): boolea
 }
 
 /** Returns a directory variable without trailing slashes, or undefined if it is not set. */
-function readDirectoryVariable(variables: Variables, name: string): string | undefined {
+export function readDirectoryVariable(variables: Variables, name: string): string | undefined {
   return variables[name]?.trim().replace(/(?<=.)\/+$/, '') || undefined;
 }
 
@@ -198,7 +203,7 @@ export function listOverwrittenConfigs(variables: Variables): string[] {
  */
 export function hasUserZooCfg(variables: Variables, readText: (path: string) => FileText): boolean {
   if (listExplicitConfigPaths(variables).length > 0) return true;
-  const hasServerList = isVariableSet('ZK_REPLICAS', variables) || isVariableSet('ZK_ENSEMBLE', variables);
+  const hasServerList = hasReplicasOrEnsemble(variables);
   return [...listConfigPaths(variables), ...(hasServerList ? [] : listOverwrittenConfigs(variables))].some(
     (path) => {
       const file = readText(path);
@@ -220,6 +225,8 @@ export interface DirectoryInspector {
    * directories next to the given data directory, and the mounted volumes.
    */
   findSeparateLogDirs?(directory: string): readonly string[];
+  /** Returns the transaction log directory of the last startup, as recorded in a data directory. */
+  readLastLogDir?(dataDir: string): string | undefined;
   /** Checks whether the directory is on a volume that the user has mounted, even if the directory does not exist yet. */
   isMounted?(directory: string): boolean;
   /** Returns the paths at which the user has mounted something. */

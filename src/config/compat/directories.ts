@@ -5,6 +5,7 @@ import {
   IMAGES_DETECTED_BY_PATH,
   isUnsetOrDefault,
   OTHER_IMAGE_DATA_DIRS,
+  readDirectoryVariable,
 } from './detect.ts';
 import {
   type CompatFinding,
@@ -91,12 +92,23 @@ export function resolveDataDirs(
     values.set('dataDir', createDirectoryValue(imageLayout.data, imageLayout));
   if (!values.has('dataLogDir')) {
     const imageLogDir = imageLayout.log === imageLayout.data ? dataDir : imageLayout.log;
-    values.set(
-      'dataLogDir',
-      createDirectoryValue(chooseLogDirectory(dataDir, imageLogDir, inspector), imageLayout),
-    );
+    const logDir = chooseLogDirectory(dataDir, imageLogDir, inspector);
+    // ZK_DATA_DIR overrides the other image's data directory, so the data volume may be elsewhere.
+    const ownDataDir = isDataDirUnset ? undefined : readDirectoryVariable(variables, 'ZK_DATA_DIR');
+    const isOnOwnVolume = ownDataDir !== undefined && shouldLogToDataDir(ownDataDir, logDir, inspector);
+    values.set('dataLogDir', createDirectoryValue(isOnOwnVolume ? ownDataDir : logDir, imageLayout));
   }
   return [];
+}
+
+/**
+ * Checks whether the transaction logs belong in the data directory instead of the default `logDir`, because only the
+ * data directory is on a volume. A volume that was last used with `logDir` keeps it even if it has no logs yet, because
+ * earlier versions of zk-entrypoint look for them only there.
+ */
+export function shouldLogToDataDir(dataDir: string, logDir: string, inspector: DirectoryInspector): boolean {
+  if (!inspector.isMounted?.(dataDir) || inspector.readLastLogDir?.(dataDir) === logDir) return false;
+  return chooseLogDirectory(dataDir, logDir, { ...inspector, findSeparateLogDirs: () => [] }) === dataDir;
 }
 
 /**

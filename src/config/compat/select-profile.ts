@@ -35,7 +35,7 @@ export function classifyForeignVariable(fullName: string, value: string): Foreig
   return { fullName, value, name: fullName, profiles };
 }
 
-interface ImageDetectionResult {
+export interface ImageDetectionResult {
   readonly profile?: ImageProfile | undefined;
   /**
    * Empty unless the variables belong to several images and no image could be chosen. It then has one variable per
@@ -73,6 +73,25 @@ export function detectImageProfile(
       ? candidates[0]
       : resolveMixedVariables(candidates, recognizedVariables, inspector);
   return { conflictingVariables: profile === undefined ? identifyingVariables : [], profile };
+}
+
+/**
+ * Detects the image again, with the format of ZOO_SERVERS as evidence. Two images read that variable, so on its own it
+ * identifies neither, and a single variable of Confluent's image would outweigh it. `list` is its value.
+ */
+export function detectImageProfileWithServerList(
+  variables: readonly ForeignVariable[],
+  list: string,
+  inspector: DirectoryInspector,
+): ImageDetectionResult {
+  const identifyImage = (variable: ForeignVariable): ForeignVariable => {
+    const withList = { ...variable, value: list };
+    return { ...withList, profiles: detectByServerList([withList]) };
+  };
+  return detectImageProfile(
+    variables.map((variable) => (variable.name === 'ZOO_SERVERS' ? identifyImage(variable) : variable)),
+    inspector,
+  );
 }
 
 /** For each ZooKeeper image, returns the first of the given variables that only this image reads, if there is one. */

@@ -17,9 +17,12 @@ import { findIgnoredServerList, readMountedConfig } from './mounted-zoo-cfg.ts';
 import {
   classifyForeignVariable,
   detectImageProfile,
+  detectImageProfileWithServerList,
   type ForeignVariable,
+  type ImageDetectionResult,
   imageProfiles,
 } from './select-profile.ts';
+import { countListedMembers } from './server-lists.ts';
 import { translateVariables } from './translate-variables.ts';
 
 interface TranslationResult {
@@ -39,13 +42,15 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
   const foreignVariables = input.foreignVariables.map(([name, value]) =>
     classifyForeignVariable(name, value),
   );
-  const detection = detectImageProfile(foreignVariables, hasReplicasOrEnsemble ? {} : input.inspector);
+  const mountedConfig = readMountedConfig(input, hasReplicasOrEnsemble);
+  const detection = hasReplicasOrEnsemble
+    ? detectImageProfile(foreignVariables)
+    : detectImage(foreignVariables, input, mountedConfig !== undefined);
   const hasMixedImages = from === undefined && detection.conflictingVariables.length > 1;
   const findings = hasMixedImages
     ? [createMixedImagesFinding(detection.conflictingVariables, hasReplicasOrEnsemble)]
     : [];
   if (hasMixedImages && !hasReplicasOrEnsemble) return { values: new Map(), findings };
-  const mountedConfig = readMountedConfig(input, hasReplicasOrEnsemble);
   if (mountedConfig !== undefined && 'code' in mountedConfig)
     return { values: new Map(), findings: [mountedConfig] };
 
@@ -83,6 +88,27 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
     }
   }
   return { values, findings };
+}
+
+/** Detects the image. If only ZOO_SERVERS lists an ensemble, the result is never an image that ignores that variable. */
+function detectImage(
+  foreignVariables: readonly ForeignVariable[],
+  { variables, readText, inspector }: TranslationInput,
+  hasMountedConfig: boolean,
+): ImageDetectionResult {
+  const detection = detectImageProfile(foreignVariables, inspector);
+  if (
+    detection.profile?.id !== 'confluent' ||
+    hasMountedConfig ||
+    isVariableSet('ZOOKEEPER_SERVERS', variables)
+  )
+    return detection;
+  const path = variables['ZOO_SERVERS_FILE']?.trim();
+  const file = path ? readText(path) : undefined;
+  const list = (file?.ok && file.text.trim()) || (variables['ZOO_SERVERS'] ?? '');
+  return countListedMembers(list) > 1
+    ? detectImageProfileWithServerList(foreignVariables, list, inspector)
+    : detection;
 }
 
 /**

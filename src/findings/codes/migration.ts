@@ -51,4 +51,11 @@ export const migrationCodes = {
       'A password is short or easy to guess. It is set in a variable of the ZooKeeper image that you are migrating from. zk-entrypoint accepts the password so that existing clients and members can still authenticate. The same password in a `ZK_*` variable would be rejected.',
     fix: 'After the migration, replace the weak password with a random password, for example from `openssl rand -base64 24`. docs/security.md describes how to rotate passwords.',
   },
+  'ZK-DIALECT-013': {
+    severity: 'error',
+    title: 'A server list would be ignored',
+    cause:
+      'A variable or a mounted file describes several members, but this server would be the only member. The variable may be misspelled, belong to another image than the other variables, or be overridden by a mounted zoo.cfg or by `ZK_REPLICAS=1`. Every container with these settings would accept writes on its own (split brain).',
+    fix: 'To run an ensemble, list its members in `ZK_ENSEMBLE`, and remove `ZK_REPLICAS=1`. If the servers have already run separately, their data differs: back up the one that you want to keep, and restore it into the ensemble on new volumes. To run a single server, remove the list that the message names.',
+  },
 } satisfies CodeDefinitions;

@@ -136,7 +136,7 @@ export async function resolvePod(
   }
   const isServerListUnknown =
     hasUnknownZooCfg ||
-    unknownVariables.some((candidate) => SERVER_LIST_VARIABLES.includes(candidate)) ||
+    unknownVariables.some((candidate) => SERVER_LIST_VARIABLES.includes(candidate.replace(/_FILE$/, ''))) ||
     (hasMissingSource && !SERVER_LIST_VARIABLES.some((candidate) => variables.has(candidate)));
   const unknownSettings = addDependentVariables([
     ...unknownVariables,

@@ -73,6 +73,7 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     [['/bitnami'], [...STANDALONE_ENV, ...KUBERNETES_ENV]],
     [['/data', '/datalog'], []],
     [['/data'], ['-e', 'ZOO_MY_ID=1']],
+    [['/var/lib/zookeeper/data'], STANDALONE_ENV],
     [['/zookeeper/data', '/zookeeper/txns'], []],
     [
       ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'],
@@ -192,7 +193,8 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
   });
 
   it('the container refuses to start if its transaction logs were on an anonymous volume that has been removed', async () => {
-    const flags = [...STANDALONE_ENV, ...mountNewVolumes('/var/lib/zookeeper/data')];
+    const logDirFlags = ['-e', 'ZK_DATA_LOG_DIR=/var/lib/zookeeper/txns'];
+    const flags = [...STANDALONE_ENV, ...logDirFlags, ...mountNewVolumes('/var/lib/zookeeper/data')];
     const first = await startContainer(flags);
     await first.waitUntilServing();
     await first.write();

@@ -1,16 +1,18 @@
-import { execaSync } from 'execa';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
+import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { migrate } from '../../support/migration/migrate.ts';
 import { SOURCE_IMAGES } from '../../support/migration/source-images.ts';
-import { getTestJavaHome, getTestZooKeeperHome } from '../../support/real-members.ts';
+import { canCreateMountNamespace, mountOnlyDataDir } from '../../support/migration/volume-layout.ts';
+import {
+  createEntrypointLaunch,
+  getTestJavaHome,
+  getTestZooKeeperHome,
+  restartMemberAndWait,
+  startMembers,
+} from '../../support/real-members.ts';
 import { LAUNCHER_PATH } from '../../support/run-program.ts';
 
-/**
- * Whether this machine allows mount namespaces. Each member needs its own, because the images to migrate from use fixed
- * absolute paths.
- */
-const canCreateMountNamespace =
-  execaSync('unshare', ['--map-root-user', '--mount', 'true'], { reject: false }).exitCode === 0;
 /**
  * The test skips ZooKeeper 3.4, because its server lists have no client ports and none of the images to migrate from
  * uses that version.
@@ -34,5 +36,33 @@ it.skipIf(isZooKeeper34 || !canCreateMountNamespace)(
       targetZkHome: home,
     };
     expect((await migrate(source, stage, 'in place')).problems).toEqual([]);
+  },
+);
+
+it('members with ZOO_SERVERS and a stray Confluent variable form one ensemble', async () => {
+  const launch: Launcher = (spec) => {
+    const ZOO_SERVERS = spec.memberAddresses
+      .map(({ id, host, serverPort, electionPort }) => `server.${id}=${host}:${serverPort}:${electionPort}`)
+      .join(' ');
+    return createEntrypointLaunch({ ZK_ENSEMBLE: '', ZOOKEEPER_CLIENT_PORT: '2181', ZOO_SERVERS })(spec);
+  };
+  const ensemble = await startMembers({ size: 2, launch });
+  onTestFinished(() => ensemble.close());
+  const [first, second] = ensemble.members;
+  await write(first, '/shared', 'one tree');
+  await expect.poll(() => read(second, '/shared')).toBe('one tree');
+});
+
+it.skipIf(!canCreateMountNamespace)(
+  'with a volume only at /var/lib/zookeeper/data, writes survive the removal of the container',
+  async () => {
+    const launch = createEntrypointLaunch();
+    const ensemble = await startMembers({ size: 1, launch: mountOnlyDataDir(launch, 'a') });
+    onTestFinished(() => ensemble.close());
+    const [member] = ensemble.members;
+    await write(member, '/acknowledged', 'kept');
+    await restartMemberAndWait(member, { launch: mountOnlyDataDir(launch, 'b') });
+    expect(await read(member, '/acknowledged')).toBe('kept');
+    expect(member.readLog()).not.toContain('ZK-VOLUME-018');
   },
 );

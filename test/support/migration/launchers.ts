@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   buildMinimalEnv,
   buildPlainServerCommand,
@@ -9,6 +8,7 @@ import {
   type MemberSpec,
 } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { SourceImage, SourceMember } from './source-images.ts';
+import { RUN_WITH_MOUNTS } from './volume-layout.ts';
 
 /** The paths of Java, zk-entrypoint and the two ZooKeeper distributions that a migration test uses. */
 export interface Installations {
@@ -37,8 +37,6 @@ const formatHostname = ({ statefulSet, domain }: PodNaming, id: number) =>
 
 /** The subdirectories of a member's directory that act as its volumes. */
 export const VOLUME_DIRECTORIES = ['volume', 'logs'];
-
-const RUN_WITH_MOUNTS = fileURLToPath(new URL('run-with-mounts', import.meta.url));
 
 /**
  * Simulates the image that the ensemble migrates from. It runs plain ZooKeeper with that image's zoo.cfg and

@@ -117,7 +117,7 @@ export const storageSettings = {
   }),
   dataLogDir: defineSetting('ZK_DATA_LOG_DIR', dedicatedDirectory, DEFAULT_DIRECTORIES.ZK_DATA_LOG_DIR, {
     description:
-      'The directory for the transaction log. It must be on a persistent volume. Do not change it while the member has data.',
+      'The directory for the transaction log. It must be on a persistent volume. If the default directory is not on a volume but ZK_DATA_DIR is, a new member uses ZK_DATA_DIR instead. Do not change it while the member has data.',
     setByImage: true,
     zooCfg: { dataLogDir: writeUnchanged },
   }),

@@ -16,8 +16,9 @@ type Environment = Readonly<Record<string, string>>;
  * - `empty`: an empty directory outside any volume
  * - `mount`: an empty volume
  * - `anonymous`: data on an anonymous Docker volume that the image declares
+ * - `last`: an empty directory outside any volume, which the state file names as the transaction log directory
  */
-const DIRECTORY_STATES = ['data', 'logs', 'apart', 'empty', 'mount', 'anonymous'];
+const DIRECTORY_STATES = ['data', 'logs', 'apart', 'empty', 'mount', 'anonymous', 'last'];
 
 /**
  * Builds the configuration for one test case. A key that starts with a slash describes a directory or file.
@@ -35,11 +36,12 @@ function resolveCase({ HOSTNAME = 'abc123', ...rest }: Environment) {
     findData: (path: string) =>
       hasState(path, 'data', 'logs', 'anonymous')
         ? 'data'
-        : hasState(path, 'empty', 'mount')
+        : hasState(path, 'empty', 'mount', 'last')
           ? 'empty'
           : 'absent',
     hasTransactionLogs: (path: string) => hasState(path, 'logs'),
     findSeparateLogDirs: () => Object.keys(paths).filter((path) => hasState(path, 'apart')),
+    readLastLogDir: () => Object.keys(paths).find((path) => hasState(path, 'last')),
     isMounted: (path: string) => hasState(path, 'data', 'logs', 'mount'),
   } as const;
   const machine = createFakeMachine({

@@ -143,7 +143,8 @@ describe('check --manifest on a Compose service', () => {
     ["'${DATA}:/var/lib/zookeeper'", []],
     ['d:/var/lib/zk', ['ZK-MANIFEST-014']],
     ['d:/var/lib', ['ZK-MANIFEST-014']],
-    ['d:/var/lib/zookeeper/data', ['ZK-MANIFEST-014']],
+    ['d:/var/lib/zookeeper/data', []],
+    ['d:/var/lib/zookeeper/log', ['ZK-MANIFEST-014']],
     ['/var/lib/zookeeper', ['ZK-MANIFEST-014']],
   ])(
     'the check warns of data loss unless persistent volumes cover the data and transaction log directories (volumes %s, expected codes %j)',
@@ -164,7 +165,7 @@ describe('check --manifest on a Compose service', () => {
 
   it('a Compose file named compose.json is not also treated as an override file for itself', async () => {
     const result = await checkService(
-      'image: zk-entrypoint\nenvironment: [ZK_REPLICAS=1]\nvolumes: [d:/var/lib/zookeeper/data]',
+      'image: zk-entrypoint\nenvironment: [ZK_REPLICAS=1]\nvolumes: [d:/var/lib/zk]',
       'compose.json',
     );
     expect(listCodes(result)).toEqual(['ZK-MANIFEST-014']);
