@@ -327,7 +327,12 @@ export const commandDefinitions = {
     createMemberCommand('consent', {
       summary: 'allow a waiting member to start after data loss or a change of the voter list',
       example: 'kubectl exec zk-2 -- zk-entrypoint consent 1f0c9a3e',
-    }).argument('<token>', 'the one-time confirmation token from the log of the waiting member'),
+    })
+      .argument('<token>', 'the one-time confirmation token from the log of the waiting member')
+      .option(
+        '--allow-empty-majority',
+        'let a majority of the voters start without data, which can lose all data',
+      ),
 };
 
 export type FlagsOf<Name extends keyof typeof commandDefinitions> = Readonly<

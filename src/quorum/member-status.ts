@@ -54,6 +54,8 @@ export const MemberStatusSchema = v.object({
   known: ServerIdsSchema,
   /** True while the supervisor waits and has not started ZooKeeper yet. */
   waiting: v.boolean(),
+  /** Whether a member without data votes. It is `pending` while the member checks an operator's consent to do so. */
+  emptyVote: v.optional(v.picklist(['pending', 'yes', 'no'])),
   /** The first epoch after the last restore of the ensemble. Absent if the ensemble was never restored. */
   restored: v.optional(CountSchema),
   /** An id of the data that `kubectl zk restore` or ZK_RESTORE_FROM restored on this member. */

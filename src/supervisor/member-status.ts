@@ -42,6 +42,7 @@ export function buildMemberStatus(
     volume: hasNoEnsembleData(volume) ? 'empty' : 'data',
     known: getLastServedVoters(observation),
     waiting: isWaiting,
+    ...(observation.emptyVote && hasNoEnsembleData(volume) && { emptyVote: observation.emptyVote }),
     ...describeMembership(observation, reconfigAvailability),
     ...readSecuritySteps(buildZooCfgEntries(input)),
     ...(isRemoved ? { isRemoved } : {}),

@@ -182,6 +182,21 @@ function decideInitialStart({ myid, initialIds, hasNeverServed, peers }: StartMo
 }
 
 /**
+ * Returns the configuration in which a member that has lost its volume is a voter, according to the members that still
+ * have data. Without that voter they may never have a quorum again, so it must be able to ask for consent to vote.
+ */
+export function findSurvivorsConfig(
+  myid: number,
+  peers: readonly Peer[],
+): CommittedConfiguration | undefined {
+  if (peers.some(({ mode }) => isInQuorum(mode))) return undefined;
+  const newestConfig = peers
+    .flatMap(({ status, committed }) => (status?.volume === 'data' && committed) || [])
+    .reduce<CommittedConfiguration | undefined>(pickNewerConfig, undefined);
+  return newestConfig && listConfigVoterIds(newestConfig).includes(myid) ? newestConfig : undefined;
+}
+
+/**
  * Creates the log entry (finding) that explains why this member cannot start yet, and lists the unreachable
  * peers.
  */
@@ -197,12 +212,14 @@ const WAIT_MESSAGES = {
   'no-quorum': {
     problem:
       'this member has no committed configuration that includes it, and waits until a quorum is serving so that it can join',
-    remedy: 'start the members of the ensemble (zk-entrypoint status lists them)',
+    remedy:
+      'start the members of the ensemble (zk-entrypoint status lists them); if most have lost their volumes, see "Recover from quorum loss" in the manual',
   },
   'peer-unreachable': {
     problem:
       'this member has no data and waits until all members have responded, because one of them may have a committed configuration',
-    remedy: 'start all initial members (ZK_REPLICAS or ZK_ENSEMBLE)',
+    remedy:
+      'start all initial members (ZK_REPLICAS or ZK_ENSEMBLE); if only other members are missing and they are gone for good, restart this member',
   },
   'not-bootstrapped': {
     problem:

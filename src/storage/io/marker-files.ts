@@ -55,6 +55,10 @@ export function writeConsentFile(directory: string, token: string): void {
   replaceFileSync(join(directory, CONSENT_FILE), `${token}\n`, 0o600);
 }
 
+export function hasConsentFile(directory: string): boolean {
+  return existsSync(join(directory, CONSENT_FILE));
+}
+
 /**
  * Reads the token with which the operator overrides a startup error, and deletes its file so that it is used
  * only once.

@@ -7,6 +7,7 @@ import { makePlan } from '../../config/render/plan.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import type { Consent } from '../../config/settings/types/consent-list.ts';
 import { readStoredDynamicConfig, type StoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts';
+import type { MemberStatus } from '../../quorum/member-status.ts';
 import { type Peer, verifyPeerIdentity } from '../../quorum/peer.ts';
 import { getEnsembleForStartMode } from '../../quorum/reconfig/start-mode.ts';
 import { isVoterSetUnchanged, type VoterChangeInput } from '../../quorum/startup/static-list-change.ts';
@@ -68,6 +69,8 @@ export interface Observation {
    * from the `consent` command.
    */
   readonly usedConsents: readonly Consent[];
+  /** Whether this member votes although it has no data. See `MemberStatus.emptyVote`. */
+  readonly emptyVote?: MemberStatus['emptyVote'] | undefined;
   /**
    * The ensemble that the settings describe. This field is set only with dynamic membership, and is cleared once the
    * member has decided how to start (bootstrap, resume, join or static list).

@@ -2,7 +2,7 @@ import type { Member } from '../../config/ensemble/member.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import { findRemovedVoters } from '../../storage/state-file.ts';
 import type { MemberState } from '../member-state.ts';
-import type { Observation } from './observation.ts';
+import { getValidatedPeers, type Observation } from './observation.ts';
 import type { PeerQuery, StartupServices } from './services.ts';
 
 /** The timeout of the first query of the peers. It is short, because every startup waits for this query. */
@@ -15,15 +15,20 @@ const LATER_QUERY_TIMEOUT_MS = 2_000;
 
 /**
  * Returns the members to query. While a member with dynamic membership is still deciding how to start, it queries all
- * members in the settings and in the committed configuration. Otherwise it queries the current server list, and any
- * voters that were removed from the list since its previous start.
+ * members in the settings and in the committed configurations of itself and its peers. After scaling, the settings alone
+ * may not list a quorum. Otherwise it queries the current server list, and any voters that were removed from the list
+ * since its previous start.
  */
-export function selectPeersToQuery({ member, volume, desiredEnsemble }: Observation): readonly Member[] {
+export function selectPeersToQuery(observation: Observation): readonly Member[] {
+  const { member, volume, desiredEnsemble } = observation;
   if (desiredEnsemble === undefined)
     return [...member.peers, ...findRemovedVoters(volume.stateData, member.config.ensemble)];
   const committedMembers = volume.membership.configuration?.members ?? [];
+  const reportedMembers = [member, ...getValidatedPeers(observation)].flatMap(
+    ({ committed }) => committed?.members ?? [],
+  );
   const membersById = new Map(
-    [...desiredEnsemble.members, ...committedMembers].map((peer) => [peer.id, peer]),
+    [...reportedMembers, ...desiredEnsemble.members, ...committedMembers].map((peer) => [peer.id, peer]),
   );
   membersById.delete(desiredEnsemble.myid);
   return [...membersById.values()];

@@ -8,6 +8,7 @@ export const consentKinds = [
   'trust-empty-snapshots',
   'downgrade',
   'other-list',
+  'empty-majority',
 ] as const;
 export type ConsentKind = (typeof consentKinds)[number];
 

@@ -5,6 +5,7 @@ import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-lis
 import {
   createMembershipWaitFinding,
   decideStartMode,
+  findSurvivorsConfig,
   getEnsembleForStartMode,
   type StartModeDecision,
 } from '../../../quorum/reconfig/start-mode.ts';
@@ -25,8 +26,15 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
   return async (observation) => {
     const { desiredEnsemble } = observation;
     if (desiredEnsemble === undefined) return PASS;
-    const startMode = await chooseConfirmedStartMode(observation, desiredEnsemble, services);
+    const { startMode, peers } = await chooseConfirmedStartMode(observation, desiredEnsemble, services);
     if (startMode.kind === 'wait') {
+      const { volume } = observation;
+      const isVolumeLost = hasNoEnsembleData(volume) && startMode.reason !== 'static-list';
+      const configuration = isVolumeLost ? findSurvivorsConfig(desiredEnsemble.myid, peers) : undefined;
+      // The vote gate now waits for an operator's consent. `desiredEnsemble` stays set, so that the next round chooses
+      // the start mode again: a single peer's configuration may be outdated.
+      if (configuration !== undefined)
+        return { kind: 'pass', observed: { member: resolveMember({ kind: 'resume', configuration }) } };
       const reason = startMode.reason;
       const { problem, remedy } = createMembershipWaitFinding(reason, getValidatedPeers(observation));
       // The pod reports ready while it waits for an unreachable peer. Otherwise a new ensemble with
@@ -83,17 +91,16 @@ async function chooseConfirmedStartMode(
   observation: Observation,
   desiredEnsemble: Ensemble,
   services: StartupServices,
-): Promise<StartModeOrWait> {
+): Promise<{ readonly startMode: StartModeOrWait; readonly peers: readonly Peer[] }> {
   const startMode = chooseStartMode(observation, desiredEnsemble);
-  if (startMode.kind !== 'bootstrap' || !hasNoEnsembleData(observation.volume)) return startMode;
+  if (startMode.kind !== 'bootstrap' || !hasNoEnsembleData(observation.volume))
+    return { startMode, peers: getValidatedPeers(observation) };
   const endpoints = await services.queryServiceEndpoints(SERVICE_QUERY_TIMEOUT_MS);
   // Exclude this member from the endpoints of the Service. It is recognized by the random process id in /status
   // (`instance`), because the Service may list it under an address that is not local.
   const otherEndpoints = endpoints.filter((peer) => peer.status?.instance !== observation.member.instance);
-  return chooseStartMode(
-    { ...observation, responses: [...observation.responses, ...otherEndpoints] },
-    desiredEnsemble,
-  );
+  const widened = { ...observation, responses: [...observation.responses, ...otherEndpoints] };
+  return { startMode: chooseStartMode(widened, desiredEnsemble), peers: getValidatedPeers(widened) };
 }
 
 function describeStartMode(startMode: StartMode): string {

@@ -18,7 +18,8 @@ import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../obser
 import { type Gate, type GateOutcome, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
-const DEFAULT_REMEDY = 'start all members with the same ZK_RESTORE_FROM';
+const DEFAULT_REMEDY =
+  'start the other members, or repair their nodes; in a new ensemble, all need the same ZK_RESTORE_FROM';
 const UPLOAD_REMEDY =
   'see the log of the restore job, or run kubectl zk restore with the archive; to start with no data, unset ZK_RESTORE_FROM';
 
@@ -96,7 +97,9 @@ export function createArchiveGate(
     const decision = decideArchiveBootstrap(myid, member.voters, getValidatedPeers(observation));
     if (decision.kind === 'skip') return PASS;
     if (decision.kind === 'wait')
-      return createWaitOutcome(`this member waits to restore ${archiveName}: ${decision.reason}`);
+      return createWaitOutcome(
+        `this member has no data, and waits to restore ${isUpload ? 'an archive' : source} only if the ensemble is new: ${decision.reason}`,
+      );
     return attemptRestore(decision.expected);
   };
 

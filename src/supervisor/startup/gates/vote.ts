@@ -1,6 +1,7 @@
 import type { ConsentKind } from '../../../config/settings/types/consent-list.ts';
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { type BootstrapDecision, decideBootstrap } from '../../../quorum/startup/bootstrap.ts';
+import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
 import { deriveConsent, formatConsentHint, includesConsent } from '../../../storage/consent-token.ts';
 import { createConsentUsedFinding } from '../../../storage/overridable-errors.ts';
@@ -18,9 +19,19 @@ import {
 } from '../observation.ts';
 import type { Gate, GateResult } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
+import type { StartupWait } from '../waiting.ts';
 
 const EMPTY_VOTE_WARNING =
   'read "Recover from quorum loss" in the manual first, because all data can be lost if a majority of the voters start empty';
+
+const CONSENT_CHECK_WAIT: StartupWait = {
+  reason: 'data',
+  message: 'this member has received consent to vote without data, and checks how many others do',
+  remedy: 'wait a moment',
+  isReady: true,
+  // Longer than a supervisor caches /status (RESPONSE_CACHE_MS), so that the peers see the announcement first.
+  retryDelayMs: 500,
+};
 
 /**
  * Creates the last startup check, which protects acknowledged writes. It passes only if this member's vote can neither
@@ -44,20 +55,18 @@ export function createVoteGate(services: StartupServices): Gate {
     const voterCheck = checkVoterSet(observation);
     if (voterCheck.kind === 'refuse') return { kind: 'refuse', findings: [voterCheck.finding] };
     if (voterCheck.kind === 'wait') {
-      const consentResult = applyConsentIfGiven(
-        'other-list',
-        'this member votes with its own server list',
-        observation,
-        services,
-      );
-      observation = consentResult.observation;
-      if (!consentResult.isAccepted) {
+      if (findGivenConsent(['other-list'], observation, services) === undefined) {
         const remedy = `${voterCheck.finding.remedy}; ${formatConsentAdvice('other-list', observation, services)}`;
         return {
           kind: 'wait',
           wait: { reason: 'lists', message: voterCheck.finding.problem, remedy, isReady: false },
         };
       }
+      const effect = 'this member votes with its own server list';
+      observation = {
+        ...recordConsent('other-list', effect, observation, services),
+        volume: services.readVolume(),
+      };
     }
     // If this member's voter set has changed, query the peers again. Their first responses were collected before this
     // member published the new set in /status.
@@ -82,55 +91,96 @@ export function createVoteGate(services: StartupServices): Gate {
       return allowStart(observation, { isBootstrapping: true });
     }
 
-    const consentResult = applyConsentIfGiven(
-      'empty-volume',
-      'this member votes without data',
-      observation,
-      services,
-    );
-    observation = consentResult.observation;
-    if (consentResult.isAccepted) return allowStart(observation, { isBootstrapping: true });
-    const remedy = `${EMPTY_VOTE_WARNING}; ${formatConsentAdvice('empty-volume', observation, services)}`;
-    const findings = decision.hasLostData ? [createDataLossFinding(observation.member, remedy)] : [];
-    return {
-      kind: 'wait',
-      wait: { reason: 'data', message: decision.message, remedy, isReady: true, findings },
-      observed: observation,
-    };
+    return awaitConsentToVote(observation, decision, services);
   };
 }
 
 function allowStart(observation: Observation, decided: { isBootstrapping: boolean }): GateResult {
-  return { kind: 'pass', observed: observation, decided };
+  const emptyVote = decided.isBootstrapping || !hasNoVote(observation) ? 'yes' : 'no';
+  return { kind: 'pass', observed: { ...observation, emptyVote }, decided };
 }
 
 /**
- * Checks whether an operator has overridden a safety check with a token in ZK_CONSENT or with `zk-entrypoint consent`.
- * If so, the volume is read again, because the override must apply to its current contents. The returned observation
- * includes that new read.
+ * Makes a member without data wait until an operator allows it to vote. The `empty-volume` token is enough as long as
+ * the voters without data stay a minority. The `empty-majority` token always is.
  */
-function applyConsentIfGiven(
+function awaitConsentToVote(
+  observation: Observation,
+  { message, hasLostData }: Extract<BootstrapDecision, { kind: 'wait' }>,
+  services: StartupServices,
+): GateResult {
+  const { member, volume } = observation;
+  const givenKind = findGivenConsent(['empty-majority', 'empty-volume'], observation, services);
+  const wasAnnounced = observation.emptyVote === 'pending';
+  const decision = decideEmptyVote({
+    myid: member.config.ensemble.myid,
+    voters: member.voters,
+    peers: getValidatedPeers(observation),
+    consentedPods: member.config.settings.consents
+      .filter(({ kind }) => kind === 'empty-volume' || kind === 'empty-majority')
+      .map(({ pod }) => pod),
+  });
+  if (givenKind === 'empty-majority' || (wasAnnounced && decision.kind === 'allow')) {
+    // The volume is read again, because the consent must apply to its current contents.
+    const current = { ...observation, volume: services.readVolume() };
+    if (!hasNoEnsembleData(current.volume))
+      return { kind: 'recheck', observed: { ...current, emptyVote: undefined } };
+    const consented = recordConsent('empty-volume', 'this member votes without data', observation, services);
+    return allowStart({ ...consented, volume: current.volume }, { isBootstrapping: true });
+  }
+  if (decision.kind !== 'refuse' && (wasAnnounced || givenKind !== undefined))
+    return { kind: 'wait', wait: CONSENT_CHECK_WAIT, observed: { ...observation, emptyVote: 'pending' } };
+
+  const remedy =
+    decision.kind === 'refuse'
+      ? formatEmptyMajorityAdvice(decision.reason, observation, services)
+      : `${EMPTY_VOTE_WARNING}; ${formatConsentAdvice('empty-volume', observation, services)}`;
+  const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, remedy)] : [];
+  return {
+    kind: 'wait',
+    wait: { reason: 'data', message, remedy, isReady: true, findings },
+    observed: { ...observation, emptyVote: undefined },
+  };
+}
+
+/** Returns the first kind for which ZK_CONSENT or the `consent` command has supplied the token. */
+function findGivenConsent(
+  kinds: readonly ConsentKind[],
+  { member, volume }: Observation,
+  services: StartupServices,
+): ConsentKind | undefined {
+  const token = services.consumeConsentToken();
+  return kinds.find((kind) => {
+    const consent = deriveConsent(kind, services.getConsentState(volume));
+    return token === consent.token || includesConsent(member.config.settings.consents, consent);
+  });
+}
+
+/** Reports that an operator has overridden a safety check, and adds the consent to the observation. */
+function recordConsent(
   kind: ConsentKind,
   effectDescription: string,
   observation: Observation,
   services: StartupServices,
-): { readonly isAccepted: boolean; readonly observation: Observation } {
-  const configuredConsents = observation.member.config.settings.consents;
+): Observation {
   const consent = deriveConsent(kind, services.getConsentState(observation.volume));
-  const hasConsent =
-    services.consumeConsentToken() === consent.token || includesConsent(configuredConsents, consent);
-  if (!hasConsent) return { isAccepted: false, observation };
-  const volume = services.readVolume();
-  if (kind === 'empty-volume' && !hasNoEnsembleData(volume))
-    return { isAccepted: false, observation: { ...observation, volume } };
   const findings = [createConsentUsedFinding(kind, effectDescription)];
-  // The notice that the token was used stays as long as ZK_CONSENT contains the token, to remind the user to remove it.
-  // A token from the `consent` command needs no reminder, because its file is already deleted.
-  services.findingStore.recordCheck(kind, findings, () =>
-    includesConsent(configuredConsents, consent) ? findings : [],
-  );
-  const usedConsents = [...observation.usedConsents, consent];
-  return { isAccepted: true, observation: { ...observation, volume, usedConsents } };
+  // The notice that the token was used stays as long as ZK_CONSENT has a token for this pod, to remind the user to
+  // remove it. A token from the `consent` command needs no reminder.
+  const isConfigured = observation.member.config.settings.consents.some(({ pod }) => pod === consent.pod);
+  services.findingStore.recordCheck(kind, findings, () => (isConfigured ? findings : []));
+  return { ...observation, usedConsents: [...observation.usedConsents, consent] };
+}
+
+function formatEmptyMajorityAdvice(
+  reason: string,
+  { volume }: Observation,
+  services: StartupServices,
+): string {
+  const state = services.getConsentState(volume);
+  const hint = formatConsentHint(deriveConsent('empty-majority', state));
+  const command = `zk-entrypoint consent ${deriveConsent('empty-volume', state).token} --allow-empty-majority`;
+  return `start a member that has data, because with this member a majority could vote without data, and all data can be lost (${reason}); ${hint}, or run in this container: ${command}`;
 }
 
 function formatConsentAdvice(kind: ConsentKind, { volume }: Observation, services: StartupServices): string {
@@ -158,15 +208,19 @@ export function checkVoterSet(observation: Observation): VoterChangeDecision {
 
 /** Decides whether a member without data joins the ensemble, bootstraps it, or waits. */
 function decideStartWithoutData(observation: Observation): BootstrapDecision {
-  const { member, volume } = observation;
+  const { member } = observation;
   return decideBootstrap({
     myid: member.config.ensemble.myid,
     voters: member.voters,
     lastServedVoters: getLastServedVoters(observation),
     peers: excludeFormerMembers(member, getValidatedPeers(observation)),
     isRestoring: getRestoreEpoch(observation) !== undefined,
-    hasNoVote: volume.data === 'empty' && hasFeature(member.config.distribution.version, 'autocreate'),
+    hasNoVote: hasNoVote(observation),
   });
+}
+
+function hasNoVote({ member, volume }: Observation): boolean {
+  return volume.data === 'empty' && hasFeature(member.config.distribution.version, 'autocreate');
 }
 
 function createDataLossFinding(member: MemberDescription, remedy: string): Finding {

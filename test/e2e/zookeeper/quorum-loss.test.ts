@@ -1,0 +1,72 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { read, stop, wipeMemberVolume, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import {
+  createEntrypointLaunch,
+  fetchMemberFindingCodes,
+  getTestZooKeeperHome,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
+
+/** ZooKeeper 3.4 does not support dynamic reconfiguration. */
+const isZooKeeper34 = getTestZooKeeperHome().includes('zookeeper-3.4');
+
+const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
+  fetchVerboseStatus({ host, port, timeoutMs: 2_000 });
+
+async function waitForToken(member: LocalMember): Promise<string> {
+  const findToken = async () =>
+    /zk-entrypoint consent (\w{8})/.exec((await fetchStatus(member))?.waiting?.remedy ?? '')?.[1];
+  await expect.poll(findToken).toBeDefined();
+  return (await findToken()) ?? '';
+}
+
+it('of two consents at the same moment, the one that would make an empty majority is refused unless it has --allow-empty-majority', async () => {
+  const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch() });
+  onTestFinished(() => ensemble.close());
+  const [, two, three] = ensemble.members;
+  for (const member of [two, three]) member.start();
+  const commands = await Promise.all(
+    [two, three].map(async (member) => ({ member, args: ['consent', await waitForToken(member)] })),
+  );
+  const results = await Promise.all(
+    commands.map(async (command) => ({ ...command, ...(await command.member.run(command.args)) })),
+  );
+  expect(results.map(({ exitCode }) => exitCode).toSorted()).toEqual([0, 69]);
+  const { member, args, stderr } = results.find(({ exitCode }) => exitCode === 69) as (typeof results)[0];
+  expect(stderr).toContain(`${args.join(' ')} --allow-empty-majority`);
+  expect(await member.run(args)).toMatchObject({ exitCode: 69 });
+  expect(member.jvmPid()).toBeUndefined();
+
+  expect(await member.run([...args, '--allow-empty-majority'])).toMatchObject({ exitCode: 0 });
+  await waitForServingMembers(two, three);
+});
+
+describe.skipIf(isZooKeeper34)('quorum loss after scaling', () => {
+  it('an empty member offers its token with the voters of the survivors, also while another member is down', async () => {
+    const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
+    const ensemble = await createLocalEnsemble({ size: 4, launch });
+    onTestFinished(() => ensemble.close());
+    const [one, two, three, four] = ensemble.members;
+    const initialList = { memberAddresses: ensemble.memberAddresses.slice(0, 3) };
+    for (const member of [one, two, three]) member.start(initialList);
+    await waitForServingMembers(one, two, three);
+    four.start();
+    for (const member of [one, four])
+      await expect.poll(async () => (await fetchStatus(member))?.member?.voters).toEqual([1, 2, 3, 4]);
+    await write(one, '/kept', 'yes');
+
+    await stop(two, three);
+    for (const member of [two, three]) wipeMemberVolume(member);
+    two.start(initialList);
+    const token = await waitForToken(two);
+    expect(await fetchMemberFindingCodes(two)).not.toContain('ZK-VOLUME-028');
+    expect(await two.run(['consent', token], initialList)).toMatchObject({ exitCode: 0 });
+    await waitForServingMembers(one, two, four);
+    three.start(initialList);
+    await waitForServingMembers(three);
+    for (const member of ensemble.members) expect(await read(member, '/kept')).toBe('yes');
+  });
+});
