@@ -7,8 +7,9 @@
  * leader's snapshot, and never logs them (Learner.syncWithLeader).
  */
 import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
-import { formatZxid, isEpochStart, maxZxid } from '../zookeeper/zxid.ts';
+import { formatZxid, isEpochStart, makeZxid, maxZxid } from '../zookeeper/zxid.ts';
 import type { DataFile } from './data-files.ts';
+import { NO_REACH, type Reach } from './reach.ts';
 import { FILE_HEADER_BYTES } from './snapshot-header.ts';
 import type { SnapshotSummary } from './snapshot-scanner.ts';
 import {
@@ -20,6 +21,12 @@ import {
   parseLog,
   readTreeDigest,
 } from './txn-log.ts';
+
+/**
+ * The zxid at which epoch 1 starts. Every member of a new ensemble writes a snapshot with this zxid, before
+ * the first transaction.
+ */
+export const FIRST_EPOCH_ZXID = makeZxid(1, 0);
 
 /** The zxid and the time of a transaction. */
 interface TransactionPoint {
@@ -50,6 +57,8 @@ export interface RecoveryChainOptions {
    */
   readonly consistentFrom?: bigint;
   readonly laterSnapshots?: readonly LaterSnapshot[];
+  /** How far the volume once reached. The logs must lead through each of these zxids, up to `endZxid`. */
+  readonly reach?: Reach | undefined;
   /**
    * The zxid at which to stop reading the logs. It is an error if they end earlier. By default, they are read
    * to their end.
@@ -78,6 +87,7 @@ export type ChainGap = { readonly after: bigint } & (
   | { readonly kind: 'unreached-snapshot'; readonly file: DataFile; readonly isAtEnd: boolean }
   | { readonly kind: 'torn-log' | 'bad-header' | 'bad-checksum' | 'digest-mismatch'; readonly file: DataFile }
   | { readonly kind: 'ends-early'; readonly needed: bigint }
+  | { readonly kind: 'lost-transactions'; readonly needed: bigint; readonly isAtEnd: boolean }
 );
 
 /** The byte range of a transaction log that holds the transactions to replay after the base snapshot. */
@@ -247,6 +257,8 @@ export class RecoveryChainBuilder {
   readonly #firstConsistentZxid: bigint;
   /** The snapshots whose zxid is above the last transaction read so far, oldest first. */
   readonly #unreachedSnapshots: LaterSnapshot[];
+  /** The zxids that the volume once had, from the base snapshot on, oldest first. */
+  readonly #recordedZxids: readonly bigint[];
   readonly #segments: LogSegment[] = [];
   #gap: ChainGap | undefined;
   #isComplete = false;
@@ -264,13 +276,17 @@ export class RecoveryChainBuilder {
   #damagedLog: { readonly file: DataFile; readonly ending: LogEnding } | undefined;
 
   constructor(options: RecoveryChainOptions) {
-    const { base, consistentFrom = base, laterSnapshots = [], endZxid } = options;
+    const { base, consistentFrom = base, laterSnapshots = [], reach = NO_REACH, endZxid } = options;
     this.#options = options;
     this.#firstConsistentZxid = consistentFrom;
     this.#lastZxid = base;
     this.#unreachedSnapshots = laterSnapshots
       .filter(({ file }) => file.zxid > base && file.zxid <= (endZxid ?? file.zxid))
       .toSorted((a, b) => Number(a.file.zxid - b.file.zxid));
+    // If a snapshot at the start of an epoch still exists, its content shows whether the logs lead up to it.
+    const isExistingSnapshot = (zxid: bigint) =>
+      isEpochStart(zxid) && laterSnapshots.some(({ file }) => file.zxid === zxid);
+    this.#recordedZxids = reach.zxids.filter((zxid) => zxid > base && !isExistingSnapshot(zxid));
   }
 
   /** Returns a sink for the content of the next log. Its `write` returns false once the rest of the log is not needed. */
@@ -342,9 +358,11 @@ export class RecoveryChainBuilder {
     // epoch numbers its transactions from 1, without gaps.
     const startsEpoch = epochOfZxid(zxid) > epochOfZxid(this.#lastZxid) && isEpochStart(zxid - 1n);
     if (!startsEpoch) return this.#recordGap({ kind: 'missing-transactions', file, next: zxid });
-    // At an epoch change, the zxids cannot show whether the last transactions of the old epoch are missing.
-    // The digest of the data tree can show that if the new epoch starts with createSession. That transaction
-    // changes no znode, so its digest must equal the digest of the transaction before it.
+    // At an epoch change, the zxids cannot show whether transactions are missing, but the recorded reach can.
+    const needed = this.#recordedZxids.findLast((recorded) => recorded > this.#lastZxid && recorded < zxid);
+    if (needed !== undefined) return this.#recordGap({ kind: 'lost-transactions', needed, isAtEnd: false });
+    // Archives and copied data files have no recorded reach. Their digests show a gap if the new epoch starts
+    // with createSession, which changes no znode and so must have the digest of the transaction before it.
     const digest =
       this.#lastDigest !== undefined && isCreateSessionRecord(record) ? readTreeDigest(record) : undefined;
     return (
@@ -395,8 +413,21 @@ export class RecoveryChainBuilder {
     else this.#segments.push({ file, firstZxid: zxid, start, end });
   }
 
+  /** Checks that the logs do not end before a recorded zxid. If they do, records a gap and returns false. */
+  #checkRecordedEnd(): boolean {
+    const { endZxid, reach } = this.#options;
+    const needed = maxZxid(
+      0n,
+      ...[...this.#recordedZxids, reach?.end ?? 0n].filter((zxid) => zxid <= (endZxid ?? zxid)),
+    );
+    return (
+      needed <= this.#lastZxid ||
+      this.#recordGap({ kind: 'lost-transactions', needed, isAtEnd: !this.#isComplete })
+    );
+  }
+
   #checkEndOfLogs(): void {
-    if (!this.#checkSnapshotsBefore(undefined, !this.#isComplete)) return;
+    if (!this.#checkRecordedEnd() || !this.#checkSnapshotsBefore(undefined, !this.#isComplete)) return;
     const { endZxid = 0n } = this.#options;
     const requiredZxid = maxZxid(this.#firstConsistentZxid, isEpochStart(endZxid) ? 0n : endZxid);
     if (this.#lastZxid < requiredZxid) this.#recordGap({ kind: 'ends-early', needed: requiredZxid });
@@ -436,6 +467,8 @@ export function describeGap(gap: ChainGap): string {
       return `${gap.file.name} has a transaction with a wrong checksum`;
     case 'digest-mismatch':
       return `the data digests in ${gap.file.name} show that transactions after zxid ${lastZxidBeforeGap} are missing`;
+    case 'lost-transactions':
+      return `this volume had reached zxid ${formatZxid(gap.needed)}, but the transactions after zxid ${lastZxidBeforeGap} are missing, so a transaction log or snapshot was removed or truncated`;
     case 'ends-early':
       return `the transaction logs end at zxid ${lastZxidBeforeGap} but must reach zxid ${formatZxid(gap.needed)}`;
   }

@@ -94,6 +94,14 @@ export function checkNewestLog({ listing, ignoredTransactions }: VolumeContents)
   ];
 }
 
+/**
+ * Checks whether the data is intact but ends earlier than it once did. An operator can accept that loss, unlike a gap in
+ * the middle, which would leave a state that the ensemble never had.
+ */
+export function isLostEnd(gap: ChainGap): boolean {
+  return gap.kind === 'lost-transactions' && gap.isAtEnd;
+}
+
 /** Creates the startup error for transactions that are missing from the logs or cannot be read. */
 export function createGapFinding({ data, log }: VolumeListing, gap: ChainGap): Finding {
   const subject = 'file' in gap ? `${log.path}/${gap.file.name}` : log.path;

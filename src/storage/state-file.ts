@@ -11,6 +11,7 @@ import { HistorySchema } from './history.ts';
 export const STATE_FILE_NAME = 'zk-entrypoint.json';
 
 const IntegerSchema = v.pipe(v.number(), v.safeInteger());
+const ZxidSchema = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,16}$/));
 
 /** The voters and the epoch at the time of a member's last startup. */
 const StartupVotersSchema = v.object({
@@ -19,6 +20,11 @@ const StartupVotersSchema = v.object({
   epoch: IntegerSchema,
   /** The host of each voter, by id. Absent in state files of earlier versions. */
   hosts: v.optional(v.record(v.string(), v.string())),
+  /**
+   * The last zxid in the transaction log when that server exited. It is stored here because every version of
+   * zk-entrypoint replaces this object at the next start, after which a leader may truncate the log.
+   */
+  ended: v.optional(ZxidSchema),
 });
 
 /**
@@ -69,6 +75,8 @@ const StateFileSchema = v.object({
    * each clean shutdown also invalidates the earlier tokens.
    */
   lastCleanStop: v.nullable(v.string()),
+  /** How far the volume has reached (see reach.ts), and the length of the list `consents` at that time. */
+  reached: v.optional(v.object({ zxids: listOf(ZxidSchema), consents: IntegerSchema })),
   /**
    * The error with which ZooKeeper last failed to load this data. Removed once the server has served again.
    */

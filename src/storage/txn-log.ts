@@ -175,7 +175,8 @@ export class LogParser {
   }
 }
 
-function parseRecord(
+/** Parses the record at `position` of a buffer that starts at `fileOffset` of a transaction log. */
+export function parseRecord(
   bytes: Uint8Array,
   view: DataView,
   position: number,

@@ -7,7 +7,7 @@ import {
   parseZooKeeperVersion,
   type ZooKeeperVersion,
 } from '../zookeeper/version.ts';
-import type { DataDirListing, VolumeListing } from './data-files.ts';
+import type { DataDirListing, DataFile, VolumeListing } from './data-files.ts';
 import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';
 import { checkMountPersistence, isAnonymousVolume, type MountedDirectory } from './mounts.ts';
 import {
@@ -21,6 +21,7 @@ import {
   checkNewestLog,
   checkTruncatedSnapshots,
   createGapFinding,
+  isLostEnd,
   type VolumeContents,
 } from './snapshot-findings.ts';
 
@@ -40,6 +41,8 @@ export interface VolumeValidationOptions {
   readonly version: ZooKeeperVersion;
   readonly lastStart: LastStart | undefined;
   readonly consents: ConsentChecker | undefined;
+  /** True if a server without peers, from which it could get missing data, starts on a volume without a state file. */
+  readonly isSoleMigration?: boolean;
 }
 
 /** The ZooKeeper version and the transaction log directory of the last startup, from the state file. */
@@ -66,11 +69,29 @@ export function validateVolume(volume: VolumeObservation, options: VolumeValidat
   // container runtime creates it automatically.
   const isLogLossAccepted =
     mountProblems.length > 0 && !mounted.some(({ mount }) => isAnonymousVolume(mount));
+  const { gap } = contents;
+  // Logs that are missing or misplaced as a whole have their own errors, which say where to look for them.
+  const hasLogsElsewhere = volume.lostLogDir !== undefined || misplaced.length > 0;
+  const lostEnd = gap !== undefined && isLostEnd(gap) ? gap : undefined;
+  const mayLackLogs = options.isSoleMigration === true && !hasLogsElsewhere && listing.log.logs.length === 0;
+  const migratedSnapshot = mayLackLogs && contents.hasSnapshot ? listing.data.snapshots[0] : undefined;
   const overrideResult = applyConsents(
     [
       ...checkLogsWithoutSnapshot(listing, version),
       ...checkNewestLog(contents),
       ...(isLogLossAccepted ? [] : reportLostLogs(listing, volume.lostLogDir)),
+      ...(lostEnd === undefined || hasLogsElsewhere
+        ? []
+        : [{ ...createGapFinding(listing, lostEnd), kind: 'empty-volume' } as const]),
+      ...(migratedSnapshot !== undefined && migratedSnapshot.zxid > 0n
+        ? [
+            {
+              ...describeMissingLogs(listing, migratedSnapshot),
+              kind: 'empty-volume',
+              code: 'ZK-VOLUME-070',
+            } as const,
+          ]
+        : []),
       ...checkDowngrade(lastStart, version, listing),
     ],
     consents,
@@ -78,7 +99,11 @@ export function validateVolume(volume: VolumeObservation, options: VolumeValidat
   const findings = [
     ...misplaced.map((directory) => createMisplacedFilesError(directory, listing)),
     ...checkTruncatedSnapshots(contents, version),
-    ...(contents.gap === undefined ? [] : [createGapFinding(listing, contents.gap)]),
+    ...(gap === undefined || lostEnd !== undefined ? [] : [createGapFinding(listing, gap)]),
+    // A server that has never had a client has only snapshot.0, so that case is not refused.
+    ...(migratedSnapshot?.zxid === 0n
+      ? [createFinding('ZK-VOLUME-071', describeMissingLogs(listing, migratedSnapshot))]
+      : []),
     ...overrideResult.findings,
     ...mountProblems,
   ];
@@ -122,6 +147,16 @@ function reportLostLogs({ data }: VolumeListing, lostLogDir: string | undefined)
       remedy: `reattach the transaction log volume and keep it for as long as the data volume exists; alternatively, ${RESYNC_OR_RESTORE_REMEDY}`,
     },
   ];
+}
+
+/** Describes a volume from another image that has a snapshot, but not the transaction logs that ZooKeeper keeps with it. */
+function describeMissingLogs({ data, log }: VolumeListing, snapshot: DataFile) {
+  return {
+    subject: log.path,
+    problem: `the directory has no transaction log, so ZooKeeper would start without any writes since ${data.path}/${snapshot.name}`,
+    remedy:
+      'mount the volume with the transaction logs of the previous server (in Docker, often an anonymous volume: see docker volume ls), and set ZK_DATA_LOG_DIR to its path',
+  };
 }
 
 /**

@@ -26,6 +26,7 @@ import { runStartup } from './startup/run-startup.ts';
 import { WaitReporter } from './startup/waiting.ts';
 import { BackgroundTasks } from './tasks/background-tasks.ts';
 import { FatalErrorMonitor } from './tasks/fatal-errors.ts';
+import { ReachRecorder } from './tasks/record-reach.ts';
 
 /**
  * A function that loads and validates the configuration. If a volume hangs during loading, the function reports the
@@ -41,6 +42,7 @@ interface StartedMember {
   readonly resolution: ConfigResolution;
   readonly tasks: BackgroundTasks;
   readonly fatalErrorMonitor: FatalErrorMonitor;
+  readonly reachRecorder: ReachRecorder;
 }
 
 /**
@@ -93,6 +95,7 @@ class Supervisor {
       prepare: () => this.#prepare(loadConfig).catch(describeStartupError),
       spawn: () => this.#spawn(),
       waitForPeers: (timeoutMs, cause) => this.#prepareShutdown(timeoutMs, cause),
+      beforeSigterm: () => this.#startedMember?.reachRecorder.prepareStop(),
     });
   }
 
@@ -113,6 +116,7 @@ class Supervisor {
       resolution: this.#resolution,
       member: this.#startedMember?.member,
       fatalErrorMonitor: this.#startedMember?.fatalErrorMonitor,
+      reachRecorder: this.#startedMember?.reachRecorder,
     };
     // The container must exit even if the cleanup fails.
     return exitContainer(exitContext, lifecycleResult).catch(() => lifecycleResult.reason.exitCode);
@@ -166,6 +170,7 @@ class Supervisor {
       resolution,
       tasks,
       fatalErrorMonitor: new FatalErrorMonitor(member, lifecycle),
+      reachRecorder: new ReachRecorder(member),
     };
 
     await healthEndpoint.releaseClientPort();
@@ -218,10 +223,10 @@ class Supervisor {
     }
   }
 
-  async #startTasksOnceResponding({ member, tasks }: StartedMember): Promise<void> {
+  async #startTasksOnceResponding({ member, tasks, reachRecorder }: StartedMember): Promise<void> {
     if (!(await waitForLocalServer(member.state.member.config.settings, member.signal))) return;
     this.#lifecycle.recordFirstResponse();
-    void tasks.runServerTasks(member, () => this.#lifecycle.stop('members'));
+    void tasks.runServerTasks(member, reachRecorder, () => this.#lifecycle.stop('members'));
     tuneV8ForLowMemory();
   }
 

@@ -10,6 +10,7 @@ import { sameVoters } from '../quorum/voter-sets.ts';
 import { deletePlaceholderEpochs } from '../storage/io/read-data-files.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
 import { enqueueVolumeTask } from '../storage/io/volume-queue.ts';
+import { formatReach, type Reach } from '../storage/reach.ts';
 import { formatStateFile, type SavedLoadError, type StateFileData } from '../storage/state-file.ts';
 import { hasFeature } from '../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
@@ -118,8 +119,10 @@ export class StateFileWriter {
   }
 
   /** Records that the server has exited. Never rejects. */
-  recordExit({ isClean }: { readonly isClean: boolean }): Promise<void> {
+  recordExit({ isClean, reach }: { readonly isClean: boolean; readonly reach: Reach }): Promise<void> {
+    const { stateData } = this.#state.volume;
     return this.update({
+      ...(stateData && formatReach(reach, stateData)),
       running: undefined,
       ...(isClean && { lastCleanStop: new Date().toISOString() }),
       ...(this.#loadFailure && { refused: this.#loadFailure }),
@@ -155,6 +158,8 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     members: shouldDiscardVoters ? [] : getLastServedVoters(observation),
     begun: { voters: member.voters, epoch: volume.epoch, hosts: hostsByVoterId },
     promised: [],
+    // The startup checks have accepted that data is gone, so the volume's reach is recorded afresh.
+    ...((volume.data === 'empty' || volume.contents.gap !== undefined) && { reached: undefined }),
     running: readOomKillBaseline(),
     ...(decision.wasMember ? { memberIn: settings.podUid } : {}),
     ...(restoreEpoch === undefined ? {} : { restored: restoreEpoch }),

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QUARANTINE_DIR } from '../../../src/storage/io/marker-files.ts';
 import { pickRandom, type RandomGenerator } from '../plan/random.ts';
@@ -92,17 +92,13 @@ export const volumeFaults: readonly Fault[] = [
     inject: async (cluster, [target]) => {
       if (target === undefined) return () => {};
       await withPodsDeleted([target], () => {
-        const directories = ['data', 'log'].map((name) => join(target.volume.path, name));
-        // An earlier automatic repair may have moved damaged files to the quarantine directory. While those
-        // files exist, zk-entrypoint refuses another repair for an hour. Delete them, as an administrator
-        // would.
-        for (const directory of directories)
-          rmSync(join(directory, QUARANTINE_DIR), { recursive: true, force: true });
-        corruptRandomFile(directories, cluster.random);
+        corruptRandomFile(clearQuarantine(target), cluster.random);
       });
       return () => {};
     },
   },
+  createRemovalFault('log'),
+  createRemovalFault('snapshot'),
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'second server on the volume',
@@ -131,6 +127,49 @@ export const volumeFaults: readonly Fault[] = [
   },
 ];
 
+/** Creates the fault that removes any one log or snapshot of a member, before or after its pod is deleted. */
+function createRemovalFault(kind: 'log' | 'snapshot'): Fault {
+  return {
+    ...VOLUME_FAULT_DEFAULTS,
+    name: `${kind} removed`,
+    requiredCapabilities: [],
+    // The member may have to resynchronize, so the other members must keep their quorum.
+    canOverlap: false,
+    durationsMs: [200],
+    inject: async ({ random }, [target]) => {
+      if (target === undefined) return () => {};
+      const removeFile = () => {
+        const paths = listDataFiles(clearQuarantine(target)).filter((path) =>
+          basename(path).startsWith(`${kind}.`),
+        );
+        if (paths.length > 0) rmSync(pickRandom(random, paths), { force: true });
+      };
+      const isWhileRunning = random() < 0.5;
+      if (isWhileRunning) removeFile();
+      await withPodsDeleted([target], isWhileRunning ? () => {} : removeFile);
+      return () => {};
+    },
+  };
+}
+
+/**
+ * Deletes the files that an earlier automatic repair has quarantined, as an administrator would, and returns the member's
+ * data directories. While those files exist, zk-entrypoint refuses another repair for an hour.
+ */
+function clearQuarantine({ volume }: ClusterMember): string[] {
+  const directories = ['data', 'log'].map((name) => join(volume.path, name));
+  for (const directory of directories)
+    rmSync(join(directory, QUARANTINE_DIR), { recursive: true, force: true });
+  return directories;
+}
+
+function listDataFiles(directories: readonly string[]): string[] {
+  return directories.flatMap((directory) => {
+    const versionDir = join(directory, 'version-2');
+    return readdirSync(versionDir).map((name) => join(versionDir, name));
+  });
+}
+
 function swapVolumes([target, other]: readonly ClusterMember[]): Promise<void> {
   return withPodsDeleted([target, other], () => {
     if (target !== undefined && other !== undefined) target.volume.swapWith(other.volume);
@@ -149,13 +188,9 @@ async function withPodsDeleted(
 
 /** Truncates a random data file, or flips one bit in it. */
 function corruptRandomFile(directories: readonly string[], random: RandomGenerator): void {
-  const files = directories.flatMap((directory) => {
-    const versionDir = join(directory, 'version-2');
-    // Never corrupt the acceptedEpoch file. A flipped bit could produce a higher epoch number, which looks
-    // exactly like an epoch that the member really accepted.
-    const fileNames = readdirSync(versionDir).filter((name) => name !== 'acceptedEpoch');
-    return fileNames.map((name) => join(versionDir, name));
-  });
+  // Never corrupt the acceptedEpoch file. A flipped bit could produce a higher epoch number, which looks
+  // exactly like an epoch that the member really accepted.
+  const files = listDataFiles(directories).filter((path) => basename(path) !== 'acceptedEpoch');
   const file = pickRandom(random, files);
   const content = readFileSync(file);
   // Transaction logs are preallocated with zeros, so corrupt only the part that has been written.

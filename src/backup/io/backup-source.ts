@@ -6,6 +6,7 @@ import type { DataDirListing, DataFile, VolumeListing } from '../../storage/data
 import { findHighestEpoch } from '../../storage/epochs.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
+import type { Reach } from '../../storage/reach.ts';
 import {
   describeGap,
   findConsistentZxid,
@@ -37,6 +38,8 @@ export interface BackupSourceOptions {
   listFiles(): VolumeListing;
   /** True if the ensemble has no other member. */
   readonly isSoleMember: boolean;
+  /** Returns how far the volume once reached, according to its state file. */
+  readReach?(): Reach;
   /** Returns the last zxid that the local server has committed, or undefined if it is not serving. */
   queryCommittedZxid(): Promise<bigint | undefined>;
   /**
@@ -165,6 +168,8 @@ async function readChainFromSnapshot(
   openFiles: OpenFiles,
 ): Promise<ChainOnVolume> {
   const takenAtMs = Date.now();
+  // Read the reach first, because a running server extends it.
+  const reach = options.readReach?.();
   // Ask the server for its last committed zxid. The backup must end there, because a transaction log also
   // holds proposals that may never be committed. Asking only after the snapshot has been read ensures that
   // the backup covers all writes that happened while ZooKeeper wrote the snapshot.
@@ -191,11 +196,13 @@ async function readChainFromSnapshot(
         committedZxid ?? makeZxid(epoch + 1, 0),
       ),
       laterSnapshots: await readLaterSnapshots(base.file, listing.data, options.isSoleMember),
+      reach,
       endZxid: committedZxid,
       checkContents: true,
     });
+    const { gap } = chain;
     const areLogsBehindServer =
-      chain.gap?.kind === 'ends-early' || (chain.gap?.kind === 'unreached-snapshot' && chain.gap.isAtEnd);
+      gap?.kind === 'ends-early' || (gap !== undefined && 'isAtEnd' in gap && gap.isAtEnd);
     if (!areLogsBehindServer || committedZxid === undefined || Date.now() >= deadlineMs)
       return { chain, listing, epoch, isCommitted: committedZxid !== undefined, takenAtMs };
     await sleep(LOG_POLL_MS);

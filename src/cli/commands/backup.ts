@@ -11,6 +11,8 @@ import type { History } from '../../storage/history.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
+import { readReach } from '../../storage/reach.ts';
+import { getRecordedLoadFailure } from '../../supervisor/startup/load-failure.ts';
 import { describeConfiguredMember, isSoleMember } from '../../supervisor/startup/observation.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatSize } from '../../util/units.ts';
@@ -82,7 +84,15 @@ export async function writeArchive(
 
 function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined): Promise<BackupSource> {
   const { settings, distribution } = config;
+  const readStateData = () => {
+    const { stateFileResult } = readStateFile(settings.dataDir);
+    return stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
+  };
+  // A gap that only ZooKeeper's digests have revealed would not show in the archive.
+  const gap = getRecordedLoadFailure(config, readStateData()).find(({ code }) => code === 'ZK-VOLUME-054');
+  if (gap !== undefined) throw new BackupRefusedError(gap.problem);
   return openBackupSource({
+    readReach: () => readReach(readStateData()),
     listFiles: () => listVolume(settings, distribution.version),
     isSoleMember: isSoleMember(
       describeConfiguredMember(config, ''),

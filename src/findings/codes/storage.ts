@@ -198,8 +198,8 @@ export const storageCodes = {
     severity: 'error',
     title: 'The transaction logs have a gap',
     cause:
-      'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. ZooKeeper would start without the missing transactions, and this member could then become the leader.',
-    fix: "If the log volume was replaced, attach the original. If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup.",
+      'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. The state file records how far the volume had reached, so this includes the newest log. ZooKeeper would start without the missing transactions, and this member could then become the leader.',
+    fix: "If the log volume was replaced, attach the original, and if a file was moved away, put it back. If the other members have quorum, empty this member's volume so that it syncs from them (`ZK_REPAIR=quorum` does that automatically). If they do not, restore a backup. If only the last transactions are missing, the message has a `ZK_CONSENT` token with which you can start without them.",
   },
   'ZK-VOLUME-057': {
     severity: 'error',
@@ -214,5 +214,19 @@ export const storageCodes = {
     cause:
       '`ZK_RESTORE_FROM` tells a new ensemble to start from a backup, but the archive that it names is missing, corrupt or unsuitable. The member does not fall back to starting empty.',
     fix: 'Provide an archive that `zk-entrypoint backup --verify` accepts, or unset `ZK_RESTORE_FROM` to start with no data.',
+  },
+  'ZK-VOLUME-070': {
+    severity: 'error',
+    title: 'A migrated server has a snapshot but no transaction log',
+    cause:
+      'A server without peers is starting for the first time on data from another image, and the transaction logs are missing. The writes since the last snapshot would be lost. The official image keeps the logs in `/datalog`, which is an anonymous volume unless you mounted one there, and Docker Compose may not reattach it when the image changes.',
+    fix: 'Find the volume with the `version-2/log.*` files (`docker volume ls --filter dangling=true`), mount it, and set `ZK_DATA_LOG_DIR` to its path. If the snapshot is all you have, set the `ZK_CONSENT` token from the message. The token depends on the host name, so give a Docker container a fixed `hostname` first.',
+  },
+  'ZK-VOLUME-071': {
+    severity: 'warning',
+    title: 'A migrated server has only an empty snapshot',
+    cause:
+      'A server without peers is starting for the first time on a volume from another image that has only `snapshot.0`. That is normal if the previous server never had a client. Otherwise all its data is in transaction logs on another volume, and this server starts empty.',
+    fix: 'If the previous server had data, stop this one before clients write to it. Mount the volume with the `version-2/log.*` files, and set `ZK_DATA_LOG_DIR` to its path.',
   },
 } satisfies CodeDefinitions;

@@ -1,13 +1,12 @@
 import { promises } from 'node:fs';
 import { join } from 'node:path';
 import { readFileSystemSpace } from '../../platform/fs/paths.ts';
-import { readHeadAndTailAsync } from '../../platform/fs/read-async.ts';
 import { formatSize, pluralize } from '../../util/units.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { DataDirListing, DataDirs, DataFile } from '../data-files.ts';
 import { classifyDiskPressure, selectPurgeableFiles } from '../disk-space.ts';
-import { FILE_HEADER_BYTES, isSkippedByZooKeeper, SNAPSHOT_END_MARKER_BYTES } from '../snapshot-header.ts';
 import { listVolumeAsync } from './list-data-files.ts';
+import { looksCompleteAsync } from './read-data-files.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /** A placeholder file that is deleted to free space when the volume is full. */
@@ -58,15 +57,14 @@ export async function purgeOldDataFiles(
 ): Promise<string[]> {
   const listing = await listVolumeAsync(volume, version);
   const completeSnapshots: DataFile[] = [];
-  for (const file of listing.data.snapshots) {
-    const headAndTail = await readHeadAndTailAsync(join(listing.data.path, file.name), {
-      head: FILE_HEADER_BYTES,
-      tail: SNAPSHOT_END_MARKER_BYTES,
-    });
-    if (headAndTail !== undefined && !isSkippedByZooKeeper({ file, ...headAndTail }))
-      completeSnapshots.push(file);
-  }
+  for (const file of listing.data.snapshots)
+    if (await looksCompleteAsync(listing.data.path, file)) completeSnapshots.push(file);
   const { snapshots, logs } = selectPurgeableFiles(listing, completeSnapshots, retainCount);
+  if (snapshots.length + logs.length === 0) return [];
+  const retainedSnapshots = completeSnapshots.filter(
+    ({ name }) => !snapshots.includes(`${listing.data.path}/${name}`),
+  );
+  if (!(await hasUsableSnapshot(listing.data, retainedSnapshots))) return [];
   let freedBytes = 0;
   // Delete the old logs before the old snapshots. If the purge is interrupted, leftover snapshots are still
   // usable, whereas leftover logs without a snapshot would be useless.
@@ -74,9 +72,19 @@ export async function purgeOldDataFiles(
     freedBytes += await readAllocatedBytes(path);
     await promises.rm(path, { force: true });
   }
-  if (snapshots.length + logs.length === 0) return [];
   const fileCountsText = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
   return [`disk space is low: purged ${fileCountsText} early, which freed ${formatSize(freedBytes)}`];
+}
+
+/**
+ * Checks that one of the snapshots was written to its end. A compressed snapshot must be read in full for that, because
+ * it looks complete as soon as it has its first bytes. A full volume leaves such files behind.
+ */
+async function hasUsableSnapshot({ path }: DataDirListing, snapshots: readonly DataFile[]): Promise<boolean> {
+  if (snapshots.some(({ compression }) => compression === 'plain')) return true;
+  const { summarizeSnapshotFile } = await import('./scan-snapshot.ts');
+  for (const file of snapshots) if ((await summarizeSnapshotFile(path, file)) !== undefined) return true;
+  return false;
 }
 
 export function readReserveBytes(directory: string): Promise<number> {

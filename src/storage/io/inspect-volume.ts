@@ -13,7 +13,8 @@ import {
 import { classifyPlatform, findMountForPath } from '../../util/mounts.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { DataDirListing, DataDirs, DataFile, VolumeListing } from '../data-files.ts';
-import type { VolumeContents } from '../snapshot-findings.ts';
+import { NO_REACH, type Reach } from '../reach.ts';
+import { isLostEnd, type VolumeContents } from '../snapshot-findings.ts';
 import type { VolumeObservation } from '../validate-volume.ts';
 import { suggestWriteRemedy } from '../write-errors.ts';
 import {
@@ -36,14 +37,22 @@ export function readVolumeContents(
   settings: DataDirs,
   version: ZooKeeperVersion,
   isSoleMember = false,
+  reach = NO_REACH,
 ): VolumeContents {
   const { data, log } = listVolume(settings, version);
   const { unfinished: interruptedSyncSnapshots, ...syncState } = inspectLastSync({ data, log });
   const finishedSnapshots = data.snapshots.filter((file) => !interruptedSyncSnapshots.includes(file));
   const newestSnapshot = findNewestCompleteSnapshot({ ...data, snapshots: finishedSnapshots });
-  const findLogGapAfter = (snapshot: DataFile | undefined) =>
-    findStartupGap({ data: { ...data, snapshots: finishedSnapshots }, log }, snapshot, isSoleMember);
-  const gap = findLogGapAfter(newestSnapshot?.file);
+  const findLogGapAfter = (snapshot: DataFile | undefined, recordedReach?: Reach) =>
+    findStartupGap(
+      { data: { ...data, snapshots: finishedSnapshots }, log },
+      snapshot,
+      isSoleMember,
+      recordedReach,
+    );
+  // Other checks handle a volume that has nothing to load, or only corrupt snapshots.
+  const isLoadable = newestSnapshot !== undefined || (finishedSnapshots.length === 0 && log.logs.length > 0);
+  const gap = findLogGapAfter(newestSnapshot?.file, isLoadable ? reach : undefined);
   // Look for unusable older snapshots only if the logs after the newest snapshot have no gap. With such a
   // gap, startup is refused, and all files must stay as they are.
   const isFollowedByTruncatedLog = (file: DataFile) =>
@@ -60,7 +69,8 @@ export function readVolumeContents(
     ...syncState,
     hasSnapshot: newestSnapshot !== undefined,
     gap,
-    ignoredTransactions: gap === undefined ? scanNewestLog(log, newestSnapshot?.file) : undefined,
+    ignoredTransactions:
+      gap === undefined || isLostEnd(gap) ? scanNewestLog(log, newestSnapshot?.file) : undefined,
     unusableSnapshots: [...interruptedSyncSnapshots, ...staleSnapshots].map(({ name }) => name),
   };
 }

@@ -8,6 +8,7 @@ import {
   tryReadText,
   withChunkedFile,
 } from '../../platform/fs/read.ts';
+import { readHeadAndTailAsync } from '../../platform/fs/read-async.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
 import {
@@ -37,6 +38,15 @@ function readSnapshotHeadAndTail(directory: string, file: DataFile): DataFileHea
     path,
     ...readHeadAndTail(path, { head: FILE_HEADER_BYTES, tail: SNAPSHOT_END_MARKER_BYTES }),
   }));
+}
+
+/** Checks whether ZooKeeper would try to load a snapshot, without blocking the supervisor. */
+export async function looksCompleteAsync(directory: string, file: DataFile): Promise<boolean> {
+  const headAndTail = await readHeadAndTailAsync(join(directory, file.name), {
+    head: FILE_HEADER_BYTES,
+    tail: SNAPSHOT_END_MARKER_BYTES,
+  });
+  return headAndTail !== undefined && !isSkippedByZooKeeper({ file, ...headAndTail });
 }
 
 /** Finds the newest snapshot that ZooKeeper would try to load (FileSnap.findNValidSnapshots). */

@@ -1,7 +1,8 @@
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { uncompress } from 'snappyjs';
-import { openChunkedFile } from '../../platform/fs/read.ts';
 import { ByteWindow, toDataView } from '../../util/byte-window.ts';
 import type { DataFile } from '../data-files.ts';
 import { SnapshotScanner, type SnapshotSummary } from '../snapshot-scanner.ts';
@@ -35,24 +36,23 @@ export function openSnapshotSink({ compression }: DataFile, existedAtMs: number)
 /** Verifies and summarizes a snapshot. Returns undefined if it is incomplete or corrupt. */
 export async function scanSnapshot(
   file: DataFile,
-  chunks: Iterable<Uint8Array>,
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): Promise<SnapshotSummary | undefined> {
   const sink = openSnapshotSink(file, Date.now());
-  for (const chunk of chunks) await sink.write(chunk);
+  for await (const chunk of chunks) await sink.write(chunk);
   return sink.end();
 }
 
 /**
- * Checks whether a snapshot file is complete and has a correct checksum. Returns undefined if the file cannot
- * be read.
+ * Verifies and summarizes a snapshot file without blocking the supervisor. Returns undefined if it is incomplete,
+ * corrupt or unreadable.
  */
-export async function isSnapshotIntact(path: string, file: DataFile): Promise<boolean | undefined> {
-  try {
-    const openedSnapshot = openChunkedFile(path);
-    return (await scanSnapshot(file, openedSnapshot.chunks()).finally(openedSnapshot.close)) !== undefined;
-  } catch {
-    return undefined;
-  }
+export function summarizeSnapshotFile(
+  directory: string,
+  file: DataFile,
+): Promise<SnapshotSummary | undefined> {
+  const chunks = createReadStream(join(directory, file.name), { highWaterMark: 262_144 });
+  return scanSnapshot(file, chunks).catch(() => undefined);
 }
 
 function openGzipSink(scanner: SnapshotScanner): SnapshotSink {

@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { readChunks, readHeadAndTail } from '../../platform/fs/read.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
-import { makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
+import { maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
+import { NO_REACH, type Reach } from '../reach.ts';
 import {
   type ChainGap,
+  FIRST_EPOCH_ZXID,
   findIgnoredTransactions,
   findRecoveryChain,
   type IgnoredTransactions,
@@ -16,42 +18,53 @@ import {
 import { LOG_TAIL_BYTES, mayBeTruncated } from '../txn-log.ts';
 
 /**
- * The zxid at which epoch 1 starts. Every member of a new ensemble writes a snapshot with this zxid, before
- * the first transaction.
- */
-const FIRST_EPOCH_ZXID = makeZxid(1, 0);
-
-/**
  * Finds transactions that are missing from the logs, which ZooKeeper would not notice when it replays them.
- * The replay starts from `baseSnapshot`, or from the oldest log if there is no snapshot. The content of the
- * newest log is left to `scanNewestLog`. Unreadable files are left to other startup checks.
+ * The replay starts from `baseSnapshot`, or from the oldest log if there is no snapshot. The newest log is
+ * read only as far as `reach`; the rest is left to `scanNewestLog`. Unreadable files are left to other startup
+ * checks.
  */
 export function findStartupGap(
+  listing: VolumeListing,
+  baseSnapshot: DataFile | undefined,
+  isSoleMember: boolean,
+  reach = NO_REACH,
+): ChainGap | undefined {
+  const gap = scanChain(listing, baseSnapshot, isSoleMember, reach);
+  // If the files themselves show a gap, report that one, because it names the file.
+  return gap && (scanChain(listing, baseSnapshot, isSoleMember, NO_REACH) ?? gap);
+}
+
+function scanChain(
   { data, log }: VolumeListing,
   baseSnapshot: DataFile | undefined,
   isSoleMember: boolean,
+  reach: Reach,
 ): ChainGap | undefined {
   const [newestLog] = log.logs;
-  const baseZxid = baseSnapshot?.zxid ?? (log.logs.at(-1)?.zxid ?? 1n) - 1n;
+  const reachedZxid = maxZxid(reach.end ?? 0n, ...reach.zxids);
+  // A volume with a recorded reach but no snapshot needs all its logs.
+  const baseZxid = baseSnapshot?.zxid ?? (reachedZxid > 0n ? 0n : (log.logs.at(-1)?.zxid ?? 1n) - 1n);
   const newerSnapshots = data.snapshots.filter(
     (file) =>
       baseSnapshot !== undefined &&
       file.zxid > maxZxid(baseZxid, FIRST_EPOCH_ZXID) &&
       mayComeFromLeader(file, isSoleMember),
   );
-  const endZxid = maxZxid(newestLog?.zxid ?? 0n, ...newerSnapshots.map(({ zxid }) => zxid));
+  const endZxid = maxZxid(newestLog?.zxid ?? 0n, reachedZxid, ...newerSnapshots.map(({ zxid }) => zxid));
   const logFiles = selectLogsAfterSnapshot(log.logs, baseZxid);
   const gap = tryOrUndefined(() =>
     scanChainUnlessUnchanged(
       [
         baseZxid,
+        reach.zxids,
+        reach.end,
         ...newerSnapshots.map(({ name }) => name),
-        ...fingerprintFiles(log, logFiles, newerSnapshots.length > 0),
+        ...fingerprintFiles(log, logFiles, newerSnapshots.length > 0 || reachedZxid > 0n),
       ],
       () => {
         const logs = logFiles.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
         const laterSnapshots = newerSnapshots.map((file) => ({ file }));
-        return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, endZxid }).gap;
+        return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, reach, endZxid }).gap;
       },
     ),
   );
@@ -83,8 +96,8 @@ export function scanNewestLog(
 }
 
 /**
- * Checks whether transactions are missing only at the end of the logs. The member is then merely behind, and
- * gets the missing transactions from the leader.
+ * Checks whether transactions are missing only at the end of the logs, and were never recorded as durable. The
+ * member is then merely behind, and gets them from the leader.
  */
 function isHarmlessGap(gap: ChainGap, { logs }: DataDirListing): boolean {
   if (gap.kind === 'ends-early') return true;

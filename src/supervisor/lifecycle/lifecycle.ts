@@ -53,6 +53,8 @@ export interface LifecycleDeps {
   spawn(): Jvm;
   /** Waits up to `timeoutMs` until the other members and the clients no longer depend on this member. */
   waitForPeers(timeoutMs: number, cause: StopCause): Promise<unknown>;
+  /** Runs just before SIGTERM is sent to a server that has responded. It must return quickly, and never reject. */
+  beforeSigterm?(): Promise<void> | undefined;
 }
 
 /** Why the supervisor is exiting. `exit` describes the exit of the JVM, and is set only if a JVM was started. */
@@ -170,6 +172,8 @@ export class Lifecycle {
     if (isGraceful && stopWaitMs > 0 && this.#firstResponseAtMs !== undefined)
       await this.#deps.waitForPeers(stopWaitMs, stop.cause);
     if (isGraceful && stopDelayMs > 0 && !hasExited()) await this.#deps.sleep(stopDelayMs);
+    if (isGraceful && this.#deps.beforeSigterm && this.#firstResponseAtMs !== undefined && !hasExited())
+      await this.#deps.beforeSigterm();
     if (hasExited()) return;
     const timeoutText = formatTimeSpan(stopTimeoutMs);
     jvm.send('SIGTERM');

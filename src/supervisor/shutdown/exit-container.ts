@@ -7,9 +7,11 @@ import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
 import { exitViaExecve } from '../../platform/process/exit.ts';
 import { restartInPlace } from '../../platform/process/init.ts';
 import type { VolumeLock } from '../../storage/io/volume-lock.ts';
+import { NO_REACH, type Reach } from '../../storage/reach.ts';
 import { type ExitReason, formatExitReason, formatTerminationMessage } from '../lifecycle/exit-reason.ts';
 import type { Lifecycle, LifecycleResult } from '../lifecycle/lifecycle.ts';
 import { addClientPorts } from '../tasks/reconfig/save-config.ts';
+import type { ReachRecorder } from '../tasks/record-reach.ts';
 import { diagnoseJvmExit, type ExitEvidence } from './explain-exit.ts';
 
 /**
@@ -27,6 +29,8 @@ const OUTPUT_IDLE_TIMEOUT_MS = 1_000;
  * anyway when this process exits.
  */
 const VOLUME_RELEASE_TIMEOUT_MS = 1_000;
+/** The time limit for reading the end of the transaction log, in case the file system hangs. */
+const REACH_TIMEOUT_MS = 2_000;
 /** The time limit for flushing the log before the exit. A busy machine can need half of this time. */
 const LOG_FLUSH_TIMEOUT_MS = 1_000;
 
@@ -42,13 +46,14 @@ export interface ExitContext extends PartialExitEvidence {
   readonly lifecycle: Lifecycle;
   readonly lock: VolumeLock;
   readonly outputForwarder: OutputForwarder;
+  readonly reachRecorder?: ReachRecorder | undefined;
 }
 
 /** Reports the exit reason, releases the volume, and returns the exit code of the container. Every step has a timeout. */
 export async function exitContainer(context: ExitContext, lifecycleResult: LifecycleResult): Promise<number> {
   await context.outputForwarder.waitForDrain(OUTPUT_IDLE_TIMEOUT_MS);
   const reason = await reportExitReason(context, lifecycleResult);
-  const releaseAttempt = releaseVolume(context, reason).then(
+  const releaseAttempt = releaseVolume(context, reason, await measureReach(context)).then(
     () => true,
     () => true,
   );
@@ -101,13 +106,23 @@ async function diagnoseIfUnexplained(
   }
 }
 
+/** Finds out how far the volume has reached. If that fails, the state file keeps the record of the running server. */
+async function measureReach({ reachRecorder, lifecycle }: ExitContext): Promise<Reach> {
+  if (reachRecorder === undefined || lifecycle.jvm?.pid === undefined) return NO_REACH;
+  return withTimeout(REACH_TIMEOUT_MS, reachRecorder.measureAfterExit(), NO_REACH).catch(() => NO_REACH);
+}
+
 /**
  * Records the exit in the state file, and releases the volume lock. Call this function after the exit reason is
  * reported, because a faulty volume may have caused the exit and may block these writes.
  */
-async function releaseVolume({ member, lifecycle, lock }: ExitContext, reason: ExitReason): Promise<void> {
+async function releaseVolume(
+  { member, lifecycle, lock }: ExitContext,
+  reason: ExitReason,
+  reach: Reach,
+): Promise<void> {
   if (member !== undefined && lifecycle.jvm?.pid !== undefined) {
-    await member.stateFile.recordExit({ isClean: reason.exitCode === 0 });
+    await member.stateFile.recordExit({ isClean: reason.exitCode === 0, reach });
     const { settings } = member.state.member.config;
     if (settings.membership === 'dynamic') await addClientPorts(settings);
   }

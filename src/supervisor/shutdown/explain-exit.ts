@@ -27,7 +27,7 @@ import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import { suggestRepair } from '../startup/gates/repair.ts';
 import {
   createLoadFailureRecord,
-  detectUnsafeSnapshotFallback,
+  detectLostTransactions,
   diagnoseLoadFailure,
 } from '../startup/load-failure.ts';
 import { type FatalErrorMonitor, readErrorLog } from '../tasks/fatal-errors.ts';
@@ -60,7 +60,7 @@ export async function diagnoseJvmExit(
   const { settings } = config;
   const errorLog = readErrorLog(settings);
   const mayBeStartupFailure =
-    exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrorMonitor.hasUnsafeFallback;
+    exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrorMonitor.hasLostTransactions;
   // A hanging volume may be the cause of the exit, so the volume is read only if it responds.
   const isVolumeResponsive = await withTimeout(
     VOLUME_TIMEOUT_MS,
@@ -127,7 +127,7 @@ async function checkForLoadFailure(
 ): Promise<Finding[]> {
   const { observation } = state;
   const failure =
-    (await detectUnsafeSnapshotFallback(observation, errorLog)) ??
+    (await detectLostTransactions(observation, errorLog)) ??
     (await diagnoseLoadFailure(observation, errorLog));
   if (failure === undefined) return [];
   const config = observation.member.config;

@@ -35,7 +35,7 @@ import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { buildMemberStatus } from '../member-status.ts';
 import { chooseStartMode } from './gates/membership.ts';
 import { checkVoterSet } from './gates/vote.ts';
-import { excludeFormerMembers, getValidatedPeers, type Observation } from './observation.ts';
+import { excludeFormerMembers, getValidatedPeers, isSoleMember, type Observation } from './observation.ts';
 import { formatMemberIds } from './start-mode.ts';
 import { areAllPeersStatic, findPreviousConfiguration } from './static-list.ts';
 
@@ -49,10 +49,16 @@ export function checkVolumeFiles(
   contents: VolumeContents,
   lastStart?: LastStart,
   consents?: ConsentChecker,
+  isSoleMigration = false,
 ): OverrideResult {
   const myidPath = plan.files.find((file) => file.onlyIfAbsent)?.path as string;
   const volumeDetails = observeVolumeLayout(contents, settings, lastStart?.dataLogDir);
-  const dataCheck = validateVolume(volumeDetails, { version: distribution.version, lastStart, consents });
+  const dataCheck = validateVolume(volumeDetails, {
+    version: distribution.version,
+    lastStart,
+    consents,
+    isSoleMigration,
+  });
   return {
     findings: [
       ...checkDirectories(plan.directories),
@@ -94,7 +100,10 @@ export function checkVolume(
   const { member, volume } = observation;
   const config = member.config;
   const consents = createConsentChecker(consentState, config.settings.consents);
-  const fileCheck = checkVolumeFiles(config, volume.contents, volume.stateData, consents);
+  const isSoleMigration =
+    volume.stateFileResult.kind === 'absent' &&
+    isSoleMember(member, volume.stateFileResult, volume.membership);
+  const fileCheck = checkVolumeFiles(config, volume.contents, volume.stateData, consents, isSoleMigration);
   if (volume.contents.accessError !== undefined) return { findings: fileCheck.findings, usedConsents: [] };
   const identityCheck = validateVolumeIdentity({
     ...volume,

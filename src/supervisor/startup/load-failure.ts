@@ -5,18 +5,31 @@ import { join } from 'node:path';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { createFinding, type Finding, resolveFindingCode } from '../../findings/finding.ts';
 import type { DataDirListing, DataFile } from '../../storage/data-files.ts';
+import { findHighestEpoch } from '../../storage/epochs.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
-import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
+import {
+  diagnoseLoadError,
+  NO_VALID_SNAPSHOT_MESSAGE,
+  RESYNC_OR_RESTORE_REMEDY,
+} from '../../storage/load-errors.ts';
+import { readReach } from '../../storage/reach.ts';
+import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import { createGapFinding } from '../../storage/snapshot-findings.ts';
-import type { SavedLoadError } from '../../storage/state-file.ts';
+import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
+import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts';
 import { hasValidChecksum } from '../../storage/txn-log.ts';
+import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
+import { formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
 import { isSoleMember, type Observation } from './observation.ts';
 
-/** Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. */
-export const DIGEST_MISMATCH_PATTERN = /^First digest mismatch/m;
+/**
+ * Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. The third
+ * field of the transaction's header is its zxid.
+ */
+export const DIGEST_MISMATCH_PATTERN = /^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/m;
 
 /**
  * Returns a finding with the cause and a remedy if ZooKeeper's error log shows that the server could not load its data.
@@ -33,7 +46,7 @@ export async function diagnoseLoadFailure(
     ? findNewestCompleteSnapshot(dataDir)
     : undefined;
   const isSnapshotValid =
-    newestSnapshot !== undefined && (await verifySnapshot(dataDir, newestSnapshot.file)) === true;
+    newestSnapshot !== undefined && (await summarizeSnapshot(dataDir, newestSnapshot.file)) !== undefined;
   return diagnoseLoadError(errorLog, {
     data: dataDir.path,
     log: txnLogDir.path,
@@ -53,35 +66,77 @@ function hasIntactRecord(path: string, length: number): boolean {
 }
 
 /**
- * Detects that ZooKeeper lost transactions while loading its data. If the newest snapshot is unreadable, ZooKeeper
- * falls back to an older one. Transactions are then lost if the transaction logs do not reach back to the older
- * snapshot. ZooKeeper keeps running in that case, but it logs a digest mismatch (DataTree.compareDigest) before it
- * votes.
+ * Detects that ZooKeeper lost transactions while it loaded its data. It keeps running in that case, but logs a digest
+ * mismatch (DataTree.compareDigest) before it votes. A mismatch alone proves nothing, because a snapshot from a SNAP sync
+ * under writes causes one too. It counts where the startup checks are blind: at the start of an epoch, and after a
+ * snapshot with a wrong checksum.
  */
-export async function detectUnsafeSnapshotFallback(
-  { volume, member }: Observation,
+export async function detectLostTransactions(
+  observation: Observation,
   errorLog: string,
 ): Promise<Finding | undefined> {
-  const directories = volume.contents.listing;
-  const [newestSnapshot, olderSnapshot] = directories.data.snapshots.filter(
-    ({ name }) => !name.endsWith('.tmp'),
-  );
-  if (newestSnapshot === undefined || olderSnapshot === undefined || !DIGEST_MISMATCH_PATTERN.test(errorLog))
-    return undefined;
-  const transactionGap = findStartupGap(
-    directories,
-    olderSnapshot,
-    isSoleMember(member, volume.stateFileResult, volume.membership),
-  );
-  if (transactionGap === undefined || (await verifySnapshot(directories.data, newestSnapshot)) !== false)
-    return undefined;
-  return createGapFinding(directories, transactionGap);
+  const [, zxid] = DIGEST_MISMATCH_PATTERN.exec(errorLog) ?? [];
+  if (zxid === undefined) return undefined;
+  return (await checkEpochStart(observation, BigInt(zxid))) ?? (await checkSnapshotFallback(observation));
 }
 
-/** Verifies the checksum of a snapshot. The decompressors are imported on demand, because a healthy start never needs them. */
-async function verifySnapshot({ path }: DataDirListing, file: DataFile): Promise<boolean | undefined> {
-  const { isSnapshotIntact } = await import('../../storage/io/scan-snapshot.ts');
-  return isSnapshotIntact(join(path, file.name), file);
+/**
+ * Tells the `check` command whether ZooKeeper would reject a compressed snapshot, and lose transactions without it. Such
+ * a file looks complete as soon as it has its first bytes.
+ */
+export async function checkCompressedSnapshot(observation: Observation): Promise<Finding[]> {
+  const { listing, gap, accessError } = observation.volume.contents;
+  const compression = findNewestCompleteSnapshot(listing.data)?.file.compression ?? 'plain';
+  if (compression === 'plain' || gap !== undefined || accessError !== undefined) return [];
+  const finding = await checkSnapshotFallback(observation);
+  return finding === undefined ? [] : [finding];
+}
+
+/** Reports a gap after the older snapshot that ZooKeeper falls back to if the newest ones are corrupt. */
+async function checkSnapshotFallback({ volume, member }: Observation): Promise<Finding | undefined> {
+  const { listing } = volume.contents;
+  const snapshots = listing.data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
+  const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
+  for (const [index, snapshot] of snapshots.slice(0, -1).entries()) {
+    if ((await summarizeSnapshot(listing.data, snapshot)) !== undefined) return undefined;
+    const gap = findStartupGap(listing, snapshots[index + 1], isSole);
+    if (gap !== undefined) return createGapFinding(listing, gap);
+  }
+  return undefined;
+}
+
+/** Reports a first digest mismatch at `zxid` if it shows that the transactions before an epoch are missing. */
+async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<Finding | undefined> {
+  const { listing, epochs } = volume.contents;
+  const epoch = epochOfZxid(zxid);
+  const snapshot = findNewestCompleteSnapshot(listing.data)?.file;
+  // An epoch that the volume did not have at startup belongs to a sync, not to the load.
+  const isInLoad = epoch <= findHighestEpoch(epochs, listing);
+  if (!isEpochStart(zxid - 1n) || !isInLoad || snapshot === undefined || epochOfZxid(snapshot.zxid) >= epoch)
+    return undefined;
+  // If the logs reach the recorded end of the previous epoch, the digest of that epoch's leader is the wrong one.
+  if (readReach(volume.stateData).zxids.some((recorded) => epochOfZxid(recorded) === epoch - 1n))
+    return undefined;
+  // Unless an earlier transaction has matched, the snapshot may just be fuzzy and already contain this one.
+  if (!listing.log.logs.some((log) => log.zxid > snapshot.zxid && log.zxid < zxid)) {
+    const summary = await summarizeSnapshot(listing.data, snapshot);
+    if (summary === undefined || findConsistentZxid(snapshot.zxid, summary, makeZxid(epoch + 1n, 0)) >= zxid)
+      return undefined;
+  }
+  return createFinding('ZK-VOLUME-054', {
+    subject: listing.log.path,
+    problem: `the transaction history is incomplete: the data does not match the digest of zxid ${formatZxid(zxid)}, so transactions before it are missing`,
+    remedy: `${RESYNC_OR_RESTORE_REMEDY}; if every member reports this and you have no backup, add digest.enabled=false to ZK_EXTRA_CONFIG to start with the data as it is`,
+  });
+}
+
+/** Verifies a snapshot. The decompressors are imported on demand, because a healthy start never needs them. */
+async function summarizeSnapshot(
+  { path }: DataDirListing,
+  file: DataFile,
+): Promise<SnapshotSummary | undefined> {
+  const { summarizeSnapshotFile } = await import('../../storage/io/scan-snapshot.ts');
+  return summarizeSnapshotFile(path, file);
 }
 
 /** Creates the state file entry that tells the next start that ZooKeeper could not load its data, and why. */
@@ -96,10 +151,13 @@ export function createLoadFailureRecord(
  * Returns the error with which ZooKeeper failed to load its data at the previous start. Returns nothing if the data
  * files, the ZooKeeper version or jute.maxbuffer have changed since then, because loading may now succeed.
  */
-export function getRecordedLoadFailure({ member, volume }: Observation): Finding[] {
-  const failure = volume.stateData?.refused;
+export function getRecordedLoadFailure(
+  config: ResolvedConfig,
+  stateData: StateFileData | undefined,
+): Finding[] {
+  const failure = stateData?.refused;
   const code = resolveFindingCode(failure?.code ?? '');
-  if (failure === undefined || code === undefined || failure.state !== computeDataFingerprint(member.config))
+  if (failure === undefined || code === undefined || failure.state !== computeDataFingerprint(config))
     return [];
   return [createFinding(code, failure)];
 }

@@ -15,6 +15,7 @@ import { classifyVolumeData } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { readVolumeContents } from '../../storage/io/inspect-volume.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
+import { readReach } from '../../storage/reach.ts';
 import { hasOnlyDiscardableSnapshots, type VolumeContents } from '../../storage/snapshot-findings.ts';
 import {
   findLastServedVoters,
@@ -126,6 +127,7 @@ export function readVolumeState(member: MemberDescription): VolumeState {
     settings,
     distribution.version,
     isSoleMember(member, stateFile.stateFileResult, membership),
+    readReach(stateFile.stateFileResult.kind === 'valid' ? stateFile.stateFileResult.stateData : undefined),
   );
   return buildVolumeState(member, contents, { ...stateFile, membership });
 }

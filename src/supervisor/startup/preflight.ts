@@ -5,7 +5,7 @@ import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
 import type { MemberState } from '../member-state.ts';
 import { checkPeers, checkVolume } from './checks.ts';
 import { suggestRepair } from './gates/repair.ts';
-import { getRecordedLoadFailure } from './load-failure.ts';
+import { checkCompressedSnapshot, getRecordedLoadFailure } from './load-failure.ts';
 import { type Observation, readVolumeState } from './observation.ts';
 import { queryPeersWithRetry, selectPeersToQuery } from './observe-peers.ts';
 import type { StartupServices } from './services.ts';
@@ -109,15 +109,18 @@ async function collectVolumeFindings(
     state.updateObservation({ volume: readVolumeState(state.member) });
     findings = runVolumeCheck();
   }
-  return [...findings, ...selectLoadFailure(state.observation, options)];
+  return [...findings, ...(await selectLoadFailure(state.observation, options))];
 }
 
-function selectLoadFailure(observation: Observation, { reportsLoadFailure }: PreflightOptions): Finding[] {
-  if (reportsLoadFailure) return getRecordedLoadFailure(observation);
-  if (observation.member.config.settings.repair !== 'quorum') return [];
-  return getRecordedLoadFailure(observation).filter((finding) =>
-    isRepairableCorruption(finding, observation.volume.stateData),
-  );
+async function selectLoadFailure(
+  observation: Observation,
+  { reportsLoadFailure }: PreflightOptions,
+): Promise<Finding[]> {
+  const { member, volume } = observation;
+  const failures = getRecordedLoadFailure(member.config, volume.stateData);
+  if (reportsLoadFailure) return failures.length > 0 ? failures : checkCompressedSnapshot(observation);
+  if (member.config.settings.repair !== 'quorum') return [];
+  return failures.filter((finding) => isRepairableCorruption(finding, volume.stateData));
 }
 
 /**

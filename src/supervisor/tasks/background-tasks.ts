@@ -11,6 +11,7 @@ import { CertificateMonitor } from './certificate-expiry.ts';
 import { DiskMonitor } from './disk-space.ts';
 import { recheckFindings } from './recheck-findings.ts';
 import { recordServedVoters, trackFirstWrite, waitUntilServing } from './record-progress.ts';
+import { REACH_POLL_INTERVAL_MS, type ReachRecorder } from './record-reach.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
 import type { TlsStoreWriter } from './tls-reload.ts';
@@ -104,7 +105,11 @@ export class BackgroundTasks {
   }
 
   /** Runs the tasks that need a running server. Call it once the server responds to `ruok`. */
-  async runServerTasks(member: MemberContext, restartWithDynamicConfig: () => void): Promise<void> {
+  async runServerTasks(
+    member: MemberContext,
+    reachRecorder: ReachRecorder,
+    restartWithDynamicConfig: () => void,
+  ): Promise<void> {
     const runner = this.#runner;
     const { state, stateFile } = member;
     const { settings, input } = state.member.config;
@@ -114,6 +119,9 @@ export class BackgroundTasks {
     if (member.signal.aborted) return;
     state.finishResync();
 
+    void runner.runPeriodically('record of the last zxid', REACH_POLL_INTERVAL_MS, () =>
+      reachRecorder.poll(),
+    );
     void runner.run('first write detection', () => trackFirstWrite(member));
     void runner.run('state file update', () => {
       // The server has loaded its data. Remove any record in the state file that an earlier start failed to load it.

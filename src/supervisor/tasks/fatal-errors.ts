@@ -13,7 +13,7 @@ import {
   MAIN_THREAD_DIED_PATTERN,
 } from '../diagnosis/zookeeper-errors.ts';
 import type { Lifecycle } from '../lifecycle/lifecycle.ts';
-import { DIGEST_MISMATCH_PATTERN, detectUnsafeSnapshotFallback } from '../startup/load-failure.ts';
+import { DIGEST_MISMATCH_PATTERN, detectLostTransactions } from '../startup/load-failure.ts';
 
 /** Matches the failure of the thread that writes the transaction log (SyncRequestProcessor). */
 const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
@@ -61,8 +61,8 @@ export class FatalErrorMonitor {
   readonly #lifecycle: Pick<Lifecycle, 'jvm' | 'phase'>;
   #stderrTail = '';
   #fatalLine: string | undefined;
-  #hasStartedSnapshotFallbackCheck = false;
-  #hasUnsafeFallback = false;
+  #hasSeenDigestMismatch = false;
+  #hasLostTransactions = false;
 
   constructor(
     context: Pick<MemberContext, 'log' | 'signal' | 'state'>,
@@ -87,9 +87,9 @@ export class FatalErrorMonitor {
     return this.#fatalLine;
   }
 
-  /** True if the server was killed because it had fallen back to an older snapshot and lost transactions. */
-  get hasUnsafeFallback(): boolean {
-    return this.#hasUnsafeFallback;
+  /** True if the server was killed because it had lost transactions while loading its data. */
+  get hasLostTransactions(): boolean {
+    return this.#hasLostTransactions;
   }
 
   handleStderr(text: string): void {
@@ -149,10 +149,10 @@ export class FatalErrorMonitor {
   }
 
   async #killIfTransactionsWereLost(errorLog: string): Promise<void> {
-    if (this.#hasStartedSnapshotFallbackCheck || !DIGEST_MISMATCH_PATTERN.test(errorLog)) return;
-    this.#hasStartedSnapshotFallbackCheck = true;
-    if ((await detectUnsafeSnapshotFallback(this.#context.state.observation, errorLog)) === undefined) return;
-    this.#hasUnsafeFallback = true;
+    if (this.#hasSeenDigestMismatch || !DIGEST_MISMATCH_PATTERN.test(errorLog)) return;
+    this.#hasSeenDigestMismatch = true;
+    if ((await detectLostTransactions(this.#context.state.observation, errorLog)) === undefined) return;
+    this.#hasLostTransactions = true;
     this.#lifecycle.jvm?.killGroup();
   }
 

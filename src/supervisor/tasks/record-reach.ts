@@ -1,0 +1,136 @@
+import { join } from 'node:path';
+import { monotonicMs } from '../../platform/clock.ts';
+import { readTextAsync } from '../../platform/fs/read-async.ts';
+import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import type { DataDirListing, VolumeListing } from '../../storage/data-files.ts';
+import { parseCurrentEpoch } from '../../storage/epochs.ts';
+import { flushSnapshot, LogFollower } from '../../storage/io/durable-zxids.ts';
+import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
+import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
+import { compactZxids, formatReach, type Reach, readReach } from '../../storage/reach.ts';
+import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
+import { epochOfZxid, interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { isEpochStart } from '../../zookeeper/zxid.ts';
+import type { MemberContext } from '../context.ts';
+import { isSoleMember } from '../startup/observation.ts';
+
+/** How often the data directories are listed. A new log or snapshot is recorded at once, before it can get lost. */
+export const REACH_POLL_INTERVAL_MS = 1_000;
+/** How often the reach is recorded while the server only appends to a log. */
+const RECORD_INTERVAL_MS = 10_000;
+/** The time limit for `srvr`. It is short, because a frozen server would otherwise delay its shutdown. */
+const STOP_QUERY_TIMEOUT_MS = 500;
+
+/**
+ * Records in the state file how far the volume has reached (see storage/reach.ts). It only adds to the record, so a file
+ * that is removed while the server runs is still missed at the next start.
+ */
+export class ReachRecorder {
+  readonly #context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>;
+  readonly #logFollower = new LogFollower();
+  /** The zxids that the server has reported as committed. A member of a quorum can apply one before it logs it. */
+  #appliedZxids: readonly bigint[] = [];
+  #isStandalone = false;
+  #lastRecord = { fileNames: '', committedZxid: -1n, atMs: 0 };
+
+  constructor(context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>) {
+    this.#context = context;
+  }
+
+  /**
+   * Updates the record if that is due. It neither reads nor writes a file while the server is idle.
+   * @throws the error of the failed system call
+   */
+  async poll(): Promise<void> {
+    const { signal, state, stateFile } = this.#context;
+    const { data, log } = await this.#listVolume();
+    const fileNames = [...data.snapshots, ...log.logs].map(({ name }) => name).join();
+    const hasSameFiles = fileNames === this.#lastRecord.fileNames;
+    if (hasSameFiles && monotonicMs() - this.#lastRecord.atMs < RECORD_INTERVAL_MS) return;
+    const committedZxid = await this.#queryCommittedZxid();
+    if (committedZxid === undefined || signal.aborted) return;
+    this.#lastRecord = { ...this.#lastRecord, atMs: monotonicMs() };
+    if (hasSameFiles && committedZxid === this.#lastRecord.committedZxid) return;
+    const { zxids } = await this.#measure(committedZxid);
+    const { stateData } = state.volume;
+    // The volume lock may already be released if the supervisor is exiting.
+    if (signal.aborted || stateData === undefined) return;
+    if (zxids.join() !== readReach(stateData).zxids.join())
+      await stateFile.update(formatReach({ zxids }, stateData));
+    // Measure again next time if the log was behind the server, or if the state file could not be written.
+    const isRecorded =
+      isEpochStart(committedZxid) || readReach(state.volume.stateData).zxids.includes(committedZxid);
+    this.#lastRecord = { fileNames, committedZxid: isRecorded ? committedZxid : -1n, atMs: monotonicMs() };
+  }
+
+  /** Asks the server for its last zxid before it is stopped, in case it is writing to a log that has been removed. */
+  async prepareStop(): Promise<void> {
+    await this.#queryCommittedZxid(STOP_QUERY_TIMEOUT_MS);
+  }
+
+  /**
+   * Returns the reach of the volume after the server has exited.
+   * @throws the error of the failed system call
+   */
+  measureAfterExit(): Promise<Reach> {
+    return this.#measure(undefined);
+  }
+
+  /** Adds what is durable on the volume to the recorded reach. `committedZxid` is undefined if the server has exited. */
+  async #measure(committedZxid: bigint | undefined): Promise<Reach> {
+    const appliedZxids = this.#appliedZxids;
+    const { data, log } = await this.#listVolume();
+    const recordedZxids = readReach(this.#context.state.volume.stateData).zxids;
+    const from = recordedZxids.at(-1) ?? data.snapshots[0]?.zxid ?? 0n;
+    const epochEnds = await this.#logFollower.readEpochEnds(log, from, committedZxid);
+    const lastLoggedZxid = epochEnds.at(-1);
+    const hasExited = committedZxid === undefined;
+    const zxids = compactZxids([
+      ...recordedZxids,
+      // After an exit, the last epoch may end in uncommitted transactions. Its leader has settled the earlier epochs.
+      ...(hasExited ? epochEnds.slice(0, -1) : epochEnds),
+      // A standalone server logs each transaction before it applies it.
+      ...appliedZxids.filter((zxid) => this.#isStandalone || zxid <= (lastLoggedZxid ?? 0n)),
+    ]);
+    const snapshotZxids = await this.#findUnloggedSnapshots(data, zxids);
+    return {
+      zxids: compactZxids([...zxids, ...snapshotZxids], data.snapshots.at(-1)?.zxid),
+      end: hasExited ? lastLoggedZxid : undefined,
+    };
+  }
+
+  /** Returns the zxids of the snapshots that may have transactions that `zxids` do not cover, as after a SNAP sync. */
+  async #findUnloggedSnapshots(data: DataDirListing, zxids: readonly bigint[]): Promise<bigint[]> {
+    const { member, volume } = this.#context.state;
+    const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
+    const currentEpoch = await enqueueVolumeTask('read', () =>
+      readTextAsync(join(data.path, 'currentEpoch')),
+    );
+    const epoch = parseCurrentEpoch({ currentEpoch: currentEpoch.trim() });
+    const snapshotZxids: bigint[] = [];
+    for (const file of data.snapshots) {
+      const { zxid } = file;
+      const isCovered = zxids.includes(zxid) || !compactZxids([...zxids, zxid]).includes(zxid);
+      // A snapshot of a later epoch belongs to an unfinished sync, which the next start would discard.
+      if (isCovered || epochOfZxid(zxid) > epoch || zxid === FIRST_EPOCH_ZXID) continue;
+      if (mayComeFromLeader(file, isSole) && (await flushSnapshot(data, file))) snapshotZxids.push(zxid);
+    }
+    return snapshotZxids;
+  }
+
+  async #queryCommittedZxid(timeoutMs?: number): Promise<bigint | undefined> {
+    const { settings } = this.#context.state.member.config;
+    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr', timeoutMs));
+    // A server in read-only mode may have applied proposals that were never committed.
+    if (!srvr.serving || srvr.mode === 'read-only' || srvr.zxid === undefined) return undefined;
+    const zxid = BigInt.asIntN(64, BigInt(srvr.zxid));
+    this.#isStandalone = srvr.mode === 'standalone';
+    if (!isEpochStart(zxid)) this.#appliedZxids = compactZxids([...this.#appliedZxids, zxid]);
+    return zxid;
+  }
+
+  #listVolume(): Promise<VolumeListing> {
+    const { settings, distribution } = this.#context.state.member.config;
+    return enqueueVolumeTask('read', () => listVolumeAsync(settings, distribution.version));
+  }
+}
