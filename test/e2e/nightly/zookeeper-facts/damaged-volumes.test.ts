@@ -248,6 +248,9 @@ async function createFixture(size: number, values: number): Promise<Fixture> {
     while (readMemberStateFile(member).members.length < size) await sleep(50);
     await cutPower(...members);
   }
+  // Remove the recorded reach, which would report some of the damage before ZooKeeper sees it.
+  const stateFileText = JSON.stringify({ ...readMemberStateFile(member), reached: undefined });
+  writeFileSync(join(member.directory, 'data/zk-entrypoint.json'), stateFileText);
   const fixture = { ensemble, member, savedVolume: join(member.directory, 'left') };
   fixtures.push(fixture);
   mkdirSync(fixture.savedVolume);
