@@ -53,14 +53,15 @@ export interface ExitContext extends PartialExitEvidence {
 export async function exitContainer(context: ExitContext, lifecycleResult: LifecycleResult): Promise<number> {
   await context.outputForwarder.waitForDrain(OUTPUT_IDLE_TIMEOUT_MS);
   const reason = await reportExitReason(context, lifecycleResult);
-  const releaseAttempt = releaseVolume(context, reason, await measureReach(context)).then(
+  const reach = await withTimeout(REACH_TIMEOUT_MS, measureReach(context), undefined);
+  const releaseAttempt = releaseVolume(context, reason, reach ?? NO_REACH).then(
     () => true,
     () => true,
   );
   const isVolumeResponsive = await withTimeout(VOLUME_RELEASE_TIMEOUT_MS, releaseAttempt, false);
   await context.log.flush(LOG_FLUSH_TIMEOUT_MS);
   if (reason.startsAgain && !context.lifecycle.hasReceivedStopSignal) restartInPlace();
-  if (!isVolumeResponsive) exitViaExecve(reason.exitCode);
+  if (!isVolumeResponsive || reach === undefined) exitViaExecve(reason.exitCode);
   return reason.exitCode;
 }
 
@@ -109,7 +110,7 @@ async function diagnoseIfUnexplained(
 /** Finds out how far the volume has reached. If that fails, the state file keeps the record of the running server. */
 async function measureReach({ reachRecorder, lifecycle }: ExitContext): Promise<Reach> {
   if (reachRecorder === undefined || lifecycle.jvm?.pid === undefined) return NO_REACH;
-  return withTimeout(REACH_TIMEOUT_MS, reachRecorder.measureAfterExit(), NO_REACH).catch(() => NO_REACH);
+  return reachRecorder.measureAfterExit().catch(() => NO_REACH);
 }
 
 /**
