@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { encodeLog } from '../../support/data-files.ts';
 import {
   buildStandaloneEnv,
   createTempDirectory,
@@ -22,6 +23,7 @@ function createSpecialFiles(directory: string, files: Readonly<Record<string, Sp
     mkdirSync(join(directory, subdirectory), { recursive: true });
   const snapshot = `ZKSN\0\0\0\u0002${'\u00ff'.repeat(8)}some nodes\0\0\0\u0001/`;
   writeFileSync(join(directory, 'data/version-2/snapshot.100000000'), snapshot, 'latin1');
+  writeFileSync(join(directory, 'datalog/version-2/log.100000001'), encodeLog([]));
   for (const [name, kind] of Object.entries(files)) createSpecialFile(kind, join(directory, name));
 }
 
