@@ -3,6 +3,7 @@ import { deriveEnsembleName } from '../config/ensemble/ensemble-name.ts';
 import type { Member } from '../config/ensemble/member.ts';
 import type { ResolvedConfig } from '../config/resolve.ts';
 import type { ValidationInput } from '../config/validation/input.ts';
+import type { HistoryRecord } from '../quorum/history.ts';
 import type { VolumeContents } from '../storage/snapshot-findings.ts';
 import type { StateFileData } from '../storage/state-file.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
@@ -51,6 +52,7 @@ export function createRestoredStateFile(
     },
     restored: restoredState.epoch,
     restoreId: restoredState.restoreId,
+    ...identifyRestoredHistory(restoredState),
     // Keep the recorded pod uid. Without it, a member that was removed from the ensemble would rejoin after
     // the restore.
     memberIn: stateData?.memberIn,
@@ -60,4 +62,18 @@ export function createRestoredStateFile(
     dataLogDir: settings.dataLogDir,
     consents: [],
   };
+}
+
+/**
+ * Returns the identity of the history that begins with the restored data. Every restored member derives the same id, so
+ * it needs no confirmation. A member that starts empty learns it from the leader.
+ */
+function identifyRestoredHistory({ epoch, restoreId = '' }: RestoredState): HistoryRecord {
+  if (epoch === 0) return { isHistoryConfirmed: false };
+  const archiveDigits = restoreId
+    .replaceAll(/[^0-9a-f]/g, '')
+    .padEnd(8, '0')
+    .slice(0, 8);
+  const id = `${archiveDigits}${epoch.toString(16).padStart(8, '0')}`;
+  return { history: { id, origin: 'restore', since: new Date().toISOString() }, isHistoryConfirmed: true };
 }

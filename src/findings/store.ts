@@ -22,6 +22,7 @@ const NEVER_FATAL_WARNINGS: readonly FindingCode[] = [
   // The following warnings report an event or a temporary state, not a configuration mistake. Refusing to start because
   // of them would keep the member from recovering.
   'ZK-MEMORY-008',
+  'ZK-PEER-016',
   'ZK-SPACE-005',
   'ZK-TIMING-008',
   'ZK-TLS-011',

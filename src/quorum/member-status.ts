@@ -47,6 +47,8 @@ export const MemberStatusSchema = v.object({
   volume: v.picklist(['empty', 'data']),
   /** The history to which the data on the volume belongs. Absent until it has an identity, and in older versions. */
   history: v.optional(HistorySchema),
+  /** True once a majority of the voters is known to have recorded `history`. Absent in older versions. */
+  isHistoryConfirmed: v.optional(v.boolean()),
   /**
    * The server ids of the voters at the time this member last served clients, as recorded on its volume.
    * Empty if it has never served.

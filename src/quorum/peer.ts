@@ -1,6 +1,6 @@
 import type { CommittedConfiguration } from '../config/ensemble/dynamic-config.ts';
 import { type EnsembleName, formatEnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
-import type { Member } from '../config/ensemble/member.ts';
+import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus, PendingStop } from './member-status.ts';
@@ -87,6 +87,18 @@ export function explainWrongIdentity(
   const isFromOtherEnsemble =
     ensembleName !== undefined && isOtherEnsemble(getReportedEnsembleName(status), ensembleName);
   return isFromOtherEnsemble ? `belongs to the ensemble ${formatReportedEnsemble(status)}` : undefined;
+}
+
+/**
+ * Returns the voters whose queries timed out, if this member has not heard a majority of the voters without them. A
+ * majority is enough, because it includes a member of any quorum.
+ */
+export function listTimedOutVoters(myid: number, voters: readonly number[], peers: readonly Peer[]): Peer[] {
+  const votingPeers = peers.filter(({ member }) => voters.includes(member.id));
+  const heardCount =
+    votingPeers.filter(({ status }) => status !== undefined).length + Number(voters.includes(myid));
+  if (heardCount >= quorumSize(voters.length)) return [];
+  return votingPeers.filter(({ isTimedOut, isHealthPortBlocked }) => isTimedOut && !isHealthPortBlocked);
 }
 
 /** Formats why a peer reported no status, such as `zk-2 does not resolve`. */

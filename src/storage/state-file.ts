@@ -109,8 +109,10 @@ const StateFileSchema = v.object({
    * gets the archive.
    */
   restoreId: v.optional(v.string()),
-  /** The history to which the data belongs. Absent until the members have agreed on its identity. */
+  /** The history to which the data belongs. Absent until it has an identity. */
   history: v.optional(HistorySchema),
+  /** True once a majority of the voters is known to have recorded `history`. Absent in files of earlier versions. */
+  isHistoryConfirmed: v.optional(v.boolean()),
   /** The ZooKeeper version of the last startup. */
   zookeeper: v.string(),
   dataLogDir: v.string(),

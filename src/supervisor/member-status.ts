@@ -7,6 +7,7 @@ import { formatQuorumAddress, type Member } from '../config/ensemble/member.ts';
 import { buildZooCfgEntries } from '../config/render/zoo-cfg-entries.ts';
 import { readSecuritySteps } from '../config/security-rollout.ts';
 import { monotonicMs } from '../platform/clock.ts';
+import { type HistoryRecord, isProposal } from '../quorum/history.ts';
 import type { MemberStatus } from '../quorum/member-status.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { MembershipStatus, ScaleOperation } from './membership-tracker.ts';
@@ -40,6 +41,7 @@ export function buildMemberStatus(
     servers: ensemble.members.map(formatServer),
     voters,
     volume: hasNoEnsembleData(volume) ? 'empty' : 'data',
+    ...describeHistory(observation),
     known: getLastServedVoters(observation),
     waiting: isWaiting,
     ...(observation.emptyVote && hasNoEnsembleData(volume) && { emptyVote: observation.emptyVote }),
@@ -51,6 +53,13 @@ export function buildMemberStatus(
     ...describeRestore(observation),
     ...describeScale(lastScale),
   };
+}
+
+function describeHistory({ volume }: Observation): HistoryRecord {
+  const { history, isHistoryConfirmed = false } = volume.stateData ?? {};
+  const record = { history, isHistoryConfirmed };
+  // If the data files were lost, the state file describes data that this member no longer has.
+  return hasNoEnsembleData(volume) && !isProposal(record) ? { isHistoryConfirmed: false } : record;
 }
 
 function formatServer(server: Member): string {

@@ -226,7 +226,7 @@ class Supervisor {
   async #startTasksOnceResponding({ member, tasks, reachRecorder }: StartedMember): Promise<void> {
     if (!(await waitForLocalServer(member.state.member.config.settings, member.signal))) return;
     this.#lifecycle.recordFirstResponse();
-    void tasks.runServerTasks(member, reachRecorder, () => this.#lifecycle.stop('members'));
+    void tasks.runServerTasks(member, reachRecorder, (cause) => this.#lifecycle.stop(cause));
     tuneV8ForLowMemory();
   }
 

@@ -16,6 +16,7 @@ import { hasFeature } from '../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
 import type { MemberState, StartupDecision } from './member-state.ts';
 import type { SupervisorScope } from './scope.ts';
+import { getHistoryAtStart } from './startup/gates/history.ts';
 import {
   getLastServedVoters,
   getRestoreEpoch,
@@ -160,6 +161,7 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     promised: [],
     // The startup checks have accepted that data is gone, so the volume's reach is recorded afresh.
     ...((volume.data === 'empty' || volume.contents.gap !== undefined) && { reached: undefined }),
+    ...getHistoryAtStart(observation, decision.isBootstrapping),
     running: readOomKillBaseline(),
     ...(decision.wasMember ? { memberIn: settings.podUid } : {}),
     ...(restoreEpoch === undefined ? {} : { restored: restoreEpoch }),

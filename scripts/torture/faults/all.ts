@@ -3,6 +3,7 @@ import type { Fault } from './fault.ts';
 import { leaderFaults } from './leaders.ts';
 import { membershipFaults } from './membership.ts';
 import { networkFaults } from './network.ts';
+import { newHistoryFault } from './new-history.ts';
 import { processFaults } from './processes.ts';
 import { restoreFault } from './restore.ts';
 import { rolloutFaults } from './rollouts.ts';
@@ -16,6 +17,7 @@ export const randomFaults: readonly Fault[] = [
   ...networkFaults,
   ...rolloutFaults,
   restoreFault,
+  newHistoryFault,
 ];
 
 /** All kinds of fault, including those that are used only by runs with a fixed sequence of faults. */

@@ -17,8 +17,7 @@ export const restoreFault: Fault = {
   ...ENSEMBLE_FAULT_DEFAULTS,
   name: 'restored from a backup',
   inject: async ({ members, random }) => {
-    for (const member of members) await runCommandOrThrow(member, 'hold', '--without-quorum');
-    for (const member of members) await waitUntilOnHold(member);
+    await holdMembers(members);
     const backups = [];
     for (const member of members) {
       const archive = join(member.directory, 'backup.tar');
@@ -30,21 +29,34 @@ export const restoreFault: Fault = {
     const newestBackup = backups.reduce((newestSoFar, backup) =>
       backup.zxid > newestSoFar.zxid ? backup : newestSoFar,
     );
-    const memberToRestore = pickRandom(random, members);
-    await runCommandOrThrow(memberToRestore, 'restore', newestBackup.archive);
-    for (const member of members)
-      if (member !== memberToRestore) await runCommandOrThrow(member, 'restore', '--join');
-    for (const member of members) {
-      for (const directoryName of ['data', 'log'])
-        rmSync(join(member.volume.path, directoryName, QUARANTINE_DIR), { recursive: true, force: true });
-      await runCommandOrThrow(member, 'release');
-    }
+    await restoreIntoHeldMembers(members, pickRandom(random, members), newestBackup.archive);
     for (const { archive } of backups) rmSync(archive);
     return nothingToUndo;
   },
 };
 
-async function runCommandOrThrow(member: ClusterMember, ...args: readonly string[]): Promise<string> {
+export async function holdMembers(members: readonly ClusterMember[]): Promise<void> {
+  for (const member of members) await runCommandOrThrow(member, 'hold', '--without-quorum');
+  for (const member of members) await waitUntilOnHold(member);
+}
+
+/** Restores an archive with the manual procedure, and releases the members. */
+export async function restoreIntoHeldMembers(
+  members: readonly ClusterMember[],
+  memberToRestore: ClusterMember,
+  archive: string,
+): Promise<void> {
+  await runCommandOrThrow(memberToRestore, 'restore', archive);
+  for (const member of members)
+    if (member !== memberToRestore) await runCommandOrThrow(member, 'restore', '--join');
+  for (const member of members) {
+    for (const directoryName of ['data', 'log'])
+      rmSync(join(member.volume.path, directoryName, QUARANTINE_DIR), { recursive: true, force: true });
+    await runCommandOrThrow(member, 'release');
+  }
+}
+
+export async function runCommandOrThrow(member: ClusterMember, ...args: readonly string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await member.run(args);
   if (exitCode !== 0) throw new Error(`${member.name}: ${args.join(' ')} failed: ${stderr}`);
   return stdout + stderr;

@@ -6,7 +6,7 @@ import { deriveEnsembleName, isOtherEnsemble } from '../../config/ensemble/ensem
 import { formatQuorumAddress } from '../../config/ensemble/member.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { readStoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalSrvrPatiently } from '../../quorum/io/local-server.ts';
 import type { History } from '../../storage/history.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
@@ -16,7 +16,6 @@ import { getRecordedLoadFailure } from '../../supervisor/startup/load-failure.ts
 import { describeConfiguredMember, isSoleMember } from '../../supervisor/startup/observation.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatSize } from '../../util/units.ts';
-import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { formatCaveats, readRestoreInput, showProgress } from '../archive-input.ts';
 import { type ArchiveOutput, openArchiveOutput } from '../archive-output.ts';
@@ -25,6 +24,8 @@ import { type ConfigFlags, loadLocalConfig, requireValidConfig } from '../load-c
 import { queryLocalSupervisor } from '../local-supervisor.ts';
 import { printLines, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
+
+const SRVR_PATIENCE_MS = 30_000;
 
 /**
  * Runs `zk-entrypoint backup`, which writes or verifies an archive. Exits with code 69 if the archive would
@@ -101,7 +102,11 @@ function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined
     ),
     sinceMs,
     async queryCommittedZxid() {
-      const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
+      const srvr = await queryLocalSrvrPatiently(settings, SRVR_PATIENCE_MS);
+      if (srvr === undefined)
+        throw new BackupRefusedError(
+          `ZooKeeper did not respond within ${SRVR_PATIENCE_MS / 1_000} s, so its last committed transaction is unknown; try again, or take the backup on another member`,
+        );
       // The zxid of a server in read-only mode is not used. Such a server is cut off from the quorum, and may
       // have applied proposals that were never committed.
       const isInQuorum = srvr.serving && srvr.mode !== 'read-only';

@@ -17,6 +17,7 @@ import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/ex
 import { MemberState } from '../../supervisor/member-state.ts';
 import { checkVulnerabilities } from '../../supervisor/startup/checks.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
+import { checkHistory } from '../../supervisor/startup/gates/history.ts';
 import { predictRepair } from '../../supervisor/startup/gates/repair.ts';
 import { runPreflight } from '../../supervisor/startup/preflight.ts';
 import { collectConsentState } from '../../supervisor/startup/services.ts';
@@ -40,6 +41,8 @@ interface CheckSummary {
    * missing.
    */
   readonly wouldEnd: string | undefined;
+  /** Why the startup would wait until an operator acts. */
+  readonly wouldWait: string | undefined;
   /**
    * The pid of the running supervisor whose environment variables were checked. Undefined if the `check`
    * command checked its own environment variables.
@@ -82,12 +85,14 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
   const { findings } = findingStore;
   const countWithSeverity = (severity: Finding['severity']) =>
     findings.filter((finding) => finding.severity === severity).length;
+  const historyConflict = findings.find(({ code }) => code === 'ZK-PEER-016');
   const summary: CheckSummary = {
     errors: countWithSeverity('error'),
     warnings: countWithSeverity('warning'),
     notes: countWithSeverity('note'),
     silenced: findingStore.ignoredCount,
-    wouldStart: !findingStore.refusesStartup && javaFailure === undefined,
+    wouldStart: !findingStore.refusesStartup && javaFailure === undefined && historyConflict === undefined,
+    wouldWait: historyConflict && 'its data belongs to another history',
     wouldEnd: javaFailure && formatExitReason(javaFailure),
     startedAs: supervisorPid,
   };
@@ -111,8 +116,9 @@ function formatSummary(summary: CheckSummary, config: ResolvedConfig | undefined
   return `${serverPrefix}${formatVerdict(summary)} (${counts.join(', ')})${settingsSourceNote}`;
 }
 
-function formatVerdict({ errors, wouldEnd }: CheckSummary): string {
+function formatVerdict({ errors, wouldEnd, wouldWait }: CheckSummary): string {
   if (errors > 0) return 'would be refused';
+  if (wouldWait !== undefined) return `would wait: ${wouldWait}`;
   return wouldEnd === undefined ? 'would start' : `would exit: ${wouldEnd}`;
 }
 
@@ -139,6 +145,8 @@ async function checkLocalMachine(
     reportsLoadFailure: true,
     appliesToStart: (finding) => !(hasDroppedRoot && isFixedByChown(finding, settings)),
   });
+  const historyConflict = checkHistory(state.observation);
+  if (historyConflict !== undefined) resolution.findingStore.report([historyConflict]);
   if (repairableCorruption.length > 0 && !resolution.findingStore.refusesStartup)
     resolution.findingStore.report(predictRepair(state.observation, repairableCorruption));
   return shouldCheckJava ? checkJavaExecutable(config.input.java) : undefined;

@@ -159,4 +159,11 @@ export const ensembleCodes = {
       "`ZK_HEALTH_ADDRESS` is a loopback address. The other members cannot query this member's state, and the kubelet's HTTP probes cannot reach it.",
     fix: 'Remove `ZK_HEALTH_ADDRESS`. To protect the health endpoint, use a NetworkPolicy and `ZK_PEER_KEY_FILE`.',
   },
+  'ZK-PEER-016': {
+    severity: 'warning',
+    title: 'The data of this member belongs to another history',
+    cause:
+      'Other voters have data that does not continue the data of this member. Usually they lost their volumes and began again with an empty database, or this volume is left over from an earlier installation. ZooKeeper would overwrite one history with the other, or mix them, so this member waits.',
+    fix: 'Decide which data to keep. To keep the data of this member, back it up with `zk-entrypoint backup` and restore that archive into the ensemble. To discard it, run `zk-entrypoint restore --join` in this member, which moves it to the quarantine directory.',
+  },
 } satisfies CodeDefinitions;

@@ -1,10 +1,17 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Settings } from '../../config/settings/table.ts';
 import { getPlaintextAddress } from '../../config/settings/tls.ts';
+import { monotonicMs } from '../../platform/clock.ts';
 import { pollWithBackoff } from '../../platform/poll.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import type { FourLetterCommand } from '../../zookeeper/four-letter/query-result.ts';
-import { evaluateRuok, isServerAlive } from '../../zookeeper/four-letter/responses.ts';
+import {
+  evaluateRuok,
+  interpretSrvrResult,
+  isServerAlive,
+  type SrvrResult,
+} from '../../zookeeper/four-letter/responses.ts';
 import { fetchMntr, sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 
 const DEFAULT_TIMEOUT_MS = 1_000;
@@ -25,6 +32,27 @@ export function queryLocalServer(
   return command === 'mntr'
     ? fetchMntr(requestOptions)
     : sendFourLetterCommand({ ...requestOptions, command });
+}
+
+/**
+ * Sends `srvr` until the result shows whether the local server is serving. A timeout or a dropped connection shows
+ * nothing, because a serving server causes them too when it is overloaded. Returns undefined after `patienceMs`.
+ */
+export async function queryLocalSrvrPatiently(
+  settings: Parameters<typeof queryLocalServer>[0],
+  patienceMs: number,
+): Promise<SrvrResult | undefined> {
+  const deadlineMs = monotonicMs() + patienceMs;
+  for (let timeoutMs = DEFAULT_TIMEOUT_MS; monotonicMs() < deadlineMs; timeoutMs *= 2) {
+    const result = await queryLocalServer(
+      settings,
+      'srvr',
+      Math.min(timeoutMs, deadlineMs - monotonicMs() + 1),
+    );
+    if (!['timeout', 'reset', 'empty', 'no-socket'].includes(result.kind)) return interpretSrvrResult(result);
+    await sleep(DEFAULT_TIMEOUT_MS / 4);
+  }
+  return undefined;
 }
 
 /**

@@ -150,16 +150,27 @@ function explainMissingStatus(result: MemberObservation['supervisor'], timeoutMs
  * Services and Pods"). This finds even pods that are in no server list. A pod that does not report its server
  * id gets a negative placeholder id.
  */
-export async function discoverPeersByDns(thisMember: Member, settings: PeerQuerySettings, timeoutMs: number) {
+export async function discoverPeersByDns(
+  thisMember: Member,
+  settings: PeerQuerySettings,
+  timeoutMs: number,
+  retryTimeoutMs?: number,
+) {
   const domain = isIP(thisMember.host) === 0 ? thisMember.host.slice(thisMember.host.indexOf('.') + 1) : '';
   if (domain === '' || domain === thisMember.host) return [];
-  const addressLookup = lookUpAddresses(domain).catch(() => []);
-  const addresses = (await withTimeout(timeoutMs, addressLookup, [])).filter(
-    (address) => !hasLocalAddress(address),
-  );
-  const members = addresses.map((host, index): Member => ({ ...thisMember, host, id: -1 - index }));
-  const peers = await queryPeers(members, settings, timeoutMs);
-  return peers.map((peer) => {
+  const queryEndpoints = async (attemptTimeoutMs: number) => {
+    const addressLookup = lookUpAddresses(domain).catch(() => []);
+    const addresses = await withTimeout(attemptTimeoutMs, addressLookup, undefined);
+    const members = addresses
+      ?.filter((address) => !hasLocalAddress(address))
+      .map((host, index): Member => ({ ...thisMember, host, id: -1 - index }));
+    return members && queryPeers(members, settings, attemptTimeoutMs);
+  };
+  let peers = await queryEndpoints(timeoutMs);
+  // A slow DNS server or pod must not hide a running ensemble.
+  if (retryTimeoutMs !== undefined && (peers === undefined || peers.some(({ isTimedOut }) => isTimedOut)))
+    peers = (await queryEndpoints(retryTimeoutMs)) ?? peers;
+  return (peers ?? []).map((peer) => {
     const id = peer.status?.id;
     return id === undefined ? peer : { ...peer, member: { ...peer.member, id } };
   });

@@ -30,16 +30,16 @@ export interface JvmExit {
 
 /**
  * What requested the shutdown: a signal, the `hold` command, or a restore. The value `members` means the switch from a
- * static server list to dynamic membership.
+ * static server list to dynamic membership, and `history` means that the other voters have the data of another history.
  */
-export type StopCause = StopSignal | 'hold' | 'members' | 'restore';
+export type StopCause = StopSignal | 'hold' | 'members' | 'restore' | 'history';
 
 /**
  * Checks whether, after a stop with this cause, the supervisor restarts in the same process instead of exiting. If the
  * container exited, the restart back-off of the kubelet could add up to five minutes of downtime.
  */
 export function restartsInPlace(cause: StopCause): boolean {
-  return cause === 'members' || cause === 'restore';
+  return cause === 'members' || cause === 'restore' || cause === 'history';
 }
 
 /** A shutdown in progress. There is at most one per run of the supervisor. */
@@ -115,6 +115,7 @@ function describeExit(signal: string | undefined): string {
 export function describeStopCause(cause: StopCause): string {
   if (cause === 'hold') return 'zk-entrypoint hold';
   if (cause === 'restore') return 'a restore';
+  if (cause === 'history') return 'a conflict with another history';
   return cause === 'members' ? 'the switch to dynamic membership' : cause;
 }
 

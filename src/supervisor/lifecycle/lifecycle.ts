@@ -166,9 +166,10 @@ export class Lifecycle {
   async #stopJvm(jvm: Jvm, stop: StopState): Promise<void> {
     const { stopWaitMs, stopDelayMs, stopTimeoutMs } = this.#timeouts;
     const hasExited = () => this.phase === 'stopped';
-    // A restore skips all waiting, because it stops all members at once. The wait for the peers is also skipped if the
+    // A restore skips all waiting, because it stops all members at once. So does a server that must not join its
+    // peers. The wait for the peers is also skipped if the
     // server has never responded.
-    const isGraceful = stop.cause !== 'restore';
+    const isGraceful = stop.cause !== 'restore' && stop.cause !== 'history';
     if (isGraceful && stopWaitMs > 0 && this.#firstResponseAtMs !== undefined)
       await this.#deps.waitForPeers(stopWaitMs, stop.cause);
     if (isGraceful && stopDelayMs > 0 && !hasExited()) await this.#deps.sleep(stopDelayMs);

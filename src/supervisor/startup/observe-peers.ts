@@ -36,7 +36,7 @@ export function selectPeersToQuery(observation: Observation): readonly Member[] 
 
 /**
  * Queries the peers for the first startup checks. A peer that times out is queried once more with a longer timeout, so
- * that a conflict with a busy peer is not missed. A peer that is down is not queried again.
+ * that a conflict with a busy peer is not missed. A peer that refuses the connection is not queried again.
  */
 export async function queryPeersWithRetry(
   peers: readonly Member[],

@@ -20,6 +20,7 @@ import { MembershipTracker } from '../membership-tracker.ts';
 import type { SupervisorScope } from '../scope.ts';
 import { StateFileWriter } from '../state-file-writer.ts';
 import { checkClientPort, checkVulnerabilities, withdrawVoterCountFinding } from './checks.ts';
+import { historyGate } from './gates/history.ts';
 import { checkHold } from './gates/hold.ts';
 import { createStartModeGate } from './gates/membership.ts';
 import { createHostnameGate } from './gates/own-hostname.ts';
@@ -30,6 +31,7 @@ import {
   joinRestoredEnsemble,
   wasLeftOutOfRestore,
 } from './gates/restore.ts';
+import { createSlowPeersGate } from './gates/slow-peers.ts';
 import { createVoteGate } from './gates/vote.ts';
 import { hasNoEnsembleData, type Observation } from './observation.ts';
 import { refreshObservation } from './observe-peers.ts';
@@ -154,8 +156,10 @@ export async function runStartup(
 
   const gates = [
     createHostnameGate(state.member, configuredEnsemble.self.host, services),
+    createSlowPeersGate(services),
     joinRestoreGate,
     createRestoreGate(),
+    historyGate,
   ];
   if (settings.restoreFrom !== undefined && hasNoEnsembleData(state.volume)) {
     const { createArchiveGate } = await import('./gates/restore-from-archive.ts');

@@ -67,7 +67,7 @@ export function createStartupServices(
     readVolume: () => readVolumeState(member),
     getConsentState: (volume) => collectConsentState(member, volume),
     consumeConsentToken: () => consumeConsentFile(getConsentDirectory(member)),
-    queryServiceEndpoints: (timeoutMs) => discoverPeersByDns(member.self, settings, timeoutMs),
+    queryServiceEndpoints: (timeoutMs) => discoverPeersByDns(member.self, settings, timeoutMs, 5 * timeoutMs),
   };
 }
 

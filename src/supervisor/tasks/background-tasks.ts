@@ -15,6 +15,7 @@ import { REACH_POLL_INTERVAL_MS, type ReachRecorder } from './record-reach.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
 import type { TlsStoreWriter } from './tls-reload.ts';
+import { trackHistory } from './track-history.ts';
 
 const CERTIFICATE_CHECK_INTERVAL_MS = 10_000;
 /**
@@ -108,13 +109,14 @@ export class BackgroundTasks {
   async runServerTasks(
     member: MemberContext,
     reachRecorder: ReachRecorder,
-    restartWithDynamicConfig: () => void,
+    restart: (cause: 'members' | 'history') => void,
   ): Promise<void> {
     const runner = this.#runner;
     const { state, stateFile } = member;
     const { settings, input } = state.member.config;
     // The disk is monitored from the beginning, because a full volume may be the reason why the server never serves.
     void this.#monitorDisk(member);
+    void runner.run('history', () => trackHistory(member, () => restart('history')));
     await runner.run('wait for quorum', () => waitUntilServing(member));
     if (member.signal.aborted) return;
     state.finishResync();
@@ -131,7 +133,7 @@ export class BackgroundTasks {
     if (input.membership?.startMode.kind === 'static-list') {
       void runner.run('switch to dynamic configuration', async () => {
         const { leaveStaticListOnRequest } = await import('./reconfig/leave-static-list.ts');
-        await leaveStaticListOnRequest(member, restartWithDynamicConfig);
+        await leaveStaticListOnRequest(member, () => restart('members'));
       });
     } else if (settings.membership === 'dynamic') {
       void runner.run('dynamic membership', () => this.#startReconfigTasks(member));

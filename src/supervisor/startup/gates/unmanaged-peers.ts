@@ -5,7 +5,7 @@ import { majoritiesOverlap } from '../../../quorum/voter-sets.ts';
 import { interpretSrvrResult, isVotingMode } from '../../../zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../zookeeper/io/four-letter-client.ts';
 import type { Observation } from '../observation.ts';
-import { type Gate, PASS } from '../run-gates.ts';
+import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
 /**
@@ -51,15 +51,17 @@ export function createUnmanagedPeersGate(initialObservation: Observation, { nowM
           skipsRefresh: true,
         },
       };
-    arePeersChecked = true;
     const servingPeers = unmanagedPeers.filter((_, index) => serverStates[index] === 'serving');
     const voterSets = await Promise.all(servingPeers.map(({ host }) => readVoters(host, clientPort)));
-    const conflictingVoters = voterSets.find(
-      (peerVoters) => peerVoters !== undefined && !majoritiesOverlap(peerVoters, member.voters),
-    );
+    // A request that timed out says nothing about the voters of that peer.
+    if (voterSets.includes('retry') && nowMs() < deadlineMs + MAX_WAIT_FOR_PEERS_MS) return RECHECK;
+    arePeersChecked = true;
+    const conflictingVoters = voterSets
+      .filter((peerVoters) => peerVoters !== 'retry')
+      .find((peerVoters) => peerVoters !== undefined && !majoritiesOverlap(peerVoters, member.voters));
     if (conflictingVoters === undefined) return PASS;
     const conflictingPeers = servingPeers.filter(
-      (_, index) => voterSets[index]?.join() === conflictingVoters.join(),
+      (_, index) => String(voterSets[index]) === conflictingVoters.join(),
     );
     return {
       kind: 'refuse',
@@ -82,7 +84,8 @@ async function queryServerState(host: string, port: number): Promise<'serving' |
   return mayServeSoon ? 'electing' : 'other';
 }
 
-async function readVoters(host: string, port: number): Promise<readonly number[] | undefined> {
+async function readVoters(host: string, port: number): Promise<readonly number[] | 'retry' | undefined> {
   const result = await fetchCommittedConfig({ host, port, timeoutMs: QUERY_TIMEOUT_MS });
-  return result.kind === 'done' ? listConfigVoterIds(result.configuration) : undefined;
+  if (result.kind === 'done') return listConfigVoterIds(result.configuration);
+  return result.isRetryable ? 'retry' : undefined;
 }

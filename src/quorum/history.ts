@@ -1,0 +1,150 @@
+/**
+ * The rules by which the members agree on the identity of their history, and recognize another history.
+ *
+ * A member holds an identity provisionally until it sees that a majority of the voters holds it, or that a serving
+ * member has seen this. Only then is the identity confirmed, and it never changes again. A provisional identity can be
+ * replaced and is no reason for its holder to wait, so a crash during the agreement is harmless.
+ */
+
+import { quorumSize } from '../config/ensemble/member.ts';
+import type { History } from '../storage/history.ts';
+import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
+import type { MemberStatus } from './member-status.ts';
+import type { Peer } from './peer.ts';
+
+/** The identity that a volume records. `isHistoryConfirmed` is undefined if only earlier versions have written it. */
+export type HistoryRecord = Pick<MemberStatus, 'history' | 'isHistoryConfirmed'>;
+
+export interface HistoryInput {
+  readonly myid: number;
+  readonly voters: readonly number[];
+  readonly own: HistoryRecord;
+  /** The responses of the peers, filtered with `verifyPeerIdentity`. */
+  readonly peers: readonly Peer[];
+}
+
+/** Creates an identity whose id is derived from `seed`, so that members with the same seed get the same id. */
+export type HistoryFactory = (origin: History['origin'], seed?: string) => History;
+
+const NO_HISTORY: HistoryRecord = { history: undefined, isHistoryConfirmed: false };
+
+/**
+ * Returns the record with which a member starts that has no data. If the member votes, and no member with data takes
+ * part in the election, its empty database may become a new history.
+ */
+export function recordEmptyStart(
+  { own, peers }: HistoryInput,
+  { isBootstrapping, instance }: { readonly isBootstrapping: boolean; readonly instance: string },
+  createHistory: HistoryFactory,
+): HistoryRecord {
+  const hasRunningPeerWithData = peers.some(
+    ({ status, mode, isElecting }) => status?.volume === 'data' && (isElecting || mode !== undefined),
+  );
+  if (!isBootstrapping || hasRunningPeerWithData) return NO_HISTORY;
+  const emptyPeers = peers.flatMap(({ status }) => (status?.volume === 'empty' ? [status] : []));
+  // Members that bootstrap together must propose the same identity. A later one copies it from an earlier one, and
+  // those that start at the same moment derive it from the same random ids.
+  const proposal = [...emptyPeers, own].find(isProposal)?.history;
+  const seed = [instance, ...emptyPeers.map((status) => status.instance)].toSorted().join();
+  return { history: proposal ?? createHistory('empty', seed), isHistoryConfirmed: false };
+}
+
+/** Checks whether the record has the provisional identity of a bootstrap. */
+export function isProposal({ history, isHistoryConfirmed }: HistoryRecord): boolean {
+  return history?.origin === 'empty' && isHistoryConfirmed !== true;
+}
+
+/** Returns the record that a member should have while it serves in a quorum. */
+export function agreeOnHistory(
+  input: HistoryInput,
+  isLeader: boolean,
+  createHistory: HistoryFactory,
+): HistoryRecord {
+  const { own, voters, myid } = input;
+  if (own.isHistoryConfirmed) return own;
+  const servingPeers = input.peers.filter(
+    ({ mode, status }) => isInQuorum(mode) && status?.volume === 'data',
+  );
+  const reports = servingPeers.flatMap(({ status }) => status ?? []);
+  const leader = isLeader ? undefined : servingPeers.find(({ mode }) => mode === 'leader')?.status;
+  const confirmed =
+    (leader?.isHistoryConfirmed ? leader.history : undefined) ??
+    [...reports, own].find(({ history }) => history && isHeldByMajority(history, input))?.history ??
+    reports.find(({ isHistoryConfirmed }) => isHistoryConfirmed)?.history;
+  if (confirmed !== undefined) return { history: confirmed, isHistoryConfirmed: true };
+  if (leader?.history !== undefined) return { history: leader.history, isHistoryConfirmed: false };
+  // The leader did not bootstrap with this member, so this member has received older data instead of beginning a history.
+  if (leader !== undefined && isProposal(own)) return NO_HISTORY;
+  if (!isLeader || own.history !== undefined) return own;
+  const inherited = reports.find((report) => report.history && !isProposal(report))?.history;
+  if (inherited !== undefined) return { history: inherited, isHistoryConfirmed: false };
+  // Create an identity for existing data only if every voter reports that it has none. A voter that is down, or that
+  // was rolled back to an earlier version, may have a confirmed one on its volume.
+  const hasNone = (id: number) =>
+    id === myid || reports.some((it) => it.id === id && it.isHistoryConfirmed === false && !it.history);
+  return voters.every(hasNone) ? { history: createHistory('existing'), isHistoryConfirmed: false } : own;
+}
+
+export interface HistoryConflict {
+  /** The voters whose data belongs to another history. */
+  readonly peers: readonly Peer[];
+  /** The history of the first of them. */
+  readonly history: History;
+  /** True if they are a majority, or include the leader. */
+  readonly isOutvoted: boolean;
+}
+
+/**
+ * Finds the voters whose data belongs to another history than this member's.
+ *
+ * `lastJoinedMs` is when this member last joined a quorum. It identifies the data of earlier versions, which recorded
+ * no identity: that data cannot belong to a history that began empty at a later time.
+ */
+export function findHistoryConflict(
+  input: HistoryInput,
+  lastJoinedMs: number | undefined,
+): HistoryConflict | undefined {
+  const { own, voters } = input;
+  const differsFromOwn = ({ id, origin, since }: History) =>
+    own.isHistoryConfirmed === undefined
+      ? origin === 'empty' && lastJoinedMs !== undefined && lastJoinedMs < Date.parse(since)
+      : own.isHistoryConfirmed && id !== own.history?.id;
+  const votersWithData = listVotersWithData(input);
+  const leaderHistory = votersWithData.find(({ mode }) => mode === 'leader')?.status?.history;
+  const isEstablished = (history: History) =>
+    history.id === leaderHistory?.id && isHeldByMajority(history, { ...input, own: NO_HISTORY });
+  const peers = votersWithData.filter(
+    ({ status }) =>
+      status?.history !== undefined &&
+      differsFromOwn(status.history) &&
+      (status.isHistoryConfirmed || isEstablished(status.history)),
+  );
+  const history = peers[0]?.status?.history;
+  if (history === undefined) return undefined;
+  const isOutvoted = peers.length >= quorumSize(voters.length) || peers.some(({ mode }) => mode === 'leader');
+  return { peers, history, isOutvoted };
+}
+
+/**
+ * Checks whether a member must not start because of a conflict. It may start if its own history has a majority and no
+ * server of the other history could win the election. The members of the other history then wait instead.
+ */
+export function mustWaitForHistory(input: HistoryInput, conflict: HistoryConflict): boolean {
+  const { history } = input.own;
+  if (conflict.isOutvoted || history === undefined || !isHeldByMajority(history, input)) return true;
+  const hasLeader = input.peers.some(
+    ({ mode, status }) => mode === 'leader' && status?.history?.id === history.id,
+  );
+  return !hasLeader && conflict.peers.some(({ status }) => status?.waiting === false);
+}
+
+function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {
+  return peers.filter(({ member, status }) => voters.includes(member.id) && status?.volume === 'data');
+}
+
+function isHeldByMajority({ id }: History, input: HistoryInput): boolean {
+  const { own, myid, voters } = input;
+  const peerCount = listVotersWithData(input).filter(({ status }) => status?.history?.id === id).length;
+  const ownCount = voters.includes(myid) && own.history?.id === id ? 1 : 0;
+  return peerCount + ownCount >= quorumSize(voters.length);
+}

@@ -1,0 +1,174 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import {
+  cutPower,
+  read,
+  readMemberStateFile,
+  stop,
+  wipeMemberVolume,
+  write,
+} from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { sendSignal } from '../../../scripts/lib/local-ensemble/processes.ts';
+import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
+import {
+  createEarlierEntrypointLaunch,
+  createEntrypointLaunch,
+  restartMemberAndWait,
+  startMembers,
+  waitForMemberLog,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
+
+const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
+  fetchVerboseStatus({ host, port, timeoutMs: 10_000 });
+const fetchWait = async (member: LocalMember) => (await fetchStatus(member))?.waiting;
+
+async function startWithOldData(launch = createEntrypointLaunch()) {
+  const ensemble = await startMembers({ size: 3, launch });
+  onTestFinished(() => ensemble.close());
+  await write(ensemble.members[0], '/old', 'kept');
+  return ensemble.members;
+}
+
+/** Waits until the members have confirmed one identity, and returns it. */
+async function waitForHistory(...members: readonly LocalMember[]) {
+  const readRecords = () => members.map(readMemberStateFile);
+  await expect.poll(() => readRecords().every((record) => record.isHistoryConfirmed)).toBe(true);
+  expect(new Set(readRecords().map(({ history }) => history.id)).size).toBe(1);
+  return readRecords()[0].history;
+}
+
+/** Replaces the volumes of the stopped members, and lets them form a quorum without data. */
+async function beginNewHistory(...members: readonly [LocalMember, LocalMember]): Promise<void> {
+  for (const member of members) {
+    wipeMemberVolume(member);
+    member.start({ launch: createEntrypointLaunch() });
+  }
+  const fetchToken = async (member: LocalMember) =>
+    /zk-entrypoint consent (\w+)/.exec((await fetchWait(member))?.remedy ?? '')?.[1] ?? '';
+  for (const member of members) {
+    await expect.poll(() => fetchToken(member)).not.toBe('');
+    await runMemberCommand(member, 'consent', await fetchToken(member), '--allow-empty-majority');
+  }
+  await waitForServingMembers(...members);
+  await write(members[0], '/new', 'kept');
+}
+
+async function expectToWaitForOperator(member: LocalMember): Promise<void> {
+  await expect.poll(async () => (await fetchWait(member))?.for).toMatch(/belongs to the history/);
+  expect(member.jvmPid()).toBeUndefined();
+}
+
+it('a survivor waits after the other members have begun a new history, and its data can be restored', async () => {
+  const members = await startWithOldData();
+  const [survivor, second, third] = members;
+  const oldHistory = await waitForHistory(...members);
+  expect(oldHistory.origin).toBe('empty');
+  await stop(second, third, survivor);
+  await beginNewHistory(second, third);
+  expect((await waitForHistory(second, third)).id).not.toBe(oldHistory.id);
+
+  expect(await survivor.run(['check'])).toMatchObject({
+    exitCode: 78,
+    stdout: expect.stringMatching(/would\s+wait/),
+  });
+  survivor.start();
+  await expectToWaitForOperator(survivor);
+  expect(await second.run(['status'])).toMatchObject({ exitCode: 1 });
+
+  // After a power failure, the survivor must not win the election with one of the others, and must not block them.
+  await cutPower(...members);
+  survivor.start();
+  await expect.poll(() => survivor.querySrvr()).toMatchObject({ cause: 'no-quorum' });
+  second.start();
+  await expectToWaitForOperator(second);
+  third.start();
+  await expectToWaitForOperator(survivor);
+  await waitForServingMembers(second, third);
+  expect(await read(third, '/new')).toBe('kept');
+
+  const archive = join(survivor.directory, 'survivor.tar');
+  await runMemberCommand(survivor, 'backup', '--to', archive);
+  expect(readFileSync(archive, 'latin1')).toContain(oldHistory.id);
+  await putMembersOnHold(...members);
+  await runMemberCommand(survivor, 'restore', archive);
+  for (const member of [second, third]) await runMemberCommand(member, 'restore', '--join');
+  for (const member of members) await runMemberCommand(member, 'release');
+  await waitForServingMembers(...members);
+  for (const member of members) expect(await read(member, '/old')).toBe('kept');
+  expect((await waitForHistory(...members)).origin).toBe('restore');
+});
+
+it('a survivor that kept running is stopped when it finds another history, and its data can be discarded', async () => {
+  const members = await startWithOldData();
+  const [survivor, second, third] = members;
+  await waitForHistory(...members);
+  await cutPower(second, third);
+  await expect.poll(async () => (await survivor.querySrvr()).serving).toBe(false);
+  const signalSurvivor = (signal: NodeJS.Signals) =>
+    survivor.processes().map(({ pid }) => sendSignal(pid, signal));
+  signalSurvivor('SIGSTOP');
+  await beginNewHistory(second, third);
+  await waitForHistory(second, third);
+  signalSurvivor('SIGCONT');
+  await expectToWaitForOperator(survivor);
+
+  await runMemberCommand(survivor, 'restore', '--join');
+  await waitForServingMembers(survivor);
+  expect([await read(survivor, '/old'), await read(survivor, '/new')]).toEqual(['(no-node)', 'kept']);
+  await waitForHistory(...members);
+});
+
+it('a survivor whose volume has no identity waits too', async () => {
+  const members = await startWithOldData();
+  const [survivor, second, third] = members;
+  await stop(second, third, survivor);
+  const { history: _, isHistoryConfirmed: __, ...earlierRecord } = readMemberStateFile(survivor);
+  writeFileSync(join(survivor.directory, 'data/zk-entrypoint.json'), JSON.stringify(earlierRecord));
+  await beginNewHistory(second, third);
+  survivor.start();
+  await expectToWaitForOperator(survivor);
+});
+
+it('volumes get an identity during a rolling upgrade, and keep it through a rollback', async () => {
+  const [earlier, current] = [createEarlierEntrypointLaunch('46140bbc'), createEntrypointLaunch()];
+  const members = await startWithOldData(earlier);
+  const [first, second, third] = members;
+  for (const member of members) await restartMemberAndWait(member, { launch: current });
+  const history = await waitForHistory(...members);
+  expect(history.origin).toBe('existing');
+
+  // The earlier version replaces two volumes, so only the first member still knows the identity.
+  await restartMemberAndWait(first, { launch: earlier });
+  for (const member of [second, third]) {
+    await stop(member);
+    wipeMemberVolume(member);
+    member.start({ launch: earlier });
+    await waitForServingMembers(...members);
+  }
+  for (const member of members.toReversed()) await restartMemberAndWait(member, { launch: current });
+  expect(await waitForHistory(...members)).toEqual(history);
+  for (const member of members) expect(await read(member, '/old')).toBe('kept');
+});
+
+it('a slow peer or server is not taken for an absent one', async () => {
+  const members = await startWithOldData();
+  const [first, second, third] = members;
+  await stop(first);
+  for (const peer of [second, third]) peer.kill('SIGSTOP');
+  first.start();
+  await waitForMemberLog(first, /waits up to 30 s for a response/);
+  for (const peer of [second, third]) peer.kill('SIGCONT');
+  await waitForServingMembers(first);
+
+  // A follower that pauses for less than syncLimit keeps serving.
+  const jvmPid = first.jvmPid() as number;
+  sendSignal(jvmPid, 'SIGSTOP');
+  const backup = first.run(['backup', '--to', join(first.directory, 'backup.tar')]);
+  await Promise.race([backup, new Promise((resolve) => setTimeout(resolve, 3_000))]);
+  sendSignal(jvmPid, 'SIGCONT');
+  expect(await backup).toMatchObject({ exitCode: 0, stderr: expect.not.stringContaining('was not serving') });
+});
