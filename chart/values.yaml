@@ -113,7 +113,7 @@ minSessionTimeout: null
 # The maximum session timeout in milliseconds. The default is 20 ticks.
 # schema: {type: [integer, "null"], minimum: 1}
 maxSessionTimeout: null
-# Comma-separated four-letter commands to allow in addition to `ruok`, `srvr`, `mntr` and `conf`.
+# Comma-separated four-letter commands to allow in addition to `ruok`, `srvr`, `mntr`, `conf` and `hash`.
 fourlwCommandsWhitelist: ""
 # Binds the quorum and election ports to all addresses. A service mesh requires this.
 listenOnAllIPs: false

@@ -66,6 +66,31 @@ tests:
       - eval_time: 14m
         alertname: ZooKeeperNotOneLeader
         exp_alerts: []
+  - name: ZooKeeperDataDiffers fires for the odd member, although some comparisons have no result
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_data_differs{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x10 1x5 stale _ 1x15' }
+      - { series: 'zk_entrypoint_data_differs{namespace="shop",job="zookeeper",pod="zk-1",instance="zk-1:8090"}', values: '0x30' }
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: ZooKeeperDataDiffers
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: critical }
+            exp_annotations:
+              summary: 'zk-0 has data that differs from that of other members'
+              description: 'Run zk-entrypoint status, which names the member that differs from the majority and says how to replace its data.'
+              action: 'Run zk-entrypoint status, which names the member that differs from the majority and says how to replace its data.'
+              runbook_url: docs/runbook.md#zookeeperdatadiffers
+  - name: ZooKeeperDataDiffers does not fire for mismatches after snapshot syncs, or after one comparison
+    interval: 1m
+    input_series:
+      - { series: 'digest_mismatches_count{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0+6x30' }
+      - { series: 'zk_entrypoint_data_compared{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x30' }
+      - { series: 'zk_entrypoint_data_differs{namespace="shop",job="zookeeper",pod="zk-1",instance="zk-1:8090"}', values: '0x13 1 stale' }
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: ZooKeeperDataDiffers
+        exp_alerts: []
   - name: ZooKeeperDataDiffers fires
     interval: 1m
     input_series:
@@ -76,9 +101,9 @@ tests:
         exp_alerts:
           - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: critical }
             exp_annotations:
-              summary: 'zk-0 has data that differs from the leader (digest mismatch)'
-              description: 'Keep a copy of the volume of this member, then let the member resync its data from the leader.'
-              action: 'Keep a copy of the volume of this member, then let the member resync its data from the leader.'
+              summary: 'zk-0 has data that differs from that of other members'
+              description: 'Run zk-entrypoint status, which names the member that differs from the majority and says how to replace its data.'
+              action: 'Run zk-entrypoint status, which names the member that differs from the majority and says how to replace its data.'
               runbook_url: docs/runbook.md#zookeeperdatadiffers
   - name: ZooKeeperDataDiffers does not fire
     interval: 1m

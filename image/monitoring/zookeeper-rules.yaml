@@ -28,13 +28,15 @@ groups:
           action: 'If there is no leader, check that the pods are running and look for election errors in their logs. If there are several leaders, compare the server lists of the members.'
           runbook_url: docs/runbook.md#zookeepernotoneleader
       - alert: ZooKeeperDataDiffers
-        expr: 'increase(digest_mismatches_count{}[5m]) > 0'
+        # last_over_time bridges comparisons without a result. ZooKeeper's own counter also rises after a snapshot sync,
+        # so it is used only for members whose zk-entrypoint is too old to compare the data.
+        expr: 'last_over_time(zk_entrypoint_data_differs{}[5m]) == 1 or (increase(digest_mismatches_count{}[5m]) > 0 unless zk_entrypoint_data_compared{})'
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: '{{ or $labels.pod $labels.instance }} has data that differs from the leader (digest mismatch)'
-          description: 'Keep a copy of the volume of this member, then let the member resync its data from the leader.'
-          action: 'Keep a copy of the volume of this member, then let the member resync its data from the leader.'
+          summary: '{{ or $labels.pod $labels.instance }} has data that differs from that of other members'
+          description: 'Run zk-entrypoint status, which names the member that differs from the majority and says how to replace its data.'
+          action: 'Run zk-entrypoint status, which names the member that differs from the majority and says how to replace its data.'
           runbook_url: docs/runbook.md#zookeeperdatadiffers
       - alert: ZooKeeperVolumeNearlyFull
         expr: 'zk_entrypoint_volume_free_bytes{} / zk_entrypoint_volume_size_bytes{} < 0.1'

@@ -1,3 +1,4 @@
+import type { ReplicaSample } from '../quorum/replica-sample.ts';
 import { parseQueryString } from '../util/query-string.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
@@ -20,6 +21,8 @@ export interface HealthHandlerDeps {
   getSupervisorState(): SupervisorSnapshot;
   /** Sends a four-letter command to ZooKeeper. This function applies its own cache and timeout, and never rejects. */
   queryZooKeeper(command: FourLetterCommand): Promise<RequestResult>;
+  /** Samples the local server's data. This function applies its own cache and timeout, and never rejects. */
+  sampleReplica?(): Promise<ReplicaSample | undefined>;
   readonly counters: RequestCounters;
   /**
    * Renders the status web page from the body of this member's /status response. Undefined if the page is disabled.
@@ -52,18 +55,21 @@ export const RESPONSE_CACHE_MS = 100;
 export function createHealthHandler(
   deps: HealthHandlerDeps,
 ): (request: HealthRequest) => Promise<HealthResponse> {
-  const { getSupervisorState, queryZooKeeper, counters, renderPage, sign, clock } = deps;
+  const { getSupervisorState, queryZooKeeper, sampleReplica, counters, renderPage, sign, clock } = deps;
 
   const computeResponse = async (request: HealthRequest): Promise<HealthResponse> => {
     const pendingQueries = listRequiredCommands(request, getSupervisorState()).map(
       async (command) => [command, await queryZooKeeper(command)] as const,
     );
+    const needsSample = request.url === '/status?verbose' && pendingQueries.length > 0;
+    const replica = needsSample ? await sampleReplica?.() : undefined;
     const commandResults = Object.fromEntries(await Promise.all(pendingQueries));
     // Read the supervisor's state again, because a shutdown may have begun while ZooKeeper was being queried.
     return respondToRequest(request, {
       supervisor: getSupervisorState(),
       commandResults,
       counters,
+      replica,
     });
   };
   const getCachedResponse = cacheWithTtl(

@@ -13,7 +13,7 @@ import type { ProbeInput, RouteInput, WaitingStatus } from './supervisor-state.t
  * Builds the JSON object that `/status` returns. An unknown value is null. The `status` command and members that run
  * other versions of zk-entrypoint parse this object, so its field names must not change.
  */
-export function buildStatusJson({ supervisor, commandResults }: RouteInput, probeInput: ProbeInput) {
+export function buildStatusJson({ supervisor, commandResults, replica }: RouteInput, probeInput: ProbeInput) {
   const { nowMs, startedAtMs, timeToImokMs, waiting } = supervisor;
   const srvr = probeInput.srvr?.serving === true ? probeInput.srvr : undefined;
   const srvrFailure = probeInput.srvr?.serving === false ? probeInput.srvr : undefined;
@@ -50,6 +50,8 @@ export function buildStatusJson({ supervisor, commandResults }: RouteInput, prob
       /** What the server is doing while it loads or syncs its data. */
       activity: srvr === undefined ? (supervisor.activity ?? null) : null,
     },
+    /** What is needed to compare this member's data with the others'. Present only with `?verbose`. */
+    ...(replica && { replica }),
     /** Disk and memory usage. Null until the first measurement. */
     resources: supervisor.resources?.() ?? null,
     probes: {

@@ -1,10 +1,12 @@
 import type { Finding } from '../findings/finding.ts';
 import type { MemberStatus, PendingStop } from '../quorum/member-status.ts';
+import type { ReplicaSample } from '../quorum/replica-sample.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
 import type { RuokResult, SrvrResult } from '../zookeeper/four-letter/responses.ts';
 import type { MetricFamily } from './metrics/exposition.ts';
+import type { DataVerdict } from './replicas/compare.ts';
 import type { SyncActivity } from './sync-progress.ts';
 
 export const SUPERVISOR_PHASES = ['preparing', 'starting', 'serving', 'stopping', 'stopped'] as const;
@@ -63,6 +65,8 @@ export interface SupervisorSnapshot {
   readonly zone?: string | undefined;
   /** Reads the JVM, CPU and backup metrics from files. Only the /metrics route calls this function. */
   readonly runtimeMetrics?: (() => readonly MetricFamily[]) | undefined;
+  /** The result of the latest comparison of this member's data with the other members'. */
+  readonly dataVerdict?: DataVerdict | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -155,6 +159,8 @@ export interface RouteInput {
   readonly supervisor: SupervisorSnapshot;
   readonly commandResults: Partial<Readonly<Record<FourLetterCommand, RequestResult>>>;
   readonly counters: RequestCounters;
+  /** Sampled only for the verbose status. */
+  readonly replica?: ReplicaSample | undefined;
 }
 
 /** The number and total duration of the events that have one combination of metric labels. */

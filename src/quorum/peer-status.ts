@@ -16,6 +16,7 @@ export interface PeerStatus {
   readonly pendingStop?: PendingStop;
   readonly server?: ReturnType<typeof selectServerState>;
   readonly details?: MemberDetails;
+  readonly replica?: Status['replica'];
 }
 
 /** The parts of /status that are only displayed. The field names are part of `status --output json`. */
@@ -36,13 +37,14 @@ export function parsePeerStatus(body: string): PeerStatus | undefined {
     ...(pendingStop && { pendingStop }),
     server: selectServerState(status),
     details: selectDetails(status),
+    ...(status.replica && { replica: status.replica }),
   };
 }
 
 /** Returns undefined if the status says neither that ZooKeeper is serving nor why it is not. */
 function selectServerState({ zookeeper, survey }: Status) {
   if (zookeeper === undefined) return undefined;
-  const { mode, zxid, connections, latencyMs, version, withoutQuorumSeconds } = zookeeper;
+  const { mode, zxid, nodeCount, connections, latencyMs, version, withoutQuorumSeconds } = zookeeper;
   const { problem, cause, clientPort, synced, uptimeSeconds } = survey ?? {};
   if ((mode ?? problem ?? withoutQuorumSeconds) === undefined) return undefined;
   return {
@@ -50,6 +52,7 @@ function selectServerState({ zookeeper, survey }: Status) {
     cause,
     clientPort,
     zxid,
+    nodeCount,
     connections,
     latencyMs,
     synced,

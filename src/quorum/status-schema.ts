@@ -8,6 +8,7 @@ import * as v from 'valibot';
 import { hasControlChars } from '../util/escape.ts';
 import { CountSchema, lenient, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 import { MemberStatusSchema } from './member-status.ts';
+import { ReplicaSampleSchema } from './replica-sample.ts';
 
 const MAX_FINDINGS = 50;
 
@@ -96,6 +97,7 @@ export const StatusSchema = v.object({
       mode: lenient(KeywordSchema),
       version: lenient(textMatching(/^[0-9A-Za-z.+-]{1,32}$/)),
       zxid: lenient(textMatching(/^0x[0-9a-f]{1,16}$/)),
+      nodeCount: lenient(CountSchema),
       connections: lenient(CountSchema),
       latencyMs: lenient(v.object({ min: LatencySchema, avg: LatencySchema, max: LatencySchema })),
       /** Present only while the server is running and waiting for a leader election. */
@@ -116,6 +118,8 @@ export const StatusSchema = v.object({
       rejectedConnections: lenient(CountSchema),
     }),
   ),
+  /** Present only in the verbose status of a member that is part of a quorum. Older versions do not send it. */
+  replica: lenient(ReplicaSampleSchema),
   probes: lenient(v.object({ live: ProbeSchema, ready: ProbeSchema })),
   findings: lenient(FindingsSchema),
   resources: lenient(unchanged(ResourcesSchema)),

@@ -38,8 +38,8 @@ import type { BackgroundTasks } from './tasks/background-tasks.ts';
 import type { WebPageHandler } from './web-page-handler.ts';
 
 /**
- * How long a response from ZooKeeper is cached. The cache ensures that ZooKeeper receives each four-letter command at
- * most twice per second.
+ * How long a response from ZooKeeper is cached. The cache ensures that ZooKeeper is asked for each response, and for a
+ * sample of its data, at most twice per second.
  */
 const CACHE_TTL_MS = 500;
 const QUERY_TIMEOUT_MS = 2_000;
@@ -63,7 +63,7 @@ interface StatusSources {
   readonly startedAtMs: number;
   readonly monitors: Pick<
     BackgroundTasks,
-    'certificates' | 'getResourceUsage' | 'syncActivity' | 'resumeSyncMonitor'
+    'certificates' | 'getResourceUsage' | 'syncActivity' | 'resumeSyncMonitor' | 'replicaMonitor'
   >;
   isWaitingToStop(): boolean;
 }
@@ -182,13 +182,20 @@ export class HealthEndpoint {
     const { settings } = this.#resolution;
     const { peerKey } = settings;
     const logFailure = throttleLog((problem) => this.#sources.log.write('warn', problem));
+    const queryZooKeeper = cacheWithTtl(
+      (command: FourLetterCommand) => this.#queryServer(command),
+      CACHE_TTL_MS,
+      monotonicMs,
+    );
+    const sampleReplica = cacheWithTtl(
+      () => this.#sources.monitors.replicaMonitor.sample(settings, queryZooKeeper('mntr')),
+      CACHE_TTL_MS,
+      monotonicMs,
+    );
     const routeRequest = createHealthHandler({
       getSupervisorState: () => this.#getSupervisorStatus(),
-      queryZooKeeper: cacheWithTtl(
-        (command: FourLetterCommand) => this.#queryServer(command),
-        CACHE_TTL_MS,
-        monotonicMs,
-      ),
+      queryZooKeeper,
+      sampleReplica: () => sampleReplica(undefined),
       counters: this.#counters,
       clock: monotonicMs,
       renderPage: settings.healthPage
@@ -281,6 +288,7 @@ export class HealthEndpoint {
         member &&
         (() => buildMemberStatus(member.state.observation, member.membership, waiting !== undefined)),
       certificates: monitors.certificates,
+      dataVerdict: monitors.replicaMonitor.verdict,
       findings: this.#resolution.findingStore.findings,
       configFingerprint: this.#configFingerprint,
       entrypointVersion: packageJson.version,

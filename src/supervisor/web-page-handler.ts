@@ -10,7 +10,7 @@ import {
 import { buildStatusView } from '../health/ensemble/status-view.ts';
 import { PAGE_STYLE, renderStatusPage } from '../health/ensemble/web-page.ts';
 import { discoverMemberPorts } from '../health/io/locate-members.ts';
-import { queryMemberStatus } from '../health/io/query-member.ts';
+import { queryMemberStatus, waitForFreshStatus } from '../health/io/query-member.ts';
 import { cacheWithTtl } from '../health/request-handler.ts';
 import type { HealthResponse } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
@@ -18,7 +18,7 @@ import { parsePeerStatus } from '../quorum/peer-status.ts';
 
 /**
  * How long the status page is cached. Even under a flood of page requests, each peer is queried only once in this
- * period.
+ * period, and twice more while the comparison of the data is open.
  */
 const CACHE_TTL_MS = 2_000;
 /**
@@ -104,7 +104,11 @@ async function queryEnsembleForPage(
   const { myid } = config.ensemble;
   const memberList = listMemberTargets(config, findNewestConfiguration(committed ? [committed] : []));
   const members = await discoverMemberPorts(memberList.members, config, PEER_TIMEOUT_MS);
-  return collectEnsembleStatus({ ...memberList, members }, async (member) =>
-    member.id === myid ? localResponses : queryMember(member),
+  // The local status serves for the first query only. A difference in the data must be confirmed with a newer one.
+  const unusedResponses = [localResponses];
+  return collectEnsembleStatus(
+    { ...memberList, members },
+    async (member) => (member.id === myid ? unusedResponses.pop() : undefined) ?? queryMember(member),
+    waitForFreshStatus,
   );
 }

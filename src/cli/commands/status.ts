@@ -5,7 +5,7 @@ import type { MemberTarget } from '../../health/ensemble/member-state.ts';
 import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
 import { type Colorize, formatCompactStatus, formatWideStatus } from '../../health/ensemble/status-text.ts';
 import { buildStatusView } from '../../health/ensemble/status-view.ts';
-import { queryMemberStatus } from '../../health/io/query-member.ts';
+import { queryMemberStatus, waitForFreshStatus } from '../../health/io/query-member.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
 import { setUsesDockerAdvice } from '../../util/platform-advice.ts';
@@ -37,8 +37,10 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
       config === undefined
         ? { members: toQueryTargets(connect) }
         : await listCurrentMembers(config, timeoutMs);
-    return collectEnsembleStatus(members, (member) =>
-      queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
+    return collectEnsembleStatus(
+      members,
+      (member) => queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
+      waitForFreshStatus,
     );
   };
   if (shouldWatch) return watchStatus(fetchStatus, output);
@@ -79,7 +81,8 @@ const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 /**
  * Refreshes the status until the command is interrupted. On a terminal, every refresh redraws the screen. In
- * a pipe, the status is printed when the number of serving voters changes, and at least once a minute.
+ * a pipe, the status is printed when the number of serving voters changes, when a difference in the data appears
+ * or ends, and at least once a minute.
  */
 async function watchStatus(
   fetchStatus: () => Promise<EnsembleStatus>,
@@ -90,18 +93,16 @@ async function watchStatus(
   process.stdout.once('error', () => {
     isStdoutOpen = false;
   });
-  let lastServingCount = -1;
+  let lastSummary = '';
   let lastPrintMs = 0;
   while (isStdoutOpen) {
     const ensembleStatus = await fetchStatus();
     const text = `${new Date().toISOString()}\n${formatStatus(ensembleStatus, output)}`;
+    const summary = `${ensembleStatus.quorum.serving} ${ensembleStatus.data?.result === 'different'}`;
     if (output === 'json') printJson(ensembleStatus, 0);
     else if (process.stdout.isTTY) print(CLEAR_SCREEN + truncateToScreen(text));
-    else if (
-      ensembleStatus.quorum.serving !== lastServingCount ||
-      performance.now() - lastPrintMs >= PIPE_REPRINT_INTERVAL_MS
-    ) {
-      lastServingCount = ensembleStatus.quorum.serving;
+    else if (summary !== lastSummary || performance.now() - lastPrintMs >= PIPE_REPRINT_INTERVAL_MS) {
+      lastSummary = summary;
       lastPrintMs = performance.now();
       print(`${text}\n`);
     }

@@ -1,5 +1,6 @@
 import { findLeastTolerantQuorum } from '../../quorum/count-quorum.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
+import { compareMembers, type DataSummary, summarizeData } from '../replicas/compare-members.ts';
 import {
   deriveMemberState,
   type MemberResponses,
@@ -15,6 +16,8 @@ import { describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
 export interface EnsembleStatus {
   readonly quorum: QuorumCounts & { readonly sentence: string };
   readonly members: readonly MemberState[];
+  /** Whether the serving members hold the same data. */
+  readonly data?: DataSummary | undefined;
   /** How the running members differ from the committed configuration. Present only with dynamic reconfiguration. */
   readonly membership?: ReturnType<typeof summarizeMembership> | undefined;
   /**
@@ -25,14 +28,20 @@ export interface EnsembleStatus {
 
 /**
  * Queries all members in parallel and combines their responses. The `queryMember` callback must apply its own timeout
- * and never reject.
+ * and never reject. If the members' data seems to differ, they are queried again after `waitForFreshStatus`.
  */
 export async function collectEnsembleStatus(
   { members, name, committed, configuredIds }: MemberTargets,
   queryMember: (member: MemberTarget) => Promise<MemberResponses>,
+  waitForFreshStatus?: () => Promise<void>,
 ): Promise<EnsembleStatus> {
-  const queriedMembers = await Promise.all(
-    members.map(async (member) => deriveMemberState(member, await queryMember(member), members.length, name)),
+  const query = async (member: MemberTarget) => {
+    const responses = await queryMember(member);
+    return { member, responses, state: deriveMemberState(member, responses, members.length, name) };
+  };
+  const queriedMembers = await compareMembers(
+    await Promise.all(members.map(query)),
+    waitForFreshStatus && ((member) => waitForFreshStatus().then(() => query(member))),
   );
   // The local settings may still list members that were removed from the ensemble and whose pods are gone. Omit a
   // member that neither responds nor appears in the committed configuration.
@@ -48,6 +57,7 @@ export async function collectEnsembleStatus(
   return {
     quorum: summarizeQuorum(membersWithLag),
     members: membersWithLag,
+    data: summarizeData(membersWithLag),
     membership,
     wished: configuredIds,
   };

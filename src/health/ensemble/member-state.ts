@@ -11,6 +11,8 @@ import {
   isInQuorum,
   WITHOUT_QUORUM_MESSAGE,
 } from '../../zookeeper/four-letter/responses.ts';
+import type { DataVerdict } from '../replicas/compare.ts';
+import type { ReplicaReading } from '../replicas/sample.ts';
 import { isServerInSync, readQuorumUptimeSeconds } from '../status-json.ts';
 
 /**
@@ -45,6 +47,8 @@ export interface MemberResponses {
   readonly mntr?: RequestResult | undefined;
   /** The parsed /status response of the member's supervisor. */
   readonly report?: PeerStatus | undefined;
+  /** The state of the data, if it was read from ZooKeeper because no supervisor reported it. */
+  readonly reading?: ReplicaReading | undefined;
 }
 
 /** What a ZooKeeper server reports about itself, directly or through its supervisor. */
@@ -94,6 +98,8 @@ export interface MemberState extends MemberTarget, ObservedState {
    * different epochs.
    */
   readonly lag?: number | undefined;
+  /** How the member's data compares with the others'. Undefined if it is the only member or is not serving. */
+  readonly data?: DataVerdict | undefined;
   readonly details: MemberDetails | undefined;
 }
 

@@ -73,6 +73,11 @@ function describeServingEnsemble(members: readonly MemberState[], counts: Quorum
       ],
     };
   }
+  if (members.some(({ data }) => data?.result === 'different'))
+    return {
+      headline: `degraded: the members hold different data; ${formatServingVoters(counts)}`,
+      advice: [],
+    };
   const faultToleranceText =
     survives === 0
       ? 'one more failure loses quorum'

@@ -28,6 +28,7 @@ export function formatCompactStatus(view: StatusView, colorize: Colorize, width:
   return joinBlocks([
     formatWrappedText(view.verdict.text, view.verdict.tone, colorize, width),
     formatTable(view.members, COMPACT_COLUMN_LABELS, colorize, width),
+    view.uncompared === undefined ? [] : formatWrappedText(view.uncompared, 'plain', colorize, width),
     formatMessages(view.attention, colorize, width),
     noteCount === 0 ? [] : formatWrappedText(notesHint, 'faint', colorize, width),
   ]);
@@ -39,6 +40,7 @@ export function formatWideStatus(view: StatusView, colorize: Colorize): string {
   return joinBlocks([
     formatWrappedText(view.verdict.text, view.verdict.tone, colorize, width),
     formatTable(view.members, listFieldLabels(view.members.entries), colorize, width),
+    view.uncompared === undefined ? [] : formatWrappedText(view.uncompared, 'plain', colorize, width),
     formatMessages(view.attention, colorize, width),
     formatMessages(view.notes, colorize, width),
     formatTable(view.resources, listFieldLabels(view.resources.entries), colorize, width),

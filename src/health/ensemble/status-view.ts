@@ -19,6 +19,8 @@ export interface StatusView {
   /** The one-line summary of the quorum state. */
   readonly verdict: { readonly text: string; readonly tone: Tone };
   readonly members: StatusSection;
+  /** Names the serving members whose data could not be compared, if there are any. */
+  readonly uncompared: string | undefined;
   /** Everything that an operator should act on. It has no entries for a healthy ensemble without warnings. */
   readonly attention: StatusSection;
   /** The informational messages of the members: findings with the severity `note`. */
@@ -70,6 +72,7 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
       title: domain === '' ? 'Members' : `Members of ${domain.slice(1)}`,
       entries: members.map(buildMemberEntry),
     },
+    uncompared: describeUncompared(members),
     attention: { title: 'Needs attention', entries: attention.filter(({ messages }) => messages?.length) },
     notes: { title: 'Notes', entries: listFindings(members, 'note') },
     resources: {
@@ -126,6 +129,7 @@ function buildMemberEntry(member: MemberState): StatusEntry {
       Sync: describeSync(member),
       Connections: member.connections,
       Version: member.version,
+      Data: describeData(member),
       Probes: describeProbes(member),
       'Last zxid': member.zxid,
       'Avg latency': latencyMs && `${formatMilliseconds(latencyMs.avg)} ms`,
@@ -156,11 +160,29 @@ function describeProbes({ details }: MemberState): string | undefined {
 }
 
 /** Describes how far the member is behind the leader. Returns undefined for the leader, or if the lag is unknown. */
-function describeSync({ lag, synced, mode }: MemberState): string | undefined {
+function describeSync({ lag, synced, mode, data }: MemberState): string | undefined {
+  if (data?.result === 'different') return 'data differs';
   if (mode === 'leader') return undefined;
   if (synced === false) return 'not in sync';
   if (lag !== undefined && lag > 0) return `${pluralize(lag, 'txn')} behind`;
-  return synced === true || lag === 0 ? 'in sync' : undefined;
+  if (data?.result === 'unknown') return 'not compared';
+  return data === undefined ? undefined : 'in sync';
+}
+
+function describeData({ data }: MemberState): string | undefined {
+  if (data?.result === 'same') return data.basis === 'digest' ? 'same digest' : 'same znode count';
+  return data && (data.result === 'different' ? 'differs' : 'not compared');
+}
+
+function describeUncompared(members: readonly MemberState[]): string | undefined {
+  const namesByReason = new Map<string, string[]>();
+  for (const { name, data } of members)
+    if (data?.result === 'unknown')
+      namesByReason.set(data.reason, [...(namesByReason.get(data.reason) ?? []), name]);
+  const sentences = [...namesByReason].map(
+    ([reason, names]) => `The data of ${names.join(', ')} was not compared: ${reason}.`,
+  );
+  return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
 function buildMemberProblemsEntry({ name, problems, details }: MemberState): StatusEntry {

@@ -30,7 +30,7 @@ export function renderStatusPage({
   refreshSeconds,
   entrypointVersion,
 }: StatusPageOptions): string {
-  const { verdict, attention, members, notes, resources, membership } = view;
+  const { verdict, uncompared, attention, members, notes, resources, membership } = view;
   // Put the problems (`attention`) at the top, so that they are visible on a phone without scrolling.
   const sections = [attention, members, notes, resources, membership].filter(
     ({ entries }) => entries.length > 0,
@@ -58,6 +58,7 @@ ${refreshMetaTag}
 <header>
 <h1>ZooKeeper ensemble</h1>
 <p class="verdict ${verdict.tone}">${verdict.text}</p>
+${uncompared === undefined ? undefined : html`<p>${uncompared}</p>`}
 <p class="faint">Reported by ${reportedBy} at <time datetime="${timestamp}">${timestamp.slice(0, 10)} ${timestamp.slice(11, 19)} UTC</time>. ${refreshNotice}</p>
 </header>
 <main>

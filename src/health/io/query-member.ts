@@ -1,13 +1,24 @@
 import { lookup } from 'node:dns/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs, withTimeout } from '../../platform/clock.ts';
 import { errorCode } from '../../platform/errors.ts';
 import { observeMember } from '../../quorum/io/observe-member.ts';
 import type { PeerKeySettings } from '../../quorum/io/supervisor-client.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 import {
   isSupervisorReportSufficient,
   type MemberResponses,
   type MemberTarget,
 } from '../ensemble/member-state.ts';
+import { readReplica } from '../replicas/sample.ts';
+
+const MAX_RESPONSE_BYTES = 262_144;
+
+/** Waits until the supervisors' cached responses have expired (500 ms for ZooKeeper's, and 100 ms for /status). */
+export function waitForFreshStatus(): Promise<void> {
+  return sleep(650);
+}
 
 /** Resolves a member's host name and queries the member for display. Never rejects, and returns within the timeout. */
 export async function queryMemberStatus(
@@ -31,5 +42,19 @@ export async function queryMemberStatus(
     peerKeySettings,
     Math.max(1, timeoutMs - tookMs),
   );
-  return { address, ...observation };
+  if (observation.srvr === undefined || !interpretSrvrResult(observation.srvr).serving)
+    return { address, ...observation };
+  const send = (command: string) =>
+    sendFourLetterCommand({
+      host: address,
+      port: member.port,
+      command,
+      waitForClose: command === 'hash',
+      timeoutMs: Math.max(1, startedAtMs + timeoutMs - monotonicMs()),
+      maxBytes: MAX_RESPONSE_BYTES,
+    });
+  const reading = observation.report?.replica
+    ? undefined
+    : await readReplica(send, Promise.resolve(observation.mntr), monotonicMs);
+  return { address, ...observation, reading };
 }

@@ -78,6 +78,8 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
   // With dynamic membership, the desired number of voters comes from the committed configuration. The settings that the
   // pod was started with apply only until a configuration is committed.
   const desiredVoterCount = member?.committed ? voterCount : state.configuredVoters;
+  const dataResult = state.dataVerdict?.result;
+  const isDataCompared = dataResult === 'same' || dataResult === 'different';
   return defineMetrics({
     zk_entrypoint_info: [
       toInfoSamples({ version, config }),
@@ -121,6 +123,14 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
     zk_entrypoint_member_of_configuration: [
       member && (member.committed?.servers.some(isLocalServerLine) ?? true),
       'Whether this member is in the committed configuration. Always 1 with a static server list.',
+    ],
+    zk_entrypoint_data_compared: [
+      isDataCompared,
+      "Whether the latest attempt to compare this member's data with another member's succeeded.",
+    ],
+    zk_entrypoint_data_differs: [
+      isDataCompared ? dataResult === 'different' : undefined,
+      "Whether this member's data differs from the majority's, or from another member's if there is no majority.",
     ],
     zk_entrypoint_findings: [
       findingCountSamples,

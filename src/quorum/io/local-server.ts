@@ -24,14 +24,14 @@ const MAX_RESPONSE_BYTES = 262_144;
 /** Sends a four-letter command to the ZooKeeper server in this container. */
 export function queryLocalServer(
   settings: Pick<Settings, 'clientPort'> & Parameters<typeof getPlaintextAddress>[0],
-  command: FourLetterCommand | 'conf',
+  command: FourLetterCommand | 'conf' | 'hash',
   timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<RequestResult> {
   const host = getLocalConnectAddress(getPlaintextAddress(settings));
   const requestOptions = { host, port: settings.clientPort, timeoutMs, maxBytes: MAX_RESPONSE_BYTES };
   return command === 'mntr'
     ? fetchMntr(requestOptions)
-    : sendFourLetterCommand({ ...requestOptions, command });
+    : sendFourLetterCommand({ ...requestOptions, command, waitForClose: command === 'hash' });
 }
 
 /**

@@ -12,6 +12,7 @@ import { DiskMonitor } from './disk-space.ts';
 import { recheckFindings } from './recheck-findings.ts';
 import { recordServedVoters, trackFirstWrite, waitUntilServing } from './record-progress.ts';
 import { REACH_POLL_INTERVAL_MS, type ReachRecorder } from './record-reach.ts';
+import { ReplicaMonitor } from './replica-monitor.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
 import type { TlsStoreWriter } from './tls-reload.ts';
@@ -30,6 +31,7 @@ const CONFIG_SAVE_INTERVAL_MS = 30_000;
  * measured. The tasks appear below in the order in which they start.
  */
 export class BackgroundTasks {
+  readonly replicaMonitor = new ReplicaMonitor();
   readonly #resolution: ConfigResolution;
   readonly #scope: SupervisorScope;
   readonly #runner: TaskRunner;
@@ -125,6 +127,12 @@ export class BackgroundTasks {
       reachRecorder.poll(),
     );
     void runner.run('first write detection', () => trackFirstWrite(member));
+    if (member.state.member.peers.length > 0 || settings.membership === 'dynamic')
+      void runner.runPeriodically(
+        'comparison of the data',
+        () => this.replicaMonitor.getDelayMs(),
+        () => this.replicaMonitor.compare(member),
+      );
     void runner.run('state file update', () => {
       // The server has loaded its data. Remove any record in the state file that an earlier start failed to load it.
       if (state.volume.stateData?.refused !== undefined) void stateFile.update({ refused: undefined });

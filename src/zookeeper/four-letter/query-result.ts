@@ -95,7 +95,7 @@ export const FOUR_LETTER_WORDS: readonly string[] = [
 ];
 
 /** The commands that probes, metrics and the checks between members need. They are always whitelisted. */
-const REQUIRED_COMMANDS: readonly string[] = ['ruok', 'srvr', 'mntr', 'conf'];
+const REQUIRED_COMMANDS: readonly string[] = ['ruok', 'srvr', 'mntr', 'conf', 'hash'];
 
 /**
  * Returns the value of 4lw.commands.whitelist: the required commands plus the requested ones, or `*` for all.

@@ -15,6 +15,7 @@ export function renderFullScrape(metricNames: SupervisorSnapshot['metricNames'] 
     metricNames,
     zone: 'west-1a',
     configuredVoters: 3,
+    dataVerdict: { result: 'same', basis: 'digest' },
     certificates: [{ name: 'ssl.quorum.keyStore', expiresAtMs: SERVING_SUPERVISOR.nowMs }],
     runtimeMetrics: () => [
       ...buildJvmMetrics({

@@ -37,7 +37,7 @@ export const networkSettings = {
   }),
   fourLetterWords: defineSetting('ZK_4LW_WHITELIST', fourLetterWords, [], {
     description:
-      'Additional four-letter commands to enable. Those that the probes use (ruok, srvr, mntr, conf) are always enabled.',
+      'Additional four-letter commands to enable. Those that zk-entrypoint uses (ruok, srvr, mntr, conf, hash) are always enabled.',
     zooCfg: { '4lw.commands.whitelist': buildFourLetterWhitelist },
   }),
   adminPort: defineSetting('ZK_ADMIN_PORT', portOrZeroType, 0, {
