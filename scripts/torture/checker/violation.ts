@@ -8,6 +8,8 @@ export interface Violation {
     | 'wrong counter'
     | 'bad backup'
     | 'different trees'
+    | 'wrong status'
+    | 'difference reported'
     | 'wrong id'
     | 'resource leak'
     | 'missing termination message'

@@ -6,6 +6,7 @@ import { createSeededRandom, pickRandom, type RandomGenerator } from '../plan/ra
 import { TestCluster, waitUntil } from '../runner/cluster.ts';
 import type { ClusterMember, RunEnvironment } from '../runner/cluster-member.ts';
 import { verifyMembers } from '../runner/verify-members.ts';
+import { verifyNoDifferenceReported } from '../runner/verify-status.ts';
 import type { WriteHistory } from '../workload/history.ts';
 import { WORKLOAD_ROOT_PATH, type Workload } from '../workload/workload.ts';
 import { watchLeaders } from './watch-leaders.ts';
@@ -185,6 +186,7 @@ export class ElasticRun {
     abortController.abort();
     await this.#waitForVoters(size);
     await cluster.expectProgress(history);
+    if (this.#violations.length === 0) this.#violations.push(...(await verifyNoDifferenceReported(cluster)));
     this.#resizeCount += 1;
     const elapsedSecondsText = ((Date.now() - startedMs) / 1_000).toFixed(1);
     print(
@@ -269,7 +271,8 @@ export class ElasticRun {
     const { cluster, workload, history } = this.#options;
     const { phasePath } = workload;
     const phaseWrites = await workload.finishPhase();
-    if (this.#violations.length > 0) return;
+    // If a difference was reported, the trees show whether the report is true.
+    if (this.#violations.some(({ guarantee }) => guarantee !== 'difference reported')) return;
     const [roots, writes] = isLast
       ? [[WORKLOAD_ROOT_PATH], history.writes]
       : [[phasePath], phaseWrites.filter(({ kind }) => kind !== 'increment')];

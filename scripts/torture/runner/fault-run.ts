@@ -17,6 +17,7 @@ import type { TestCluster } from './cluster.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { runRound } from './round.ts';
 import { verifyMembers } from './verify-members.ts';
+import { verifyNoDifferenceReported } from './verify-status.ts';
 
 interface FaultRunOptions {
   readonly cluster: TestCluster;
@@ -99,6 +100,7 @@ export class FaultRun {
     await cluster.expectProgress(history);
     this.#violations.push(...checkExits(cluster.exits, this.#injectedFaults).slice(0, 10));
     if (isHealthy) this.#violations.push(...checkNoRefusals(cluster.exits));
+    if (this.#violations.length === 0) this.#violations.push(...(await verifyNoDifferenceReported(cluster)));
     this.#checkTimeLimit();
     const progressText = `${String(this.#injectedFaults.length).padStart(4)}/${this.#plannedFaultCount}`;
     print(

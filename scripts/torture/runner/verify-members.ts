@@ -1,3 +1,4 @@
+import { checkStatusClaim } from '../checker/check-status.ts';
 import { checkWrites } from '../checker/check-writes.ts';
 import { readTree } from '../checker/read-tree.ts';
 import type { ZnodeTree } from '../checker/tree.ts';
@@ -5,12 +6,18 @@ import type { Violation } from '../checker/violation.ts';
 import { COUNTER_PATH } from '../workload/client.ts';
 import type { Write } from '../workload/history.ts';
 import type { TestCluster } from './cluster.ts';
+import { fetchStatusClaim } from './verify-status.ts';
 
-/** Reads the given subtrees from every member, checks them against the writes, and checks each member's server id. */
+/**
+ * Reads the given subtrees from every member, and checks them against the writes and against what `status` says. Also
+ * checks each member's server id.
+ */
 export async function verifyMembers(
   cluster: TestCluster,
   { roots, writes }: { roots: readonly string[]; writes: readonly Write[] },
 ): Promise<Violation[]> {
+  // Ask first, because the sessions that read the trees are transactions, which help to reveal a difference.
+  const claim = await fetchStatusClaim(cluster);
   const treesByMember = new Map<string, ZnodeTree>();
   const violations: Violation[] = [];
   for (const member of cluster.membersWithPods) {
@@ -23,5 +30,7 @@ export async function verifyMembers(
         text: `${member.name} should have the server id ${member.id}, but has ${serverId}`,
       });
   }
-  return [...violations, ...checkWrites({ writes, trees: treesByMember, counterPath: COUNTER_PATH })];
+  violations.push(...checkWrites({ writes, trees: treesByMember, counterPath: COUNTER_PATH }));
+  const doTreesDiffer = violations.some(({ guarantee }) => guarantee === 'different trees');
+  return [...violations, ...(claim ? checkStatusClaim(claim, doTreesDiffer) : [])];
 }
