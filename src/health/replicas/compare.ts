@@ -64,15 +64,12 @@ export function compareReplicas(
   };
   const verdicts = new Map(replicas.map((replica) => [replica.key, judge(replica)]));
   const stillSuspected = [...earlierSuspects].filter((id) => !agreeing.some((pair) => pair.id === id));
+  const suspects = new Set([...stillSuspected, ...differing.map(({ id }) => id)]);
   const isOpen =
-    differing.length > confirmed.length ||
+    suspects.size > confirmed.length ||
     (confirmed.length === 0 && pairs.some((pair) => hasResult(pair, 'doubtful'))) ||
     [...verdicts.values()].some(({ result }) => result === 'unknown');
-  return {
-    verdicts,
-    suspects: new Set([...stillSuspected, ...differing.map(({ id }) => id)]),
-    isFinal: pairs.length === 0 || !isOpen,
-  };
+  return { verdicts, suspects, isFinal: pairs.length === 0 || !isOpen };
 }
 
 function comparePair(own: Replica, other: Replica, all: readonly Replica[]): Pair {

@@ -1,6 +1,7 @@
 import { collectEnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
 import type { MemberResponses, MemberTarget } from '../../../../src/health/ensemble/member-state.ts';
 import type { CommittedMembers } from '../../../../src/health/ensemble/members.ts';
+import { readReplica } from '../../../../src/health/replicas/sample.ts';
 import { respondToRequest } from '../../../../src/health/routes.ts';
 import type { SupervisorPhase, WaitingStatus } from '../../../../src/health/supervisor-state.ts';
 import type { MemberStatus } from '../../../../src/quorum/member-status.ts';
@@ -132,10 +133,12 @@ export function collectFakeStatus(
       healthPort: 8090,
     }),
   );
-  const query = async ({ name, id }: MemberTarget) => ({
-    address: `10.0.0.${id}`,
-    ...(responses[Number(name.slice(3))] as Omit<MemberResponses, 'address'>),
-  });
+  const query = async ({ name, id }: MemberTarget) => {
+    const response = responses[Number(name.slice(3))] as Omit<MemberResponses, 'address'>;
+    const send = async () => response.srvr ?? connectionRefused;
+    const reading = await readReplica(send, Promise.resolve(response.mntr), () => 0);
+    return { address: `10.0.0.${id}`, reading, ...response };
+  };
   return collectEnsembleStatus({ members, committed, name: { name: 'zk', domain: null } }, query);
 }
 

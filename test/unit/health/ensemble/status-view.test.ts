@@ -115,6 +115,9 @@ describe('the default output of the status command', () => {
       '  zk-1  2   follower  serving      6 txns behind  1            3.9.6',
       '  zk-2  3   -         unreachable  -              -            -',
       '',
+      'The data of zk-0, zk-1 was not compared: no other member was at the same zxid,',
+      'and there are no digests to compare.',
+      '',
       'Needs attention',
       'zk-2',
       '  Nothing listens on the client port, and the supervisor does not respond on',
@@ -239,10 +242,10 @@ describe('the wide output of the status command (--output wide)', () => {
       line.trim().replaceAll(/ {2,}/g, ' | '),
     );
     expect(lines.slice(3, 7)).toEqual([
-      'NAME | ID | ROLE | STATE | SYNC | CONNECTIONS | VERSION | PROBES | LAST ZXID | AVG LATENCY | MAX LATENCY | IN QUORUM FOR | ADDRESS',
-      '* zk-0 | 1 | leader | serving | - | 1 | 3.9.6 | not ready | 0x100000007 | 0.4 ms | 21 ms | 1 s | 10.0.0.1:2181',
-      'zk-1 | 2 | follower | serving | 6 txns behind | 1 | 3.9.6 | not ready | 0x100000001 | 13 ms | 90 ms | 1 s | 10.0.0.2:2181',
-      'zk-2 | 3 | - | unreachable | - | - | - | - | - | - | - | - | 10.0.0.3:2181',
+      'NAME | ID | ROLE | STATE | SYNC | CONNECTIONS | VERSION | DATA | PROBES | LAST ZXID | AVG LATENCY | MAX LATENCY | IN QUORUM FOR | ADDRESS',
+      '* zk-0 | 1 | leader | serving | - | 1 | 3.9.6 | not compared | not ready | 0x100000007 | 0.4 ms | 21 ms | 1 s | 10.0.0.1:2181',
+      'zk-1 | 2 | follower | serving | 6 txns behind | 1 | 3.9.6 | not compared | not ready | 0x100000001 | 13 ms | 90 ms | 1 s | 10.0.0.2:2181',
+      'zk-2 | 3 | - | unreachable | - | - | - | - | - | - | - | - | - | 10.0.0.3:2181',
     ]);
     expect(lines).toContain('Needs attention');
     expect(lines.slice(lines.indexOf('Notes'))).toEqual([
@@ -301,6 +304,6 @@ describe('the content of the status web page', () => {
     const page = renderPage(await createDegradedStatus());
     expect(page.match(/[\w-]+(?= <span class="badge">Leader)/g)).toEqual(['zk-0']);
     const rowsPerCard = page.match(/<dl><dt>ID.*<\/dl>/g)?.map((card) => card.match(/<dt>/g)?.length);
-    expect(rowsPerCard).toEqual([12, 12, 12]);
+    expect(rowsPerCard).toEqual([13, 13, 13]);
   });
 });
