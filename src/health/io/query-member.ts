@@ -4,7 +4,7 @@ import { monotonicMs, withTimeout } from '../../platform/clock.ts';
 import { errorCode } from '../../platform/errors.ts';
 import { observeMember } from '../../quorum/io/observe-member.ts';
 import type { PeerKeySettings } from '../../quorum/io/supervisor-client.ts';
-import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { interpretSrvrResult, isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
 import {
   isSupervisorReportSufficient,
@@ -42,7 +42,8 @@ export async function queryMemberStatus(
     peerKeySettings,
     Math.max(1, timeoutMs - tookMs),
   );
-  if (observation.srvr === undefined || !interpretSrvrResult(observation.srvr).serving)
+  const srvr = observation.srvr && interpretSrvrResult(observation.srvr);
+  if (!srvr?.serving || !isInQuorum(srvr.mode) || observation.report?.replica !== undefined)
     return { address, ...observation };
   const send = (command: string) =>
     sendFourLetterCommand({
@@ -53,8 +54,6 @@ export async function queryMemberStatus(
       timeoutMs: Math.max(1, startedAtMs + timeoutMs - monotonicMs()),
       maxBytes: MAX_RESPONSE_BYTES,
     });
-  const reading = observation.report?.replica
-    ? undefined
-    : await readReplica(send, Promise.resolve(observation.mntr), monotonicMs);
+  const reading = await readReplica(send, Promise.resolve(observation.mntr), monotonicMs);
   return { address, ...observation, reading };
 }

@@ -24,7 +24,8 @@ import { canMount, startUnresponsiveDns } from './unresponsive-dns.ts';
  */
 async function startReplayServer(state: string, address?: { readonly host: string; readonly port: number }) {
   const server = await startRespondingServer(
-    (command) => readRecordedResponse(`${state}-${command}`),
+    // The recorded servers were new, so they had no digests yet.
+    (command) => (command === 'hash' ? '' : readRecordedResponse(`${state}-${command}`)),
     address,
   );
   onTestFinished(() => server[Symbol.asyncDispose]());
