@@ -7,6 +7,7 @@ import type { HistoryRecord } from '../quorum/history.ts';
 import type { VolumeContents } from '../storage/snapshot-findings.ts';
 import type { StateFileData } from '../storage/state-file.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
+import type { RestorePlan } from './restore-plan.ts';
 
 /** The configuration and the volume of the member in this container, which is about to be restored. */
 export interface LocalMember {
@@ -30,6 +31,8 @@ export interface RestoredState {
   readonly votersWithData: readonly number[];
   readonly members: readonly Member[];
   readonly restoreId?: string;
+  /** Set by `kubectl zk restore`, which confirms the restore later. */
+  readonly plan?: Pick<RestorePlan, 'pods' | 'source'>;
 }
 
 /** Builds the content of the state file (zk-entrypoint.json) that a member gets after a restore. */
@@ -38,6 +41,7 @@ export function createRestoredStateFile(
   restoredState: RestoredState,
 ): StateFileData {
   const { settings, ensemble, distribution } = config;
+  const { epoch, plan } = restoredState;
   const voters = restoredState.members.filter(({ role }) => role === 'participant');
   return {
     format: 1,
@@ -53,6 +57,15 @@ export function createRestoredStateFile(
     restored: restoredState.epoch,
     restoreId: restoredState.restoreId,
     ...identifyRestoredHistory(restoredState),
+    ...(epoch > 0 && {
+      restore: {
+        epoch,
+        hasServed: false,
+        isConfirmed: plan === undefined,
+        members: plan?.pods.map(({ id }) => id),
+        source: plan?.source,
+      },
+    }),
     // Keep the recorded pod uid. Without it, a member that was removed from the ensemble would rejoin after
     // the restore.
     memberIn: stateData?.memberIn,

@@ -53,6 +53,16 @@ export function buildRestoreLog(input: RestoreLogInput): { readonly name: string
   return { name: `log.${makeZxid(input.epoch, 1).toString(16)}`, bytes: Buffer.concat([header, ...records]) };
 }
 
+/** The size of the last record of such a log: a checksum, a length, a transaction header and the end marker. */
+export const RESTORE_LOG_TAIL_BYTES = 8 + 4 + TXN_HEADER_BYTES + 1;
+
+/** Checks whether a transaction log that ends with these bytes was built by `buildRestoreLog`. */
+export function isRestoreLogTail(tail: Uint8Array): boolean {
+  if (tail.length !== RESTORE_LOG_TAIL_BYTES) return false;
+  const header = Buffer.from(tail.subarray(-TXN_HEADER_BYTES - 1));
+  return header.readBigInt64BE() === NO_SESSION && header.readInt32BE(TYPE_OFFSET) === OpCode.closeSession;
+}
+
 function buildSetDataTxn(path: string, data: string): Transaction {
   const encodeString = (text: string) => [encodeInt(Buffer.byteLength(text)), Buffer.from(text)];
   // The last field is the znode's version. ZooKeeper also uses -1 when it writes /zookeeper/config

@@ -7,6 +7,7 @@ import type { SerializedDynamicConfig } from '../config/ensemble/dynamic-config.
 import { type EnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { formatVoterIds, sameVoters } from '../quorum/voter-sets.ts';
+import type { RestoreRecord } from '../storage/restore-record.ts';
 import type { VerifiedArchive } from './io/verify.ts';
 import {
   checkArchiveEnsemble,
@@ -27,31 +28,26 @@ export interface MemberReport extends MemberCapacity {
   /** The dynamic configuration that is stored on the member's volume, if any. */
   readonly configuration?: SerializedDynamicConfig | undefined;
   readonly hasData: boolean;
-  /**
-   * The highest epoch on the member's volume. If restored data is about to replace the member's data, the
-   * epoch of the restored data counts too.
-   */
+  /** The highest epoch on the member's volume. */
   readonly epoch: number;
   /** True if the `hold` command has stopped the member's ZooKeeper server for maintenance. */
   readonly isOnHold: boolean;
   readonly hasHealthPort: boolean;
-  /**
-   * The plan of an unfinished restore, if any. That restore has replaced this member's data, but no quorum
-   * has been seen serving the restored data yet.
-   */
-  readonly unfinished?: RestorePlan | undefined;
-  /**
-   * Describes the old data that the last restore moved to this member's quarantine directory. It is reported
-   * only for `restore --undo`.
-   */
-  readonly quarantine?: QuarantineReport | undefined;
+  /** The restore from which the member's data descends, if any. */
+  readonly restore?: RestoreRecord | undefined;
+  /** The data that restores have replaced on this member, oldest first. */
+  readonly quarantines: readonly QuarantineReport[];
 }
 
 /** Describes the old data that one restore moved to a member's quarantine directory. */
 export interface QuarantineReport {
   readonly name: string;
   readonly epoch: number;
-  /** The last zxid of the old data, in hexadecimal. Absent if the data cannot be restored. */
+  /** False if it is restored data that was replaced before any client could see it. */
+  readonly hasServed: boolean;
+  /** False if an earlier version made the quarantine. */
+  readonly hasStateFile: boolean;
+  /** The last zxid of the old data, in hexadecimal. It is read only for `restore --undo`. */
   readonly zxid?: string;
   /** Why the old data cannot be restored. Absent if it can. */
   readonly problem?: string;
@@ -67,7 +63,11 @@ export interface RestorePlan {
   readonly epoch: number;
   /** The time to restore to (`restore --at`), or undefined to restore all transactions in the archive. */
   readonly atMs?: number | undefined;
-  readonly plannedAtMs: number;
+  /**
+   * Set if the plan cancels the restore with this epoch instead, and has no data. It lists the server ids of the
+   * members that return to their previous data.
+   */
+  readonly canceledIds?: readonly number[];
   /** The members of the ensemble. A restore does not change them or the dynamic configuration. */
   readonly members: readonly Member[];
   readonly configuration?: SerializedDynamicConfig | undefined;
@@ -103,15 +103,11 @@ export interface RestorePlanResult {
    */
   readonly pending: readonly string[];
   readonly isResumed: boolean;
+  /** True if the data of the resumed restore has already served. */
+  readonly hasServed: boolean;
   /** The reasons why the restore must not proceed. Empty if it can. */
   readonly problems: readonly string[];
 }
-
-/**
- * If an interrupted restore is run again within this time, it is resumed even though the ensemble already
- * serves the restored data. After this time, the same command starts a new restore.
- */
-const RESTORE_RESUME_WINDOW_MS = 3_600_000;
 
 /** Returns the name of a member's pod, or its IP address if it has no host name. */
 export function getMemberPodName({ host }: Pick<Member, 'host'>): string {
@@ -122,17 +118,20 @@ export function planRestore(input: RestorePlanInput): RestorePlanResult {
   const { archive, atMs, source, nowMs } = input;
   const reports = selectParticipants(input.reports, input.without);
   const { members, configuration } = findMembership(reports);
-  const unfinishedPlan = findUnfinishedRestore(reports, nowMs);
-  const resumedPlan = unfinishedPlan?.id === archive.id ? unfinishedPlan : undefined;
-  const highestEpoch = Math.max(archive.manifest.epoch, ...input.reports.map(({ epoch }) => epoch));
-  const epoch = resumedPlan?.epoch ?? chooseRestoreEpoch(highestEpoch, nowMs);
+  const latest = findLatestRestore(reports);
+  const resumed = latest?.id === archive.id && !latest.isConfirmed ? latest : undefined;
+  // Quarantines count too, so that the epoch of a canceled restore is not used again.
+  const knownEpochs = input.reports
+    .flatMap((report) => [report, ...report.quarantines])
+    .map(({ epoch }) => epoch);
+  const epoch = resumed?.epoch ?? chooseRestoreEpoch(Math.max(archive.manifest.epoch, ...knownEpochs), nowMs);
   const pendingReports = reports.filter((report) => report.epoch < epoch);
   const pods = reports.map(({ pod, id }) => ({ pod, id }));
-  const plannedAtMs = resumedPlan?.plannedAtMs ?? nowMs;
   return {
-    plan: { id: archive.id, epoch, atMs, plannedAtMs, members, configuration, pods, source },
+    plan: { id: archive.id, epoch, atMs, members, configuration, pods, source },
     pending: pendingReports.map(({ pod }) => pod),
-    isResumed: resumedPlan !== undefined,
+    isResumed: resumed !== undefined,
+    hasServed: resumed?.hasServed === true,
     problems: [
       ...reports
         .slice(0, 1)
@@ -142,6 +141,16 @@ export function planRestore(input: RestorePlanInput): RestorePlanResult {
       ),
     ],
   };
+}
+
+/** Plans the cancellation of the restore with the given epoch, to whose data the given pods have switched. */
+export function planCancellation(
+  participants: readonly MemberReport[],
+  { epoch, pods: switchedPods }: { readonly epoch: number; readonly pods: readonly string[] },
+): RestorePlan {
+  const pods = participants.map(({ pod, id }) => ({ pod, id }));
+  const canceledIds = pods.filter(({ pod }) => switchedPods.includes(pod)).map(({ id }) => id);
+  return { id: '', epoch, canceledIds, ...findMembership(participants), pods };
 }
 
 /** Returns every reason why these members cannot be restored together, regardless of the archive. */
@@ -167,7 +176,7 @@ export function checkParticipants(
   const presentVoterIds = voterIds.filter((id) => !missingMembers.some((member) => member.id === id));
   for (const pod of missingMembers.filter((member) => !isExcluded(member)).map(getMemberPodName))
     problems.push(
-      `${pod} cannot be reached, or runs an earlier version of zk-entrypoint; repair that pod, or add --without ${pod} to exclude it`,
+      `${pod} cannot be reached, or runs an earlier version of zk-entrypoint; wait for any rollout to finish (kubectl rollout status), repair that pod, or add --without ${pod} to exclude it`,
     );
   if (presentVoterIds.length < quorumSize(voterIds.length))
     problems.push(
@@ -224,43 +233,29 @@ export function findMembership(
 }
 
 /**
- * Returns the plan of an interrupted restore that should be resumed, if any. A restore is no longer resumed
- * if the ensemble has served the restored data and the plan is more than an hour old.
+ * Combines the members' records of the latest restore. It has served if it has on any member, and it is confirmed once
+ * any member has recorded that.
  */
-function findUnfinishedRestore(reports: readonly MemberReport[], nowMs: number): RestorePlan | undefined {
-  const [plan] = reports.flatMap(({ unfinished }) => unfinished ?? []).toSorted((a, b) => b.epoch - a.epoch);
-  if (plan === undefined) return undefined;
-  const hasServedRestoredData = reports.some(({ epoch }) => epoch > plan.epoch);
-  return !hasServedRestoredData || nowMs - plan.plannedAtMs < RESTORE_RESUME_WINDOW_MS ? plan : undefined;
+export function findLatestRestore(reports: readonly MemberReport[]): RestoreRecord | undefined {
+  const epoch = Math.max(0, ...reports.map(({ restore }) => restore?.epoch ?? 0));
+  const allRecords = reports.flatMap(({ restore }) => (restore?.epoch === epoch ? [restore] : []));
+  // A member that has synced the data from the leader knows only the epoch.
+  const records = allRecords.filter(({ id }) => id !== undefined);
+  const [record = allRecords[0]] = records;
+  if (record === undefined) return undefined;
+  const isConfirmed = records.length === 0 || records.some((other) => other.isConfirmed);
+  return { ...record, isConfirmed, hasServed: findServedEpoch(reports) >= epoch };
+}
+
+/** Returns the highest epoch of any data that has served, on a volume or in a quarantine. */
+export function findServedEpoch(reports: readonly MemberReport[]): number {
+  const copies = reports.flatMap(({ epoch, restore, quarantines }) => [
+    { epoch, hasServed: restore?.hasServed !== false },
+    ...quarantines,
+  ]);
+  return Math.max(0, ...copies.filter(({ hasServed }) => hasServed).map(({ epoch }) => epoch));
 }
 
 export function listVoterIds(members: readonly Member[]): number[] {
   return members.filter(({ role }) => role === 'participant').map(({ id }) => id);
-}
-
-/**
- * Chooses which member's old data `restore --undo` brings back, and returns its location as POD/NAME. Each
- * member keeps its data from before the last restore in a quarantine directory. As in a leader election, the
- * highest epoch wins, and then the highest zxid. The chosen data therefore has every write that was
- * acknowledged before the restore.
- */
-export function chooseUndoSource(
-  reports: readonly MemberReport[],
-  nowMs: number,
-): { source: string } | { problem: string } {
-  // If an earlier `restore --undo` was interrupted, reuse the data that it chose. Choosing again could be
-  // wrong: on members where the undo has completed, the newest quarantine directory holds the data that the
-  // undo replaced.
-  const source = findUnfinishedRestore(reports, nowMs)?.source;
-  if (source !== undefined) return { source };
-  const [newestData] = reports
-    .flatMap(({ pod, quarantine }) => (quarantine === undefined ? [] : [{ pod, ...quarantine }]))
-    .toSorted((a, b) => b.epoch - a.epoch || Number(BigInt(`0x${b.zxid ?? 0}`) - BigInt(`0x${a.zxid ?? 0}`)));
-  if (newestData === undefined)
-    return { problem: 'no member still has its data from before a restore, so there is nothing to undo' };
-  if (newestData.problem !== undefined)
-    return {
-      problem: `the newest copy of the data from before the restore, in ${newestData.pod}, cannot be used: ${newestData.problem}`,
-    };
-  return { source: `${newestData.pod}/${newestData.name}` };
 }

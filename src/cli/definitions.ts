@@ -321,7 +321,7 @@ export const commandDefinitions = {
       .option('--pod <name>', 'the name of the pod that this member runs in')
       .option('--report <report...>', 'the output of the report step of each member')
       .option('--plan <plan>', 'the output of the plan step')
-      .option('--source <source>', 'the output of the choose-undo step'),
+      .option('--source <source>', 'the quarantine that --undo restores, as POD/NAME'),
 
   consent: () =>
     createMemberCommand('consent', {

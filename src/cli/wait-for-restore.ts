@@ -38,6 +38,7 @@ export async function waitUntilRestored(
 ): Promise<void> {
   const startMs = monotonicMs();
   let nextProgressReportMs = startMs + PROGRESS_INTERVAL_MS;
+  const data = plan.canceledIds === undefined ? 'the restored data' : 'the data from before the restore';
   let quorumSinceMs: number | undefined;
   for (;;) {
     const { hasQuorum, waitingFor, summary } = await queryProgress(config.settings, plan);
@@ -52,13 +53,13 @@ export async function waitUntilRestored(
         printToStderr(
           `warning: these members are not serving yet: ${waitingFor.join(', ')}; see kubectl zk status`,
         );
-      printToStderr(`A quorum serves the restored data (${summary}).`);
+      printToStderr(`A quorum serves ${data} (${summary}).`);
       return;
     }
     if (hasTimedOut)
       throw new CliError(
         ExitCode.noAnswer,
-        `no quorum serves the restored data after ${formatTimeSpan(timeoutMs)} (${summary}); see kubectl zk status and the logs of the pods`,
+        `no quorum serves ${data} after ${formatTimeSpan(timeoutMs)} (${summary}); see kubectl zk status and the logs of the pods`,
       );
     if (nowMs >= nextProgressReportMs) {
       printToStderr(
@@ -70,9 +71,21 @@ export async function waitUntilRestored(
   }
 }
 
+export function createServedBeforeCancellationError(): CliError {
+  return new CliError(
+    ExitCode.noAnswer,
+    'the restored data began to serve before the restore could be canceled; to replace it, run kubectl zk restore --undo again',
+  );
+}
+
 async function queryProgress(settings: Settings, plan: RestorePlan): Promise<RestoreProgress> {
-  const isRestored = (zxid: string | undefined) =>
-    zxid !== undefined && epochOfZxid(BigInt(zxid)) >= plan.epoch;
+  const isCancellation = plan.canceledIds !== undefined;
+  const isRestored = (zxid: string | undefined) => {
+    if (zxid === undefined) return false;
+    const hasRestoredData = epochOfZxid(BigInt(zxid)) >= plan.epoch;
+    if (isCancellation && hasRestoredData) throw createServedBeforeCancellationError();
+    return isCancellation || hasRestoredData;
+  };
   if (plan.members.length === 1) {
     // A single server is queried directly on its client port, because it may have neither a health port nor a
     // resolvable name.
@@ -87,7 +100,7 @@ async function queryProgress(settings: Settings, plan: RestorePlan): Promise<Res
   const participants = plan.members.filter(({ id }) => plan.pods.some((pod) => pod.id === id));
   // A member that has not restarted yet still serves the data from before the restore, so it is counted as not serving.
   const peers = (await queryPeers(participants, settings, PEER_TIMEOUT_MS)).map(
-    (peer): Peer => (isRestored(peer.zxid) ? peer : { ...peer, mode: undefined }),
+    (peer): Peer => (peer.mode !== undefined && isRestored(peer.zxid) ? peer : { ...peer, mode: undefined }),
   );
   const quorum = countQuorum(listVoterIds(plan.members), peers);
   return {

@@ -3,6 +3,7 @@ export interface HealthRequest {
   readonly method: string;
   /** The path and query string from the request line. */
   readonly url: string;
+  readonly remoteAddress?: string | undefined;
 }
 
 /** The size limit for the request line and headers. It is far more than a kubelet or Prometheus sends. */

@@ -109,7 +109,7 @@ export function serializeStatus(status: Pick<ReturnType<typeof buildStatusJson>,
   });
 }
 
-function toWaitingJson({ message, sinceMs, remedy, kind, hasData }: WaitingStatus) {
+function toWaitingJson({ message, sinceMs, remedy, kind, hasData, data }: WaitingStatus) {
   const since = new Date(sinceMs).toISOString();
   return {
     for: message,
@@ -117,6 +117,7 @@ function toWaitingJson({ message, sinceMs, remedy, kind, hasData }: WaitingStatu
     remedy,
     ...(kind === undefined ? {} : { kind }),
     ...(hasData === undefined ? {} : { hasData }),
+    ...(data && { data }),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { Finding } from '../findings/finding.ts';
 import type { MemberStatus, PendingStop } from '../quorum/member-status.ts';
 import type { ReplicaSample } from '../quorum/replica-sample.ts';
+import type { HeldData } from '../storage/held-data.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
@@ -129,6 +130,8 @@ export interface WaitingStatus {
    * such a member reports nothing else about its volume.
    */
   readonly hasData?: boolean | undefined;
+  /** Which data such a member has. */
+  readonly data?: HeldData | undefined;
 }
 
 /**

@@ -33,6 +33,9 @@ const WaitingSchema = v.object({
   remedy: PrintableLineSchema,
   kind: v.optional(PrintableLineSchema),
   hasData: v.optional(v.boolean()),
+  data: v.optional(
+    v.object({ restored: v.number(), history: v.optional(v.string()), isDifferent: v.boolean() }),
+  ),
 });
 
 const FindingSchema = v.object({

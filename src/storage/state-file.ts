@@ -6,6 +6,7 @@ import { isObject, parseJson } from '../util/json.ts';
 import { listOf, ServerIdSchema } from '../util/schema.ts';
 import type { VolumeDataState } from './data-files.ts';
 import { HistorySchema } from './history.ts';
+import { StoredRestoreSchema } from './restore-record.ts';
 
 /** The name of the state file in the data directory. */
 export const STATE_FILE_NAME = 'zk-entrypoint.json';
@@ -109,6 +110,10 @@ const StateFileSchema = v.object({
    * gets the archive.
    */
   restoreId: v.optional(v.string()),
+  /** The state of that restore. Earlier versions did not write it, so read it with `getRestoreRecord`. */
+  restore: v.optional(StoredRestoreSchema),
+  /** True if this member has not started because the others serve different data. Removed at the next start. */
+  hasDiverged: v.optional(v.boolean()),
   /** The history to which the data belongs. Absent until it has an identity. */
   history: v.optional(HistorySchema),
   /** True once a majority of the voters is known to have recorded `history`. Absent in files of earlier versions. */

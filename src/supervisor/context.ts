@@ -1,4 +1,5 @@
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
+import type { ControlRequests } from './control-requests.ts';
 import type { MemberState } from './member-state.ts';
 import type { MembershipTracker } from './membership-tracker.ts';
 import type { SupervisorScope } from './scope.ts';
@@ -15,4 +16,5 @@ export interface MemberContext extends SupervisorScope {
   readonly state: MemberState;
   readonly stateFile: StateFileWriter;
   readonly membership: MembershipTracker;
+  readonly requests: ControlRequests;
 }

@@ -23,6 +23,7 @@ import { isHoldAnnounced } from '../quorum/io/hold-request.ts';
 import { queryLocalServer } from '../quorum/io/local-server.ts';
 import { isReconfigRequest, signWithPeerKeys } from '../quorum/io/supervisor-client.ts';
 import type { PendingStop } from '../quorum/member-status.ts';
+import { findReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
 import type { VolumeLock } from '../storage/io/volume-lock.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
@@ -205,7 +206,10 @@ export class HealthEndpoint {
     });
     return async (request) => {
       try {
-        if (isReconfigRequest(request.url, settings)) this.#memberContext?.membership.requestReconfig();
+        if (isReconfigRequest(request.url, settings))
+          this.#memberContext?.membership.noteReconfigRequest(
+            findReconfigRequester(request.url, request.remoteAddress),
+          );
         return await routeRequest(request);
       } catch (error) {
         logFailure(

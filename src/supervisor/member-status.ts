@@ -10,13 +10,9 @@ import { monotonicMs } from '../platform/clock.ts';
 import { type HistoryRecord, isProposal } from '../quorum/history.ts';
 import type { MemberStatus } from '../quorum/member-status.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
+import { getOwnRestoreEpoch, getRestoreRecord } from '../storage/restore-record.ts';
 import type { MembershipStatus, ScaleOperation } from './membership-tracker.ts';
-import {
-  getLastServedVoters,
-  getRestoreEpoch,
-  hasNoEnsembleData,
-  type Observation,
-} from './startup/observation.ts';
+import { getLastServedVoters, hasNoEnsembleData, type Observation } from './startup/observation.ts';
 
 /**
  * Builds the `member` object of /status, from which the peers decide how they can start. The object is built from state
@@ -31,7 +27,7 @@ export function buildMemberStatus(
   const { ensembleName, voters, instance } = member;
   const { ensemble, input } = member.config;
   const { configuration } = volume.membership;
-  const restoreEpoch = getRestoreEpoch(observation);
+  const restoreEpoch = getOwnRestoreEpoch(volume.stateData, volume.epoch);
   const isRemoved = wasMember && configuration !== undefined && !includesMember(configuration, ensemble.myid);
   return {
     id: ensemble.myid,
@@ -77,7 +73,8 @@ function describeRestore(observation: Observation): Pick<MemberStatus, 'restoreI
   const { stateData, epoch } = observation.volume;
   if (stateData?.restoreId === undefined) return {};
   const isRestorePending =
-    epoch === stateData.restored && getLastServedVoters(observation).every((id) => id === stateData.id);
+    getRestoreRecord(stateData, epoch)?.hasServed === false &&
+    getLastServedVoters(observation).every((id) => id === stateData.id);
   return { restoreId: stateData.restoreId, ...(isRestorePending && { isRestorePending }) };
 }
 

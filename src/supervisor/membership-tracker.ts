@@ -3,6 +3,7 @@ import { monotonicMs, withTimeout } from '../platform/clock.ts';
 import type { Log } from '../platform/logging/logger.ts';
 import { readStoredDynamicConfigAsync } from '../quorum/io/dynamic-config-files.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
+import type { ReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
 import type { MemberState } from './member-state.ts';
 import { getStartModeFromVolume, type MemberResolver } from './startup/start-mode.ts';
 
@@ -44,7 +45,7 @@ export class MembershipTracker implements MembershipStatus {
   readonly #state: MemberState;
   readonly #options: TrackerOptions;
   #hasJoined = false;
-  #acceptsReconfigRequests = false;
+  #unconfirmedRequest: { readonly requester: ReconfigRequester | undefined } | undefined;
   #isReconfigRequested = false;
   #runningScale: ScaleOperation | undefined;
   #completedScale: ScaleOperation | undefined;
@@ -78,12 +79,16 @@ export class MembershipTracker implements MembershipStatus {
     this.#hasJoined = true;
   }
 
-  /**
-   * Makes `requestReconfig` take effect; until this call, requests are ignored. Only a member that serves with a static
-   * server list calls this method, because other members are already able to reconfigure.
-   */
-  acceptReconfigRequests(): void {
-    this.#acceptsReconfigRequests = true;
+  /** Notes that the health port has received a request for a membership change, which a member has yet to confirm. */
+  noteReconfigRequest(requester: ReconfigRequester | undefined): void {
+    this.#unconfirmedRequest = { requester: requester ?? this.#unconfirmedRequest?.requester };
+  }
+
+  /** Returns and forgets the latest such request. */
+  takeUnconfirmedRequest() {
+    const request = this.#unconfirmedRequest;
+    this.#unconfirmedRequest = undefined;
+    return request;
   }
 
   /**
@@ -91,7 +96,7 @@ export class MembershipTracker implements MembershipStatus {
    * from its static server list to dynamic configuration.
    */
   requestReconfig(): void {
-    if (!this.#acceptsReconfigRequests || this.#isReconfigRequested) return;
+    if (this.#isReconfigRequested) return;
     this.#options.log.write(
       'info',
       'a membership change was requested, so the members switch from the static server list to dynamic configuration, one at a time',

@@ -9,15 +9,21 @@ import { createLogger, type LogContext } from '../platform/logging/logger.ts';
 import { OutputForwarder } from '../platform/logging/output-forwarder.ts';
 import { tuneV8ForLowMemory } from '../platform/process/limit-memory.ts';
 import { waitForLocalServer } from '../quorum/io/local-server.ts';
-import { watchRequests } from '../storage/io/marker-files.ts';
-import { VolumeLock } from '../storage/io/volume-lock.ts';
+import { readHoldFile, waitForHoldFile } from '../storage/io/marker-files.ts';
+import { type LockedVolume, VolumeLock } from '../storage/io/volume-lock.ts';
 import type { MemberContext } from './context.ts';
+import { ControlRequests } from './control-requests.ts';
 import { HealthEndpoint } from './health-endpoint.ts';
 import { JsonLogConverter } from './jvm/json-log-converter.ts';
 import { launchJvm, writeStartupFiles } from './jvm/launch.ts';
 import { createFailedJvm } from './jvm/spawn.ts';
 import { createInternalErrorExitReason, type ExitReason, type StopCause } from './lifecycle/exit-reason.ts';
 import { type Jvm, Lifecycle, type StopTimeouts } from './lifecycle/lifecycle.ts';
+import {
+  createConfirmationHandler,
+  createReplacementHandler,
+  type ReplacementPhase,
+} from './restore-requests.ts';
 import type { SupervisorScope } from './scope.ts';
 import { exitContainer } from './shutdown/exit-container.ts';
 import { forwardNodeWarnings, installSignalHandlers } from './signals.ts';
@@ -62,6 +68,7 @@ class Supervisor {
   readonly #startedAtMs = Date.now();
   readonly #oomKillsAtStart = countOomKills();
   readonly #volumeLock = new VolumeLock();
+  readonly #requests = new ControlRequests();
   readonly #outputForwarder = new OutputForwarder();
   readonly #logContext: LogContext = { myid: () => this.#resolution?.config?.ensemble.myid, role: undefined };
   readonly #scope: SupervisorScope;
@@ -76,6 +83,8 @@ class Supervisor {
    * it.
    */
   #isWaitingToStop = false;
+  /** True once the startup has gone past the wait for the `release` command. */
+  #isReleased = false;
 
   constructor(loadConfig: ConfigLoader) {
     // Until the settings are parsed, the log format comes straight from the environment variable.
@@ -161,7 +170,9 @@ class Supervisor {
       },
       publishMember: (context) => healthEndpoint.publishMember(context),
       startFindingRechecks: (isStarting) => tasks.startFindingRechecks(this.#waitReporter, isStarting),
-      watchRequests: () => this.#watchRequests(settings.dataDir),
+      requests: this.#requests,
+      acceptRequests: (volume) => this.#acceptRequests(volume, settings.confDir),
+      watchForHold: () => this.#watchForHold(settings.dataDir),
       restartForRestore: () => lifecycle.stop('restore'),
     });
     if (member === undefined) return describeRefusal(findingStore.findings);
@@ -182,21 +193,35 @@ class Supervisor {
     return isSingleMember ? { ...settings, stopWaitMs: 0 } : settings;
   }
 
-  /** Stops the server when the `hold` or `restore` command requests it by creating a file in the data directory. */
-  #watchRequests(dataDir: string): void {
-    const { log, signal } = this.#scope;
-    watchRequests(dataDir, {
-      signal,
-      // The `hold` command makes the container exit. The restarted container waits for the `release` command before it
-      // starts ZooKeeper.
-      onHold: () => this.#lifecycle.stop('hold'),
-      onRestore: () => this.#lifecycle.stop('restore'),
-      onError: (problem) =>
-        log.write(
-          'warn',
-          `${dataDir} ${problem}; the hold and restore commands take effect only when the container restarts`,
-        ),
+  #acceptRequests(volume: LockedVolume, confDir: string): void {
+    const replacementHost = {
+      log: this.#scope.log,
+      getPhase: () => this.#getReplacementPhase(),
+      restart: () => this.#lifecycle.stop('restore'),
+    };
+    this.#requests.handle('replace', createReplacementHandler(volume, replacementHost));
+    this.#requests.listen(confDir, this.#scope);
+  }
+
+  #getReplacementPhase(): ReplacementPhase {
+    const { phase, jvm } = this.#lifecycle;
+    if (phase === 'stopping' || phase === 'stopped') return 'stopping';
+    if (jvm !== undefined) return 'running';
+    return this.#isReleased ? 'starting' : 'held';
+  }
+
+  /** A hold makes the container exit. The restarted container waits for the `release` command. */
+  #watchForHold(dataDir: string): void {
+    this.#isReleased = true;
+    this.#requests.handle('hold', async (_request, reply) => {
+      // A command for another member, which has the same ZK_CONF_DIR but its own volume, must not stop this one.
+      if (readHoldFile(dataDir) === undefined) return reply({ say: 'not on hold', isUnavailable: true });
+      reply({ say: 'stopping', status: 0 });
+      this.#lifecycle.stop('hold');
     });
+    void waitForHoldFile(dataDir, this.#scope.signal).then(
+      (isHeld) => isHeld && this.#lifecycle.stop('hold'),
+    );
   }
 
   #spawn(): Jvm {
@@ -212,6 +237,7 @@ class Supervisor {
         fatalErrorMonitor,
       });
       if (jvm.pid !== undefined) {
+        this.#requests.handle('confirmRestore', createConfirmationHandler(member));
         startedMember.tasks.startSyncMonitor(member, jvm.pid);
         void this.#startTasksOnceResponding(startedMember);
       }

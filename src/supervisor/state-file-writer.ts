@@ -11,6 +11,7 @@ import { deletePlaceholderEpochs } from '../storage/io/read-data-files.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
 import { enqueueVolumeTask } from '../storage/io/volume-queue.ts';
 import { formatReach, type Reach } from '../storage/reach.ts';
+import { getOwnRestoreEpoch, updateRestoreRecord } from '../storage/restore-record.ts';
 import { formatStateFile, type SavedLoadError, type StateFileData } from '../storage/state-file.ts';
 import { hasFeature } from '../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
@@ -19,7 +20,6 @@ import type { SupervisorScope } from './scope.ts';
 import { getHistoryAtStart } from './startup/gates/history.ts';
 import {
   getLastServedVoters,
-  getRestoreEpoch,
   getVoterSets,
   hasVoterSetChanged,
   type MemberDescription,
@@ -62,6 +62,17 @@ export class StateFileWriter {
   }
 
   /**
+   * Records that the other members serve different data, so that `restore --join` lets them discard it once this member
+   * is on hold.
+   * @throws WriteFailure
+   */
+  recordDivergence(): void {
+    const { member, volume } = this.#state;
+    if (volume.stateData?.hasDiverged || this.#scope.signal.aborted) return;
+    this.#writeSync({ ...(volume.stateData ?? createInitialRecord(member)), hasDiverged: true });
+  }
+
+  /**
    * Records that the server is about to start. For a bootstrap, it also writes ZooKeeper's `initialize` marker file.
    * @throws WriteFailure
    */
@@ -87,12 +98,17 @@ export class StateFileWriter {
   }
 
   /** Updates the state file while the server runs. Never rejects: a failure is logged, and the server keeps running. */
-  update(changes: Partial<StateFileData>): Promise<void> {
+  update(
+    changes: Partial<StateFileData> | ((current: StateFileData) => Partial<StateFileData>),
+  ): Promise<void> {
     return enqueueVolumeTask('write', async () => {
       const { stateData } = this.#state.volume;
       if (stateData === undefined) return;
       try {
-        const updatedState = { ...stateData, ...changes };
+        const updatedState = {
+          ...stateData,
+          ...(typeof changes === 'function' ? changes(stateData) : changes),
+        };
         await replaceFileAsync(
           this.#state.member.stateFilePath,
           formatStateFile(updatedState),
@@ -139,7 +155,6 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
   const { member, volume, usedConsents } = observation;
   const { ensembleName, self } = member;
   const { settings, distribution, ensemble, input } = member.config;
-  const restoreEpoch = getRestoreEpoch(observation);
   const previousState = volume.stateData ?? createInitialRecord(member);
   const domain = ensembleName.domain ?? (usedConsents.length > 0 ? null : previousState.ensemble.domain);
   const timestamp = new Date().toISOString();
@@ -164,7 +179,8 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     ...getHistoryAtStart(observation, decision.isBootstrapping),
     running: readOomKillBaseline(),
     ...(decision.wasMember ? { memberIn: settings.podUid } : {}),
-    ...(restoreEpoch === undefined ? {} : { restored: restoreEpoch }),
+    ...describeRestoreAtStart(observation, decision),
+    hasDiverged: undefined,
     zookeeper: formatZooKeeperVersion(distribution.version),
     dataLogDir: settings.dataLogDir,
     ...readSecuritySteps(buildZooCfgEntries(input)),
@@ -172,6 +188,19 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
       ...previousState.consents,
       ...usedConsents.map(({ kind, token }) => ({ kind, token, at: timestamp })),
     ],
+  };
+}
+
+function describeRestoreAtStart(
+  { member, volume: { stateData, epoch } }: Observation,
+  { isBootstrapping }: StartupDecision,
+): Partial<StateFileData> {
+  if (stateData?.restored === undefined) return {};
+  if (isBootstrapping) return { restored: 0, restoreId: undefined, restore: undefined };
+  return {
+    restored: getOwnRestoreEpoch(stateData, epoch),
+    // A standalone server needs no election, so it could serve before the supervisor notices.
+    ...(member.peers.length === 0 && updateRestoreRecord(stateData, { hasServed: true })),
   };
 }
 

@@ -21,6 +21,7 @@ case "$*" in
     shift; [ "$1" != -i ] || shift
     pod=$1; shift 3
     case "$pod $*" in $FAIL_AT) echo 'error: connection lost' >&2; exit 1 ;; esac
+    case "$pod $*" in $PAUSE_AT) until [ -e "$PAUSE_UNTIL" ]; do sleep 0.1; done ;; esac
     case " $RUNNING " in *" $pod "*) exec "$ROOT/exec-$pod" "$@" ;; esac
     echo "error: container of $pod not found" >&2; exit 1 ;;
   *) exit 1 ;;
@@ -31,6 +32,8 @@ interface KubectlZkOptions {
   readonly plugin?: string;
   /** A file that receives standard output, as in `kubectl zk backup > FILE`. */
   readonly stdoutFile?: string;
+  /** Makes the `kubectl exec` calls that match the shell pattern `at` wait until the file `until` exists. */
+  readonly pause?: { readonly at: string; readonly until: string };
 }
 
 /**
@@ -40,7 +43,7 @@ interface KubectlZkOptions {
 export function createKubectlZk(
   { directory, members, memberAddresses }: LocalEnsemble,
   launch: Launcher,
-  { plugin = KUBECTL_ZK_PATH, stdoutFile }: KubectlZkOptions = {},
+  { plugin = KUBECTL_ZK_PATH, stdoutFile, pause }: KubectlZkOptions = {},
 ) {
   mkdirSync(join(directory, 'bin'), { recursive: true });
   writeFileSync(join(directory, 'bin/kubectl'), `#!/bin/sh${FAKE_KUBECTL_SCRIPT}\n`, { mode: 0o755 });
@@ -60,6 +63,8 @@ export function createKubectlZk(
       PODS: members.map(({ name }) => name).join(' '),
       RUNNING: members.flatMap(({ name, pid }) => (pid === undefined ? [] : [name])).join(' '),
       FAIL_AT: failAt,
+      PAUSE_AT: pause?.at ?? 'never',
+      PAUSE_UNTIL: pause?.until ?? '',
     };
     const { exitCode, all: output } = await execa(plugin, args, {
       env,

@@ -1,5 +1,5 @@
 /** Reads what a restore needs to know about the local member. */
-import { existsSync, statfsSync, statSync } from 'node:fs';
+import { statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatServerLines } from '../../config/ensemble/dynamic-config.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
@@ -13,16 +13,18 @@ import type { ValidationInput } from '../../config/validation/input.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { nearestExistingPath, toFileSystemSpace } from '../../platform/fs/paths.ts';
 import { listDirectory, tryReadText } from '../../platform/fs/read.ts';
-import { findHighestEpoch } from '../../storage/epochs.ts';
+import { findHighestEpoch, parseCurrentEpoch } from '../../storage/epochs.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
-import { RESTORE_COMMIT_FILE, readHoldFile, UNFINISHED_RESTORE_FILE } from '../../storage/io/marker-files.ts';
+import { readHoldFile, UNFINISHED_RESTORE_FILE } from '../../storage/io/marker-files.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
+import { getRestoreRecord } from '../../storage/restore-record.ts';
 import { parseJson } from '../../util/json.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { LocalMember } from '../local-member.ts';
 import type { MemberReport, RestorePlan } from '../restore-plan.ts';
 import type { MemberCapacity, VolumeSpace } from '../restore-requirements.ts';
+import { listQuarantines } from './quarantine.ts';
 import { getStagingPath } from './replace-data.ts';
 
 /** The default of jute.maxbuffer (BinaryInputArchive). */
@@ -35,18 +37,11 @@ const MIN_COMMIT_LOG_COUNT = 500;
 export function readMemberReport(localMember: LocalMember): MemberReport {
   const { config, members, committed } = localMember;
   const { settings, ensemble } = config;
-  const unfinishedPlan = parseJson(tryReadText(join(settings.dataDir, UNFINISHED_RESTORE_FILE)) ?? '') as
+  const legacyPlan = parseJson(tryReadText(join(settings.dataDir, UNFINISHED_RESTORE_FILE)) ?? '') as
     | RestorePlan
     | undefined;
-  const isDataReplacementPending = existsSync(join(settings.dataDir, RESTORE_COMMIT_FILE));
-  // Read the epoch only after checking for the restore's commit file. The supervisor may move the restored
-  // data into place and delete that file at any moment. In this order, either the file or the epoch reveals
-  // the restore.
   const listing = listVolume(settings, config.distribution.version);
-  const epoch = Math.max(
-    findHighestEpoch(readEpochs(listing.data.path), listing),
-    isDataReplacementPending ? (unfinishedPlan?.epoch ?? 0) : 0,
-  );
+  const epochFiles = readEpochs(listing.data.path);
   return {
     ...readCapacity(config, localMember.validationInput),
     id: ensemble.myid,
@@ -57,13 +52,11 @@ export function readMemberReport(localMember: LocalMember): MemberReport {
       servers: formatServerLines(committed),
     },
     hasData: localMember.hasData,
-    epoch,
+    epoch: findHighestEpoch(epochFiles, listing),
     isOnHold: readHoldFile(settings.dataDir) !== undefined,
     hasHealthPort: settings.healthPort !== 0,
-    // Report the saved restore plan only if the member's data has reached the plan's epoch. The plan is saved
-    // just before the data is replaced, so after a crash it can exist although the member still has its old
-    // data.
-    unfinished: unfinishedPlan !== undefined && epoch >= unfinishedPlan.epoch ? unfinishedPlan : undefined,
+    restore: getRestoreRecord(localMember.stateData, parseCurrentEpoch(epochFiles), legacyPlan),
+    quarantines: listQuarantines(settings, members.length === 1),
   };
 }
 

@@ -4,12 +4,16 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { listDirectory } from '../../platform/fs/read.ts';
+import { tryOrUndefined } from '../../platform/errors.ts';
+import { listDirectory, readHeadAndTail } from '../../platform/fs/read.ts';
 import { wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
-import { isRestoreQuarantine, QUARANTINE_DIR } from '../../storage/io/marker-files.ts';
+import { isRestoreQuarantine, QUARANTINE_DIR, readStateData } from '../../storage/io/marker-files.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
+import { getRestoreRecord } from '../../storage/restore-record.ts';
+import { makeZxid } from '../../zookeeper/zxid.ts';
+import { isRestoreLogTail, RESTORE_LOG_TAIL_BYTES } from '../restore-log.ts';
 import type { QuarantineReport } from '../restore-plan.ts';
 import { BackupRefusedError, type BackupSource } from './backup-source.ts';
 import { openDirectorySource } from './foreign-data.ts';
@@ -39,21 +43,53 @@ export function openQuarantine(
   );
 }
 
-export async function reportNewestQuarantine(
-  directories: DataDirs,
+/** Describes each quarantine from its state file and its epoch, oldest first. */
+export function listQuarantines(
+  { dataDir, dataLogDir }: DataDirs,
   isSoleMember: boolean,
-): Promise<QuarantineReport | undefined> {
-  const name = listQuarantinedDataDirs(directories.dataDir).at(-1);
-  if (name === undefined) return undefined;
-  const epoch = parseCurrentEpoch(readEpochs(join(directories.dataDir, QUARANTINE_DIR, name)));
-  try {
-    const source = await openQuarantine(directories, name, isSoleMember);
-    source.close();
-    return { name, epoch, zxid: source.contents.last.zxid };
-  } catch (error) {
-    if (!(error instanceof BackupRefusedError)) throw error;
-    return { name, epoch, problem: error.problem };
-  }
+): QuarantineReport[] {
+  return listQuarantinedDataDirs(dataDir).map((name) => {
+    const path = join(dataDir, QUARANTINE_DIR, name);
+    const epoch = parseCurrentEpoch(readEpochs(path));
+    const stateData = readStateData(path);
+    const hasServed =
+      stateData === undefined
+        ? isSoleMember || !isRestoreEpoch(join(dataLogDir, QUARANTINE_DIR, name), epoch)
+        : getRestoreRecord(stateData, epoch)?.hasServed !== false;
+    return { name, epoch, hasServed, hasStateFile: stateData !== undefined };
+  });
+}
+
+/** Checks whether a restore began this epoch, and not an election. Quarantines of earlier versions have no record of it. */
+function isRestoreEpoch(logDir: string, epoch: number): boolean {
+  const path = join(logDir, `log.${makeZxid(epoch, 1).toString(16)}`);
+  const log = tryOrUndefined(() => readHeadAndTail(path, { head: 0, tail: RESTORE_LOG_TAIL_BYTES }));
+  return log !== undefined && isRestoreLogTail(log.tail);
+}
+
+/**
+ * Adds the last zxid, or the reason why the data is unusable, to the quarantines that `restore --undo` can choose.
+ * This reads all their data, so it is limited to the last two that have served. The newer one may be from a `restore
+ * --join` after the restore.
+ */
+export async function inspectQuarantines(
+  directories: DataDirs,
+  quarantines: readonly QuarantineReport[],
+  isSoleMember: boolean,
+): Promise<QuarantineReport[]> {
+  const candidates = quarantines.filter(({ hasServed }) => hasServed).slice(-2);
+  const inspect = async (quarantine: QuarantineReport): Promise<QuarantineReport> => {
+    if (!candidates.includes(quarantine)) return quarantine;
+    try {
+      const source = await openQuarantine(directories, quarantine.name, isSoleMember);
+      source.close();
+      return { ...quarantine, zxid: source.contents.last.zxid };
+    } catch (error) {
+      if (!(error instanceof BackupRefusedError)) throw error;
+      return { ...quarantine, problem: error.problem };
+    }
+  };
+  return Promise.all(quarantines.map(inspect));
 }
 
 /**

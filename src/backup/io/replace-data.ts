@@ -1,21 +1,13 @@
 /**
  * Replaces a member's data with the restored data in the staging directory. Only the process that holds the
- * volume lock, usually the supervisor, may do so. There are two ways to trigger the replacement:
- * - The manual `restore` command writes a request file. A waiting supervisor accepts the request by renaming
- *   that file to the commit file.
- * - A restore of the whole ensemble writes the commit file directly. The supervisor then stops its server and
- *   restarts.
- *
- * Once the commit file exists, the replacement is completed even after a crash.
+ * volume lock, usually the supervisor, may do so. It first writes the commit file, which is possible while
+ * ZooKeeper runs. Once that file exists, the replacement is completed even after a crash.
  */
 
-import { existsSync, mkdirSync, renameSync, rmSync, unlinkSync, utimesSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { monotonicMs } from '../../platform/clock.ts';
-import { isNotFoundError, tryOrUndefined } from '../../platform/errors.ts';
-import { listDirectory, readText } from '../../platform/fs/read.ts';
-import { fsyncDirectory, replaceFileSync, WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
+import { listDirectory, readText, tryReadText } from '../../platform/fs/read.ts';
+import { fsyncDirectory, replaceFileSync, wrapWriteErrors } from '../../platform/fs/write.ts';
 import { deleteDynamicConfigFiles } from '../../quorum/io/dynamic-config-files.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
@@ -23,31 +15,31 @@ import {
   formatRestoreQuarantineName,
   QUARANTINE_DIR,
   RESTORE_COMMIT_FILE,
-  RESTORE_REQUEST_FILE,
   RESTORE_STAGING_DIR,
-  readStateFile,
+  readStateData,
+  STAGED_PLAN_FILE,
+  UNFINISHED_RESTORE_FILE,
 } from '../../storage/io/marker-files.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
-import { type LockedVolume, runIfUnlocked } from '../../storage/io/volume-lock.ts';
+import type { LockedVolume } from '../../storage/io/volume-lock.ts';
+import { getRestoreRecord, type RestoreRecord, updateRestoreRecord } from '../../storage/restore-record.ts';
 import { formatStateFile, STATE_FILE_NAME, type StateFileData } from '../../storage/state-file.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
 
-/**
- * The JSON content of the files that request and commit a restore. The key names are stored on the volume and
- * must not change.
- */
-interface ReplacementRequest {
+/** The JSON content of the commit file. The key names are stored on the volume and must not change. */
+export interface ReplacementRequest {
   /** The name of the subdirectory, in the quarantine directory, to which the member's old data is moved. */
   readonly aside: string;
   /** The content to write to the state file (zk-entrypoint.json) once the restored data is in place. */
   readonly record: StateFileData;
   /**
    * True to keep the dynamic configuration files. A manual restore deletes them, so its members start with a
-   * static server list.
+   * static server list. It also replaces the data only while ZooKeeper is stopped.
    */
   readonly keepsMembership?: boolean;
+  /** Set to cancel the restore with this epoch. The member then returns to the data in the quarantine `previous`. */
+  readonly cancels?: { readonly epoch: number; readonly previous: string };
 }
-
-const REQUEST_POLL_INTERVAL_MS = 100;
 
 export function listDistinctDataDirs({ dataDir, dataLogDir }: DataDirs): string[] {
   return [...new Set([dataLogDir, dataDir])];
@@ -58,75 +50,65 @@ export function getStagingPath(directory: string): string {
 }
 
 /**
- * Asks the process that holds the volume lock to replace the member's data with the staged data. If the lock
- * is free, this function replaces the data itself.
- *
- * Returns the directories to which the old data was moved. Returns undefined, with nothing changed, if the
- * lock holder did not accept the request in time.
+ * Commits the replacement that a command has requested, unless it has become impossible.
+ * @throws CliError, WriteFailure
+ */
+export function acceptReplacement(
+  volume: LockedVolume,
+  request: ReplacementRequest,
+  isServerRunning: boolean,
+): void {
+  if (isServerRunning && !request.keepsMembership)
+    throw new CliError(
+      ExitCode.noAnswer,
+      'ZooKeeper is still running on this member, so nothing was changed',
+    );
+  assertNoReplacementPending(volume);
+  // A supervisor that has restarted since the command staged the data has deleted that data.
+  if (!listDistinctDataDirs(volume).map(getStagingPath).every(existsSync)) throw createStagedDataGoneError();
+  writeCommitFile(volume, request);
+}
+
+/**
+ * Commits a replacement for which the supervisor itself has staged the data. It must then restart.
  * @throws WriteFailure
  */
-export async function requestReplacement(
-  directories: DataDirs,
-  stateData: StateFileData,
-  timeoutMs: number,
-): Promise<string[] | undefined> {
-  const { dataDir } = directories;
-  const requestFile = join(dataDir, RESTORE_REQUEST_FILE);
-  const quarantineName = chooseQuarantineName(directories);
-  replaceFileSync(
-    requestFile,
-    JSON.stringify({ aside: quarantineName, record: stateData } satisfies ReplacementRequest),
-    0o600,
+export function commitReplacement(directories: DataDirs, record: StateFileData): void {
+  writeCommitFile(directories, { aside: chooseQuarantineName(directories), record, keepsMembership: true });
+}
+
+function writeCommitFile(directories: DataDirs, request: ReplacementRequest): void {
+  const current = readRestoreRecord(directories);
+  // If the current data has never served, the data that this member served last is in an earlier quarantine.
+  const previous = current?.hasServed === false ? current.previous : request.aside;
+  const { cancels, record } = request;
+  const content = cancels
+    ? request
+    : { ...request, record: { ...record, ...updateRestoreRecord(record, { previous }) } };
+  replaceFileSync(join(directories.dataDir, RESTORE_COMMIT_FILE), JSON.stringify(content), 0o600);
+}
+
+/**
+ * Throws if an earlier restore is committed but the supervisor has not moved its data into place yet. A new
+ * restore would overwrite that data in the staging directory.
+ * @throws CliError
+ */
+export function assertNoReplacementPending({ dataDir }: DataDirs): void {
+  if (existsSync(join(dataDir, RESTORE_COMMIT_FILE))) throw createRestoreInProgressError();
+}
+
+export function createRestoreInProgressError(): CliError {
+  return new CliError(
+    ExitCode.noAnswer,
+    'another restore is in progress on this volume; try again when it has finished',
   );
-  const deadlineMs = monotonicMs() + timeoutMs;
-  for (;;) {
-    await runIfUnlocked(directories, acceptReplacement);
-    // After the timeout, withdraw the request by deleting the request file. This cannot race with the process
-    // that holds the volume lock, which accepts the request by renaming that file: only one of the two
-    // operations can succeed.
-    if (monotonicMs() > deadlineMs) tryOrUndefined(() => unlinkSync(requestFile));
-    if (!existsSync(requestFile) && !existsSync(join(dataDir, RESTORE_COMMIT_FILE))) break;
-    await sleep(REQUEST_POLL_INTERVAL_MS);
-  }
-  const { stateFileResult } = readStateFile(dataDir);
-  const isReplaced =
-    stateFileResult.kind === 'valid' && stateFileResult.stateData.firstStart === stateData.firstStart;
-  return isReplaced ? findQuarantinePaths(directories, quarantineName) : undefined;
 }
 
-/**
- * Commits a restore by writing its commit file. The supervisor then replaces the member's data with the
- * restored data in the staging directory. This function may be called while ZooKeeper is running.
- * @throws WriteFailure
- */
-export function commitReplacement(directories: DataDirs, stateData: StateFileData): void {
-  const { dataDir } = directories;
-  const replacement: ReplacementRequest = {
-    aside: chooseQuarantineName(directories),
-    record: stateData,
-    keepsMembership: true,
-  };
-  replaceFileSync(join(dataDir, RESTORE_COMMIT_FILE), JSON.stringify(replacement), 0o600);
-  // Notify the supervisor by updating the timestamp of the staging directory. The supervisor watches only the
-  // direct entries of the data directory, so it does not notice the new file. Ignore errors, because the
-  // supervisor may already have replaced the data and deleted the staging directory.
-  tryOrUndefined(() => utimesSync(join(dataDir, RESTORE_STAGING_DIR), new Date(), new Date()));
-}
-
-/**
- * Replaces the member's data with the restored data in the staging directory, if the `restore` command has
- * requested that. Returns the directories to which the old data was moved. ZooKeeper must not be running.
- * @throws WriteFailure
- */
-export function acceptReplacement(volume: LockedVolume): string[] {
-  const commitFile = join(volume.dataDir, RESTORE_COMMIT_FILE);
-  try {
-    renameSync(join(volume.dataDir, RESTORE_REQUEST_FILE), commitFile);
-    fsyncDirectory(join(volume.dataDir, RESTORE_STAGING_DIR));
-  } catch (error) {
-    if (!isNotFoundError(error)) throw new WriteFailure(commitFile, error);
-  }
-  return existsSync(commitFile) ? recoverReplacement(volume) : [];
+export function createStagedDataGoneError(): CliError {
+  return new CliError(
+    ExitCode.noAnswer,
+    'the staged data is gone, probably because this member restarted after it unpacked the archive; try again',
+  );
 }
 
 /**
@@ -140,27 +122,55 @@ export function recoverReplacement(volume: LockedVolume): string[] {
   const replacement: ReplacementRequest | undefined = existsSync(commitFile)
     ? JSON.parse(readText(commitFile))
     : undefined;
-  if (replacement !== undefined && !hasSyncedRestoredData(volume, replacement))
+  if (replacement !== undefined && !isOutdated(volume, replacement)) {
+    if (replacement.cancels !== undefined) stageQuarantine(volume, replacement.cancels.previous);
     swapInStagedData(volume, replacement);
-  for (const path of listDistinctDataDirs(volume).map((directory) => join(directory, RESTORE_STAGING_DIR)))
-    wrapWriteErrors(path, () => rmSync(path, { recursive: true, force: true }));
+  }
+  deleteStagingDirectories(volume);
   return replacement === undefined ? [] : findQuarantinePaths(volume, replacement.aside);
 }
 
 /**
- * Checks whether this member has already received the restored data from a leader. If so, its own copy in the
- * staging directory is outdated, and using that copy would roll back acknowledged writes.
+ * Deletes the staging directories. The file that marks the staged data as complete goes first, and so does the commit
+ * file, so that an interruption cannot leave partial data that looks complete.
+ * @throws WriteFailure
  */
-function hasSyncedRestoredData(
-  { dataDir }: LockedVolume,
-  { record, keepsMembership }: ReplacementRequest,
-): boolean {
-  const { restored: restoredEpoch = 0 } = record;
-  return (
-    keepsMembership === true &&
-    restoredEpoch > 0 &&
-    parseCurrentEpoch(readEpochs(join(dataDir, 'version-2'))) > restoredEpoch
-  );
+export function deleteStagingDirectories(directories: DataDirs): void {
+  const paths = [
+    ...[STAGED_PLAN_FILE, RESTORE_COMMIT_FILE].map((name) => join(directories.dataDir, name)),
+    ...listDistinctDataDirs(directories).map((directory) => join(directory, RESTORE_STAGING_DIR)),
+  ];
+  for (const path of paths) wrapWriteErrors(path, () => rmSync(path, { recursive: true, force: true }));
+}
+
+/**
+ * Checks whether this member has been in a quorum with the restored data since the replacement was requested. Neither
+ * its staged copy nor its previous data may then be used, because that would roll back acknowledged writes.
+ */
+function isOutdated(volume: LockedVolume, { record, keepsMembership, cancels }: ReplacementRequest): boolean {
+  const restoreEpoch = cancels?.epoch ?? record.restored ?? 0;
+  return keepsMembership === true && restoreEpoch > 0 && readCurrentEpoch(volume) > restoreEpoch;
+}
+
+function readCurrentEpoch({ dataDir }: DataDirs): number {
+  return parseCurrentEpoch(readEpochs(join(dataDir, 'version-2')));
+}
+
+function readRestoreRecord(directories: DataDirs): RestoreRecord | undefined {
+  return getRestoreRecord(readStateData(directories.dataDir), readCurrentEpoch(directories));
+}
+
+/** Moves the data in a quarantine into the empty staging directories. Its state file is already in the commit file. */
+function stageQuarantine(volume: LockedVolume, name: string): void {
+  for (const directory of listDistinctDataDirs(volume)) {
+    const path = join(directory, QUARANTINE_DIR, name);
+    if (!existsSync(path)) continue;
+    wrapWriteErrors(path, () => {
+      rmSync(join(path, STATE_FILE_NAME), { force: true });
+      renameSync(path, getStagingPath(directory));
+      fsyncDirectory(join(directory, QUARANTINE_DIR));
+    });
+  }
 }
 
 function swapInStagedData(
@@ -181,18 +191,28 @@ function swapInStagedData(
       fsyncDirectory(directory);
     });
   }
+  saveStateFileInQuarantine(volume, aside, record);
   replaceFileSync(join(volume.dataDir, STATE_FILE_NAME), formatStateFile(record), 0o644);
+  rmSync(join(volume.dataDir, UNFINISHED_RESTORE_FILE), { force: true });
   if (!keepsMembership) deleteDynamicConfigFiles(volume);
 }
 
-function chooseQuarantineName(directories: DataDirs): string {
+/** Keeps the state file with the data that it describes, unless an interrupted attempt has already replaced it. */
+function saveStateFileInQuarantine({ dataDir }: LockedVolume, aside: string, record: StateFileData): void {
+  const text = tryReadText(join(dataDir, STATE_FILE_NAME));
+  const quarantinePath = join(dataDir, QUARANTINE_DIR, aside);
+  if (text !== undefined && text !== formatStateFile(record) && existsSync(quarantinePath))
+    replaceFileSync(join(quarantinePath, STATE_FILE_NAME), text, 0o644);
+}
+
+export function chooseQuarantineName(directories: DataDirs): string {
   const time = new Date();
   while (findQuarantinePaths(directories, formatRestoreQuarantineName(time)).length > 0)
     time.setSeconds(time.getSeconds() + 1);
   return formatRestoreQuarantineName(time);
 }
 
-function findQuarantinePaths(directories: DataDirs, name: string): string[] {
+export function findQuarantinePaths(directories: DataDirs, name: string): string[] {
   return listDistinctDataDirs(directories)
     .map((directory) => join(directory, QUARANTINE_DIR, name))
     .filter((path) => existsSync(path));

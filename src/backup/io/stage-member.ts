@@ -2,19 +2,18 @@
  * Writes restored data to the staging directory of the local member, next to its current data. The manual
  * `restore` command, `kubectl zk restore` and ZK_RESTORE_FROM all use this module.
  */
-import { existsSync, openSync } from 'node:fs';
-import { join } from 'node:path';
+import { openSync } from 'node:fs';
 import { formatServerLines } from '../../config/ensemble/dynamic-config.ts';
 import type { Member } from '../../config/ensemble/member.ts';
 import { tryLockFiles } from '../../platform/fs/flock.ts';
 import { makeDirectory, wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
-import { RESTORE_COMMIT_FILE } from '../../storage/io/marker-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { ArchiveBytes, Manifest } from '../archive.ts';
 import type { LocalMember } from '../local-member.ts';
 import { checkMemberCanLoadArchive, chooseRestoreEpoch } from '../restore-requirements.ts';
 import { readCommitLogCount, readMemberReport } from './member-report.ts';
+import { createRestoreInProgressError } from './replace-data.ts';
 import { discardStagedData, stageArchive, stageNewEpoch } from './stage.ts';
 import type { VerifiedArchive } from './verify.ts';
 
@@ -86,20 +85,4 @@ export function assertNoRestoreProblems(problems: readonly string[]): void {
 export async function lockStaging({ dataDir }: DataDirs): Promise<void> {
   wrapWriteErrors(dataDir, () => makeDirectory(dataDir));
   if ((await tryLockFiles([openSync(dataDir, 'r')])) === 'held') throw createRestoreInProgressError();
-}
-
-/**
- * Throws if an earlier restore is committed but the supervisor has not moved its data into place yet. A new
- * restore would overwrite that data in the staging directory.
- * @throws CliError
- */
-export function assertNoReplacementPending({ dataDir }: DataDirs): void {
-  if (existsSync(join(dataDir, RESTORE_COMMIT_FILE))) throw createRestoreInProgressError();
-}
-
-function createRestoreInProgressError(): CliError {
-  return new CliError(
-    ExitCode.noAnswer,
-    'another restore is in progress on this volume; try again when it has finished',
-  );
 }

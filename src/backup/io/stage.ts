@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { withDescriptor } from '../../platform/fs/read.ts';
 import { fsyncDirectory, replaceFileSync, wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
-import { RESTORE_COMMIT_FILE, RESTORE_STAGING_DIR } from '../../storage/io/marker-files.ts';
+import { RESTORE_COMMIT_FILE } from '../../storage/io/marker-files.ts';
 import type { ArchiveBytes, FileSink, Manifest } from '../archive.ts';
 import { buildRestoreLog, type RestoreLogInput } from '../restore-log.ts';
-import { getStagingPath, listDistinctDataDirs } from './replace-data.ts';
+import { deleteStagingDirectories, getStagingPath, listDistinctDataDirs } from './replace-data.ts';
 import { type VerifiedArchive, verifyArchive } from './verify.ts';
 
 export interface StageOptions {
@@ -75,12 +75,7 @@ export function stageEmptyData(directories: DataDirs): void {
  */
 export function discardStagedData(directories: DataDirs): void {
   if (existsSync(join(directories.dataDir, RESTORE_COMMIT_FILE))) return;
-  // Delete the staging directory in dataDir first, and then the one in dataLogDir. The first has the file
-  // that marks the staged data as complete, so an interruption cannot leave partial data that looks complete.
-  for (const path of listDistinctDataDirs(directories)
-    .toReversed()
-    .map((directory) => join(directory, RESTORE_STAGING_DIR)))
-    wrapWriteErrors(path, () => rmSync(path, { recursive: true, force: true }));
+  deleteStagingDirectories(directories);
 }
 
 /**

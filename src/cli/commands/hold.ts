@@ -3,6 +3,7 @@ import type { ResolvedConfig } from '../../config/resolve.ts';
 import { RESPONSE_CACHE_MS } from '../../health/request-handler.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { formatQuorum } from '../../quorum/count-quorum.ts';
+import { askSupervisor } from '../../quorum/io/control-socket.ts';
 import { announceHold, HOLD_REQUEST_TTL_MS, withdrawHoldAnnouncement } from '../../quorum/io/hold-request.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
@@ -44,6 +45,8 @@ export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'h
     withdrawHoldAnnouncement(confDir);
     throw error;
   }
+  // A supervisor that does not answer, such as one in another container, finds the hold file within seconds.
+  await askSupervisor(confDir, { hold: true }, QUERY_TIMEOUT_MS);
   const afterStopHint = selectPlatformAdvice({
     kubernetes: 'the container restarts but does not start ZooKeeper',
     docker:

@@ -3,48 +3,50 @@
  * parses standard output, whose lines have the form `KEY VALUE`. Standard error has the messages for the
  * operator.
  */
-import { rmSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
+import { describeCancellation, describeRestore, type PlanDescription } from '../../backup/describe-plan.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
-import { openQuarantine, reportNewestQuarantine } from '../../backup/io/quarantine.ts';
-import { commitReplacement } from '../../backup/io/replace-data.ts';
-import { discardStagedData } from '../../backup/io/stage.ts';
-import {
-  assertNoReplacementPending,
-  assertNoRestoreProblems,
-  lockStaging,
-  stageMember,
-} from '../../backup/io/stage-member.ts';
-import { type VerifiedArchive, verifyArchive } from '../../backup/io/verify.ts';
+import { inspectQuarantines, openQuarantine } from '../../backup/io/quarantine.ts';
+import { assertNoReplacementPending, createStagedDataGoneError } from '../../backup/io/replace-data.ts';
+import { requestReplacement, waitForReplacement } from '../../backup/io/request-replacement.ts';
+import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
+import { assertNoRestoreProblems, lockStaging, stageMember } from '../../backup/io/stage-member.ts';
+import { verifyArchive } from '../../backup/io/verify.ts';
 import { createRestoredStateFile, type LocalMember } from '../../backup/local-member.ts';
 import {
   checkParticipants,
-  chooseUndoSource,
+  findLatestRestore,
   findMembership,
   getMemberPodName,
   listVoterIds,
   type MemberReport,
+  planCancellation,
   planRestore,
   type RestorePlan,
-  type RestorePlanResult,
   selectParticipants,
 } from '../../backup/restore-plan.ts';
+import { decideUndo } from '../../backup/undo-plan.ts';
 import { parseReportedConfig } from '../../config/ensemble/dynamic-config.ts';
 import { applyPlan } from '../../config/io/write-files.ts';
 import { renderCommittedConfig } from '../../config/render/zoo-cfg.ts';
 import { tryReadText } from '../../platform/fs/read.ts';
 import { replaceFileSync } from '../../platform/fs/write.ts';
+import { askSupervisor } from '../../quorum/io/control-socket.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
-import { deleteHoldFile, STAGED_PLAN_FILE, UNFINISHED_RESTORE_FILE } from '../../storage/io/marker-files.ts';
+import {
+  deleteHoldFile,
+  QUARANTINE_DIR,
+  readStateData,
+  STAGED_PLAN_FILE,
+} from '../../storage/io/marker-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
-import { formatSize, pluralize } from '../../util/units.ts';
 import { describeRestorePoint, formatCaveats, loadLocalMember, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { print, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
-import { waitUntilRestored } from '../wait-for-restore.ts';
+import { createServedBeforeCancellationError, waitUntilRestored } from '../wait-for-restore.ts';
 import { writeArchive } from './backup.ts';
 import { assertUploadWanted, upload } from './restore-upload.ts';
 
@@ -52,6 +54,12 @@ type StepFlags = FlagsOf<'restore-step'>;
 type StepHandler = (localMember: LocalMember, flags: StepFlags) => Promise<void>;
 
 const PEER_TIMEOUT_MS = 3_000;
+const CONFIRMATION_TIMEOUT_MS = 60_000;
+/**
+ * The quarantine name with which `choose-undo` announces a cancellation. A cancellation needs no data, but it goes
+ * through the same steps as any undo, so that it also works with saved copies of the plugin.
+ */
+const NO_QUARANTINE = 'none';
 
 const STEPS = {
   report: printReport,
@@ -59,18 +67,21 @@ const STEPS = {
   export: exportQuarantine,
   plan: printPlan,
   stage: stageArchive,
-  confirm: async ({ config }, flags) => assertStaged(config.settings.dataDir, readPlan(flags)),
+  confirm: confirmStaged,
   abort: abortRestore,
   switch: switchToStagedData,
   verify: (localMember, flags) => waitUntilRestored(localMember, readPlan(flags), flags.timeout),
-  finish: async ({ config }) =>
-    rmSync(join(config.settings.dataDir, UNFINISHED_RESTORE_FILE), { force: true }),
+  finish: finishRestore,
   'wants-upload': assertUploadWanted,
   upload,
 } satisfies Record<string, StepHandler>;
 
 export async function restoreStep(step: keyof typeof STEPS, flags: StepFlags): Promise<number> {
-  await STEPS[step](await loadLocalMember({}), flags);
+  let localMember = await loadLocalMember({});
+  // These steps depend on which data the member has, and an interrupted restore may be replacing it right now.
+  if ((step === 'report' || step === 'switch') && (await waitForReplacement(localMember.config.settings)))
+    localMember = await loadLocalMember({});
+  await STEPS[step](localMember, flags);
   return 0;
 }
 
@@ -78,19 +89,23 @@ async function printReport(
   localMember: LocalMember,
   { undo, pod = localMember.config.ensemble.name }: StepFlags,
 ): Promise<void> {
-  const quarantine = undo
-    ? await reportNewestQuarantine(localMember.config.settings, localMember.members.length === 1)
-    : undefined;
-  const report: MemberReport = { ...readMemberReport(localMember), pod, quarantine };
+  const report = { ...readMemberReport(localMember), pod };
+  if (undo)
+    report.quarantines = await inspectQuarantines(
+      localMember.config.settings,
+      report.quarantines,
+      localMember.members.length === 1,
+    );
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
   for (const member of localMember.members) print(`member ${member.id}:${getMemberPodName(member)}`);
 }
 
 async function printUndoSource(_local: LocalMember, flags: StepFlags): Promise<void> {
-  const undoChoice = chooseUndoSource(readReports(flags), Date.now());
-  if ('problem' in undoChoice) throw new CliError(ExitCode.noAnswer, undoChoice.problem);
-  print(`source ${undoChoice.source}`);
+  const reports = selectParticipants(readReports(flags), readExcludedPods(flags));
+  const decision = decideUndo(reports, flags.source);
+  if (decision.kind === 'refuse') throw new CliError(ExitCode.noAnswer, decision.problem);
+  print(`source ${decision.kind === 'cancel' ? `${reports[0]?.pod}/${NO_QUARANTINE}` : decision.source}`);
 }
 
 /**
@@ -98,6 +113,7 @@ async function printUndoSource(_local: LocalMember, flags: StepFlags): Promise<v
  */
 async function exportQuarantine({ config, members }: LocalMember, { source = '' }: StepFlags): Promise<void> {
   const quarantineName = source.slice(source.lastIndexOf('/') + 1);
+  if (quarantineName === NO_QUARANTINE) return;
   await writeArchive(config, '-', () =>
     openQuarantine(config.settings, quarantineName, members.length === 1),
   );
@@ -109,10 +125,24 @@ async function exportQuarantine({ config, members }: LocalMember, { source = '' 
  */
 async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<void> {
   const atMs = flags.at === undefined ? undefined : readTimeFlag('--at', flags.at);
-  const excludedPods = (flags.without ?? []).flatMap((names) => names.split(','));
+  const excludedPods = readExcludedPods(flags);
   const reports = readReports(flags);
+  const participants = selectParticipants(reports, excludedPods);
+  if (findLatestRestore(reports)?.isConfirmed === false) print('unfinished true');
   assertNoRestoreProblems(checkParticipants(reports, excludedPods));
-  await assertExcludedAreDown(localMember, selectParticipants(reports, excludedPods));
+  if (flags.source !== undefined && !flags.undo)
+    throw new CliError(ExitCode.wrongFlags, '--source can be used only with --undo');
+  const undo = flags.source?.endsWith(`/${NO_QUARANTINE}`) ? decideUndo(participants) : undefined;
+  if (undo?.kind === 'cancel') {
+    if (atMs !== undefined)
+      throw new CliError(
+        ExitCode.wrongFlags,
+        'the last restore has never served, so --undo cancels it and takes no --at',
+      );
+    const plan = planCancellation(participants, undo);
+    return printPlanResult(plan, describeCancellation(plan, undo.pods, reports));
+  }
+  await assertExcludedAreDown(localMember, { ...findMembership(participants), pods: participants });
   await lockStaging(localMember.config.settings);
   setPriority(19);
   await readRestoreInput('-', localMember, async ({ chunks, caveats }) => {
@@ -127,13 +157,22 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
       nowMs: Date.now(),
     });
     assertNoRestoreProblems(planResult.problems);
-    for (const line of [...describePlan(planResult, archive, reports), ...formatCaveats(caveats)])
-      printToStderr(line);
-    print(`plan ${encodeStepData(planResult.plan)}`);
+    const description = describeRestore(planResult, archive, describeRestorePoint(archive, atMs), reports);
+    printPlanResult(planResult.plan, {
+      ...description,
+      lines: [...description.lines, ...formatCaveats(caveats)],
+    });
     if (planResult.isResumed) print('resumed true');
-    for (const { pod } of planResult.plan.pods) print(`pod ${pod}`);
     for (const pod of planResult.pending) print(`stage ${pod}`);
   });
+}
+
+function printPlanResult(plan: RestorePlan, { lines, switching, outcome }: PlanDescription): void {
+  for (const line of lines) printToStderr(line);
+  print(`plan ${encodeStepData(plan)}`);
+  print(`switching ${switching}`);
+  print(`outcome ${outcome}`);
+  for (const { pod } of plan.pods) print(`pod ${pod}`);
 }
 
 /**
@@ -142,11 +181,9 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
  */
 async function assertExcludedAreDown(
   { config }: LocalMember,
-  participants: readonly MemberReport[],
+  { members, pods }: Pick<RestorePlan, 'members' | 'pods'>,
 ): Promise<void> {
-  const excluded = findMembership(participants).members.filter(
-    ({ id }) => !participants.some((report) => report.id === id),
-  );
+  const excluded = members.filter(({ id }) => !pods.some((pod) => pod.id === id));
   const peers = await queryPeers(excluded, config.settings, PEER_TIMEOUT_MS);
   assertNoRestoreProblems(
     peers
@@ -156,38 +193,6 @@ async function assertExcludedAreDown(
           `${getMemberPodName(member)} is excluded, but its ZooKeeper is running; remove it from --without, or stop it with kubectl zk hold`,
       ),
   );
-}
-
-function describePlan(
-  { plan, pending, isResumed }: RestorePlanResult,
-  archive: VerifiedArchive,
-  reports: readonly MemberReport[],
-): string[] {
-  const { files, member } = archive.manifest;
-  const formattedSize = formatSize(files.reduce((sum, { bytes }) => sum + bytes, 0));
-  const pods = plan.pods.map(({ pod }) => pod);
-  const excluded = plan.members
-    .filter(({ id }) => !plan.pods.some((pod) => pod.id === id))
-    .map(getMemberPodName);
-  const podsOnHold = reports
-    .filter(({ pod, isOnHold }) => isOnHold && pods.includes(pod))
-    .map(({ pod }) => pod);
-  const formatListIfAny = (label: string, names: readonly string[], note = '') =>
-    names.length === 0 ? [] : [`  ${label}${names.join(', ')}${note}`];
-  return [
-    isResumed ? 'Plan: complete an interrupted restore' : 'Plan: replace all data of the ensemble',
-    `  Source:    ${plan.source === undefined ? `backup of ${member}` : `quarantined data ${plan.source}`}, ${formattedSize}`,
-    `  State:     ${describeRestorePoint(archive, plan.atMs)}`,
-    `  Members:   ${pods.join(', ')}`,
-    ...formatListIfAny(
-      'Switched:  ',
-      pods.filter((pod) => !pending.includes(pod)),
-    ),
-    ...formatListIfAny('Excluded:  ', excluded, ' (will sync from the others when it returns)'),
-    ...formatListIfAny('On hold:   ', podsOnHold, ' (will be released)'),
-    `  Sessions:  all expire (${pluralize(archive.contents.sessions.size, 'session')} in the source)`,
-    '  Old data:  stays in quarantine on each volume',
-  ];
 }
 
 /** Unpacks the archive on this member's volume without replacing the current data yet. */
@@ -203,6 +208,13 @@ async function stageArchive(localMember: LocalMember, flags: StepFlags): Promise
   replaceFileSync(join(settings.dataDir, STAGED_PLAN_FILE), formatPlanId(plan), 0o600);
 }
 
+/** Repeats the checks whose result can change during the minutes that staging may take. */
+async function confirmStaged(localMember: LocalMember, flags: StepFlags): Promise<void> {
+  const plan = readPlan(flags);
+  assertStaged(localMember.config.settings.dataDir, plan);
+  await assertExcludedAreDown(localMember, plan);
+}
+
 /** Deletes the data that the `stage` step has unpacked for this restore. */
 async function abortRestore({ config: { settings } }: LocalMember, flags: StepFlags): Promise<void> {
   if (isStaged(settings.dataDir, readPlan(flags))) discardStagedData(settings);
@@ -216,23 +228,53 @@ async function abortRestore({ config: { settings } }: LocalMember, flags: StepFl
 async function switchToStagedData(localMember: LocalMember, flags: StepFlags): Promise<void> {
   const plan = readPlan(flags);
   const { settings } = localMember.config;
-  if (readMemberReport(localMember).epoch < plan.epoch) {
+  const report = readMemberReport(localMember);
+  if (plan.canceledIds !== undefined) await returnToPreviousData(localMember, report, plan);
+  else if (report.epoch < plan.epoch) {
     await lockStaging(settings);
     assertStaged(settings.dataDir, plan);
     keepNewestConfiguration(localMember, plan);
-    replaceFileSync(join(settings.dataDir, UNFINISHED_RESTORE_FILE), JSON.stringify(plan), 0o600);
     const { epoch, members, id: restoreId } = plan;
-    commitReplacement(
-      settings,
-      createRestoredStateFile(localMember, {
-        epoch,
-        members,
-        restoreId,
-        votersWithData: listVoterIds(members),
-      }),
-    );
+    const votersWithData = listVoterIds(members);
+    const record = createRestoredStateFile(localMember, { epoch, members, restoreId, votersWithData, plan });
+    await requestReplacement(settings, { record, keepsMembership: true });
   }
   deleteHoldFile(settings.dataDir);
+}
+
+/** Cancels a restore on this member, if it has switched. It gets back its own data and state file, as if it had only been down. */
+async function returnToPreviousData(
+  localMember: LocalMember,
+  { id, restore }: MemberReport,
+  { members, canceledIds }: RestorePlan,
+): Promise<void> {
+  const { settings } = localMember.config;
+  if (restore?.previous === undefined || !canceledIds?.includes(id)) return;
+  const { epoch, previous, hasServed } = restore;
+  if (hasServed) throw createServedBeforeCancellationError();
+  await lockStaging(settings);
+  stageEmptyData(settings);
+  const record =
+    readStateData(join(settings.dataDir, QUARANTINE_DIR, previous)) ??
+    createRestoredStateFile(localMember, { epoch: 0, members, votersWithData: [] });
+  await requestReplacement(settings, { record, keepsMembership: true, cancels: { epoch, previous } });
+}
+
+/** Has the supervisor record that the restore is complete, so that the same command begins a new one. */
+async function finishRestore({ config, stateData }: LocalMember, flags: StepFlags): Promise<void> {
+  // Saved copies of the plugin pass no plan.
+  const plan = flags.plan === undefined ? undefined : readPlan(flags);
+  if (plan?.canceledIds !== undefined) return;
+  const hasRecord =
+    plan === undefined || (stateData?.restoreId === plan.id && stateData.restored === plan.epoch);
+  if (
+    !hasRecord ||
+    !(await askSupervisor(config.settings.confDir, { confirmRestore: true }, CONFIRMATION_TIMEOUT_MS))
+  )
+    throw new CliError(
+      ExitCode.noAnswer,
+      'this member is not running with its own copy of the restored data',
+    );
 }
 
 /**
@@ -252,11 +294,7 @@ function keepNewestConfiguration({ config: { settings }, committed }: LocalMembe
 }
 
 function assertStaged(dataDir: string, plan: RestorePlan): void {
-  if (!isStaged(dataDir, plan))
-    throw new CliError(
-      ExitCode.noAnswer,
-      'the staged data is gone, probably because this member restarted after it unpacked the archive; try again',
-    );
+  if (!isStaged(dataDir, plan)) throw createStagedDataGoneError();
 }
 
 function isStaged(dataDir: string, plan: RestorePlan): boolean {
@@ -265,6 +303,10 @@ function isStaged(dataDir: string, plan: RestorePlan): boolean {
 
 function formatPlanId({ id, epoch }: RestorePlan): string {
   return JSON.stringify({ id, epoch });
+}
+
+function readExcludedPods({ without = [] }: StepFlags): string[] {
+  return without.flatMap((names) => names.split(','));
 }
 
 function readReports({ report = [] }: StepFlags): MemberReport[] {
@@ -279,7 +321,7 @@ function readPlan({ plan }: StepFlags): RestorePlan {
  * The version of the format in which the restore steps exchange reports and plans. Increase it with every incompatible
  * change, so that members with different versions of zk-entrypoint do not misread each other.
  */
-const PROTOCOL_VERSION = 1;
+const PROTOCOL_VERSION = 2;
 
 function encodeStepData(value: MemberReport | RestorePlan): string {
   return Buffer.from(JSON.stringify({ protocol: PROTOCOL_VERSION, value })).toString('base64url');
@@ -293,7 +335,7 @@ function decodeStepData<T>(flag: string, token = ''): T {
   if (protocol !== PROTOCOL_VERSION || value === undefined)
     throw new CliError(
       ExitCode.wrongFlags,
-      `${flag} is missing or was written by another version of zk-entrypoint; run the same image in every member`,
+      `${flag} is missing or was written by another version of zk-entrypoint; wait for any rollout to finish, so that every member runs the same image`,
     );
   return value;
 }

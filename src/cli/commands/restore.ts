@@ -3,26 +3,34 @@
  * zk restore` uses restore-step.ts instead.
  */
 import { setPriority } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Manifest } from '../../backup/archive.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { deleteQuarantine } from '../../backup/io/quarantine.ts';
-import { recoverReplacement, requestReplacement } from '../../backup/io/replace-data.ts';
-import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
 import {
   assertNoReplacementPending,
-  assertNoRestoreProblems,
-  lockStaging,
-  stageMember,
-} from '../../backup/io/stage-member.ts';
+  findQuarantinePaths,
+  recoverReplacement,
+} from '../../backup/io/replace-data.ts';
+import {
+  createVolumeInUseError,
+  requestReplacement,
+  waitForReplacement,
+} from '../../backup/io/request-replacement.ts';
+import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
+import { assertNoRestoreProblems, lockStaging, stageMember } from '../../backup/io/stage-member.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import { createRestoredStateFile, type LocalMember } from '../../backup/local-member.ts';
 import { getMemberPodName } from '../../backup/restore-plan.ts';
 import { checkArchiveEnsemble, checkMemberCanLoadArchive } from '../../backup/restore-requirements.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import type { Member } from '../../config/ensemble/member.ts';
+import { monotonicMs } from '../../platform/clock.ts';
 import { findSupervisor } from '../../quorum/io/find-supervisor.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import type { PeerStatus } from '../../quorum/peer-status.ts';
+import { parseCurrentEpoch } from '../../storage/epochs.ts';
+import { describeHeldData, isHeldWithSameData } from '../../storage/held-data.ts';
 import { readHoldFile } from '../../storage/io/marker-files.ts';
 import { runIfUnlocked } from '../../storage/io/volume-lock.ts';
 import type { StateFileData } from '../../storage/state-file.ts';
@@ -35,11 +43,9 @@ import { printLines } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
 
 const PEER_TIMEOUT_MS = 3_000;
-/**
- * How long to wait for the supervisor to replace the data. While ZooKeeper is stopped, the supervisor checks
- * every few seconds whether a replacement has been requested.
- */
-const DATA_REPLACEMENT_TIMEOUT_MS = 20_000;
+const RESTART_TIMEOUT_MS = 20_000;
+/** The reason with which the kubectl-zk of earlier versions puts every member on hold before it runs `restore`. */
+const OLD_PLUGIN_HOLD_REASON = 'restore';
 
 interface ArchiveOptions {
   readonly atMs: number | undefined;
@@ -87,6 +93,13 @@ async function checkArchive(
   file: string,
   { atMs, checkManifest }: ArchiveOptions,
 ): Promise<void> {
+  // That plugin would take exit code 0 for a finished restore, and go on to empty the other members. After exit code 64,
+  // it releases them.
+  if (file === '-' && readHoldFile(localMember.config.settings.dataDir)?.reason === OLD_PLUGIN_HOLD_REASON)
+    throw new CliError(
+      ExitCode.wrongFlags,
+      'this copy of kubectl-zk is too old for --dry-run, so replace it; without the plugin, pass /dev/stdin instead of -',
+    );
   await lockStaging(localMember.config.settings);
   setPriority(19);
   await readRestoreInput(file, localMember, async ({ chunks, caveats }) => {
@@ -182,9 +195,12 @@ async function replaceData(localMember: LocalMember, stateData: StateFileData): 
     // Check again that ZooKeeper is stopped. Unpacking the archive can take a long time, and someone may have
     // run the `release` command in the meantime.
     await assertNotRunning(localMember);
-    const quarantinePaths = await requestReplacement(settings, stateData, DATA_REPLACEMENT_TIMEOUT_MS);
-    if (quarantinePaths === undefined) throw createVolumeInUseError();
-    return quarantinePaths;
+    const wasSupervised = (await queryLocalSupervisor(settings)) !== undefined;
+    const quarantineName = await requestReplacement(settings, { record: stateData });
+    await waitForReplacement(settings);
+    // A supervisor that is not on hold restarts. The next command, in another member, needs its status.
+    if (wasSupervised) await waitForSupervisor(localMember);
+    return findQuarantinePaths(settings, quarantineName);
   } catch (error) {
     // The restore has failed, so delete the unpacked files. They take disk space that the server needs.
     discardStagedData(settings);
@@ -192,11 +208,9 @@ async function replaceData(localMember: LocalMember, stateData: StateFileData): 
   }
 }
 
-function createVolumeInUseError(): CliError {
-  return new CliError(
-    ExitCode.noAnswer,
-    'nothing was changed, because another server holds the lock on this volume or the lock cannot be checked: stop that server, put this member on hold, and try again',
-  );
+async function waitForSupervisor({ config: { settings } }: LocalMember): Promise<void> {
+  const deadlineMs = monotonicMs() + RESTART_TIMEOUT_MS;
+  while (monotonicMs() < deadlineMs && (await queryLocalSupervisor(settings)) === undefined) await sleep(200);
 }
 
 /**
@@ -266,10 +280,23 @@ async function assertPeerHasData(localMember: LocalMember): Promise<void> {
   // If the health port is disabled, the peers cannot be queried and the check is skipped. That is safe, because a
   // member that has run `restore --join` waits for data and never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;
-  if (!(await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).some(mayHaveData))
+  const peersWithData = (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(
+    mayHaveData,
+  );
+  if (peersWithData.length === 0)
     throw new CliError(
       ExitCode.refused,
       'no other reachable member has data, so the data of this member was not removed: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
+    );
+  const epoch = parseCurrentEpoch(localMember.contents.epochs);
+  const ownData = { ...describeHeldData(localMember.stateData, epoch), epoch };
+  if (
+    localMember.hasData &&
+    peersWithData.every((report) => isHeldWithSameData(report?.waiting?.data, ownData))
+  )
+    throw new CliError(
+      ExitCode.refused,
+      'no member has been restored, so the data of this member was not removed: it may have writes that the members on hold lack; restore an archive in one member first, or release the other members and wait until they serve',
     );
 }
 

@@ -50,7 +50,7 @@ export async function scale(
     if (response.kind === 'status') return response.status;
     isRestarting ||= response.kind === 'again';
     if (isRestarting && remainingMs === 0) throw new CliError(ExitCode.noAnswer, STATIC_LIST_TIMEOUT_MESSAGE);
-    // The supervisor opens the control socket only after ZooKeeper has started serving.
+    // The supervisor accepts this request only after ZooKeeper has started serving.
     const isStarting = isRestarting || ['ENOENT', 'ECONNREFUSED'].includes(response.code ?? '');
     if (
       !isStarting ||

@@ -84,7 +84,7 @@ export class HealthConnection {
     // If the handler throws, the client gets a 500 response and the process keeps running.
     let response = createTextResponse(500, 'internal error\n');
     try {
-      response = await this.#handler({ method, url });
+      response = await this.#handler({ method, url, remoteAddress: this.#socket.remoteAddress });
     } catch {}
     this.#respond(response, method === 'HEAD');
   }

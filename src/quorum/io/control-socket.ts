@@ -3,8 +3,10 @@ import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { withTimeout } from '../../platform/clock.ts';
 import { errorCode } from '../../platform/errors.ts';
 import type { Log } from '../../platform/logging/logger.ts';
+import { CliError } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 
 /**
@@ -23,10 +25,12 @@ export interface ControlResponseLine {
    * True if the command should retry, because the supervisor has to restart before it can handle the request.
    */
   readonly again?: true;
+  /** True if the supervisor cannot handle the request in its current phase. It counts as a refused connection. */
+  readonly isUnavailable?: true;
 }
 
 /** Handles one request. The signal is aborted when the client disconnects. */
-type RequestHandler = (
+export type RequestHandler = (
   request: unknown,
   send: (line: ControlResponseLine) => void,
   disconnected: AbortSignal,
@@ -60,7 +64,7 @@ export function listenOnControlSocket(
   server.on('error', (error) =>
     log.write(
       'warn',
-      `cannot listen on ${path} (${errorCode(error)}), so zk-entrypoint scale will not work in this container`,
+      `cannot listen on ${path} (${errorCode(error)}), so the scale and restore commands will not work in this container`,
     ),
   );
   // Set the umask instead of calling chmod afterwards, so that other users cannot access the socket even
@@ -86,6 +90,7 @@ export async function sendControlRequest(path: string, request: unknown, onLine:
   try {
     for await (const line of createInterface(socket)) {
       lastLine = parseJson(line) as ControlResponseLine;
+      if (lastLine.isUnavailable) return { kind: 'failed', code: 'ECONNREFUSED' } as const;
       onLine(lastLine.say);
     }
   } catch (error) {
@@ -93,4 +98,20 @@ export async function sendControlRequest(path: string, request: unknown, onLine:
   }
   if (lastLine?.status !== undefined) return { kind: 'status', status: lastLine.status } as const;
   return lastLine?.again ? ({ kind: 'again' } as const) : ({ kind: 'failed', code: 'ECONNRESET' } as const);
+}
+
+/**
+ * Sends a request that has a single reply. Returns true if the supervisor has carried it out, and false if no
+ * supervisor has answered.
+ * @throws CliError if the supervisor refuses
+ */
+export async function askSupervisor(confDir: string, request: object, timeoutMs: number): Promise<boolean> {
+  let message = '';
+  const exchange = sendControlRequest(join(confDir, CONTROL_SOCKET), request, (line) => {
+    message = line;
+  });
+  const response = await withTimeout(timeoutMs, exchange, undefined);
+  if (response?.kind !== 'status') return false;
+  if (response.status !== 0) throw new CliError(response.status, message);
+  return true;
 }

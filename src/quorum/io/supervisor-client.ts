@@ -83,7 +83,10 @@ export function parseSupervisorResponse(text: string): SupervisorResponse {
  * The settings for signing /status responses and verifying their signatures. Callers leave them out when they
  * query the supervisor in their own container, or when they have not loaded any settings.
  */
-export type PeerKeySettings = Partial<Pick<Settings, 'peerKey' | 'peerAuth'>>;
+export type PeerKeySettings = Partial<Pick<Settings, 'peerKey' | 'peerAuth'>> & {
+  /** The member that asks for a membership change, as ID@HOST, so that the peer can have it confirm the request. */
+  readonly sender?: string;
+};
 
 /**
  * The result of verifying the signature of a response. `right`: it is valid. `wrong`: it was made with an
@@ -99,7 +102,7 @@ export type StatusResult = Awaited<ReturnType<typeof fetchSignedStatus>>;
  */
 export async function fetchSignedStatus(
   request: StatusRequestOptions,
-  { peerKey, peerAuth }: PeerKeySettings,
+  { peerKey, peerAuth, sender }: PeerKeySettings,
 ) {
   // A fresh nonce prevents the replay of an earlier signed response.
   const nonce = peerKey ? process.getBuiltinModule('node:crypto').randomBytes(16).toString('hex') : '';
@@ -108,6 +111,7 @@ export async function fetchSignedStatus(
     ...(peerKey && { nonce }),
     ...(request.requestsReconfig && {
       change: peerKey ? signWithPeerKeys(peerKey, nonce, RECONFIG_REQUEST_PAYLOAD) : '',
+      ...(sender && { from: sender }),
     }),
   });
   // Send commas unencoded, because older versions of zk-entrypoint do not decode %2C.

@@ -1,7 +1,6 @@
-import { constants, existsSync, mkdirSync, renameSync, rmSync, statSync, unlinkSync, watch } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, statSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeErrno, errorCode, isNotFoundError, tryOrUndefined } from '../../platform/errors.ts';
-import { getAccessError } from '../../platform/fs/paths.ts';
 import { listDirectory, readText, tryReadText } from '../../platform/fs/read.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
 import {
@@ -11,10 +10,17 @@ import {
   WriteFailure,
   wrapWriteErrors,
 } from '../../platform/fs/write.ts';
-import { parseStateFile, STATE_FILE_NAME, type StateFileReadResult } from '../state-file.ts';
+import { sleepUnlessAborted } from '../../platform/poll.ts';
+import {
+  parseStateFile,
+  STATE_FILE_NAME,
+  type StateFileData,
+  type StateFileReadResult,
+} from '../state-file.ts';
 import { RESERVE_FILE } from './free-space.ts';
 import { createAccessFinding } from './inspect-volume.ts';
 import type { LockedVolume } from './volume-lock.ts';
+import { enqueueVolumeTask } from './volume-queue.ts';
 
 /** Reads the state file, and returns both the parsed result and the raw text. */
 export function readStateFile(dataDir: string): {
@@ -34,6 +40,12 @@ export function readStateFile(dataDir: string): {
         : { problem: `the state file ${describeErrno(error)}` };
     return { stateFileResult: { ...reason, kind: 'unreadable' }, text: '' };
   }
+}
+
+/** Returns the content of the state file in a directory, or undefined if it is absent or invalid. */
+export function readStateData(directory: string): StateFileData | undefined {
+  const { stateFileResult } = readStateFile(directory);
+  return stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
 }
 
 /**
@@ -119,43 +131,19 @@ export function deleteHoldFile(dataDir: string): void {
   rmSync(join(dataDir, HOLD_FILE), { force: true });
 }
 
-interface StopRequestListeners {
-  readonly signal: AbortSignal;
-  /** Called when the `hold` command has asked for the server to be stopped for maintenance. */
-  onHold(): void;
-  /**
-   * Called when a restore has been committed. The server must then stop, so that its data can be replaced.
-   */
-  onRestore(): void;
-  /** Called with the reason if the directory cannot be watched. */
-  onError(problem: string): void;
-}
+const HOLD_FILE_POLL_INTERVAL_MS = 3_000;
 
 /**
- * Watches the data directory for the files that ask the supervisor to stop the server: the hold file
- * (maintenance) and the commit file of a restore. It uses inotify(7), so it costs nothing while idle.
+ * Waits until the hold file exists, and returns false if the signal is aborted first. The `hold` command tells the
+ * supervisor at once, but the file can also be created by hand or from another container.
  */
-export function watchRequests(
-  dataDir: string,
-  { signal, onHold, onRestore, onError }: StopRequestListeners,
-): void {
-  const checkForStopRequest = () => {
-    if (signal.aborted) return;
-    if (existsSync(join(dataDir, HOLD_FILE))) onHold();
-    else if (existsSync(join(dataDir, RESTORE_COMMIT_FILE))) onRestore();
-  };
-  // Do not watch a data directory that is not writable. Startup validation reports that problem, and no
-  // server starts.
-  if (signal.aborted || getAccessError(dataDir, constants.W_OK | constants.X_OK) !== undefined) return;
-  try {
-    const watcher = watch(dataDir, { persistent: false, signal }, (_, name) => {
-      if (name === HOLD_FILE || name === RESTORE_STAGING_DIR) checkForStopRequest();
-    });
-    watcher.on('error', (error) => onError(describeErrno(error)));
-    checkForStopRequest();
-  } catch (error) {
-    onError(describeErrno(error));
+export async function waitForHoldFile(dataDir: string, signal: AbortSignal): Promise<boolean> {
+  while (!signal.aborted) {
+    const names = await enqueueVolumeTask('read', () => listNamesAsync(dataDir)).catch((): string[] => []);
+    if (names.includes(HOLD_FILE)) return !signal.aborted;
+    await sleepUnlessAborted(HOLD_FILE_POLL_INTERVAL_MS, signal);
   }
+  return false;
 }
 
 /**
@@ -164,14 +152,8 @@ export function watchRequests(
  */
 export const RESTORE_STAGING_DIR = 'zk-entrypoint.restore';
 /**
- * The `restore` command writes this file to ask the supervisor to replace the member's data with the restored
- * data.
- */
-export const RESTORE_REQUEST_FILE = `${RESTORE_STAGING_DIR}/request.json`;
-/**
  * The file that commits a restore. Once it exists, the next process that locks the volume finishes replacing
- * the member's data, even after a crash. The supervisor accepts a restore request by renaming
- * RESTORE_REQUEST_FILE to this name.
+ * the member's data, even after a crash.
  */
 export const RESTORE_COMMIT_FILE = `${RESTORE_STAGING_DIR}/decided.json`;
 
@@ -180,10 +162,7 @@ export const RESTORE_COMMIT_FILE = `${RESTORE_STAGING_DIR}/decided.json`;
  * the restore plan to which that data belongs.
  */
 export const STAGED_PLAN_FILE = `${RESTORE_STAGING_DIR}/plan.json`;
-/**
- * The file in which `kubectl zk restore` saves its plan while the restore is unfinished. It exists from the
- * replacement of the member's data until a quorum is known to serve the restored data.
- */
+/** The file in which earlier versions kept the plan of `kubectl zk restore` until the restore was confirmed. */
 export const UNFINISHED_RESTORE_FILE = 'zk-entrypoint.unfinished-restore.json';
 /**
  * The temporary directory in which a restore unpacks a tar file or a single snapshot before converting it.

@@ -1,5 +1,5 @@
 /** The signals that request a shutdown. SIGHUP is sent when a terminal closes. */
-const stopSignals = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
+export const stopSignals = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 export type StopSignal = (typeof stopSignals)[number];
 
 /**

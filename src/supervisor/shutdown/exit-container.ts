@@ -1,3 +1,4 @@
+import { setImmediate as handlePendingSignals } from 'node:timers/promises';
 import { settingDefinitions } from '../../config/settings/table.ts';
 import { withTimeout } from '../../platform/clock.ts';
 import { getErrorMessage } from '../../platform/errors.ts';
@@ -10,6 +11,7 @@ import type { VolumeLock } from '../../storage/io/volume-lock.ts';
 import { NO_REACH, type Reach } from '../../storage/reach.ts';
 import { type ExitReason, formatExitReason, formatTerminationMessage } from '../lifecycle/exit-reason.ts';
 import type { Lifecycle, LifecycleResult } from '../lifecycle/lifecycle.ts';
+import { stopSignals } from '../lifecycle/signals.ts';
 import { addClientPorts } from '../tasks/reconfig/save-config.ts';
 import type { ReachRecorder } from '../tasks/record-reach.ts';
 import { diagnoseJvmExit, type ExitEvidence } from './explain-exit.ts';
@@ -60,9 +62,22 @@ export async function exitContainer(context: ExitContext, lifecycleResult: Lifec
   );
   const isVolumeResponsive = await withTimeout(VOLUME_RELEASE_TIMEOUT_MS, releaseAttempt, false);
   await context.log.flush(LOG_FLUSH_TIMEOUT_MS);
-  if (reason.startsAgain && !context.lifecycle.hasReceivedStopSignal) restartInPlace();
+  if (reason.startsAgain) await restartUnlessStopped(context.lifecycle);
   if (!isVolumeResponsive || reach === undefined) exitViaExecve(reason.exitCode);
   return reason.exitCode;
+}
+
+/**
+ * Restarts the supervisor in this process, unless it has received a stop signal. Node runs signal handlers only from the
+ * event loop, so a signal that it caught just before execve(2) would be lost. From the check on, a stop signal therefore
+ * has its default action, and terminates the process.
+ */
+async function restartUnlessStopped(lifecycle: Lifecycle): Promise<void> {
+  // The first turn may belong to an iteration of the event loop that has already polled for signals.
+  await handlePendingSignals();
+  await handlePendingSignals();
+  for (const signal of stopSignals) process.removeAllListeners(signal);
+  if (!lifecycle.hasReceivedStopSignal) restartInPlace();
 }
 
 /** Writes the exit reason to the termination log and to the log, and returns it with its diagnosis. */

@@ -16,6 +16,7 @@ import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { readVolumeContents } from '../../storage/io/inspect-volume.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
 import { readReach } from '../../storage/reach.ts';
+import { getOwnRestoreEpoch } from '../../storage/restore-record.ts';
 import { hasOnlyDiscardableSnapshots, type VolumeContents } from '../../storage/snapshot-findings.ts';
 import {
   findLastServedVoters,
@@ -226,10 +227,14 @@ export function getLastServedVoters({ member, volume }: Observation): readonly n
 /**
  * Returns the epoch at which the data of the latest restore begins, according to this member and its peers. Returns
  * undefined if none of them has recorded a restore. Returns 0 if they have only run `restore --join`, which restores no
- * data itself.
+ * data itself. The result must be neither published nor saved, because members would then keep repeating it to each other.
  */
-export function getRestoreEpoch({ volume, responses }: Observation): number | undefined {
-  const restoreEpochs = [volume.stateData?.restored, ...responses.map((peer) => peer.status?.restored)];
+export function getRestoreEpoch(observation: Observation): number | undefined {
+  const { stateData, epoch } = observation.volume;
+  const restoreEpochs = [
+    getOwnRestoreEpoch(stateData, epoch),
+    ...getValidatedPeers(observation).map((peer) => peer.status?.restored),
+  ];
   return restoreEpochs.reduce(
     (newest, epoch) => ((epoch ?? -1) > (newest ?? -1) ? epoch : newest),
     undefined,

@@ -8,15 +8,17 @@ import { readMemoryLimits } from '../../platform/cgroup.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import type { Log } from '../../platform/logging/logger.ts';
 import { findFullDirectories, reclaimDiskSpace } from '../../storage/io/free-space.ts';
-import { RESTORE_REQUEST_FILE, RESTORE_STAGING_DIR, readHoldFile } from '../../storage/io/marker-files.ts';
+import { RESTORE_COMMIT_FILE, RESTORE_STAGING_DIR, readHoldFile } from '../../storage/io/marker-files.ts';
 import {
   type LockedVolume,
   ONE_SERVER_PER_VOLUME_REMEDY,
   type VolumeLock,
 } from '../../storage/io/volume-lock.ts';
 import type { MemberContext } from '../context.ts';
+import type { ControlRequests } from '../control-requests.ts';
 import { MemberState } from '../member-state.ts';
 import { MembershipTracker } from '../membership-tracker.ts';
+import { logQuarantinedPaths } from '../restore-requests.ts';
 import type { SupervisorScope } from '../scope.ts';
 import { StateFileWriter } from '../state-file-writer.ts';
 import { checkClientPort, checkVulnerabilities, withdrawVoterCountFinding } from './checks.ts';
@@ -62,11 +64,11 @@ export interface StartupHost extends SupervisorScope {
   /** Makes the member visible to its peers in /status. */
   publishMember(member: MemberContext): void;
   startFindingRechecks(isStarting: () => boolean): void;
-  /**
-   * Starts watching for requests from the `hold` and `restore` commands. It is called once this member has locked its
-   * volume and is not stopped by an earlier `hold` command.
-   */
-  watchRequests(): void;
+  readonly requests: ControlRequests;
+  /** Opens the control socket. It is called once this member has locked its volume. */
+  acceptRequests(volume: LockedVolume): void;
+  /** Makes a later `hold` command stop this member. It is called before the volume is read, and after any earlier hold has ended. */
+  watchForHold(): void;
   restartForRestore(): void;
 }
 
@@ -93,13 +95,9 @@ export async function runStartup(
   // user sees all problems at once.
   const lockedVolume = host.lock.volume;
   if (lockedVolume !== undefined) {
-    // Clean up after an interrupted restore. A restore that was already committed is completed. Otherwise the files
-    // that it has unpacked are deleted.
-    if (existsSync(join(settings.dataDir, RESTORE_STAGING_DIR))) {
-      const { recoverReplacement } = await import('../../backup/io/replace-data.ts');
-      logQuarantinedPaths(recoverReplacement(lockedVolume), log);
-    }
-    host.watchRequests();
+    host.watchForHold();
+    // Delete the files that an interrupted restore has unpacked.
+    if (existsSync(join(settings.dataDir, RESTORE_STAGING_DIR))) await recoverRestore(lockedVolume, log);
   }
 
   const superUser = settings.membership === 'dynamic' ? createSuperUser(settings.extraConfig) : undefined;
@@ -137,6 +135,7 @@ export async function runStartup(
     log,
     signal,
     lockedVolume,
+    requests: host.requests,
     superPassword: superUser?.password ?? '',
     state,
     stateFile: new StateFileWriter(state, lockedVolume, { log, signal }),
@@ -158,13 +157,13 @@ export async function runStartup(
     createHostnameGate(state.member, configuredEnsemble.self.host, services),
     createSlowPeersGate(services),
     joinRestoreGate,
-    createRestoreGate(),
+    createRestoreGate(() => member.stateFile.recordDivergence()),
     historyGate,
   ];
   if (settings.restoreFrom !== undefined && hasNoEnsembleData(state.volume)) {
     const { createArchiveGate } = await import('./gates/restore-from-archive.ts');
     const localMember = describeLocalMember(state.observation, config, resolution);
-    gates.push(createArchiveGate(localMember, settings.restoreFrom, services));
+    gates.push(createArchiveGate(localMember, settings.restoreFrom, services, host.restartForRestore));
   }
   if (isMigratingExistingData(state.observation)) {
     const { createUnmanagedPeersGate } = await import('./gates/unmanaged-peers.ts');
@@ -175,10 +174,7 @@ export async function runStartup(
     gates.push(createRepairGate(lockedVolume, repairableCorruption, services, reportFindings));
   }
   gates.push(createStartModeGate(resolveMember, services), createVoteGate(services));
-  const refresh = async (requestsReconfig?: boolean) => {
-    await handleRestoreRequest(lockedVolume, host);
-    await refreshObservation(state, services, requestsReconfig);
-  };
+  const refresh = (requestsReconfig?: boolean) => refreshObservation(state, services, requestsReconfig);
   if (!(await runGates(gates, state, services, refresh))) return undefined;
 
   // A signal that has arrived in the meantime must be handled before anything is written or started.
@@ -236,12 +232,16 @@ async function acquireVolume(resolution: ConfigResolution, host: StartupHost): P
   waiting.clear();
 
   const lockedVolume = lock.volume;
-  if (!isOnHold || lockedVolume === undefined) return true;
+  if (lockedVolume === undefined) return true;
+  if (existsSync(join(settings.dataDir, RESTORE_COMMIT_FILE))) await recoverRestore(lockedVolume, host.log);
+  if (signal.aborted) return false;
+  host.acceptRequests(lockedVolume);
+  if (!isOnHold) return true;
   await host.openHealthEndpoint();
   const isReleased = await repeatUntilPassed(
     [() => checkHold(settings.dataDir)],
     { findingStore, waiting },
-    () => handleRestoreRequest(lockedVolume, host),
+    () => waiting.waitForVolumes([settings.dataDir]),
   );
   if (isReleased) waiting.info('this member is released from its maintenance hold, so the startup continues');
   return isReleased;
@@ -282,22 +282,10 @@ function createJoinRestoreGate(
   };
 }
 
-/**
- * Replaces the member's data with the data that `zk-entrypoint restore` has unpacked, if that command has requested the
- * replacement. This function runs only while the startup is waiting, so the JVM cannot start during the replacement.
- */
-async function handleRestoreRequest(
-  lockedVolume: LockedVolume,
-  { waiting, log, signal }: StartupHost,
-): Promise<void> {
-  await waiting.waitForVolumes([lockedVolume.dataDir]);
-  if (!existsSync(join(lockedVolume.dataDir, RESTORE_REQUEST_FILE))) return;
-  const { acceptReplacement } = await import('../../backup/io/replace-data.ts');
-  if (!signal.aborted) logQuarantinedPaths(acceptReplacement(lockedVolume), log);
-}
-
-function logQuarantinedPaths(paths: readonly string[], log: Log): void {
-  for (const path of paths) log.write('info', `a restore replaced the data; the previous data is in ${path}`);
+/** Completes a committed restore, and deletes the staging directories. */
+async function recoverRestore(lockedVolume: LockedVolume, log: Log): Promise<void> {
+  const { recoverReplacement } = await import('../../backup/io/replace-data.ts');
+  logQuarantinedPaths(recoverReplacement(lockedVolume), log);
 }
 
 /**

@@ -48,7 +48,7 @@ export function createStartupServices(
   findingStore: FindingStore,
   dns: Pick<PodDns, 'isUnpublishedPeer'>,
 ): StartupServices {
-  const { settings } = member.config;
+  const settings = { ...member.config.settings, sender: `${member.self.id}@${member.self.host}` };
   const queryPeerIfInDns = async (
     peer: Member,
     timeoutMs: number,

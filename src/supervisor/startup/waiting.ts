@@ -64,12 +64,12 @@ export class WaitReporter {
    * every 30 seconds.
    */
   report(wait: StartupWait): void {
-    const { reason, remedy, isReady, kind, hasData } = wait;
+    const { reason, remedy, isReady, kind, hasData, data } = wait;
     const message = escapeControlChars(wait.message, MAX_MESSAGE_LENGTH);
     const previousSinceMs = this.#currentReason === reason ? this.#currentWait?.sinceMs : undefined;
     const sinceMs = previousSinceMs ?? wait.sinceMs ?? Date.now();
     this.#currentReason = reason;
-    this.#currentWait = { message, remedy, isReady, ...(kind && { kind }), hasData, sinceMs };
+    this.#currentWait = { message, remedy, isReady, ...(kind && { kind }), hasData, data, sinceMs };
     this.#logThrottled(`${message}; ${remedy}`);
   }
 

@@ -10,7 +10,12 @@ import type { WaitReporter } from '../startup/waiting.ts';
 import { CertificateMonitor } from './certificate-expiry.ts';
 import { DiskMonitor } from './disk-space.ts';
 import { recheckFindings } from './recheck-findings.ts';
-import { recordServedVoters, trackFirstWrite, waitUntilServing } from './record-progress.ts';
+import {
+  recordServedRestore,
+  recordServedVoters,
+  trackFirstWrite,
+  waitUntilServing,
+} from './record-progress.ts';
 import { REACH_POLL_INTERVAL_MS, type ReachRecorder } from './record-reach.ts';
 import { ReplicaMonitor } from './replica-monitor.ts';
 import { SyncMonitor } from './sync-monitor.ts';
@@ -126,6 +131,7 @@ export class BackgroundTasks {
     void runner.runPeriodically('record of the last zxid', REACH_POLL_INTERVAL_MS, () =>
       reachRecorder.poll(),
     );
+    void runner.run('restore record', () => recordServedRestore(member));
     void runner.run('first write detection', () => trackFirstWrite(member));
     if (member.state.member.peers.length > 0 || settings.membership === 'dynamic')
       void runner.runPeriodically(

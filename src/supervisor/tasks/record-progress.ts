@@ -14,9 +14,11 @@ import { isVolumeEmpty } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
+import { updateRestoreRecord } from '../../storage/restore-record.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
+import { getRestoreEpoch } from '../startup/observation.ts';
 
 /**
  * The intervals at which a starting server is polled. They are short at first, so that the state file soon shows that
@@ -58,6 +60,19 @@ export async function waitUntilServing({ signal, state }: ProgressContext): Prom
     });
     return isServing;
   });
+}
+
+/**
+ * Records that restored data has served. A member that has synced such data from the leader records the epoch of that
+ * restore only now, when its own epoch confirms what the peers have reported.
+ */
+export async function recordServedRestore({ state, stateFile }: ProgressContext): Promise<void> {
+  const { stateData, epoch } = state.volume;
+  const restored = getRestoreEpoch(state.observation) ?? 0;
+  if (restored > (stateData?.restored ?? 0) && epoch > restored)
+    await stateFile.update({ restored, restoreId: undefined, restore: undefined });
+  else if (stateData?.restore?.hasServed === false)
+    await stateFile.update((current) => updateRestoreRecord(current, { hasServed: true }));
 }
 
 /**

@@ -50,6 +50,15 @@ it.each(['static', 'dynamic'])(
     await write(first, '/before-backup', 'kept');
     await runPlugin(['backup'], archive);
     await write(first, '/after-backup', 'undone');
+    // The earlier plugin does not know --dry-run, and must not take it for a restore.
+    const [dryRun] = await Promise.all([
+      createKubectlZk(ensemble, launch, { plugin })(['restore', archive, '--dry-run']),
+      ...members.map(restartAfterExit),
+    ]);
+    expect(dryRun).toEqual({ exitCode: 64, output: expect.stringContaining('nothing is restored') });
+    await waitForServingMembers(...members);
+    for (const member of members) expect(await read(member, '/after-backup')).toBe('undone');
+
     // The earlier plugin stops every member with the `hold` command during a restore, so the test must restart each
     // member.
     await Promise.all([runPlugin(['restore', archive]), ...members.map(restartAfterExit)]);

@@ -178,18 +178,23 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
     expect(await findMissingWrites(oldLeader, '/written', acknowledged)).toEqual([]);
   });
 
-  it('`restore --join`, which discards the data of a member, is refused on the last member that still has data', async () => {
+  it('`restore --join`, which discards the data of a member, is refused until a member is restored, and on the last member that has data', async () => {
     const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
     onTestFinished(() => ensemble.close());
     const [first, second, third] = ensemble.members;
     await write(first, '/kept', 'data');
     await putMembersOnHold(...ensemble.members);
+    const archive = join(ensemble.directory, 'zk.tar');
+    await runMemberCommand(third, 'backup', '--to', archive);
+    const expectJoinRefused = async (member: LocalMember, message: string) =>
+      expect(await member.run(['restore', '--join'])).toMatchObject({
+        exitCode: 78,
+        stderr: expect.stringContaining(message),
+      });
+    await expectJoinRefused(first, 'no member has been restored');
+    await runMemberCommand(third, 'restore', archive);
     for (const member of [first, second]) await runMemberCommand(member, 'restore', '--join');
-    const refused = await third.run(['restore', '--join']);
-    expect([refused.exitCode, refused.stderr]).toEqual([
-      78,
-      expect.stringContaining('no other reachable member has data'),
-    ]);
+    await expectJoinRefused(third, 'only this member has the data');
     await stop(third);
     wipeMemberVolume(third);
     third.start();

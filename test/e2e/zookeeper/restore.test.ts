@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, truncateSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -120,6 +120,85 @@ describe('`kubectl zk restore`', () => {
       expect(members.map(isStaged)).toEqual([false, false, false]);
     },
   );
+
+  const switchOnlyFirstMember = async () =>
+    expect(await kubectlZk(['restore', archive], 'zk-[12] restore-step switch*')).toMatchObject({
+      exitCode: 1,
+    });
+
+  it('--undo after a partial switch keeps the writes that the other members have acknowledged since, however often it is run', async () => {
+    const { members } = ensemble;
+    const [first, ...others] = members;
+    const logOffset = first.readLog().length;
+    await switchOnlyFirstMember();
+    await expect.poll(() => first.readLog().slice(logOffset)).toContain('to switch as well');
+    await waitForServingMembers(...others);
+    await write(others[0], '/during', 'acknowledged');
+    const jvmPids = others.map((member) => member.jvmPid());
+    const refused = await kubectlZk(['restore', archive], 'zk-2 *');
+    expect(refused).toEqual({
+      exitCode: 78,
+      output: expect.stringContaining('an earlier restore is unfinished'),
+    });
+
+    for (const outcome of ['Restore canceled', 'already canceled']) {
+      const output = await runRestore('--undo');
+      expect(await readAll(members, '/during')).toEqual(['acknowledged', 'acknowledged', 'acknowledged']);
+      expect(output).toContain(outcome);
+    }
+    expect(others.map((member) => member.jvmPid())).toEqual(jvmPids);
+  });
+
+  it('--undo skips the data of an interrupted restore that never served', async () => {
+    const { members } = ensemble;
+    const laterArchive = join(ensemble.directory, 'later.tar');
+    await write(members[0], '/later', 'backup');
+    await runMemberCommand(members[0], 'backup', '--to', laterArchive);
+    await write(members[0], '/live', 'served');
+    await switchOnlyFirstMember();
+    await runRestore(laterArchive);
+    await runRestore('--undo');
+    expect(await readAll(members, '/live')).toEqual(['served', 'served', 'served']);
+  });
+
+  it('a repeated restore replaces the data again, or says that it has not', async () => {
+    const { members } = ensemble;
+    const unconfirmed = await kubectlZk(['restore', archive], '* restore-step finish*');
+    expect(unconfirmed).toEqual({
+      exitCode: 69,
+      output: expect.stringContaining('run the same command again'),
+    });
+    await write(members[0], '/junk', 'kept');
+    const resumed = await kubectlZk(['restore', archive], 'zk-[02] restore-step finish*');
+    expect(resumed).toEqual({ exitCode: 0, output: expect.stringContaining('nothing was replaced') });
+    expect(resumed.output).not.toMatch(/Restore complete|stops serving/);
+    expect(await read(members[0], '/junk')).toBe('kept');
+
+    expect(await runRestore(archive)).toContain('Restore complete');
+    expect(await readAll(members, '/junk')).toEqual(['(no-node)', '(no-node)', '(no-node)']);
+  });
+
+  it('a restore is refused if an excluded member returns while the data is staged', async () => {
+    const [first, , third] = ensemble.members;
+    await write(first, '/returned', 'kept');
+    await stop(third);
+    const gate = join(ensemble.directory, 'continue');
+    const options = { pause: { at: 'zk-1 restore-step stage*', until: gate } };
+    const restoring = createKubectlZk(
+      ensemble,
+      launch,
+      options,
+    )(['restore', archive, '--without', third.host, '--timeout', '30s']);
+    await expect.poll(() => isStaged(first)).toBe(true);
+    third.start();
+    await waitForServingMembers(third);
+    writeFileSync(gate, '');
+    expect(await restoring).toEqual({
+      exitCode: 78,
+      output: expect.stringMatching(/its ZooKeeper is running.*nothing was changed/s),
+    });
+    expect(await readAll(ensemble.members, '/returned')).toEqual(['kept', 'kept', 'kept']);
+  });
 
   if (isLongTestRun)
     it('a member with corrupt data can be excluded from a restore with --without, and then rejoins by itself', async () => {

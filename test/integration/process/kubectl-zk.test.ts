@@ -25,6 +25,7 @@ case " $* " in
   *"\${INTERRUPTED-none}"*) kill -INT 0; sleep 1 ;;
   *"\${LOST-none}"*) echo "connection lost" >&2; exit 1 ;;
   *status.phase=Pending*) printf %s "\${PENDING-}" ;;
+  *subdomain*) printf %s "\${ENSEMBLES-}" ;;
   *' get pods '*) printf 'zk|zk-0|False\\nzk|zk-1|True\\nother|other-0|True\\n|alone|True\\n' ;;
   *' get pod zk-1 -o name '*) echo pod/zk-1 ;;
   *' get pod zk-2 -o name '*) echo pod/zk-2 ;;
@@ -238,6 +239,37 @@ describe('the kubectl zk plugin', () => {
       // them lists as a member.
       expect([result.exitCode, called.join(' ')]).toEqual([exitCode, `report report report ${steps}`]);
       expect(result.stderr).toContain(message);
+    },
+  );
+
+  it('the restore command does not report success unless a member has recorded it', async () => {
+    const { exitCode, stderr } = await runPlugin(['restore', '/dev/null', 'zk'], { LOST: ' finish ' });
+    expect([exitCode, stderr]).toEqual([69, expect.stringContaining('run the same command again')]);
+    expect(stderr).not.toContain('Restore complete');
+  });
+
+  it('the error of a failed switch names the pod, and leaves out the URL parameters with the plan', async () => {
+    const REFUSAL = 'error sending request: Post "https://node:10250/exec/zk-0?command=a&command=PLAN": EOF';
+    const { stderr } = await runPlugin(['restore', '/dev/null', 'zk'], { REFUSED: 'switch', REFUSAL });
+    expect(stderr).toContain('zk-0: error sending request: Post "https://node:10250/exec/zk-0": EOF');
+    expect(stderr).toContain('--without POD');
+  });
+
+  it.each(['restore /dev/null', 'restore --undo', 'restore --delete-quarantine', 'scale 1'])(
+    'a command that changes an ensemble needs its name if the namespace has two (case: %s)',
+    async (command) => {
+      const run = (ENSEMBLES: string, ...name: string[]) =>
+        runPlugin([...command.split(' '), ...name], { ENSEMBLES });
+      const twoEnsembles = 'zk|zk-0|True|zk-headless\nscratch|scratch-0||scratch-headless\n';
+      expect(await run(twoEnsembles)).toMatchObject({
+        exitCode: 64,
+        stderr: expect.stringContaining('more than one ensemble'),
+        calls: [],
+      });
+      expect((await run(twoEnsembles, 'zk')).calls).not.toEqual([]);
+      const withObservers =
+        'zk|zk-0|True|zk-headless\nzk-observer|zk-observer-100|True|zk-headless\n|job|True|\n';
+      expect((await run(withObservers)).calls).not.toEqual([]);
     },
   );
 

@@ -85,7 +85,7 @@ export async function startFakePeer(
   { net, healthPort, servers }: TestEnsemble,
   id: number,
   report: PeerReport = {},
-): Promise<void> {
+) {
   const { mode = null, zookeeper, survey, keys, ...memberStatus } = report;
   const member: MemberStatus = {
     id,
@@ -116,6 +116,7 @@ export async function startFakePeer(
     handleRequest,
   });
   onTestFinished(() => server.close());
+  return server;
 }
 
 /**

@@ -101,7 +101,7 @@ const INTERRUPTIONS_BY_STEP = {
   'switch of a minority': ['*zk-[12]*restore-step?switch*', 'wait_for_switches 1; interrupt'],
   'switch of a majority': ['*zk-2*restore-step?switch*', 'wait_for_switches 2; interrupt'],
   verify: ['*restore-step?verify*', '{ sleep 1; interrupt; } & kubectl "$@"; wait'],
-  finish: ['*zk-1*restore-step?finish*', 'interrupt'],
+  finish: ['*zk-0*restore-step?finish*', 'interrupt'],
 } as const;
 
 export type RestoreStep = keyof typeof INTERRUPTIONS_BY_STEP;

@@ -2,11 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { verifyArchive } from '../../../src/backup/io/verify.ts';
 import {
   checkParticipants,
-  chooseUndoSource,
   type MemberReport,
   planRestore,
+  type QuarantineReport,
 } from '../../../src/backup/restore-plan.ts';
 import { chooseRestoreEpoch } from '../../../src/backup/restore-requirements.ts';
+import { decideUndo } from '../../../src/backup/undo-plan.ts';
 import type { Member } from '../../../src/config/ensemble/member.ts';
 import { buildArchive, toManifestPoint } from '../../support/archives.ts';
 import { buildTxns, encodeSnapshot, START_MS } from '../../support/data-files.ts';
@@ -38,8 +39,13 @@ function reportOf(id: number, overrides: Partial<MemberReport> = {}): MemberRepo
     epoch: 7,
     isOnHold: false,
     hasHealthPort: true,
+    quarantines: [],
     ...overrides,
   };
+}
+
+function quarantine(name: string, epoch: number, hasServed = true, more: object = {}): QuarantineReport {
+  return { name, epoch, hasServed, hasStateFile: true, ...more };
 }
 
 const point = toManifestPoint(buildTxns(1, 1, 1)[0]);
@@ -103,25 +109,37 @@ describe('planning a restore', () => {
   );
 
   const first = plan([reportOf(1), reportOf(2), reportOf(3)]).plan;
-  const switched = (epoch: number) => [reportOf(1, { epoch, unfinished: first }), reportOf(2), reportOf(3)];
+  const { epoch } = first;
+  const record = { id: archive.id, epoch, hasServed: false, isConfirmed: false };
+  const served = (id: number, isConfirmed = false) =>
+    reportOf(id, { epoch: epoch + 1, restore: { ...record, hasServed: true, isConfirmed } });
 
   it('an interrupted restore is resumed only on the members that do not have the restored data yet', () => {
-    expect(plan(switched(first.epoch), START_MS + 99 * HOUR_MS)).toMatchObject({
-      plan: { epoch: first.epoch },
+    const reports = [reportOf(1, { epoch, restore: record }), reportOf(2), reportOf(3)];
+    expect(plan(reports, START_MS + 99 * HOUR_MS)).toMatchObject({
+      plan: { epoch },
       pending: ['zk-1', 'zk-2'],
+      hasServed: false,
     });
   });
 
-  it('an unfinished restore starts over, instead of resuming, if it used another backup or the ensemble has since been serving for hours', () => {
-    const otherData = [
-      reportOf(1, { epoch: first.epoch, unfinished: { ...first, id: 'other' } }),
-      reportOf(2),
-      reportOf(3),
-    ];
-    for (const planned of [plan(switched(first.epoch + 1), START_MS + 2 * HOUR_MS), plan(otherData)]) {
-      expect(planned.pending).toHaveLength(3);
-      expect(planned.plan.epoch).toBeGreaterThan(first.epoch + 1);
-    }
+  it('the plan says so if the data of a resumed restore has already served', () => {
+    expect(plan([served(1), served(2), served(3)])).toMatchObject({ pending: [], hasServed: true });
+  });
+
+  it.each([
+    [
+      'used another backup',
+      [reportOf(1, { epoch, restore: { ...record, id: 'other' } }), reportOf(2), reportOf(3)],
+    ],
+    ['was confirmed by one member', [served(1), served(2, true), served(3)]],
+    [
+      'was canceled',
+      [reportOf(1, { quarantines: [quarantine('a', epoch, false)] }), reportOf(2), reportOf(3)],
+    ],
+  ])('a restore starts over in a new epoch if the previous one %s', (_, reports) => {
+    expect(plan(reports).pending).toHaveLength(3);
+    expect(plan(reports).plan.epoch).toBeGreaterThan(epoch + 1);
   });
 });
 
@@ -133,18 +151,92 @@ it('a restore picks a new epoch above all known epochs, but keeps zxids below 2^
     }
 });
 
-it('undoing a restore uses the newest copy of the replaced data, and does not fall back to an older epoch if that copy is corrupt', () => {
-  const choose = (...quarantines: object[]) =>
-    chooseUndoSource(
-      quarantines.map((overrides, index) =>
-        reportOf(index + 1, { quarantine: { name: 'q', epoch: 2, ...overrides } }),
-      ),
-      START_MS,
-    );
-  expect(choose({ zxid: '200000009' }, { zxid: '20000000a' }, { problem: 'corrupt' })).toEqual({
-    source: 'zk-1/q',
+describe('undoing a restore', () => {
+  const [A, B] = [1_000, 2_000];
+  const old = quarantine('old', 7);
+  const recordOf = (epoch: number, more: object = {}) => ({
+    id: 'archive',
+    epoch,
+    hasServed: false,
+    isConfirmed: false,
+    previous: 'old',
+    ...more,
   });
-  expect(choose({ zxid: '200000009' }, { epoch: 3, problem: 'corrupt' })).toEqual({
-    problem: expect.stringContaining('corrupt'),
+  const switched = (id: number, quarantines = [old], more: object = {}) =>
+    reportOf(id, { epoch: A, restore: recordOf(A, more), quarantines });
+  const serving = (id: number, epoch: number, ...quarantines: QuarantineReport[]) =>
+    reportOf(id, {
+      epoch: epoch + 1,
+      restore: recordOf(epoch, { hasServed: true, isConfirmed: true }),
+      quarantines,
+    });
+  const empty = (id: number) => reportOf(id, { epoch: 0, hasData: false });
+  const restores = (source: string) => ({ kind: 'restore', source });
+  const cancels = (epoch: number, ...pods: string[]) => ({ kind: 'cancel', epoch, pods });
+  const refuses = (text: string) => ({ kind: 'refuse', problem: expect.stringContaining(text) });
+
+  it.each<[string, MemberReport[], object]>([
+    [
+      'the copy with the highest zxid wins',
+      [
+        serving(1, A, { ...old, zxid: '700000009' }),
+        serving(2, A, { ...old, zxid: '70000000a' }),
+        serving(3, A, { ...old, problem: 'corrupt' }),
+      ],
+      restores('zk-1/old'),
+    ],
+    [
+      'there is no fallback to an older epoch',
+      [serving(1, A, old), serving(2, A, quarantine('old', 8, true, { problem: 'corrupt' }))],
+      refuses('corrupt'),
+    ],
+    [
+      'data that never served is skipped',
+      [serving(1, B, { ...old, zxid: '2' }, quarantine('a', A, false)), serving(2, B, { ...old, zxid: '1' })],
+      restores('zk-0/old'),
+    ],
+    [
+      'a copy of the restored data from restore --join is skipped',
+      [serving(1, A, old, quarantine('joined', A + 1))],
+      restores('zk-0/old'),
+    ],
+    [
+      'a member that is slow to join does not make a served restore look unserved',
+      [switched(1), serving(2, A, { ...old, zxid: '1' }), serving(3, A, old)],
+      restores('zk-1/old'),
+    ],
+    ['a minority has switched', [switched(1), reportOf(2), reportOf(3)], cancels(A, 'zk-0')],
+    ['a majority has switched', [switched(1), switched(2), reportOf(3)], cancels(A, 'zk-0', 'zk-1')],
+    ['an empty member has switched', [switched(1, []), reportOf(2), reportOf(3)], cancels(A, 'zk-0')],
+    [
+      'a repeated undo does not reach the restore before a canceled one',
+      [serving(1, A, old, quarantine('b', B, false)), serving(2, A, old), serving(3, A, old)],
+      cancels(B),
+    ],
+    [
+      'an interrupted undo is resumed',
+      [switched(1, [old], { source: 'zk-2/first' }), reportOf(2), reportOf(3)],
+      restores('zk-2/first'),
+    ],
+    ['only one member ever had data', [switched(1), switched(2, []), empty(3)], restores('zk-0/old')],
+    [
+      'an earlier version has switched a minority',
+      [switched(1, [old], { previous: undefined }), reportOf(2), reportOf(3)],
+      refuses('run the interrupted kubectl zk restore again'),
+    ],
+    [
+      'a manual restore is incomplete',
+      [switched(1, [old], { id: undefined }), reportOf(2), reportOf(3)],
+      refuses('restore --join'),
+    ],
+    ['there was no restore', [reportOf(1), reportOf(2), reportOf(3)], refuses('nothing to undo')],
+  ])('--undo returns to the data that served last (case: %s)', (_, reports, decision) => {
+    expect(decideUndo(reports)).toEqual(decision);
+  });
+
+  it('--source chooses a quarantine, but never one that has not served', () => {
+    const reports = [serving(1, A, old, quarantine('b', B, false))];
+    expect(decideUndo(reports, 'zk-0/old')).toEqual(restores('zk-0/old'));
+    expect(decideUndo(reports, 'zk-0/b')).toEqual(refuses('there are: zk-0/old'));
   });
 });

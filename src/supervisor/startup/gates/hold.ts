@@ -1,8 +1,9 @@
 import { createFinding } from '../../../findings/finding.ts';
 import { classifyVolumeData } from '../../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../../storage/epochs.ts';
+import { describeHeldData } from '../../../storage/held-data.ts';
 import { listDataDir } from '../../../storage/io/list-data-files.ts';
-import { HOLD_FILE, readHoldFile } from '../../../storage/io/marker-files.ts';
+import { HOLD_FILE, readHoldFile, readStateData } from '../../../storage/io/marker-files.ts';
 import { readEpochs } from '../../../storage/io/read-data-files.ts';
 import { escapeControlChars } from '../../../util/escape.ts';
 import { type GateOutcome, PASS } from '../run-gates.ts';
@@ -31,7 +32,7 @@ export function checkHold(dataDir: string): GateOutcome {
       sinceMs: hold.sinceMs,
       remedy,
       isReady: false,
-      hasData: hasData(dataDir),
+      ...describeVolume(dataDir),
       findings: [
         createFinding('ZK-VOLUME-050', { subject: `${dataDir}/${HOLD_FILE}`, problem: message, remedy }),
       ],
@@ -39,9 +40,11 @@ export function checkHold(dataDir: string): GateOutcome {
   };
 }
 
-function hasData(dataDir: string): boolean {
+function describeVolume(dataDir: string) {
   const files = listDataDir(dataDir);
-  return (
-    classifyVolumeData({ data: files, log: files }, parseCurrentEpoch(readEpochs(files.path))) === 'served'
-  );
+  const epoch = parseCurrentEpoch(readEpochs(files.path));
+  return {
+    hasData: classifyVolumeData({ data: files, log: files }, epoch) === 'served',
+    data: describeHeldData(readStateData(dataDir), epoch),
+  };
 }

@@ -40,6 +40,7 @@ export function createArchiveGate(
   localMember: LocalMember,
   source: string,
   { waiting }: StartupServices,
+  restart: () => void,
 ): Gate {
   const isUpload = source === 'upload';
   const archiveName = isUpload ? 'the uploaded archive' : source;
@@ -64,6 +65,7 @@ export function createArchiveGate(
       waiting.info(message);
       upload?.reply({ isRestored: true, message });
       isRestoreCommitted = true;
+      restart();
       return waitForRestoreOutcome;
     } catch (error) {
       if (!(error instanceof InvalidArchiveError || error instanceof CliError)) throw error;
@@ -89,7 +91,7 @@ export function createArchiveGate(
       !hasNoEnsembleData(volume) ||
       volume.membership.kind !== 'none' ||
       Boolean(volume.stateData?.members.length);
-    // After the archive is restored, the startup must not continue in this run. The supervisor notices the new data and
+    // After the archive is restored, the startup must not continue in this run. The supervisor
     // restarts itself, as it does after any other restore.
     if (isRestoreCommitted) return waitForRestoreOutcome;
     if (wasVolumeUsedBefore || hasRestoreFailed) return PASS;

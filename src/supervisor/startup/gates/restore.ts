@@ -20,23 +20,37 @@ import type { StartupWait } from '../waiting.ts';
  * short, because the members normally switch within moments of each other, and every delay adds to the downtime.
  */
 const PEER_RESTORE_POLL_INTERVAL_MS = 200;
+const DIVERGED_REASON = 'diverged';
+const INTERRUPTED_RESTORE_REMEDY =
+  'if kubectl zk restore was interrupted, run it again, or cancel it with kubectl zk restore --undo';
 
 /**
  * Creates the startup check that makes a member wait while some members have restored data and others still have their
- * data from before the restore.
+ * data from before the restore. `onDiverged` is called if the operator has to choose between this member's data and
+ * that of the others.
  */
-export function createRestoreGate(): Gate {
+export function createRestoreGate(onDiverged: () => void): Gate {
   let preRestoreLeader: string | undefined;
+  let previousResponses: readonly Peer[] = [];
+
+  /** A restored peer that is too busy to answer, or is put on hold, is still restored. */
+  const findRestoreEpoch = (observation: Observation) => {
+    previousResponses = observation.responses.map((peer) => {
+      const isUnknown = peer.status === undefined && (peer.isTimedOut || peer.isOnHold);
+      return (isUnknown && previousResponses.find(({ member }) => member.id === peer.member.id)) || peer;
+    });
+    return getRestoreEpoch({ ...observation, responses: previousResponses });
+  };
 
   const findReasonToWait = (observation: Observation): StartupWait | undefined => {
     const { volume, responses } = observation;
-    const restoreEpoch = getRestoreEpoch(observation);
+    const restoreEpoch = findRestoreEpoch(observation);
     if (hasNoEnsembleData(volume)) return undefined;
     if (restoreEpoch === undefined || restoreEpoch === 0) return checkForRolledBackPeers(observation);
     if (getNewestEpoch(observation) < restoreEpoch)
       return createWait(
         'the ensemble was restored from a backup, but this member still has the data from before the restore',
-        'if kubectl zk restore was interrupted, run it again; if another member has the restored data, run zk-entrypoint restore --join in this member; to return to the data of this member instead, run zk-entrypoint backup here and restore that archive',
+        `${INTERRUPTED_RESTORE_REMEDY}; if another member has the restored data, run zk-entrypoint restore --join in this member; to return to the data of this member instead, run zk-entrypoint backup here and restore that archive`,
       );
     if (volume.stateData?.restoreId !== undefined)
       return checkPeersAreRestored(observation, restoreEpoch) ?? checkForRolledBackPeers(observation);
@@ -48,14 +62,16 @@ export function createRestoreGate(): Gate {
     // the last zxid of the archive, which is also from before the restore.
     preRestoreLeader ??= findLeaderBeforeEpoch(restoreEpoch, responses);
     if (preRestoreLeader === undefined) return checkForRolledBackPeers(observation);
-    return createWait(
+    const wait = createWait(
       `this member was restored from a backup, but the others serve the data from before the restore, with ${preRestoreLeader} as leader`,
       formatDataChoiceAdvice('run zk-entrypoint release in every member'),
     );
+    return { ...wait, reason: DIVERGED_REASON };
   };
 
   return (observation) => {
     const wait = findReasonToWait(observation);
+    if (wait?.reason === DIVERGED_REASON) onDiverged();
     return wait === undefined ? PASS : { kind: 'wait', wait };
   };
 }
@@ -69,13 +85,18 @@ function checkPeersAreRestored(observation: Observation, restoreEpoch: number): 
   const isLeaderOfRestoredData = ({ mode, zxid }: Peer) =>
     mode === 'leader' && zxid !== undefined && epochOfZxid(BigInt(zxid)) >= restoreEpoch;
   if (observation.volume.epoch > restoreEpoch || peers.some(isLeaderOfRestoredData)) return undefined;
-  const isRunningOnOldData = ({ status }: Peer) =>
-    status?.volume === 'data' && !status.waiting && (status.restored ?? 0) < restoreEpoch;
+  // A member that was excluded from the restore is not waited for, because nobody will switch it.
+  const takesPart = (id: number) => observation.volume.stateData?.restore?.members?.includes(id) ?? true;
+  const isRunningOnOldData = ({ member, status }: Peer) =>
+    takesPart(member.id) &&
+    status?.volume === 'data' &&
+    !status.waiting &&
+    (status.restored ?? 0) < restoreEpoch;
   const hostsWithOldData = peers.filter(isRunningOnOldData).map(({ member }) => member.host);
   if (hostsWithOldData.length === 0) return undefined;
   const message = `this member has switched to restored data, and waits for the following members to switch as well: ${hostsWithOldData.join(', ')}`;
   return {
-    ...createWait(message, 'if kubectl zk restore was interrupted, run it again'),
+    ...createWait(message, INTERRUPTED_RESTORE_REMEDY),
     retryDelayMs: PEER_RESTORE_POLL_INTERVAL_MS,
   };
 }
@@ -89,12 +110,13 @@ function checkForRolledBackPeers({ member, volume, responses }: Observation): St
   const leader = findLeaderBeforeEpoch(volume.epoch, responses);
   const servingCount = responses.filter(({ mode }) => isVotingMode(mode)).length;
   if (leader === undefined || servingCount < quorumSize(member.voters.length)) return undefined;
-  return createWait(
+  const wait = createWait(
     `this member has newer data than the others, because their volumes were rolled back to older copies; their leader is ${leader}`,
     formatDataChoiceAdvice(
       'run zk-entrypoint release in every member, and finally run the consent command that one of the other members prints in its log',
     ),
   );
+  return { ...wait, reason: DIVERGED_REASON };
 }
 
 /**

@@ -1,12 +1,13 @@
 import { monotonicMs } from '../../../platform/clock.ts';
 import { sleepUnlessAborted } from '../../../platform/poll.ts';
-import { listenOnControlSocket } from '../../../quorum/io/control-socket.ts';
 import { queryLocalServer } from '../../../quorum/io/local-server.ts';
-import { queryEnsembleMembers } from '../../../quorum/io/query-peers.ts';
-import { isPeerServing } from '../../../quorum/peer.ts';
+import { discoverPeersByDns, queryEnsembleMembers } from '../../../quorum/io/query-peers.ts';
+import { isPeerServing, verifyPeerIdentity } from '../../../quorum/peer.ts';
 import { maySwitchToDynamicConfig } from '../../../quorum/reconfig/leave-static-list.ts';
+import { isWaitingToJoin, type ReconfigRequester } from '../../../quorum/reconfig/reconfig-request.ts';
 import { interpretSrvrResult, isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
+import type { MemberDescription } from '../../startup/observation.ts';
 
 const PEER_TIMEOUT_MS = 2_000;
 /** How often the peers are polled once a reconfig has been requested. */
@@ -26,25 +27,25 @@ export async function leaveStaticListOnRequest(
   const { signal, state, membership } = context;
   const { peers, voters } = state.member;
   const { settings, ensemble } = state.member.config;
-  membership.acceptReconfigRequests();
   // A `scale` command cannot run while the static server list is in use. The reply tells the command to try again, and
   // the command repeats its request until all members have switched to dynamic configuration.
-  listenOnControlSocket(
-    settings.confDir,
-    async (_request, reply) => {
-      membership.requestReconfig();
-      reply({
-        say: 'the members first switch from the static server list to dynamic configuration, one at a time',
-        again: true,
-      });
-    },
-    context,
-  );
+  context.requests.handle('scale', async (_request, reply) => {
+    membership.requestReconfig();
+    reply({
+      say: 'the members first switch from the static server list to dynamic configuration, one at a time',
+      again: true,
+    });
+  });
   let lastPollMs = monotonicMs();
   const lastResponseMsById = new Map(peers.map(({ id }) => [id, lastPollMs]));
   while (!signal.aborted) {
     await sleepUnlessAborted(ACTIVE_POLL_INTERVAL_MS, signal);
-    if (!membership.isReconfigRequested && monotonicMs() - lastPollMs < IDLE_POLL_INTERVAL_MS) continue;
+    const request = membership.takeUnconfirmedRequest();
+    if (!membership.isReconfigRequested) {
+      if (request === undefined && monotonicMs() - lastPollMs < IDLE_POLL_INTERVAL_MS) continue;
+      if (request !== undefined && (await isNewMemberWaiting(state.member, request.requester)))
+        membership.requestReconfig();
+    }
     lastPollMs = monotonicMs();
     const [localSrvrResult, responses] = await Promise.all([
       queryLocalServer(settings, 'srvr'),
@@ -75,4 +76,19 @@ export async function leaveStaticListOnRequest(
     )
       return restartServer();
   }
+}
+
+/** Looks for a member that waits to join. Earlier versions do not name themselves, so the Service is searched as well. */
+async function isNewMemberWaiting(
+  member: MemberDescription,
+  requester: ReconfigRequester | undefined,
+): Promise<boolean> {
+  const { settings, ensemble } = member.config;
+  const { clientPort: _, ...address } = member.self;
+  const responses = await Promise.all([
+    queryEnsembleMembers(member, requester ? [{ ...address, ...requester }] : [], settings, PEER_TIMEOUT_MS),
+    discoverPeersByDns(member.self, settings, PEER_TIMEOUT_MS),
+  ]);
+  const memberIds = ensemble.members.map(({ id }) => id);
+  return responses.flat().some((peer) => isWaitingToJoin(verifyPeerIdentity(peer, member).status, memberIds));
 }

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { CommittedConfiguration } from '../../../config/ensemble/dynamic-config.ts';
 import { getFirstOrdinal } from '../../../config/ensemble/member.ts';
-import { type ControlResponseLine, listenOnControlSocket } from '../../../quorum/io/control-socket.ts';
+import type { ControlResponseLine } from '../../../quorum/io/control-socket.ts';
 import { createRemainingMemberFilter, getStatefulSetName } from '../../../quorum/reconfig/scaling.ts';
 import { ExitCode } from '../../../util/exit-codes.ts';
 import { CountSchema } from '../../../util/schema.ts';
@@ -18,34 +18,30 @@ const ScaleRequestSchema = v.object({
 
 /** Handles `zk-entrypoint scale` requests on the control socket, one at a time, until the supervisor exits. */
 export function serveScaleRequests(context: MemberContext): void {
-  const { state, membership } = context;
-  listenOnControlSocket(
-    state.member.config.settings.confDir,
-    async (request, reply, clientDisconnected) => {
-      if (!v.is(ScaleRequestSchema, request))
-        return reply({
-          say: 'this version of zk-entrypoint does not support the request',
-          status: ExitCode.wrongFlags,
-        });
-      const { runningScale } = membership;
-      if (runningScale !== undefined) return reply(createBusyReply('this member', runningScale.replicas));
-      let hasSucceeded = false;
-      membership.beginScale(request.scale);
-      try {
-        const signal = AbortSignal.any([
-          context.signal,
-          clientDisconnected,
-          AbortSignal.timeout(request.timeoutMs),
-        ]);
-        const result = await scaleDown(request.scale, context, reply, signal);
-        hasSucceeded = result.status === 0;
-        reply(result);
-      } finally {
-        membership.endScale(hasSucceeded);
-      }
-    },
-    context,
-  );
+  const { membership } = context;
+  context.requests.handle('scale', async (request, reply, clientDisconnected) => {
+    if (!v.is(ScaleRequestSchema, request))
+      return reply({
+        say: 'this version of zk-entrypoint does not support the request',
+        status: ExitCode.wrongFlags,
+      });
+    const { runningScale } = membership;
+    if (runningScale !== undefined) return reply(createBusyReply('this member', runningScale.replicas));
+    let hasSucceeded = false;
+    membership.beginScale(request.scale);
+    try {
+      const signal = AbortSignal.any([
+        context.signal,
+        clientDisconnected,
+        AbortSignal.timeout(request.timeoutMs),
+      ]);
+      const result = await scaleDown(request.scale, context, reply, signal);
+      hasSucceeded = result.status === 0;
+      reply(result);
+    } finally {
+      membership.endScale(hasSucceeded);
+    }
+  });
 }
 
 function createBusyReply(memberName: string, replicas: number): ControlResponseLine {

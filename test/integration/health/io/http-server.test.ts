@@ -48,7 +48,7 @@ describe('the health server', () => {
       },
     });
     await openConnection(port, formatRequest('OPTIONS /x?y', 'Cookie: z', CONNECTION_CLOSE)).received;
-    expect(requests).toEqual([{ method: 'OPTIONS', url: '/x?y' }]);
+    expect(requests).toEqual([{ method: 'OPTIONS', url: '/x?y', remoteAddress: '127.0.0.1' }]);
   });
 
   it.each([

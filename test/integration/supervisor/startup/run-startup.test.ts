@@ -8,6 +8,7 @@ import { deleteHoldFile, quarantineData, writeHoldFile } from '../../../../src/s
 import { type LockedVolume, VolumeLock } from '../../../../src/storage/io/volume-lock.ts';
 import { STATE_FILE_NAME } from '../../../../src/storage/state-file.ts';
 import type { MemberContext } from '../../../../src/supervisor/context.ts';
+import { ControlRequests } from '../../../../src/supervisor/control-requests.ts';
 import { writeStartupFiles } from '../../../../src/supervisor/jvm/launch.ts';
 import { getLastQuarantineTime } from '../../../../src/supervisor/startup/gates/repair.ts';
 import { runStartup, type StartupHost } from '../../../../src/supervisor/startup/run-startup.ts';
@@ -68,7 +69,9 @@ async function beginStartup(overrides: Variables = {}) {
     },
     publishMember: () => void steps.push('publish member'),
     startFindingRechecks: () => undefined,
-    watchRequests: () => void steps.push('watch requests'),
+    requests: new ControlRequests(),
+    acceptRequests: () => undefined,
+    watchForHold: () => void steps.push('watch requests'),
     restartForRestore: () => void steps.push('restart'),
   };
   const findingStore = prepared.findingStore;

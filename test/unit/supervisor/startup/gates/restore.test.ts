@@ -6,6 +6,7 @@ import { createPeer } from '../../../quorum/peer.ts';
 
 const OLD_EPOCH = 7;
 const RESTORE_EPOCH = 1_000;
+const MEMBER = { voters: [1, 2, 3], instance: 'self', ensembleName: { name: 'zk', domain: null } };
 const PASSES = 'passes';
 const WAITS_WITH_OLD_DATA = expect.stringContaining('this member still has the data from before the restore');
 const WAITS_FOR_OLD_PEERS = expect.stringContaining('the others serve the data from before the restore');
@@ -17,10 +18,15 @@ const createPeerInEpoch = (mode: string, epoch: number, volume: 'data' | 'empty'
  * Creates a member whose data is from the given epoch. Its state file records that the ensemble was restored
  * from a backup.
  */
-function observeMember(epoch: number, data = 'served'): Observation {
+function observeMember(epoch: number, data = 'served', state: object = {}): Observation {
   const directory = { snapshots: [], logs: [] };
   const contents = { epochs: { currentEpoch: `${epoch}` }, listing: { data: directory, log: directory } };
-  return { volume: { contents, data, stateData: { restored: RESTORE_EPOCH } } } as unknown as Observation;
+  const stateData = {
+    restored: RESTORE_EPOCH,
+    restore: { epoch: RESTORE_EPOCH, hasServed: false },
+    ...state,
+  };
+  return { member: MEMBER, volume: { contents, data, epoch, stateData } } as unknown as Observation;
 }
 
 /**
@@ -28,7 +34,7 @@ function observeMember(epoch: number, data = 'served'): Observation {
  * For each run, the result has either PASSES or the message that explains why the member waits.
  */
 async function runGate(observation: Observation, ...rounds: readonly (readonly Peer[])[]): Promise<string[]> {
-  const gate = createRestoreGate();
+  const gate = createRestoreGate(() => undefined);
   const outcomes = [];
   for (const responses of rounds) {
     const result = await gate({ ...observation, responses }, 0);
@@ -65,7 +71,7 @@ it('a member that was restored from a backup starts without waiting if the leade
 
 it('a member waits instead of joining if the other members are serving older data because their volumes were rolled back', async () => {
   const volume = { ...observeMember(OLD_EPOCH).volume, stateData: undefined, epoch: OLD_EPOCH };
-  const observation = { volume, member: { voters: [1, 2, 3] } } as unknown as Observation;
+  const observation = { volume, member: MEMBER } as unknown as Observation;
   const leader = createPeerInEpoch('leader', OLD_EPOCH - 1);
   const follower = createPeerInEpoch('follower', OLD_EPOCH - 1);
   expect(await runGate(observation, [leader, follower], [leader])).toEqual([
@@ -73,4 +79,39 @@ it('a member waits instead of joining if the other members are serving older dat
     PASSES,
   ]);
   expect(await runGate(observation, [createPeerInEpoch('leader', OLD_EPOCH), follower])).toEqual([PASSES]);
+});
+
+it('a member ignores a restore that a member of another ensemble reports', async () => {
+  const neverRestored = observeMember(OLD_EPOCH, 'served', { restored: undefined, restore: undefined });
+  const createRestoredPeer = (ensemble: string) => createPeer(2, { ensemble, restored: RESTORE_EPOCH });
+  expect(await runGate(neverRestored, [createRestoredPeer('other')], [createRestoredPeer('zk')])).toEqual([
+    PASSES,
+    WAITS_WITH_OLD_DATA,
+  ]);
+});
+
+it('a member ignores a restore epoch that an earlier version heard from a peer and saved in the state file', async () => {
+  expect(await runGate(observeMember(OLD_EPOCH, 'served', { restore: undefined }), [])).toEqual([PASSES]);
+});
+
+it('a member that has switched to restored data waits only for the members that take part in the restore', async () => {
+  const observePlanFor = (members: number[]) =>
+    observeMember(RESTORE_EPOCH, 'served', { restoreId: 'a', restore: { epoch: RESTORE_EPOCH, members } });
+  const running = createPeer(2, { ensemble: 'zk', domain: null, volume: 'data', waiting: false });
+  expect(await runGate(observePlanFor([1, 3]), [running])).toEqual([PASSES]);
+  expect(await runGate(observePlanFor([1, 2]), [running])).toEqual([
+    expect.stringContaining('switch as well'),
+  ]);
+});
+
+it('a member with old data keeps waiting while the restored peer is slow to answer, but not once it is gone', async () => {
+  const neverRestored = observeMember(OLD_EPOCH, 'served', { restored: undefined, restore: undefined });
+  const restored = createPeer(2, { ensemble: 'zk', domain: null, restored: RESTORE_EPOCH });
+  const slow = createPeer(2, undefined, { isTimedOut: true });
+  expect(await runGate(neverRestored, [restored], [slow], [slow], [createPeer(2)])).toEqual([
+    WAITS_WITH_OLD_DATA,
+    WAITS_WITH_OLD_DATA,
+    WAITS_WITH_OLD_DATA,
+    PASSES,
+  ]);
 });

@@ -1,0 +1,108 @@
+/** Decides what `kubectl zk restore --undo` does. */
+import { quorumSize } from '../config/ensemble/member.ts';
+import {
+  findLatestRestore,
+  findMembership,
+  findServedEpoch,
+  listVoterIds,
+  type MemberReport,
+  type QuarantineReport,
+} from './restore-plan.ts';
+
+export type UndoDecision =
+  /** Restore the data in a quarantine, which `source` locates as POD/NAME, on every member. */
+  | { readonly kind: 'restore'; readonly source: string }
+  /**
+   * The data of the restore with this epoch has never served, so each of `pods` returns to its own previous data. The
+   * other members keep theirs, with the writes that they have acknowledged in the meantime.
+   */
+  | { readonly kind: 'cancel'; readonly epoch: number; readonly pods: readonly string[] }
+  | { readonly kind: 'refuse'; readonly problem: string };
+
+/** `requestedSource` is the value of --source, with which the operator chooses a quarantine. */
+export function decideUndo(reports: readonly MemberReport[], requestedSource?: string): UndoDecision {
+  if (requestedSource !== undefined) return checkRequestedSource(reports, requestedSource);
+  const latest = findLatestRestore(reports);
+  const servedEpoch = findServedEpoch(reports);
+  const unservedEpochs = reports
+    .flatMap(({ quarantines }) => quarantines)
+    .filter(({ hasServed }) => !hasServed)
+    .map(({ epoch }) => epoch);
+  const canceledEpoch = Math.max(0, ...unservedEpochs);
+  const switched = reports.filter(
+    ({ restore }) => restore?.hasServed === false && restore.epoch > servedEpoch,
+  );
+  // Repeating the undo of a canceled restore must not go on to undo the restore before it.
+  if (switched.length === 0 && canceledEpoch > servedEpoch)
+    return { kind: 'cancel', epoch: canceledEpoch, pods: [] };
+  // Resume an interrupted undo. Choosing again would find the data that the undo has replaced on some members.
+  if (latest?.source !== undefined && !latest.isConfirmed) return { kind: 'restore', source: latest.source };
+  if (latest === undefined || switched.length === 0) return chooseQuarantine(reports, latest?.epoch);
+
+  if (canCancel(reports, switched))
+    return { kind: 'cancel', epoch: latest.epoch, pods: switched.map(({ pod }) => pod) };
+  const unswitched = reports.filter((report) => report.hasData && !switched.includes(report));
+  if (unswitched.length === 0) return chooseQuarantine(reports, latest.epoch);
+  const completion =
+    latest.id === undefined
+      ? 'run zk-entrypoint restore --join in those members'
+      : 'run the interrupted kubectl zk restore again';
+  return {
+    kind: 'refuse',
+    problem: `the last restore has not replaced the data of ${unswitched.map(({ pod }) => pod).join(', ')}, which may have writes that no quarantine has; ${completion}, and then run --undo`,
+  };
+}
+
+/** Checks that every switched member can return to its previous state, and that a quorum then has data. */
+function canCancel(reports: readonly MemberReport[], switched: readonly MemberReport[]): boolean {
+  const findPrevious = ({ restore, quarantines }: MemberReport) =>
+    quarantines.find(({ name }) => name === restore?.previous);
+  const canReturn = (report: MemberReport) =>
+    report.restore?.id !== undefined &&
+    report.restore.previous !== undefined &&
+    findPrevious(report)?.hasStateFile !== false;
+  const voterIds = listVoterIds(findMembership(reports).members);
+  const votersWithData = reports
+    .filter(({ id }) => voterIds.includes(id))
+    .filter((report) => (switched.includes(report) ? findPrevious(report) !== undefined : report.hasData));
+  return switched.every(canReturn) && votersWithData.length >= quorumSize(voterIds.length);
+}
+
+/**
+ * Chooses among the data that each member served last before the restore. As in a leader election, the highest epoch
+ * wins, and then the highest zxid, so the chosen data has every write that was acknowledged before the restore.
+ */
+function chooseQuarantine(
+  reports: readonly MemberReport[],
+  restoreEpoch = Number.POSITIVE_INFINITY,
+): UndoDecision {
+  const parseZxid = ({ zxid }: QuarantineReport) => BigInt(`0x${zxid ?? 0}`);
+  const [newest] = reports
+    .flatMap(({ pod, quarantines }) => {
+      const quarantine = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch < restoreEpoch);
+      return quarantine === undefined ? [] : [{ pod, ...quarantine }];
+    })
+    .toSorted((a, b) => b.epoch - a.epoch || Number(parseZxid(b) - parseZxid(a)));
+  if (newest === undefined)
+    return {
+      kind: 'refuse',
+      problem: 'no member still has its data from before a restore, so there is nothing to undo',
+    };
+  if (newest.problem !== undefined)
+    return {
+      kind: 'refuse',
+      problem: `the newest copy of the data from before the restore, in ${newest.pod}, cannot be used: ${newest.problem}`,
+    };
+  return { kind: 'restore', source: `${newest.pod}/${newest.name}` };
+}
+
+function checkRequestedSource(reports: readonly MemberReport[], source: string): UndoDecision {
+  const sources = reports.flatMap(({ pod, quarantines }) =>
+    quarantines.filter(({ hasServed }) => hasServed).map(({ name }) => `${pod}/${name}`),
+  );
+  if (sources.includes(source)) return { kind: 'restore', source };
+  return {
+    kind: 'refuse',
+    problem: `--source must name a quarantine with data that has served; there are: ${sources.join(', ') || 'none'}`,
+  };
+}

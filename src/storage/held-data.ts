@@ -1,0 +1,35 @@
+/** Decides whether `restore --join` has a reason to prefer the data of a member on hold to that of the local member. */
+import { getRestoreRecord } from './restore-record.ts';
+import type { StateFileData } from './state-file.ts';
+
+/** What a member on hold reports about its data in /status. */
+export interface HeldData {
+  /** The epoch of the restore from which the data descends, or 0. */
+  readonly restored: number;
+  /** The id of the data's history. */
+  readonly history?: string | undefined;
+  /** True if the data was just restored, or if the member has found that the others serve different data. */
+  readonly isDifferent: boolean;
+}
+
+export function describeHeldData(stateData: StateFileData | undefined, currentEpoch: number): HeldData {
+  const restore = getRestoreRecord(stateData, currentEpoch);
+  return {
+    restored: restore?.epoch ?? 0,
+    history: stateData?.history?.id,
+    isDifferent: restore?.hasServed === false || stateData?.hasDiverged === true,
+  };
+}
+
+/**
+ * Checks whether a member on hold has just another replica of the local data. Joining it could lose the writes that
+ * were acknowledged after it stopped. `held` is undefined if the member is not on hold, or runs an earlier version.
+ */
+export function isHeldWithSameData(
+  held: HeldData | undefined,
+  local: HeldData & { readonly epoch: number },
+): boolean {
+  if (held === undefined || held.isDifferent || local.isDifferent || held.restored > local.epoch)
+    return false;
+  return held.history === local.history;
+}

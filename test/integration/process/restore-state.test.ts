@@ -1,0 +1,158 @@
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { createTempDirectory, LAUNCHER_PATH } from '../../support/run-program.ts';
+import { type Container, isRunning, startContainer } from '../../support/supervised-process.ts';
+import {
+  buildMemberEnv,
+  buildStateFile,
+  createEmptyVolume,
+  createEnsemble,
+  createVolumeWithData,
+  readStateFile,
+  startFakePeer,
+  type Volume,
+} from './members.ts';
+
+const readMemberStatus = async (member: Container) => JSON.parse((await member.get('/status')).body).member;
+const putOnHold = ({ ZK_DATA_DIR }: Volume) => writeFileSync(join(ZK_DATA_DIR, 'zk-entrypoint.hold'), '');
+
+/** Returns launch options that run the script in the supervisor's process before zk-entrypoint. */
+function preload(script: string) {
+  const path = join(createTempDirectory(), 'preload.cjs');
+  writeFileSync(path, script);
+  return { program: [process.execPath, '--require', path, '--', LAUNCHER_PATH] };
+}
+
+it('a member neither publishes nor saves a restore epoch that it has only heard from a peer', async () => {
+  const ensemble = await createEnsemble();
+  await startFakePeer(ensemble, 2, { mode: 'leader', restored: 1_000 });
+  await startFakePeer(ensemble, 3, { mode: 'follower' });
+  const volume = createEmptyVolume();
+  const member = startContainer({}, { ...buildMemberEnv(ensemble), ...volume });
+  await member.waitForJvm();
+  expect([(await readMemberStatus(member)).restored, readStateFile(volume).restored]).toEqual([
+    undefined,
+    undefined,
+  ]);
+});
+
+it.each(['the command', 'a file that is created by hand'])(
+  'a hold stops the server even if inotify is unavailable (held by: %s)',
+  async (method) => {
+    const volume = createEmptyVolume();
+    const withoutInotify = preload(
+      `require('node:fs').watch = () => { throw Object.assign(new Error('EMFILE'), { code: 'EMFILE' }); };`,
+    );
+    const member = startContainer({ mode: 'standalone' }, volume, withoutInotify);
+    await member.waitUntilResponding();
+    if (method === 'the command') expect(await member.run('hold')).toMatchObject({ exitCode: 0 });
+    else putOnHold(volume);
+    await expect.poll(() => member.output()).toContain('stopping');
+    expect((await member.waitForExit()).reason).toMatch(/on hold/);
+  },
+);
+
+/** Starts a member with corrupt data that waits for a repair, because only one of its peers serves. */
+async function startMemberThatAwaitsRepair(options?: Parameters<typeof startContainer>[2]) {
+  const ensemble = await createEnsemble();
+  await startFakePeer(ensemble, 2, { mode: 'follower', restored: 1_000 });
+  const volume = createVolumeWithData(buildStateFile());
+  writeFileSync(join(volume.ZK_DATA_DIR, 'version-2/snapshot.100000000'), 'corrupt');
+  const variables = { ...buildMemberEnv(ensemble, { ZK_REPAIR: 'quorum' }), ...volume };
+  const member = startContainer({}, variables, options);
+  await member.waitUntilBlockedOn(/restored from a backup/);
+  return member;
+}
+
+it('a member stops waiting for a repair once a manual restore has replaced its corrupt data', async () => {
+  const member = await startMemberThatAwaitsRepair();
+  expect(await member.run('restore', '--join')).toMatchObject({ exitCode: 0 });
+  const waitReason = await member.waitUntilBlockedOn(/is corrupt|has no data/);
+  expect(waitReason).toContain('has no data');
+});
+
+it('a SIGTERM that arrives just before the supervisor restarts in place is not lost', async () => {
+  const member = await startMemberThatAwaitsRepair(
+    preload(`const { execve } = process;
+      process.execve = (...args) => { process.kill(process.pid, 'SIGTERM'); execve(...args); };`),
+  );
+  void member.run('restore', '--join');
+  await member.waitForOutput(/aborting startup/);
+  await expect.poll(() => isRunning(member.pid)).toBe(false);
+});
+
+const history = (id: string) => ({ id: id.repeat(16), origin: 'empty', since: '2026-01-02T03:04:05.678Z' });
+
+it.each([
+  ['the same data', {}, 78],
+  ['another history', { history: history('b') }, 0],
+  ['restored data', { restored: 1_000 }, 0],
+])(
+  '`restore --join` needs a reason to prefer a member on hold (its volume has: %s)',
+  async (_, state, exitCode) => {
+    const ensemble = await createEnsemble();
+    const volume = createVolumeWithData(buildStateFile({ history: history('a') }));
+    const peerVolume = createVolumeWithData(buildStateFile({ id: 2, history: history('a'), ...state }), {
+      epoch: 1_000,
+    });
+    for (const heldVolume of [volume, peerVolume]) putOnHold(heldVolume);
+    const member = startContainer({}, { ...buildMemberEnv(ensemble), ...volume });
+    const peer = startContainer({}, { ...buildMemberEnv(ensemble, {}, 2), ...peerVolume });
+    for (const container of [member, peer]) await container.waitUntilBlockedOn(/held/);
+    expect(await member.run('restore', '--join')).toMatchObject({ exitCode });
+    expect(readdirSync(join(volume.ZK_DATA_DIR, 'version-2')).length > 0).toBe(exitCode !== 0);
+  },
+);
+
+it('members whose volumes were rolled back can join the member with the newer data once it is on hold', async () => {
+  const ensemble = await createEnsemble();
+  const newerVolume = createVolumeWithData(buildStateFile(), { epoch: 2 });
+  const inEpochOne = { zookeeper: { zxid: '0x100000005' } };
+  const fakePeers = [
+    await startFakePeer(ensemble, 2, { mode: 'leader', ...inEpochOne }),
+    await startFakePeer(ensemble, 3, { mode: 'follower', ...inEpochOne }),
+  ];
+  const waiting = startContainer({}, { ...buildMemberEnv(ensemble), ...newerVolume });
+  await waiting.waitUntilBlockedOn(/rolled back/);
+  await waiting.run('hold', '--without-quorum');
+  await waiting.waitForExit();
+  for (const peer of fakePeers) await peer.close();
+
+  // The holds can cause elections, so the epoch no longer shows which data is newer.
+  const olderVolume = createVolumeWithData(buildStateFile({ id: 2 }), { epoch: 2 });
+  putOnHold(olderVolume);
+  const newer = startContainer({}, { ...buildMemberEnv(ensemble), ...newerVolume });
+  const older = startContainer({}, { ...buildMemberEnv(ensemble, {}, 2), ...olderVolume });
+  for (const container of [newer, older]) await container.waitUntilBlockedOn(/held/);
+  expect(await older.run('restore', '--join')).toMatchObject({ exitCode: 0 });
+  expect(existsSync(join(olderVolume.ZK_DATA_DIR, 'version-2/currentEpoch'))).toBe(false);
+});
+
+it('a request to switch to dynamic membership has an effect only if a waiting member confirms it', async () => {
+  const ensemble = await createEnsemble();
+  const newMember = { ensemble: null, changes: 'later', waiting: true, volume: 'empty' } as const;
+  await startFakePeer(ensemble, 2, { mode: 'leader', changes: 'later' });
+  await startFakePeer(ensemble, 3, { mode: 'follower', changes: 'later' });
+  await startFakePeer(ensemble, 4, newMember);
+  await startFakePeer(ensemble, 5, { ...newMember, waiting: false });
+  const variables = buildMemberEnv(ensemble, { ZK_MEMBERSHIP: 'dynamic' });
+  const member = startContainer(
+    { mode: 'follower' },
+    { ...variables, ...createVolumeWithData(buildStateFile()) },
+  );
+  await member.waitUntilResponding();
+  for (const path of ['/x?change', '/status?change', `/status?change&from=5@${ensemble.net}.5`])
+    for (let attempt = 0; attempt < 5; attempt += 1) {
+      await member.get(path);
+      await sleep(200);
+    }
+  expect(member.output()).not.toContain('a membership change was requested');
+
+  const requestAsNewMember = () =>
+    member.get(`/status?change&from=4@${ensemble.net}.4`).catch(() => undefined);
+  await expect
+    .poll(() => requestAsNewMember().then(member.output))
+    .toContain('a membership change was requested');
+});
