@@ -17,6 +17,7 @@ import {
 import { isReadableByAll, readTextWithReason, tryReadText } from '../platform/fs/read.ts';
 import { findDomain } from '../platform/network/hostname.ts';
 import { isRoot } from '../platform/process/accounts.ts';
+import { getJavaVersionOutput } from '../platform/process/probe-java.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { findSeparateLogDirs, listDataDir } from '../storage/io/list-data-files.ts';
 import { readStateFile } from '../storage/io/marker-files.ts';
@@ -77,6 +78,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
       isOnMountedVolume(directory) ? readFileSystemSpace(directory).sizeBytes : undefined,
     estimateSnapshotBytes,
     readJavaRelease,
+    runJava: getJavaVersionOutput,
     findJava: (javaHome) => findJava({ javaHome, path: variables['PATH'] ?? '' }),
   };
 }

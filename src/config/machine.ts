@@ -45,6 +45,8 @@ export interface Machine {
 
   /** Reads the `release` file, which states the Java version, of the installation that contains this executable. */
   readJavaRelease?(javaPath: string): string | undefined;
+  /** Returns the output of `java ARGS -version`, or undefined if Java cannot be run. */
+  runJava?(javaPath: string, args: readonly string[]): Promise<string | undefined>;
   /** Inspects the directories in which other ZooKeeper images, such as Bitnami's, keep their data. */
   readonly otherImageDirectoryInspector?: DirectoryInspector;
   /** Returns directories that replace the built-in defaults on this machine, by variable name (such as ZK_DATA_DIR). */

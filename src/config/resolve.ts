@@ -6,6 +6,7 @@ import { checkUnusedServerLists } from './compat/server-lists.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { resolveHeapSize } from './heap-size.ts';
 import { shouldRequestHugePages } from './huge-pages.ts';
+import { dropRejectedKafkaFlags } from './kafka-jvm-flags.ts';
 import type { Machine } from './machine.ts';
 import { listCertificateExpiries, parseJavaVersion, readPodFiles } from './pod-files.ts';
 import { makePlan, type Plan } from './render/plan.ts';
@@ -73,7 +74,9 @@ export async function resolveConfig(
   const variables = { ...options.envFile?.variables, ...machine.variables };
   const jvm = { variables, java: parseJavaVersion(machine.readJavaRelease?.(javaPath)) };
   const jvmInput = { jvm, podFiles: { readText: machine.readText, stores: new Map() } };
-  const parsedWithHeap = resolveHeapSize(parsed, { ...jvmInput, sources, machine });
+  const runJava = async (args: readonly string[]) => machine.runJava?.(javaPath, args);
+  const parsedForJava = await dropRejectedKafkaFlags(parsed, jvmInput, runJava);
+  const parsedWithHeap = resolveHeapSize(parsedForJava, { ...jvmInput, sources, machine });
   const { origins, memory, heapBytes } = parsedWithHeap;
   const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, collected.findings);
 

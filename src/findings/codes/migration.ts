@@ -20,7 +20,7 @@ export const migrationCodes = {
     severity: 'warning',
     title: 'A variable of another image has no effect or behaves differently',
     cause:
-      "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, or is overridden by a mounted zoo.cfg. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. With that variable, zk-entrypoint requires every client to authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
+      "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, is overridden by a mounted zoo.cfg, or holds a JVM flag that the installed Java rejects. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. With that variable, zk-entrypoint requires every client to authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
     fix: 'Use the replacement that the message names, or remove the variable. To keep accepting unauthenticated clients, set `ZK_CLIENT_LOGIN=accept`.',
   },
   'ZK-DIALECT-008': {

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
@@ -39,6 +39,26 @@ describe('the `check` command with a real JVM', () => {
       expect((await member.waitForExit()).status).toBeGreaterThan(0);
     },
   );
+
+  it('flags in KAFKA_JVM_PERFORMANCE_OPTS that Java rejects are left out with a warning, and the others apply', async () => {
+    const member = await createMember();
+    const removedFlags = ['-d64', '-XX:+UseConcMarkSweepGC', '-XX:CMSInitiatingOccupancyFraction=70'];
+    const env = {
+      ZOOKEEPER_SNAP_COUNT: '50000', // Identifies the variables as those of Confluent's image.
+      KAFKA_JVM_PERFORMANCE_OPTS: `-server ${removedFlags.join(' ')} -XX:MaxGCPauseMillis=21`,
+    };
+    const warning = 'ZK-DIALECT-005 KAFKA_JVM_PERFORMANCE_OPTS';
+    expect(await member.run(['check'], { env })).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining(`warning ${warning}`),
+    });
+    member.start({ env });
+    await waitForServingMembers(member);
+    expect(member.readLog()).toContain(warning);
+    const args = readFileSync(`/proc/${member.jvmPid()}/cmdline`, 'utf8').split('\0');
+    expect(args).toContain('-XX:MaxGCPauseMillis=21');
+    expect(args.filter((argument) => removedFlags.includes(argument))).toEqual([]);
+  });
 
   it('the command accepts valid JVM flags, and does not create the GC log file that the flags specify', async () => {
     const member = await createMember();

@@ -1,10 +1,10 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { maskJvmArguments } from '../../render/mask-values.ts';
 import { MASK } from '../../settings/mask.ts';
-import { getSourceVariable, type JvmInput, listJvmArguments } from './command-line.ts';
+import { getSourceVariable, type JvmArgument, type JvmInput, listJvmArguments } from './command-line.ts';
 
 /** Runs `java` with these arguments and returns its output, or undefined if it could not be run. */
-type RunJava = (args: readonly string[]) => Promise<string | undefined>;
+export type RunJava = (args: readonly string[]) => Promise<string | undefined>;
 
 /**
  * An invalid flag that is appended to the user's flags, so that the JVM exits right after it has parsed them. The JVM
@@ -14,17 +14,32 @@ type RunJava = (args: readonly string[]) => Promise<string | undefined>;
 const SENTINEL_FLAG = '-Xssnone';
 
 /**
- * Matches the flags that can be passed to a test JVM without side effects: `-X…` and `--name=value`. -Xlog is excluded
- * because it opens files, and --module because it selects a program to run.
+ * Matches the flags that can be passed to a test JVM without side effects: `-X…`, `-d64` and `--name=value`. -Xlog
+ * is excluded because it opens files, and --module because it selects a program to run.
  */
-const TESTABLE_FLAG = /^-(?:x(?!log)|-(?!module=)[\w-]+=)/i;
+const TESTABLE_FLAG = /^-(?:x(?!log)|d(?:32|64)$|-(?!module=)[\w-]+=)/i;
 
-/**
- * Reports the JVM flags that the installed Java rejects, and quotes Java's error message. Java is run only if the user
- * has set a flag that can be tested.
- */
+interface RejectedFlag {
+  readonly flag: JvmArgument;
+  /** Java's error message, with secrets masked. */
+  readonly message: string;
+  readonly suggestion: string | undefined;
+}
+
+/** Reports the JVM flags that the installed Java rejects, and quotes Java's error message. */
 export async function findRejectedFlags(input: JvmInput, runJava: RunJava): Promise<Finding[]> {
-  const findings: Finding[] = [];
+  return (await listRejectedFlags(input, runJava)).map(({ flag, message, suggestion }) =>
+    createFinding('ZK-JVM-009', {
+      subject: getSourceVariable(flag),
+      problem: `Java rejects a flag: ${message}`,
+      remedy: suggestion?.replace(/^Did/, 'did') ?? 'correct or remove the flag',
+    }),
+  );
+}
+
+/** Asks Java which flags it rejects. Java is run only if the user has set a flag that can be tested. */
+export async function listRejectedFlags(input: JvmInput, runJava: RunJava): Promise<RejectedFlag[]> {
+  const rejectedFlags: RejectedFlag[] = [];
   let remainingArguments = listJvmArguments(input).filter(
     ({ argument, source }) => source !== 'generated' && TESTABLE_FLAG.test(argument),
   );
@@ -40,16 +55,11 @@ export async function findRejectedFlags(input: JvmInput, runJava: RunJava): Prom
     );
     if (rejectedArgument === undefined) break;
     const suggestion = outputLines.find((line) => line.startsWith('Did you mean'))?.replace(/\?.*/, '?');
-    findings.push(
-      createFinding('ZK-JVM-009', {
-        subject: getSourceVariable(rejectedArgument),
-        problem: `Java rejects a flag: ${maskFlagValue(errorMessage, rejectedArgument.argument)}`,
-        remedy: suggestion?.replace(/^Did/, 'did') ?? 'correct or remove the flag',
-      }),
-    );
+    const message = maskFlagValue(errorMessage, rejectedArgument.argument);
+    rejectedFlags.push({ flag: rejectedArgument, message, suggestion });
     remainingArguments = remainingArguments.filter((argument) => argument !== rejectedArgument);
   }
-  return findings;
+  return rejectedFlags;
 }
 
 /** Returns the name of a flag as HotSpot prints it, without `-XX:`, the sign and the value. */
