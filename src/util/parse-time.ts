@@ -15,34 +15,53 @@ export interface TimeOptions {
   readonly allowDate?: boolean;
 }
 
-const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
+const MONTHS = 'january february march april may june july august september october november december'.split(
+  ' ',
+);
+const WEEKDAYS = 'sunday monday tuesday wednesday thursday friday saturday'.split(' ');
 
-const DATE_PATTERN = String.raw`(?<year>\d{4})-(?<month>\d\d)-(?<day>\d\d)`;
-const TIME_OF_DAY_PATTERN = String.raw`(?<hour>\d\d):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d{1,9}))?)?`;
-const ZONE_PATTERN = String.raw`(?<zone>[a-z]{1,5}|[+-]\d\d(?::?\d\d)?)`;
-const WEEKDAY_PATTERN = `(?<weekday>${WEEKDAYS.join('|')})`;
-const MONTH_PATTERN = `(?<month>${MONTHS.join('|')})`;
+/** Matches each name in full or as its first three letters. */
+const matchNames = (names: readonly string[]) => names.flatMap((name) => [name, name.slice(0, 3)]).join('|');
+
+const YEAR = String.raw`(?<year>\d{4})`;
+const DAY = String.raw`(?<day>\d\d?)`;
+const MONTH_NAME = `(?<month>${matchNames(MONTHS)})`;
+const WEEKDAY = `(?:(?<weekday>${matchNames(WEEKDAYS)}),? )?`;
+const TIME_OF_DAY = String.raw`(?<hour>\d\d?):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d{1,9}))?)?(?: ?(?<meridiem>am|pm))?`;
+/**
+ * An optional time zone. A name after an offset is ignored, as in Go's "+0100 CET" and JavaScript's "GMT+0100 (Central
+ * European Standard Time)". "UTC+1" does not match, because it means one hour west of UTC in the TZ variable.
+ */
+const ZONE = String.raw`(?: ?(?:(?:gmt|utc)(?=[+-]\d\d:?\d\d))?(?<zone>[a-z]{1,5}|[+-]\d\d(?::?\d\d)?)(?:(?<=\d) (?:[a-z]{3,5}|\([a-z ]+\)))?)?`;
+
+/** A month may be a number only if the year comes first, because 01/12/2026 has two readings. */
+const DATES = [
+  String.raw`${YEAR}(?<separator>[-/.])(?<month>\d\d?)\k<separator>${DAY}`,
+  `${WEEKDAY}${DAY}[ -]${MONTH_NAME}[ -]${YEAR}`,
+  `${WEEKDAY}${MONTH_NAME} ${DAY},? ${YEAR}`,
+];
 
 const TIME_FORMATS = [
-  // RFC 3339 and its variants: a space instead of the T, the timestamps in ZooKeeper's log, and Go's "+0000
-  // UTC" suffix.
-  `${DATE_PATTERN}[t ]${TIME_OF_DAY_PATTERN}(?: ?${ZONE_PATTERN}(?:(?<=\\d) [a-z]{3,5})?)?`,
-  // RFC 2822, as `kubectl describe` prints it.
-  `(?:${WEEKDAY_PATTERN}, )?(?<day>\\d\\d?) ${MONTH_PATTERN} (?<year>\\d{4}) ${TIME_OF_DAY_PATTERN} ${ZONE_PATTERN}`,
-  // The format of date(1), and of ctime and mtime in zkCli.sh.
-  `${WEEKDAY_PATTERN} ${MONTH_PATTERN} (?<day>\\d\\d?) ${TIME_OF_DAY_PATTERN} ${ZONE_PATTERN} (?<year>\\d{4})`,
-].map((format) => new RegExp(`^${format}$`));
+  // RFC 3339, RFC 2822 (as `kubectl describe` prints it), ZooKeeper's log, and similar forms.
+  ...DATES.map((date) => `${date}(?:t|,? )${TIME_OF_DAY}${ZONE}`),
+  // The year comes after the time in the output of date(1) and git, and in ctime and mtime of zkCli.sh.
+  ...[`${MONTH_NAME} ${DAY}`, `${DAY} ${MONTH_NAME}`].flatMap((date) => [
+    `${WEEKDAY}${date} ${TIME_OF_DAY}${ZONE} ${YEAR}`,
+    `${WEEKDAY}${date} ${TIME_OF_DAY} ${YEAR}${ZONE}`,
+  ]),
+];
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
 export function parseTime(input: string, { localOffsetAt, allowDate }: TimeOptions): ParsedTime {
   const text = input.trim().replaceAll(/\s+/g, ' ').toLowerCase();
-  const isDateOnly = new RegExp(`^${DATE_PATTERN}$`).test(text);
+  const isDateOnly = DATES.some((date) => new RegExp(`^${date}$`).test(text));
   if (isDateOnly && !allowDate) return parseFailure('it has no time of day');
   const dateTimeText = isDateOnly ? `${text}t00:00z` : text;
-  const fields = TIME_FORMATS.map((format) => format.exec(dateTimeText)?.groups).find(Boolean);
+  const fields = TIME_FORMATS.map((format) => new RegExp(`^${format}$`).exec(dateTimeText)?.groups).find(
+    Boolean,
+  );
   if (fields === undefined) return parseFailure('its format is ambiguous or not supported');
   const wallClockMs = readWallClock(fields);
   if (wallClockMs === undefined) return parseFailure('that date or time does not exist');
@@ -64,14 +83,19 @@ export function parseTime(input: string, { localOffsetAt, allowDate }: TimeOptio
  * time that does not exist, or for a weekday that does not match the date.
  */
 function readWallClock(fields: Readonly<Record<string, string | undefined>>): number | undefined {
-  const { year, month = '', day = '', hour, minute, second = '00', fraction = '', weekday } = fields;
-  const monthNumber = MONTHS.includes(month) ? String(MONTHS.indexOf(month) + 1) : month;
+  const { year, month = '', day, hour, minute, second = '00', fraction = '', meridiem, weekday } = fields;
+  const monthNumber = MONTHS.findIndex((name) => name.startsWith(month)) + 1 || month;
+  if (meridiem !== undefined && (Number(hour) < 1 || Number(hour) > 12)) return undefined;
+  const hourOfDay = meridiem === undefined ? hour : (Number(hour) % 12) + (meridiem === 'pm' ? 12 : 0);
+  const pad = (field: string | number | undefined) => String(field).padStart(2, '0');
   const milliseconds = fraction.padEnd(3, '0').slice(0, 3);
-  const text = `${year}-${monthNumber.padStart(2, '0')}-${day.padStart(2, '0')}T${hour}:${minute}:${second}.${milliseconds}Z`;
+  const text = `${year}-${pad(monthNumber)}-${pad(day)}T${pad(hourOfDay)}:${minute}:${second}.${milliseconds}Z`;
   const date = new Date(text);
   // Compare the parsed date with the input, because Date silently turns 30 February into 2 March.
   if (Number.isNaN(date.getTime()) || date.toISOString() !== text) return undefined;
-  return weekday === undefined || WEEKDAYS[date.getUTCDay()] === weekday ? date.getTime() : undefined;
+  return weekday === undefined || WEEKDAYS[date.getUTCDay()]?.startsWith(weekday)
+    ? date.getTime()
+    : undefined;
 }
 
 /** Converts a local time to UTC. Rejects times that a daylight saving change skips or repeats. */

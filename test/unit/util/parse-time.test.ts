@@ -25,6 +25,18 @@ describe('parsing a time', () => {
     ['2028-02-29T00:00Z', '2028-02-29T00:00:00.000Z'],
     ['Fri, 25 Dec 2026 18:42:50 +0000', '2026-12-25T18:42:50.000Z'],
     ['Sat Dec  5 18:42:50 UTC 2026', '2026-12-05T18:42:50.000Z'],
+    ['2026/12/25 19:42:50', '2026-12-25T18:42:50.000Z'],
+    ['2026-1-2 9:42', '2026-01-02T08:42:00.000Z'],
+    ['2026.12.25 6:42 PM', '2026-12-25T17:42:00.000Z'],
+    ['Dec 25 2026 18:42:50 UTC', '2026-12-25T18:42:50.000Z'],
+    ['Friday, December 25, 2026, 12:05 AM UTC', '2026-12-25T00:05:00.000Z'],
+    ['25-Dec-2026 19:42', '2026-12-25T18:42:00.000Z'],
+    ['Sat Dec 26 12:15:00 PM UTC 2026', '2026-12-26T12:15:00.000Z'],
+    ['Fri 25 Dec 2026 06:42:50 PM UTC', '2026-12-25T18:42:50.000Z'],
+    ['Fri 25 Dec 18:42:50 UTC 2026', '2026-12-25T18:42:50.000Z'],
+    ['Fri Dec 25 19:42:50 2026', '2026-12-25T18:42:50.000Z'],
+    ['Fri Dec 25 13:42:50 2026 -0500', '2026-12-25T18:42:50.000Z'],
+    ['Fri Dec 25 2026 19:42:50 GMT+0100 (Central European Standard Time)', '2026-12-25T18:42:50.000Z'],
   ])('a timestamp in a supported format is converted to UTC (%j gives %s)', (text, expected) =>
     expect(parse(text)).toBe(expected),
   );
@@ -42,9 +54,10 @@ describe('parsing a time', () => {
     ...[
       '2026-12-25T18.45Z',
       '26-12-25T18:42Z',
-      '2026-1-2 18:42',
       '2026-12-25T18Z',
-      '2026-12-25 6:42 PM',
+      '2026-12/25 18:42',
+      '2026-12-25 18:42 UTC+1',
+      'Fri Dec 25 18:42:50 UTC 2026 +0100',
       '',
     ].map((text) => [text, 'format']),
     ...[
@@ -53,11 +66,16 @@ describe('parsing a time', () => {
       '2026-13-01T00:00Z',
       '2026-12-25T24:00Z',
       '2026-12-25T18:60Z',
+      '2026-12-25 18:42 PM',
+      '2026-12-25 0:42 AM',
     ].map((text) => [text, 'does not exist']),
     ['Mon, 25 Dec 2026 18:42:50 +0000', 'does not exist'],
-    ...['2026-12-25 19:42 CET', '2026-12-25 19:42 EST', '2026-12-25 06:42 PM', '2026-12-25T19:42+25:00'].map(
-      (text) => [text, 'time zone'],
-    ),
+    ...[
+      '2026-12-25 19:42 CET',
+      '2026-12-25 19:42 EST',
+      'Fri Dec 25 01:42:50 PM CST 2026',
+      '2026-12-25T19:42+25:00',
+    ].map((text) => [text, 'time zone']),
     ['2026-12-25', 'no time of day'],
     ['2026-03-29 02:30', 'skips'],
     ['2026-10-25 02:30', 'repeats'],
@@ -67,6 +85,7 @@ describe('parsing a time', () => {
 
   it('a date without a time of day means midnight UTC if the caller allows plain dates', () => {
     expect(parse('2026-12-25', true)).toBe('2026-12-25T00:00:00.000Z');
+    expect(parse('Dec 25, 2026', true)).toBe('2026-12-25T00:00:00.000Z');
     expect(parse('2026-02-30', true)).toContain('does not exist');
   });
 });
