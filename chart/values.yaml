@@ -346,7 +346,7 @@ backup:
   # with the tag suffix `-backup`.
   image: ""
   # How many archives are kept, in `remote` or on the PVC.
-  # schema: {minimum: 1}
+  # schema: {minimum: 0}
   keep: 7
   # The rclone directory for the archives, such as `store:bucket/zk`. By default, archives are stored on a PVC that
   # `helm uninstall` keeps.

@@ -81,7 +81,8 @@ spec:
       command: [sh, /etc/zk-backup/job.sh, {{ .action }}]
       args: {{ include "zk-entrypoint.backupPods" $root }}
       {{- $env := list }}
-      {{- $variables := dict "KEEP" (toString (int $backup.keep)) "REMOTE" $backup.remote "SAVE" $backup.save "LOAD" $backup.load }}
+      {{- /* The script refuses KEEP=0, which _guards.tpl allows where the value is unused. */}}
+      {{- $variables := dict "KEEP" (toString (int $backup.keep | default 7)) "REMOTE" $backup.remote "SAVE" $backup.save "LOAD" $backup.load }}
       {{- if eq .action "restore" }}
       {{- $_ := set $variables "RESTORE_FROM" $root.Values.restore.from }}
       {{- end }}

@@ -33,6 +33,9 @@
 {{- if gt (len (compact (list $values.backup.remote $values.backup.save $values.backup.existingClaim))) 1 }}
 {{- $problems = append $problems "backup.remote, backup.save and backup.existingClaim are mutually exclusive: set only one" }}
 {{- end }}
+{{- if and $values.backup.enabled (not $values.backup.save) (lt (int $values.backup.keep) 1) }}
+{{- $problems = append $problems "backup.keep is 0, which would delete every archive: set it to at least 1" }}
+{{- end }}
 {{- if and ($values.restore).at (not $values.restore.from) }}
 {{- $problems = append $problems "restore.at has no effect without restore.from" }}
 {{- end }}

@@ -62,6 +62,7 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
     { dataLogDir: '/bitnami/zookeeper/log' },
     'dataLogDir',
   ],
+  ['backups that would all be deleted', { 'backup.enabled': true, 'backup.keep': 0 }, 'backup.keep'],
   ['quorum authentication without a user', { 'auth.quorum.enabled': true }, 'auth.quorum.enabled'],
   [
     'authentication options while authentication is disabled',
@@ -148,6 +149,15 @@ describe.skipIf(HELM_PATH === '')('the Helm chart with invalid values', () => {
       const { exitCode, stderr } = await tryRenderChart(buildValuesFromPaths(values));
       expect(exitCode).toBe(1);
       expect([...stderr.matchAll(/^- (\S+)/gm)].map(([, name]) => name).join(' ')).toBe(expectedPaths);
+    },
+  );
+
+  it.each([{}, { enabled: true, save: 'cat >/dev/null', load: 'true' }])(
+    'the chart accepts backup.keep=0 where the value is unused (backup: %j)',
+    async (backup) => {
+      const { exitCode, stdout, stderr } = await tryRenderChart({ backup: { ...backup, keep: 0 } });
+      expect(exitCode, stderr).toBe(0);
+      expect(stdout).not.toMatch(/name: KEEP\s+value: "0"/);
     },
   );
 
