@@ -1,7 +1,7 @@
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
 import { formatQuorumAddress } from '../ensemble/member.ts';
 import { chooseInitLimit } from '../init-limit.ts';
-import { settingDefinitions, settingEntries } from '../settings/table.ts';
+import { isReservedZooCfgKey, settingDefinitions, settingEntries } from '../settings/table.ts';
 import { getPlaintextAddress } from '../settings/tls.ts';
 import { createEntries, getUserValue, type ZooCfgEntry, type ZooCfgInput } from './entry.ts';
 import type { PlanInput } from './plan-input.ts';
@@ -77,10 +77,13 @@ function buildSettingEntries(input: ZooCfgInput): ZooCfgEntry[] {
     initLimitTicks: chooseInitLimit(input),
     clientAddress: getPlaintextAddress(settings),
   };
-  return settingEntries.flatMap(([name, { variable, zooCfg = {} }]) =>
-    Object.entries(zooCfg).flatMap(([key, toZooCfgValue]) =>
-      createEntries(variable, { [key]: toZooCfgValue(values[name]) }),
-    ),
+  const isInExtraConfig = (key: string) =>
+    !isReservedZooCfgKey(key) && settings.extraConfig.some(([extraKey]) => extraKey === key);
+  return settingEntries.flatMap(([name, { variable, defaultValue, zooCfg = {} }]) =>
+    Object.entries(zooCfg)
+      // A line in ZK_EXTRA_CONFIG takes precedence over the default of a variable.
+      .filter(([key]) => !(settings[name] === defaultValue && isInExtraConfig(key)))
+      .flatMap(([key, toZooCfgValue]) => createEntries(variable, { [key]: toZooCfgValue(values[name]) })),
   );
 }
 

@@ -15,7 +15,7 @@ interface SettingOptions<T> {
    * Where the value is used apart from the keys in `zooCfg`, such as `java command`. docs/settings.md shows this text.
    */
   readonly goesTo?: string;
-  /** The zoo.cfg keys that this setting controls. ZK_EXTRA_CONFIG must not contain them. */
+  /** The zoo.cfg keys that this setting controls. isReservedZooCfgKey says whether ZK_EXTRA_CONFIG may set them. */
   readonly zooCfg?: Readonly<Record<string, ZooCfgMapper<T>>>;
   /**
    * True if the container image sets this variable to its default value. That value then counts as not set by the user.

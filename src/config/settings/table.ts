@@ -81,7 +81,7 @@ export function listSecretVariables(): string[] {
 
 /**
  * Returns the variable that controls a zoo.cfg key, such as ZK_TICK_TIME for tickTime. Returns undefined if no variable
- * does, in which case the key may be set in ZK_EXTRA_CONFIG.
+ * does.
  */
 export function findVariableForZooCfgKey(key: string): string | undefined {
   if (/^server\.\d+$/.test(key)) return 'ZK_ENSEMBLE';
@@ -89,4 +89,34 @@ export function findVariableForZooCfgKey(key: string): string | undefined {
   // startup, with a token in ZK_CONSENT.
   if (key === 'db.autocreate') return settingDefinitions.consents.variable;
   return settingEntries.find(([, { zooCfg = {} }]) => Object.hasOwn(zooCfg, key))?.[1].variable;
+}
+
+/**
+ * FROZEN: never add a key. Users may already set any other key in ZK_EXTRA_CONFIG, and must be able to keep it there
+ * when it gets a variable.
+ */
+const RESERVED_ZOO_CFG_KEYS = new Set([
+  '4lw.commands.whitelist',
+  'admin.enableServer',
+  'admin.serverPort',
+  'autopurge.purgeInterval',
+  'autopurge.snapRetainCount',
+  'clientPort',
+  'clientPortAddress',
+  'dataDir',
+  'dataLogDir',
+  'db.autocreate',
+  'initLimit',
+  'maxClientCnxns',
+  'maxSessionTimeout',
+  'minSessionTimeout',
+  'peerType',
+  'quorumListenOnAllIPs',
+  'syncLimit',
+  'tickTime',
+]);
+
+/** Checks whether a zoo.cfg key is refused in ZK_EXTRA_CONFIG even if its variable is not set. */
+export function isReservedZooCfgKey(key: string): boolean {
+  return RESERVED_ZOO_CFG_KEYS.has(key) || /^server\.\d+$/.test(key);
 }

@@ -16,7 +16,7 @@ import {
   type ZooKeeperVersion,
 } from '../../zookeeper/version.ts';
 import { maskUrlCredentials } from '../settings/mask.ts';
-import { findVariableForZooCfgKey } from '../settings/table.ts';
+import { findVariableForZooCfgKey, isReservedZooCfgKey } from '../settings/table.ts';
 import { getEffectiveValue, isKeyDisabled, isKeyEnabled } from './effective-values.ts';
 import type { ValidationInput } from './input.ts';
 import {
@@ -33,7 +33,7 @@ const EXTRA_CONFIG_VARIABLE = 'ZK_EXTRA_CONFIG';
 export function* checkExtraConfig({ settings, entries, distribution }: ValidationInput): Generator<Finding> {
   for (const [key, value] of settings.extraConfig) {
     const controllingVariable =
-      findVariableForZooCfgKey(key) ??
+      (isReservedZooCfgKey(key) ? findVariableForZooCfgKey(key) : undefined) ??
       entries.find((entry) => entry.key === key && entry.variable !== EXTRA_CONFIG_VARIABLE)?.variable;
     const ignoredReason = explainIgnoredKey(key, distribution?.version);
     const expectedValue = describeExpectedValue(key, value);
