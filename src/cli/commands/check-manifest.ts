@@ -102,6 +102,11 @@ async function readDocuments(path: string): Promise<readonly YamlValue[]> {
   const file = path === '-' ? '/dev/stdin' : path;
   const text = await readFlagFile(`--manifest ${path}`, file, 'a YAML file, or - for standard input');
   const parsed = parseManifest(text);
+  if (!parsed.ok && parsed.exceedsLimit)
+    throw createManifestError(
+      path,
+      `is too complex: ${parsed.problem}; pass only the objects that belong to ZooKeeper`,
+    );
   const remedy = 'correct it, or render the template first (helm template, kubectl kustomize, oc process)';
   const isSupportedYaml = parsed.ok && explainUnsupportedDocuments(parsed.documents).length === 0;
   const pastedTextProblem = isSupportedYaml ? undefined : explainPastedText(text);

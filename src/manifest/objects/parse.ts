@@ -1,4 +1,4 @@
-import { parseAllDocuments, type YAMLError } from 'yaml';
+import { readYamlDocuments, YamlLimitError } from './yaml-documents.ts';
 import { entriesAt, hasValueAt, stringAt, valueAt, type YamlValue } from './yaml-value.ts';
 
 /**
@@ -8,77 +8,30 @@ import { entriesAt, hasValueAt, stringAt, valueAt, type YamlValue } from './yaml
  */
 export function parseManifest(
   text: string,
-): { ok: true; documents: YamlValue[] } | { ok: false; problem: string } {
+): { ok: true; documents: YamlValue[] } | { ok: false; problem: string; exceedsLimit: boolean } {
   try {
     const documents = parseDocuments(text, '1.1');
     if (!documents.some(isComposeDocument)) return { ok: true, documents };
     return { ok: true, documents: parseDocuments(text, '1.2') };
   } catch (error) {
-    // Three kinds of input end up here: syntax errors, too many YAML aliases (ten lines can expand to gigabytes), and
-    // nesting so deep that it overflows the stack.
     const [problem = ''] = (error instanceof Error ? error.message : String(error)).split('\n', 1);
+    // Ten lines of aliases can expand to gigabytes, which the yaml package refuses.
     return {
       ok: false,
-      problem: error instanceof RangeError ? 'the document is nested too deeply' : problem,
+      problem,
+      exceedsLimit: error instanceof YamlLimitError || problem.startsWith('Excessive alias'),
     };
   }
 }
 
 function parseDocuments(text: string, version: '1.1' | '1.2'): YamlValue[] {
-  // Rewrite two constructs that the yaml package does not support. These are the extra line break characters of YAML
-  // 1.1 (see "Line Break Characters" in its specification), and the !!merge tag that yq writes.
-  const source = text.replaceAll(/\r(?!\n)|[\u0085\u2028\u2029]/g, '\n').replaceAll('!!merge <<:', '<<:');
-  const documents = parseAllDocuments(source, {
-    version,
-    strict: false,
-    merge: true,
-    logLevel: 'error',
-    stringKeys: true,
-    uniqueKeys: false,
-  });
-  const [error] = documents.flatMap(({ errors }) => errors);
-  if (error !== undefined) {
-    const repairedSource = repairTolerableError(source, error);
-    if (repairedSource === source) throw new Error(formatYamlError(error));
-    return parseDocuments(repairedSource, version);
-  }
-  return documents.map((document) => {
-    const tree = document.toJS({ maxAliasCount: 10_000 }) as YamlValue;
+  return Array.from(readYamlDocuments(text, version), (tree) => {
     // A version 1 Compose file has its services at the top level, so it is wrapped in a `services` key here. A Helm
     // values file can look similar, and is told apart by its `enabled` keys.
     const isServiceEntry = ([, value]: readonly [string, unknown]) =>
       (hasValueAt(value, 'image') || hasValueAt(value, 'build')) && !hasValueAt(value, 'enabled');
     return entriesAt(tree).length > 0 && entriesAt(tree).every(isServiceEntry) ? { services: tree } : tree;
   });
-}
-
-/**
- * Repairs a YAML syntax error that kubectl and Docker Compose tolerate. For any other error, the text is returned
- * unchanged. Two errors are repaired:
- * - a quoted string whose continuation lines are not indented enough
- * - an unquoted `-` in a flow sequence, as in `[wget, -O, -, URL]`
- */
-function repairTolerableError(text: string, { message, pos: [errorOffset] }: YAMLError): string {
-  const [, quote] = /^Missing closing (["'])/.exec(message) ?? [];
-  const replaceAtError = (pattern: RegExp, replace: (match: string) => string) => {
-    pattern.lastIndex = errorOffset;
-    const [match = ''] = pattern.exec(text) ?? [];
-    return text.slice(0, errorOffset) + replace(match) + text.slice(errorOffset + match.length);
-  };
-  if (quote === undefined) return replaceAtError(/-(?=[,\]}])/y, (match) => match && '"-"');
-  const quotedTextPattern = quote === '"' ? /[^"\\]*(?:\\.[^"\\]*)*/sy : /[^']*(?:''[^']*)*/y;
-  return replaceAtError(quotedTextPattern, (match) => match.replaceAll(/\n[ \t]*/g, `\n${' '.repeat(99)}`));
-}
-
-function formatYamlError({ message, linePos }: YAMLError): string {
-  const errorPosition = linePos?.[0];
-  const [firstLine = ''] = message.split(/ at line \d|:?\n/);
-  const description = firstLine.startsWith('With stringKeys')
-    ? 'a mapping is used where a string is expected, as in an unrendered {{ }} template'
-    : firstLine;
-  return errorPosition === undefined
-    ? description
-    : `line ${errorPosition.line}, column ${errorPosition.col}: ${description}`;
 }
 
 /** Checks whether a document is a Compose file, which has `services` and no `kind`. */

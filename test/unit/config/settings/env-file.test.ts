@@ -41,3 +41,15 @@ describe('the --env-file parser', () => {
     },
   );
 });
+
+it('a file with many invalid lines gets an error for the first five, and a count of the rest', () => {
+  const findings = formatFindings('not a line\n'.repeat(1_000));
+  expect(findings).toHaveLength(6);
+  expect(findings[4]).toContain('line 5 is not');
+  expect(findings[5]).toContain('995 more lines');
+});
+
+it('blank lines are kept within quotes, and any number of them is skipped elsewhere', () => {
+  const { variables, findings } = readEnvFile('zk.env', `${'\n'.repeat(300_000)}# note\nA="b\n\n  c"\n`);
+  expect([variables, findings]).toEqual([{ A: 'b\n\n  c' }, []]);
+});

@@ -55,13 +55,34 @@ describe('parseManifest', () => {
       `a: &a [x,x,x,x,x,x,x,x,x]\n${[...'bcdefgh'].map((n, i) => `${n}: &${n} [${Array(9).fill(`*${'abcdefg'[i]}`).join()}]`).join('\n')}\n`,
       'Excessive alias count',
     ],
-    ['excessive nesting', '['.repeat(20_000), ''],
+    ['excessive nesting', '['.repeat(20_000), 'nested too deeply'],
+    ['excessive block nesting', '- '.repeat(20_000), 'nested too deeply'],
+    ['too many anchors', `[${'&a 1,'.repeat(10_001)}]`, 'more than 10,000 anchors and aliases'],
+    ['an error after a tolerated one', 'a: [-, -]\nb: "c\nd"\ne:\n\tf: 1\n', 'line 5, column 1: '],
   ])(
     'parseManifest returns an error message for YAML that it cannot parse (case: %s)',
     (_, text, problem) => {
       expect(parseObjectNames(text)).toEqual(expect.stringContaining(problem));
     },
   );
+
+  it('a document that would exhaust the heap is refused', () => {
+    expect(parseObjectNames(`[${'1,'.repeat(7_000_000)}]`)).toContain('more than 1,000,000 YAML tokens');
+  });
+
+  it('the limits apply to each document, not to the file', () => {
+    expect(parseManifest(`---\n[${'&a 1,'.repeat(6_000)}]\n`.repeat(2)).ok).toBe(true);
+  });
+
+  it('thousands of tolerated syntax errors are read in one pass', () => {
+    const services = Array.from({ length: 2_000 }, (_, index) => `s${index}`);
+    const text = services.map((name) => `  ${name}:\n    test: [wget, -O, -, a]\n    x: 'b\n'\n`).join('');
+    const service = { test: ['wget', '-O', '-', 'a'], x: 'b ' };
+    expect(parseManifest(`services:\n${text}`)).toEqual({
+      ok: true,
+      documents: [{ services: Object.fromEntries(services.map((name) => [name, service])) }],
+    });
+  });
 });
 
 it.each([
