@@ -253,11 +253,12 @@ export const commandDefinitions = {
         ).conflicts(['verify', 'list']),
       )
       .addOption(
-        new Option('--verify <file>', 'check that an archive is complete and can be restored').conflicts(
-          'list',
-        ),
+        new Option(
+          '--verify <file>',
+          'check that an archive is complete and can be restored; - is standard input',
+        ).conflicts('list'),
       )
-      .option('--list <file>', 'verify an archive and list its contents'),
+      .option('--list <file>', 'verify an archive and list its contents; - is standard input'),
 
   restore: () =>
     createMemberCommand('restore', {

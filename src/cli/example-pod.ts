@@ -35,9 +35,13 @@ export async function previewExamplePod(
   if (preview.validationInput.ensemble === undefined) return undefined;
   if (flags.hostname === undefined)
     printToStderr(`this is not a pod, so the preview is for ${hostName}; choose another pod with --hostname`);
-  if (isReplicaCountMissing)
-    printToStderr(
-      `the preview assumes ZK_REPLICAS=${EXAMPLE_REPLICAS}; set it in the environment or with --env-file`,
-    );
-  return preview;
+  if (!isReplicaCountMissing) return preview;
+  printToStderr(
+    `the preview assumes ZK_REPLICAS=${EXAMPLE_REPLICAS}; set it in the environment or with --env-file`,
+  );
+  const origins = new Map(preview.origins).set('replicas', {
+    kind: 'default',
+    label: 'assumed for this preview',
+  });
+  return { ...preview, origins };
 }

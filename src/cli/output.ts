@@ -1,5 +1,5 @@
-import { Help } from 'commander';
 import { escapeAndJoinLines, escapeControlChars, stringifyEscapedJson } from '../util/escape.ts';
+import { wrapWords } from '../util/wrap-words.ts';
 
 const CONTINUATION_INDENT = '  ';
 
@@ -24,15 +24,14 @@ export function printWrappedLines(lines: readonly string[]): void {
   );
 }
 
-/** Wraps a line with a hanging indent. A word that is longer than a line, such as a URL, is not split. */
+/** Wraps a line with a hanging indent. */
 function wrapLine(line: string, columns: number): string[] {
   if (line.length <= columns) return [line];
   const text = line.trimStart();
   const indent = ' '.repeat(line.length - text.length);
-  return new Help()
-    .boxWrap(text, columns - indent.length - CONTINUATION_INDENT.length)
-    .split('\n')
-    .map((part, index) => `${indent}${index === 0 ? '' : CONTINUATION_INDENT}${part}`);
+  return wrapWords(text, columns - indent.length - CONTINUATION_INDENT.length).map(
+    (part, index) => `${indent}${index === 0 ? '' : CONTINUATION_INDENT}${part}`,
+  );
 }
 
 /** Prints a value as JSON to standard output. An indent of 0 produces a single line. */

@@ -99,6 +99,9 @@ function rejectEmptyFlags(command: CommandUnknownOpts): void {
     );
 }
 
+/** Matches the commands that only kubectl-zk and the jobs run. `--help` does not list them. */
+const INTERNAL_COMMANDS = /^plan-|-step$/;
+
 function createProgram(initWarning: string | undefined, setExitCode: (exitCode: number) => void): Command {
   const withAction = <Args extends unknown[], Flags extends OptionValues>(
     command: Command<Args, Flags>,
@@ -157,7 +160,10 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     .description('Starts and supervises Apache ZooKeeper in a container, configured by ZK_* variables.')
     .version(packageJson.version)
     .helpCommand('help [command]', 'show help for a command');
-  for (const command of commands) program.addCommand(command.hook('preAction', rejectEmptyFlags));
+  for (const command of commands)
+    program.addCommand(command.hook('preAction', rejectEmptyFlags), {
+      hidden: INTERNAL_COMMANDS.test(command.name()),
+    });
   for (const command of [program, ...program.commands])
     command
       .exitOverride()

@@ -1,4 +1,5 @@
 import { formatColumns } from '../util/escape.ts';
+import { wrapWords } from '../util/wrap-words.ts';
 import { type FindingCode, findingCatalog } from './catalog.ts';
 import { retiredCodes } from './codes/retired.ts';
 import type { Finding } from './finding.ts';
@@ -52,10 +53,8 @@ export function describeStrictMode(code: FindingCode): string {
 
 const LINE_WIDTH = 80;
 
-/** Breaks a paragraph at spaces so that it fits a terminal. A word that is longer than a line stays whole. */
 function wrapParagraph(paragraph: string, indent = ''): string {
-  const linePattern = new RegExp(`\\S.{0,${LINE_WIDTH - indent.length - 1}}(?= |$)|\\S+`, 'g');
-  return (paragraph.match(linePattern) ?? []).map((line) => `${indent}${line}`).join('\n');
+  return indent + wrapWords(paragraph, LINE_WIDTH - indent.length).join(`\n${indent}`);
 }
 
 /**

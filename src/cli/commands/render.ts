@@ -1,6 +1,11 @@
 import { join, resolve } from 'node:path';
 import { applyPlan } from '../../config/io/write-files.ts';
-import { buildMaskedPlan, explainSettings, formatPlan } from '../../config/render/masked-plan.ts';
+import {
+  buildMaskedPlan,
+  explainSettings,
+  formatPlan,
+  type SettingExplanation,
+} from '../../config/render/masked-plan.ts';
 import type { Plan } from '../../config/render/plan.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { formatFindingLine } from '../../findings/finding.ts';
@@ -14,7 +19,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { previewExamplePod } from '../example-pod.ts';
 import { loadLocalConfig } from '../load-config.ts';
-import { print, printJson, printLines, printToStderr } from '../output.ts';
+import { print, printJson, printLines, printToStderr, printWrappedLines } from '../output.ts';
 
 /**
  * Runs `zk-entrypoint render`, which prints or writes the files and the java command that the `start` command
@@ -31,9 +36,8 @@ export async function render(flags: FlagsOf<'render'>): Promise<number> {
   findingStore.subscribe((finding) => printToStderr(formatFindingLine(finding)));
   if (flags.explain) {
     const settings = explainSettings(resolution);
-    const rows = settings.map((line) => Object.values(line).map((cell) => escapeControlChars(cell)));
     if (flags.output === 'json') printJson(settings);
-    else printLines(formatColumns([['SETTING', 'VALUE', 'FROM', 'GOES TO'], ...rows], 60));
+    else printExplanations(settings);
   }
   if (config === undefined) return getRefusalExitCode(findingStore.findings);
   if (flags.explain) return 0;
@@ -43,6 +47,22 @@ export async function render(flags: FlagsOf<'render'>): Promise<number> {
   if (flags.output === 'json') printJson(plan);
   else print(formatPlan(plan));
   return 0;
+}
+
+/** Prints a table, or a short paragraph for each setting if the table is wider than the terminal. */
+function printExplanations(settings: readonly SettingExplanation[]): void {
+  const rows = settings.map((line) => Object.values(line).map((cell) => escapeControlChars(cell)));
+  const table = formatColumns([['SETTING', 'VALUE', 'FROM', 'GOES TO'], ...rows], 60);
+  const { isTTY, columns } = process.stdout;
+  if (!isTTY || table.every((line) => line.length <= columns)) printLines(table);
+  else
+    printWrappedLines(
+      settings.flatMap(({ setting, value, from, goesTo }) => [
+        `${setting} = ${value}`,
+        `    from: ${from}`,
+        `    goes to: ${goesTo}`,
+      ]),
+    );
 }
 
 /**

@@ -1,5 +1,6 @@
 import { escapeControlChars, formatColumns } from '../../util/escape.ts';
 import { pluralize } from '../../util/units.ts';
+import { wrapWords } from '../../util/wrap-words.ts';
 import {
   listFieldLabels,
   type StatusEntry,
@@ -102,16 +103,4 @@ function formatTable(
     row.map((line) => colorize(line, rowTones[index] ?? 'plain')),
   );
   return [...formatWrappedText(title, 'faint', colorize, width), ...lines];
-}
-
-/** Wraps a text at spaces. A word that is longer than a line, such as a URL, stays intact so that it can be copied. */
-function wrapWords(text: string, width: number): string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const lastLine = lines.at(-1);
-    if (lastLine !== undefined && lastLine.length + 1 + word.length <= width)
-      lines[lines.length - 1] = `${lastLine} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
 }

@@ -280,3 +280,10 @@ describe('the launcher, executed through its shebang line', () => {
     expect((await execa(link, ['--version'], options)).stdout).toMatch(/^\d+\.\d+\.\d+$/);
   });
 });
+
+it('--help does not list the internal commands, which still have their own help', async () => {
+  const { stdout } = await runEntrypoint(['--help']);
+  expect(stdout).toMatch(/^ {2}restore /m);
+  expect(stdout).not.toMatch(/plan-restart|restore-step/);
+  expect((await runEntrypoint(['restore-step', '--help'])).stdout).toContain('kubectl zk restore');
+});

@@ -65,6 +65,18 @@ describe('text output', () => {
     },
   );
 
+  it('`render --explain` fits a terminal, and prints one row per setting when its output is piped', async () => {
+    const variables = buildStandaloneEnv(createTempDirectory(), { ZK_TICK_TIME: '3000' });
+    const lines = await runInTerminal(['render', '--explain'], variables);
+    const table = lines.slice(lines.findIndex((line) => /^ZK_\w+ = /.test(line)));
+    expect(table.filter((line) => line.length > COLUMNS && line.trim().includes(' '))).toEqual([]);
+    expect(table.join('\n')).toMatch(
+      /^ZK_TICK_TIME = .*\n {4}from: variable\n {4}goes to: zoo.cfg tickTime$/m,
+    );
+    const { stdout } = await runEntrypoint(['render', '--explain'], variables);
+    expect(stdout).toMatch(/^ZK_TICK_TIME .* variable +zoo.cfg tickTime$/m);
+  });
+
   it.each(CHECK_COMMANDS)(
     'the `%s` command lists errors first, then warnings, then notes',
     async (_name, createArgs) => {
