@@ -43,26 +43,6 @@ export function createFinding(code: FindingCode, { subject, problem, remedy }: F
 }
 
 /**
- * The warnings that are based only on what one peer reports. They never become errors, because a single faulty peer
- * must not be able to keep this member from starting.
- */
-export const UNVERIFIED_PEER_WARNING_CODES = [
-  'ZK-PEER-001',
-  'ZK-PEER-002',
-  'ZK-PEER-003',
-  'ZK-PEER-007',
-  'ZK-PEER-011',
-] as const;
-
-/** Creates a warning from the unverified response of a single peer. No strict mode turns it into an error. */
-export function createUnverifiedFinding(
-  code: (typeof UNVERIFIED_PEER_WARNING_CODES)[number],
-  text: FindingText,
-): Finding {
-  return { ...createFinding(code, text), exemptFromStrict: true };
-}
-
-/**
  * Looks up an error or warning code, ignoring case. A code that only earlier versions reported resolves to the code
  * that replaced it. The result is undefined if there is no such code.
  */

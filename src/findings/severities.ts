@@ -1,6 +1,7 @@
 // The build evaluates this module and replaces it with the resulting constants (tsup.config.ts). That keeps the long
 // texts of the error catalog out of the bundles for the `start` command and the probes.
 import { type FindingCode, findingCatalog, type Severity } from './catalog.ts';
+import type { CodeDefinition } from './codes/definition.ts';
 import { retiredCodes } from './codes/retired.ts';
 
 /** The severity of every code. */
@@ -8,10 +9,10 @@ export const severities = Object.fromEntries(
   Object.entries(findingCatalog).map(([code, { severity }]) => [code, severity]),
 ) as Readonly<Record<FindingCode, Severity>>;
 
-/** The warnings that `ZK_STRICT=true` does not turn into errors. */
-export const nonStrictWarningCodes: readonly string[] = Object.entries(findingCatalog)
-  .filter(([, { severity, failsStrict }]) => severity === 'warning' && !failsStrict)
-  .map(([code]) => code);
+/** The `strict` field of the warnings that have one. */
+export const strictnessByCode: Readonly<Record<string, CodeDefinition['strict']>> = Object.fromEntries(
+  Object.entries(findingCatalog).flatMap(([code, { strict }]) => (strict ? [[code, strict]] : [])),
+);
 
 /** Maps each retired code to the code that replaced it, or to an empty string if there is none. */
 export const replacementByRetiredCode: Readonly<Record<string, string>> = Object.fromEntries(

@@ -1,10 +1,10 @@
 import type { FindingCode } from './catalog.ts';
-import { type Finding, formatFindingLine, hasErrors, UNVERIFIED_PEER_WARNING_CODES } from './finding.ts';
-import { nonStrictWarningCodes } from './severities.ts';
+import { type Finding, formatFindingLine, hasErrors } from './finding.ts';
+import { strictnessByCode } from './severities.ts';
 
 /**
- * The value of ZK_STRICT, which turns warnings into errors that prevent startup. `true` affects only the warnings that
- * are marked with `failsStrict` in the catalog. `all` affects every warning except those in NEVER_FATAL_WARNINGS.
+ * The value of ZK_STRICT, which turns warnings into errors that prevent startup. The `strict` field in the catalog says
+ * which warnings each value affects.
  */
 export type StrictMode = boolean | 'all';
 
@@ -16,25 +16,11 @@ export interface FindingPolicy {
   readonly ignoredFindings: readonly FindingCode[];
 }
 
-/** The warnings that never become errors, whatever the value of ZK_STRICT. */
-const NEVER_FATAL_WARNINGS: readonly FindingCode[] = [
-  ...UNVERIFIED_PEER_WARNING_CODES,
-  // The following warnings report an event or a temporary state, not a configuration mistake. Refusing to start because
-  // of them would keep the member from recovering.
-  'ZK-MEMORY-008',
-  'ZK-PEER-016',
-  'ZK-SPACE-005',
-  'ZK-TIMING-008',
-  'ZK-TLS-011',
-  'ZK-TLS-020',
-  'ZK-VOLUME-050',
-  'ZK-VOLUME-052',
-];
-
 /** Checks whether the strict mode turns a warning with this code into an error. */
 export function failsInStrictMode(code: FindingCode, strict: StrictMode): boolean {
-  if (strict === false || NEVER_FATAL_WARNINGS.includes(code)) return false;
-  return strict === 'all' || !nonStrictWarningCodes.includes(code);
+  return strict === 'all'
+    ? strictnessByCode[code] !== 'never'
+    : strict && strictnessByCode[code] === 'always';
 }
 
 /**

@@ -4,7 +4,7 @@ import type { CodeDefinitions } from './definition.ts';
 export const configurationCodes = {
   'ZK-CLIENT-002': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The connection limit per client address is disabled or very low',
     cause:
       '`ZK_MAX_CLIENT_CNXNS` (`maxClientCnxns`) is below 10. With 0 there is no limit, so one client can exhaust the server\'s connections. With 1 to 9, clients and probes that share an address block each other, and ZooKeeper logs "Too many connections".',
@@ -12,7 +12,7 @@ export const configurationCodes = {
   },
   'ZK-CLIENT-003': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'All four-letter commands are enabled',
     cause:
       '`ZK_4LW_WHITELIST` contains `*`. Four-letter commands need no authentication. Anyone can therefore slow the server down with `wchp` and `wchc`, or read its environment and sessions with `envi` and `dump`.',
@@ -20,7 +20,7 @@ export const configurationCodes = {
   },
   'ZK-CLIENT-004': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The AdminServer is open to the network',
     cause:
       "`ZK_ADMIN_PORT` enables ZooKeeper's AdminServer, which listens on all addresses without authentication. Since ZooKeeper 3.9 it also has commands that download and restore snapshots.",
@@ -42,7 +42,7 @@ export const configurationCodes = {
   },
   'ZK-CONFIG-003': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'fsync is disabled',
     cause:
       'With `forceSync=no`, ZooKeeper acknowledges writes before they reach the disk, so a power failure or node crash can cause data loss.',
@@ -50,7 +50,7 @@ export const configurationCodes = {
   },
   'ZK-CONFIG-004': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'ACL checks are disabled',
     cause:
       'With `skipACL=yes`, anyone who can reach the client port can read, change and delete every znode.',
@@ -107,7 +107,7 @@ export const configurationCodes = {
   },
   'ZK-PURGE-001': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'Autopurge is disabled',
     cause:
       'With `ZK_PURGE_INTERVAL=0`, ZooKeeper never deletes old snapshots and transaction logs, so they accumulate until the disk is full.',
@@ -129,7 +129,7 @@ export const configurationCodes = {
   },
   'ZK-SETTING-004': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'Unknown ZK_* variable',
     cause:
       'A variable starts with `ZK_` but is not a zk-entrypoint setting, so it has no effect. Usually its name is misspelled. The warning also appears if `ZK_SERVER_HEAP` has an invalid value.',
@@ -137,7 +137,7 @@ export const configurationCodes = {
   },
   'ZK-SETTING-005': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'A Kubernetes service link overwrote a setting',
     cause:
       'Kubernetes injects variables for every Service in the namespace. For example, a Service named `zk-client` produces `ZK_CLIENT_PORT=tcp://10.0.0.1:2181`. `ZK_CLIENT_PORT` is also the name of a zk-entrypoint setting. zk-entrypoint ignores the injected value and uses the default of that setting.',
@@ -159,7 +159,7 @@ export const configurationCodes = {
   },
   'ZK-SETTING-009': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'ZooKeeper would ignore a zoo.cfg key',
     cause:
       'A zoo.cfg key would have no effect. The key is misspelled, is not supported by the installed ZooKeeper version, or works only as a JVM system property (such as `jute.maxbuffer`).',
@@ -181,7 +181,7 @@ export const configurationCodes = {
   },
   'ZK-TIMING-001': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'syncLimit or initLimit is unusually high',
     cause:
       '`ZK_SYNC_LIMIT` is above 20 or `ZK_INIT_LIMIT` is above 200. Both count ticks, not milliseconds. With a high limit, a failed leader or a stuck follower is detected late.',
@@ -196,7 +196,7 @@ export const configurationCodes = {
   },
   'ZK-TIMING-003': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'tickTime is unusually short or long',
     cause:
       '`ZK_TICK_TIME` is outside 500 to 10000 ms. With a short tick, a garbage collection pause can trigger a leader election. With a long tick, failures are detected late.',
@@ -204,6 +204,7 @@ export const configurationCodes = {
   },
   'ZK-TIMING-008': {
     severity: 'warning',
+    strict: 'never',
     title: 'A sync with the leader takes almost as long as initLimit allows',
     cause:
       "A follower must sync with the leader within `initLimit`. Writing, transferring or storing a snapshot took more than half of that time, or a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
@@ -211,7 +212,7 @@ export const configurationCodes = {
   },
   'ZK-TIMING-007': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'A session timeout limit is unusually short or long',
     cause:
       'If a client requests a session timeout below `ZK_MIN_SESSION_TIMEOUT` or above `ZK_MAX_SESSION_TIMEOUT`, ZooKeeper silently uses that limit instead. With short limits, sessions expire during brief pauses. With long limits, the ephemeral znodes and locks of a dead client remain for a long time.',

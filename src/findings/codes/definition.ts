@@ -5,11 +5,13 @@ export type Severity = 'error' | 'warning' | 'note';
 export interface CodeDefinition {
   readonly severity: Severity;
   /**
-   * Marks a warning that `ZK_STRICT=true` turns into an error. Never set this on a new warning, because a pod that
-   * starts today must still start after an upgrade. Users who want new warnings to be errors too can set
-   * `ZK_STRICT=all`.
+   * When ZK_STRICT turns this warning into an error. By default, only `ZK_STRICT=all` does.
+   * - `always`: `ZK_STRICT=true` does too. Do not set this on a new warning, because a pod that starts today must still
+   *   start after an upgrade.
+   * - `never`: for an event or a temporary state, where a refusal would keep the member from recovering, and for the
+   *   unverified report of one peer, which must not be able to keep this member from starting.
    */
-  readonly failsStrict?: true;
+  readonly strict?: 'always' | 'never';
   /** A one-line summary without a final period. */
   readonly title: string;
   /** The condition that raises the finding, and its consequence. */

@@ -4,7 +4,7 @@ import type { CodeDefinitions } from './definition.ts';
 export const ensembleCodes = {
   'ZK-ENSEMBLE-001': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The number of voters is even, or greater than seven',
     cause:
       'An even number of voters adds no fault tolerance. For example, 3 voters survive 1 failure, and 4 voters also survive only 1. With more than 7 voters, every write waits for a large quorum.',
@@ -83,6 +83,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-001': {
     severity: 'warning',
+    strict: 'never',
     title: 'Another server reports the same server id',
     cause:
       'Another running server reports that it has the same server id as this member. This is only a warning, because a single faulty peer must not be able to block startup. If this member has data, it starts anyway. If it has no data, it ignores that peer and keeps waiting for the other members.',
@@ -90,6 +91,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-002': {
     severity: 'warning',
+    strict: 'never',
     title: 'A peer belongs to another ensemble',
     cause:
       'A host name in the server list resolves to a server that says it belongs to another ensemble. Either the host name is wrong, or its DNS record is stale. If this member has data, it starts anyway. If it has no data, it ignores that peer and keeps waiting for the other members.',
@@ -97,6 +99,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-003': {
     severity: 'warning',
+    strict: 'never',
     title: 'A peer has a different server list',
     cause:
       'Another member was started with a different server list. That is expected during a rolling update that changes the list, and for a short time after you add members. A difference that could create a second quorum is reported separately, as ZK-PEER-008 or ZK-PEER-009.',
@@ -104,7 +107,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-005': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: "This member's DNS name does not resolve to this pod",
     cause:
       'The member\'s own name did not resolve within `ZK_DNS_TIMEOUT`, or it resolves to another machine. Until the name resolves to this pod, the other members cannot connect to it, and they log `UnknownHostException` or "Cannot open channel". The server is started anyway.',
@@ -112,6 +115,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-007': {
     severity: 'warning',
+    strict: 'never',
     title: 'This member has stale data from before it was removed',
     cause:
       "A peer reports that the ensemble has been running without this member. The data on this member's volume may therefore be out of date. This happens when an old PVC is reused after scaling down and up again. If enough members return with stale data, they could form a quorum that lacks the latest writes. The warning can also appear briefly while you add members.",
@@ -140,6 +144,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-011': {
     severity: 'warning',
+    strict: 'never',
     title: "A peer's response is not signed with the peer key",
     cause:
       "Members sign the responses of their health endpoint with a shared secret, `ZK_PEER_KEY`. The response from one peer's address has no valid signature. Either that member does not have the key yet, or another program is listening at its address. With `ZK_PEER_AUTH=need`, such responses are ignored.",
@@ -161,6 +166,7 @@ export const ensembleCodes = {
   },
   'ZK-PEER-016': {
     severity: 'warning',
+    strict: 'never',
     title: 'The data of this member belongs to another history',
     cause:
       'Other voters have data that does not continue the data of this member. Usually they lost their volumes and began again with an empty database, or this volume is left over from an earlier installation. ZooKeeper would overwrite one history with the other, or mix them, so this member waits.',

@@ -18,7 +18,7 @@ export const jvmCodes = {
   },
   'ZK-DISTRIBUTION-007': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'This ZooKeeper version can lose acknowledged writes',
     cause:
       'The installed ZooKeeper version has a bug that lets a follower skip transactions in its transaction log. Other members that later sync from that server can miss the same transactions (ZOOKEEPER-4712, ZOOKEEPER-4785, ZOOKEEPER-4925).',
@@ -89,7 +89,7 @@ export const jvmCodes = {
   },
   'ZK-MEMORY-002': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'Too little memory is left outside the heap',
     cause:
       "Besides the heap, the JVM needs memory for code, threads, buffers and the garbage collector. With TLS, Netty needs memory too. The container's memory limit leaves too little for these, so the container may be OOMKilled under load.",
@@ -110,6 +110,7 @@ export const jvmCodes = {
   },
   'ZK-MEMORY-008': {
     severity: 'warning',
+    strict: 'never',
     title: 'The previous container was probably OOMKilled',
     cause:
       "The previous container exited without recording a reason. After that container started, the kernel's OOM killer killed a process on this node. In Kubernetes 1.28 and later, an OOM kill stops all processes of the container at once, so zk-entrypoint cannot write a termination message.",

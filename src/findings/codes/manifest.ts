@@ -18,7 +18,7 @@ export const manifestCodes = {
   },
   'ZK-MANIFEST-004': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The headless Service does not publish unready pods',
     cause:
       'Without `publishNotReadyAddresses`, a pod has a DNS name only while it is ready, so members cannot find each other at startup.',
@@ -26,7 +26,7 @@ export const manifestCodes = {
   },
   'ZK-MANIFEST-005': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The PodDisruptionBudget allows quorum loss',
     cause:
       'The budget allows so many simultaneous evictions that a node drain can take down a majority of the voters.',
@@ -41,7 +41,7 @@ export const manifestCodes = {
   },
   'ZK-MANIFEST-009': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The termination grace period is too short',
     cause:
       'A graceful shutdown can take as long as `terminationGracePeriodSeconds` or longer, so the kubelet could send SIGKILL before the shutdown is complete. The maximum shutdown time is the sum of the preStop hook, `ZK_STOP_WAIT`, `ZK_STOP_DELAY`, `ZK_STOP_TIMEOUT` and a margin of 2 seconds.',
@@ -49,7 +49,7 @@ export const manifestCodes = {
   },
   'ZK-MANIFEST-011': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'A liveness or startup probe depends on quorum',
     cause:
       'The probe fails whenever the ensemble has no quorum, so the kubelet would restart the healthy members during an outage.',
@@ -57,7 +57,7 @@ export const manifestCodes = {
   },
   'ZK-MANIFEST-014': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'A data directory is not on a persistent volume',
     cause:
       'The data or transaction log directory is not on a volume, or is on a volume that is deleted with the pod, such as an `emptyDir`.',
@@ -72,7 +72,7 @@ export const manifestCodes = {
   },
   'ZK-MANIFEST-016': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The server list has members without a pod',
     cause:
       '`ZK_REPLICAS` or `ZK_ENSEMBLE` includes a member for which the checked files define no pod. A member that never runs reduces fault tolerance.',

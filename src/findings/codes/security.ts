@@ -67,7 +67,7 @@ export const securityCodes = {
   },
   'ZK-TLS-008': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'A certificate expires soon',
     cause:
       'A certificate in a key store expires within 14 days, or an issuer certificate in its chain has expired. For a short-lived certificate (less than 42 days), the warning appears only in the last third of its lifetime.',
@@ -75,6 +75,7 @@ export const securityCodes = {
   },
   'ZK-TLS-011': {
     severity: 'warning',
+    strict: 'never',
     title: 'ZooKeeper has not loaded the renewed certificate',
     cause:
       "The certificate on disk differs from the one that the server presents. Kubernetes updates a Secret by replacing a symbolic link, which ZooKeeper's own certificate reloading does not detect.",
@@ -117,6 +118,7 @@ export const securityCodes = {
   },
   'ZK-TLS-020': {
     severity: 'warning',
+    strict: 'never',
     title: 'The renewed certificates are invalid and were not loaded',
     cause:
       'The mounted certificate files changed while the server was running, and the new files have an error. The server keeps using the last valid certificates, but it would fail to start after a restart.',

@@ -11,6 +11,7 @@ export const storageCodes = {
   },
   'ZK-SPACE-005': {
     severity: 'warning',
+    strict: 'never',
     title: 'The disk is almost full',
     cause:
       'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes its reserve file, which holds disk space for such emergencies (see `ZK_DISK_RESERVE`). If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
@@ -81,7 +82,7 @@ export const storageCodes = {
   },
   'ZK-VOLUME-018': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'A data directory is on ephemeral storage',
     cause:
       "A data directory is in an `emptyDir`, a tmpfs, an anonymous volume or the container's file system. Its data is lost when the pod or container is removed.",
@@ -110,7 +111,7 @@ export const storageCodes = {
   },
   'ZK-VOLUME-026': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'The remaining members may lack the latest writes',
     cause:
       'Many members were removed from the server list at once. If the remaining members were not in sync before that change, they may lack writes that the removed members acknowledged. The warning also appears if a standalone server starts with data that an ensemble member wrote.',
@@ -125,7 +126,7 @@ export const storageCodes = {
   },
   'ZK-VOLUME-028': {
     severity: 'warning',
-    failsStrict: true,
+    strict: 'always',
     title: 'This member has lost its data',
     cause:
       'The state file (zk-entrypoint.json) shows that this member has run before, but the volume has no data. If an empty member voted, it could help elect a leader that lacks acknowledged writes (ZOOKEEPER-261). This member therefore waits until the other members have quorum, and then syncs from them.',
@@ -168,6 +169,7 @@ export const storageCodes = {
   },
   'ZK-VOLUME-050': {
     severity: 'warning',
+    strict: 'never',
     title: 'This member is on hold',
     cause:
       'The command `zk-entrypoint hold` has put this member in maintenance mode. The container runs without ZooKeeper, so that you can repair or restore the volume. The member stays in maintenance mode across restarts.',
@@ -182,6 +184,7 @@ export const storageCodes = {
   },
   'ZK-VOLUME-052': {
     severity: 'warning',
+    strict: 'never',
     title: 'Corrupt data was moved aside',
     cause:
       "This member's data was corrupt. Because `ZK_REPAIR=quorum` is set, zk-entrypoint moved the data to the zk-entrypoint.set-aside directory, and the member syncs from the other members. The directory keeps the data from the two most recent repairs.",

@@ -1,6 +1,6 @@
 import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
 import { quorumSize } from '../../config/ensemble/member.ts';
-import { createFinding, createUnverifiedFinding, type Finding } from '../../findings/finding.ts';
+import { createFinding, type Finding } from '../../findings/finding.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { pluralize } from '../../util/units.ts';
 import type { MemberStatus } from '../member-status.ts';
@@ -31,7 +31,7 @@ export function findSignatureProblems(
     const problem = signature && `the peer ${describeSignatureProblem(signature)} and ${consequence}`;
     return problem === undefined
       ? []
-      : [createUnverifiedFinding('ZK-PEER-011', { subject: member.host, problem, remedy })];
+      : [createFinding('ZK-PEER-011', { subject: member.host, problem, remedy })];
   });
 }
 
@@ -74,13 +74,13 @@ function* findConflicts(
   hasWildcardAddress: boolean,
 ): Generator<Finding> {
   if (isOtherEnsemble(getReportedEnsembleName(status), getReportedEnsembleName(self)))
-    return yield createUnverifiedFinding('ZK-PEER-002', {
+    return yield createFinding('ZK-PEER-002', {
       subject,
       problem: `the peer is a member of the ensemble ${formatReportedEnsemble(status)}, but this server belongs to ${formatReportedEnsemble(self)}`,
       remedy: 'correct ZK_ENSEMBLE, ZK_DOMAIN or ZK_CLUSTER_NAME',
     });
   if (status.id === self.id)
-    return yield createUnverifiedFinding('ZK-PEER-001', {
+    return yield createFinding('ZK-PEER-001', {
       subject,
       problem: `the peer has the same server id as this member (${status.id})`,
       remedy: 'assign a unique server id to each member',
@@ -92,7 +92,7 @@ function* findConflicts(
   // Warn if this member has data but was not a voter when the peer last served. This member may have been
   // removed and have come back with its old volume. It would then vote with stale data.
   if (bothHaveData && self.voters.includes(self.id) && !status.known.includes(self.id))
-    yield createUnverifiedFinding('ZK-PEER-007', {
+    yield createFinding('ZK-PEER-007', {
       subject,
       problem: `the peer last served with the voters ${status.known.join(', ')}, which do not include this member, but this member has data`,
       remedy:
@@ -107,7 +107,7 @@ function* findConflicts(
       .join();
   const hasSameServers = normalizeServers(status) === normalizeServers(self);
   if (!hasSameServers || !sameVoters(status.voters, self.voters))
-    yield createUnverifiedFinding('ZK-PEER-003', {
+    yield createFinding('ZK-PEER-003', {
       subject,
       problem: `the peer was started with ${escapeControlChars(status.servers.join(' '), MAX_SERVER_LIST_LENGTH) || 'no server list'}, but this server with ${self.servers.join(' ')}`,
       remedy:

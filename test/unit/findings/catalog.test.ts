@@ -71,10 +71,15 @@ describe('the catalog of error, warning and note codes', () => {
     },
   );
 
+  it("the warnings that rest on one peer's unverified report never become errors", () => {
+    const codes = ['ZK-PEER-001', 'ZK-PEER-002', 'ZK-PEER-003', 'ZK-PEER-007', 'ZK-PEER-011'] as const;
+    expect(codes.filter((code) => findingCatalog[code].strict !== 'never')).toEqual([]);
+  });
+
   // Never add a code to the list below. After an upgrade, the new error could stop a pod with ZK_STRICT=true
   // from starting.
   it('the list of warnings that ZK_STRICT=true turns into errors stays fixed, so an upgrade cannot stop a pod from starting', () => {
-    expect(sortedCodes.filter((code) => findingCatalog[code].failsStrict)).toEqual([
+    expect(sortedCodes.filter((code) => findingCatalog[code].strict === 'always')).toEqual([
       'ZK-CLIENT-002',
       'ZK-CLIENT-003',
       'ZK-CLIENT-004',

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ignoredCodesType } from '../../../src/config/settings/definitions/supervisor.ts';
 import { readSettings } from '../../../src/config/settings/read.ts';
 import type { FindingCode } from '../../../src/findings/catalog.ts';
-import { createFinding, createUnverifiedFinding, type Finding } from '../../../src/findings/finding.ts';
+import { createFinding, type Finding } from '../../../src/findings/finding.ts';
 import { applyFindingPolicy, type FindingPolicy, FindingStore } from '../../../src/findings/store.ts';
 
 const MESSAGE = { subject: 'x', problem: 'the value is y', remedy: 'do z' };
@@ -91,7 +91,7 @@ describe('ZK_STRICT', () => {
     ['all', 'a warning of the fixed set', warning, 'error'],
     ['all', 'a newer warning', createFinding('ZK-JVM-007', MESSAGE), 'error'],
     ['ALL', 'a newer warning', createFinding('ZK-JVM-007', MESSAGE), 'error'],
-    ['all', 'the unverified report of one peer', createUnverifiedFinding('ZK-PEER-001', MESSAGE), 'warning'],
+    ['all', 'the unverified report of one peer', createFinding('ZK-PEER-001', MESSAGE), 'warning'],
     ['all', 'a member on hold', createFinding('ZK-VOLUME-050', MESSAGE), 'warning'],
     ['all', 'an earlier OOM kill', createFinding('ZK-MEMORY-008', MESSAGE), 'warning'],
     ['all', 'a note', note, 'note'],
