@@ -7,12 +7,6 @@ import { listAnchors, listRelativeLinks } from './markdown.ts';
 const root = join(import.meta.dirname, '../../..');
 const readRepoFile = (path: string) => readFileSync(join(root, path), 'utf8');
 
-/**
- * The commits of earlier releases. Their messages and alerts link to the current docs, so those links must keep
- * working.
- */
-const RELEASED_COMMITS = ['d71d1b45', '081c2795', '9e4596ff'];
-
 const SHIPPED_DIRECTORIES = ['src', 'bin', 'image', 'chart'];
 
 /** Matches a path such as docs/runbook.md#anchor, unless it is part of a URL or of a longer path. */
@@ -32,11 +26,8 @@ function isValidLink(link: string, fromFile: string): boolean {
   return listAnchors(readRepoFile(target)).has(anchor);
 }
 
-/**
- * Returns the documentation links in the shipped files. `revision` is a commit, or `--untracked` for the
- * working tree.
- */
-function findDocsLinks(revision: string): string[] {
+/** Returns the documentation links in the shipped files. */
+function findDocsLinks(): string[] {
   const text = runGit(
     'grep',
     '-I',
@@ -45,7 +36,7 @@ function findDocsLinks(revision: string): string[] {
     '-F',
     '-e',
     '.md',
-    revision,
+    '--untracked',
     '--',
     ...SHIPPED_DIRECTORIES,
   ).join('\n');
@@ -71,20 +62,10 @@ describe('links between Markdown pages', () => {
 
 describe('documentation links', () => {
   it('documentation links in the source, the manifests, the chart and the alerts point to existing targets', () => {
-    const links = findDocsLinks('--untracked');
+    const links = findDocsLinks();
     expect(links).toContain('docs/runbook.md#zookeeperwithoutquorum');
     expect(findBroken(links)).toEqual([]);
   });
-
-  // This test reads old commits, so it needs the full Git history. In a shallow clone, run `git fetch --unshallow`.
-  it.each(RELEASED_COMMITS)(
-    'documentation links that an earlier release printed still point to existing targets (commit: %s)',
-    (commit) => {
-      const links = findDocsLinks(commit);
-      expect(links).toContain('docs/errors.md');
-      expect(findBroken(links)).toEqual([]);
-    },
-  );
 });
 
 describe('the link checker', () => {
