@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig, type Options } from 'tsup';
+import { generateNotices, listPackageDirectories } from './scripts/generate/notices.ts';
 import * as severityTables from './src/findings/severities.ts';
 
 type Plugin = NonNullable<Options['esbuildPlugins']>[number];
@@ -46,6 +47,19 @@ const inlineSeverities: Plugin = {
   },
 };
 
+/** Writes the licenses of the bundled packages next to the bundles, because they must accompany every copy. */
+const writeNotices: Plugin = {
+  name: 'write-notices',
+  setup({ onEnd, initialOptions: { outdir = 'dist' } }) {
+    onEnd(({ metafile }) => {
+      if (metafile === undefined) return; // The build has failed.
+      const notices = generateNotices(listPackageDirectories(Object.keys(metafile.inputs)));
+      mkdirSync(outdir, { recursive: true });
+      writeFileSync(join(outdir, 'THIRD-PARTY-NOTICES.txt'), notices);
+    });
+  },
+};
+
 /**
  * Builds three self-contained bundles, so that the package has no runtime dependencies: the full CLI, and smaller
  * ones for `start` and for the probes, which save memory in every container.
@@ -64,9 +78,9 @@ export default defineConfig({
   noExternal: [/.*/],
   splitting: false,
   minify: true,
-  // The metafile lists the bundled packages, from which the image's SBOM is generated.
+  // The metafile lists the bundled packages, for the license notices, the SBOM and the vulnerability scan.
   metafile: true,
-  esbuildPlugins: [stubUnusedPino, inlineSeverities, packageVersionOnly],
+  esbuildPlugins: [stubUnusedPino, inlineSeverities, packageVersionOnly, writeNotices],
   // Compile import() to require(), because bin/compiled.js runs the bundles without an ES module loader.
   esbuildOptions(options) {
     options.supported = { ...options.supported, 'dynamic-import': false };

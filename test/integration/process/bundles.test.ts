@@ -50,6 +50,17 @@ describe('the JavaScript bundles in dist/', () => {
     expect(packagesIn('probe')).toEqual([]);
   });
 
+  it('the npm package has a license notice for every bundled package', () => {
+    const sections = readFileSync(distPath('THIRD-PARTY-NOTICES.txt'), 'utf8').split(/^={80}\n/m);
+    for (const name of ['main', 'start'].flatMap(packagesIn))
+      expect(
+        sections.find((text) => text.startsWith(`${name} `)),
+        name,
+      ).toMatch(/copyright/i);
+    const { files } = JSON.parse(readFileSync(distPath('../package.json'), 'utf8'));
+    expect(files).toContain('dist/THIRD-PARTY-NOTICES.txt');
+  });
+
   it('to save memory, the supervisor bundle (start.cjs) does not load Node modules that only optional features need', () => {
     const optional = ['tls', 'zlib', 'dns', 'cluster', 'inspector', 'worker_threads', 'http'];
     const loaded = loadedBy('start');
