@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inflateRawSync } from 'node:zlib';
+import { readZipFiles } from './lib/zip.mjs';
 
 const RECORDED_KEYS_FILE = join(import.meta.dirname, '../test/fixtures/zookeeper-keys.txt');
 
@@ -48,36 +48,9 @@ interface ClassFile {
   readonly bytecode: Buffer;
 }
 
-/** Reads the classes of a jar through its central directory (PKWARE's APPNOTE, 4.3.12). */
 function readJarClasses(zip: Buffer): ClassFile[] {
-  const endRecordOffset = zip.lastIndexOf('PK\x05\x06');
-  const classes: ClassFile[] = [];
-  let position = zip.readUInt32LE(endRecordOffset + 16);
-  for (
-    let remainingEntries = zip.readUInt16LE(endRecordOffset + 10);
-    remainingEntries > 0;
-    remainingEntries--
-  ) {
-    const [nameBytes, extraBytes, commentBytes] = [28, 30, 32].map((offset) =>
-      zip.readUInt16LE(position + offset),
-    ) as [number, number, number];
-    const name = zip.toString('latin1', position + 46, position + 46 + nameBytes);
-    if (name.endsWith('.class'))
-      classes.push({ name: name.slice(0, -6), bytecode: readZipEntry(zip, position) });
-    position += 46 + nameBytes + extraBytes + commentBytes;
-  }
-  return classes;
-}
-
-function readZipEntry(zip: Buffer, position: number): Buffer {
-  const localHeaderOffset = zip.readUInt32LE(position + 42);
-  const dataOffset =
-    localHeaderOffset +
-    30 +
-    zip.readUInt16LE(localHeaderOffset + 26) +
-    zip.readUInt16LE(localHeaderOffset + 28);
-  const storedBytes = zip.subarray(dataOffset, dataOffset + zip.readUInt32LE(position + 20));
-  return zip.readUInt16LE(position + 10) === 8 ? inflateRawSync(storedBytes) : storedBytes;
+  const files = readZipFiles(zip, (name) => name.endsWith('.class'));
+  return files.map(({ name, content }) => ({ name: name.slice(0, -'.class'.length), bytecode: content }));
 }
 
 /**

@@ -1,6 +1,6 @@
 # Pushing the tag v1.2.3 releases version 1.2.3, which must match package.json. The workflow publishes the npm package,
-# the chart, the signed images with their SBOMs, and the single executables for amd64 and arm64. CONTRIBUTING.md has the
-# steps.
+# the chart, the signed images with their SBOMs, and the single executables for amd64 and arm64. Nothing is published
+# until all of them have been built and checked. CONTRIBUTING.md has the steps.
 name: release
 on:
   push:
@@ -11,6 +11,9 @@ env:
   # These repository variables set the registry and the image name in that registry.
   REGISTRY: ${{ vars.REGISTRY }}
   IMAGE: ${{ vars.REGISTRY }}/${{ vars.IMAGE }}
+  # The ZooKeeper in the images, and the checksum of its binary tarball in the Apache archive.
+  ZOOKEEPER_VERSION: 3.9.7
+  ZOOKEEPER_SHA512: 69ce6bf0b6df9a9ecdf080bdc15758eef97ef176a88f1408214f2327fe6e5349fedf738031977e6fc2f52cb636b45779653389a6bfda75be9c82dd3e72f24f25
 jobs:
   version:
     runs-on: ubuntu-24.04
@@ -32,10 +35,14 @@ jobs:
         run: |
           [[ $IMAGE =~ ^[a-z0-9.:-]+/[a-z0-9][a-z0-9._/-]*$ ]] ||
             { echo "::error::Set the repository variables REGISTRY and IMAGE, in lowercase"; exit 1; }
-          npm view "$(node -p 'require("./package.json").name')" name || [ "$HAS_NPM_TOKEN" = true ] ||
-            { echo "::error::The package is not on npm yet, so this release needs the secret NPM_TOKEN"; exit 1; }
-        env:
-          HAS_NPM_TOKEN: ${{ secrets.NPM_TOKEN != '' }}
+          name=$(node -p 'require("./package.json").name')
+          versions=$(npm view "$name" versions --json) ||
+            { echo "::error::$name is not on npm yet: publish a first version by hand, and add the trusted publisher"; exit 1; }
+          [[ $versions != *"\"${GITHUB_REF_NAME#v}\""* ]] ||
+            { echo "::error::npm already has this version of $name"; exit 1; }
+  audit:
+    needs: version
+    uses: ./.github/workflows/audit.yml
   test:
     needs: version
     uses: ./.github/workflows/test.yml
@@ -43,7 +50,7 @@ jobs:
     needs: version
     uses: ./.github/workflows/cluster.yml
   binary:
-    needs: [test, cluster]
+    needs: version
     strategy:
       matrix:
         include:
@@ -51,10 +58,8 @@ jobs:
           - { arch: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 20
-    permissions:
-      contents: read
-      id-token: write
-      attestations: write
+    env:
+      NAME: zk-entrypoint-linux-${{ matrix.arch }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -64,18 +69,16 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: scripts/build-binary
-      - run: mv build/zk-entrypoint "zk-entrypoint-linux-$ARCH" && sha256sum "zk-entrypoint-linux-$ARCH" >"zk-entrypoint-linux-$ARCH.sha256"
-        env:
-          ARCH: ${{ matrix.arch }}
-      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
-        with:
-          subject-path: zk-entrypoint-linux-${{ matrix.arch }}
+      - run: |
+          mv build/zk-entrypoint "$NAME"
+          mv build/THIRD-PARTY-NOTICES.txt "$NAME.THIRD-PARTY-NOTICES.txt"
+          sha256sum "$NAME" >"$NAME.sha256"
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: binary-${{ matrix.arch }}
           path: zk-entrypoint-linux-*
   image:
-    needs: [version, test, cluster]
+    needs: version
     strategy:
       matrix:
         include:
@@ -83,36 +86,38 @@ jobs:
           - { arch: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
-    permissions:
-      contents: read
-      packages: write
+    env:
+      VERSION: ${{ needs.version.outputs.version }}
+      ARCH: ${{ matrix.arch }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
-      - run: docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-        env:
-          TOKEN: ${{ github.token }}
-      - run: |
-          scripts/build-image --engine docker --tag "$IMAGE:$VERSION-$ARCH"
-          docker push "$IMAGE:$VERSION-$ARCH"
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 24
+      - name: Build the images, which includes a sanity check of a running server
+        run: |
+          home=$(scripts/fetch-zookeeper --release "$ZOOKEEPER_VERSION" --sha512 "$ZOOKEEPER_SHA512")
+          scripts/build-image --engine docker --release "$home" --tag "$IMAGE:$VERSION-$ARCH"
           for variant in plain root; do
             docker tag "$IMAGE:$VERSION-$ARCH-$variant" "$IMAGE:$VERSION-$variant-$ARCH"
-            docker push "$IMAGE:$VERSION-$variant-$ARCH"
           done
-          scripts/build-image --engine docker --target backup --tag "$IMAGE:$VERSION-backup-$ARCH"
-          docker push "$IMAGE:$VERSION-backup-$ARCH"
-        env:
-          VERSION: ${{ needs.version.outputs.version }}
-          ARCH: ${{ matrix.arch }}
-  publish:
-    needs: [version, binary, image]
+      - run: scripts/build-image --engine docker --target backup --tag "$IMAGE:$VERSION-backup-$ARCH"
+      - name: Save the images and the SBOM
+        run: |
+          docker run --rm "$IMAGE:$VERSION-$ARCH" cat /usr/share/sbom/zk-entrypoint.cdx.json >"sbom-$ARCH.cdx.json"
+          docker save --output "images-$ARCH.tar" "$IMAGE:$VERSION"{,-plain,-root,-backup}"-$ARCH"
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: image-${{ matrix.arch }}
+          path: |
+            images-*.tar
+            sbom-*.cdx.json
+  package:
+    needs: version
     runs-on: ubuntu-24.04
     timeout-minutes: 15
-    permissions:
-      contents: write
-      packages: write
-      id-token: write
     env:
       VERSION: ${{ needs.version.outputs.version }}
     steps:
@@ -126,74 +131,101 @@ jobs:
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       - run: npm ci
-      - name: Point the chart and the alerts at the image and the runbook of this release
+      - name: Point the chart, the alerts and the package at this release
         run: |
+          address=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
           node scripts/generate/prepare-release.ts --image "$IMAGE:$VERSION" \
-            --runbook-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/runbook.md"
-      - name: Package the chart, which has the version of package.json
-        run: '"$(scripts/fetch-tool helm)" package chart'
-      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-      - run: docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-        env:
-          TOKEN: ${{ github.token }}
-      - name: Create and sign the multi-architecture images, and attest their SBOMs
+            --runbook-url "$address/blob/$GITHUB_REF_NAME/docs/runbook.md"
+          npm pkg set "repository.url=git+$address.git" "homepage=$address#readme" "bugs.url=$address/issues"
+      - name: Pack the chart, the npm package, the alerts and the release notes
         run: |
-          for name in "$IMAGE:$VERSION" "$IMAGE:$VERSION-plain" "$IMAGE:$VERSION-root" "$IMAGE:$VERSION-backup"; do
-            docker buildx imagetools create --tag "$name" "$name-amd64" "$name-arm64"
-            digest=$(docker buildx imagetools inspect "$name" --format '{{ .Manifest.Digest }}')
-            cosign sign --yes --recursive "$IMAGE@$digest"
-          done
-          for arch in amd64 arm64; do
-            docker pull --platform "linux/$arch" "$IMAGE:$VERSION-$arch"
-            container=$(docker create --platform "linux/$arch" "$IMAGE:$VERSION-$arch")
-            docker cp "$container:$SBOM" "sbom-$arch.cdx.json"
-            docker rm "$container"
-            cosign attest --yes --type cyclonedx --predicate "sbom-$arch.cdx.json" \
-              "$IMAGE@$(docker buildx imagetools inspect "$IMAGE:$VERSION-$arch" --format '{{ .Manifest.Digest }}')"
-          done
-        env:
-          SBOM: /usr/share/sbom/zk-entrypoint.cdx.json
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+          mkdir out
+          "$(scripts/fetch-tool helm)" package chart --destination out
+          npm pack --pack-destination out
+          cp image/monitoring/{zookeeper-rules,prometheus-rule}.yaml out/
+          awk -v section="## [$VERSION]" 'index($0, section) == 1 { on = 1; next } on && /^## \[/ { exit } on' CHANGELOG.md >out/notes.md
+      - name: Check that the chart has the release's version, and that the npm package installs and runs
+        run: |
+          test -f "out/zookeeper-$VERSION.tgz"
+          npm install --prefix "$RUNNER_TEMP/installed" "./out/zk-entrypoint-$VERSION.tgz"
+          "$RUNNER_TEMP/installed/node_modules/.bin/zk-entrypoint" render
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          pattern: binary-*
-          merge-multiple: true
-      - name: Create the GitHub release with the notes from the changelog
-        run: |
-          awk -v section="## [$VERSION]" 'index($0, section) == 1 { on = 1; next } on && /^## \[/ { exit } on' CHANGELOG.md >notes.md
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "$VERSION" --notes-file notes.md \
-            zk-entrypoint-linux-* sbom-*.cdx.json zookeeper-*.tgz image/monitoring/{zookeeper-rules,prometheus-rule}.yaml
-        env:
-          GH_TOKEN: ${{ github.token }}
-  # An npm version cannot be published twice, so this job runs after everything else has succeeded.
-  npm:
-    needs: [version, publish]
+          name: package
+          path: out/*
+  # The first job that publishes anything. It can be repeated, and it leaves the GitHub release as a draft.
+  stage:
+    needs: [version, audit, test, cluster, binary, image, package]
     runs-on: ubuntu-24.04
-    timeout-minutes: 15
+    timeout-minutes: 30
     permissions:
-      contents: read
+      attestations: write
+      contents: write
       id-token: write
+      packages: write
     env:
       VERSION: ${{ needs.version.outputs.version }}
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
-          persist-credentials: false
+          merge-multiple: true
+      - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
+      - run: for arch in amd64 arm64; do docker load --input "images-$arch.tar"; done
+      - run: docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+        env:
+          TOKEN: ${{ github.token }}
+      - name: Draft the GitHub release with the notes from the changelog
+        run: |
+          gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes-file notes.md
+          gh release upload "$GITHUB_REF_NAME" --clobber \
+            zk-entrypoint-linux-* sbom-*.cdx.json zookeeper-*.tgz {zookeeper-rules,prometheus-rule}.yaml
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-path: |
+            zk-entrypoint-linux-amd64
+            zk-entrypoint-linux-arm64
+      - name: Push and sign the multi-architecture images, and attest their SBOMs
+        run: |
+          digest_of() { docker buildx imagetools inspect "$1" --format '{{ .Manifest.Digest }}'; }
+          for name in "$IMAGE:$VERSION"{,-plain,-root,-backup}; do
+            docker push "$name-amd64"
+            docker push "$name-arm64"
+            docker buildx imagetools create --tag "$name" "$name-amd64" "$name-arm64"
+            cosign sign --yes --recursive "$IMAGE@$(digest_of "$name")"
+          done
+          for arch in amd64 arm64; do
+            cosign attest --yes --type cyclonedx --predicate "sbom-$arch.cdx.json" "$IMAGE@$(digest_of "$IMAGE:$VERSION-$arch")"
+          done
+  # An npm version cannot be published twice, so this job runs after all others that can fail for their content.
+  npm:
+    needs: [version, stage]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      id-token: write # npm authenticates this workflow as a trusted publisher.
+    env:
+      VERSION: ${{ needs.version.outputs.version }}
+    steps:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
-      - run: npm ci
-      - run: npm run build
-      - name: Point the chart and the alerts at the image and the runbook of this release
-        run: |
-          node scripts/generate/prepare-release.ts --image "$IMAGE:$VERSION" \
-            --runbook-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/runbook.md"
-      - name: Publish with provenance that names this repository
-        run: |
-          address=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
-          npm pkg set "repository.url=git+$address.git" "homepage=$address#readme" "bugs.url=$address/issues"
-          npm install --global npm@11
-          npm publish --provenance --access public
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+        with:
+          name: package
+      - run: npm install --global npm@11
+      - run: npm publish "./zk-entrypoint-$VERSION.tgz" --provenance --access public
+  announce:
+    needs: npm
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: write
+    steps:
+      - run: gh release edit "$GITHUB_REF_NAME" --draft=false
         env:
-          # Only for the first release: a trusted publisher can be configured only for a package that exists (npm/cli#8544).
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}

@@ -32,6 +32,7 @@ jobs:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: sh .github/delegate-cgroups.sh
       - run: apt-get update
       - run: .ci/run --no-cluster # cluster.yml runs those tests on kind
   long:
@@ -64,6 +65,7 @@ jobs:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: sh .github/delegate-cgroups.sh
       - run: apt-get update
       - run: npm ci
       - run: npm run build

@@ -6,9 +6,11 @@ me=${me:-${0##*/}}
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 cache=${ZK_ENTRYPOINT_CACHE:-$repo/.cache}
 case $cache in /*) ;; *) cache=$PWD/$cache ;; esac
-# The tested ZooKeeper versions, oldest first. 3.9 stands for the newest 3.9.x.
+# The ZooKeeper version that the scripts use unless told otherwise. A series such as 3.9 stands for its newest version.
+default_release=3.9
+# The tested ZooKeeper versions, oldest first.
 # shellcheck disable=SC2034
-releases='3.4.13 3.8.0 3.9.3 3.9'
+releases="3.4.13 3.8.0 3.9.3 $default_release"
 
 # Prints a message on stderr, prefixed with the name of the script.
 say() { printf '%s: %s\n' "$me" "$*" >&2; }
@@ -150,25 +152,15 @@ sha512_is() { # SUM FILE
 # Extracts one file from a zip archive. It uses Node.js, because a minimal Debian has no unzip.
 unzip_member() { # ARCHIVE MEMBER TARGET
   # shellcheck disable=SC2016 # The text is JavaScript.
-  node -e '
-const { readFileSync, writeFileSync } = require("node:fs");
-const [archive, member, target] = process.argv.slice(1);
-const zip = readFileSync(archive);
-let at = zip.readUInt32LE(zip.lastIndexOf("PK\x05\x06", undefined, "latin1") + 16);
-while (zip.readUInt32LE(at) === 0x02014b50) {
-  const [name, extra, comment] = [28, 30, 32].map((place) => zip.readUInt16LE(at + place));
-  if (zip.toString("utf8", at + 46, at + 46 + name) === member) {
-    const local = zip.readUInt32LE(at + 42);
-    const from = local + 30 + zip.readUInt16LE(local + 26) + zip.readUInt16LE(local + 28);
-    const packed = zip.subarray(from, from + zip.readUInt32LE(at + 20));
-    writeFileSync(target, zip.readUInt16LE(at + 10) === 8 ? require("node:zlib").inflateRawSync(packed) : packed);
-    process.exit(0);
-  }
-  at += 46 + name + extra + comment;
-}
-console.error(`${archive} does not contain ${member}`);
-process.exit(1);
-' "$@"
+  node --input-type=module -e '
+import { readFileSync, writeFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+const [reader, archive, member, target] = process.argv.slice(1);
+const { readZipFiles } = await import(pathToFileURL(reader));
+const [file] = readZipFiles(readFileSync(archive), (name) => name === member);
+if (file) writeFileSync(target, file.content);
+else console.error(`${archive} does not contain ${member}`), process.exit(1);
+' "$repo/scripts/lib/zip.mjs" "$@"
 }
 
 # Downloads Debian packages (NAME or NAME/SUITE) and unpacks them into one tree. apt provides the URLs and signed

@@ -13,7 +13,7 @@ set_up() { # [RELEASE]
   export PATH=$repo/node_modules/.bin:$PATH
   build_program
   JAVA_HOME=$(scripts/fetch-java)
-  ZK_HOME=$(scripts/fetch-zookeeper --release "${1:-3.9}")
+  ZK_HOME=$(scripts/fetch-zookeeper --release "${1:-$default_release}")
   export JAVA_HOME ZK_HOME
 }
 
@@ -35,7 +35,7 @@ link_node() {
 }
 
 build_program() {
-  if [ -f dist/main.cjs ] && [ -f dist/start.cjs ] && [ -f dist/probe.cjs ]; then
+  if [ -f dist/main.cjs ] && [ -f dist/start.cjs ] && [ -f dist/probe.cjs ] && [ -f dist/THIRD-PARTY-NOTICES.txt ]; then
     [ -n "$(find src package.json tsup.config.ts -newer dist/main.cjs | head -n 1)" ] || return 0
   fi
   say "building the program"
