@@ -1,5 +1,4 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 
 /** The address of one member. As with pods, each member has its own IP address and all use the same ports. */
@@ -66,7 +65,8 @@ export function createEntrypointLauncher(
       ZK_CONF_DIR: join(directory, 'conf'),
       ZK_HEAP_SIZE: HEAP_SIZE,
       ZK_TICK_TIME: String(TICK_TIME_MS),
-      ZK_USER: userInfo().username,
+      // Only root switches to ZK_USER. Any other user may have no name.
+      ZK_USER: 'root',
       ZK_HEALTH_PORT: String(ports.healthPort),
       ZK_HEALTH_ADDRESS: ports.host,
       // Tests often stop all members at once, so a stopping member must not wait for the other members.

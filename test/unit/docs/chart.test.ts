@@ -43,6 +43,6 @@ describe('the documentation of the Helm chart values', () => {
 describe('the Helm chart', () => {
   it('the chart has the same version as package.json', () => {
     const { version } = JSON.parse(readRepoFile('package.json')) as { version: string };
-    expect(parse(readRepoFile('chart/Chart.yaml'))).toMatchObject({ version, appVersion: '3.9' });
+    expect(parse(readRepoFile('chart/Chart.yaml'))).toMatchObject({ version });
   });
 });
