@@ -52,7 +52,9 @@ COPY image/libexec /opt/zookeeper/libexec.drop-in
 COPY image/finish.sh image/archive.sh /tmp/
 COPY --from=java /certificates /tmp/certificates
 COPY scripts/generate/sbom.ts package-lock.json /tmp/sbom/
+COPY scripts/lib/zip.mjs /tmp/lib/
 COPY --from=stage /dist/metafile-cjs.json /tmp/sbom/
+COPY --from=stage /stage/licenses /usr/share/doc/zk-entrypoint
 
 ENV PATH=/usr/local/bin:/opt/zookeeper/bin:/opt/java/bin:/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin \
     JAVA_HOME=/opt/java \

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Starts and stops ZooKeeper once, and saves the loaded classes in a class data sharing (CDS) archive that speeds up
-# later startups. It takes the same environment variables as `zk-entrypoint start`. CERTIFICATES is a directory with
-# tls.crt, tls.key and ca.crt, or - for a server without TLS.
+# later startups. It takes the same environment variables as `zk-entrypoint start`, except for ports and
+# addresses. CERTIFICATES is a directory with tls.crt, tls.key and ca.crt, or - for a server without TLS.
 # Usage: archive.sh ARCHIVE CERTIFICATES
 set -euo pipefail
 archive=$1 certificates=$2 program=${PROGRAM:-zk-entrypoint}
@@ -11,15 +11,24 @@ fail() {
   echo "build: $*: $(tail -n 5 "$log_file")" >&2
   exit 1
 }
-if [ "$certificates" != - ]; then export ZK_CLIENT_TLS_DIR=$certificates ZK_CLIENT_TLS=both; fi
+
+# An image build shares the host's network, where another ZooKeeper may be running. Use three unused ports below the
+# ephemeral range, on loopback.
+is_port_used() { grep -qs "$(printf ':%04X ' "$1")" /proc/net/tcp /proc/net/tcp6; }
+port=$((10000 + RANDOM % 10000))
+while is_port_used "$port" || is_port_used $((port + 1)) || is_port_used $((port + 2)); do port=$((port + 3)); done
+export ZK_CLIENT_ADDRESS=127.0.0.1 ZK_CLIENT_PORT=$port ZK_HEALTH_ADDRESS=127.0.0.1 ZK_HEALTH_PORT=$((port + 1))
+if [ "$certificates" != - ]; then
+  export ZK_CLIENT_TLS_DIR=$certificates ZK_CLIENT_TLS=both ZK_SECURE_CLIENT_PORT=$((port + 2))
+fi
 rm -f "$archive"
 JVMFLAGS="-XX:ArchiveClassesAtExit=$archive" "$program" start >"$log_file" 2>&1 &
 supervisor=$!
 trap 'kill -TERM "$supervisor" 2>/dev/null || true' EXIT
 # ZooKeeper responds to ruok shortly before it serves clients, so wait for both checks.
 for _ in $(seq 300); do
+  kill -0 "$supervisor" 2>/dev/null || fail 'ZooKeeper exited'
   if "$program" ready >/dev/null 2>&1 && "$program" status >/dev/null 2>&1; then break; fi
-  kill -0 "$supervisor" 2>/dev/null || break
   sleep 0.1
 done
 "$program" ready >/dev/null || fail 'ZooKeeper did not start'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { inflateRawSync } from 'node:zlib';
+import { readZipFiles } from '../lib/zip.mjs';
 
 /** One entry of the image's software bill of materials (SBOM), in CycloneDX format. */
 interface Component {
@@ -48,28 +48,10 @@ export function listBundledPackages(
   });
 }
 
-/** Reads the pom.properties files that Maven stores in a jar. The format is in PKWARE's APPNOTE.TXT, section 4.3. */
+/** Reads the pom.properties files that Maven stores in a jar. */
 function readMavenProperties(zip: Buffer): string[] {
-  const pomTexts: string[] = [];
-  let entryOffset = zip.readUInt32LE(zip.lastIndexOf('PK\x05\x06') + 16);
-  while (zip.readUInt32LE(entryOffset) === 0x02014b50) {
-    const nameEndOffset = entryOffset + 46 + zip.readUInt16LE(entryOffset + 28);
-    if (
-      /^META-INF\/maven\/.+\/pom\.properties$/.test(zip.toString('utf8', entryOffset + 46, nameEndOffset))
-    ) {
-      const localHeaderOffset = zip.readUInt32LE(entryOffset + 42);
-      const dataOffset =
-        localHeaderOffset +
-        30 +
-        zip.readUInt16LE(localHeaderOffset + 26) +
-        zip.readUInt16LE(localHeaderOffset + 28);
-      const data = zip.subarray(dataOffset, dataOffset + zip.readUInt32LE(entryOffset + 20));
-      const isDeflated = zip.readUInt16LE(entryOffset + 10) === 8;
-      pomTexts.push((isDeflated ? inflateRawSync(data) : data).toString('latin1').replaceAll('\r', ''));
-    }
-    entryOffset = nameEndOffset + zip.readUInt16LE(entryOffset + 30) + zip.readUInt16LE(entryOffset + 32);
-  }
-  return pomTexts;
+  const files = readZipFiles(zip, (name) => /^META-INF\/maven\/.+\/pom\.properties$/.test(name));
+  return files.map(({ content }) => content.toString('latin1').replaceAll('\r', ''));
 }
 
 /** The Maven groups of jars in ZooKeeper's distributions that may have no pom.properties. */

@@ -37,8 +37,11 @@ describe.each([
           lines: true,
         })
       ).stdout;
-    const lines = [...(await listCommands()), ...(await listCommands('--target', 'backup'))];
-    expect(lines).toHaveLength(4);
+    const lines = [
+      ...(await listCommands()),
+      ...(await listCommands('--target', 'backup', '--platform', 'linux/arm64')),
+    ];
+    expect(lines.map((line) => line.includes('--platform linux/arm64'))).toEqual([false, false, false, true]);
     for (const line of lines) {
       const [program, ...args] = (await execa('bash', ['-c', `printf '%s\\n' ${line}`])).stdout.split('\n');
       expect(program).toBe(engine);
