@@ -1,14 +1,23 @@
 #!/bin/sh
 # The backup job and the restore job. It needs only sh and kubectl, and rclone for a remote. `npm run docs` copies it to the chart.
+# It moves the files, and `zk-entrypoint backup-step` in a member decides which ones to store, delete and restore.
 # Usage: job.sh backup|restore POD...
 #   REMOTE            the rclone directory of the archives, such as store:bucket/zk; without it, they are in $DIRECTORY
 #   KEEP              how many archives to keep
 #   SAVE, LOAD, TIDY  commands that replace the defaults: store the archive $FILE, print it again, and run after it is verified
 #   RESTORE_FROM      the archive to restore: a name or "latest", optionally after a directory or an rclone directory
+#   STORAGE_TIMEOUT   for how many seconds the storage may make no progress; the default is 75
 set -eu
 location=${REMOTE:-${DIRECTORY:-/backups}}
+timeout=${STORAGE_TIMEOUT:-75}
 
 fail() { echo "error: $*" >&2 && exit 1; }
+
+require_count() { # VARIABLE VALUE
+  case $2 in '' | *[!0-9]* | 0*) fail "$1 is \"$2\"; expected a number of at least 1" ;; esac
+}
+
+## Members
 
 in_pod() { # POD COMMAND...
   pod_name=$1 && shift
@@ -17,21 +26,37 @@ in_pod() { # POD COMMAND...
 
 # Succeeds if ZooKeeper in the pod serves clients. ZooKeeper is queried directly, because a pod can be Ready without a
 # quorum. The Ready condition is checked first, because kubectl exec is slow to fail if the node is down.
+# ZK_BACKUP_SCHEDULED=false tells this script from its earlier version, whose verifications count as stored backups.
 is_serving() { # POD
   [ "$(kubectl get pod "$1" --ignore-not-found --output='jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = True ] &&
-    in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving zk-entrypoint ready </dev/null >/dev/null
+    in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving ZK_BACKUP_SCHEDULED=false zk-entrypoint ready </dev/null >/dev/null
 }
 
-storage() { # list | write NAME | read NAME | rename NAME NEW_NAME | delete NAME
+# Runs a step in $pod. `answer` then prints its instructions of one kind.
+ask() { in_pod "$pod" zk-entrypoint backup-step "$@" >"$work/answer" && grep -qx end "$work/answer"; } # STEP FLAG...
+answer() { sed -n "s/^$1 //p" "$work/answer"; }                                                        # KIND
+
+runs_earlier_version() {
+  ask ping </dev/null 2>/dev/null
+  [ $? = 64 ]
+}
+
+## Storage
+
+access() { # list | head NAME | write NAME | read NAME | rename NAME NEW_NAME | delete NAME
   case $location in /*) kind=local ;; *) kind=rclone ;; esac
   case $location in *[:/]) prefix=$location ;; *) prefix=$location/ ;; esac
   case $kind:$1 in
     local:list) ls -1 "$location" ;;
-    local:write) cat >"$prefix$2" && sync "$prefix$2" ;;
+    local:head) head -c 32768 "$prefix$2" ;;
+    local:write) write_file "$prefix$2" ;;
     local:read) cat "$prefix$2" ;;
     local:rename) mv "$prefix$2" "$prefix$3" && sync "$location" ;;
     local:delete) rm -f "$prefix$2" ;;
-    rclone:list) rclone lsf --files-only "$location" ;;
+    # With its default retries, rclone takes minutes to report a refused connection. Exit code 3 means that the
+    # directory does not exist yet.
+    rclone:list) rclone lsf --files-only --retries=2 --low-level-retries=2 "$location" || [ $? = 3 ] ;;
+    rclone:head) rclone cat --head=32768 --retries=1 --low-level-retries=2 "$prefix$2" ;;
     rclone:write) rclone rcat "$prefix$2" ;;
     rclone:read) rclone cat "$prefix$2" ;;
     rclone:rename) rclone moveto "$prefix$2" "$prefix$3" ;;
@@ -39,50 +64,278 @@ storage() { # list | write NAME | read NAME | rename NAME NEW_NAME | delete NAME
   esac
 }
 
-# Lists the archives whose names have the format that this job writes, newest first. The job never deletes any other
-# file.
-list_archives() { # [SUFFIX]
-  storage list | grep -E "^zk-[0-9-]{10}T[0-9]{6}Z\\.tar${1-}\$" | sort -r
+# Syncs after every 16 MiB from the pipe, because one long sync at the end would look like a hung volume.
+write_file() { # PATH
+  true >"$1" || return
+  while LC_ALL=C dd bs=65536 count=256 >>"$1" 2>"$work/dd"; do
+    sync "$1" || return
+    if grep -q '^0+0 records in' "$work/dd"; then return; fi
+  done
+  head -n 1 "$work/dd" >&2 && return 1
 }
 
-save() { if [ -n "${SAVE-}" ]; then sh -euc "$SAVE"; else storage write "$1"; fi; }
-load() { if [ -n "${LOAD-}" ]; then sh -euc "$LOAD"; else storage read "$1"; fi; }
+# Runs a command under the watchdog. It gets its own process, so that the shells that wait for it can still be killed
+# if it hangs in the kernel.
+watched() ( # DESCRIPTION COMMAND...
+  echo "$1" >"$work/operation" && shift
+  code=0
+  ("$@") || code=$?
+  true >"$work/operation"
+  exit "$code"
+)
 
-# Gives a verified archive its final name, and then deletes the oldest archives beyond KEEP. Because of this order, a
-# failed backup never deletes an existing archive.
-publish() { # PARTIAL_NAME
-  storage rename "$1" "$FILE"
-  echo "stored $FILE in $location"
-  # The new archive is kept even if the clock was set back.
-  for old in $(list_archives | grep -vxF "$FILE" | tail -n "+$KEEP"); do
-    storage delete "$old"
+storage() { watched "$1 ${2:-the files} in the storage $location" access "$@"; }
+hook() { watched "run the custom $1 command for the storage of $FILE" sh -euc "$2"; } # NAME COMMAND
+save() { if [ -n "${SAVE-}" ]; then hook save "$SAVE"; else storage write "$1"; fi; }
+load() { if [ -n "${LOAD-}" ]; then hook load "$LOAD"; else storage read "$1"; fi; }
+fail_storage() { fail "cannot $1 in the storage $location; check its address, credentials and free space"; }
+
+# Lists the files whose names have the formats that this job writes. The job never touches any other file.
+list_files() {
+  storage list >"$work/listing" || fail_storage 'list the files'
+  grep -E '^zk-[0-9-]{10}T[0-9]{6}Z(-[0-9a-f]{8})?\.(tar|kept|tar(\.[0-9a-z.]+)?\.partial)$' "$work/listing" | sort >"$work/names"
+}
+
+# Describes the stored files for `backup-step`: each name, and the start of the file, where an archive has its manifest.
+read_catalog() {
+  list_files
+  names=$(cat "$work/names")
+  for name in $names; do
+    file=$work/heads/$name
+    case $name in *.tar) operation='head' ;; *.kept) operation='read' ;; *) operation='head' && rm -f "$file" ;; esac
+    if [ -e "$file" ] || storage "$operation" "$name" >"$file" </dev/null; then
+      echo "$name $(base64 <"$file" | tr -d '\n')"
+    else
+      # The storage may be down, or another job may just have renamed or deleted the file.
+      rm -f "$file" && list_files
+      grep -qxF "$name" "$work/names" || continue
+      [ "$operation" = head ] || fail_storage "read $name"
+      echo "$name -"
+    fi
+  done >"$work/catalog"
+  echo end >>"$work/catalog"
+}
+
+## The watchdog
+
+# Prints the process ids of this script's descendants, except for the watchdog.
+list_processes() {
+  parents=$$
+  while [ -n "$parents" ]; do
+    children=$(grep -lsE "^PPid:[[:space:]]*($parents)\$" /proc/[0-9]*/status | cut -d / -f 3 | grep -vx "$watchdog")
+    echo "$children"
+    parents=$(printf %s "$children" | tr '\n' '|')
+  done
+}
+
+# Prints how many KiB those processes have read and written. Where the kernel does not tell, a transfer never times out.
+count_kib() {
+  [ -r /proc/self/io ] || case $operation in write* | read* | run*) echo "${now}000" && return ;; esac
+  total=0
+  for count in $(for pid in $(list_processes); do sed -n 's/^[rw]char: //p' "/proc/$pid/io" 2>/dev/null; done); do
+    total=$((total + count / 1024))
+  done
+  echo "$total"
+}
+
+# Ends the job if a storage operation stops moving data. A limit on its total time would also end a large upload.
+watch_storage() {
+  set +e
+  read -r watchdog _ </proc/self/stat || return
+  IFS=. read -r started _ </proc/uptime
+  previous='' last_kib=0
+  while sleep 1 && kill -0 $$; do
+    IFS=. read -r now _ </proc/uptime
+    read -r operation <"$work/operation"
+    if [ -z "$operation" ] || [ "$operation" != "$previous" ]; then
+      previous=$operation began=$now progressed=$now checked=$now
+    fi
+    [ $((now - checked)) -gt $((timeout / 15)) ] || continue
+    checked=$now kib=$(count_kib)
+    if [ $((kib - last_kib)) -gt 256 ] || [ "$kib" -lt "$last_kib" ]; then last_kib=$kib progressed=$now; fi
+    # S3 renames by copying, which moves no data through this pod. While the storage responds, the copy may take as
+    # long as the job has taken so far.
+    case $operation in rename*)
+      if [ -e "$work/responded" ]; then rm "$work/responded" && progressed=$now; fi
+      if [ $((now - began)) -lt $((began - started)) ]; then { access list && touch "$work/responded"; } & fi
+      ;;
+    esac
+    [ $((now - progressed)) -ge "$timeout" ] || continue
+    echo "$operation" >"$work/stalled"
+    trap '' TERM
+    # shellcheck disable=SC2046 # One argument for each process.
+    set -- $(list_processes)
+    kill -USR1 $$
+    kill -KILL "$@"
+    return
+  done
+  rm -rf "$work"
+}
+
+# The Job's podFailurePolicy does not retry after exit code 69, so that the timeouts do not add up.
+fail_stalled() {
+  echo "error: cannot $(cat "$work/stalled"): no progress for $timeout s; check that the storage is reachable, or raise STORAGE_TIMEOUT" >&2
+  exit 69
+}
+
+## Backup
+
+# Stores an archive of $pod as $upload. Fails if the member does not deliver one.
+upload_archive() {
+  echo "backing up $pod to $FILE"
+  code=0
+  in_pod "$pod" zk-entrypoint backup --to - </dev/null | {
+    # The member reads its data before it sends the first byte, which must not count as waiting for the storage.
+    dd bs=1 count=1 of="$work/first-byte" 2>/dev/null
+    [ -s "$work/first-byte" ] || exit 2
+    cat "$work/first-byte" - | save "$upload" || exit 1
+  } || code=$?
+  if [ "$code" = 1 ]; then
+    [ -z "${SAVE-}" ] || fail "the custom save command could not write $FILE to its storage; no archive was deleted"
+    discard_upload
+    fail_storage "write $upload"
+  fi
+  # Read the stored archive back and verify it, to detect a failed or truncated transfer.
+  [ "$code" = 0 ] && echo "checking the stored copy"
+}
+
+discard_upload() { [ -n "${SAVE-}" ] || storage delete "$upload" 2>/dev/null || true; }
+
+# Describes the stored files, including the upload, which `backup-step` knows by its unique name.
+read_catalog_with_upload() {
+  read_catalog
+  [ "$upload" = partial ] || return 0
+  storage head partial >"$work/heads/$unique_name" || fail_storage 'read partial'
+  { echo "$unique_name $(base64 <"$work/heads/$unique_name" | tr -d '\n')" && cat "$work/catalog"; } >"$work/extended"
+  mv "$work/extended" "$work/catalog"
+}
+
+# Asks whether the data of $pod continues the stored history. Fails if another member should be tried.
+ask_to_store() { # STEP FLAG...
+  ask "$@" <"$work/catalog" || return
+  [ -n "$(answer refuse)" ] || return 0
+  namespace=$(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace 2>/dev/null) || true
+  refusal="$(answer refuse). The job has stored and deleted no archive in $location.
+If the ensemble has lost its data, restore a backup. If its present data is what you want, confirm that with the
+following command. The next run then stores the data, and keeps the existing archives for good.
+  kubectl exec ${namespace:+--namespace=$namespace }--container=zookeeper $pod -- zk-entrypoint backup --confirm $(answer token)"
+  if [ -z "$(answer retry)" ]; then
+    [ "$1" = check ] || discard_upload
+    fail "$refusal"
+  fi
+  echo "skipping $pod, which is behind the newest archive"
+  return 1
+}
+
+# Gives the verified upload its final name.
+publish() {
+  if [ -n "${TIDY-}" ]; then
+    hook tidy "$TIDY" || fail "the custom tidy command failed for $FILE"
+  elif [ -z "${SAVE-}" ]; then
+    storage rename "$upload" "$FILE" || fail_storage "rename $upload to $FILE"
+    echo "stored $FILE in $location"
+  fi
+}
+
+# Backs up $pod. Fails if another member should be tried. No archive is deleted before the new one has its final name.
+back_up_member() {
+  if [ -z "${SAVE-}" ]; then
+    ask_to_store check || return
+    for old in $(answer delete); do storage delete "$old" || true; done
+  fi
+  upload_archive && load "$upload" | ask verify || return
+  taken=$(answer taken) expired=''
+  if [ -z "${SAVE-}" ]; then
+    read_catalog_with_upload
+    ask_to_store publish --upload "$unique_name" --keep "$KEEP" || return
+    if [ -n "$(answer keep)" ]; then
+      answer keep | storage write "$stem.kept" || fail_storage "write $stem.kept"
+      answer keep | sed 's/.*/keeping & for good/'
+    fi
+    [ -n "${TIDY-}" ] || FILE=$(answer name) expired=$(answer delete)
+  fi
+  publish
+  ask record --taken "$taken" </dev/null || echo "warning: $pod did not update the backup metric" >&2
+  for old in $expired; do
+    storage delete "$old" || fail_storage "delete $old"
     echo "deleted $old"
   done
 }
 
+# Prints the ensemble and the last zxid of an archive in the catalog, for members that lack `backup-step`.
+summarize() { # NAME
+  [ ! -e "$work/heads/$1" ] || tr -cd '!-~' <"$work/heads/$1" |
+    sed -n 's/.*"ensemble":\({[^}]*}\).*"last":{"zxid":"\([0-9a-f]*\)".*/\1 0x\2/p'
+}
+
+list_archives() { grep '\.tar$' "$work/names" | sort -r; }
+
+# Backs up a member that runs an earlier version. It cannot tell whether its data continues the stored history, so
+# nothing is deleted.
+back_up_earlier_member() {
+  # Without the variable, the verification would already update the backup metric.
+  upload_archive && load "$upload" | in_pod "$pod" env ZK_BACKUP_SCHEDULED=false zk-entrypoint backup --verify - || return
+  if [ -z "${SAVE-}" ]; then
+    read_catalog_with_upload
+    new=$(summarize "$unique_name")
+    for name in $(list_archives); do
+      old=$(summarize "$name")
+      if [ -z "$old" ] || [ "${old% *}" != "${new% *}" ]; then continue; fi
+      [ $((${new#* })) -lt $((${old#* })) ] || break
+      refusal="the data does not continue the history in $name: the zxid went back from ${old#* } to ${new#* }. The job has stored and deleted no archive in $location.
+If the ensemble has lost its data, restore a backup. Otherwise upgrade the members' image, and run the job again."
+      return 1
+    done
+    if [ -z "${TIDY-}" ]; then
+      if grep -vxF "$upload" "$work/names" | grep -q "^${FILE%.tar}.*\.tar"; then FILE=$stem.tar; fi
+      echo "warning: old archives are not deleted while $pod runs an earlier version of zk-entrypoint; upgrade its image" >&2
+    fi
+  fi
+  publish
+  load "$FILE" | in_pod "$pod" zk-entrypoint backup --verify - >/dev/null || echo "warning: $pod did not update the backup metric" >&2
+}
+
 back_up() { # POD...
-  case ${KEEP-} in '' | *[!0-9]* | 0*) fail "KEEP is \"${KEEP-}\"; expected a number of at least 1" ;; esac
+  require_count KEEP "${KEEP-}"
   FILE=$(date -u +zk-%Y-%m-%dT%H%M%SZ.tar)
   export FILE
-  # Choose the temporary name of the archive. A custom TIDY command expects the default SAVE to use the name
-  # "partial".
-  if [ -n "${TIDY-}" ]; then partial=partial; else partial=$FILE.partial; fi
+  # Jobs that share a directory often start in the same second.
+  stem=${FILE%.tar}-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
+  unique_name=$stem.tar.partial
+  # A custom TIDY command expects the default SAVE to use the name "partial".
+  if [ -n "${TIDY-}" ]; then upload=partial; else upload=$unique_name; fi
   if [ -z "${SAVE-}" ]; then
-    for old in $(list_archives '\.partial'); do storage delete "$old" || true; done
+    echo "reading the archives in $location"
+    read_catalog
   fi
+  refusal='' earlier_pods=''
   for pod; do
     is_serving "$pod" || { echo "skipping $pod, which is not serving" && continue; }
-    echo "backing up $pod to $FILE"
-    in_pod "$pod" zk-entrypoint backup --to - </dev/null | save "$partial" || continue
-    # Read the stored archive back and verify it, to detect a failed or truncated transfer. The verification also
-    # updates the metric that the alert ZooKeeperBackupOld uses.
-    echo "checking the stored copy"
-    load "$partial" | in_pod "$pod" zk-entrypoint backup --verify - || continue
-    if [ -n "${TIDY-}" ]; then sh -euc "$TIDY"; elif [ -z "${SAVE-}" ]; then publish "$partial"; fi
-    return
+    if runs_earlier_version; then earlier_pods="$earlier_pods $pod" && continue; fi
+    if back_up_member; then return; fi
   done
-  [ -n "${SAVE-}" ] || storage delete "$partial" 2>/dev/null || true
-  fail "no backup could be taken from $*; no archive was deleted"
+  if [ -z "$refusal" ]; then
+    for pod in $earlier_pods; do
+      if back_up_earlier_member; then return; fi
+    done
+  fi
+  [ ! -s "$work/first-byte" ] || discard_upload
+  [ -z "${SAVE-}" ] || location='the custom storage'
+  fail "${refusal:-no backup could be taken from $* and verified in $location; no archive was deleted}"
+}
+
+## Restore
+
+# Selects the newest archive for a member that runs an earlier version, unless there is any doubt about it.
+select_newest() {
+  FILE=$(list_archives | head -n 1)
+  new=$(summarize "$FILE")
+  for name in $(list_archives); do
+    old=$(summarize "$name")
+    if [ -z "$new" ] || { [ -n "$old" ] && { [ "${old% *}" != "${new% *}" ] || [ $((${new#* })) -lt $((${old#* })) ]; }; }; then
+      fail "the archives in $location do not form one history; name the archive instead of \"latest\""
+    fi
+  done
 }
 
 select_archive() {
@@ -90,8 +343,15 @@ select_archive() {
   [ "$FILE" = "$RESTORE_FROM" ] || { location=${RESTORE_FROM%"$FILE"} && LOAD=''; }
   if [ "$FILE" = latest ]; then
     [ -z "${LOAD-}" ] || fail 'with a custom load command, name the archive instead of "latest"'
-    FILE=$(list_archives | head -n 1)
-    [ -n "$FILE" ] || fail "there is no archive in $location"
+    echo "reading the archives in $location"
+    read_catalog
+    [ -n "$(list_archives)" ] || fail "there is no archive in $location"
+    if runs_earlier_version; then
+      select_newest
+    else
+      ask latest <"$work/catalog" || fail "cannot select the latest archive in $location"
+      FILE=$(answer restore)
+    fi
   fi
   export FILE
 }
@@ -130,6 +390,15 @@ restore() { # POD...
 }
 
 action=$1 && shift
+require_count STORAGE_TIMEOUT "$timeout"
+# /dev/shm is writable even if the root file system is read-only.
+work=$(mktemp -d 2>/dev/null || mktemp -d /dev/shm/job.XXXXXX)
+mkdir "$work/heads"
+true >"$work/operation"
+trap fail_stalled USR1
+watch_storage >/dev/null 2>&1 &
+watchdog=$!
+trap 'kill "$watchdog" 2>/dev/null || true; rm -rf "$work"' EXIT
 case $action in
   backup) back_up "$@" ;;
   restore) restore "$@" ;;

@@ -126,7 +126,7 @@ function* checkSpace(
  * the restore may keep holding elections, each of which raises their epoch by one. The margin keeps their old
  * data from reaching a higher epoch than the restored data.
  */
-const EPOCH_SAFETY_MARGIN = 1_000;
+export const EPOCH_SAFETY_MARGIN = 1_000;
 /**
  * From this epoch on, zxids exceed 2^53. Clients that store a zxid as a floating-point number would then lose
  * precision.

@@ -258,7 +258,37 @@ export const commandDefinitions = {
           'check that an archive is complete and can be restored; - is standard input',
         ).conflicts('list'),
       )
-      .option('--list <file>', 'verify an archive and list its contents; - is standard input'),
+      .option('--list <file>', 'verify an archive and list its contents; - is standard input')
+      .addOption(
+        new Option(
+          '--scheduled',
+          'with --verify, update the backup metric although ZK_BACKUP_SCHEDULED is set; for your own backup job',
+        ).conflicts(['to', 'confirm']),
+      )
+      .addOption(
+        new Option(
+          '--confirm <token>',
+          'let the backup job store data that does not continue the stored archives, which it then keeps; the token is in its log',
+        ).conflicts(['to', 'since', 'verify', 'list']),
+      ),
+
+  'backup-step': () =>
+    createCommand('backup-step', {
+      summary: 'run one step of the backup job',
+      description:
+        'The backup and restore jobs run this command in a pod. Create a Job from the CronJob instead.',
+      example: 'kubectl create job zk-backup-now --from=cronjob/zk-backup',
+    })
+      .addArgument(
+        new Argument('<step>').choices(['ping', 'check', 'verify', 'publish', 'record', 'latest'] as const),
+      )
+      .option('--upload <name>', 'the temporary name of the new archive')
+      .addOption(
+        new Option('--keep <count>', 'how many archives to keep').argParser(
+          createParser('--keep', integerInRange({ min: 1, max: 2_147_483_647 }).parse),
+        ),
+      )
+      .option('--taken <time>', 'the time of the backup that the job has stored'),
 
   restore: () =>
     createMemberCommand('restore', {

@@ -21,7 +21,9 @@ export async function drainStdin(args: readonly string[]): Promise<void> {
     (arg, index) => /^(--(?!to=)[a-z-]+=)?(-|\/dev\/stdin)$/.test(arg) && args[index - 1] !== '--to',
   );
   const readsStdin =
-    hasStdinArgument || (args[0] === 'restore-step' && RESTORE_STEPS_THAT_READ_STDIN.includes(args[1] ?? ''));
+    hasStdinArgument ||
+    args[0] === 'backup-step' ||
+    (args[0] === 'restore-step' && RESTORE_STEPS_THAT_READ_STDIN.includes(args[1] ?? ''));
   const stdinStats = readsStdin && args[0] !== 'start' ? tryOrUndefined(() => fstatSync(0)) : undefined;
   if (!(stdinStats?.isFIFO() || stdinStats?.isSocket())) return;
   const { stdin } = process;

@@ -146,6 +146,9 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     withAction(commandDefinitions.backup(), async (flags) =>
       (await import('./commands/backup.ts')).backup(flags),
     ),
+    withAction(commandDefinitions['backup-step'](), async (step, flags) =>
+      (await import('./commands/backup-step.ts')).backupStep(step, flags),
+    ),
     withAction(commandDefinitions.restore(), async (file, flags) =>
       (await import('./commands/restore.ts')).restore(file, flags),
     ),

@@ -144,6 +144,24 @@ function findFirstLogAfter(timeMs: number, directory: DataDirListing): bigint | 
   })?.zxid;
 }
 
+/**
+ * Returns the zxid that the data on the volume had reached at a time, by replaying the logs from the newest snapshot
+ * before `beforeZxid`. Returns undefined if that snapshot is purged, or if the logs have a gap.
+ */
+export async function findZxidAt(
+  { listFiles, isSoleMember }: BackupSourceOptions,
+  timeMs: number,
+  beforeZxid: bigint,
+): Promise<bigint | undefined> {
+  const { data, log } = listFiles();
+  const base = data.snapshots.find(({ zxid }) => zxid < beforeZxid);
+  if (base === undefined) return undefined;
+  const logs = log.logs.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
+  const laterSnapshots = await readLaterSnapshots(base, data, isSoleMember);
+  const chain = findRecoveryChain(logs, { base: base.zxid, laterSnapshots, endTimeMs: timeMs });
+  return chain.gap === undefined ? chain.lastZxid : undefined;
+}
+
 /** The snapshot from which a backup starts. */
 interface BaseSnapshot {
   readonly file: DataFile;

@@ -1,6 +1,12 @@
 import { setPriority } from 'node:os';
 import { InvalidArchiveError, type Manifest, packArchive } from '../../backup/archive.ts';
-import { BackupRefusedError, type BackupSource, openBackupSource } from '../../backup/io/backup-source.ts';
+import {
+  BackupRefusedError,
+  type BackupSource,
+  type BackupSourceOptions,
+  openBackupSource,
+} from '../../backup/io/backup-source.ts';
+import { confirmRequest } from '../../backup/io/confirmation.ts';
 import { formatTime, type VerifiedArchive, verifyArchive } from '../../backup/io/verify.ts';
 import { deriveEnsembleName, isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
 import { formatQuorumAddress } from '../../config/ensemble/member.ts';
@@ -9,6 +15,7 @@ import { readStoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts
 import { queryLocalSrvrPatiently } from '../../quorum/io/local-server.ts';
 import type { History } from '../../storage/history.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
+import { isFromEarlierJob } from '../../storage/io/earlier-backup-job.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
 import { readReach } from '../../storage/reach.ts';
@@ -31,7 +38,16 @@ const SRVR_PATIENCE_MS = 30_000;
  * Runs `zk-entrypoint backup`, which writes or verifies an archive. Exits with code 69 if the archive would
  * not be restorable, and with code 73 if it cannot be written.
  */
-export async function backup({ to, since, verify, list, ...flags }: FlagsOf<'backup'>): Promise<number> {
+export async function backup({
+  to,
+  since,
+  verify,
+  list,
+  confirm,
+  scheduled,
+  ...flags
+}: FlagsOf<'backup'>): Promise<number> {
+  if (confirm !== undefined) return confirmNewHistory(confirm, flags);
   const pathToVerify = verify ?? list;
   if (pathToVerify !== undefined) {
     await readRestoreInput(pathToVerify, undefined, async ({ chunks, caveats }) => {
@@ -40,7 +56,7 @@ export async function backup({ to, since, verify, list, ...flags }: FlagsOf<'bac
       if (caveats.length > 0)
         lines[0] = `the data up to zxid ${archive.manifest.last.zxid} is readable and can be restored`;
       printLines([...lines, ...formatCaveats(caveats)]);
-      if (caveats.length === 0) await recordVerifiedBackup(archive.manifest, flags);
+      if (caveats.length === 0) await recordVerifiedBackup(archive.manifest, flags, scheduled === true);
     });
     return 0;
   }
@@ -52,7 +68,9 @@ export async function backup({ to, since, verify, list, ...flags }: FlagsOf<'bac
   const sinceMs = since === undefined ? undefined : readTimeFlag('--since', since, { allowDate: true });
   const config = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
   printToStderr(
-    formatArchiveSummary(await writeArchive(config, to, () => openVolumeForBackup(config, sinceMs))),
+    formatArchiveSummary(
+      await writeArchive(config, to, () => openBackupSource({ ...describeVolume(config), sinceMs })),
+    ),
   );
   return 0;
 }
@@ -83,7 +101,7 @@ export async function writeArchive(
   }
 }
 
-function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined): Promise<BackupSource> {
+export function describeVolume(config: ResolvedConfig): BackupSourceOptions {
   const { settings, distribution } = config;
   const readStateData = () => {
     const { stateFileResult } = readStateFile(settings.dataDir);
@@ -92,7 +110,7 @@ function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined
   // A gap that only ZooKeeper's digests have revealed would not show in the archive.
   const gap = getRecordedLoadFailure(config, readStateData()).find(({ code }) => code === 'ZK-VOLUME-054');
   if (gap !== undefined) throw new BackupRefusedError(gap.problem);
-  return openBackupSource({
+  return {
     readReach: () => readReach(readStateData()),
     listFiles: () => listVolume(settings, distribution.version),
     isSoleMember: isSoleMember(
@@ -100,7 +118,6 @@ function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined
       readStateFile(settings.dataDir).stateFileResult,
       readStoredDynamicConfig(settings),
     ),
-    sinceMs,
     async queryCommittedZxid() {
       const srvr = await queryLocalSrvrPatiently(settings, SRVR_PATIENCE_MS);
       if (srvr === undefined)
@@ -112,7 +129,7 @@ function openVolumeForBackup(config: ResolvedConfig, sinceMs: number | undefined
       const isInQuorum = srvr.serving && srvr.mode !== 'read-only';
       return isInQuorum && srvr.zxid !== undefined ? BigInt(srvr.zxid) : undefined;
     },
-  });
+  };
 }
 
 function readHistory(dataDir: string): History | undefined {
@@ -120,21 +137,34 @@ function readHistory(dataDir: string): History | undefined {
   return stateFileResult.kind === 'valid' ? stateFileResult.stateData.history : undefined;
 }
 
+/** Returns the part of a manifest that identifies this member's ensemble. */
+export function describeOrigin({
+  settings,
+  ensemble,
+}: ResolvedConfig): Pick<Manifest, 'ensemble' | 'members'> {
+  return {
+    ensemble: deriveEnsembleName(settings, ensemble),
+    members: ensemble.members.map((member) => `${member.id}=${formatQuorumAddress(member)}`),
+  };
+}
+
+export function buildManifest(config: ResolvedConfig, source: BackupSource): Manifest {
+  return {
+    format: 1,
+    ...describeOrigin(config),
+    history: readHistory(config.settings.dataDir),
+    member: config.ensemble.name,
+    zookeeper: formatZooKeeperVersion(config.distribution.version),
+    ...source.contents,
+  };
+}
+
 function writeAndVerify(
   config: ResolvedConfig,
   source: BackupSource,
   output: ArchiveOutput,
 ): Promise<VerifiedArchive> {
-  const { settings, ensemble, distribution } = config;
-  const manifest: Manifest = {
-    format: 1,
-    ensemble: deriveEnsembleName(settings, ensemble),
-    history: readHistory(settings.dataDir),
-    member: ensemble.name,
-    members: ensemble.members.map((member) => `${member.id}=${formatQuorumAddress(member)}`),
-    zookeeper: formatZooKeeperVersion(distribution.version),
-    ...source.contents,
-  };
+  const manifest = buildManifest(config, source);
   async function* writeChunks() {
     for (const chunk of packArchive(manifest, ({ name }) => source.read(name))) {
       await output.write(chunk);
@@ -148,20 +178,42 @@ function writeAndVerify(
 
 /**
  * Records the time of a verified backup, which the member in this container exports as a metric. Does nothing
- * if the archive is from another ensemble, or if no supervisor is running here.
+ * if the archive is from another ensemble, or if no supervisor is running here. If backups are scheduled, a manual
+ * one does not count, because it would hide a failing schedule.
  */
-async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Promise<void> {
+async function recordVerifiedBackup(
+  manifest: Manifest,
+  flags: ConfigFlags,
+  isScheduled: boolean,
+): Promise<void> {
   const { settings, config } = (await loadLocalConfig(flags)).resolution;
   if (
     config === undefined ||
     isOtherEnsemble(deriveEnsembleName(settings, config.ensemble), manifest.ensemble)
   )
     return;
+  const takenAt = new Date(manifest.takenAt);
+  if (settings.isBackupScheduled && !isScheduled && !isFromEarlierJob(settings.confDir, takenAt)) return;
   if ((await queryLocalSupervisor(settings)) === undefined) return;
-  recordBackupTime(settings, new Date(manifest.takenAt));
+  recordBackupTime(settings, takenAt);
 }
 
-function formatArchiveSummary({ manifest: { member, last, files, isCommitted } }: VerifiedArchive): string {
+async function confirmNewHistory(token: string, flags: ConfigFlags): Promise<number> {
+  const { settings } = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
+  if (!confirmRequest(settings.dataDir, token.toLowerCase()))
+    throw new CliError(
+      ExitCode.refused,
+      'the backup job has not asked this member for a confirmation with this token; run the job again, and copy the command from its log',
+    );
+  printLines([
+    'confirmed: the next run of the backup job stores the present data, and keeps the existing archives',
+  ]);
+  return 0;
+}
+
+export function formatArchiveSummary({
+  manifest: { member, last, files, isCommitted },
+}: VerifiedArchive): string {
   const formattedSize = formatSize(files.reduce((sum, file) => sum + file.bytes, 0));
   const notServingNote = isCommitted
     ? ''

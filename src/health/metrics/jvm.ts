@@ -206,8 +206,8 @@ export function buildCpuMetrics(cpu: CpuStats): MetricFamily[] {
 }
 
 /**
- * Builds the backup metrics. `lastBackupAtMs` is the time of the newest archive that the `backup --verify` command
- * has verified on this member.
+ * Builds the backup metrics. `lastBackupAtMs` is the time of the newest archive that the backup job has stored
+ * from this member. Without a schedule, an archive that `backup --verify` has verified here counts too.
  */
 export function buildBackupMetrics(
   lastBackupAtMs: number | undefined,

@@ -129,7 +129,7 @@ it('when every member is in CrashLoopBackOff, reinstalling the Helm chart with r
   await expectRestoredState(writer, { kept, undone: [] });
 });
 
-it('after all volumes are lost and the members have restarted empty, the documented commands restore the last backup', async () => {
+it('after all volumes are lost and the members have restarted empty, the backup job keeps the last backup, and the documented commands restore it', async () => {
   const namespace = await useNamespace('lost-volumes');
   await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS);
   const ensemble = new Ensemble(namespace, { service: 'zk' });
@@ -141,21 +141,18 @@ it('after all volumes are lost and the members have restarted empty, the documen
   await namespace.kubectl('delete', 'pod', ...pods, '--now');
   await ensemble.waitUntilHealthy();
   expect(await namespace.exec('zk-0', 'zkCli.sh', 'ls', '/')).toContain('[zookeeper]');
-  // The newest archive now contains the empty ensemble.
-  await runBackupJob(namespace);
+  await namespace.kubectl('create', 'job', 'refused', '--from=cronjob/zk-backup');
+  await namespace.kubectl('wait', 'job/refused', '--for=condition=Failed', '--timeout=10m');
+  const log = await namespace.kubectl('logs', 'job/refused');
+  expect(log).toContain(`does not continue the history in ${archive}`);
+  expect(await namespace.shell(log.trimEnd().split('\n').at(-1) ?? '')).toContain('confirmed');
 
-  await runDocumented(namespace, 'Disaster recovery');
-  expect(await namespace.kubectl('get', 'cronjob/zk-backup', '--output=jsonpath={.spec.suspend}')).toBe(
-    'true',
-  );
-  await runDocumented(
-    namespace,
-    'List and fetch the archives on the PVC',
-    `CLAIM=zk-backup ARCHIVE=${archive}`,
-  );
+  expect((await fetchArchive(namespace, 'zk-backup')).match(/zk-\S+\.tar\S*$/gm)).toEqual([archive]);
   expect(await runDocumented(namespace, 'Restore after losing all volumes')).toContain(
     '[before-the-loss, zookeeper]',
   );
+  await ensemble.waitUntilHealthy();
+  expect(await runBackupJob(namespace)).toMatch(/^stored zk-/m);
 });
 
 if (isLongTestRun) {

@@ -127,6 +127,7 @@ function listCommandVariants(directory: string): Readonly<Record<string, readonl
     release: [''],
     hold: ['--reason a-look --without-quorum'],
     backup: [`--to ${directory}/zk.tar`, `--list ${directory}/zk.tar`],
+    'backup-step': ['ping'],
     restore: [`${directory}/zk.tar`],
     'restore-step': ['report', 'report --undo', 'wants-upload'],
     'plan-restart': ['--statefulset zk'],

@@ -8,6 +8,11 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # Do not retry after the storage has timed out, so that the Job fails within five minutes.
+      podFailurePolicy:
+        rules:
+          - action: FailJob
+            onExitCodes: { containerName: backup, operator: In, values: [69] }
       # A job that hangs would otherwise block all later ones.
       activeDeadlineSeconds: 21600
       template:

@@ -1,0 +1,23 @@
+/** Stores an operator's confirmation that the backup job may begin a new series of archives. */
+import { join } from 'node:path';
+import { tryReadText } from '../../platform/fs/read.ts';
+import { replaceFileSync } from '../../platform/fs/write.ts';
+
+/** The file is on the data volume, because the pod may be replaced before the job runs again. */
+const getPath = (dataDir: string) => join(dataDir, 'zk-entrypoint.backup-confirmation');
+const readRecord = (dataDir: string) => tryReadText(getPath(dataDir));
+
+export function requestConfirmation(dataDir: string, token: string): void {
+  replaceFileSync(getPath(dataDir), `requested ${token}\n`, 0o644);
+}
+
+export function isConfirmed(dataDir: string, token: string): boolean {
+  return readRecord(dataDir) === `confirmed ${token}\n`;
+}
+
+/** Returns false if the job has not asked this member for a confirmation with this token. */
+export function confirmRequest(dataDir: string, token: string): boolean {
+  if (readRecord(dataDir) === `requested ${token}\n`)
+    replaceFileSync(getPath(dataDir), `confirmed ${token}\n`, 0o644);
+  return isConfirmed(dataDir, token);
+}

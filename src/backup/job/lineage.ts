@@ -1,0 +1,120 @@
+/** Decides which ensemble an archive belongs to, and whether it continues the history of an earlier archive. */
+import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
+import { formatZxid, isEpochStart } from '../../zookeeper/zxid.ts';
+import type { Manifest } from '../archive.ts';
+import { EPOCH_SAFETY_MARGIN } from '../restore-requirements.ts';
+import type { StoredArchive } from './catalog.ts';
+
+export type Owner = Pick<Manifest, 'ensemble' | 'members'>;
+
+/**
+ * Checks whether two archives come from the same installation, which may have lost its data in between. The domain
+ * includes the namespace. If it is unknown, as with ZK_CLUSTER_NAME, the server lists must share an address.
+ */
+export function isSameOwner(first: Owner, second: Owner): boolean {
+  if (isOtherEnsemble(first.ensemble, second.ensemble)) return false;
+  if (first.ensemble.domain !== null && second.ensemble.domain !== null) return true;
+  const listAddresses = ({ members }: Owner) =>
+    members.map((member) => member.replace(/^\d+=/, '').toLowerCase());
+  const addresses = listAddresses(second);
+  return listAddresses(first).some((address) => addresses.includes(address));
+}
+
+export interface Discontinuity {
+  /** True if the member may only be behind the others, so that another member is worth trying. */
+  readonly mayBeLagging: boolean;
+  readonly reason: string;
+}
+
+/** Returns the last zxid on the member's volume at a time. It is undefined if the logs do not show it. */
+export type FindZxidAt = (timeMs: number, beforeZxid: bigint) => Promise<bigint | undefined>;
+
+const parseZxid = ({ zxid }: Manifest['last']) => BigInt(`0x${zxid}`);
+const isAfter = (time: string, other: string) => Date.parse(time) > Date.parse(other);
+/** No transaction in the archive is later than this, even if the leader's clock was ahead of the member's. */
+const getEndTime = ({ takenAt, last }: Manifest) => (isAfter(last.time, takenAt) ? last.time : takenAt);
+
+function isRestoredSince(previous: Manifest, { history, epoch }: Manifest): boolean {
+  if (history?.origin === 'restore' && history.id !== previous.history?.id)
+    return isAfter(history.since, previous.history?.since ?? previous.takenAt);
+  // Earlier versions do not record a restore, but it raises the epoch further than elections do.
+  const mayBeUnrecorded = history === undefined || history.origin === 'existing';
+  return mayBeUnrecorded && epoch >= previous.epoch + EPOCH_SAFETY_MARGIN;
+}
+
+/** Explains why `next` does not continue `previous`, as far as their manifests show. A restore continues it. */
+export function findDiscontinuity(previous: Manifest, next: Manifest): Discontinuity | undefined {
+  const previousZxid = parseZxid(previous.last);
+  if (previousZxid === 0n || isRestoredSince(previous, next)) return undefined;
+  const { history } = next;
+  // The origin `existing` proves nothing, because data that a rollback has stripped of its identity gets a new one.
+  if (history !== undefined && history.origin !== 'existing' && history.id !== previous.history?.id) {
+    const isNew = isAfter(history.since, previous.takenAt);
+    if (isNew) return { mayBeLagging: false, reason: `the ensemble started empty at ${history.since}` };
+    if (previous.history !== undefined)
+      return {
+        mayBeLagging: false,
+        reason: `the ensemble has other data, whose history began at ${history.since}`,
+      };
+  }
+  const nextZxid = parseZxid(next.last);
+  // The start of an epoch is no transaction. Another member names the same state after its last transaction.
+  if (isEpochStart(previousZxid) ? next.epoch < Number(previousZxid >> 32n) : nextZxid < previousZxid)
+    return {
+      mayBeLagging: true,
+      reason: `the zxid went back from ${formatZxid(previousZxid)} to ${formatZxid(nextZxid)}`,
+    };
+  const endTime = getEndTime(previous);
+  const hasLogs = next.files.length > 1;
+  const wasRewritten =
+    (parseZxid(next.first) < previousZxid && isAfter(next.first.time, endTime)) ||
+    (nextZxid === previousZxid && hasLogs && isAfter(next.last.time, endTime));
+  return wasRewritten && !isEpochStart(previousZxid) ? describeLostWrites(previousZxid) : undefined;
+}
+
+/**
+ * Like `findDiscontinuity`, but also consults the member's transaction logs. Only they reveal volumes that were rolled
+ * back to an earlier state, because such volumes keep their identity, and the next election raises the zxid again.
+ */
+export async function findDiscontinuityOnMember(
+  previous: Manifest,
+  next: Manifest,
+  findZxidAt: FindZxidAt,
+): Promise<Discontinuity | undefined> {
+  const discontinuity = findDiscontinuity(previous, next);
+  const previousZxid = parseZxid(previous.last);
+  if (discontinuity !== undefined || isRestoredSince(previous, next) || isEpochStart(previousZxid))
+    return discontinuity;
+  const reachedZxid = await findZxidAt(Date.parse(getEndTime(previous)), previousZxid);
+  return reachedZxid !== undefined && reachedZxid < previousZxid
+    ? describeLostWrites(previousZxid)
+    : undefined;
+}
+
+function describeLostWrites(zxid: bigint): Discontinuity {
+  return {
+    mayBeLagging: false,
+    reason: `the ensemble lacks the stored transactions up to zxid ${formatZxid(zxid)}, so its volumes were emptied or rolled back`,
+  };
+}
+
+export interface Lineage {
+  /** The archives that continue each other, oldest first. */
+  readonly line: readonly StoredArchive[];
+  /** The others. Earlier versions of the job stored them without a check. */
+  readonly strays: readonly StoredArchive[];
+}
+
+/** Follows the history through the archives of one ensemble. */
+export function traceLineage(archives: readonly StoredArchive[]): Lineage {
+  const line: StoredArchive[] = [];
+  const strays: StoredArchive[] = [];
+  const getTime = ({ manifest }: StoredArchive) => Date.parse(manifest.takenAt);
+  for (const archive of archives.toSorted((a, b) => getTime(a) - getTime(b))) {
+    const previous = line.at(-1);
+    const isStray =
+      previous !== undefined && findDiscontinuity(previous.manifest, archive.manifest) !== undefined;
+    (isStray ? strays : line).push(archive);
+  }
+  return { line, strays };
+}
