@@ -42,6 +42,8 @@ const ManifestSchema = v.object({
    * the backup, because its last logged transactions may then never have been committed.
    */
   isCommitted: v.boolean(),
+  /** True if the archive ends before the member's data did (`backup --until`). `takenAt` is then the time of its end. */
+  isPartial: v.optional(v.boolean()),
   files: listOf(ArchivedFileSchema, 10_000),
 });
 

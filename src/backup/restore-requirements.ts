@@ -1,8 +1,10 @@
 /** Decides whether a member can load the data of an archive, and in which epoch the restored data starts. */
+
 import { type EnsembleName, formatEnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { formatSize, MIB } from '../util/units.ts';
 import { hasFeature } from '../zookeeper/features.ts';
 import { isNewerReleaseLine, parseZooKeeperVersion } from '../zookeeper/version.ts';
+import { EPOCH_SAFETY_MARGIN } from '../zookeeper/zxid.ts';
 import type { Manifest } from './archive.ts';
 import type { ArchiveContents } from './archive-contents.ts';
 
@@ -121,12 +123,6 @@ function* checkSpace(
       yield `the ${name} of ${member.pod} has ${formatSize(space.freeBytes)} free, but the restore needs ${formatSize(bytes)}; expand the volume, or delete the data of earlier restores with restore --delete-quarantine`;
 }
 
-/**
- * The restored data starts this many epochs above the highest known epoch. Members that were excluded from
- * the restore may keep holding elections, each of which raises their epoch by one. The margin keeps their old
- * data from reaching a higher epoch than the restored data.
- */
-export const EPOCH_SAFETY_MARGIN = 1_000;
 /**
  * From this epoch on, zxids exceed 2^53. Clients that store a zxid as a floating-point number would then lose
  * precision.

@@ -1,6 +1,8 @@
 /** Helpers for the commands that read an archive. */
+import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { InvalidArchiveError } from '../backup/archive.ts';
 import type { RestoreInput } from '../backup/io/foreign-data.ts';
@@ -20,6 +22,7 @@ import { type ConfigFlags, loadLocalConfig, requireValidConfig } from './load-co
 import { printToStderr } from './output.ts';
 
 const PROGRESS_INTERVAL_MS = 5_000;
+const STOP_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 
 /**
  * Opens a backup archive or other restorable data, and passes it to `consumeInput`. The path "-" means
@@ -29,7 +32,7 @@ const PROGRESS_INTERVAL_MS = 5_000;
  * volume of `localMember`, or in the system's temporary directory if `localMember` is undefined.
  */
 export async function readRestoreInput<T>(
-  path: string,
+  { path, atMs }: { readonly path: string; readonly atMs?: number | undefined },
   localMember: LocalMember | undefined,
   consumeInput: (input: RestoreInput) => Promise<T>,
 ): Promise<T> {
@@ -46,11 +49,35 @@ export async function readRestoreInput<T>(
       path === '-' ? process.stdin.iterator({ destroyOnReturn: false }) : readFileChunks(path),
       'read',
     );
+  const stopBySignal = (signal: NodeJS.Signals) => {
+    rmSync(scratchDir, { recursive: true, force: true });
+    process.kill(process.pid, signal);
+  };
+  for (const signal of STOP_SIGNALS) process.once(signal, stopBySignal);
   try {
-    return await withRestoreInput(path, { read, scratchDir }, consumeInput);
+    return await withRestoreInput(path, { read, scratchDir, atMs }, (input) =>
+      consumeInput({ ...input, chunks: allowSignals(input.chunks) }),
+    );
   } catch (error) {
     if (!(error instanceof InvalidArchiveError)) throw error;
     throw new CliError(ExitCode.noAnswer, `${path === '-' ? 'standard input' : path} ${error.message}`);
+  } finally {
+    await handlePendingSignals();
+    for (const signal of STOP_SIGNALS) process.off(signal, stopBySignal);
+  }
+}
+
+/** Node handles signals in the poll phase of its event loop, which certainly lies between two turns. */
+async function handlePendingSignals(): Promise<void> {
+  await nextTurn();
+  await nextTurn();
+}
+
+/** Unpacked files are read synchronously, which would delay a signal handler until the restore is done. */
+async function* allowSignals(chunks: RestoreInput['chunks']): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    await handlePendingSignals();
+    yield chunk;
   }
 }
 

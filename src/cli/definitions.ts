@@ -254,6 +254,12 @@ export const commandDefinitions = {
       )
       .addOption(
         new Option(
+          '--until <time>',
+          'end the archive at this RFC 3339 time, or with "gap" at the first gap in the transaction logs',
+        ).conflicts(['verify', 'list', 'confirm']),
+      )
+      .addOption(
+        new Option(
           '--verify <file>',
           'check that an archive is complete and can be restored; - is standard input',
         ).conflicts('list'),

@@ -7,7 +7,7 @@
  * leader's snapshot, and never logs them (Learner.syncWithLeader).
  */
 import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
-import { formatZxid, isEpochStart, makeZxid, maxZxid } from '../zookeeper/zxid.ts';
+import { EPOCH_SAFETY_MARGIN, formatZxid, isEpochStart, makeZxid, maxZxid } from '../zookeeper/zxid.ts';
 import type { DataFile } from './data-files.ts';
 import { NO_REACH, type Reach } from './reach.ts';
 import { FILE_HEADER_BYTES } from './snapshot-header.ts';
@@ -127,6 +127,16 @@ export interface RecoveryChain {
   readonly latestTimeMs: number;
   /** True if reading stopped at the `endTimeMs` option although the logs have later transactions. */
   readonly isCutByTime: boolean;
+  /**
+   * For each restore in the logs, the period from the last restored transaction to the restore. The ensemble had other
+   * data then, which the restore replaced.
+   */
+  readonly replacedPeriods: readonly Period[];
+}
+
+export interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 export interface ReadableTxnLog {
@@ -260,6 +270,7 @@ export class RecoveryChainBuilder {
   /** The zxids that the volume once had, from the base snapshot on, oldest first. */
   readonly #recordedZxids: readonly bigint[];
   readonly #segments: LogSegment[] = [];
+  readonly #replacedPeriods: Period[] = [];
   #gap: ChainGap | undefined;
   #isComplete = false;
   #isCutByTime = false;
@@ -320,6 +331,7 @@ export class RecoveryChainBuilder {
       nextTimeMs: this.#nextTimeMs,
       latestTimeMs: this.#latestTimeMs,
       isCutByTime: this.#isCutByTime,
+      replacedPeriods: this.#replacedPeriods,
     };
   }
 
@@ -339,6 +351,8 @@ export class RecoveryChainBuilder {
       if (endZxid !== undefined && zxid > endZxid) return this.#markComplete();
       if (!this.#checkContinuity(file, record)) return false;
       this.#nextTimeMs ??= timeMs;
+      if (epochOfZxid(zxid) - epochOfZxid(this.#lastZxid) >= EPOCH_SAFETY_MARGIN)
+        this.#replacedPeriods.push({ fromMs: this.#latestTimeMs, toMs: timeMs });
       if (endTimeMs !== undefined && timeMs > endTimeMs && this.#lastZxid >= this.#firstConsistentZxid) {
         this.#isCutByTime = true;
         return this.#markComplete();

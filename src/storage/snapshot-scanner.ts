@@ -44,6 +44,9 @@ const DIGEST_SECTION_BYTES = 20;
 const ZXID_SECTION_BYTES = 8;
 const TRAILER_BYTES = 3 * SEAL_BYTES + DIGEST_SECTION_BYTES + ZXID_SECTION_BYTES;
 
+/** Far more than the trailer needs, so that a later ZooKeeper version can add sections. */
+const MAX_BYTES_AFTER_TREE = 1_048_576;
+
 /** Verifies and summarizes an uncompressed snapshot that arrives in chunks, without keeping its znodes. */
 export class SnapshotScanner {
   readonly #checksum = new Adler32();
@@ -75,6 +78,11 @@ export class SnapshotScanner {
     newTail.set(this.#tail.subarray(this.#tail.length - bytesKeptFromOldTail));
     newTail.set(chunk.subarray(chunk.length - bytesKeptFromChunk), bytesKeptFromOldTail);
     this.#tail = newTail;
+  }
+
+  /** True if no further bytes can make this a valid snapshot. */
+  get isCorrupt(): boolean {
+    return this.#treeParser.bytesAfterEnd > MAX_BYTES_AFTER_TREE;
   }
 
   /** Returns undefined if the snapshot is incomplete or corrupt (SnapStream.checkSealIntegrity). */
@@ -174,13 +182,19 @@ class DataTreeParser {
   #aclListsLeft = 0;
   #aclsLeft = 0;
   #isConfigZnode = false;
+  #hasRootZnode = false;
+  /** How many bytes have arrived since the tree ended, or turned out to be invalid. */
+  bytesAfterEnd = 0;
 
   constructor(ignoreTimesAfterMs: number) {
     this.#ignoreTimesAfterMs = ignoreTimesAfterMs;
   }
 
   write(chunk: Uint8Array): void {
-    if (this.#nextPart === 'done') return;
+    if (this.#nextPart === 'done') {
+      this.bytesAfterEnd += chunk.length;
+      return;
+    }
     this.#inputBuffer.append(chunk);
     const { bytes } = this.#inputBuffer;
     const view = toDataView(bytes);
@@ -274,12 +288,13 @@ class DataTreeParser {
     if (availableBytes < 5) return undefined;
     const pathBytes = readLength(view, offset);
     // A path of length 1 is "/", which marks the end of the data tree. The root znode itself is stored with
-    // an empty path.
-    if (pathBytes === 1 || pathBytes > MAX_PATH_BYTES) {
+    // an empty path, and only once.
+    if (pathBytes === 1 || (pathBytes === 0 && this.#hasRootZnode) || pathBytes > MAX_PATH_BYTES) {
       this.#nextPart = 'done';
       return undefined;
     }
     if (availableBytes < pathBytes + 8) return undefined;
+    this.#hasRootZnode ||= pathBytes === 0;
     this.#isConfigZnode =
       pathBytes === CONFIG_ZNODE_PATH.length &&
       CONFIG_ZNODE_PATH.every((byte, index) => view.getUint8(offset + 4 + index) === byte);

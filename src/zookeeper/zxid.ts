@@ -19,3 +19,10 @@ export function maxZxid(first: bigint, ...others: readonly bigint[]): bigint {
   for (const zxid of others) if (zxid > max) max = zxid;
   return max;
 }
+
+/**
+ * The restored data starts this many epochs above the highest known epoch. Members that were excluded from
+ * the restore may keep holding elections, each of which raises their epoch by one. The margin keeps their old
+ * data from reaching a higher epoch than the restored data.
+ */
+export const EPOCH_SAFETY_MARGIN = 1_000;

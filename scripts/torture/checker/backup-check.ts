@@ -108,6 +108,14 @@ export class BackupCheck {
     const restoreResult = await this.#restoreIntoScratchServer(archivePath, atFlags).catch(
       (error: Error) => error,
     );
+    // The time may lie in a period whose writes an injected restore has discarded.
+    if (
+      restoreResult instanceof Error &&
+      /the restore at \S+ replaced the state/.test(restoreResult.message)
+    ) {
+      this.backupCounts.refused += 1;
+      return [];
+    }
     if (restoreResult instanceof Error) return reportBadBackup(restoreResult.message);
     const { tree, zxid } = restoreResult;
     this.backupCounts.restored += 1;

@@ -13,6 +13,7 @@ import {
   findRecoveryChain,
   type LaterSnapshot,
   mayComeFromLeader,
+  type Period,
   type RecoveryChain,
   selectLogsAfterSnapshot,
 } from '../../storage/recovery-chain.ts';
@@ -22,14 +23,17 @@ import { parseLog } from '../../storage/txn-log.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 import { formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
+import { explainReplacedTime, formatPeriods, listRestorablePeriods } from '../periods.ts';
 import { findEarliestTime, formatTime } from './verify.ts';
+
+const USE_OTHER_MEMBER = 'take the backup on another member';
 
 /** Thrown when the data on this member's volume cannot be backed up at the moment. */
 export class BackupRefusedError extends Error {
   readonly problem: string;
 
-  constructor(problem: string, alternativeRemedy = '') {
-    super(`${problem}; take the backup on another member${alternativeRemedy}`);
+  constructor(problem: string, remedy = USE_OTHER_MEMBER) {
+    super(remedy === '' ? problem : `${problem}; ${remedy}`);
     this.problem = problem;
   }
 }
@@ -47,13 +51,18 @@ export interface BackupSourceOptions {
    * time.
    */
   readonly sinceMs?: number | undefined;
+  /** Ends the archive at this time, or at the first gap in the logs. A later gap then does not matter. */
+  readonly until?: number | 'gap' | undefined;
   /** How long to wait for the server to write its committed transactions to the transaction log. */
   readonly logWaitMs?: number;
 }
 
 /** The files to put into an archive. They stay open, so they remain readable if ZooKeeper purges them. */
 export interface BackupSource {
-  readonly contents: Pick<Manifest, 'epoch' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'files'>;
+  readonly contents: Pick<
+    Manifest,
+    'epoch' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'isPartial' | 'files'
+  >;
   /** Reads one of the files in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
   read(name: string): Iterable<Uint8Array>;
   close(): void;
@@ -89,47 +98,96 @@ export async function openBackupSource(options: BackupSourceOptions): Promise<Ba
 }
 
 async function selectBackupFiles(options: BackupSourceOptions, openFiles: OpenFiles): Promise<BackupSource> {
-  const { sinceMs } = options;
+  const { sinceMs, until } = options;
+  const untilMs = until === 'gap' ? undefined : until;
+  const startMs = sinceMs ?? untilMs;
   const { data, log } = options.listFiles();
-  const firstTooNewZxid = sinceMs === undefined ? undefined : findFirstLogAfter(sinceMs, log);
-  const finishedSnapshots = data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
-  // Snapshots that are certainly newer than --since are skipped without being read. The oldest snapshot is
-  // always read, so that the error message can state the earliest time that can be restored.
-  const candidateSnapshots = finishedSnapshots.filter(
-    (file) =>
-      firstTooNewZxid === undefined || file.zxid < firstTooNewZxid || file === finishedSnapshots.at(-1),
+  const firstTooNewZxid = startMs === undefined ? undefined : findFirstLogAfter(startMs, log);
+  const snapshots = listFinishedSnapshots(data);
+  // Snapshots that are certainly too new are skipped without being read. The oldest one may have the whole history.
+  const candidates = snapshots.filter(
+    (file) => firstTooNewZxid === undefined || file.zxid < firstTooNewZxid || file === snapshots.at(-1),
   );
-  let earliestRestorableMs: number | undefined;
-  for (const file of candidateSnapshots) {
-    const openedSnapshot = openFiles.open(data, file);
-    const summary = await scanSnapshot(file, openedSnapshot.chunks(0, openedSnapshot.bytes));
-    if (summary === undefined) continue;
-    const baseSnapshot = { file, open: openedSnapshot, summary };
-    const result = await readChainFromSnapshot(baseSnapshot, options, openFiles);
-    const { gap } = result.chain;
-    if (gap !== undefined) {
-      const sinceHint =
-        earliestRestorableMs === undefined
-          ? ''
-          : `, or use --since ${formatTime(earliestRestorableMs)} or later`;
-      throw new BackupRefusedError(describeGap(gap), sinceHint);
-    }
-    earliestRestorableMs = findEarliestTime(result.chain, summary, openedSnapshot.writtenMs);
+  for (const file of candidates) {
+    const base = await openBaseSnapshot(data, file, openFiles);
+    if (base === undefined) continue;
+    const result = await readChainFromSnapshot(base, options, openFiles);
+    const { chain } = result;
+    const earliestMs = findEarliestTime(chain, base.summary, base.open.writtenMs);
     // If the snapshot predates the first write to any znode, the backup has the ensemble's whole history. Any
     // --since time is then accepted, because no older data exists.
-    const hasWholeHistory = summary.znodeZxids.length === 0 && file.zxid <= makeZxid(1, 0);
-    if (sinceMs === undefined || earliestRestorableMs <= sinceMs || hasWholeHistory)
-      return createBackupSource(baseSnapshot, result, earliestRestorableMs, openFiles);
+    const hasWholeHistory = base.summary.znodeZxids.length === 0 && file.zxid <= makeZxid(1, 0);
+    if (earliestMs > ((hasWholeHistory ? untilMs : startMs) ?? earliestMs)) continue;
+    if (chain.gap === undefined) {
+      const replacedTime = untilMs === undefined ? undefined : explainReplacedTime(chain, untilMs);
+      if (replacedTime !== undefined) throw new BackupRefusedError(replacedTime, '');
+      return createBackupSource(
+        base,
+        result,
+        { earliestMs, endMs: chain.isCutByTime ? untilMs : undefined },
+        openFiles,
+      );
+    }
+    const endMs = findEndBeforeGap(chain);
+    const coversStart = endMs >= Math.max(earliestMs, startMs ?? 0);
+    // A SNAP sync does not truncate the logs, so they can end with proposals that were never committed.
+    if (until === 'gap' && coversStart)
+      return createBackupSource(base, { ...result, isCommitted: false }, { earliestMs, endMs }, openFiles);
+    if (startMs === undefined) throw new BackupRefusedError(describeGap(chain.gap));
+    throw new BackupRefusedError(
+      `${describeGap(chain.gap)}; the data covers ${formatPeriods(await listPeriods(options, openFiles)) || 'no time'}`,
+      `${USE_OTHER_MEMBER}, or use --since and --until within ${coversStart ? `one period, such as --until ${formatTime(endMs)}` : 'one period'}`,
+    );
   }
-  if (earliestRestorableMs === undefined)
+  const periods = startMs === undefined ? [] : await listPeriods(options, openFiles);
+  if (periods.length === 0)
     throw new BackupRefusedError(
       'the volume has no complete snapshot on which to base the backup',
-      ', or try again later',
+      `${USE_OTHER_MEMBER}, or try again later`,
     );
   throw new BackupRefusedError(
-    `the backup cannot reach back to the --since time, because the oldest snapshot can only be restored to ${formatTime(earliestRestorableMs)} or later`,
-    ', or use a later --since time (raise ZK_SNAP_RETAIN_COUNT to keep more snapshots)',
+    `the oldest snapshot cannot reach back to that time; the data covers ${formatPeriods(periods)}`,
+    `${USE_OTHER_MEMBER}, or use a later time (raise ZK_SNAP_RETAIN_COUNT to keep more snapshots)`,
   );
+}
+
+const listFinishedSnapshots = ({ snapshots }: DataDirListing) =>
+  snapshots.filter(({ name }) => !name.endsWith('.tmp'));
+
+/** Returns the last time whose state a chain with a gap has. The first missing transaction may share the last millisecond. */
+function findEndBeforeGap({ lastZxid, firstZxid, latestTimeMs }: RecoveryChain): number {
+  return lastZxid >= firstZxid ? latestTimeMs - 1 : -1;
+}
+
+/** Returns undefined if the snapshot is incomplete or corrupt. */
+async function openBaseSnapshot(
+  directory: DataDirListing,
+  file: DataFile,
+  openFiles: OpenFiles,
+): Promise<BaseSnapshot | undefined> {
+  const open = openFiles.open(directory, file);
+  const summary = await scanSnapshot(file, open.chunks(0, open.bytes));
+  return summary && { file, open, summary };
+}
+
+/** Lists the periods that the volume can restore, oldest first. */
+async function listPeriods(options: BackupSourceOptions, openFiles: OpenFiles): Promise<Period[]> {
+  const { data } = options.listFiles();
+  const periods: Period[] = [];
+  let reachedZxid = -1n;
+  for (const file of listFinishedSnapshots(data).toReversed()) {
+    const base = file.zxid > reachedZxid ? await openBaseSnapshot(data, file, openFiles) : undefined;
+    if (base === undefined) continue;
+    const wholeChain = { ...options, until: undefined, logWaitMs: 0 };
+    const { chain, isCommitted, takenAtMs } = await readChainFromSnapshot(base, wholeChain, openFiles);
+    const fromMs = findEarliestTime(chain, base.summary, base.open.writtenMs);
+    const endMs = Math.max(fromMs, chain.latestTimeMs, isCommitted ? takenAtMs : 0);
+    const toMs = chain.gap === undefined ? endMs : findEndBeforeGap(chain);
+    periods.push(...listRestorablePeriods({ fromMs, toMs }, chain));
+    if (chain.gap === undefined) break;
+    reachedZxid = chain.lastZxid;
+  }
+  return periods;
 }
 
 /** Returns the first zxid of the oldest transaction log that starts after the given time. */
@@ -149,16 +207,17 @@ function findFirstLogAfter(timeMs: number, directory: DataDirListing): bigint | 
  * before `beforeZxid`. Returns undefined if that snapshot is purged, or if the logs have a gap.
  */
 export async function findZxidAt(
-  { listFiles, isSoleMember }: BackupSourceOptions,
+  { listFiles, isSoleMember, readReach }: BackupSourceOptions,
   timeMs: number,
   beforeZxid: bigint,
 ): Promise<bigint | undefined> {
+  const reach = readReach?.();
   const { data, log } = listFiles();
   const base = data.snapshots.find(({ zxid }) => zxid < beforeZxid);
   if (base === undefined) return undefined;
   const logs = log.logs.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
   const laterSnapshots = await readLaterSnapshots(base, data, isSoleMember);
-  const chain = findRecoveryChain(logs, { base: base.zxid, laterSnapshots, endTimeMs: timeMs });
+  const chain = findRecoveryChain(logs, { base: base.zxid, laterSnapshots, reach, endTimeMs: timeMs });
   return chain.gap === undefined ? chain.lastZxid : undefined;
 }
 
@@ -216,6 +275,7 @@ async function readChainFromSnapshot(
       laterSnapshots: await readLaterSnapshots(base.file, listing.data, options.isSoleMember),
       reach,
       endZxid: committedZxid,
+      endTimeMs: options.until === 'gap' ? undefined : options.until,
       checkContents: true,
     });
     const { gap } = chain;
@@ -246,7 +306,7 @@ async function readLaterSnapshots(
 function createBackupSource(
   base: BaseSnapshot,
   { chain, listing, epoch, isCommitted, takenAtMs }: ChainOnVolume,
-  earliestRestorableMs: number,
+  { earliestMs, endMs }: { readonly earliestMs: number; readonly endMs: number | undefined },
   openFiles: OpenFiles,
 ): BackupSource {
   const snapshot = {
@@ -269,10 +329,11 @@ function createBackupSource(
   return {
     contents: {
       epoch: Math.max(epoch, Number(epochOfZxid(chain.lastZxid))),
-      first: { zxid: chain.firstZxid.toString(16), time: formatTime(earliestRestorableMs) },
-      last: { zxid: chain.lastZxid.toString(16), time: formatTime(chain.lastTimeMs ?? earliestRestorableMs) },
-      takenAt: formatTime(takenAtMs),
+      first: { zxid: chain.firstZxid.toString(16), time: formatTime(earliestMs) },
+      last: { zxid: chain.lastZxid.toString(16), time: formatTime(chain.lastTimeMs ?? earliestMs) },
+      takenAt: formatTime(endMs ?? takenAtMs),
       isCommitted,
+      ...(endMs !== undefined && { isPartial: true }),
       files: archiveEntries.map(({ name, bytes }) => ({ name, bytes })),
     },
     read: (name) => archiveEntries.find((entry) => entry.name === name)?.read() ?? [],

@@ -15,6 +15,7 @@ import { WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
 import { type DataFile, isZooKeeperFileName, parseDataDirListing } from '../../storage/data-files.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
+import { SnapshotScanner } from '../../storage/snapshot-scanner.ts';
 import { CliError } from '../../util/exit-codes.ts';
 import { MIB } from '../../util/units.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
@@ -42,6 +43,7 @@ export interface RestoreInput {
   close?(): void;
 }
 
+const CORRUPT_SNAPSHOT = 'cannot be restored: the snapshot is incomplete or corrupt';
 const UNKNOWN_ORIGIN_WARNING = 'the ensemble and the ZooKeeper version that wrote this data are unknown';
 const DATA_DIRECTORY_WARNINGS = [
   UNKNOWN_ORIGIN_WARNING,
@@ -74,14 +76,18 @@ export function toReadable(source: AsyncIterable<Uint8Array>): Readable {
   return Readable.from(copy(), { objectMode: false });
 }
 
-export async function convertDirectory(rootDir: string): Promise<RestoreInput> {
+/** With `atMs`, the archive starts from a snapshot before that time and ends at it. */
+export async function convertDirectory(rootDir: string, atMs: number | undefined): Promise<RestoreInput> {
   const paths = listFiles(rootDir, MAX_SEARCH_DEPTH);
   const snapshotDir = findOnlyDirectory(paths, 'snapshot');
   if (snapshotDir === undefined) throw new InvalidArchiveError('contains no ZooKeeper snapshot');
   const logDir = findOnlyDirectory(paths, 'log');
   if (logDir === undefined) return convertNewestSnapshot(snapshotDir);
   try {
-    return toRestoreInput(await openDirectorySource(snapshotDir, logDir), DATA_DIRECTORY_WARNINGS);
+    return toRestoreInput(
+      await openDirectorySource(snapshotDir, logDir, false, atMs),
+      DATA_DIRECTORY_WARNINGS,
+    );
   } catch (error) {
     throw error instanceof BackupRefusedError
       ? new InvalidArchiveError(`cannot be restored: ${error.problem}`)
@@ -98,10 +104,12 @@ export function openDirectorySource(
   snapshotDir: string,
   logDir: string,
   isSoleMember = false,
+  until?: number,
 ): Promise<BackupSource> {
   return openBackupSource({
     listFiles: () => ({ data: listDataFiles(snapshotDir), log: listDataFiles(logDir) }),
     isSoleMember,
+    until,
     queryCommittedZxid: async () => undefined,
   });
 }
@@ -111,13 +119,25 @@ export async function convertSnapshot(
   extension: string,
   scratchDir: string,
 ): Promise<RestoreInput> {
-  await writeScratchFile(chunks, join(scratchDir, `snapshot.0${extension}`));
+  const checkedChunks = extension === '' ? rejectCorruptSnapshot(chunks) : chunks;
+  await writeScratchFile(checkedChunks, join(scratchDir, `snapshot.0${extension}`));
   return convertNewestSnapshot(scratchDir);
+}
+
+/** Passes an uncompressed snapshot through, and throws as soon as it cannot be valid, before it fills the disk. */
+async function* rejectCorruptSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const scanner = new SnapshotScanner(0);
+  for await (const chunk of chunks) {
+    scanner.write(chunk);
+    if (scanner.isCorrupt) throw new InvalidArchiveError(CORRUPT_SNAPSHOT);
+    yield chunk;
+  }
 }
 
 export async function convertTar(
   chunks: AsyncIterable<Uint8Array>,
   scratchDir: string,
+  atMs: number | undefined,
 ): Promise<RestoreInput> {
   const paths = await unpackTar(chunks, scratchDir);
   for (const kind of ['snapshot', 'log']) findOnlyDirectory(paths, kind);
@@ -125,7 +145,7 @@ export async function convertTar(
   const names = paths.map((path) => basename(path));
   return names.includes(MANIFEST_FILE) && names.includes(CHECKSUMS_FILE)
     ? repackArchive(scratchDir)
-    : convertDirectory(scratchDir);
+    : convertDirectory(scratchDir, atMs);
 }
 
 /**
@@ -194,7 +214,7 @@ async function convertNewestSnapshot(directory: string): Promise<RestoreInput> {
   const summary = await scanSnapshot(file, openedSnapshot.chunks());
   if (summary === undefined) {
     openedSnapshot.close();
-    throw new InvalidArchiveError('cannot be restored: the snapshot is incomplete or corrupt');
+    throw new InvalidArchiveError(CORRUPT_SNAPSHOT);
   }
   const zxid = maxZxid(findConsistentZxid(file.zxid, summary, 0n), ...summary.znodeZxids);
   const lastTransaction = { zxid: zxid.toString(16), time: formatTime(summary.latestZnodeTimeMs) };
@@ -226,7 +246,8 @@ function toRestoreInput(source: BackupSource, caveats: readonly string[]): Resto
 
 async function writeScratchFile(chunks: AsyncIterable<Uint8Array>, path: string): Promise<void> {
   wrapWriteErrors(dirname(path), () => mkdirSync(dirname(path), { recursive: true, mode: 0o700 }));
-  const file = createFile(path);
+  // Zeros compress a thousandfold, and ZooKeeper pads every log with up to 64 MiB of them.
+  const file = createFile(path, { isSparse: true });
   let bytesSinceSpaceCheck = 0;
   for await (const chunk of chunks) {
     bytesSinceSpaceCheck += chunk.length;

@@ -22,6 +22,8 @@ export interface RestoreInputOptions {
   read(path: string): AsyncGenerator<Uint8Array>;
   /** A directory into which a tar file or a snapshot is unpacked. It is created if needed, and deleted afterwards. */
   readonly scratchDir: string;
+  /** The time to restore to, which selects the snapshot in a data directory. */
+  readonly atMs?: number | undefined;
 }
 
 const DECOMPRESSORS = [
@@ -41,14 +43,14 @@ export async function withRestoreInput<T>(
   options: RestoreInputOptions,
   use: (input: RestoreInput) => Promise<T>,
 ): Promise<T> {
-  const { read, scratchDir } = options;
+  const { read, scratchDir, atMs } = options;
   const deleteScratchDir = () => rmSync(scratchDir, { recursive: true, force: true });
   const isDirectory = path !== '-' && statSync(path, { throwIfNoEntry: false })?.isDirectory();
   const fileChunks = isDirectory ? undefined : read(path);
   let input: RestoreInput | undefined;
   try {
     deleteScratchDir();
-    input = await (fileChunks === undefined ? convertDirectory(path) : openInput(fileChunks, scratchDir));
+    input = await (fileChunks === undefined ? convertDirectory(path, atMs) : openInput(fileChunks, options));
     return await use(input);
   } finally {
     input?.close?.();
@@ -78,7 +80,10 @@ export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> 
   }
 }
 
-async function openInput(source: AsyncIterable<Uint8Array>, scratchDir: string): Promise<RestoreInput> {
+async function openInput(
+  source: AsyncIterable<Uint8Array>,
+  { scratchDir, atMs }: RestoreInputOptions,
+): Promise<RestoreInput> {
   let { head, chunks } = await peekFirstBlock(source);
   const decompressor = DECOMPRESSORS.find(({ magic }) => head.subarray(0, magic.length).equals(magic));
   if (decompressor !== undefined) ({ head, chunks } = await peekFirstBlock(decompress(chunks, decompressor)));
@@ -90,7 +95,8 @@ async function openInput(source: AsyncIterable<Uint8Array>, scratchDir: string):
     throw new InvalidArchiveError(
       'is a transaction log, which cannot be restored without its snapshot; pass the whole version-2 directory',
     );
-  if (!isArchiveHeader(head) && hasMagic('ustar', TAR_MAGIC_OFFSET)) return convertTar(chunks, scratchDir);
+  if (!isArchiveHeader(head) && hasMagic('ustar', TAR_MAGIC_OFFSET))
+    return convertTar(chunks, scratchDir, atMs);
   return { chunks, caveats: [] };
 }
 

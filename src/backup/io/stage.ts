@@ -85,17 +85,28 @@ export function discardStagedData(directories: DataDirs): void {
 const BYTES_BETWEEN_FSYNCS = 16_777_216;
 
 /**
- * Creates a new file and returns a sink for its content. The sink's `end` method flushes the file to disk.
+ * Creates a new file and returns a sink for its content. The sink's `end` method flushes the file to disk. With
+ * `isSparse`, chunks of zeros take no disk space.
  * @throws WriteFailure
  */
-export function createFile(path: string): FileSink {
+export function createFile(path: string, { isSparse = false } = {}): FileSink {
   const descriptor = wrapWriteErrors(path, () => openSync(path, 'wx', 0o640));
   let unsyncedBytes = 0;
+  let fileBytes = 0;
   return {
     write: (chunk) =>
       wrapWriteErrors(path, () => {
+        const position = fileBytes;
+        fileBytes += chunk.length;
+        if (isSparse && isAllZeros(chunk)) return ftruncateSync(descriptor, fileBytes);
         for (let writtenBytes = 0; writtenBytes < chunk.length; )
-          writtenBytes += writeSync(descriptor, chunk, writtenBytes);
+          writtenBytes += writeSync(
+            descriptor,
+            chunk,
+            writtenBytes,
+            chunk.length - writtenBytes,
+            position + writtenBytes,
+          );
         unsyncedBytes += chunk.length;
         if (unsyncedBytes < BYTES_BETWEEN_FSYNCS) return;
         fsyncSync(descriptor);
@@ -103,6 +114,10 @@ export function createFile(path: string): FileSink {
       }),
     end: () => wrapWriteErrors(path, () => withDescriptor(descriptor, fsyncSync)),
   };
+}
+
+function isAllZeros(chunk: Uint8Array): boolean {
+  return chunk[0] === 0 && Buffer.compare(chunk.subarray(1), chunk.subarray(0, -1)) === 0;
 }
 
 function getStagedFilePath({ dataDir, dataLogDir }: DataDirs, name: string): string {

@@ -17,6 +17,7 @@ import {
   unpackArchive,
 } from '../archive.ts';
 import { ArchiveContents } from '../archive-contents.ts';
+import { explainReplacedTime } from '../periods.ts';
 
 /**
  * An archive that has correct checksums and no missing transactions between its snapshot and its last zxid.
@@ -153,7 +154,7 @@ class DataFileVerifier {
     )
       throw new InvalidArchiveError(`cannot be restored: ${this.#snapshot.name} is incomplete or corrupt`);
     const chain = this.#chainBuilder.finish();
-    const { first, takenAt, isCommitted } = this.#manifest;
+    const { first, takenAt, isCommitted, isPartial } = this.#manifest;
     const takenAtMs = Date.parse(takenAt);
     // Trust the manifest's `first.time` only if `first.zxid` equals the earliest restorable zxid that the
     // files show. Earlier versions of zk-entrypoint could record an older transaction as `first`.
@@ -169,7 +170,11 @@ class DataFileVerifier {
     // If the server was serving during the backup, the archive has every transaction that was committed by
     // then. The archive can then be restored to any time up to the backup, even a time after its last
     // transaction.
-    const latestMs = Math.max(earliestMs, chain.latestTimeMs, isCommitted ? takenAtMs : 0);
+    const latestMs = Math.max(
+      earliestMs,
+      isPartial ? 0 : chain.latestTimeMs,
+      isCommitted || isPartial ? takenAtMs : 0,
+    );
     const atMs = this.#atMs;
     if (atMs !== undefined && atMs < earliestMs)
       throw new InvalidArchiveError(
@@ -179,6 +184,9 @@ class DataFileVerifier {
       throw new InvalidArchiveError(
         `ends at ${formatTime(latestMs)}, so ${formatTime(atMs)} is too late to restore; use a later backup, or omit --at`,
       );
+    const replacedTime = atMs === undefined ? undefined : explainReplacedTime(chain, atMs);
+    if (replacedTime !== undefined)
+      throw new InvalidArchiveError(`cannot be restored to that time: ${replacedTime}`);
     return { chain, contents: this.#contents, earliestMs, latestMs };
   }
 }

@@ -1,8 +1,7 @@
 /** Decides which ensemble an archive belongs to, and whether it continues the history of an earlier archive. */
 import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
-import { formatZxid, isEpochStart } from '../../zookeeper/zxid.ts';
+import { EPOCH_SAFETY_MARGIN, formatZxid, isEpochStart } from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
-import { EPOCH_SAFETY_MARGIN } from '../restore-requirements.ts';
 import type { StoredArchive } from './catalog.ts';
 
 export type Owner = Pick<Manifest, 'ensemble' | 'members'>;

@@ -40,7 +40,7 @@ const STEPS = {
   ping: async () => [],
   check: checkBeforeUpload,
   verify: () =>
-    readRestoreInput('-', undefined, async ({ chunks }) => {
+    readRestoreInput({ path: '-' }, undefined, async ({ chunks }) => {
       const archive = await verifyArchive(chunks);
       printToStderr(formatArchiveSummary(archive));
       return [`taken ${archive.manifest.takenAt}`];

@@ -7,7 +7,8 @@ import {
   openBackupSource,
 } from '../../backup/io/backup-source.ts';
 import { confirmRequest } from '../../backup/io/confirmation.ts';
-import { formatTime, type VerifiedArchive, verifyArchive } from '../../backup/io/verify.ts';
+import { type VerifiedArchive, verifyArchive } from '../../backup/io/verify.ts';
+import { formatPeriods, listRestorablePeriods } from '../../backup/periods.ts';
 import { deriveEnsembleName, isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
 import { formatQuorumAddress } from '../../config/ensemble/member.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
@@ -41,6 +42,7 @@ const SRVR_PATIENCE_MS = 30_000;
 export async function backup({
   to,
   since,
+  until: untilText,
   verify,
   list,
   confirm,
@@ -50,7 +52,7 @@ export async function backup({
   if (confirm !== undefined) return confirmNewHistory(confirm, flags);
   const pathToVerify = verify ?? list;
   if (pathToVerify !== undefined) {
-    await readRestoreInput(pathToVerify, undefined, async ({ chunks, caveats }) => {
+    await readRestoreInput({ path: pathToVerify }, undefined, async ({ chunks, caveats }) => {
       const archive = await verifyArchive(chunks);
       const lines = list === undefined ? [formatArchiveSummary(archive)] : formatArchiveDetails(archive);
       if (caveats.length > 0)
@@ -66,10 +68,14 @@ export async function backup({
       'specify --to FILE to write an archive, or --verify FILE to check one',
     );
   const sinceMs = since === undefined ? undefined : readTimeFlag('--since', since, { allowDate: true });
+  const until =
+    untilText === undefined || untilText === 'gap' ? untilText : readTimeFlag('--until', untilText);
+  if (typeof until === 'number' && until < (sinceMs ?? until))
+    throw new CliError(ExitCode.wrongFlags, '--until is earlier than --since');
   const config = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
   printToStderr(
     formatArchiveSummary(
-      await writeArchive(config, to, () => openBackupSource({ ...describeVolume(config), sinceMs })),
+      await writeArchive(config, to, () => openBackupSource({ ...describeVolume(config), sinceMs, until })),
     ),
   );
   return 0;
@@ -212,9 +218,11 @@ async function confirmNewHistory(token: string, flags: ConfigFlags): Promise<num
 }
 
 export function formatArchiveSummary({
-  manifest: { member, last, files, isCommitted },
+  manifest: { member, last, files, isCommitted, isPartial, takenAt },
 }: VerifiedArchive): string {
   const formattedSize = formatSize(files.reduce((sum, file) => sum + file.bytes, 0));
+  if (isPartial)
+    return `verified: the backup of ${member} (zxid ${last.zxid}), ${formattedSize}, can be restored, but it ends at ${takenAt} and lacks all later writes${isCommitted ? '' : ' (its last transactions may be uncommitted)'}`;
   const notServingNote = isCommitted
     ? ''
     : ' (the member was not serving, so it may be behind, and its last transactions may be uncommitted)';
@@ -227,7 +235,7 @@ function formatArchiveDetails(archive: VerifiedArchive): string[] {
     formatArchiveSummary(archive),
     `ensemble    ${ensemble.name ?? 'unknown'}, ZooKeeper ${zookeeper}, members ${members.join(' ')}`,
     `taken       ${takenAt}`,
-    `restorable  ${formatTime(archive.earliestMs)} to ${formatTime(archive.latestMs)}`,
+    `restorable  ${formatPeriods(listRestorablePeriods({ fromMs: archive.earliestMs, toMs: archive.latestMs }, archive.chain))}`,
     ...files.map(({ name, bytes }) => `${name}  ${formatSize(bytes)}`),
   ];
 }

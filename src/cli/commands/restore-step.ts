@@ -145,7 +145,7 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
   await assertExcludedAreDown(localMember, { ...findMembership(participants), pods: participants });
   await lockStaging(localMember.config.settings);
   setPriority(19);
-  await readRestoreInput('-', localMember, async ({ chunks, caveats }) => {
+  await readRestoreInput({ path: '-', atMs }, localMember, async ({ chunks, caveats }) => {
     const archive = await verifyArchive(chunks, { atMs });
     const planResult = planRestore({
       archive,
@@ -202,7 +202,7 @@ async function stageArchive(localMember: LocalMember, flags: StepFlags): Promise
   await lockStaging(settings);
   assertNoReplacementPending(settings);
   setPriority(19);
-  await readRestoreInput('-', localMember, ({ chunks }) =>
+  await readRestoreInput({ path: '-', atMs: plan.atMs }, localMember, ({ chunks }) =>
     stageMember(chunks, localMember, { atMs: plan.atMs, members: plan.members, expected: plan }),
   );
   replaceFileSync(join(settings.dataDir, STAGED_PLAN_FILE), formatPlanId(plan), 0o600);

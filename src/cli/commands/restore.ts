@@ -102,7 +102,7 @@ async function checkArchive(
     );
   await lockStaging(localMember.config.settings);
   setPriority(19);
-  await readRestoreInput(file, localMember, async ({ chunks, caveats }) => {
+  await readRestoreInput({ path: file, atMs }, localMember, async ({ chunks, caveats }) => {
     const archive = await verifyArchive(chunks, { atMs });
     assertNoRestoreProblems([
       ...checkManifest(archive.manifest),
@@ -124,7 +124,7 @@ async function restoreArchive(
   await assertPeersOnHold(localMember, without);
   await prepareStaging(localMember);
   setPriority(19);
-  await readRestoreInput(file, localMember, async ({ chunks, caveats }) => {
+  await readRestoreInput({ path: file, atMs: options.atMs }, localMember, async ({ chunks, caveats }) => {
     const { archive, epoch } = await stageMember(chunks, localMember, { ...options, members });
     const quarantinePaths = await replaceData(
       localMember,

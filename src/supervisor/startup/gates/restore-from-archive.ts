@@ -142,7 +142,7 @@ async function restoreArchive(
 ): Promise<string> {
   const { members, config } = localMember;
   const { settings, ensemble } = config;
-  const options = { read, scratchDir: join(settings.dataDir, IMPORT_DIR) };
+  const options = { read, scratchDir: join(settings.dataDir, IMPORT_DIR), atMs: settings.restoreAtMs };
   return withRestoreInput(path, options, async ({ chunks, caveats }) => {
     const { archive, epoch } = await stageMember(chunks, localMember, {
       atMs: settings.restoreAtMs,
