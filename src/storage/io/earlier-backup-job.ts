@@ -2,9 +2,10 @@
  * Recognizes the earlier version of the backup job, so that its backups still update the metric after an upgrade of
  * the image alone. It runs the same commands as a manual backup, except for the readiness probe that it sends first.
  */
-import { statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOrUndefined } from '../../platform/errors.ts';
+import { replaceFileSync } from '../../platform/fs/write.ts';
 
 /** How long after the probe the job's backup may read the last zxid. It first reads a whole snapshot. */
 const MAX_DELAY_MS = 600_000;
@@ -18,7 +19,7 @@ export function noteEarlierJobProbe(
 ): void {
   const { ZK_HEALTH_PORT, ZK_READINESS, ZK_BACKUP_SCHEDULED } = env;
   if (ZK_HEALTH_PORT === '0' && ZK_READINESS === 'serving' && ZK_BACKUP_SCHEDULED === 'true')
-    tryOrUndefined(() => writeFileSync(getPath(confDir), '\n'));
+    tryOrUndefined(() => replaceFileSync(getPath(confDir), '\n', 0o644));
 }
 
 export function isFromEarlierJob(confDir: string, takenAt: Date): boolean {
