@@ -55,7 +55,7 @@ export function applyConsents(
  * clients that have seen a later zxid than its own (ZooKeeperServer.processConnectRequest).
  */
 export const RESTART_CLIENTS_REMEDY =
-  'restart any client that ZooKeeper rejects afterwards, because such a client has seen writes that were lost';
+  'if writes were lost, restart the clients that ZooKeeper rejects because they have seen those writes';
 
 /** Creates the note that tells the operator that a ZK_CONSENT token has overridden a startup error. */
 export function createConsentUsedFinding(kind: ConsentKind, overriddenProblem: string): Finding {
