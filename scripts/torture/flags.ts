@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { randomFaults } from './faults/all.ts';
 import { leaderFaults } from './faults/leaders.ts';
+import { actions } from './operator/actions.ts';
 import type { RandomRun } from './run.ts';
 
 /** The parsed command line. */
@@ -8,7 +9,13 @@ export interface Flags extends RandomRun {
   readonly seed: number;
   readonly release: string;
   /** The kind of run. The default, `random`, injects random faults into an ensemble of a fixed size. */
-  readonly mode: 'random' | 'healthy' | 'elastic' | 'self-test';
+  readonly mode: 'random' | 'healthy' | 'elastic' | 'self-test' | 'operator';
+  /** The options of `--operator`. `build` is the path of another zk-entrypoint executable. */
+  readonly operator?: {
+    readonly commands: number;
+    readonly membership: 'static' | 'dynamic';
+    readonly build: string | undefined;
+  };
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
   /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
@@ -20,6 +27,7 @@ export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--se
        npm run torture -- --leaders [--faults N] [--seed N]
        npm run torture -- --elastic [--faults N] [--seed N]
        npm run torture -- --healthy [--release R [--other R]]
+       npm run torture -- --operator [--commands N] [--seed N] [--membership M] [--only ACTIONS] [--build PATH]
        npm run torture -- --self-test
 
 Runs an ensemble under zk-entrypoint and a simulated kubelet, injects faults while clients write, and checks that no
@@ -34,7 +42,7 @@ machine does not support are skipped and listed.
   --other R      the ZooKeeper version for upgrades and downgrades (default: 3.8.0)
   --only K[,K]   inject only these kinds of fault, for example "volume full,data damaged"
   --znodes N     start with N generated znodes, and with the default JVM flags and initLimit (N from 1000 to 1000000)
-  --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy and --self-test;
+  --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
                  the chart torture.svg is no longer produced
   --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
   --leaders      inject only leader kills and rolling restarts, on an idle machine and with every core busy, and
@@ -42,6 +50,11 @@ machine does not support are skipped and listed.
   --elastic      scale through 1, 3, 5, 3, 1 and 3 members by dynamic reconfiguration while injecting faults
   --healthy      run normal operations (restarts, power failures, scaling, an upgrade) and check that no startup
                  is refused
+  --operator     run an operator's commands, such as restore, --undo and recover, interrupt them, and check that
+                 their results are true
+  --commands N   with --operator: the number of commands (default: 100)
+  --membership M with --operator: static or dynamic (default: dynamic)
+  --build PATH   with --operator: test this zk-entrypoint and the kubectl-zk next to it (see scripts/earlier-build)
   --self-test    check that the test detects each deliberately broken build in scripts/torture/broken
 
 Exit codes: 0 no violation, 1 violation found, 64 invalid flag, 70 the test harness failed, 130 interrupted
@@ -59,18 +72,29 @@ export function readFlags(args: string[]): Flags | string {
     const members = parseInteger('members', values.members, 3);
     if (members !== 3 && members !== 5) return '--members must be 3 or 5';
     const znodes = parseInteger('znodes', values.znodes, 0);
-    const mode = (['self-test', 'elastic', 'healthy'] as const).find((name) => values[name]) ?? 'random';
+    const mode =
+      (['self-test', 'elastic', 'healthy', 'operator'] as const).find((name) => values[name]) ?? 'random';
     if (values.znodes !== undefined && (znodes < 1_000 || znodes > 1_000_000))
       return '--znodes must be from 1000 to 1000000';
     if (znodes > 0 && mode !== 'random') return `--znodes cannot be combined with --${mode}`;
+    const operatorFlag = (['commands', 'membership', 'build'] as const).find(
+      (name) => values[name] !== undefined,
+    );
+    if (operatorFlag !== undefined && mode !== 'operator') return `--${operatorFlag} needs --operator`;
+    const { membership = 'dynamic', build } = values;
+    if (membership !== 'static' && membership !== 'dynamic') return '--membership must be static or dynamic';
+    const kinds = mode === 'operator' ? actions : randomFaults;
     return {
+      ...(mode === 'operator' && {
+        operator: { commands: parseInteger('commands', values.commands, 100), membership, build },
+      }),
       znodes,
       faults: values['each-kind'] ? 'each kind' : parseInteger('faults', values.faults, 100),
       seed: parseInteger('seed', values.seed, Date.now() % 100_000),
       members,
       release: values.release ?? '3.9',
       mode,
-      only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(values.only),
+      only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
     };
@@ -94,13 +118,17 @@ const OPTIONS = {
   leaders: { type: 'boolean' },
   elastic: { type: 'boolean' },
   healthy: { type: 'boolean' },
+  operator: { type: 'boolean' },
+  commands: { type: 'string' },
+  membership: { type: 'string' },
+  build: { type: 'string' },
   'self-test': { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
 } as const;
 
-function parseFaultKinds(text = ''): string[] {
+function parseFaultKinds(kinds: readonly { readonly name: string }[], text = ''): string[] {
   const requested = text.split(',').filter((name) => name !== '');
-  const known = randomFaults.map(({ name }) => name);
+  const known = kinds.map(({ name }) => name);
   const unknown = requested.find((name) => !known.includes(name));
   if (unknown === undefined) return requested;
   throw new Error(

@@ -1,5 +1,7 @@
+import { resolve } from 'node:path';
 import { type Flags, readFlags, USAGE } from './flags.ts';
 import { ENTRYPOINT_PATH } from './installation.ts';
+import { runOperator } from './operator/run.ts';
 import { healthyPlans } from './plan/healthy.ts';
 import { printHarnessError, printOutcome, printViolations, writeReportFiles } from './report/print.ts';
 import { elasticTorture, torture } from './run.ts';
@@ -22,6 +24,10 @@ process.exitCode = await run(flags).catch((error: unknown) => printHarnessError(
 async function run(options: Flags): Promise<number> {
   const common = { seed: options.seed, program: ENTRYPOINT_PATH, print };
   if (options.mode === 'self-test') return runSelfTest(common);
+  if (options.operator !== undefined) {
+    const program = resolve(options.operator.build ?? ENTRYPOINT_PATH);
+    return runOperator({ ...common, ...options.operator, only: options.only, program });
+  }
   if (options.mode === 'elastic') return runElastic(options);
   if (options.mode === 'random') {
     const outcome = await torture({ ...options, ...common });

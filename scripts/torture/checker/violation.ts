@@ -10,6 +10,7 @@ export interface Violation {
     | 'different trees'
     | 'wrong status'
     | 'difference reported'
+    | 'wrong state'
     | 'wrong id'
     | 'resource leak'
     | 'missing termination message'

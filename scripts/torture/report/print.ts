@@ -66,13 +66,24 @@ export function printHarnessError(error: unknown, flags: PrintOptions): number {
 }
 
 /** Formats the command that repeats a run. */
-function formatRepeatCommand({ mode, faults, seed, members, release, only, znodes }: Flags): string {
+function formatRepeatCommand({
+  mode,
+  faults,
+  seed,
+  members,
+  release,
+  only,
+  znodes,
+  operator,
+}: Flags): string {
+  const { commands, membership, build } = operator ?? {};
   const faultCountFlag = faults === 'each kind' ? '--each-kind' : `--faults ${faults}`;
   const onlyFlag = only.length === 0 ? '' : ` --only ${JSON.stringify(only.join(','))}`;
   const znodesFlag = znodes ? ` --znodes ${znodes}` : '';
   const modeFlags = {
     random: `${faultCountFlag} --members ${members}${onlyFlag}${znodesFlag}`,
     elastic: `--elastic ${faultCountFlag}`,
+    operator: `--operator --commands ${commands} --membership ${membership}${onlyFlag}${build ? ` --build ${build}` : ''}`,
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
