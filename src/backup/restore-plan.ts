@@ -7,6 +7,7 @@ import type { SerializedDynamicConfig } from '../config/ensemble/dynamic-config.
 import { type EnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { formatVoterIds, sameVoters } from '../quorum/voter-sets.ts';
+import type { History } from '../storage/history.ts';
 import type { RestoreRecord } from '../storage/restore-record.ts';
 import type { VerifiedArchive } from './io/verify.ts';
 import {
@@ -37,6 +38,20 @@ export interface MemberReport extends MemberCapacity {
   readonly restore?: RestoreRecord | undefined;
   /** The data that restores have replaced on this member, oldest first. */
   readonly quarantines: readonly QuarantineReport[];
+  /** Reported only for `kubectl zk recover`. */
+  readonly surviving?: SurvivingData;
+}
+
+/** The newest data on a member's volume that clients have seen. It is sent as JSON, so the key names must not change. */
+export interface SurvivingData {
+  readonly isServing: boolean;
+  /** The last transaction. Absent if the member has no usable data. */
+  readonly last?: { readonly zxid: string; readonly time: string };
+  /** Why the member's data cannot be used. */
+  readonly problem?: string;
+  /** True if an interrupted restore or recovery has moved the data to a quarantine directory. */
+  readonly isInQuarantine?: boolean;
+  readonly history?: History | undefined;
 }
 
 /** Describes the old data that one restore moved to a member's quarantine directory. */

@@ -337,6 +337,8 @@ export const commandDefinitions = {
         new Argument('<step>').choices([
           'report',
           'choose-undo',
+          'choose-survivor',
+          'export-survivor',
           'export',
           'plan',
           'stage',
@@ -355,6 +357,7 @@ export const commandDefinitions = {
       .option('--dry-run', 'print the restore plan, and change nothing')
       .option('--undo', 'restore the data that the last restore replaced')
       .addOption(createTimeoutOption('how long to wait for a quorum after the data is replaced', 1_800))
+      .option('--recover', 'also report how far the data of this member reaches')
       .option('--pod <name>', 'the name of the pod that this member runs in')
       .option('--report <report...>', 'the output of the report step of each member')
       .option('--plan <plan>', 'the output of the plan step')

@@ -48,6 +48,7 @@ import { print, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
 import { createServedBeforeCancellationError, waitUntilRestored } from '../wait-for-restore.ts';
 import { writeArchive } from './backup.ts';
+import { exportSurvivingData, inspectSurvivingData, printSurvivor } from './restore-recover.ts';
 import { assertUploadWanted, upload } from './restore-upload.ts';
 
 type StepFlags = FlagsOf<'restore-step'>;
@@ -64,6 +65,8 @@ const NO_QUARANTINE = 'none';
 const STEPS = {
   report: printReport,
   'choose-undo': printUndoSource,
+  'choose-survivor': async (_local, flags) => printSurvivor(readReports(flags), flags),
+  'export-survivor': exportSurvivingData,
   export: exportQuarantine,
   plan: printPlan,
   stage: stageArchive,
@@ -87,7 +90,7 @@ export async function restoreStep(step: keyof typeof STEPS, flags: StepFlags): P
 
 async function printReport(
   localMember: LocalMember,
-  { undo, pod = localMember.config.ensemble.name }: StepFlags,
+  { undo, recover, pod = localMember.config.ensemble.name }: StepFlags,
 ): Promise<void> {
   const report = { ...readMemberReport(localMember), pod };
   if (undo)
@@ -96,6 +99,7 @@ async function printReport(
       report.quarantines,
       localMember.members.length === 1,
     );
+  if (recover) report.surviving = await inspectSurvivingData(localMember);
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
   for (const member of localMember.members) print(`member ${member.id}:${getMemberPodName(member)}`);

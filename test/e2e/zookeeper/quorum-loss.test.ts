@@ -1,12 +1,15 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { read, stop, wipeMemberVolume, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { createKubectlZk } from '../../support/local-kubectl.ts';
 import {
   createEntrypointLaunch,
   fetchMemberFindingCodes,
   getTestZooKeeperHome,
+  startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
@@ -67,6 +70,50 @@ describe.skipIf(isZooKeeper34)('quorum loss after scaling', () => {
     await waitForServingMembers(one, two, four);
     three.start(initialList);
     await waitForServingMembers(three);
+    for (const member of ensemble.members) expect(await read(member, '/kept')).toBe('yes');
+  });
+
+  it('`kubectl zk recover` rebuilds the ensemble from an observer, without a member that is down, and after an interruption', async () => {
+    const initial = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
+    const launch: Launcher = (spec) => {
+      const command = initial({
+        ...spec,
+        memberAddresses: spec.memberAddresses.slice(0, Math.max(3, spec.id)),
+      });
+      const servers = `${command.env['ZK_ENSEMBLE']}${spec.id === 4 ? ':observer' : ''}`;
+      return { ...command, env: { ...command.env, ZK_ENSEMBLE: servers } };
+    };
+    const ensemble = await startMembers({ size: 4, launch });
+    onTestFinished(() => ensemble.close());
+    const [one, two, three, observer] = ensemble.members;
+    const kubectlZk = createKubectlZk(ensemble, launch);
+    for (const member of ensemble.members)
+      await expect.poll(async () => (await fetchStatus(member))?.member?.committed?.servers).toHaveLength(4);
+    expect(await kubectlZk(['recover'])).toEqual({
+      exitCode: 69,
+      output: expect.stringContaining('nothing to recover'),
+    });
+    await stop(three);
+    await write(one, '/kept', 'yes');
+    expect(await read(observer, '/kept')).toBe('yes');
+    await stop(one, two);
+    for (const member of [one, two]) {
+      wipeMemberVolume(member);
+      member.start();
+    }
+    for (const member of [one, two])
+      await expect.poll(async () => (await fetchStatus(member))?.waiting).toBeDefined();
+
+    const advice = `--without ${three.host}`;
+    expect(await kubectlZk(['recover'])).toEqual({ exitCode: 78, output: expect.stringContaining(advice) });
+    const args = ['recover', ...advice.split(' ')];
+    const interrupted = await kubectlZk(args, 'zk-[01] restore-step switch*');
+    expect(interrupted.output).toContain('run the same command again');
+    const { exitCode, output } = await kubectlZk(args);
+    expect(exitCode, output).toBe(0);
+    expect(output).toMatch(/from zk-3.*May be lost/s);
+    three.start();
+    await waitForServingMembers(...ensemble.members);
     for (const member of ensemble.members) expect(await read(member, '/kept')).toBe('yes');
   });
 });

@@ -22,7 +22,7 @@ import type { StartupServices } from '../services.ts';
 import type { StartupWait } from '../waiting.ts';
 
 const EMPTY_VOTE_WARNING =
-  'read "Recover from quorum loss" in the manual first, because all data can be lost if a majority of the voters start empty';
+  'if most volumes are lost, run kubectl zk recover; otherwise read "Recover from quorum loss" in the manual first, because all data can be lost if a majority of the voters start empty';
 
 const CONSENT_CHECK_WAIT: StartupWait = {
   reason: 'data',

@@ -1,0 +1,71 @@
+/**
+ * Chooses the data from which `kubectl zk recover` rebuilds an ensemble that has lost most of its volumes. The rest of a
+ * recovery is a restore of that data. Its new epoch keeps a member that returns later from mixing in writes that the
+ * others never had, and lets clients that have seen such writes connect again.
+ */
+import { quorumSize } from '../config/ensemble/member.ts';
+import { findMembership, getMemberPodName, listVoterIds, type MemberReport } from './restore-plan.ts';
+
+export type RecoveryDecision =
+  | { readonly kind: 'refuse'; readonly problem: string }
+  | { readonly kind: 'recover'; readonly source: string; readonly lines: readonly string[] };
+
+/** Decides from the reports of the members that take part. */
+export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecision {
+  const refuse = (problem: string): RecoveryDecision => ({ kind: 'refuse', problem });
+  const serving = reports.find(({ surviving }) => surviving?.isServing);
+  if (serving !== undefined)
+    return refuse(
+      `${serving.pod} is serving in a quorum, so there is nothing to recover; see kubectl zk status`,
+    );
+  const survivors = reports
+    .flatMap(({ pod, id, surviving }) =>
+      surviving?.last ? [{ pod, id, ...surviving, last: surviving.last }] : [],
+    )
+    .toSorted((a, b) => Number(BigInt(`0x${b.last.zxid}`) - BigInt(`0x${a.last.zxid}`)));
+  const [newest] = survivors;
+  if (newest === undefined)
+    return refuse(
+      `no member that can be reached has usable data (${reports.map(describeData).join('; ')}); start a member that has data, or restore a backup with kubectl zk restore`,
+    );
+  // The zxids of two histories cannot be compared, unless a restore has replaced one with the other.
+  const unrelated = survivors.find(
+    ({ history }) =>
+      history && newest.history && history.id !== newest.history.id && newest.history.origin !== 'restore',
+  );
+  if (unrelated !== undefined)
+    return refuse(
+      `${newest.pod} and ${unrelated.pod} have unrelated data, so neither is newer; choose one with kubectl zk backup POD > zk.tar, and run kubectl zk restore zk.tar`,
+    );
+  const { members } = findMembership(reports);
+  const voterIds = listVoterIds(members);
+  const votersWithData = survivors.filter(({ id }) => voterIds.includes(id));
+  // These voters may form a quorum at any moment, and accept writes that the recovery would then discard.
+  const intactVoters = votersWithData.filter(({ isInQuarantine }) => !isInQuarantine);
+  if (intactVoters.length >= quorumSize(voterIds.length))
+    return refuse(
+      `${intactVoters.length} of ${voterIds.length} voters still have their data, which is enough for a quorum; kubectl zk status shows what they wait for`,
+    );
+
+  // Every acknowledged write is on a majority of the voters, so any set that overlaps every majority has all of them.
+  const hasAllWrites = voterIds.length - votersWithData.length < quorumSize(voterIds.length);
+  const absentPods = members
+    .filter(({ id }) => !reports.some((report) => report.id === id))
+    .map(getMemberPodName);
+  const lines = [
+    `Recovery: rebuild the ensemble from ${newest.pod}, which has the newest data`,
+    ...reports.map((report) => `  ${describeData(report)}`),
+    ...absentPods.map(
+      (pod) => `  ${pod} is left out and may have newer data; if you can start it, do that first`,
+    ),
+    hasAllWrites
+      ? '  No acknowledged write is lost, because every majority of the voters includes one with data.'
+      : `  May be lost: writes after ${newest.last.time} that ${newest.pod} had not received.`,
+  ];
+  return { kind: 'recover', source: newest.pod, lines };
+}
+
+function describeData({ pod, surviving }: MemberReport): string {
+  if (surviving?.last) return `${pod} has data up to ${surviving.last.time} (zxid ${surviving.last.zxid})`;
+  return surviving?.problem ? `${pod} has unusable data: ${surviving.problem}` : `${pod} has no data`;
+}

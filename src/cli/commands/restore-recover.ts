@@ -1,0 +1,81 @@
+/** The steps that `kubectl zk recover` runs before it restores the data of a surviving member. */
+import { join } from 'node:path';
+import { BackupRefusedError, type BackupSource } from '../../backup/io/backup-source.ts';
+import { openDirectorySource } from '../../backup/io/foreign-data.ts';
+import { readMemberReport } from '../../backup/io/member-report.ts';
+import { openQuarantine } from '../../backup/io/quarantine.ts';
+import { assertNoRestoreProblems } from '../../backup/io/stage-member.ts';
+import type { LocalMember } from '../../backup/local-member.ts';
+import { decideRecovery } from '../../backup/recovery-plan.ts';
+import {
+  checkParticipants,
+  type MemberReport,
+  type SurvivingData,
+  selectParticipants,
+} from '../../backup/restore-plan.ts';
+import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import type { FlagsOf } from '../definitions.ts';
+import { print, printToStderr } from '../output.ts';
+import { writeArchive } from './backup.ts';
+
+const QUERY_TIMEOUT_MS = 10_000;
+
+export async function inspectSurvivingData(localMember: LocalMember): Promise<SurvivingData> {
+  const srvr = interpretSrvrResult(
+    await queryLocalServer(localMember.config.settings, 'srvr', QUERY_TIMEOUT_MS),
+  );
+  const isServing = srvr.serving && srvr.mode !== 'read-only';
+  const data = locateServedData(localMember);
+  if (isServing || data === undefined) return { isServing };
+  try {
+    const source = await data.open();
+    source.close();
+    const { isInQuarantine } = data;
+    const history = isInQuarantine ? undefined : localMember.stateData?.history;
+    return { isServing, last: source.contents.last, isInQuarantine, history };
+  } catch (error) {
+    if (!(error instanceof BackupRefusedError)) throw error;
+    return { isServing, problem: error.problem };
+  }
+}
+
+/** Prints the plan for the operator, and the pod with the newest data for the plugin. */
+export function printSurvivor(reports: readonly MemberReport[], flags: FlagsOf<'restore-step'>): void {
+  const otherFlag = (['at', 'of', 'undo', 'source'] as const).find((name) => flags[name] !== undefined);
+  if (otherFlag !== undefined)
+    throw new CliError(ExitCode.wrongFlags, `recover takes no --${otherFlag}; use kubectl zk restore`);
+  const excludedPods = (flags.without ?? []).flatMap((names) => names.split(','));
+  const decision = decideRecovery(selectParticipants(reports, excludedPods));
+  if (decision.kind === 'refuse') throw new CliError(ExitCode.noAnswer, decision.problem);
+  assertNoRestoreProblems(checkParticipants(reports, excludedPods));
+  for (const line of decision.lines) printToStderr(line);
+  print(`source ${decision.source}`);
+}
+
+/** Writes the data that `inspectSurvivingData` has described to standard output, as an archive. */
+export async function exportSurvivingData(localMember: LocalMember): Promise<void> {
+  const data = locateServedData(localMember);
+  if (data === undefined) throw new CliError(ExitCode.noAnswer, 'this member no longer has data; try again');
+  await writeArchive(localMember.config, '-', data.open);
+}
+
+/** Restored data that has never served does not count. The data that it replaced does. */
+function locateServedData(
+  localMember: LocalMember,
+): { readonly isInQuarantine: boolean; open(): Promise<BackupSource> } | undefined {
+  const { config, members, hasData } = localMember;
+  const { dataDir, dataLogDir } = config.settings;
+  const isSoleMember = members.length === 1;
+  const { restore, quarantines } = readMemberReport(localMember);
+  if (restore?.hasServed === false) {
+    const name = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch > 0)?.name;
+    if (name === undefined) return undefined;
+    return { isInQuarantine: true, open: () => openQuarantine(config.settings, name, isSoleMember) };
+  }
+  if (!hasData) return undefined;
+  const open = () =>
+    openDirectorySource(join(dataDir, 'version-2'), join(dataLogDir, 'version-2'), isSoleMember);
+  return { isInQuarantine: false, open };
+}

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+import { decideRecovery } from '../../../src/backup/recovery-plan.ts';
+import type { MemberReport, SurvivingData } from '../../../src/backup/restore-plan.ts';
+import type { History } from '../../../src/storage/history.ts';
+
+const EMPTY: SurvivingData = { isServing: false };
+const upTo = (zxid: string, more: Partial<SurvivingData> = {}): SurvivingData => ({
+  ...EMPTY,
+  last: { zxid, time: 'T' },
+  ...more,
+});
+const inHistory = (id: string, origin: History['origin']) => ({ history: { id, origin, since: 'T' } });
+
+/** Describes the decision for members 1, 2 and so on. `undefined` is a member that is left out. */
+function decide(voterCount: number, data: readonly (SurvivingData | undefined)[]): string {
+  const members = data.map((_, index) => ({
+    id: index + 1,
+    host: `zk-${index}.zk`,
+    role: index < voterCount ? 'participant' : 'observer',
+  }));
+  const reports = data.flatMap((surviving, index) =>
+    surviving ? { id: index + 1, pod: `zk-${index}`, members, surviving } : [],
+  );
+  const decision = decideRecovery(reports as unknown as MemberReport[]);
+  return decision.kind === 'refuse' ? `refused: ${decision.problem}` : decision.lines.join('\n');
+}
+
+it.each<[string, number, (SurvivingData | undefined)[], RegExp]>([
+  ['one survivor', 3, [EMPTY, upTo('10'), EMPTY], /from zk-1.*May be lost/s],
+  ['the zxid is compared as a number', 5, [upTo('9'), upTo('10'), EMPTY, EMPTY, EMPTY], /from zk-1/],
+  ['an observer is ahead', 3, [upTo('9'), EMPTY, EMPTY, upTo('a')], /from zk-3.*May be lost/s],
+  ['half of the voters survive', 4, [upTo('9'), upTo('9'), EMPTY, EMPTY], /No acknowledged write is lost/],
+  ['a member is left out', 3, [upTo('9'), EMPTY, undefined], /zk-2 is left out and may have newer data/],
+  [
+    'a member is corrupt',
+    3,
+    [{ ...EMPTY, problem: 'a gap' }, upTo('9'), EMPTY],
+    /zk-0 has unusable data: a gap/,
+  ],
+  ['a quorum serves', 3, [{ isServing: true }, EMPTY, EMPTY], /^refused: zk-0 is serving/],
+  ['a majority has data', 3, [upTo('9'), upTo('9'), EMPTY], /^refused: 2 of 3 voters/],
+  ['a restore was interrupted', 3, [upTo('9'), upTo('a', { isInQuarantine: true }), EMPTY], /from zk-1/],
+  ['no data is left', 3, [EMPTY, EMPTY, EMPTY], /^refused: no member/],
+  [
+    'two histories',
+    4,
+    [upTo('9', inHistory('a', 'empty')), upTo('a', inHistory('b', 'empty')), EMPTY, EMPTY],
+    /^refused: .*unrelated/,
+  ],
+  [
+    'a member missed a restore',
+    4,
+    [upTo('9', inHistory('a', 'empty')), upTo('a', inHistory('b', 'restore')), EMPTY, EMPTY],
+    /from zk-1/,
+  ],
+])('the recovery plan (case: %s)', (_case, voterCount, data, expected) => {
+  expect(decide(voterCount, data)).toMatch(expected);
+});
