@@ -63,19 +63,28 @@ export function areStepsCompatible(rollout: Rollout, firstStep: string, secondSt
   return Math.abs(steps.indexOf(firstStep) - steps.indexOf(secondStep)) < 2;
 }
 
+/** The other voters whose ZooKeeper server is running. */
+interface RunningVoters {
+  readonly steps: readonly SecuritySteps[];
+  /** True if they are a majority of the voters, counting this member if it is a voter. */
+  readonly isQuorum: boolean;
+}
+
 /**
  * Reports an error if this member's new ZK_QUORUM_TLS or ZK_QUORUM_LOGIN value would keep it from connecting to the
  * other members. That happens in two cases:
  * - This member skips a step of the rollout.
  * - This member takes a step before most other members have taken the preceding step.
  *
- * `previousSteps` comes from the state file. It is undefined if no server has served clients from this volume yet.
+ * `previousSteps` comes from the state file. It is undefined if no server has served clients from this volume yet. The
+ * volume may have missed whole rollouts, so it does not count if the running voters agree with the new value.
  */
 export function* validateSecuritySteps(
   configuredSteps: ConfiguredSteps,
   previousSteps: SecuritySteps | undefined,
   peerSteps: readonly SecuritySteps[],
   voterCount: number,
+  runningVoters: RunningVoters = { steps: [], isQuorum: false },
 ): Generator<Finding> {
   if (voterCount < 2) return;
   for (const rollout of ['quorumTls', 'quorumLogin'] as const) {
@@ -88,11 +97,18 @@ export function* validateSecuritySteps(
       .flatMap((peer) => peer[rollout] ?? [])
       .filter((candidate) => !areStepsCompatible(rollout, step, candidate));
     const [peerStep] = incompatiblePeerSteps;
-    if (previousStep !== undefined && !areStepsCompatible(rollout, step, previousStep))
+    const agreesWithRunningVoters =
+      runningVoters.isQuorum &&
+      runningVoters.steps.every((peer) => peer[rollout] && areStepsCompatible(rollout, step, peer[rollout]));
+    if (
+      previousStep !== undefined &&
+      !areStepsCompatible(rollout, step, previousStep) &&
+      !agreesWithRunningVoters
+    )
       yield createFinding(code, {
         subject,
         problem: `the change from ${previousStep} to ${step} skips a step, so this member could not connect to members that have not restarted yet`,
-        remedy: `roll out ${getNextStepFrom(previousStep)} to all members first (the steps are ${steps.join(', ')})`,
+        remedy: `roll out ${getNextStepFrom(previousStep)} to all members first (the steps are ${steps.join(', ')}), or set ${previousStep} again if the change was not intended`,
       });
     else if (peerStep !== undefined && 2 * incompatiblePeerSteps.length >= voterCount)
       yield createFinding(code, {

@@ -14,7 +14,7 @@ export const securityCodes = {
     title: 'A step was skipped while enabling or disabling quorum authentication',
     cause:
       'A change of `ZK_QUORUM_LOGIN` skipped a step. To enable authentication, the steps are `off`, `accept`, `both` and `require`. To disable it, the order is reversed. Restarted members would be unable to connect to the members that still have the old value, and the ensemble would lose quorum.',
-    fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step.',
+    fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. A member that only missed steps while it was down starts as soon as enough running voters agree with its value.',
   },
   'ZK-LOGIN-004': {
     severity: 'error',
@@ -107,7 +107,7 @@ export const securityCodes = {
     title: 'A step was skipped while enabling or disabling quorum TLS',
     cause:
       'A change of `ZK_QUORUM_TLS` skipped a step. To enable TLS, the steps are `plain`, `accept`, `both` and `tls`. To disable it, the order is reversed. Restarted members would be unable to connect to the members that still have the old value, and the ensemble would lose quorum.',
-    fix: 'Change `ZK_QUORUM_TLS` one step at a time, with a complete rolling update after each step.',
+    fix: 'Change `ZK_QUORUM_TLS` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. A member that only missed steps while it was down starts as soon as enough running voters agree with its value.',
   },
   'ZK-TLS-019': {
     severity: 'warning',

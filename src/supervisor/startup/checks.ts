@@ -21,6 +21,7 @@ import { describeErrno, isNotFoundError } from '../../platform/errors.ts';
 import { getAccessError, nearestExistingPath } from '../../platform/fs/paths.ts';
 import { readText } from '../../platform/fs/read.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
+import { isPeerServing } from '../../quorum/peer.ts';
 import { createMembershipWaitFinding } from '../../quorum/reconfig/start-mode.ts';
 import { findPeerConflicts, findSignatureProblems } from '../../quorum/startup/peer-findings.ts';
 import { validateVolumeIdentity } from '../../quorum/startup/volume-identity.ts';
@@ -146,11 +147,19 @@ export function* checkPeers(observation: Observation, configuredEnsemble: Ensemb
   yield* findSignatureProblems(responses, settings.peerAuth);
   const lastServedState = volume.stateData?.members.length ? volume.stateData : undefined;
   const peerStatuses = responses.flatMap((peer) => peer.status ?? []);
+  // A peer that has not started ZooKeeper yet may be about to skip the same step.
+  const runningVoters = getValidatedPeers(observation).flatMap((peer) =>
+    member.voters.includes(peer.member.id) && (isPeerServing(peer) || peer.isElecting)
+      ? (peer.status ?? [])
+      : [],
+  );
+  const ownVoteCount = member.voters.includes(member.self.id) ? 1 : 0;
   yield* validateSecuritySteps(
     readSecuritySteps(buildZooCfgEntries(input)),
     lastServedState,
     peerStatuses,
     member.voters.length,
+    { steps: runningVoters, isQuorum: 2 * (runningVoters.length + ownVoteCount) > member.voters.length },
   );
   yield* checkMembership(observation, configuredEnsemble);
   yield* findPeerConflicts(responses, buildMemberStatus(observation), member.self.wildcard !== undefined);

@@ -1,3 +1,5 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { readMemberStateFile, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import {
@@ -18,9 +20,21 @@ function buildStepEnv(tls: string, login: string): Readonly<Record<string, strin
   return { ZK_QUORUM_TLS: tls, ...(login === 'off' ? {} : credentials) };
 }
 
+/** Returns the variables for each rollout in the manual's table for enabling TLS, SASL and the peer key together. */
+function readDocumentedRollouts(): Readonly<Record<string, string>>[] {
+  const manual = readFileSync(new URL('../../../docs/security.md', import.meta.url), 'utf8');
+  return [...manual.matchAll(/^ +\| \d +\| `(\w+)` +\| `(\w+)` +\| `(want|need)`/gm)].map(
+    ([, tls = '', login = '', peerAuth = '']) => ({
+      ...buildStepEnv(tls, login),
+      ZK_PEER_KEY: '5f1c9e7a3b8d42f6a0c4e19b7d3f8a62',
+      ZK_PEER_AUTH: peerAuth,
+    }),
+  );
+}
+
 /** ZooKeeper 3.4 does not support TLS. */
 it.skipIf(getTestZooKeeperHome().includes('3.4'))(
-  'quorum TLS and SASL can be enabled in three rolling restarts without losing writes, and a member that skips a step refuses to start',
+  'quorum TLS, SASL and the peer key can be enabled in three rolling restarts without losing writes, and a member may skip a step only to agree with the running voters',
   async () => {
     const { ensemble, close } = await createSecureMembers({ ZK_CLIENT_TLS: 'plain' });
     const { members } = ensemble;
@@ -40,17 +54,22 @@ it.skipIf(getTestZooKeeperHome().includes('3.4'))(
       }
       third.start({ env: buildStepEnv('plain', 'off') });
       await waitForServingMembers(...members);
+      const rollouts = readDocumentedRollouts();
+      expect(rollouts).toHaveLength(3);
       await expectNoLostWritesDuring(members, async () => {
-        for (const env of [
-          buildStepEnv('accept', 'accept'),
-          buildStepEnv('both', 'both'),
-          buildStepEnv('tls', 'require'),
-        ])
+        for (const env of rollouts)
           for (const member of members.toReversed()) {
             await restartMemberAndWait(member, { env });
             await waitForServingMembers(...members);
           }
       });
+      // Make the volume look as if it had missed all rollouts.
+      await stop(third);
+      const stateFilePath = join(third.directory, 'data/zk-entrypoint.json');
+      const state = JSON.parse(readFileSync(stateFilePath, 'utf8'));
+      writeFileSync(stateFilePath, JSON.stringify({ ...state, quorumTls: 'plain', quorumLogin: 'off' }));
+      third.start({ env: rollouts[2] ?? {} });
+      await waitForServingMembers(...members);
     } finally {
       await close();
     }

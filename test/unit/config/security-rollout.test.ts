@@ -80,6 +80,18 @@ describe.each(['quorumTls', 'quorumLogin'] as const)(
       expect(findingsFor(none, last, [])[0]?.remedy).toMatch(/^roll out both /);
     });
 
+    it('the step on the volume does not count if a quorum of running voters agrees with the new value', () => {
+      const countErrors = (running: readonly string[], isQuorum: boolean) => {
+        const steps = running.map((step) => ({ [rollout]: step }));
+        const configured = { quorumTls: 'plain', quorumLogin: 'off', [rollout]: last } as ConfiguredSteps;
+        return [...validateSecuritySteps(configured, { [rollout]: accept }, steps, 3, { steps, isQuorum })]
+          .length;
+      };
+      expect(countErrors([last, both], true)).toBe(0);
+      expect(countErrors([last, accept], true)).toBe(1);
+      expect(countErrors([last], false)).toBe(1);
+    });
+
     it('in a three-member ensemble, a member may not start if both peers are two rollout steps behind, but may if only one is', () => {
       expect(findingsFor(both, accept, [none, accept])).toEqual([]);
       expect(findingsFor(both, accept, [none, none])).toHaveLength(1);
