@@ -1,8 +1,39 @@
+import { existsSync } from 'node:fs';
 import { totalmem } from 'node:os';
+import { basename, join } from 'node:path';
 import type { CpuStats, MemoryLimits, OomKillBaseline } from '../util/resources.ts';
 import { parseNamedNumber, tryReadText } from './fs/read.ts';
 
 const CGROUP_ROOT = '/sys/fs/cgroup';
+
+/** Matches the kubelet's cgroups that hold many pods. Their limits describe the node, not this container. */
+const NODE_CGROUP_PATTERN = /^(.*kubepods(-burstable|-besteffort)?(\.slice)?|burstable|besteffort)$/;
+
+/**
+ * Lists the directories of this process's cgroup and of its ancestors, innermost first. `controller` selects a cgroup
+ * v1 hierarchy, and is empty for v2. A container usually sees its own cgroup as the root. In the host's cgroup
+ * namespace, /proc/self/cgroup gives the path (cgroups(7)).
+ */
+function listOwnCgroups(root: string, controller: string, membership: string): string[] {
+  const entries = membership.split('\n').map((line) => /^\d+:([^:]*):(.*)$/.exec(line) ?? []);
+  const [, , path = ''] = entries.find(([, names]) => names?.split(',').includes(controller)) ?? [];
+  const names = path.split('/').filter((name) => name !== '');
+  const hierarchy = join(root, controller);
+  if (names.includes('..') || !existsSync(join(hierarchy, ...names))) return [hierarchy];
+  const directories = names.map((_, index) => join(hierarchy, ...names.slice(0, index + 1)));
+  return [...directories.toReversed().filter((path) => !NODE_CGROUP_PATTERN.test(basename(path))), hierarchy];
+}
+
+function readOwnMembership(): string {
+  return tryReadText('/proc/self/cgroup') ?? '';
+}
+
+/** Returns the directories of this process's cgroup: one for v2, and one for each v1 controller that is used. */
+function findOwnCgroup(root: string): Record<'v2' | 'memory' | 'cpu', string> {
+  const membership = readOwnMembership();
+  const find = (controller: string) => listOwnCgroups(root, controller, membership)[0] ?? root;
+  return { v2: find(''), memory: find('memory'), cpu: find('cpu') };
+}
 
 /** Reads a file that contains one number. Returns undefined for a missing file, and for `max` (no limit). */
 function readNumberFile(path: string): number | undefined {
@@ -13,13 +44,15 @@ function readNumberFile(path: string): number | undefined {
  * Returns the cgroup v1 or v2 memory limit (Kubernetes, "About cgroup v2"), or the size of the machine's
  * memory if that is smaller.
  */
-export function readMemoryLimits(root = CGROUP_ROOT): MemoryLimits {
+export function readMemoryLimits(root = CGROUP_ROOT, membership = readOwnMembership()): MemoryLimits {
   const machineBytes = totalmem();
-  const limits = [`${root}/memory.max`, `${root}/memory/memory.limit_in_bytes`].map(readNumberFile);
+  const readLimits = (controller: string, name: string) =>
+    listOwnCgroups(root, controller, membership).map((directory) => readNumberFile(`${directory}/${name}`));
+  const limits = [...readLimits('', 'memory.max'), ...readLimits('memory', 'memory.limit_in_bytes')];
   const memoryBytes = Math.min(...limits.map((limit) => limit ?? machineBytes), machineBytes);
   // Above memory.high, the kernel throttles the container instead of killing it. Only cgroup v2 has this
   // threshold (Kubernetes, "Memory QoS with cgroup v2").
-  const highBytes = readNumberFile(`${root}/memory.high`) ?? memoryBytes;
+  const highBytes = Math.min(...readLimits('', 'memory.high').map((limit) => limit ?? memoryBytes));
   return {
     memoryBytes,
     memorySource: memoryBytes < machineBytes ? 'limit' : 'machine',
@@ -31,9 +64,10 @@ export function readMemoryLimits(root = CGROUP_ROOT): MemoryLimits {
  * Returns the working set in bytes, as the kubelet computes it: memory usage minus the inactive page cache.
  */
 export function readWorkingSetBytes(root = CGROUP_ROOT): number | undefined {
+  const { v2, memory } = findOwnCgroup(root);
   const usageBytes =
-    readNumberFile(`${root}/memory.current`) ?? readNumberFile(`${root}/memory/memory.usage_in_bytes`);
-  const memoryStatText = tryReadText(`${root}/memory.stat`) ?? tryReadText(`${root}/memory/memory.stat`);
+    readNumberFile(`${v2}/memory.current`) ?? readNumberFile(`${memory}/memory.usage_in_bytes`);
+  const memoryStatText = tryReadText(`${v2}/memory.stat`) ?? tryReadText(`${memory}/memory.stat`);
   const inactiveFileBytes = parseNamedNumber('(?:total_)?inactive_file', memoryStatText) ?? 0;
   return usageBytes === undefined ? undefined : Math.max(0, usageBytes - inactiveFileBytes);
 }
@@ -42,8 +76,9 @@ export function readWorkingSetBytes(root = CGROUP_ROOT): number | undefined {
  * Returns the number of OOM kills in this container's cgroup, or undefined if the kernel does not report it.
  */
 export function countOomKills(root = CGROUP_ROOT): number | undefined {
+  const { v2, memory } = findOwnCgroup(root);
   const readCounter = (path: string) => parseNamedNumber('oom_kill', tryReadText(path));
-  return readCounter(`${root}/memory.events`) ?? readCounter(`${root}/memory/memory.oom_control`);
+  return readCounter(`${v2}/memory.events`) ?? readCounter(`${memory}/memory.oom_control`);
 }
 
 /**
@@ -51,7 +86,7 @@ export function countOomKills(root = CGROUP_ROOT): number | undefined {
  * cgroup v2.
  */
 export function countMemoryThrottles(root = CGROUP_ROOT): number | undefined {
-  return parseNamedNumber('high', tryReadText(`${root}/memory.events`));
+  return parseNamedNumber('high', tryReadText(`${findOwnCgroup(root).v2}/memory.events`));
 }
 
 /**
@@ -59,13 +94,16 @@ export function countMemoryThrottles(root = CGROUP_ROOT): number | undefined {
  * nanoseconds (admin-guide/cgroup-v2.rst, scheduler/sched-bwc.rst).
  */
 export function readCpuStats(root = CGROUP_ROOT): CpuStats {
-  const cgroupV2StatText = tryReadText(`${root}/cpu.stat`);
-  const cpuStatText = cgroupV2StatText ?? tryReadText(`${root}/cpu/cpu.stat`);
+  const { v2, cpu } = findOwnCgroup(root);
+  const cgroupV2StatText = tryReadText(`${v2}/cpu.stat`);
+  const cpuStatText = cgroupV2StatText ?? tryReadText(`${cpu}/cpu.stat`);
   const limitFiles =
-    cgroupV2StatText === undefined ? ['cpu/cpu.cfs_quota_us', 'cpu/cpu.cfs_period_us'] : ['cpu.max'];
+    cgroupV2StatText === undefined
+      ? [`${cpu}/cpu.cfs_quota_us`, `${cpu}/cpu.cfs_period_us`]
+      : [`${v2}/cpu.max`];
   // The quota and the period are in microseconds. Without a limit, the quota is `max` or -1.
   const [, quotaMicros, periodMicros] =
-    /^(\d+)\s+(\d+)\s*$/.exec(limitFiles.map((name) => tryReadText(`${root}/${name}`)).join('')) ?? [];
+    /^(\d+)\s+(\d+)\s*$/.exec(limitFiles.map((path) => tryReadText(path)).join('')) ?? [];
   const limitCores =
     quotaMicros === undefined || Number(periodMicros) === 0
       ? undefined

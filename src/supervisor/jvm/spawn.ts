@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { constants } from 'node:os';
-import { execa } from 'execa';
+import { execa, execaSync } from 'execa';
 import type { JavaCommand } from '../../config/render/java-command.ts';
 import { errorCode, tryOrUndefined } from '../../platform/errors.ts';
 import { readHeadAndTail } from '../../platform/fs/read.ts';
@@ -136,14 +136,16 @@ function isForOtherArchitecture(path: string): boolean {
 
 /**
  * Returns the setpriv command prefix that makes the kernel kill the JVM when the supervisor dies. The prefix is empty
- * if setpriv is missing or is BusyBox's version, which has no --pdeathsig flag.
+ * if setpriv is missing or rejects --pdeathsig, as those of BusyBox and of util-linux before 2.33 (RHEL 8) do.
  */
 function buildSetprivPrefix(env: JvmSpawnOptions['env']): string[] {
   const setprivPath = listPathCandidates('setpriv', env['PATH'] ?? '').find(
     (path) => getExecError(path) === undefined,
   );
-  if (setprivPath === undefined || realpathSync(setprivPath).endsWith('busybox')) return [];
-  return [setprivPath, '--pdeathsig', 'KILL', '--'];
+  if (setprivPath === undefined) return [];
+  const flags = ['--pdeathsig', 'KILL', '--'];
+  const trial = execaSync(setprivPath, [...flags, '/bin/sh', '-c', ':'], { stdio: 'ignore', reject: false });
+  return trial.failed ? [] : [setprivPath, ...flags];
 }
 
 /** Sends a signal, ignoring a process that has just exited. */

@@ -24,6 +24,39 @@ function fakeCgroup(files: Readonly<Record<string, string>>): string {
 const machine = { memoryBytes: totalmem(), memorySource: 'machine' };
 const limit = { memoryBytes: 536_870_912, memorySource: 'limit' };
 
+it.each<[string, string, Record<string, string>, object]>([
+  ['version 2', '0::/a/b\n', { 'a/b/memory.max': '536870912\n', 'a/memory.max': 'max\n' }, limit],
+  [
+    'a lower limit of an ancestor',
+    '0::/a/b\n',
+    { 'a/b/memory.max': '636870912\n', 'a/memory.max': '536870912\n' },
+    limit,
+  ],
+  [
+    'version 1',
+    '5:cpu:/c\n4:blkio,memory:/a\n0::/\n',
+    { 'memory/a/memory.limit_in_bytes': '536870912\n' },
+    limit,
+  ],
+  [
+    'only the own cgroup is mounted',
+    '4:memory:/docker/a\n',
+    { 'memory/memory.limit_in_bytes': '536870912\n' },
+    limit,
+  ],
+  [
+    'the limit of all pods of a node',
+    '0::/kubepods.slice/a\n',
+    { 'kubepods.slice/a/memory.max': 'max\n', 'kubepods.slice/memory.max': '536870912\n' },
+    machine,
+  ],
+])(
+  'the memory limit is found in the cgroup namespace of the host (case: %s)',
+  (_, membership, files, expected) => {
+    expect(readMemoryLimits(fakeCgroup(files), membership)).toEqual(expected);
+  },
+);
+
 it.each<[string, Record<string, string>, object]>([
   ['version 2', { 'memory.max': '536870912\n' }, limit],
   ['version 1', { 'memory/memory.limit_in_bytes': '536870912\n' }, limit],

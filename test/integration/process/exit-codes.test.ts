@@ -143,3 +143,10 @@ describe('a bug in the supervisor', () => {
     expect(await container.stop()).toMatchObject({ exitCode: 0 });
   });
 });
+
+it('the JVM is started directly if setpriv does not know --pdeathsig', async () => {
+  const directory = createTempDirectory();
+  writeShellScript(join(directory, 'setpriv'), `echo "setpriv: unrecognized option '$1'" >&2; exit 1`);
+  const container = startContainer('exit 42', { PATH: `${directory}:${process.env['PATH']}` });
+  expect((await container.waitForExit()).exitCode).toBe(42);
+});
