@@ -12,6 +12,18 @@ exec_original() { # ARGUMENTS...
   exit 127
 }
 
+# Sets conf_dir to the directory with the zoo.cfg that zk-entrypoint has generated, and fails if there is none. Without
+# ZK_CONF_DIR, zk-entrypoint may have chosen another directory than the default (src/config/compat/directories.ts).
+find_generated_config() {
+  local line
+  for conf_dir in "${ZK_CONF_DIR:-/opt/zookeeper/conf}" /opt/bitnami/zookeeper/conf /dev/shm/zk-entrypoint-conf; do
+    if [ -f "$conf_dir/zoo.cfg" ] && { read -r line <"$conf_dir/zoo.cfg"; } 2>/dev/null; then
+      if [[ $line == '# Rendered by zk-entrypoint'* ]]; then return 0; fi
+    fi
+  done
+  return 1
+}
+
 # Removes the server-only JVM options (memory, agents and JMX) from a variable. Other system properties are kept,
 # because a client may need them. A value that contains quotes is left unchanged.
 keep_only_system_properties() { # NAME

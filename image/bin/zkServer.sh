@@ -72,7 +72,11 @@ case $action in
 esac
 
 # ZooKeeper's original script reads the directory of zoo.cfg from ZOOCFGDIR instead of ZK_CONF_DIR.
-if [ -n "${ZK_CONF_DIR-}" ]; then export ZOOCFGDIR=${ZOOCFGDIR:-$ZK_CONF_DIR}; fi
 . "$(dirname "${BASH_SOURCE[0]}")/own-script.sh"
+if [ -n "${ZK_CONF_DIR-}" ]; then
+  export ZOOCFGDIR=${ZOOCFGDIR:-$ZK_CONF_DIR}
+elif [ -z "${ZOOCFG-}" ] && find_generated_config; then
+  export ZOOCFGDIR=${ZOOCFGDIR:-$conf_dir}
+fi
 case $action in status | version) configure_client_jvm ;; esac
 exec_original "${arguments[@]}"

@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { RENDERED_FILE_HEADER } from '../../../src/config/render/properties.ts';
 import {
   buildStandaloneEnv,
   createTempDirectory,
@@ -144,6 +145,21 @@ describe('zkCli.sh', () => {
     'the client heap size comes from CLIENT_JVMFLAGS if set, otherwise from ZK_CLIENT_HEAP, otherwise from the default (expected: %s, variables: %j)',
     async (heap, variables) => {
       expect((await runZkCli(variables)).findLast((flag) => flag.startsWith('-Xmx'))).toBe(heap);
+    },
+  );
+
+  it.each([
+    ['', '127.0.0.1:2181'],
+    ['clientPort=2281\nclientPortAddress=0.0.0.0', '127.0.0.1:2281'],
+    ['clientPortAddress=10.0.0.9', '10.0.0.9:2181'],
+    ['clientPortAddress=fd00\\:\\:9', '[fd00::9]:2181'],
+  ])(
+    'the client connects to the local server unless the arguments name another (zoo.cfg: %j)',
+    async (text, server) => {
+      const ZK_CONF_DIR = createTempDirectory();
+      writeFileSync(join(ZK_CONF_DIR, 'zoo.cfg'), `${RENDERED_FILE_HEADER}\n${text}\n`);
+      const lines = await runZkCli({ ZK_CONF_DIR }, '-server', 'other');
+      expect(lines.slice(-4)).toEqual(['-server', server, '-server', 'other']);
     },
   );
 
