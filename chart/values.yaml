@@ -91,7 +91,7 @@ revisionHistoryLimit: null
 # The JVM heap size, as a number of megabytes, a size (`512m`, `2G`) or a percentage of the memory limit (`60%`). The
 # default is half of the memory limit, at most 2G. The default memory request and limit in `resources` are raised
 # if the heap does not fit.
-# schema: {type: [integer, string], minimum: 32}
+# schema: {type: [integer, string], minimum: 32, pattern: '^\s*([0-9]+(%|[kmgtKMGT][iI]?)?)?\s*$'}
 heapSize: ""
 # Additional JVM flags. They take precedence over all other flags.
 jvmFlags: ""
@@ -485,7 +485,8 @@ networkPolicy:
   # Additional ingress rules.
   # schema: {items: {type: object}}
   extraIngress: []
-  # Additional egress rules. They require `allowExternalEgress: false`.
+  # Additional egress rules. They require `allowExternalEgress: false`. With `rbac.create`, one must allow the
+  # Kubernetes API.
   # schema: {items: {type: object}}
   extraEgress: []
 

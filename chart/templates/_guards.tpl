@@ -129,6 +129,9 @@
 {{- if and $values.networkPolicy.extraEgress (or (not $values.networkPolicy.enabled) $values.networkPolicy.allowExternalEgress) }}
 {{- $problems = append $problems "networkPolicy.extraEgress has no effect without networkPolicy.allowExternalEgress: false" }}
 {{- end }}
+{{- if and $values.rbac.create $values.networkPolicy.enabled (not $values.networkPolicy.allowExternalEgress) (not $values.networkPolicy.extraEgress) }}
+{{- $problems = append $problems "rbac.create has no effect, because networkPolicy.allowExternalEgress: false blocks the Kubernetes API: add a rule to networkPolicy.extraEgress for the addresses and ports from `kubectl get endpointslice kubernetes -n default`" }}
+{{- end }}
 {{- if $problems }}
 {{- fail (printf "\n- %s" (join "\n- " $problems)) }}
 {{- end }}

@@ -5,7 +5,7 @@ import { buildValuesFromPaths, HELM_PATH, tryRenderChart, type Values } from '..
 const invalidValues: Readonly<Record<string, unknown>> = {
   replicas: 3,
   replicaCount: 2.5,
-  heapSize: true,
+  heapSize: 'lots',
   ticktime: 2000,
   tickTime: '2s',
   syncLimit: 0,
@@ -115,6 +115,11 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
       networkPolicy: { ingressNSMatchLabels: { a: 'b' }, extraEgress: [{}] },
     },
     'persistence.existingClaim persistence.dataLogDir.enabled pdb.minAvailable podManagementPolicy metrics.prometheusRule.enabled networkPolicy.ingressNSMatchLabels networkPolicy.extraEgress',
+  ],
+  [
+    'RBAC with a NetworkPolicy that blocks the Kubernetes API',
+    { 'rbac.create': true, 'networkPolicy.allowExternalEgress': false },
+    'rbac.create',
   ],
   [
     'backup values that contradict each other',
