@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { constants, existsSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname, join } from 'node:path';
 import { is } from 'valibot';
@@ -9,7 +9,9 @@ import type { Machine } from '../config/machine.ts';
 import { readMemoryLimits } from '../platform/cgroup.ts';
 import { detectPlatform } from '../platform/detect-platform.ts';
 import {
+  getAccessError,
   isOnMountedVolume,
+  nearestExistingPath,
   readFileSystemSpace,
   readMountTable,
   resolveRealPath,
@@ -52,6 +54,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
       hasTransactionLogs: (directory) => listDataDir(directory).logs.length > 0,
       findSeparateLogDirs: (directory) => findSeparateLogDirs(directory).map(({ path }) => dirname(path)),
       readLastLogDir,
+      ...(platform !== 'machine' && { isWritable }),
       // Look up the mount that contains the path, because the directory itself may not exist yet. The volume
       // may be mounted at a parent directory, such as /bitnami/zookeeper.
       isMounted: (directory) => isUserMount(findMountForPath(readMountTable(), resolveRealPath(directory))),
@@ -97,6 +100,10 @@ function readServerIdFromVolume(directory: string): number | undefined {
   if (digits !== undefined) return is(ServerIdSchema, Number(digits)) ? Number(digits) : undefined;
   const { stateFileResult } = readStateFile(directory);
   return stateFileResult.kind === 'valid' ? stateFileResult.stateData.id : undefined;
+}
+
+function isWritable(directory: string): boolean {
+  return getAccessError(nearestExistingPath(directory), constants.W_OK | constants.X_OK) === undefined;
 }
 
 function readLastLogDir(dataDir: string): string | undefined {

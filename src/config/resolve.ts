@@ -7,6 +7,7 @@ import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { resolveHeapSize } from './heap-size.ts';
 import { shouldRequestHugePages } from './huge-pages.ts';
 import { dropRejectedKafkaFlags } from './kafka-jvm-flags.ts';
+import { hasSeveralOwnAddresses } from './listen-addresses.ts';
 import type { Machine } from './machine.ts';
 import { listCertificateExpiries, parseJavaVersion, readPodFiles } from './pod-files.ts';
 import { makePlan, type Plan } from './render/plan.ts';
@@ -81,11 +82,20 @@ export async function resolveConfig(
   const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, collected.findings);
 
   // Identify this member and the ZooKeeper installation.
-  const { settings, ensemble, ...identity } = await resolveIdentity(parsedWithHeap.settings, {
+  const {
+    settings: memberSettings,
+    ensemble,
+    ...identity
+  } = await resolveIdentity(parsedWithHeap.settings, {
     machine,
     origins,
     unknown: unknownSettings,
   });
+  const needsAllAddresses =
+    origins.get('quorumListenOnAllIps')?.kind === 'default' &&
+    ensemble !== undefined &&
+    hasSeveralOwnAddresses(machine, ensemble.self.host);
+  const settings = needsAllAddresses ? { ...memberSettings, quorumListenOnAllIps: true } : memberSettings;
   const serverListFindings = areValuesKnown({ unknown: unknownSettings }, 'replicas', 'ensemble')
     ? checkUnusedServerLists(settings, { variables: collected.variables, readText: machine.readText })
     : [];

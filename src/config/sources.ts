@@ -12,10 +12,11 @@ import {
   hasUserZooCfg,
   IMAGE_DATA_DIRS,
   isDataDirCandidate,
+  isUnsetOrDefault,
   listOtherImageVariables,
   OTHER_IMAGE_DATA_DIRS,
 } from './compat/detect.ts';
-import { shouldLogToDataDir } from './compat/directories.ts';
+import { replaceUnwritableDirs, shouldLogToDataDir } from './compat/directories.ts';
 import { createTranslatedValue, type ImageProfile } from './compat/image-profile.ts';
 import { mapValuesToSettings } from './compat/map-to-settings.ts';
 import { translateImageConfig } from './compat/translate.ts';
@@ -110,7 +111,13 @@ export async function collectSettingSources(
         isDropIn: machine.isDropIn,
       })
     : { values: new Map<string, RawValue>(), findings: [] };
-  const translatedSources = { ...sources, foreign: mapValuesToSettings(values) };
+  const fallbackDirs = [...replaceUnwritableDirs(inspector, readText)].filter(([name]) =>
+    isUnsetOrDefault(name, variables),
+  );
+  const translatedSources = {
+    ...sources,
+    foreign: mapValuesToSettings(new Map([...fallbackDirs, ...values])),
+  };
   return {
     sources: await keepLogsOnDataVolume(translatedSources, inspector, waitForVolumes),
     findings: findings.map(({ code, ...message }) => createFinding(code, message)),

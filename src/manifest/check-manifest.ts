@@ -3,6 +3,7 @@ import type { Finding } from '../findings/finding.ts';
 import { checkDisruptions } from './checks/disruptions.ts';
 import { checkPodsAgainstServerList } from './checks/ensemble.ts';
 import { checkGracePeriod } from './checks/grace-period.ts';
+import { checkPermissions } from './checks/permissions.ts';
 import { checkProbes } from './checks/probes.ts';
 import { checkCertificateDnsNames, checkHeadlessService } from './checks/services.ts';
 import { checkDataVolumes } from './checks/volumes.ts';
@@ -15,6 +16,7 @@ import { buildCheckResult, buildSkippedResult, type CheckResult } from './result
 
 const WORKLOAD_CHECKS: readonly ((workload: ResolvedWorkload) => Iterable<Finding>)[] = [
   checkDataVolumes,
+  checkPermissions,
   checkPodsAgainstServerList,
   checkHeadlessService,
   checkProbes,

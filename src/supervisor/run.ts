@@ -145,9 +145,11 @@ class Supervisor {
     // Node delivers signals between event loop iterations. Yield, so that a pending SIGTERM is seen before anything is logged or written.
     await handlePendingSignals();
     if (signal.aborted) return settings;
-    findingStore.subscribe((finding) =>
-      log.write(LOG_LEVEL_BY_SEVERITY[finding.severity], formatFindingLine(finding)),
-    );
+    findingStore.subscribe((finding) => {
+      // This note describes a wait, which the startup logs itself.
+      if (finding.code === 'ZK-MEMBERSHIP-007') return;
+      log.write(LOG_LEVEL_BY_SEVERITY[finding.severity], formatFindingLine(finding));
+    });
 
     const tasks = new BackgroundTasks(resolution, this.#scope);
     const healthEndpoint = new HealthEndpoint(resolution, {

@@ -52,7 +52,14 @@ export async function checkManifest(
     };
     for (const document of await readDocuments(path)) {
       if (isComposeDocument(document))
-        composeFiles.push({ name: basename(path), document, images, read, ...ownershipReader });
+        composeFiles.push({
+          name: basename(path),
+          document,
+          images,
+          shellVariables: process.env,
+          read,
+          ...ownershipReader,
+        });
       else documents.push(document);
     }
   }

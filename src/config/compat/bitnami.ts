@@ -73,13 +73,12 @@ function readUsers(prefix: string, read: ReadVariable): string {
  * related on/off variable is translated. For example, the translation of ZOO_TLS_CLIENT_ENABLE reads
  * ZOO_TLS_PORT_NUMBER. The rest are not needed in zk-entrypoint:
  * - ALLOW_*: anonymous clients are allowed by default.
- * - ZOO_CLIENT_*: zkCli.sh authenticates as the first user in ZK_CLIENT_USERS.
+ * - ZOO_CLIENT_PASSWORD: the warning about ZOO_CLIENT_USER covers it.
  * - ZOO_HC_TIMEOUT: the kubelet enforces the probe timeout.
  */
 const VARIABLES_WITHOUT_OWN_TRANSLATION = [
   'ALLOW_ANONYMOUS_LOGIN',
   'ALLOW_EMPTY_PASSWORD',
-  'ZOO_CLIENT_USER',
   'ZOO_CLIENT_PASSWORD',
   'ZOO_HC_TIMEOUT',
   'ZOO_ADMIN_SERVER_ADDRESS',
@@ -175,6 +174,16 @@ export const bitnami: ImageProfile = {
         remedy: 'set ZK_CLIENT_LOGIN=accept until all clients authenticate',
       },
     })),
+    ZOO_CLIENT_USER: (_, read) =>
+      isYes(read('ZOO_ENABLE_AUTH'))
+        ? {
+            behaviorChange: {
+              problem: 'zkCli.sh does not authenticate as this user, although it did in the Bitnami image',
+              remedy:
+                'pass it a JAAS file in CLIENT_JVMFLAGS (see "Use zkCli.sh in a pod with SASL" in docs/clients.md)',
+            },
+          }
+        : {},
     // The users and the SASL mode are the same as in Bitnami's image, so that members that still run that image can
     // connect to this member during a rolling migration.
     ZOO_ENABLE_QUORUM_AUTH: translateIfEnabled((read) => ({

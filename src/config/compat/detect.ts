@@ -229,6 +229,8 @@ export interface DirectoryInspector {
   readLastLogDir?(dataDir: string): string | undefined;
   /** Checks whether the directory is on a volume that the user has mounted, even if the directory does not exist yet. */
   isMounted?(directory: string): boolean;
+  /** Checks whether this process can write to the directory or create it. Absent outside a container. */
+  isWritable?(directory: string): boolean;
   /** Returns the paths at which the user has mounted something. */
   mountPoints?(): readonly string[];
 }

@@ -23,6 +23,7 @@ const DEFAULT_DATA_DIR = DEFAULT_DIRECTORIES.ZK_DATA_DIR;
  * root file system.
  */
 const FALLBACK_CONF_DIR = '/dev/shm/zk-entrypoint-conf';
+const FALLBACK_LOG_DIR = '/dev/shm/zk-entrypoint-logs';
 
 /**
  * Chooses `dataDir` and `dataLogDir` for a deployment that was written for another ZooKeeper image, such as Bitnami's.
@@ -210,4 +211,29 @@ export function resolveWritableDirs(
       'ZK_CONF_DIR',
       createTranslatedValue(FALLBACK_CONF_DIR, `${configPath}, which must not be overwritten`),
     );
+}
+
+/**
+ * Returns replacements for the default ZK_CONF_DIR and ZK_LOG_DIR if they are not writable, as with a read-only root
+ * file system or an arbitrary uid. A directory with the user's own files is not replaced, because they would be ignored
+ * silently. /conf is not an option, because after a rollback the official image would use the zoo.cfg that it finds there.
+ */
+export function replaceUnwritableDirs(
+  { isWritable, isMounted }: DirectoryInspector,
+  readText: TranslationInput['readText'],
+): TranslatedValues {
+  const { ZK_CONF_DIR: confDir, ZK_LOG_DIR: logDir } = DEFAULT_DIRECTORIES;
+  const values: TranslatedValues = new Map();
+  const isUnusable = (directory: string) => isWritable?.(directory) === false && !isMounted?.(directory);
+  const hasFile = (name: string) => {
+    const file = readText(`${confDir}/${name}`);
+    return file.ok || file.exists;
+  };
+  if (isUnusable(confDir) && !['zoo.cfg', 'java.env'].some(hasFile))
+    values.set('ZK_CONF_DIR', createTranslatedValue(FALLBACK_CONF_DIR, `${confDir}, which is not writable`));
+  if (isUnusable(logDir)) {
+    const directory = isMounted?.('/logs') && isWritable?.('/logs') ? '/logs' : FALLBACK_LOG_DIR;
+    values.set('ZK_LOG_DIR', createTranslatedValue(directory, `${logDir}, which is not writable`));
+  }
+  return values;
 }

@@ -1,9 +1,11 @@
+import { DEFAULT_DIRECTORIES } from '../settings/data-directories.ts';
 import {
   IMAGE_DATA_DIRS,
   isKafkaVariable,
   isUnsetOrDefault,
   isVariableSet,
   OTHER_IMAGE_DATA_DIRS,
+  readDirectoryVariable,
 } from './detect.ts';
 import { resolveDataDirs, resolveWritableDirs } from './directories.ts';
 import {
@@ -71,6 +73,7 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
     ...(translated?.findings ?? []),
     ...resolveDataDirs(values, profile, input),
   );
+  if (!hasReplicasOrEnsemble) findings.push(...preferMyidFile(values, input));
   resolveWritableDirs(values, { profile, configPath: mountedConfig?.path }, input);
 
   if (!hasReplicasOrEnsemble && !values.has('ZK_ENSEMBLE')) {
@@ -83,11 +86,40 @@ export function translateImageConfig(input: TranslationInput): TranslationResult
     if (ignoredServerListFinding !== undefined) findings.push(ignoredServerListFinding);
     // The other ZooKeeper images run a standalone server if no server list is set, so zk-entrypoint does the same.
     else if (isSupportedImage || (looksLikeOtherImage && !suggestsEnsemble(variables))) {
-      const standaloneEntry = `server.${values.get('ZK_MYID')?.text ?? 1}=0.0.0.0`;
+      const standaloneEntry = `server.${/^\d{1,3}$/.exec(values.get('ZK_MYID')?.text ?? '')?.[0] ?? 1}=0.0.0.0`;
       values.set('ZK_ENSEMBLE', createTranslatedValue(standaloneEntry, 'no server list, so standalone'));
     }
   }
   return { values, findings };
+}
+
+/**
+ * Replaces a server id that is not a number with the id in the myid file. The other images ignore their variable if
+ * that file exists, so some charts set the variable to the pod name and write the file in an init container.
+ */
+function preferMyidFile(
+  values: TranslatedValues,
+  { variables, readText }: TranslationInput,
+): CompatFinding[] {
+  const id = values.get('ZK_MYID');
+  if (id === undefined || /^\d+$/.test(id.text) || isVariableSet('ZK_MYID', variables)) return [];
+  const ownDataDir = isUnsetOrDefault('ZK_DATA_DIR', variables)
+    ? undefined
+    : readDirectoryVariable(variables, 'ZK_DATA_DIR');
+  const path = `${ownDataDir ?? values.get('dataDir')?.text ?? DEFAULT_DIRECTORIES.ZK_DATA_DIR}/myid`;
+  const file = readText(path);
+  if (!file.ok && !file.exists) return [];
+  // If the file cannot be read, as in a manifest, the id is derived from the host name.
+  if (file.ok) values.set('ZK_MYID', createTranslatedValue(file.text.trim(), path));
+  else values.delete('ZK_MYID');
+  return [
+    {
+      code: 'ZK-DIALECT-002',
+      subject: id.origin.label,
+      problem: `the value is not a server id, so the id in ${path} is used`,
+      remedy: 'remove the variable',
+    },
+  ];
 }
 
 /** Detects the image. If only ZOO_SERVERS lists an ensemble, the result is never an image that ignores that variable. */

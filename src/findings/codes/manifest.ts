@@ -169,4 +169,11 @@ export const manifestCodes = {
       'The services have different server ids, which suggests an ensemble. Without a server list, each runs standalone with its own data.',
     fix: 'Set the same list in `ZK_ENSEMBLE`, `ZOO_SERVERS` or `ZOOKEEPER_SERVERS` on every service.',
   },
+  'ZK-MANIFEST-047': {
+    severity: 'note',
+    title: 'The data volume may not be writable',
+    cause:
+      'The pod has no `fsGroup`. With most storage drivers, root owns a new volume, and the server cannot write to it (`ZK-VOLUME-003`). The manifest does not show who owns the volume.',
+    fix: "Set `fsGroup: 1000` in the pod's security context. No action is needed if the cluster assigns an `fsGroup`, as OpenShift does, or if the container's user already owns the volume.",
+  },
 } satisfies CodeDefinitions;

@@ -17,7 +17,7 @@ const EPHEMERAL_VOLUME_TYPES = [
   'image',
 ];
 
-/** Reports data directories that are not on persistent storage. Unwritable directories are reported at startup instead. */
+/** Reports data directories that are not on persistent storage. */
 export function* checkDataVolumes(workload: ResolvedWorkload): Iterable<Finding> {
   const { title, container, pods } = workload;
   const [firstPod] = pods;
@@ -26,6 +26,7 @@ export function* checkDataVolumes(workload: ResolvedWorkload): Iterable<Finding>
   yield* checkDataLeftInOldContainer(workload, firstPod, { mounts: mountPaths, platform: 'kubernetes' });
   if (!firstPod.hasKnownDataDirs) return;
   const { dataDir, dataLogDir } = firstPod.resolution.settings;
+  const unmountedPaths = new Set<string>();
   for (const [variable, path] of Object.entries({ ZK_DATA_DIR: dataDir, ZK_DATA_LOG_DIR: dataLogDir })) {
     const mountedVolume = findVolume(workload, path);
     // The zk-entrypoint image declares /var/lib/zookeeper as a VOLUME, so the container runtime creates an anonymous
@@ -36,6 +37,7 @@ export function* checkDataVolumes(workload: ResolvedWorkload): Iterable<Finding>
       isWithin(path, IMAGE_VOLUME) &&
       !isWithin(mountedVolume.mountedAt, IMAGE_VOLUME);
     const volume = isHiddenByImageVolume ? undefined : mountedVolume;
+    if (volume === undefined) unmountedPaths.add(path);
     if (volume === undefined || EPHEMERAL_VOLUME_TYPES.includes(volume.type))
       yield createFinding('ZK-MANIFEST-014', {
         subject: `${title} volumeMounts (${variable})`,
@@ -47,6 +49,14 @@ export function* checkDataVolumes(workload: ResolvedWorkload): Iterable<Finding>
           : 'mount a PVC from volumeClaimTemplates at the data directory or at a parent directory',
       });
   }
+  // The API server rejects a mount of an undefined volume, and the corrected mount may hold the data.
+  const areVolumesDefined = mountPaths.every((path) => findVolume(workload, path) !== undefined);
+  if (unmountedPaths.size > 0 && areVolumesDefined)
+    yield createFinding('ZK-VOLUME-017', {
+      subject: `${title} volumeMounts`,
+      problem: `the server refuses to start without a volume for ${[...unmountedPaths].join(' and ')}`,
+      remedy: 'mount a PVC, or an emptyDir if the data may be lost',
+    });
 }
 
 /**

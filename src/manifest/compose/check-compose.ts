@@ -59,7 +59,10 @@ async function checkServices(
   versionAssumption: VersionAssumption,
 ): Promise<CheckResult[]> {
   const dotenvFile = file.read('.env');
-  const context = { ...file, dotenv: dotenvFile.ok ? parse(dotenvFile.text) : {} };
+  const context = {
+    ...file,
+    dotenv: { ...(dotenvFile.ok && parse(dotenvFile.text)), ...file.shellVariables },
+  };
   const entries: (ComposeService | CheckResult)[] = [];
   for (const [name, service] of entriesAt(file.document, 'services')) {
     const container = toContainer(service, context);

@@ -1,8 +1,8 @@
-import { IMAGES_DETECTED_BY_PATH, OTHER_IMAGE_DATA_DIRS } from '../../config/compat/detect.ts';
-import { DEFAULT_DIRECTORIES, IMAGE_VOLUME } from '../../config/settings/data-directories.ts';
+import { IMAGE_VOLUME } from '../../config/settings/data-directories.ts';
 import { createFinding, type Finding, type ProblemAndRemedy } from '../../findings/finding.ts';
 import { suggestDockerOwnershipRemedy, suggestWriteRemedy } from '../../storage/write-errors.ts';
 import type { UserIds } from '../../util/user-ids.ts';
+import { listRequiredDirectories, WRITABLE_IMAGE_DIRECTORIES } from '../image-directories.ts';
 import { stringAt, valueAt } from '../objects/yaml-value.ts';
 import { isWithin } from '../pods/volumes.ts';
 import { interpolate } from './interpolate.ts';
@@ -31,18 +31,6 @@ export function checkUnmountedData({ title, pod, mounts }: ComposeService): Find
   ];
 }
 
-/** The directories in the zk-entrypoint image that belong to uid 1000 and group 0 (image/finish.sh, image/other-images/install.sh). */
-const WRITABLE_IMAGE_DIRECTORIES = [
-  IMAGE_VOLUME,
-  ...Object.values(DEFAULT_DIRECTORIES),
-  ...OTHER_IMAGE_DATA_DIRS,
-  ...IMAGES_DETECTED_BY_PATH.map(({ log }) => log),
-  '/bitnami/zookeeper',
-  '/opt/bitnami/zookeeper/conf',
-  '/conf',
-  '/datalog',
-  '/logs',
-];
 const WRITE_AND_EXECUTE_BITS = 0o3;
 const IMAGE_DIRECTORY_OWNERSHIP: Ownership = { uid: 1_000, gid: 0, mode: 0o775 };
 /**
@@ -63,8 +51,8 @@ export function* checkDirectoryPermissions(
   const imageUser = /-root(@|$)/.test(stringAt(container, 'image') ?? '') ? 'root' : '';
   const user = parseUser(interpolate(stringAt(tree, 'user') ?? imageUser, context.dotenv).value);
   if (user === undefined || user.uid === 0 || !pod.hasKnownDataDirs) return;
-  const { dataDir, dataLogDir, confDir, logDir } = pod.resolution.settings;
-  const problems = [dataDir, dataLogDir, confDir, logDir].flatMap(
+  const isMounted = (directory: string) => service.mounts.some(({ target }) => isWithin(directory, target));
+  const problems = listRequiredDirectories(pod.resolution, isMounted).flatMap(
     (directory) => explainUnwritable(directory, user, service, context) ?? [],
   );
   for (const problemAndRemedy of new Map(problems.map((entry) => [entry.problem, entry])).values())

@@ -11,9 +11,9 @@ const DOLLAR_PLACEHOLDER = '\u0000';
 const UNRESOLVED_DELIMITER = '\u0001';
 
 /**
- * Substitutes variable references as Docker Compose does, innermost reference first, with the values from the .env
- * file. Variables from the user's shell and Swarm templates such as {{.Task.Slot}} cannot be resolved. They stay in the
- * value, and are listed in `missing`.
+ * Substitutes variable references as Docker Compose does, innermost reference first, with the given values. Unset
+ * variables and Swarm templates such as {{.Task.Slot}} cannot be resolved. They stay in the value, and are listed in
+ * `missing`.
  */
 export function interpolate(text: string, dotenv: Variables): { value: string; missing: readonly string[] } {
   const escapeDollars = (text: string) => text.replaceAll('$', DOLLAR_PLACEHOLDER);

@@ -12,8 +12,9 @@ export function listMounts(service: YamlValue, context: ComposeContext): Compose
     const [, shortSource, shortTarget] = /^(?:((?:[a-z]:)?[^:]+):)?(\/[^:]*)/i.exec(shortSyntax) ?? [];
     const target = (stringAt(volume, 'target') ?? shortTarget)?.replace(/\/+$/, '');
     const longSyntaxSource = stringAt(volume, 'source');
-    const source =
+    const writtenSource =
       longSyntaxSource === undefined ? shortSource : interpolate(longSyntaxSource, context.dotenv).value;
+    const source = writtenSource?.replace(/^~(?=\/|$)/, () => context.shellVariables?.['HOME'] ?? '~');
     // A volume is anonymous if it has no source. An entry that contains a variable is not counted as anonymous, because
     // the variable may provide the source.
     const isAnonymous = source === undefined && !(stringAt(volume) ?? '').includes('$');

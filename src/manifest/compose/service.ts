@@ -10,6 +10,8 @@ export interface ComposeFile {
   readonly document: YamlValue;
   /** The images to check as if they were the zk-entrypoint image (--image). */
   readonly images?: readonly string[];
+  /** The variables of the shell that runs the check. As in Compose, they take precedence over the .env file. */
+  readonly shellVariables?: Variables;
   read(path: string): FileText;
   /**
    * Returns the owner and mode of a host directory. The method is absent where ownership does not matter, as with
@@ -25,7 +27,7 @@ export interface Ownership {
 }
 
 export interface ComposeContext extends ComposeFile {
-  /** The variables from the .env file next to the Compose file. */
+  /** The variables for interpolation: those of the shell, and those from the .env file next to the Compose file. */
   readonly dotenv: Variables;
 }
 

@@ -30,6 +30,8 @@ export function findVolume({ object, pod, container }: Workload, path: string) {
       ? getVolumeSource(volume)
       : { type: 'claim', source: valueAt(claimTemplate, 'spec') }),
     mountedAt,
+    isReadOnly:
+      valueAt(tree, 'readOnly') === true || valueAt(volume, 'persistentVolumeClaim', 'readOnly') === true,
     relativePath: relativePathParts.filter((part) => part !== '').join('/'),
   };
 }

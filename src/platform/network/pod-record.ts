@@ -1,10 +1,9 @@
-import { isIPv4 } from 'node:net';
-
 /** The DNS record that Kubernetes publishes for a pod of a StatefulSet. */
 export interface PodDnsRecord {
   /** The fully qualified name, for example `zk-0.zk-headless.default.svc.cluster.local`. */
   readonly name: string;
-  readonly address: string;
+  /** A dual-stack pod has two addresses. DNS has only those of the IP families of the Service. */
+  readonly addresses: readonly string[];
 }
 
 /**
@@ -13,7 +12,7 @@ export interface PodDnsRecord {
 const KUBELET_HOSTS_FILE_HEADER = '# Kubernetes-managed hosts file.';
 
 /**
- * Finds this pod's own DNS name and address in its /etc/hosts file, provided that `host` refers to this pod.
+ * Finds this pod's own DNS name and addresses in its /etc/hosts file, provided that `host` refers to this pod.
  * `host` may be a short name, such as `zk-0.zk-headless`. Returns undefined outside Kubernetes, and for any
  * other name, such as that of a Service.
  */
@@ -27,6 +26,5 @@ export function findPodRecord(hostsFile: string, host: string): PodDnsRecord | u
     .map((line) => line.split('\t'))
     .map(([address = '', name = '']) => ({ name, address }))
     .filter(({ name }) => name.includes('.svc.') && `${name}.`.startsWith(namePrefix));
-  // A dual-stack pod has an IPv4 and an IPv6 entry. Prefer the IPv4 entry, as Java does.
-  return records.find(({ address }) => isIPv4(address)) ?? records[0];
+  return records[0] && { name: records[0].name, addresses: records.map(({ address }) => address) };
 }

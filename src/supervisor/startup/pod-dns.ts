@@ -126,24 +126,29 @@ export class PodDns {
     return nameStatus === 'missing' ? 'is not published yet' : undefined;
   }
 
-  async #checkAddress({ name, address }: PodDnsRecord): Promise<string | undefined> {
+  async #checkAddress({ name, addresses: ownAddresses }: PodDnsRecord): Promise<string | undefined> {
     for (let queryCount = 0; queryCount < QUERIES_PER_CHECK; queryCount += 1) {
-      const addresses = await this.#systemCalls.resolveName(name, isIPv4(address) ? 4 : 6);
+      const answers = await Promise.all(
+        ownAddresses.map((address) => this.#systemCalls.resolveName(name, isIPv4(address) ? 4 : 6)),
+      );
       // A DNS server that is down must not prevent ZooKeeper from starting.
-      if (addresses === undefined) return undefined;
+      if (answers.includes(undefined)) return undefined;
+      const addresses = answers.flatMap((answer) => answer ?? []);
       if (addresses.length === 0) return 'does not resolve';
-      if (addresses.some((other) => other !== address)) return `resolves to ${addresses.join(', ')}`;
+      if (addresses.some((other) => !ownAddresses.includes(other)))
+        return `resolves to ${addresses.join(', ')}`;
     }
     return undefined;
   }
 }
 
-function describeWait({ name, address }: PodDnsRecord, problem: string): StartupWait {
+function describeWait({ name, addresses }: PodDnsRecord, problem: string): StartupWait {
   return {
     reason: 'dns',
-    message: `waiting for the cluster DNS to return this pod's address ${address}: ${name} ${problem}`,
+    message: `waiting for the cluster DNS to return this pod's address ${addresses.join(' or ')}: ${name} ${problem}`,
     remedy:
       'a cached DNS answer usually expires within 30 s; if the wait continues, check that the headless Service has publishNotReadyAddresses: true',
     isReady: false,
+    isRoutine: true,
   };
 }

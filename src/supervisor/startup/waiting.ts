@@ -18,6 +18,8 @@ export interface StartupWait extends Omit<WaitingStatus, 'sinceMs'> {
   /** Whether the pod may pass its readiness probe during this wait. */
   readonly isReady: boolean;
   readonly sinceMs?: number;
+  /** True if the wait is part of a healthy start, and needs no action unless it lasts. */
+  readonly isRoutine?: boolean;
   /** The delay before the startup checks run again. The default is one second. */
   readonly retryDelayMs?: number;
   /** Problems that are reported as long as this wait lasts. */
@@ -61,7 +63,7 @@ export class WaitReporter {
 
   /**
    * Reports what the startup is waiting for now. The message is logged when it first appears, when it changes, and then
-   * every 30 seconds.
+   * every 30 seconds. In its first 30 seconds, a routine wait is logged only once, and without the remedy.
    */
   report(wait: StartupWait): void {
     const { reason, remedy, isReady, kind, hasData, data } = wait;
@@ -70,7 +72,9 @@ export class WaitReporter {
     const sinceMs = previousSinceMs ?? wait.sinceMs ?? Date.now();
     this.#currentReason = reason;
     this.#currentWait = { message, remedy, isReady, ...(kind && { kind }), hasData, data, sinceMs };
-    this.#logThrottled(`${message}; ${remedy}`);
+    if (!wait.isRoutine || Date.now() - sinceMs >= LOG_REPEAT_INTERVAL_MS)
+      this.#logThrottled(`${message}; ${remedy}`);
+    else if (previousSinceMs === undefined) this.#logThrottled(message);
   }
 
   clear(): void {

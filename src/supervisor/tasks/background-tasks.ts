@@ -127,6 +127,11 @@ export class BackgroundTasks {
     await runner.run('wait for quorum', () => waitUntilServing(member));
     if (member.signal.aborted) return;
     state.finishResync();
+    if (state.member.peers.length > 0)
+      member.log.write(
+        'info',
+        "this member is in a quorum; ZooKeeper's warnings above about elections and connections between members are normal during a start",
+      );
 
     void runner.runPeriodically('record of the last zxid', REACH_POLL_INTERVAL_MS, () =>
       reachRecorder.poll(),

@@ -32,7 +32,7 @@ export const networkSettings = {
   }),
   quorumListenOnAllIps: defineSetting('ZK_QUORUM_LISTEN_ON_ALL_IPS', booleanType, false, {
     description:
-      'Binds the quorum and election ports to all addresses. A service mesh such as Istio requires this.',
+      'Binds the quorum and election ports to all addresses. A service mesh such as Istio requires this. If you do not set it, it is turned on in a container with several addresses, such as a dual-stack pod.',
     zooCfg: { quorumListenOnAllIPs: (on) => on || undefined },
   }),
   fourLetterWords: defineSetting('ZK_4LW_WHITELIST', fourLetterWords, [], {

@@ -141,7 +141,8 @@ const LOG_LEVELS = ['ALL', 'TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', '
 
 export const fileSettings = {
   confDir: defineSetting('ZK_CONF_DIR', dedicatedDirectory, DEFAULT_DIRECTORIES.ZK_CONF_DIR, {
-    description: 'The directory to which zoo.cfg, java.env and the logging configuration are written.',
+    description:
+      'The directory to which zoo.cfg, java.env and the logging configuration are written. If a container cannot write to the default directory, /dev/shm/zk-entrypoint-conf is used.',
     goesTo: 'the paths of the files',
   }),
   zooCfgFile: defineOptionalSetting('ZK_ZOO_CFG', singleLineText, {
@@ -152,7 +153,7 @@ export const fileSettings = {
   }),
   logDir: defineSetting('ZK_LOG_DIR', dedicatedDirectory, DEFAULT_DIRECTORIES.ZK_LOG_DIR, {
     description:
-      "The directory for ZooKeeper's own log files. Nothing is written there unless you configure file logging.",
+      "The directory for ZooKeeper's own log files. Nothing is written there unless you configure file logging. If a container cannot write to the default directory, a volume at /logs or /dev/shm/zk-entrypoint-logs is used.",
     goesTo: 'java.env ZOO_LOG_DIR, -Dzookeeper.log.dir',
     setByImage: true,
   }),

@@ -40,8 +40,12 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
       // The pod reports ready while it waits for an unreachable peer. Otherwise a new ensemble with
       // podManagementPolicy: OrderedReady would deadlock, because the next pod is created only after this pod is ready.
       const isReady = reason === 'peer-unreachable';
+      const isRoutine = reason !== 'static-list';
       const requestsReconfig = reason === 'static-list';
-      return { kind: 'wait', wait: { reason, message: problem, remedy, isReady, requestsReconfig } };
+      return {
+        kind: 'wait',
+        wait: { reason, message: problem, remedy, isReady, isRoutine, requestsReconfig },
+      };
     }
     services.waiting.info(describeStartMode(startMode));
     const observed = { desiredEnsemble: undefined, member: resolveMember(startMode) };

@@ -136,9 +136,11 @@ function awaitConsentToVote(
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
       : `${EMPTY_VOTE_WARNING}; ${formatConsentAdvice('empty-volume', observation, services)}`;
   const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, remedy)] : [];
+  const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
+  const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
   return {
     kind: 'wait',
-    wait: { reason: 'data', message, remedy, isReady: true, findings },
+    wait: { reason: 'data', message, remedy, isReady: true, isRoutine, findings },
     observed: { ...observation, emptyVote: undefined },
   };
 }

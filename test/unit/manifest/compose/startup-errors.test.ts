@@ -98,11 +98,12 @@ describe('check --manifest on a Compose file with one server', () => {
       'a Bitnami host directory and user: 1001',
       official({ volumes: ['./bitnami:/bitnami/zookeeper'], user: '1001' }),
     ],
-    ['a user outside group 0', official({ user: '1010:1010' }), ...Array(4).fill(/044.*user: "1010:0"/)],
+    ['a user outside group 0', official({ user: '1010:1010' }), ...Array(2).fill(/044.*user: "1010:0"/)],
+    ['a read-only root file system', official({ read_only: true })],
     [
-      'a read-only root file system',
-      official({ read_only: true, tmpfs: ['/var/log/zookeeper'] }),
-      /044.*conf is read-only/,
+      'a read-only root file system and a chosen directory',
+      official({ read_only: true, environment: { ZOO_LOG_DIR: '/logs' } }),
+      /044.*logs is read-only/,
     ],
     [
       'a new volume at a custom path',
@@ -243,3 +244,23 @@ describe('check --manifest on a Compose file with an ensemble', () => {
     for (const { findings } of results) expect(findings.map(({ code }) => code)).toContain('ZK-MANIFEST-046');
   });
 });
+
+it.each(['${HOME}/zk:/data', '~/zk:/data'])(
+  'the variables of the shell are interpolated, and take precedence over the .env file (volume: %s)',
+  async (volume) => {
+    const document = {
+      services: { zk: official({ environment: { ZOO_TICK_TIME: '${TICK}' }, volumes: [volume] }) },
+    };
+    const read: ComposeFile['read'] = (path) =>
+      path === '.env' ? { ok: true, text: 'TICK=2000' } : HOST.read(path);
+    const shellVariables = { HOME: '/home/me', TICK: '5000' };
+    const [result] = await checkComposeFile(
+      { name: 'zk.yml', document, ...HOST, read, shellVariables },
+      { kind: 'newest' },
+    );
+    expect(result?.settings).toContainEqual(
+      expect.objectContaining({ setting: 'ZK_TICK_TIME', value: '5000' }),
+    );
+    expect(result?.findings.map(formatFindingLine).join('\n')).toMatch(/044.*\/home\/me\/zk does not exist/);
+  },
+);

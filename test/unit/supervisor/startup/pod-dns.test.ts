@@ -15,15 +15,14 @@ describe('finding the DNS record of a pod in /etc/hosts', () => {
     ['the full name', HOSTS, NAME],
     ['the full name with a final dot, in capitals', HOSTS, `${NAME.toUpperCase()}.`],
     ['a name that relies on the search list', HOSTS, 'zk-0.zk-headless'],
-    ['a dual-stack pod', `${HEADER}fd00::9\t${NAME}\tzk-0\n${ADDRESS}\t${NAME}\tzk-0\n`, NAME],
   ])('the IPv4 address of the pod is found from its host name (case: %s)', (_case, hostsFile, host) => {
-    expect(findPodRecord(hostsFile, host)).toEqual({ name: NAME, address: ADDRESS });
+    expect(findPodRecord(hostsFile, host)).toEqual({ name: NAME, addresses: [ADDRESS] });
   });
 
   it.each([['an IPv6-only pod', `${HEADER}fd00::9\t${NAME}\tzk-0\n`, NAME]])(
     'the IPv6 address is returned if the pod has no IPv4 address (case: %s)',
     (_case, hostsFile, host) => {
-      expect(findPodRecord(hostsFile, host)).toEqual({ name: NAME, address: 'fd00::9' });
+      expect(findPodRecord(hostsFile, host)).toEqual({ name: NAME, addresses: ['fd00::9'] });
     },
   );
 
@@ -47,7 +46,7 @@ interface Cluster {
    * Returns the addresses that the pod's name resolves to at the given second of the simulation. `count` is 1
    * for the first lookup, 2 for the second, and so on.
    */
-  readonly lookup?: (second: number, count: number) => readonly string[] | undefined;
+  readonly lookup?: (second: number, count: number, family: 4 | 6) => readonly string[] | undefined;
   readonly readiness?: 'serving' | 'ruok';
   readonly dnsTimeoutMs?: number;
   readonly hostsFile?: string;
@@ -68,7 +67,7 @@ async function simulateStartup(cluster: Cluster) {
   const dns = new PodDns(host, {
     readHostsFile: () => hostsFile,
     probeName: async (name) => probe(second, name),
-    resolveName: async () => lookup(second, lookups.push(second)),
+    resolveName: async (_, family) => lookup(second, lookups.push(second), family),
     nowMs: () => second * 1_000,
   });
   const waiting = {
@@ -187,6 +186,27 @@ describe('the DNS record of a peer', () => {
     async (_when, cluster, peer) => {
       const { dns } = await simulateStartup(cluster);
       expect(await dns.isUnpublishedPeer(peer)).toBe(false);
+    },
+  );
+});
+
+describe('a dual-stack pod', () => {
+  const hostsFile = `${HOSTS}fd00::9\t${NAME}\tzk-0\n`;
+
+  it.each<[string, Record<4 | 6, string[]>, number]>([
+    ['an IPv6-only Service', { 4: [], 6: ['fd00::9'] }, 0],
+    ['an IPv4-only Service', { 4: [ADDRESS], 6: [] }, 0],
+    ['a dual-stack Service', { 4: [ADDRESS], 6: ['fd00::9'] }, 0],
+    ['a stale IPv6 address', { 4: [ADDRESS], 6: ['fd00::1'] }, 1],
+    ['no address', { 4: [], 6: [] }, 1],
+  ])(
+    'the pod waits until DNS returns some of its addresses and no other (case: %s)',
+    async (_, records, count) => {
+      const { warnings } = await simulateStartup({
+        hostsFile,
+        lookup: (_second, _count, family) => records[family],
+      });
+      expect(warnings).toBe(count);
     },
   );
 });

@@ -32,7 +32,7 @@ const failures: [what: string, result: RequestResult, message: string][] = [
   ['half a response', response('imo'), 'without a complete response'],
   ['a reset', { kind: 'reset', received: '', tookMs }, 'without a complete response'],
   ['a reset mid-response', { kind: 'reset', received: 'im', tookMs }, 'ZK_MAX_CLIENT_CNXNS'],
-  ['a close without data', { kind: 'empty', tookMs }, 'ZK_MAX_CLIENT_CNXNS'],
+  ['a close without data', { kind: 'empty', tookMs }, 'ZK_MAX_CLIENT_CNXNS, or maxCnxns'],
 ];
 
 // These tests use fixed responses. test/integration/fuzz/responses.test.ts tests the ruok check with random ones.
