@@ -37,7 +37,7 @@ async function createHello(namespace: Namespace): Promise<void> {
   const command = ['env', serverFlags, 'zkCli.sh', 'create', '/hello', 'world'];
   const { stdout, stderr } = await namespace.tryRun('kubectl', 'exec', 'zk-0', '--', ...command);
   expect(`${stdout}\n${stderr}`.split('\n').filter(Boolean)).toEqual([
-    'Connecting to localhost:2181',
+    'Connecting to 127.0.0.1:2181',
     'WATCHER::',
     expect.stringMatching(/^WatchedEvent state:SyncConnected type:None path:null/),
     'Created /hello',

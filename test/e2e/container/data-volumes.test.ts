@@ -138,18 +138,18 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     expect(users.split('\n')).toEqual(['1000:1000', '1000:1000', '0:0']);
   });
 
-  it('if a directory inside the image is not writable, the error message suggests mounting an emptyDir or setting runAsGroup', async () => {
+  it('if a chosen directory inside the image is not writable, the error suggests mounting an emptyDir or setting runAsGroup', async () => {
     const pod = await startContainer([
       ...STANDALONE_ENV,
       ...KUBERNETES_ENV,
       ...mountNewVolumes('/var/lib/zookeeper'),
       '--user',
       '1010:1010',
+      '-e',
+      'ZK_LOG_DIR=/logs',
     ]);
     expect(await runEngine('wait', pod.name)).toBe('78');
-    expect(await pod.log()).toMatch(
-      /ZK-VOLUME-003 \/opt\/zookeeper\/conf: [^\n]*emptyDir there, or set runAsGroup: 0/,
-    );
+    expect(await pod.log()).toMatch(/ZK-VOLUME-003 \/logs: [^\n]*emptyDir there, or set runAsGroup: 0/);
   });
 
   it('the server can write snappy-compressed snapshots and read them after a restart', async () => {
