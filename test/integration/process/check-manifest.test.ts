@@ -85,7 +85,7 @@ describe('check --manifest with a custom image', () => {
     return check(file, ...flags);
   }
   const pod = (containerFields: string) =>
-    `kind: StatefulSet\nmetadata: {name: zk}\nspec: {template: {spec: {containers: [{image: "registry.example/zookeeper:3.8", ${containerFields}}]}}}`;
+    `kind: StatefulSet\nmetadata: {name: zk}\nspec: {template: {spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: data}}], containers: [{image: "registry.example/zookeeper:3.8", volumeMounts: [{name: data, mountPath: /var/lib/zookeeper}], ${containerFields}}]}}}`;
   const IMAGE = ['--image', 'registry.example/zookeeper'];
   const replicas = (value: string) => `env: [{name: ZK_REPLICAS, value: "${value}"}]`;
 
