@@ -39,3 +39,9 @@ export async function readTextAsync(path: string): Promise<string> {
 export function listNamesAsync(directory: string): Promise<string[]> {
   return promises.readdir(directory).catch((error) => (isNotFoundError(error) ? [] : Promise.reject(error)));
 }
+
+/** Reads a file in chunks. */
+export async function* readChunksAsync(path: string): AsyncGenerator<Uint8Array> {
+  const file = await promises.open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  yield* file.createReadStream({ highWaterMark: 262_144 });
+}

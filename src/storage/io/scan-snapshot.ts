@@ -1,8 +1,8 @@
-import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { uncompress } from 'snappyjs';
+import { readChunksAsync } from '../../platform/fs/read-async.ts';
 import { ByteWindow, toDataView } from '../../util/byte-window.ts';
 import type { DataFile } from '../data-files.ts';
 import { SnapshotScanner, type SnapshotSummary } from '../snapshot-scanner.ts';
@@ -51,8 +51,7 @@ export function summarizeSnapshotFile(
   directory: string,
   file: DataFile,
 ): Promise<SnapshotSummary | undefined> {
-  const chunks = createReadStream(join(directory, file.name), { highWaterMark: 262_144 });
-  return scanSnapshot(file, chunks).catch(() => undefined);
+  return scanSnapshot(file, readChunksAsync(join(directory, file.name))).catch(() => undefined);
 }
 
 function openGzipSink(scanner: SnapshotScanner): SnapshotSink {

@@ -11,7 +11,7 @@ const FILE_ACCESS_CALLS =
 /** The source files that may call Node's file system functions directly, each with the functions that it may call. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'platform/fs/read.ts': ['readFileSync', 'openSync', 'createReadStream', 'readdirSync'],
-  'platform/fs/read-async.ts': ['readdir'],
+  'platform/fs/read-async.ts': ['readdir', 'createReadStream'],
   'storage/io/free-space.ts': ['writeFile'],
   'platform/fs/chown.ts': ['openSync', 'chownSync'],
   // This module opens the lock file without blocking, locks it, and writes the lock holder's identity into it.
