@@ -36,6 +36,8 @@ const ManifestSchema = v.object({
   first: TransactionPointSchema,
   /** The latest transaction to which the archive can be restored. */
   last: TransactionPointSchema,
+  /** The last transaction of each earlier epoch, as far as the volume has recorded them. */
+  epochEnds: v.optional(listOf(TransactionPointSchema.entries.zxid, 10_000)),
   takenAt: TimestampSchema,
   /**
    * True if the archive has only committed transactions. False if the member was not serving clients during

@@ -131,11 +131,24 @@ export function findHistoryConflict(
  */
 export function mustWaitForHistory(input: HistoryInput, conflict: HistoryConflict): boolean {
   const { history } = input.own;
-  if (conflict.isOutvoted || history === undefined || !isHeldByMajority(history, input)) return true;
+  if (conflict.isOutvoted || history === undefined) return true;
+  if (conflict.peers.every(({ status }) => isReplacedByRestore(status?.history, history))) return false;
+  if (!isHeldByMajority(history, input)) return true;
   const hasLeader = input.peers.some(
     ({ mode, status }) => mode === 'leader' && status?.history?.id === history.id,
   );
   return !hasLeader && conflict.peers.some(({ status }) => status?.waiting === false);
+}
+
+/**
+ * Checks whether an operator has replaced a history by a restore. The restore stops and switches the members itself, and
+ * its epoch makes ZooKeeper replace the data of any member that was left out.
+ */
+export function isReplacedByRestore(history: History | undefined, other: History): boolean {
+  return (
+    other.origin === 'restore' &&
+    (history === undefined || Date.parse(history.since) < Date.parse(other.since))
+  );
 }
 
 function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {

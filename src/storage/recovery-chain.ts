@@ -375,7 +375,8 @@ export class RecoveryChainBuilder {
     // At an epoch change, the zxids cannot show whether transactions are missing, but the recorded reach can.
     const needed = this.#recordedZxids.findLast((recorded) => recorded > this.#lastZxid && recorded < zxid);
     if (needed !== undefined) return this.#recordGap({ kind: 'lost-transactions', needed, isAtEnd: false });
-    // Archives and copied data files have no recorded reach. Their digests show a gap if the new epoch starts
+    if (this.#options.reach?.zxids.includes(this.#lastZxid)) return true;
+    // Older archives and copied data files have no recorded reach. Their digests show a gap if the new epoch starts
     // with createSession, which changes no znode and so must have the digest of the transaction before it.
     const digest =
       this.#lastDigest !== undefined && isCreateSessionRecord(record) ? readTreeDigest(record) : undefined;

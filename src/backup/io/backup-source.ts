@@ -61,7 +61,7 @@ export interface BackupSourceOptions {
 export interface BackupSource {
   readonly contents: Pick<
     Manifest,
-    'epoch' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'isPartial' | 'files'
+    'epoch' | 'epochEnds' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'isPartial' | 'files'
   >;
   /** Reads one of the files in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
   read(name: string): Iterable<Uint8Array>;
@@ -232,6 +232,7 @@ interface BaseSnapshot {
  * The transactions that follow the base snapshot (`chain`), and the state of the volume when they were read.
  */
 interface ChainOnVolume {
+  readonly reach: Reach | undefined;
   readonly chain: RecoveryChain;
   readonly listing: VolumeListing;
   readonly epoch: number;
@@ -282,7 +283,7 @@ async function readChainFromSnapshot(
     const areLogsBehindServer =
       gap?.kind === 'ends-early' || (gap !== undefined && 'isAtEnd' in gap && gap.isAtEnd);
     if (!areLogsBehindServer || committedZxid === undefined || Date.now() >= deadlineMs)
-      return { chain, listing, epoch, isCommitted: committedZxid !== undefined, takenAtMs };
+      return { chain, listing, epoch, reach, isCommitted: committedZxid !== undefined, takenAtMs };
     await sleep(LOG_POLL_MS);
   }
 }
@@ -305,7 +306,7 @@ async function readLaterSnapshots(
 
 function createBackupSource(
   base: BaseSnapshot,
-  { chain, listing, epoch, isCommitted, takenAtMs }: ChainOnVolume,
+  { chain, listing, epoch, reach, isCommitted, takenAtMs }: ChainOnVolume,
   { earliestMs, endMs }: { readonly earliestMs: number; readonly endMs: number | undefined },
   openFiles: OpenFiles,
 ): BackupSource {
@@ -326,6 +327,13 @@ function createBackupSource(
     },
   }));
   const archiveEntries = [snapshot, ...logs];
+  const epochEnds = (reach?.zxids ?? []).filter(
+    (zxid) =>
+      zxid >= base.file.zxid &&
+      zxid < chain.lastZxid &&
+      !isEpochStart(zxid) &&
+      epochOfZxid(zxid) < epochOfZxid(chain.lastZxid),
+  );
   return {
     contents: {
       epoch: Math.max(epoch, Number(epochOfZxid(chain.lastZxid))),
@@ -333,6 +341,7 @@ function createBackupSource(
       last: { zxid: chain.lastZxid.toString(16), time: formatTime(chain.lastTimeMs ?? earliestMs) },
       takenAt: formatTime(endMs ?? takenAtMs),
       isCommitted,
+      ...(epochEnds.length > 0 && { epochEnds: epochEnds.map((zxid) => zxid.toString(16)) }),
       ...(endMs !== undefined && { isPartial: true }),
       files: archiveEntries.map(({ name, bytes }) => ({ name, bytes })),
     },

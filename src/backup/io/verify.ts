@@ -134,6 +134,7 @@ class DataFileVerifier {
     this.#chainBuilder = new RecoveryChainBuilder({
       base: snapshotZxid,
       consistentFrom: findConsistentZxid(snapshotZxid, summary, endZxid),
+      reach: { zxids: (this.#manifest.epochEnds ?? []).map(parseManifestZxid) },
       endZxid,
       endTimeMs: this.#atMs,
       checkContents: true,

@@ -114,7 +114,9 @@ export function describeVolume(config: ResolvedConfig): BackupSourceOptions {
     return stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
   };
   // A gap that only ZooKeeper's digests have revealed would not show in the archive.
-  const gap = getRecordedLoadFailure(config, readStateData()).find(({ code }) => code === 'ZK-VOLUME-054');
+  const gap = getRecordedLoadFailure(config, readStateData()).find(
+    ({ code }) => code === 'ZK-VOLUME-054' || code === 'ZK-VOLUME-072',
+  );
   if (gap !== undefined) throw new BackupRefusedError(gap.problem);
   return {
     readReach: () => readReach(readStateData()),

@@ -232,4 +232,11 @@ export const storageCodes = {
       'A server without peers is starting for the first time on a volume from another image that has only `snapshot.0`. That is normal if the previous server never had a client. Otherwise all its data is in transaction logs on another volume, and this server starts empty.',
     fix: 'If the previous server had data, stop this one before clients write to it. Mount the volume with the `version-2/log.*` files, and set `ZK_DATA_LOG_DIR` to its path.',
   },
+  'ZK-VOLUME-072': {
+    severity: 'error',
+    title: 'The data does not match the digest in the transaction log',
+    cause:
+      'At the start of an epoch, the data differs from what the leader of that epoch had. Either this volume has lost a transaction log, or the leader had. The volume has no record that shows which, so `ZK_REPAIR` does not replace its data.',
+    fix: 'Check with a client that the other members have all data. If they do, give this member an empty volume. If not, add `digest.enabled=false` to `ZK_EXTRA_CONFIG` to start it with its data as it is.',
+  },
 } satisfies CodeDefinitions;

@@ -47,7 +47,9 @@ export function compareReplicas(
   );
   const differing = pairs.filter((pair) => hasResult(pair, 'different'));
   const confirmed = differing.filter(({ id }) => earlierSuspects.has(id));
-  const agreeing = pairs.filter((pair) => !differing.includes(pair) && findAgreement(pair) !== undefined);
+  const agreeing = pairs.filter(
+    (pair) => !differing.includes(pair) && !hasResult(pair, 'doubtful') && findAgreement(pair) !== undefined,
+  );
   const oddPairs = findOddMembers(pairs, confirmed, voterCount);
   const isOdd = (replica: Replica) => oddPairs.some(({ own }) => own === replica);
 
@@ -60,6 +62,11 @@ export function compareReplicas(
     const bases = agreeing.filter(isOwn).map(findAgreement);
     if (bases.length > 0)
       return { result: 'same', basis: bases.includes('digest') ? 'digest' : 'znode-count' };
+    if (pairs.some((pair) => isOwn(pair) && hasResult(pair, 'doubtful')))
+      return {
+        result: 'unknown',
+        reason: 'the digests differ, but they are unreliable until more has been written',
+      };
     return { result: 'unknown', reason: explainUnknown(replica, replicas) };
   };
   const verdicts = new Map(replicas.map((replica) => [replica.key, judge(replica)]));

@@ -9,11 +9,7 @@ import { findHighestEpoch } from '../../storage/epochs.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
-import {
-  diagnoseLoadError,
-  NO_VALID_SNAPSHOT_MESSAGE,
-  RESYNC_OR_RESTORE_REMEDY,
-} from '../../storage/load-errors.ts';
+import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
 import { readReach } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import { createGapFinding } from '../../storage/snapshot-findings.ts';
@@ -114,19 +110,24 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
   const isInLoad = epoch <= findHighestEpoch(epochs, listing);
   if (!isEpochStart(zxid - 1n) || !isInLoad || snapshot === undefined || epochOfZxid(snapshot.zxid) >= epoch)
     return undefined;
-  // If the logs reach the recorded end of the previous epoch, the digest of that epoch's leader is the wrong one.
-  if (readReach(volume.stateData).zxids.some((recorded) => epochOfZxid(recorded) === epoch - 1n))
-    return undefined;
+  // If the recorded reach covers this change of epoch, the logs are complete, and the leader's digest is the wrong one.
+  const recordedEpochs = readReach(volume.stateData).zxids.map(epochOfZxid);
+  const isCovered =
+    recordedEpochs.includes(epoch - 1n) ||
+    (recordedEpochs.some((it) => it < epoch) && recordedEpochs.some((it) => it >= epoch));
+  if (isCovered) return undefined;
   // Unless an earlier transaction has matched, the snapshot may just be fuzzy and already contain this one.
   if (!listing.log.logs.some((log) => log.zxid > snapshot.zxid && log.zxid < zxid)) {
     const summary = await summarizeSnapshot(listing.data, snapshot);
     if (summary === undefined || findConsistentZxid(snapshot.zxid, summary, makeZxid(epoch + 1n, 0)) >= zxid)
       return undefined;
   }
-  return createFinding('ZK-VOLUME-054', {
+  // This finding is not repaired automatically, because the leader of that epoch may be the member with the wrong data.
+  return createFinding('ZK-VOLUME-072', {
     subject: listing.log.path,
-    problem: `the transaction history is incomplete: the data does not match the digest of zxid ${formatZxid(zxid)}, so transactions before it are missing`,
-    remedy: `${RESYNC_OR_RESTORE_REMEDY}; if every member reports this and you have no backup, add digest.enabled=false to ZK_EXTRA_CONFIG to start with the data as it is`,
+    problem: `the data does not match the digest of zxid ${formatZxid(zxid)}, so transactions before it are missing, either here or on the leader of that epoch`,
+    remedy:
+      'first check with a client that the other members have all data; if they do, let this member join with an empty volume; if not, add digest.enabled=false to ZK_EXTRA_CONFIG to start with the data as it is, and zk-entrypoint status compares the members',
   });
 }
 

@@ -107,9 +107,11 @@ describe('the comparison of the replicas', () => {
     await runMemberCommand(odd, 'release');
     await waitForServingMembers(odd);
     expect((await fetchStatus(second)).data?.result).not.toBe('different');
+    if (hasDigests)
+      await expect.poll(() => fetchStatus(second)).toMatchObject({ exitCode: 0, data: { result: 'same' } });
     await writer.end();
+    await expect.poll(() => fetchStatus(second)).toMatchObject({ exitCode: 0 });
     expect(await read(odd, '/n39')).toBe('right');
-    await expect.poll(() => fetchStatus(second)).toMatchObject({ exitCode: 0, data: { result: 'same' } });
   });
 
   it.runIf(hasDigests)('finds other values in an idle ensemble by the digest', async () => {

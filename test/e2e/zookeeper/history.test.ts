@@ -41,18 +41,21 @@ async function waitForHistory(...members: readonly LocalMember[]) {
   return readRecords()[0].history;
 }
 
+async function waitForToken(member: LocalMember): Promise<string> {
+  const fetchToken = async () =>
+    /zk-entrypoint consent (\w+)/.exec((await fetchWait(member))?.remedy ?? '')?.[1] ?? '';
+  await expect.poll(fetchToken).not.toBe('');
+  return fetchToken();
+}
+
 /** Replaces the volumes of the stopped members, and lets them form a quorum without data. */
 async function beginNewHistory(...members: readonly [LocalMember, LocalMember]): Promise<void> {
   for (const member of members) {
     wipeMemberVolume(member);
     member.start({ launch: createEntrypointLaunch() });
   }
-  const fetchToken = async (member: LocalMember) =>
-    /zk-entrypoint consent (\w+)/.exec((await fetchWait(member))?.remedy ?? '')?.[1] ?? '';
-  for (const member of members) {
-    await expect.poll(() => fetchToken(member)).not.toBe('');
-    await runMemberCommand(member, 'consent', await fetchToken(member), '--allow-empty-majority');
-  }
+  for (const member of members)
+    await runMemberCommand(member, 'consent', await waitForToken(member), '--allow-empty-majority');
   await waitForServingMembers(...members);
   await write(members[0], '/new', 'kept');
 }
@@ -120,6 +123,26 @@ it('a survivor that kept running is stopped when it finds another history, and i
   await waitForServingMembers(survivor);
   expect([await read(survivor, '/old'), await read(survivor, '/new')]).toEqual(['(no-node)', 'kept']);
   await waitForHistory(...members);
+});
+
+it('a running member that is left out of a restore gets its identity with its data, and restarts', async () => {
+  const members = await startWithOldData();
+  const [first, second, absent] = members;
+  await waitForHistory(...members);
+  const archive = join(first.directory, 'backup.tar');
+  await runMemberCommand(first, 'backup', '--to', archive);
+  for (const { pid } of absent.processes()) sendSignal(pid, 'SIGSTOP');
+  await putMembersOnHold(first, second);
+  await runMemberCommand(first, 'restore', archive, '--without', absent.host);
+  await runMemberCommand(second, 'restore', '--join');
+  for (const member of [first, second]) await runMemberCommand(member, 'release');
+  await runMemberCommand(second, 'consent', await waitForToken(second));
+  await waitForServingMembers(first, second);
+  await write(first, '/new', 'kept');
+  for (const { pid } of absent.processes()) sendSignal(pid, 'SIGCONT');
+  await expect.poll(() => readMemberStateFile(absent).history.origin).toBe('restore');
+  await restartMemberAndWait(absent);
+  expect(await read(absent, '/new')).toBe('kept');
 });
 
 it('a survivor whose volume has no identity waits too', async () => {

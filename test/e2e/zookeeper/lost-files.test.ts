@@ -153,7 +153,10 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
       writeFileSync(getStateFilePath(first), JSON.stringify(JSON.parse(recordedState), withoutReach));
       first.start();
       expect(await first.waitForExit()).toEqual(REFUSED);
-      expect(first.readLog()).toMatch(/ZK-VOLUME-054 .*does not match the digest/);
+      expect(first.readLog()).toMatch(/ZK-VOLUME-072 .*does not match the digest/);
+      // The leader may be the member with the wrong data, so there is no automatic repair.
+      first.start({ env: { ZK_REPAIR: 'quorum' } });
+      expect(await first.waitForExit()).toEqual(REFUSED);
       expect((await first.run(['check'])).exitCode).toBe(78);
       await expectBackupRefusal(first);
     });

@@ -88,6 +88,15 @@ describe('whether a member with data waits for another history', () => {
     expect(waits(asFirstOfThree(own, ...peers))).toBe(expected);
   });
 
+  it('restored data does not wait for a member that was left out of the restore, but for a later history', () => {
+    const restoredAt = (since: string) => ({
+      history: { ...named('r', 'restore'), since },
+      isHistoryConfirmed: true,
+    });
+    const check = (since: string) => waits(asFirstOfThree(restoredAt(since), peer(2, confirmed('a'))));
+    expect([check('2026-02-01T00:00:00Z'), check('2025-12-01T00:00:00Z')]).toEqual([false, true]);
+  });
+
   it('data without an identity conflicts only with a history that began empty after the member last joined a quorum', () => {
     const check = (origin: History['origin'], offsetMs: number) =>
       waits(

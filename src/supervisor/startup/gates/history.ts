@@ -15,8 +15,8 @@ import {
 import { isPeerServing } from '../../../quorum/peer.ts';
 import type { History } from '../../../storage/history.ts';
 import { createHistory } from '../../../storage/io/create-history.ts';
-import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
-import { type Gate, PASS, RECHECK } from '../run-gates.ts';
+import { getValidatedPeers, hasNoEnsembleData, type Observation, type VolumeState } from '../observation.ts';
+import { type Gate, RECHECK } from '../run-gates.ts';
 
 const ORIGIN_TEXTS = {
   empty: 'began with an empty database at',
@@ -37,7 +37,8 @@ export const historyGate: Gate = (observation, refreshCount) => {
   const { own, peers } = getHistoryInput(observation);
   const mayHaveMissedPeer =
     refreshCount === 0 && !peers.some(isPeerServing) && peers.some(({ status }) => status === undefined);
-  return own.isHistoryConfirmed && mayHaveMissedPeer ? RECHECK : PASS;
+  if (own.isHistoryConfirmed && mayHaveMissedPeer) return RECHECK;
+  return { kind: 'pass', decided: { lastJoinedMs: readLastJoinedMs(observation.volume) } };
 };
 
 /** Reports why this member must wait, if its data belongs to another history than that of its peers. */
@@ -45,10 +46,7 @@ export function checkHistory(observation: Observation): Finding | undefined {
   const { member, volume } = observation;
   if (hasNoEnsembleData(volume)) return undefined;
   const input = getHistoryInput(observation);
-  // ZooKeeper rewrites this file each time that the server joins a quorum (QuorumPeer.setCurrentEpoch).
-  const epochFile = join(volume.contents.listing.data.path, 'currentEpoch');
-  const lastJoinedMs = volume.epoch > 0 ? tryOrUndefined(() => statSync(epochFile).mtimeMs) : undefined;
-  const conflict = findHistoryConflict(input, lastJoinedMs);
+  const conflict = findHistoryConflict(input, readLastJoinedMs(volume));
   if (conflict === undefined || !mustWaitForHistory(input, conflict)) return undefined;
   return createFinding('ZK-PEER-016', {
     subject: member.config.settings.dataDir,
@@ -56,6 +54,12 @@ export function checkHistory(observation: Observation): Finding | undefined {
     remedy:
       'to keep the data of this member, back it up with zk-entrypoint backup, and restore that archive into the ensemble; to discard it and sync from the others, run zk-entrypoint restore --join in this member',
   });
+}
+
+/** ZooKeeper rewrites currentEpoch each time that the server joins a quorum (QuorumPeer.setCurrentEpoch). */
+function readLastJoinedMs({ epoch, contents }: VolumeState): number | undefined {
+  const path = join(contents.listing.data.path, 'currentEpoch');
+  return epoch > 0 ? tryOrUndefined(() => statSync(path).mtimeMs) : undefined;
 }
 
 export function describeConflict({ history }: HistoryRecord, conflict: HistoryConflict): string {

@@ -71,7 +71,7 @@ describe('compareReplicas', () => {
     [
       'a digest from a snapshot sync',
       [digest('1', count(9)), digest('2', count(9, afterSync)), digest('1')],
-      'same same same',
+      'same unknown same',
     ],
     [
       'a doubtful digest that two members share',
