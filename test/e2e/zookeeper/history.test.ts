@@ -136,7 +136,7 @@ it('a running member that is left out of a restore gets its identity with its da
   await runMemberCommand(first, 'restore', archive, '--without', absent.host);
   await runMemberCommand(second, 'restore', '--join');
   for (const member of [first, second]) await runMemberCommand(member, 'release');
-  await runMemberCommand(second, 'consent', await waitForToken(second));
+  await runMemberCommand(second, 'consent', await waitForToken(second), '--allow-empty-majority');
   await waitForServingMembers(first, second);
   await write(first, '/new', 'kept');
   for (const { pid } of absent.processes()) sendSignal(pid, 'SIGCONT');

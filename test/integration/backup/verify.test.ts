@@ -61,6 +61,19 @@ describe('verifying a backup archive', () => {
     await expect(verifyLogs(logs(56n))).rejects.toThrow('digests');
   });
 
+  it('the recorded end of an epoch takes precedence over the digests, which a leader with other data may have written', async () => {
+    const next = buildTxns(2, 1, 1).map((txn) => ({ ...txn, createsSession: true, digest: 56n }));
+    const files = {
+      'snapshot.0': EMPTY,
+      'log.100000001': encodeLog([...buildTxns(1, 1, 5).map((txn) => ({ ...txn, digest: 55n })), ...next]),
+    };
+    const points = { first: toManifestPoint(undefined), last: toManifestPoint(next[0]) };
+    const verifyWithEnd = (zxid: string) =>
+      verifyArchive(streamInChunks(buildArchive(files, { ...points, epochEnds: [zxid] })));
+    await expect(verifyWithEnd('100000005')).resolves.toBeDefined();
+    await expect(verifyWithEnd('100000006')).rejects.toThrow('missing');
+  });
+
   it('an archive with a gap in its transaction logs can be restored only to a point in time before the gap', async () => {
     const logs = [buildTxns(1, 1, 5), buildTxns(2, 703, 705)];
     const { chain } = await verifyLogs(logs, buildTxns(1, 3, 3)[0]?.timeMs);
