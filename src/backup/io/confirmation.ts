@@ -7,8 +7,14 @@ import { replaceFileSync } from '../../platform/fs/write.ts';
 const getPath = (dataDir: string) => join(dataDir, 'zk-entrypoint.backup-confirmation');
 const readRecord = (dataDir: string) => tryReadText(getPath(dataDir));
 
-export function requestConfirmation(dataDir: string, token: string): void {
-  replaceFileSync(getPath(dataDir), `requested ${token}\n`, 0o644);
+/** `isLoss` is false if the member may only be behind the others. */
+export function requestConfirmation(dataDir: string, token: string, isLoss: boolean): void {
+  replaceFileSync(getPath(dataDir), `${isLoss ? 'lost' : 'requested'} ${token}\n`, 0o644);
+}
+
+/** Checks whether an earlier run found that data was lost after the archive with this token. */
+export function hasRecordedLoss(dataDir: string, token: string): boolean {
+  return readRecord(dataDir) === `lost ${token}\n` || isConfirmed(dataDir, token);
 }
 
 export function isConfirmed(dataDir: string, token: string): boolean {
@@ -17,7 +23,7 @@ export function isConfirmed(dataDir: string, token: string): boolean {
 
 /** Returns false if the job has not asked this member for a confirmation with this token. */
 export function confirmRequest(dataDir: string, token: string): boolean {
-  if (readRecord(dataDir) === `requested ${token}\n`)
+  if (readRecord(dataDir) === `requested ${token}\n` || hasRecordedLoss(dataDir, token))
     replaceFileSync(getPath(dataDir), `confirmed ${token}\n`, 0o644);
   return isConfirmed(dataDir, token);
 }

@@ -1,6 +1,6 @@
 /** Decides which ensemble an archive belongs to, and whether it continues the history of an earlier archive. */
 import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
-import { EPOCH_SAFETY_MARGIN, formatZxid, isEpochStart } from '../../zookeeper/zxid.ts';
+import { EPOCH_SAFETY_MARGIN, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
 import type { StoredArchive } from './catalog.ts';
 
@@ -33,9 +33,11 @@ const isAfter = (time: string, other: string) => Date.parse(time) > Date.parse(o
 /** No transaction in the archive is later than this, even if the leader's clock was ahead of the member's. */
 const getEndTime = ({ takenAt, last }: Manifest) => (isAfter(last.time, takenAt) ? last.time : takenAt);
 
-function isRestoredSince(previous: Manifest, { history, epoch }: Manifest): boolean {
+export function isRestoredSince(previous: Manifest, { history, epoch }: Manifest): boolean {
   if (history?.origin === 'restore' && history.id !== previous.history?.id)
     return isAfter(history.since, previous.history?.since ?? previous.takenAt);
+  // Restoring the same archive again can produce the same id.
+  if (history?.origin === 'restore') return isAfter(history.since, previous.takenAt);
   // Earlier versions do not record a restore, but it raises the epoch further than elections do.
   const mayBeUnrecorded = history === undefined || history.origin === 'existing';
   return mayBeUnrecorded && epoch >= previous.epoch + EPOCH_SAFETY_MARGIN;
@@ -90,6 +92,15 @@ export async function findDiscontinuityOnMember(
     : undefined;
 }
 
+/**
+ * Checks whether a discontinuity shows that data was lost. A member that is only behind has older transactions, whereas
+ * an emptied or rolled-back ensemble has none, or newer ones with lower zxids.
+ */
+export function provesLoss(previous: Manifest, next: Manifest, { mayBeLagging }: Discontinuity): boolean {
+  if (!mayBeLagging || parseZxid(next.last) <= makeZxid(1, 0)) return true;
+  return next.files.length > 1 && isAfter(next.last.time, getEndTime(previous));
+}
+
 function describeLostWrites(zxid: bigint): Discontinuity {
   return {
     mayBeLagging: false,
@@ -102,6 +113,8 @@ export interface Lineage {
   readonly line: readonly StoredArchive[];
   /** The others. Earlier versions of the job stored them without a check. */
   readonly strays: readonly StoredArchive[];
+  /** True if a stray shows that data was lost after the last archive of the line. Only a restore can then continue it. */
+  readonly hasEnded: boolean;
 }
 
 /** Follows the history through the archives of one ensemble. */
@@ -109,11 +122,15 @@ export function traceLineage(archives: readonly StoredArchive[]): Lineage {
   const line: StoredArchive[] = [];
   const strays: StoredArchive[] = [];
   const getTime = ({ manifest }: StoredArchive) => Date.parse(manifest.takenAt);
+  let hasEnded = false;
   for (const archive of archives.toSorted((a, b) => getTime(a) - getTime(b))) {
-    const previous = line.at(-1);
-    const isStray =
-      previous !== undefined && findDiscontinuity(previous.manifest, archive.manifest) !== undefined;
-    (isStray ? strays : line).push(archive);
+    const [previous, next] = [line.at(-1)?.manifest, archive.manifest];
+    const discontinuity = previous && findDiscontinuity(previous, next);
+    if (previous !== undefined)
+      hasEnded = discontinuity
+        ? hasEnded || provesLoss(previous, next, discontinuity)
+        : hasEnded && !isRestoredSince(previous, next);
+    (hasEnded || discontinuity ? strays : line).push(archive);
   }
-  return { line, strays };
+  return { line, strays, hasEnded };
 }

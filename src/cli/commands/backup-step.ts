@@ -5,7 +5,7 @@
 import { text } from 'node:stream/consumers';
 import type { Manifest } from '../../backup/archive.ts';
 import { BackupRefusedError, findZxidAt, openBackupSource } from '../../backup/io/backup-source.ts';
-import { isConfirmed, requestConfirmation } from '../../backup/io/confirmation.ts';
+import { hasRecordedLoss, isConfirmed, requestConfirmation } from '../../backup/io/confirmation.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import {
   type Catalog,
@@ -13,7 +13,7 @@ import {
   type StoredArchive,
   selectIdentified,
 } from '../../backup/job/catalog.ts';
-import { findDiscontinuityOnMember } from '../../backup/job/lineage.ts';
+import { findDiscontinuityOnMember, isRestoredSince, provesLoss } from '../../backup/job/lineage.ts';
 import {
   chooseFinalName,
   listAbandonedUploads,
@@ -122,20 +122,26 @@ type Verdict =
     };
 
 async function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig): Promise<Verdict> {
-  const { line, strays } = traceCurrentArchives(catalog, manifest);
+  const { line, strays, hasEnded } = traceCurrentArchives(catalog, manifest);
   const previous = line.at(-1);
-  const discontinuity =
-    previous &&
-    (await findDiscontinuityOnMember(previous.manifest, manifest, (timeMs, beforeZxid) =>
-      findZxidAt(describeVolume(config), timeMs, beforeZxid),
-    ));
-  if (previous === undefined || discontinuity === undefined)
-    return { isConfirmed: false, line, kept: strays };
+  const accepted = { isConfirmed: false, line, kept: strays };
+  if (previous === undefined) return accepted;
   // The token changes with the next stored archive, so a confirmation does not cover a later loss.
   const token = computeShortDigest(`${previous.name} ${previous.manifest.takenAt}`);
   const { dataDir } = config.settings;
+  // A loss stays known after the zxid has caught up and the logs that showed it have been purged.
+  const isLossKnown =
+    (hasEnded || hasRecordedLoss(dataDir, token)) && !isRestoredSince(previous.manifest, manifest);
+  const discontinuity =
+    (await findDiscontinuityOnMember(previous.manifest, manifest, (timeMs, beforeZxid) =>
+      findZxidAt(describeVolume(config), timeMs, beforeZxid),
+    )) ??
+    (isLossKnown
+      ? { mayBeLagging: false, reason: 'an earlier run found that the ensemble had lost data since then' }
+      : undefined);
+  if (discontinuity === undefined) return accepted;
   if (isConfirmed(dataDir, token)) return { isConfirmed: true, line: [], kept: [...line, ...strays] };
-  requestConfirmation(dataDir, token);
+  requestConfirmation(dataDir, token, isLossKnown || provesLoss(previous.manifest, manifest, discontinuity));
   return {
     refusal: [
       `refuse the data does not continue the history in ${previous.name}: ${discontinuity.reason}`,

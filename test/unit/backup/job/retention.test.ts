@@ -65,6 +65,11 @@ describe('whether an archive continues the previous one', () => {
     ['the member has no identity yet', FIRST, backup(5, '200000009')],
     ['the stored archive came from a member without the identity', {}, backup(5, '200000009', FIRST)],
     ['a restore, even to a lower zxid', RESTORED, backup(5, '100000001', history('restore', 4))],
+    [
+      'another restore of the same archive',
+      RESTORED,
+      backup(5, '100000001', { history: { ...RESTORED.history, since: time(4) } }),
+    ],
     ['a restore by an earlier version', {}, backup(5, '7a33100000001', BEGAN_LATER)],
   ])('it does after %s', (_, stored, next) => {
     expect(findDiscontinuity(backup(3, '200000005', stored), next)).toBeUndefined();
@@ -170,6 +175,20 @@ describe('retention', () => {
 });
 
 describe('latest', () => {
+  it('skips the archives of an emptied ensemble even after it has overtaken the zxid, until a restore', () => {
+    const files = {
+      [name(1)]: backup(1, '100000050'),
+      [name(2)]: backup(2, '0'),
+      [name(3)]: backup(3, '200000070', { first: { zxid: '100000060', time: time(3) } }),
+    };
+    const trace = (more = {}) => traceCurrentArchives(catalogOf({ ...files, ...more }), inNamespace('shop'));
+    expect(trace()).toMatchObject({ line: [{ name: name(1) }], hasEnded: true });
+    expect(trace({ [name(5)]: backup(5, '300000001', history('restore', 4)) })).toMatchObject({
+      line: [{ name: name(1) }, { name: name(5) }],
+      hasEnded: false,
+    });
+  });
+
   const REAL = { [name(1)]: backup(1, '200000005'), [name(2)]: backup(2, '200000009') };
   const EMPTIED = { [name(3)]: backup(3, '100000001'), [name(4)]: backup(4, '100000002') };
   const KEPT = { 'zk-2026-01-03T000000Z-00000000.kept': `${name(1)}\n${name(2)}\n` };
