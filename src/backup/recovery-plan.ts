@@ -4,6 +4,7 @@
  * others never had, and lets clients that have seen such writes connect again.
  */
 import { quorumSize } from '../config/ensemble/member.ts';
+import { isUnrelatedHistory } from '../quorum/history.ts';
 import { findMembership, getMemberPodName, listVoterIds, type MemberReport } from './restore-plan.ts';
 
 export type RecoveryDecision =
@@ -29,10 +30,7 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
       `no member that can be reached has usable data (${reports.map(describeData).join('; ')}); start a member that has data, or restore a backup with kubectl zk restore`,
     );
   // The zxids of two histories cannot be compared, unless a restore has replaced one with the other.
-  const unrelated = survivors.find(
-    ({ history }) =>
-      history && newest.history && history.id !== newest.history.id && newest.history.origin !== 'restore',
-  );
+  const unrelated = survivors.find(({ history }) => isUnrelatedHistory(history, newest.history));
   if (unrelated !== undefined)
     return refuse(
       `${newest.pod} and ${unrelated.pod} have unrelated data, so neither is newer; choose one with kubectl zk backup POD > zk.tar, and run kubectl zk restore zk.tar`,
@@ -66,6 +64,8 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
 }
 
 function describeData({ pod, surviving }: MemberReport): string {
-  if (surviving?.last) return `${pod} has data up to ${surviving.last.time} (zxid ${surviving.last.zxid})`;
+  const origin = surviving?.isInQuarantine ? ', from before a restore that it did not see complete' : '';
+  if (surviving?.last)
+    return `${pod} has data up to ${surviving.last.time} (zxid ${surviving.last.zxid})${origin}`;
   return surviving?.problem ? `${pod} has unusable data: ${surviving.problem}` : `${pod} has no data`;
 }

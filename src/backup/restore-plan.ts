@@ -62,6 +62,7 @@ export interface QuarantineReport {
   readonly hasServed: boolean;
   /** False if an earlier version made the quarantine. */
   readonly hasStateFile: boolean;
+  readonly history?: History;
   /** The last zxid of the old data, in hexadecimal. It is read only for `restore --undo`. */
   readonly zxid?: string;
   /** Why the old data cannot be restored. Absent if it can. */

@@ -1,5 +1,6 @@
 /** Decides what `kubectl zk restore --undo` does. */
 import { quorumSize } from '../config/ensemble/member.ts';
+import { isUnrelatedHistory } from '../quorum/history.ts';
 import {
   findLatestRestore,
   findMembership,
@@ -36,7 +37,11 @@ export function decideUndo(reports: readonly MemberReport[], requestedSource?: s
   if (switched.length === 0 && canceledEpoch > servedEpoch)
     return { kind: 'cancel', epoch: canceledEpoch, pods: [] };
   // Resume an interrupted undo. Choosing again would find the data that the undo has replaced on some members.
-  if (latest?.source !== undefined && !latest.isConfirmed) return { kind: 'restore', source: latest.source };
+  if (latest?.source !== undefined && !latest.isConfirmed) {
+    const { source } = latest;
+    const isSourcePresent = reports.some(({ pod }) => source.startsWith(`${pod}/`));
+    if (isSourcePresent || switched.length === 0) return { kind: 'restore', source };
+  }
   if (latest === undefined || switched.length === 0) return chooseQuarantine(reports, latest?.epoch);
 
   if (canCancel(reports, switched))
@@ -77,7 +82,7 @@ function chooseQuarantine(
   restoreEpoch = Number.POSITIVE_INFINITY,
 ): UndoDecision {
   const parseZxid = ({ zxid }: QuarantineReport) => BigInt(`0x${zxid ?? 0}`);
-  const [newest] = reports
+  const [newest, ...others] = reports
     .flatMap(({ pod, quarantines }) => {
       const quarantine = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch < restoreEpoch);
       return quarantine === undefined ? [] : [{ pod, ...quarantine }];
@@ -87,6 +92,12 @@ function chooseQuarantine(
     return {
       kind: 'refuse',
       problem: 'no member still has its data from before a restore, so there is nothing to undo',
+    };
+  const unrelated = others.find(({ history }) => isUnrelatedHistory(history, newest.history));
+  if (unrelated !== undefined)
+    return {
+      kind: 'refuse',
+      problem: `${newest.pod} and ${unrelated.pod} had unrelated data before the restore; choose with --source=${newest.pod}/${newest.name} or --source=${unrelated.pod}/${unrelated.name}`,
     };
   if (newest.problem !== undefined)
     return {

@@ -151,6 +151,12 @@ export function isReplacedByRestore(history: History | undefined, other: History
   );
 }
 
+/** Checks whether data may be newer than data of the history `newest`, although its epoch and zxid are lower. */
+export function isUnrelatedHistory(history: History | undefined, newest: History | undefined): boolean {
+  if (history === undefined || newest === undefined) return false;
+  return history.id !== newest.id && !isReplacedByRestore(history, newest);
+}
+
 function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {
   return peers.filter(({ member, status }) => voters.includes(member.id) && status?.volume === 'data');
 }

@@ -14,6 +14,7 @@ import { listDirectory, openChunkedFile, readBytes, readChunks } from '../../pla
 import { WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
 import { type DataFile, isZooKeeperFileName, parseDataDirListing } from '../../storage/data-files.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
+import { NO_REACH } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import { SnapshotScanner } from '../../storage/snapshot-scanner.ts';
 import { CliError } from '../../util/exit-codes.ts';
@@ -105,8 +106,10 @@ export function openDirectorySource(
   logDir: string,
   isSoleMember = false,
   until?: number,
+  reach = NO_REACH,
 ): Promise<BackupSource> {
   return openBackupSource({
+    readReach: () => reach,
     listFiles: () => ({ data: listDataFiles(snapshotDir), log: listDataFiles(logDir) }),
     isSoleMember,
     until,

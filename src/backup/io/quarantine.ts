@@ -11,6 +11,7 @@ import type { DataDirs } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { isRestoreQuarantine, QUARANTINE_DIR, readStateData } from '../../storage/io/marker-files.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
+import { readReach } from '../../storage/reach.ts';
 import { getRestoreRecord } from '../../storage/restore-record.ts';
 import { makeZxid } from '../../zookeeper/zxid.ts';
 import { isRestoreLogTail, RESTORE_LOG_TAIL_BYTES } from '../restore-log.ts';
@@ -40,6 +41,8 @@ export function openQuarantine(
     join(dataDir, QUARANTINE_DIR, name),
     join(dataLogDir, QUARANTINE_DIR, name),
     isSoleMember,
+    undefined,
+    readReach(readStateData(join(dataDir, QUARANTINE_DIR, name))),
   );
 }
 
@@ -56,7 +59,8 @@ export function listQuarantines(
       stateData === undefined
         ? isSoleMember || !isRestoreEpoch(join(dataLogDir, QUARANTINE_DIR, name), epoch)
         : getRestoreRecord(stateData, epoch)?.hasServed !== false;
-    return { name, epoch, hasServed, hasStateFile: stateData !== undefined };
+    const history = stateData?.isHistoryConfirmed ? stateData.history : undefined;
+    return { name, epoch, hasServed, hasStateFile: stateData !== undefined, ...(history && { history }) };
   });
 }
 

@@ -1,7 +1,5 @@
 /** The steps that `kubectl zk recover` runs before it restores the data of a surviving member. */
-import { join } from 'node:path';
-import { BackupRefusedError, type BackupSource } from '../../backup/io/backup-source.ts';
-import { openDirectorySource } from '../../backup/io/foreign-data.ts';
+import { BackupRefusedError, type BackupSource, openBackupSource } from '../../backup/io/backup-source.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { openQuarantine } from '../../backup/io/quarantine.ts';
 import { assertNoRestoreProblems } from '../../backup/io/stage-member.ts';
@@ -18,7 +16,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { print, printToStderr } from '../output.ts';
-import { writeArchive } from './backup.ts';
+import { describeVolume, writeArchive } from './backup.ts';
 
 const QUERY_TIMEOUT_MS = 10_000;
 
@@ -66,7 +64,6 @@ function locateServedData(
   localMember: LocalMember,
 ): { readonly isInQuarantine: boolean; open(): Promise<BackupSource> } | undefined {
   const { config, members, hasData } = localMember;
-  const { dataDir, dataLogDir } = config.settings;
   const isSoleMember = members.length === 1;
   const { restore, quarantines } = readMemberReport(localMember);
   if (restore?.hasServed === false) {
@@ -75,7 +72,5 @@ function locateServedData(
     return { isInQuarantine: true, open: () => openQuarantine(config.settings, name, isSoleMember) };
   }
   if (!hasData) return undefined;
-  const open = () =>
-    openDirectorySource(join(dataDir, 'version-2'), join(dataLogDir, 'version-2'), isSoleMember);
-  return { isInQuarantine: false, open };
+  return { isInQuarantine: false, open: async () => openBackupSource(describeVolume(config)) };
 }

@@ -9,7 +9,9 @@ const upTo = (zxid: string, more: Partial<SurvivingData> = {}): SurvivingData =>
   last: { zxid, time: 'T' },
   ...more,
 });
-const inHistory = (id: string, origin: History['origin']) => ({ history: { id, origin, since: 'T' } });
+const inHistory = (id: string, origin: History['origin'], year = id === 'a' ? 2025 : 2026) => ({
+  history: { id, origin, since: `${year}-01-01` },
+});
 
 /** Describes the decision for members 1, 2 and so on. `undefined` is a member that is left out. */
 function decide(voterCount: number, data: readonly (SurvivingData | undefined)[]): string {
@@ -45,6 +47,12 @@ it.each<[string, number, (SurvivingData | undefined)[], RegExp]>([
     'two histories',
     4,
     [upTo('9', inHistory('a', 'empty')), upTo('a', inHistory('b', 'empty')), EMPTY, EMPTY],
+    /^refused: .*unrelated/,
+  ],
+  [
+    'a history began after a restore',
+    4,
+    [upTo('9', inHistory('a', 'empty', 2027)), upTo('a', inHistory('b', 'restore')), EMPTY, EMPTY],
     /^refused: .*unrelated/,
   ],
   [

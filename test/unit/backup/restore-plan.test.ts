@@ -186,6 +186,13 @@ describe('undoing a restore', () => {
       restores('zk-1/old'),
     ],
     [
+      'the copies of two histories are not compared',
+      ['a', 'b'].map((id, index) =>
+        serving(index + 1, A, { ...old, history: { id, origin: 'empty', since: '2026-01-01' } }),
+      ),
+      refuses('--source=zk-1/old'),
+    ],
+    [
       'there is no fallback to an older epoch',
       [serving(1, A, old), serving(2, A, quarantine('old', 8, true, { problem: 'corrupt' }))],
       refuses('corrupt'),
