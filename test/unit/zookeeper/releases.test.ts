@@ -41,7 +41,8 @@ const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
   'test/fixtures/four-letter': (version) =>
     kinds.every((kind) => fixtures.includes(`${version}-${kind}.txt`)),
   'scripts/fetch-zookeeper': (version) => list('scripts/fetch-zookeeper', /^known=/).includes(version),
-  'scripts/lib/common.sh': (version) => includesVersion(list('scripts/lib/common.sh', /^releases=/), version),
+  'scripts/lib/common.sh': (version) =>
+    includesVersion(list('scripts/lib/common.sh', /^default_release=/), version),
   'image/Dockerfile': (version) => includesVersion(list('image/Dockerfile', /^ARG ZOOKEEPER=/), version),
 };
 
