@@ -21,7 +21,7 @@ const findRunbooks = (text: string) =>
  */
 async function prepareRelease(job: string, IMAGE = 'registry.example/team/zk') {
   const cwd = createTempDirectory();
-  for (const path of ['chart', 'image/monitoring'])
+  for (const path of ['chart', 'image/monitoring', 'package.json'])
     cpSync(join(root, path), join(cwd, path), { recursive: true });
   const { jobs } = parse(readFileSync(join(root, '.github/workflows/release.yml'), 'utf8'));
   const { run } = jobs[job].steps.find((step: { run?: string }) => step.run?.includes('prepare-release'));
@@ -38,27 +38,24 @@ async function prepareRelease(job: string, IMAGE = 'registry.example/team/zk') {
 }
 
 describe.skipIf(HELM_PATH === '')('the released chart', () => {
-  it.each(['publish', 'npm'])(
-    'by default, the chart uses the image and the runbook URL that were published with the same release (workflow job: %s)',
-    async (job) => {
-      const { cwd, exitCode } = await prepareRelease(job);
-      expect(exitCode).toBe(0);
-      await runHelm('package', join(cwd, 'chart'), '--destination', cwd);
-      const { stdout, stderr } = await tryRenderChart(MONITORED, {
-        chartPath: join(cwd, 'zookeeper-0.1.0.tgz'),
-      });
-      expect(new Set(findAll(stdout, 'image')), stderr).toEqual(new Set(['registry.example/team/zk:0.1.0']));
-      const rules = ['zookeeper-rules', 'prometheus-rule'].map((name) =>
-        readFileSync(join(cwd, `image/monitoring/${name}.yaml`), 'utf8'),
-      );
-      for (const text of [stdout, ...rules]) expect(findRunbooks(text)).toEqual(new Set([RUNBOOK]));
-    },
-  );
+  it('by default, the chart uses the image and the runbook URL that were published with the same release', async () => {
+    const { cwd, exitCode } = await prepareRelease('package');
+    expect(exitCode).toBe(0);
+    await runHelm('package', join(cwd, 'chart'), '--destination', cwd);
+    const { stdout, stderr } = await tryRenderChart(MONITORED, {
+      chartPath: join(cwd, 'zookeeper-0.1.0.tgz'),
+    });
+    expect(new Set(findAll(stdout, 'image')), stderr).toEqual(new Set(['registry.example/team/zk:0.1.0']));
+    const rules = ['zookeeper-rules', 'prometheus-rule'].map((name) =>
+      readFileSync(join(cwd, `image/monitoring/${name}.yaml`), 'utf8'),
+    );
+    for (const text of [stdout, ...rules]) expect(findRunbooks(text)).toEqual(new Set([RUNBOOK]));
+  });
 
   it.each(['/', 'registry.example/', '/team/zk', 'registry.example/Team/zk'])(
     'preparing a release fails with a usage error if the image name is invalid (name: "%s")',
     async (image) => {
-      expect((await prepareRelease('publish', image)).exitCode).toBe(64);
+      expect((await prepareRelease('package', image)).exitCode).toBe(64);
     },
   );
 });
@@ -97,12 +94,11 @@ it.each(['', '-plain', '-root', '-backup'])(
   'the release workflow publishes every image variant for amd64 and arm64 (tag: 0.1.0%s)',
   async (suffix) => {
     const tag = `zk:0.1.0${suffix}`;
-    for (const arch of ['amd64', 'arm64'])
-      expect((await traceStep('image', 'docker push', arch)).split('\n')).toContain(
-        `docker push ${tag}-${arch}`,
-      );
-    expect(await traceStep('publish', 'imagetools create')).toContain(
-      `--tag ${tag} ${tag}-amd64 ${tag}-arm64`,
-    );
+    const staged = await traceStep('stage', 'imagetools create');
+    for (const arch of ['amd64', 'arm64']) {
+      expect(await traceStep('image', 'docker save', arch)).toContain(` ${tag}-${arch}`);
+      expect(staged.split('\n')).toContain(`docker push ${tag}-${arch}`);
+    }
+    expect(staged).toContain(`--tag ${tag} ${tag}-amd64 ${tag}-arm64`);
   },
 );
