@@ -43,6 +43,7 @@ import { printLines } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
 
 const PEER_TIMEOUT_MS = 3_000;
+const STALE_STATUS_MS = 5_000;
 const RESTART_TIMEOUT_MS = 20_000;
 /** The reason with which the kubectl-zk of earlier versions puts every member on hold before it runs `restore`. */
 const OLD_PLUGIN_HOLD_REASON = 'restore';
@@ -280,20 +281,27 @@ async function assertPeerHasData(localMember: LocalMember): Promise<void> {
   // If the health port is disabled, the peers cannot be queried and the check is skipped. That is safe, because a
   // member that has run `restore --join` waits for data and never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;
-  const peersWithData = (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(
-    mayHaveData,
-  );
+  const epoch = parseCurrentEpoch(localMember.contents.epochs);
+  const ownData = { ...describeHeldData(localMember.stateData, epoch), epoch };
+  const hasSameData = (report: PeerStatus | undefined) => isHeldWithSameData(report?.waiting?.data, ownData);
+  const queryPeersWithData = async () =>
+    (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(mayHaveData);
+  let peersWithData = await queryPeersWithData();
+  // A member on hold reads its volume once a second, so it may not report a restore that has just finished.
+  const deadlineMs = Date.now() + STALE_STATUS_MS;
+  while (
+    peersWithData.every((report) => localMember.hasData && hasSameData(report)) &&
+    Date.now() < deadlineMs
+  ) {
+    await sleep(STALE_STATUS_MS / 20);
+    peersWithData = await queryPeersWithData();
+  }
   if (peersWithData.length === 0)
     throw new CliError(
       ExitCode.refused,
       'no other reachable member has data, so the data of this member was not removed: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
     );
-  const epoch = parseCurrentEpoch(localMember.contents.epochs);
-  const ownData = { ...describeHeldData(localMember.stateData, epoch), epoch };
-  if (
-    localMember.hasData &&
-    peersWithData.every((report) => isHeldWithSameData(report?.waiting?.data, ownData))
-  )
+  if (localMember.hasData && peersWithData.every(hasSameData))
     throw new CliError(
       ExitCode.refused,
       'no member has been restored, so the data of this member was not removed: it may have writes that the members on hold lack; restore an archive in one member first, or release the other members and wait until they serve',
