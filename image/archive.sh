@@ -21,6 +21,8 @@ export ZK_CLIENT_ADDRESS=127.0.0.1 ZK_CLIENT_PORT=$port ZK_HEALTH_ADDRESS=127.0.
 if [ "$certificates" != - ]; then
   export ZK_CLIENT_TLS_DIR=$certificates ZK_CLIENT_TLS=both ZK_SECURE_CLIENT_PORT=$((port + 2))
 fi
+# The JVM writes the archive while it exits, which can exceed the default timeout on a busy machine.
+export ZK_STOP_TIMEOUT=300s
 rm -f "$archive"
 JVMFLAGS="-XX:ArchiveClassesAtExit=$archive" "$program" start >"$log_file" 2>&1 &
 supervisor=$!
