@@ -64,7 +64,7 @@ export function listenOnControlSocket(
   server.on('error', (error) =>
     log.write(
       'warn',
-      `cannot listen on ${path} (${errorCode(error)}), so the scale and restore commands will not work in this container`,
+      `cannot listen on ${path} (${errorCode(error)}), so the consent, scale and restore commands will not work in this container`,
     ),
   );
   // Set the umask instead of calling chmod afterwards, so that other users cannot access the socket even

@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, renameSync, rmSync, statSync, unlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeErrno, errorCode, isNotFoundError, tryOrUndefined } from '../../platform/errors.ts';
-import { listDirectory, readText, tryReadText } from '../../platform/fs/read.ts';
+import { listDirectory, readText } from '../../platform/fs/read.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
 import {
   fsyncDirectory,
@@ -55,33 +55,6 @@ export function readStateData(directory: string): StateFileData | undefined {
 export function readVolumeId(directory: string): string {
   const { ino, birthtimeMs } = statSync(directory);
   return `${ino}:${Math.floor(birthtimeMs)}`;
-}
-
-const CONSENT_FILE = 'zk-entrypoint.consent';
-
-/**
- * Writes a consent token to a file, from which the waiting supervisor reads it. Like a token in ZK_CONSENT,
- * it overrides a startup error once.
- */
-export function writeConsentFile(directory: string, token: string): void {
-  replaceFileSync(join(directory, CONSENT_FILE), `${token}\n`, 0o600);
-}
-
-export function hasConsentFile(directory: string): boolean {
-  return existsSync(join(directory, CONSENT_FILE));
-}
-
-/**
- * Reads the token with which the operator overrides a startup error, and deletes its file so that it is used
- * only once.
- */
-export function consumeConsentFile(directory: string): string | undefined {
-  const path = join(directory, CONSENT_FILE);
-  const token = tryReadText(path)?.trim();
-  return tryOrUndefined(() => {
-    unlinkSync(path);
-    return token;
-  });
 }
 
 /**

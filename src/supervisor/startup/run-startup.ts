@@ -22,6 +22,7 @@ import { logQuarantinedPaths } from '../restore-requests.ts';
 import type { SupervisorScope } from '../scope.ts';
 import { StateFileWriter } from '../state-file-writer.ts';
 import { checkClientPort, checkVulnerabilities, withdrawVoterCountFinding } from './checks.ts';
+import { ConsentRequests } from './consent-requests.ts';
 import { historyGate } from './gates/history.ts';
 import { checkHold } from './gates/hold.ts';
 import { createStartModeGate } from './gates/membership.ts';
@@ -109,7 +110,8 @@ export async function runStartup(
     await podDns.waitUntilCurrent(settings, waiting, host.openHealthEndpoint);
   if (config !== undefined && signal.aborted) return undefined;
 
-  const services = createStartupServices(state.member, waiting, findingStore, podDns);
+  const consents = new ConsentRequests();
+  const services = createStartupServices(state.member, waiting, findingStore, podDns, consents);
   const repairableCorruption = await runPreflight(state, resolution, {
     configuredEnsemble,
     queryPeers: services.queryPeers,
@@ -175,7 +177,11 @@ export async function runStartup(
   }
   gates.push(createStartModeGate(resolveMember, services), createVoteGate(services));
   const refresh = (requestsReconfig?: boolean) => refreshObservation(state, services, requestsReconfig);
-  if (!(await runGates(gates, state, services, refresh))) return undefined;
+  const readConsentState = () => waiting.current && services.getConsentState(services.readVolume());
+  host.requests.handle('consent', consents.createHandler(readConsentState));
+  const mayStart = await runGates(gates, state, services, refresh);
+  consents.close(mayStart ? undefined : 'the startup has ended; see the log of this member');
+  if (!mayStart) return undefined;
 
   // A signal that has arrived in the meantime must be handled before anything is written or started.
   await handlePendingSignals();

@@ -8,7 +8,8 @@ import { lookUpLocalName } from '../../platform/network/hostname.ts';
 import { discoverPeersByDns, queryPeers } from '../../quorum/io/query-peers.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import type { ConsentState } from '../../storage/consent-token.ts';
-import { consumeConsentFile, readVolumeId } from '../../storage/io/marker-files.ts';
+import { readVolumeId } from '../../storage/io/marker-files.ts';
+import type { ConsentRequests } from './consent-requests.ts';
 import { type MemberDescription, readVolumeState, type VolumeState } from './observation.ts';
 import type { PodDns } from './pod-dns.ts';
 import type { WaitReporter } from './waiting.ts';
@@ -33,11 +34,8 @@ export interface StartupServices {
   readVolume(): VolumeState;
   /** Returns the values from which the token that overrides a safety check is derived. */
   getConsentState(volume: VolumeState): ConsentState;
-  /**
-   * Returns the token that an operator has passed to `zk-entrypoint consent` to override a safety check, if there is
-   * one. It deletes the token file, so that the token is used only once.
-   */
-  consumeConsentToken(): string | undefined;
+  /** The requests of `zk-entrypoint consent`. */
+  readonly consents: Pick<ConsentRequests, 'takeToken' | 'answer'>;
   /** Queries every address of the headless Service, including servers that are not in the server list. */
   queryServiceEndpoints(timeoutMs: number): Promise<readonly Peer[]>;
 }
@@ -47,6 +45,7 @@ export function createStartupServices(
   waiting: WaitReporter,
   findingStore: FindingStore,
   dns: Pick<PodDns, 'isUnpublishedPeer'>,
+  consents: ConsentRequests,
 ): StartupServices {
   const settings = { ...member.config.settings, sender: `${member.self.id}@${member.self.host}` };
   const queryPeerIfInDns = async (
@@ -66,17 +65,9 @@ export function createStartupServices(
     nowMs: monotonicMs,
     readVolume: () => readVolumeState(member),
     getConsentState: (volume) => collectConsentState(member, volume),
-    consumeConsentToken: () => consumeConsentFile(getConsentDirectory(member)),
+    consents,
     queryServiceEndpoints: (timeoutMs) => discoverPeersByDns(member.self, settings, timeoutMs, 5 * timeoutMs),
   };
-}
-
-/**
- * Returns the directory in which the `consent` command stores its token: the data directory, or its nearest existing
- * parent.
- */
-export function getConsentDirectory(member: MemberDescription): string {
-  return nearestExistingPath(member.config.settings.dataDir);
 }
 
 /**
@@ -90,7 +81,7 @@ export function collectConsentState(member: MemberDescription, volume: VolumeSta
     id: ensemble.myid,
     ensemble: formatEnsembleName(member.ensembleName),
     stateFileText: volume.stateFileText,
-    volumeId: readVolumeId(getConsentDirectory(member)),
+    volumeId: readVolumeId(nearestExistingPath(member.config.settings.dataDir)),
     digest: computeShortDigest,
   };
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FAKE_JVM_STARTED, startContainer } from '../../support/supervised-process.ts';
@@ -66,7 +66,7 @@ describe('the consent command, with which an operator confirms a risky start', (
     const container = startContainer({}, { ...buildMemberEnv(await createEnsemble(), overrides), ...volume });
     await container.waitForOutput(/ZK_CONSENT=/);
     const { token } = extractConsent(container.output());
-    return { container, token, volume, file: join(volume.ZK_DATA_DIR, 'zk-entrypoint.consent') };
+    return { container, token, volume };
   }
 
   it('an empty member warns of data loss before it offers the token that lets it vote', async () => {
@@ -84,28 +84,20 @@ describe('the consent command, with which an operator confirms a risky start', (
   });
 
   it('a wrong or missing token is rejected, and the member keeps waiting', async () => {
-    const { container, token, file } = await startWaitingMember();
+    const { container, token } = await startWaitingMember();
     for (const args of [['00000000'], ['yes'], [], [token, token]])
       expect(await container.run('consent', ...args)).toMatchObject({ exitCode: 64, stdout: '' });
-    // The `consent` command passes the token to the supervisor in a file. If that file has invalid content, the
-    // supervisor deletes it and keeps waiting.
-    writeFileSync(file, 'yes\n');
-    await expect.poll(() => existsSync(file)).toBe(false);
     expect(container.output()).not.toMatch(FAKE_JVM_STARTED);
     await container.stop();
     expect(await container.run('consent', token)).toMatchObject({ exitCode: 64 });
-    expect(existsSync(file)).toBe(false);
   });
 
-  it('the command writes the token to a file with mode 0600, and a supervisor that starts afterwards deletes that file without using it', async () => {
-    const { container, token, volume, file } = await startWaitingMember({ ZK_HEALTH_PORT: '0' });
-    await container.stop();
-    expect(await container.run('consent', token)).toMatchObject({ exitCode: 0 });
-    expect(statSync(file).mode & 0o777).toBe(0o600);
-    const { PATH: _, JAVA_HOME: __, ...variables } = container.variables;
-    const later = startContainer({}, { ...variables, ...volume });
-    await later.waitForOutput(/ZK_CONSENT=/);
-    await expect.poll(() => existsSync(file)).toBe(false);
-    expect(later.output()).not.toMatch(FAKE_JVM_STARTED);
+  it('the command gets its answer from the supervisor, also without a health port', async () => {
+    const { container, token } = await startWaitingMember({ ZK_HEALTH_PORT: '0' });
+    expect(await container.run('consent', token, '--allow-empty-majority')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringMatching(/^consented: .*\nif writes were lost/),
+    });
+    await container.waitForJvm();
   });
 });

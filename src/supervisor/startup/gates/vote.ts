@@ -42,9 +42,6 @@ const CONSENT_CHECK_WAIT: StartupWait = {
  * peer that has received data or a new server list in the meantime.
  */
 export function createVoteGate(services: StartupServices): Gate {
-  // Discard any token that `zk-entrypoint consent` wrote for an earlier startup. An operator's consent to override a
-  // safety check applies only to the startup that asked for it.
-  services.consumeConsentToken();
   let wasBootstrapAllowed = false;
 
   return (initialObservation, refreshCount) => {
@@ -57,6 +54,7 @@ export function createVoteGate(services: StartupServices): Gate {
     if (voterCheck.kind === 'wait') {
       if (findGivenConsent(['other-list'], observation, services) === undefined) {
         const remedy = `${voterCheck.finding.remedy}; ${formatConsentAdvice('other-list', observation, services)}`;
+        services.consents.answer(remedy);
         return {
           kind: 'wait',
           wait: { reason: 'lists', message: voterCheck.finding.problem, remedy, isReady: false },
@@ -135,6 +133,7 @@ function awaitConsentToVote(
     decision.kind === 'refuse'
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
       : `${EMPTY_VOTE_WARNING}; ${formatConsentAdvice('empty-volume', observation, services)}`;
+  services.consents.answer(remedy);
   const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, remedy)] : [];
   const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
   const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
@@ -151,7 +150,7 @@ function findGivenConsent(
   { member, volume }: Observation,
   services: StartupServices,
 ): ConsentKind | undefined {
-  const token = services.consumeConsentToken();
+  const token = services.consents.takeToken();
   return kinds.find((kind) => {
     const consent = deriveConsent(kind, services.getConsentState(volume));
     return token === consent.token || includesConsent(member.config.settings.consents, consent);
@@ -171,6 +170,7 @@ function recordConsent(
   // remove it. A token from the `consent` command needs no reminder.
   const isConfigured = observation.member.config.settings.consents.some(({ pod }) => pod === consent.pod);
   services.findingStore.recordCheck(kind, findings, () => (isConfigured ? findings : []));
+  services.consents.answer();
   return { ...observation, usedConsents: [...observation.usedConsents, consent] };
 }
 

@@ -90,8 +90,11 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
       return latestVolume;
     },
     getConsentState,
-    consumeConsentToken: () =>
-      counts.pauses === 0 ? undefined : scenario.consentToken?.(getConsentState(latestVolume)),
+    consents: {
+      takeToken: () =>
+        counts.pauses === 0 ? undefined : scenario.consentToken?.(getConsentState(latestVolume)),
+      answer: () => undefined,
+    },
     queryPeers: async () => {
       counts.peerQueries += 1;
       return getResponses(counts.peerQueries);
