@@ -50,7 +50,7 @@ export interface SurvivingData {
   /** Why the member's data cannot be used. */
   readonly problem?: string;
   /** True if an interrupted restore or recovery has moved the data to a quarantine directory. */
-  readonly isInQuarantine?: boolean;
+  readonly isInQuarantine?: boolean | undefined;
   readonly history?: History | undefined;
 }
 

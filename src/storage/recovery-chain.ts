@@ -274,6 +274,7 @@ export class RecoveryChainBuilder {
   #gap: ChainGap | undefined;
   #isComplete = false;
   #isCutByTime = false;
+  #isInRestoreLog = false;
   #lastZxid: bigint;
   #lastTimeMs: number | undefined;
   #lastDigest: bigint | undefined;
@@ -351,8 +352,7 @@ export class RecoveryChainBuilder {
       if (endZxid !== undefined && zxid > endZxid) return this.#markComplete();
       if (!this.#checkContinuity(file, record)) return false;
       this.#nextTimeMs ??= timeMs;
-      if (epochOfZxid(zxid) - epochOfZxid(this.#lastZxid) >= EPOCH_SAFETY_MARGIN)
-        this.#replacedPeriods.push({ fromMs: this.#latestTimeMs, toMs: timeMs });
+      this.#trackReplacedPeriods(record);
       if (endTimeMs !== undefined && timeMs > endTimeMs && this.#lastZxid >= this.#firstConsistentZxid) {
         this.#isCutByTime = true;
         return this.#markComplete();
@@ -362,6 +362,21 @@ export class RecoveryChainBuilder {
     }
     this.#options.onTransaction?.(record);
     return endZxid !== undefined && zxid >= endZxid ? this.#markComplete() : true;
+  }
+
+  /**
+   * A restore's own transactions all have the time at which the archive was staged. The old data served until the
+   * switch, so the replaced period lasts until the next transaction.
+   */
+  #trackReplacedPeriods({ zxid, timeMs }: LogRecord): void {
+    const period = this.#replacedPeriods.at(-1);
+    if (epochOfZxid(zxid) - epochOfZxid(this.#lastZxid) >= EPOCH_SAFETY_MARGIN) {
+      this.#replacedPeriods.push({ fromMs: this.#latestTimeMs, toMs: timeMs });
+      this.#isInRestoreLog = true;
+    } else if (this.#isInRestoreLog && period !== undefined && timeMs !== period.toMs) {
+      this.#replacedPeriods.splice(-1, 1, { ...period, toMs: Math.max(period.toMs, timeMs) });
+      this.#isInRestoreLog = false;
+    }
   }
 
   #checkContinuity(file: DataFile, record: LogRecord): boolean {

@@ -30,8 +30,7 @@ export async function inspectSurvivingData(localMember: LocalMember): Promise<Su
   try {
     const source = await data.open();
     source.close();
-    const { isInQuarantine } = data;
-    const history = isInQuarantine ? undefined : localMember.stateData?.history;
+    const { isInQuarantine, history } = data;
     return { isServing, last: source.contents.last, isInQuarantine, history };
   } catch (error) {
     if (!(error instanceof BackupRefusedError)) throw error;
@@ -62,15 +61,20 @@ export async function exportSurvivingData(localMember: LocalMember): Promise<voi
 /** Restored data that has never served does not count. The data that it replaced does. */
 function locateServedData(
   localMember: LocalMember,
-): { readonly isInQuarantine: boolean; open(): Promise<BackupSource> } | undefined {
-  const { config, members, hasData } = localMember;
+): (Pick<SurvivingData, 'isInQuarantine' | 'history'> & { open(): Promise<BackupSource> }) | undefined {
+  const { config, members, hasData, stateData } = localMember;
   const isSoleMember = members.length === 1;
   const { restore, quarantines } = readMemberReport(localMember);
   if (restore?.hasServed === false) {
-    const name = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch > 0)?.name;
-    if (name === undefined) return undefined;
-    return { isInQuarantine: true, open: () => openQuarantine(config.settings, name, isSoleMember) };
+    const quarantine = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch > 0);
+    if (quarantine === undefined) return undefined;
+    const { name, history } = quarantine;
+    return { isInQuarantine: true, history, open: () => openQuarantine(config.settings, name, isSoleMember) };
   }
   if (!hasData) return undefined;
-  return { isInQuarantine: false, open: async () => openBackupSource(describeVolume(config)) };
+  return {
+    isInQuarantine: false,
+    history: stateData?.history,
+    open: async () => openBackupSource(describeVolume(config)),
+  };
 }

@@ -22,7 +22,7 @@ import type { StartupWait } from '../waiting.ts';
 const PEER_RESTORE_POLL_INTERVAL_MS = 200;
 const DIVERGED_REASON = 'diverged';
 const INTERRUPTED_RESTORE_REMEDY =
-  'if kubectl zk restore was interrupted, run it again, or cancel it with kubectl zk restore --undo';
+  'if kubectl zk restore or recover was interrupted, run the same command again; kubectl zk restore --undo instead cancels the restore of an archive';
 
 /**
  * Creates the startup check that makes a member wait while some members have restored data and others still have their
@@ -131,8 +131,9 @@ export function wasLeftOutOfRestore(observation: Observation): boolean {
     !isOtherEnsemble(stateData.ensemble, member.ensembleName);
   if (!isOwnVolume || hasNoEnsembleData(volume)) return false;
   const epoch = getNewestEpoch(observation);
+  // A restore can still be canceled on peers that have not started ZooKeeper.
   const restoredPeers = getValidatedPeers(observation).filter(
-    ({ status }) => status?.restoreId !== undefined && (status.restored ?? 0) > epoch,
+    ({ status }) => status?.restoreId !== undefined && (status.restored ?? 0) > epoch && !status.waiting,
   );
   return findLeastTolerantQuorum(member.voters, restoredPeers).margin >= 0;
 }
