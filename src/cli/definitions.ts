@@ -181,8 +181,14 @@ export const commandDefinitions = {
     })
       .argument(
         '<replicas>',
-        'the number of pods that remain',
-        createParser('<replicas>', integerInRange({ min: 1, max: 255 }).parse),
+        "the number of pods that remain, by default in this member's StatefulSet; 0 only for observers",
+        createParser('<replicas>', integerInRange({ min: 0, max: 255 }).parse),
+      )
+      .option('--statefulset <name>', 'scale this StatefulSet of the ensemble instead')
+      .addOption(
+        new Option('--observers', 'scale the observers instead, highest server id first').conflicts(
+          'statefulset',
+        ),
       )
       .addOption(createTimeoutOption('how long to wait for all removals', 60)),
 

@@ -90,7 +90,14 @@ export const MemberStatusSchema = v.object({
    * The last `zk-entrypoint scale` command that ran on this member: its replica count, and how long ago it
    * ended. `endedMsAgo` is null while the command is running.
    */
-  scale: v.optional(v.object({ replicas: ServerIdSchema, endedMsAgo: v.nullable(CountSchema) })),
+  scale: v.optional(
+    v.object({
+      replicas: ServerIdSchema,
+      statefulSet: v.optional(v.pipe(v.string(), v.regex(/^[\w-]{1,63}$/))),
+      observers: v.optional(v.boolean()),
+      endedMsAgo: v.nullable(CountSchema),
+    }),
+  ),
   ...SECURITY_STEP_FIELDS,
 });
 

@@ -64,9 +64,9 @@ function formatServer(server: Member): string {
 
 function describeScale(scale: ScaleOperation | undefined): Pick<MemberStatus, 'scale'> {
   if (scale === undefined) return {};
-  const { replicas, completedAtMs } = scale;
+  const { completedAtMs, ...target } = scale;
   const endedMsAgo = completedAtMs === undefined ? null : Math.round(monotonicMs() - completedAtMs);
-  return { scale: { replicas, endedMsAgo } };
+  return { scale: { ...target, endedMsAgo } };
 }
 
 function describeRestore(observation: Observation): Pick<MemberStatus, 'restoreId' | 'isRestorePending'> {

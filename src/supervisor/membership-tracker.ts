@@ -4,6 +4,7 @@ import type { Log } from '../platform/logging/logger.ts';
 import { readStoredDynamicConfigAsync } from '../quorum/io/dynamic-config-files.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { ReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
+import type { ScaleTarget } from '../quorum/reconfig/scaling.ts';
 import type { MemberState } from './member-state.ts';
 import { getStartModeFromVolume, type MemberResolver } from './startup/start-mode.ts';
 
@@ -11,8 +12,7 @@ import { getStartModeFromVolume, type MemberResolver } from './startup/start-mod
 const REFRESH_TIMEOUT_MS = 1_000;
 
 /** A `zk-entrypoint scale` command that is running on this member, or that has completed on it. */
-export interface ScaleOperation {
-  readonly replicas: number;
+export interface ScaleOperation extends ScaleTarget {
   /** The time of completion on the monotonic clock. Undefined while the command runs. */
   readonly completedAtMs: number | undefined;
 }
@@ -104,8 +104,8 @@ export class MembershipTracker implements MembershipStatus {
     this.#isReconfigRequested = true;
   }
 
-  beginScale(replicas: number): void {
-    this.#runningScale = { replicas, completedAtMs: undefined };
+  beginScale(target: ScaleTarget): void {
+    this.#runningScale = { ...target, completedAtMs: undefined };
   }
 
   /**

@@ -8,7 +8,7 @@ import type { PeerCertificate } from 'node:tls';
 import type { Variables } from '../../util/input.ts';
 import { monotonicMs } from '../clock.ts';
 import { describeErrno, tryOrUndefined } from '../errors.ts';
-import { readText } from '../fs/read.ts';
+import { readText, tryReadText } from '../fs/read.ts';
 
 /** The kubelet mounts the service account token here (Kubernetes, "Configure Service Accounts for Pods"). */
 const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
@@ -24,9 +24,13 @@ type StatefulSetSize =
   | { readonly replicas: number; readonly ordinalsStart: number }
   | { readonly problem: string };
 
+export function hasServiceAccountToken({ KUBERNETES_SERVICE_HOST: host }: Variables): boolean {
+  return host !== undefined && tryReadText(join(SERVICE_ACCOUNT_DIR, 'token')) !== undefined;
+}
+
 /**
- * Reads `spec.replicas` and `spec.ordinals.start` of a StatefulSet in this pod's namespace. Returns undefined
- * outside a pod or without a token. Retries until the timeout, because an API server can be overloaded (429,
+ * Reads `spec.replicas` and `spec.ordinals.start` of a StatefulSet in this pod's namespace. One that is
+ * deleted, or being deleted, has 0 replicas. Returns undefined outside a pod or without a token. Retries until the timeout, because an API server can be overloaded (429,
  * 503) or one of several can be down. Never rejects.
  */
 export async function readStatefulSetSize(
@@ -79,13 +83,16 @@ async function fetchStatefulSetSize(
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     const { statusCode: status = 0 } = response;
     const responseBody = (await response.setEncoding('utf8').toArray()).join('');
-    // Only 429 and 5xx responses are retried. Others, such as Forbidden or Not Found, would not change on a
-    // retry.
+    if (status === 404) return { replicas: 0, ordinalsStart: 0 };
+    // Only 429 and 5xx responses are retried. Others, such as Forbidden, would not change on a retry.
     if (status !== 200)
       return { problem: `responded with HTTP ${status}`, isFinal: status < 500 && status !== 429 };
-    const { spec } = JSON.parse(responseBody);
+    const { metadata, spec } = JSON.parse(responseBody);
     // If a field is missing, use its default in the Kubernetes API.
-    return { replicas: spec.replicas ?? 1, ordinalsStart: spec.ordinals?.start ?? 0 };
+    return {
+      replicas: metadata?.deletionTimestamp ? 0 : (spec.replicas ?? 1),
+      ordinalsStart: spec.ordinals?.start ?? 0,
+    };
   } catch (error) {
     return { problem: options.signal?.aborted ? 'did not respond in time' : describeErrno(error) };
   }

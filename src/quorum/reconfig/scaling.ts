@@ -1,32 +1,92 @@
 import { type Member, parsePodOrdinal } from '../../config/ensemble/member.ts';
 import type { MemberStatus } from '../member-status.ts';
 
-/**
- * Returns a predicate that tells which members remain after the StatefulSet of `self` is scaled to
- * `replicas`. Members of other StatefulSets always remain, and so do members whose host name has no ordinal.
- */
-export function createRemainingMemberFilter(
-  replicas: number,
-  { self, ordinalsStart, members }: { self: Member; ordinalsStart: number; members: readonly Member[] },
-): (id: number) => boolean {
+/** What a `scale` command asks for. By default, it applies to the StatefulSet of the member that runs it. */
+export interface ScaleTarget {
+  readonly replicas: number;
+  readonly statefulSet?: string | undefined;
+  /** True if `replicas` counts the observers, in whichever StatefulSet they run. */
+  readonly observers?: boolean | undefined;
+}
+
+interface ScaleContext {
+  /** The member that runs the command. */
+  readonly self: Member;
+  /** The first ordinal of that member's StatefulSet, according to its settings. */
+  readonly ordinalsStart: number;
+  readonly members: readonly Member[];
+}
+
+/** Returns the members that a `scale` command counts. Without pod names, those are the members of one role. */
+export function listScaledMembers(target: ScaleTarget, { self, members }: ScaleContext): Member[] {
   const localPod = parsePodName(self);
-  if (localPod === undefined) return keepLowestIds(replicas, members);
-  return (id) => {
-    const member = members.find((candidate) => candidate.id === id);
-    const pod = member && parsePodName(member);
-    if (pod === undefined || pod.base !== localPod.base || pod.domain !== localPod.domain) return true;
-    return pod.ordinal < ordinalsStart + replicas;
-  };
+  if (target.observers) return members.filter(({ role }) => role === 'observer');
+  if (target.statefulSet !== undefined)
+    return members.filter(
+      (member) => getStatefulSetName(member) === target.statefulSet && isLocal(member, self),
+    );
+  if (localPod === undefined) return members.filter(({ role }) => role === 'participant');
+  return members.filter((member) => getStatefulSetName(member) === localPod.base && isLocal(member, self));
+}
+
+/** Checks whether two members are behind the same headless Service. */
+export function isLocal(member: Member, self: Member): boolean {
+  return parsePodName(member)?.domain === parsePodName(self)?.domain;
+}
+
+/** Returns a predicate that tells which members remain after a `scale` command. */
+export function createRemainingMemberFilter(
+  target: ScaleTarget,
+  context: ScaleContext,
+): (id: number) => boolean {
+  const { self, ordinalsStart } = context;
+  const scaled = listScaledMembers(target, context);
+  const ordinals = scaled.flatMap((member) => parsePodName(member)?.ordinal ?? []);
+  const ownName = getStatefulSetName(self);
+  const name = target.observers ? undefined : (target.statefulSet ?? ownName);
+  // The settings do not always have the first ordinal. The lowest one in use is never too low, so no member that
+  // should stay is removed.
+  const first = Math.max(name === ownName ? ordinalsStart : 0, Math.min(...ordinals));
+  const removed =
+    name === undefined
+      ? scaled.toSorted((a, b) => a.id - b.id).slice(target.replicas)
+      : scaled.filter((member) => (parsePodName(member)?.ordinal ?? 0) >= first + target.replicas);
+  return (id) => !removed.some((member) => member.id === id);
 }
 
 /**
- * Returns a predicate that accepts all observers and the `replicas` voters with the lowest ids. It decides
- * which members remain after a scale-down if the host names have no StatefulSet ordinal.
+ * Checks whether a StatefulSet of the given size has no pod for a member. Scaling the voters to 0, or deleting their
+ * StatefulSet, only stops the ensemble, so they stay members.
  */
-function keepLowestIds(replicas: number, members: readonly Member[]): (id: number) => boolean {
-  const voterIds = members.filter(({ role }) => role === 'participant').map(({ id }) => id);
-  const removedIds = new Set(voterIds.toSorted((a, b) => a - b).slice(replicas));
-  return (id) => !removedIds.has(id);
+export function isScaledAway(
+  member: Member,
+  { replicas, ordinalsStart }: { readonly replicas: number; readonly ordinalsStart: number },
+): boolean {
+  const ordinal = parsePodName(member)?.ordinal;
+  if (ordinal === undefined) return false;
+  return replicas === 0 ? member.role === 'observer' : ordinal >= ordinalsStart + replicas;
+}
+
+/**
+ * Returns the `scale` commands that remove members for which `isGone` is true, and no others. A scale-down removes the
+ * last members of a StatefulSet, so no command is offered for a member before one that still exists.
+ */
+export function findScaleDowns(members: readonly Member[], isGone: (id: number) => boolean): ScaleTarget[] {
+  const groups = Map.groupBy(members, (member) => getStatefulSetName(member) ?? `:${member.role}`);
+  return [...groups.values()].flatMap((group) => {
+    const sorted = group.toSorted((a, b) => a.id - b.id);
+    const [first] = sorted as [Member];
+    const lastIndex = sorted.findLastIndex(({ id }) => !isGone(id));
+    const [firstPod, lastPod] = [first, sorted[lastIndex]].map((member) => member && parsePodName(member));
+    const replicas = firstPod && lastPod ? lastPod.ordinal - firstPod.ordinal + 1 : lastIndex + 1;
+    const hasVoter = sorted.some(({ role }) => role === 'participant');
+    if (lastIndex === sorted.length - 1 || (replicas === 0 && hasVoter)) return [];
+    return [firstPod ? { replicas, statefulSet: firstPod.base } : { replicas, observers: !hasVoter }];
+  });
+}
+
+export function formatScaleCommand({ replicas, statefulSet, observers }: ScaleTarget): string {
+  return `scale ${replicas}${statefulSet === undefined ? '' : ` --statefulset ${statefulSet}`}${observers ? ' --observers' : ''}`;
 }
 
 /** A `zk-entrypoint scale` command that a member reports in its status. */
@@ -67,9 +127,7 @@ export function decideJoinAfterScaling({
 }: JoinInput): 'yes' | 'later' | 'no' {
   const membersAfterJoin = [...members.filter(({ id }) => id !== self.id), self];
   const excludesThisMember = ({ member, scale }: ReportedScale) =>
-    !createRemainingMemberFilter(scale.replicas, { self: member, ordinalsStart, members: membersAfterJoin })(
-      self.id,
-    );
+    !createRemainingMemberFilter(scale, { self: member, ordinalsStart, members: membersAfterJoin })(self.id);
   if (scales.some((reported) => reported.scale.endedMsAgo === null && excludesThisMember(reported)))
     return 'later';
   const getAgeMs = ({ scale }: ReportedScale) => scale.endedMsAgo ?? 0;
@@ -83,7 +141,7 @@ export function decideJoinAfterScaling({
  * Splits a host name such as `zk-2.zk` into StatefulSet name, ordinal and domain. Returns undefined for an IP
  * address or a name without an ordinal.
  */
-function parsePodName({ host }: Member) {
+function parsePodName({ host }: Pick<Member, 'host'>) {
   if (/^[\d.]+$/.test(host) || host.includes(':')) return undefined;
   const [label = '', ...domain] = host.split('.');
   const pod = parsePodOrdinal(label);

@@ -2,7 +2,7 @@ import { readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import { createRemainingMemberFilter, getStatefulSetName } from '../../quorum/reconfig/scaling.ts';
+import { getStatefulSetName, isScaledAway } from '../../quorum/reconfig/scaling.ts';
 import { mayStop } from '../../quorum/safe-stop.ts';
 import { interpretSrvrResult, isVotingMode } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
@@ -75,7 +75,7 @@ async function leaveEnsemble(context: MemberContext, signal: AbortSignal): Promi
   if (result.kind === 'failed')
     log.write(
       'warn',
-      `this member could not leave the ensemble: ${result.reason}; to remove it, run zk-entrypoint scale in a serving member`,
+      `this member could not leave the ensemble: ${result.reason}; the leader removes it later`,
     );
 }
 
@@ -93,10 +93,7 @@ async function isRemovedByScaleDown({ state, log }: MemberContext, timeoutMs: nu
     );
     return false;
   }
-  const { replicas, ordinalsStart } = statefulSet;
-  return (
-    replicas > 0 && !createRemainingMemberFilter(replicas, { self, ordinalsStart, members: [self] })(self.id)
-  );
+  return isScaledAway(self, statefulSet);
 }
 
 async function waitForQuorumOfPeers({ state, log }: MemberContext, signal: AbortSignal): Promise<void> {

@@ -30,6 +30,7 @@ const CERTIFICATE_CHECK_INTERVAL_MS = 10_000;
  */
 const TLS_RELOAD_INTERVAL_MS = 10_000;
 const CONFIG_SAVE_INTERVAL_MS = 30_000;
+const SCALE_DOWN_CHECK_INTERVAL_MS = 30_000;
 
 /**
  * Starts the background tasks of the supervisor, and exposes what the disk, certificate and sync monitors have
@@ -186,5 +187,11 @@ export class BackgroundTasks {
     void runner.run('dynamic configuration watch', () => watchCommittedConfig(member, runner));
     void runner.runPeriodically('dynamic configuration save', CONFIG_SAVE_INTERVAL_MS, saveConfig);
     void runner.run('ensemble join', () => joinEnsemble(member));
+    const { hasServiceAccountToken } = await import('../../platform/network/kubernetes-api.ts');
+    if (!hasServiceAccountToken(process.env)) return;
+    const { removeScaledAwayMembers } = await import('./reconfig/remove-scaled-away.ts');
+    void runner.runPeriodically('scale-down check', SCALE_DOWN_CHECK_INTERVAL_MS, () =>
+      removeScaledAwayMembers(member),
+    );
   }
 }

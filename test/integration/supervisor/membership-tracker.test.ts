@@ -71,9 +71,9 @@ it('the warning about an even number of voters is withdrawn after a scale-down f
 
 it('after a scale command fails, the member reports the replica count of the last successful scale command', async () => {
   const { tracker } = await createTracker([1, 2, 3, 4]);
-  tracker.beginScale(3);
+  tracker.beginScale({ replicas: 3 });
   tracker.endScale(true);
-  tracker.beginScale(1);
+  tracker.beginScale({ replicas: 1 });
   expect(tracker.lastScale).toEqual({ replicas: 1, completedAtMs: undefined });
   tracker.endScale(false);
   expect(tracker.lastScale).toEqual({ replicas: 3, completedAtMs: expect.any(Number) });

@@ -8,6 +8,7 @@ import { isWaitingToJoin, type ReconfigRequester } from '../../../quorum/reconfi
 import { interpretSrvrResult, isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../startup/observation.ts';
+import { serveScaleRequests } from './scale-requests.ts';
 
 const PEER_TIMEOUT_MS = 2_000;
 /** How often the peers are polled once a reconfig has been requested. */
@@ -29,12 +30,12 @@ export async function leaveStaticListOnRequest(
   const { settings, ensemble } = state.member.config;
   // A `scale` command cannot run while the static server list is in use. The reply tells the command to try again, and
   // the command repeats its request until all members have switched to dynamic configuration.
-  context.requests.handle('scale', async (_request, reply) => {
+  serveScaleRequests(context, () => {
     membership.requestReconfig();
-    reply({
+    return {
       say: 'the members first switch from the static server list to dynamic configuration, one at a time',
       again: true,
-    });
+    };
   });
   let lastPollMs = monotonicMs();
   const lastResponseMsById = new Map(peers.map(({ id }) => [id, lastPollMs]));

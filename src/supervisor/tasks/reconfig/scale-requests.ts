@@ -1,8 +1,13 @@
 import * as v from 'valibot';
-import type { CommittedConfiguration } from '../../../config/ensemble/dynamic-config.ts';
-import { getFirstOrdinal } from '../../../config/ensemble/member.ts';
+import { getFirstOrdinal, type Member } from '../../../config/ensemble/member.ts';
 import type { ControlResponseLine } from '../../../quorum/io/control-socket.ts';
-import { createRemainingMemberFilter, getStatefulSetName } from '../../../quorum/reconfig/scaling.ts';
+import {
+  createRemainingMemberFilter,
+  formatScaleCommand,
+  getStatefulSetName,
+  listScaledMembers,
+  type ScaleTarget,
+} from '../../../quorum/reconfig/scaling.ts';
 import { ExitCode } from '../../../util/exit-codes.ts';
 import { CountSchema } from '../../../util/schema.ts';
 import type { MemberContext } from '../../context.ts';
@@ -12,30 +17,48 @@ import { queryMembersAndService, removeMembers } from './commit-change.ts';
 /** The request that `zk-entrypoint scale` sends over the control socket. */
 const ScaleRequestSchema = v.object({
   /** The desired number of replicas. */
-  scale: v.pipe(CountSchema, v.minValue(1)),
+  scale: CountSchema,
+  statefulSet: v.optional(v.string()),
+  observers: v.optional(v.boolean()),
   timeoutMs: CountSchema,
 });
 
-/** Handles `zk-entrypoint scale` requests on the control socket, one at a time, until the supervisor exits. */
-export function serveScaleRequests(context: MemberContext): void {
-  const { membership } = context;
+/**
+ * Handles `zk-entrypoint scale` requests on the control socket, one at a time, until the supervisor exits. While the
+ * member uses a static server list, pass `leaveStaticList`, which answers the requests that would remove a member.
+ */
+export function serveScaleRequests(
+  context: MemberContext,
+  leaveStaticList?: () => ControlResponseLine,
+): void {
+  const { state, membership } = context;
   context.requests.handle('scale', async (request, reply, clientDisconnected) => {
     if (!v.is(ScaleRequestSchema, request))
       return reply({
         say: 'this version of zk-entrypoint does not support the request',
         status: ExitCode.wrongFlags,
       });
+    const { scale: replicas, timeoutMs, ...group } = request;
+    const target = { replicas, ...group };
+    await membership.refresh();
+    const { members } = state.member.committed ?? state.member.config.ensemble;
+    const problem = checkTarget(target, state.member, members);
+    if (problem !== undefined) return reply({ say: `not done: ${problem}`, status: ExitCode.wrongFlags });
+    if (leaveStaticList !== undefined) {
+      const isKept = createKeepFilter(target, state.member, members);
+      // A member that waits to join has requested the switch, and may have to be removed afterwards.
+      const needsReconfig = membership.isReconfigRequested || !members.every(({ id }) => isKept(id));
+      return reply(
+        needsReconfig ? leaveStaticList() : createSuccessReply(target, state.member, members, false),
+      );
+    }
     const { runningScale } = membership;
-    if (runningScale !== undefined) return reply(createBusyReply('this member', runningScale.replicas));
+    if (runningScale !== undefined) return reply(createBusyReply('this member', runningScale));
     let hasSucceeded = false;
-    membership.beginScale(request.scale);
+    membership.beginScale(target);
     try {
-      const signal = AbortSignal.any([
-        context.signal,
-        clientDisconnected,
-        AbortSignal.timeout(request.timeoutMs),
-      ]);
-      const result = await scaleDown(request.scale, context, reply, signal);
+      const signal = AbortSignal.any([context.signal, clientDisconnected, AbortSignal.timeout(timeoutMs)]);
+      const result = await scaleDown(target, context, reply, signal);
       hasSucceeded = result.status === 0;
       reply(result);
     } finally {
@@ -44,37 +67,52 @@ export function serveScaleRequests(context: MemberContext): void {
   });
 }
 
-function createBusyReply(memberName: string, replicas: number): ControlResponseLine {
+function describeScaleContext({ self, config }: MemberDescription, members: readonly Member[]) {
+  return { self, ordinalsStart: getFirstOrdinal(config.settings), members };
+}
+
+function createKeepFilter(target: ScaleTarget, member: MemberDescription, members: readonly Member[]) {
+  return createRemainingMemberFilter(target, describeScaleContext(member, members));
+}
+
+function checkTarget(
+  target: ScaleTarget,
+  member: MemberDescription,
+  members: readonly Member[],
+): string | undefined {
+  const scaled = listScaledMembers(target, describeScaleContext(member, members));
+  const voters = scaled.filter(({ role }) => role === 'participant');
+  if (target.replicas === 0 && voters.length > 0)
+    return `only observers can be scaled to 0, and this would remove the voters ${voters.map(({ id }) => id).join(', ')}; for the observers, add --observers`;
+  if (target.replicas > 0 && target.statefulSet !== undefined && scaled.length === 0)
+    return `no member belongs to a StatefulSet named ${target.statefulSet}; if its pods have never joined, use kubectl scale`;
+  return undefined;
+}
+
+function createBusyReply(memberName: string, target: ScaleTarget): ControlResponseLine {
   return {
-    say: `not done: ${memberName} is already running "scale ${replicas}"; run the command again when that has finished`,
+    say: `not done: ${memberName} is already running "${formatScaleCommand(target)}"; run the command again when that has finished`,
     status: ExitCode.noAnswer,
   };
 }
 
-/**
- * Removes the members whose pods would no longer exist after scaling to `replicas`. Returns the final reply to the
- * `scale` command.
- */
+/** Removes the members whose pods would no longer exist after the scaling. Returns the final reply to the command. */
 async function scaleDown(
-  replicas: number,
+  target: ScaleTarget,
   context: MemberContext,
   reply: (line: ControlResponseLine) => void,
   signal: AbortSignal,
 ): Promise<ControlResponseLine> {
-  const { log, state, membership } = context;
-  await membership.refresh();
-  const conflictReply = await findConflictingScale(replicas, state.member);
+  const { log, state } = context;
+  const conflictReply = await findConflictingScale(target, state.member);
   if (conflictReply !== undefined) return conflictReply;
-  const { self } = state.member;
-  const ordinalsStart = getFirstOrdinal(state.member.config.settings);
-  const createKeepFilter = (replicaCount: number, { members }: CommittedConfiguration) =>
-    createRemainingMemberFilter(replicaCount, { self, ordinalsStart, members });
+  const { member } = state;
   const result = await removeMembers(context, {
-    createKeepFilter: (committed) => createKeepFilter(replicas, committed),
+    createKeepFilter: ({ members }) => createKeepFilter(target, member, members),
     signal,
     invalidatesPendingJoins: true,
     reportProgress(message) {
-      log.write('info', `scale ${replicas}: ${message}`);
+      log.write('info', `${formatScaleCommand(target)}: ${message}`);
       reply({ say: message });
     },
   });
@@ -82,26 +120,40 @@ async function scaleDown(
     const remedy = 'run zk-entrypoint status to find the missing members, then run the same command again';
     return { say: `not done: ${result.reason}; ${remedy}`, status: ExitCode.noAnswer };
   }
-  const { committed, removedIds } = result;
-  const memberIds = committed.members.map(({ id }) => id);
-  const isScaleUp = removedIds.length === 0 && memberIds.every(createKeepFilter(replicas - 1, committed));
+  return createSuccessReply(target, member, result.committed.members, result.removedIds.length > 0);
+}
+
+function createSuccessReply(
+  target: ScaleTarget,
+  member: MemberDescription,
+  members: readonly Member[],
+  hasRemoved: boolean,
+): ControlResponseLine {
+  const { replicas } = target;
+  const memberIds = members.map(({ id }) => id);
+  const isScaleUp =
+    !hasRemoved &&
+    replicas > 0 &&
+    memberIds.every(createKeepFilter({ ...target, replicas: replicas - 1 }, member, members));
   const formatReply = isScaleUp ? formatScaleUpAdvice : formatScaleSuccess;
-  return { say: formatReply(replicas, memberIds, getStatefulSetName(self)), status: 0 };
+  const name = target.observers ? undefined : (target.statefulSet ?? getStatefulSetName(member.self));
+  return { say: formatReply(replicas, memberIds, name), status: 0 };
 }
 
 /**
- * Returns an error reply if a peer is running a `scale` command with a different replica count. Each member publishes
- * its own command in /status before it checks its peers. If two commands run at the same time, at least one of them
- * therefore sees the other.
+ * Returns an error reply if a peer is running a different `scale` command. Each member publishes its own command in
+ * /status before it checks its peers. If two commands run at the same time, at least one of them therefore sees the other.
  */
 async function findConflictingScale(
-  replicas: number,
+  target: ScaleTarget,
   member: MemberDescription,
 ): Promise<ControlResponseLine | undefined> {
   const responses = await queryMembersAndService(member, member.peers);
   const statuses = responses.flat().flatMap((peer) => peer.status ?? []);
-  const busyPeer = statuses.find(({ scale }) => scale?.endedMsAgo === null && scale.replicas !== replicas);
-  return busyPeer?.scale && createBusyReply(`member ${busyPeer.id}`, busyPeer.scale.replicas);
+  const busyPeer = statuses.find(
+    ({ scale }) => scale?.endedMsAgo === null && formatScaleCommand(scale) !== formatScaleCommand(target),
+  );
+  return busyPeer?.scale && createBusyReply(`member ${busyPeer.id}`, busyPeer.scale);
 }
 
 function formatScaleUpAdvice(

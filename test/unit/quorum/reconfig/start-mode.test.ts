@@ -83,7 +83,7 @@ describe('the members that remain after a scale-down', () => {
   const remainingIds = (replicas: number, local: Member, ordinalsStart = 0) =>
     members
       .map(({ id }) => id)
-      .filter(createRemainingMemberFilter(replicas, { self: local, ordinalsStart, members }));
+      .filter(createRemainingMemberFilter({ replicas }, { self: local, ordinalsStart, members }));
 
   it('a scale-down keeps the pods with the lowest ordinals, and does not remove members outside the scaled StatefulSet', () => {
     expect(remainingIds(2, member(1, 'zk-0.zk'))).toEqual([1, 2, 101, 9]);

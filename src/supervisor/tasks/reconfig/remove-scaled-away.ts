@@ -1,0 +1,38 @@
+import type { Member } from '../../../config/ensemble/member.ts';
+import { readStatefulSetSize } from '../../../platform/network/kubernetes-api.ts';
+import { queryLocalServer } from '../../../quorum/io/local-server.ts';
+import { queryPeers } from '../../../quorum/io/query-peers.ts';
+import { getStatefulSetName, isLocal, isScaledAway } from '../../../quorum/reconfig/scaling.ts';
+import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
+import type { MemberContext } from '../../context.ts';
+import { removeMembers } from './commit-change.ts';
+
+const PEER_TIMEOUT_MS = 2_000;
+const API_TIMEOUT_MS = 3_000;
+/** Short, because the StatefulSet may be scaled up again in the meantime. */
+const REMOVAL_TIMEOUT_MS = 5_000;
+
+/**
+ * On the leader, removes the members that a scale-down has deleted. A pod normally leaves when it stops, but it cannot
+ * if it was crashing, Pending or on a failed node. Nothing happens without permission to read the StatefulSets.
+ */
+export async function removeScaledAwayMembers(context: MemberContext): Promise<void> {
+  const { log, state } = context;
+  const { self, peers, config } = state.member;
+  const srvr = interpretSrvrResult(await queryLocalServer(config.settings, 'srvr'));
+  if (!srvr.serving || srvr.mode !== 'leader') return;
+  const localPeers = peers.filter((peer) => isLocal(peer, self));
+  const gone: Member[] = [];
+  for (const { member, status, mode } of await queryPeers(localPeers, config.settings, PEER_TIMEOUT_MS)) {
+    const name = getStatefulSetName(member);
+    if (name === undefined || status !== undefined || mode !== undefined) continue;
+    const size = await readStatefulSetSize(name, process.env, API_TIMEOUT_MS);
+    if (size !== undefined && !('problem' in size) && isScaledAway(member, size)) gone.push(member);
+  }
+  if (gone.length === 0) return;
+  await removeMembers(context, {
+    createKeepFilter: () => (id) => !gone.some((member) => member.id === id),
+    signal: AbortSignal.any([context.signal, AbortSignal.timeout(REMOVAL_TIMEOUT_MS)]),
+    reportProgress: (message) => log.write('info', `after a scale-down, ${message}`),
+  });
+}
