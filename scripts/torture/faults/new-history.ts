@@ -30,7 +30,8 @@ export const newHistoryFault: Fault = {
     const originalEnvs = others.map(({ extraEnv }) => extraEnv);
     for (const member of others) {
       member.volume.wipe();
-      member.extraEnv = { ...member.extraEnv, ZK_CLIENT_PORT: OTHER_CLIENT_PORT };
+      // With dynamic membership, an empty member offers no token while the survivor is down.
+      member.extraEnv = { ...member.extraEnv, ZK_CLIENT_PORT: OTHER_CLIENT_PORT, ZK_MEMBERSHIP: 'static' };
       member.pod.create();
     }
     for (const member of others) {

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalMember } from '../../lib/local-ensemble/member.ts';
 import { wipeMemberVolume } from '../../lib/local-ensemble/member-actions.ts';
 import { pickRandom, shuffle } from '../plan/random.ts';
+import { coversTime } from './coverage.ts';
 import { describeDifference, exactly, ViolationError } from './model.ts';
 import type { Operator } from './operator.ts';
 import { INITIAL_SIZE } from './pods.ts';
@@ -26,14 +27,15 @@ export const actions: readonly Action[] = [
   { name: 'restore --at', weight: 2, run: restoreMoment },
   { name: 'restore --without', weight: 1, run: restoreWithoutMember },
   { name: 'restore --undo', weight: 2, weightAfterInterruption: 4, run: undo },
-  { name: 'restore --delete-quarantine', weight: 1, run: deleteQuarantine },
+  { name: 'restore --delete-quarantine', weight: 1, weightAfterInterruption: 1, run: deleteQuarantine },
   { name: 'hold', weight: 1, run: holdAndRelease },
   { name: 'scale', weight: 2, run: (operator) => resize(operator, 'participant') },
-  { name: 'observer', weight: 1, run: (operator) => resize(operator, 'observer') },
+  { name: 'observer', weight: 2, run: (operator) => resize(operator, 'observer') },
   { name: 'delete volume', weight: 1, run: deleteVolume },
-  { name: 'recover', weight: 2, run: recover },
+  { name: 'recover', weight: 1, run: recover },
   { name: 'consent', weight: 1, run: consentEverywhere },
   { name: 'rolling restart', weight: 1, run: restartAll },
+  { name: 'restart one pod', weight: 0, weightAfterInterruption: 2, run: restartOne },
 ];
 
 /** Chooses where the connection is lost, as a pattern for "POD ARGUMENTS". At least one member always switches. */
@@ -91,10 +93,15 @@ function restore(operator: Operator, flags: readonly string[] = []): Promise<voi
 
 async function restoreMoment(operator: Operator): Promise<void> {
   const { time, state, isIntact } = pickRandom(operator.random, operator.moments.slice(-3));
-  const { exitCode, file } = await takeBackup(operator, ['--since', time], !isIntact);
+  const mayBeRefused =
+    !isIntact && !operator.pods.members.some((member) => coversTime(member, Date.parse(time)));
+  const { exitCode, file } = await takeBackup(operator, ['--since', time], mayBeRefused);
   if (exitCode !== 0) return;
   const args = ['restore', file, '--at', time, ...TIMEOUT_FLAGS];
-  await operator.replaceData({ name: 'restore --at', args, state, mayBeRefused: !isIntact });
+  await operator.replaceData(
+    { name: 'restore --at', args, state, mayBeRefused },
+    chooseInterruption(operator),
+  );
 }
 
 async function restoreWithoutMember(operator: Operator): Promise<void> {
@@ -121,8 +128,23 @@ function undo(operator: Operator): Promise<void> {
 
 async function deleteQuarantine(operator: Operator): Promise<void> {
   const command = () => operator.pods.kubectlZk(['restore', '--delete-quarantine']);
-  await operator.run('restore --delete-quarantine', () => operator.underWriter(command));
-  operator.model.previous = undefined;
+  // The quarantines of an unfinished restore may have the only copy of what the ensemble served last.
+  const mayBeRefused = operator.interrupted !== undefined;
+  const { exitCode } = await operator.run(
+    'restore --delete-quarantine',
+    () => operator.underWriter(command),
+    { mayBeRefused },
+  );
+  if (exitCode === 0) operator.model.previous = undefined;
+}
+
+async function restartOne(operator: Operator): Promise<void> {
+  const member = pickRandom(operator.random, operator.pods.members);
+  await operator.run('restart one pod', async () => {
+    await operator.pods.stop(member);
+    operator.pods.start(member);
+    return DONE;
+  });
 }
 
 async function holdAndRelease(operator: Operator): Promise<void> {
@@ -165,22 +187,18 @@ async function restartAll(operator: Operator): Promise<void> {
   await operator.run('rolling restart', () => operator.underWriter(restartEach));
 }
 
-/**
- * Adds a fourth member with the given role, or removes the one that exists. `scale` removes only voters, so with dynamic
- * membership an observer becomes a voter instead.
- */
+/** Adds a fourth member with the given role, or removes the one that exists. */
 async function resize(operator: Operator, role: 'participant' | 'observer'): Promise<void> {
   const { pods } = operator;
   const [first, extra] = [pods.members[0], pods.ensemble.members[INITIAL_SIZE]] as [LocalMember, LocalMember];
   const isDynamic = pods.options.membership === 'dynamic';
-  const isPromoting = isDynamic && pods.extraRole === 'observer';
-  const isAdding = pods.extraRole === undefined || isPromoting;
-  const newRole = isPromoting ? 'participant' : role;
+  const isAdding = pods.extraRole === undefined;
+  const isObserver = (pods.extraRole ?? role) === 'observer';
   const change = async () => {
-    const result = isDynamic && !isAdding ? await pods.exec(first, ['scale', String(INITIAL_SIZE)]) : DONE;
+    const args = isObserver ? ['scale', '0', '--observers'] : ['scale', String(INITIAL_SIZE)];
+    const result = isDynamic && !isAdding ? await pods.exec(first, args) : DONE;
     if (result.exitCode !== 0) return result;
-    if (isPromoting) await pods.stop(extra);
-    pods.extraRole = isAdding ? newRole : undefined;
+    pods.extraRole = isAdding ? role : undefined;
     if (isAdding) pods.start(extra);
     else await pods.stop(extra).then(() => wipeMemberVolume(extra));
     if (isDynamic)
@@ -194,7 +212,7 @@ async function resize(operator: Operator, role: 'participant' | 'observer'): Pro
       });
     return result;
   };
-  const name = `${isAdding ? 'add' : 'remove'} ${(isAdding ? newRole : pods.extraRole) === 'observer' ? 'observer' : 'voter'}`;
+  const name = `${isAdding ? 'add' : 'remove'} ${isObserver ? 'observer' : 'voter'}`;
   await operator.run(name, () => operator.underWriter(change));
   if (!isDynamic) await restartAll(operator);
 }

@@ -10,6 +10,7 @@ import type { Pods } from './pods.ts';
 
 export const ROOT = '/operator';
 const ADVICE_TIMEOUT_MS = 150_000;
+const ELECTION_TIMEOUT_MS = 30_000;
 const WRITE_PAUSE_MS = 100;
 
 export interface CommandResult {
@@ -69,7 +70,10 @@ export class Operator {
     if (isInterrupted) count.interrupted += 1;
     else if (result.exitCode !== 0) {
       count.refused += 1;
-      if (!mayBeRefused) throw new ViolationError('refused', `${name} failed needlessly:\n${result.output}`);
+      // `recover` has nothing left to do if an interrupted run has produced a quorum.
+      const isNecessary =
+        mayBeRefused || (name === 'recover' && (await this.#servesWithin(ELECTION_TIMEOUT_MS)));
+      if (!isNecessary) throw new ViolationError('refused', `${name} failed needlessly:\n${result.output}`);
     }
     return result;
   }
@@ -144,9 +148,7 @@ export class Operator {
   async followAdvice(): Promise<ZnodeTree> {
     if (this.interrupted !== undefined) {
       await this.verify();
-      // `recover` has nothing left to do if the interrupted run has already produced a quorum.
-      const mayBeRefused = this.interrupted.name === 'recover';
-      await this.replaceData({ ...this.interrupted, mayBeRefused });
+      await this.replaceData({ ...this.interrupted, mayBeRefused: false });
       this.interrupted = undefined;
     }
     const deadlineMs = Date.now() + ADVICE_TIMEOUT_MS;
@@ -164,9 +166,7 @@ export class Operator {
         const token = /zk-entrypoint consent (\w{8})$/.exec(waiting?.remedy ?? '')?.[1];
         if (token === undefined || triedTokens.has(token) || !(await this.#needsConsent())) continue;
         triedTokens.add(token);
-        await this.run('consent', () => this.pods.kubectlZk(['consent', token, member.name]), {
-          mayBeRefused: true,
-        });
+        await this.run('consent', () => this.pods.kubectlZk(['consent', token, member.name]));
         break;
       }
       if (Date.now() > deadlineMs)
@@ -176,6 +176,15 @@ export class Operator {
         );
       await sleep(500);
     }
+  }
+
+  async #servesWithin(timeoutMs: number): Promise<boolean> {
+    const deadlineMs = Date.now() + timeoutMs;
+    while ((await this.pods.listServing()).length === 0) {
+      if (Date.now() > deadlineMs) return false;
+      await sleep(500);
+    }
+    return true;
   }
 
   /** The manual allows a consent only while the members that have started are no majority, and some have data. */
