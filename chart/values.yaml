@@ -338,7 +338,7 @@ persistentVolumeClaimRetentionPolicy:
 
 backup:
   # Whether to take verified backups on a schedule. The alert ZooKeeperBackupOld then also fires if there is no backup.
-  # See docs/backup-restore.md.
+  # See docs/backup.md.
   enabled: false
   # The schedule, in cron format.
   schedule: "17 3 * * *"

@@ -2,6 +2,7 @@
 # The backup job and the restore job. It needs only sh and kubectl, and rclone for a remote. `npm run docs` copies it to the chart.
 # It moves the files, and `zk-entrypoint backup-step` in a member decides which ones to store, delete and restore.
 # Usage: job.sh backup|restore POD...
+#        job.sh select|fetch POD     for `kubectl zk restore --from`: print the name or the content of RESTORE_FROM
 #   REMOTE            the rclone directory of the archives, such as store:bucket/zk; without it, they are in $DIRECTORY
 #   KEEP              how many archives to keep
 #   SAVE, LOAD, TIDY  commands that replace the defaults: store the archive $FILE, print it again, and run after it is verified
@@ -356,6 +357,24 @@ select_archive() {
   export FILE
 }
 
+# Prints RESTORE_FROM with "latest" resolved. If there is no such archive, lists those that exist.
+print_selected_archive() { # POD
+  pod=$1
+  select_archive >&2
+  if [ -z "${LOAD-}" ]; then
+    list_files
+    grep -qxF -e "$FILE" "$work/listing" || fail "$location has no $FILE. Its archives are:
+$(list_archives)"
+  fi
+  printf '%s\n' "${RESTORE_FROM%"${RESTORE_FROM##*[:/]}"}$FILE"
+}
+
+fetch_archive() { # POD
+  pod=$1
+  select_archive >&2
+  load "$FILE" || fail_storage "read $FILE"
+}
+
 wants_upload() { in_pod "$1" zk-entrypoint restore-step wants-upload </dev/null 2>/dev/null; } # POD
 
 # Uploads the archive to the members of a new ensemble that ask for it. Members of an existing ensemble never ask, so
@@ -376,12 +395,14 @@ restore() { # POD...
       wants_upload "$pod" || continue
       [ -n "$FILE" ] || select_archive
       echo "uploading $FILE to $pod"
-      if load "$FILE" | in_pod "$pod" zk-entrypoint restore-step upload; then
+      if { load "$FILE" | in_pod "$pod" zk-entrypoint restore-step upload; } 2>"$work/messages"; then
+        cat "$work/messages"
         is_restored=true
       elif "$is_restored" && ! wants_upload "$pod"; then
         # A member stops waiting as soon as the members that already have the archive form a quorum.
         echo "$pod has stopped waiting for the archive; waiting until the ensemble serves"
       else
+        cat "$work/messages" >&2
         fail "$pod did not restore $FILE"
       fi
     done
@@ -402,5 +423,7 @@ trap 'kill "$watchdog" 2>/dev/null || true; rm -rf "$work"' EXIT
 case $action in
   backup) back_up "$@" ;;
   restore) restore "$@" ;;
+  select) print_selected_archive "$1" ;;
+  fetch) fetch_archive "$1" ;;
   *) fail "unknown action $action" ;;
 esac

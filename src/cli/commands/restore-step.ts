@@ -102,6 +102,7 @@ async function printReport(
   if (recover) report.surviving = await inspectSurvivingData(localMember);
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
+  if (report.restore?.hasServed === false) print(`unserved ${pod}`);
   for (const member of localMember.members) print(`member ${member.id}:${getMemberPodName(member)}`);
 }
 

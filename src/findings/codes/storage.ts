@@ -93,7 +93,7 @@ export const storageCodes = {
     title: 'The volume belongs to another ensemble',
     cause:
       'The volume was last used by an ensemble with a different name or DNS domain. zk-entrypoint reads these from the state file (zk-entrypoint.json) or the dynamic configuration file on the volume. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
-    fix: 'Attach the right volume, or set `ZK_CLUSTER_NAME` to the ensemble name that is recorded on the volume. To copy data between ensembles, use `zk-entrypoint backup` and restore the archive on empty volumes (docs/backup-restore.md).',
+    fix: 'Attach the right volume, or set `ZK_CLUSTER_NAME` to the ensemble name that is recorded on the volume. To copy data between ensembles, use `zk-entrypoint backup` and restore the archive on empty volumes (docs/recovery.md).',
   },
   'ZK-VOLUME-023': {
     severity: 'error',
@@ -130,7 +130,7 @@ export const storageCodes = {
     title: 'This member has lost its data',
     cause:
       'The state file (zk-entrypoint.json) shows that this member has run before, but the volume has no data. If an empty member voted, it could help elect a leader that lacks acknowledged writes (ZOOKEEPER-261). This member therefore waits until the other members have quorum, and then syncs from them.',
-    fix: 'If the other members have quorum, no action is needed. Otherwise, start them. If most members have lost their data, restore a backup (docs/backup-restore.md).',
+    fix: 'If the other members have quorum, no action is needed. Otherwise, start them. If most members have lost their data, restore a backup (docs/recovery.md).',
   },
   'ZK-VOLUME-029': {
     severity: 'note',

@@ -95,6 +95,16 @@ describe('`kubectl zk restore` while a client is writing', () => {
     expect((await ensemble.pods()).map(({ restarts }) => restarts)).toEqual([0, 0, 0]);
   });
 
+  it('an undo after a partial switch keeps every acknowledged write, and a second undo changes nothing', async () => {
+    const before = await collectWrites(writer);
+    await interruptRestore(namespace, 'switch of a minority', 'KILL', 'zk.tar');
+    const kept = [...before, ...(await collectWrites(writer))];
+    expect(await restore(namespace, '--undo')).toContain('Restore canceled');
+    expect(await restore(namespace, '--undo')).toContain('already canceled');
+    await ensemble.waitUntilHealthy();
+    await expectRestoredState(writer, { kept, undone: [] });
+  });
+
   if (isLongTestRun) {
     it.each(withEachSignal([...STEPS_BEFORE_SWITCH, ...STEPS_FROM_SWITCH]))(
       'an interrupted restore completes when it is run again (step: %s, signal: SIG%s)',

@@ -21,7 +21,8 @@ const CHART_FLAGS = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--wait'
 const PVC_FLAGS = [...CHART_FLAGS, '--set=backup.enabled=true'];
 
 function runDocumented(namespace: Namespace, heading: string, variables = ''): Promise<string> {
-  return namespace.shell(`${variables}\n${readDocumentedCommands('docs/backup-restore.md', heading)}`);
+  const page = heading.startsWith('Restore') ? 'docs/recovery.md' : 'docs/backup.md';
+  return namespace.shell(`${variables}\n${readDocumentedCommands(page, heading)}`);
 }
 
 const runBackupJob = (namespace: Namespace) => runDocumented(namespace, '4. Take the first backup');
@@ -93,8 +94,13 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     await ensemble.waitUntilHealthy();
     const writer = await useWriter(ensemble);
     await expectRestoredState(writer, backup);
-    expect(await fetchS3Archive(namespace)).toMatch(/ zk-2020-01-03T031700Z\.tar$/m);
-    expect(await restore(namespace, 'zk.tar', '--dry-run', '--of', 'zk')).toContain('would succeed');
+    expect(await restore(namespace, '--from', 'latest', '--dry-run', '--of', 'zk')).toContain(
+      'would succeed',
+    );
+    if (isLongTestRun) {
+      expect(await fetchS3Archive(namespace)).toMatch(/ zk-2020-01-03T031700Z\.tar$/m);
+      expect(await restore(namespace, 'zk.tar', '--dry-run', '--of', 'zk')).toContain('would succeed');
+    }
 
     // The manifest still says to restore from S3. A member that loses its volume must nevertheless recover after the
     // bucket and its credentials are gone.
@@ -147,11 +153,13 @@ it('after all volumes are lost and the members have restarted empty, the backup 
   expect(log).toContain(`does not continue the history in ${archive}`);
   expect(await namespace.shell(log.trimEnd().split('\n').at(-1) ?? '')).toContain('confirmed');
 
-  expect((await fetchArchive(namespace, 'zk-backup')).match(/zk-\S+\.tar\S*$/gm)).toEqual([archive]);
+  const mistyped = await namespace.tryRun('kubectl', 'zk', 'restore', '--from', 'zk-missing.tar');
+  expect([mistyped.exitCode, mistyped.stderr.match(/^zk-\S+\.tar\S*$/gm)]).toEqual([69, [archive]]);
   expect(await runDocumented(namespace, 'Restore after losing all volumes')).toContain(
     '[before-the-loss, zookeeper]',
   );
   await ensemble.waitUntilHealthy();
+  expect(await namespace.kubectl('get', 'jobs', '--output=name')).not.toContain('zk-fetch');
   expect(await runBackupJob(namespace)).toMatch(/^stored zk-/m);
 });
 

@@ -26,6 +26,9 @@ case " $* " in
   *"\${LOST-none}"*) echo "connection lost" >&2; exit 1 ;;
   *status.phase=Pending*) printf %s "\${PENDING-}" ;;
   *subdomain*) printf %s "\${ENSEMBLES-}" ;;
+  *' get cronjobs '*) printf %s "\${CRONJOBS-}" ;;
+  *' create -f - '*) echo job.batch/fetch ;;
+  *'job.sh select '*) echo zk-1.tar ;;
   *' get pods '*) printf 'zk|zk-0|False\\nzk|zk-1|True\\nother|other-0|True\\n|alone|True\\n' ;;
   *' get pod zk-1 -o name '*) echo pod/zk-1 ;;
   *' get pod zk-2 -o name '*) echo pod/zk-2 ;;
@@ -35,7 +38,7 @@ case " $* " in
   *' backup --to - '*) printf %s "\${ARCHIVE-archive}"; exit "\${EXEC_STATUS:-0}" ;;
   *' backup --verify - '*) [ -z "\${ARCHIVE+set}" ] || [ "$(cat)" = archive ] || exit 69; echo verified; exit "\${EXEC_STATUS:-0}" ;;
   *" restore-step \${REFUSED-none} "*) echo "\${REFUSAL-refused}" >&2; exit "\${STEP_STATUS:-69}" ;;
-  *' restore-step report '*) echo 'report R'; [ "$2" != zk-0 ] || echo 'member 101:observer-0' ;;
+  *' restore-step report '*) echo 'report R'; echo "\${REPORT-}"; [ "$2" != zk-0 ] || echo 'member 101:observer-0' ;;
   *' restore-step plan '*) printf 'plan P\\npod zk-0\\nstage zk-0\\n' ;;
   *' exec '*) echo said; exit "\${EXEC_STATUS:-0}" ;;
 esac
@@ -273,6 +276,41 @@ describe('the kubectl zk plugin', () => {
     },
   );
 
+  it('restore --from fetches the archive through a Job of the backup CronJob, and deletes that Job before it restores', async () => {
+    const CRONJOBS = 'cleanup|\nother-backup|other-0\nzk-backup|zk-0 zk-1\n';
+    const { exitCode, stderr, calls } = await runPlugin(['restore', '--from=latest', 'zk'], { CRONJOBS });
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('latest is zk-1.tar')]);
+    expect(calls.join('\n')).toMatch(
+      /<--from=cronjob\/zk-backup>.*<RESTORE_FROM=zk-1.tar><sh><[^>]*job.sh><fetch><zk-0>\n<delete><job.batch\/fetch>.*<plan>/s,
+    );
+  });
+
+  it.each([
+    ['no CronJob', { CRONJOBS: 'other-backup|other-0\n' }, 69, 'no CronJob backs up zk-0', false],
+    ['two CronJobs', { CRONJOBS: 'a|zk-0\nb|zk-1\n' }, 64, '--cronjob: a b', false],
+    ['a failed download', { CRONJOBS: 'a|zk-0\n', LOST: ' fetch ' }, 69, 'cannot fetch', true],
+    ['Ctrl-C', { CRONJOBS: 'a|zk-0\n', INTERRUPTED: ' wait ' }, 130, '', true],
+  ])(
+    'restore --from changes nothing and leaves no Job behind after %s',
+    async (_case, env, code, text, hasJob) => {
+      const { exitCode, stderr, calls } = await runPlugin(['restore', '--from', 'latest', 'zk'], env);
+      expect([exitCode, stderr]).toEqual([
+        code,
+        expect.stringMatching(new RegExp(`${text}.*nothing was changed`, 's')),
+      ]);
+      expect(calls.filter((call) => !call.includes('<report>')).at(-1)).toBe(
+        hasJob ? '<delete><job.batch/fetch><--wait=false>' : undefined,
+      );
+    },
+  );
+
+  it('no quarantine is deleted while a member has restored data that has never served', async () => {
+    const { exitCode, calls } = await runPlugin(['restore', '--delete-quarantine', 'zk'], {
+      REPORT: 'unserved zk-1',
+    });
+    expect([exitCode, calls.filter((call) => !call.includes('<report>'))]).toEqual([69, []]);
+  });
+
   it('the restore command does not contact a pod that is excluded with --without', async () => {
     const { calls } = await runPlugin(['restore', '/dev/null', '--without', 'zk-1', 'zk']);
     expect(calls.filter((call) => call.startsWith('<exec><zk-1>'))).toEqual([]);
@@ -305,6 +343,9 @@ describe('the kubectl zk plugin', () => {
     [['reboot'], 'unknown command reboot'],
     [['scale', '7', 'zk', '--dry-run'], 'scale takes no flags when it adds members: --dry-run'],
     [['scale', '3; reboot', 'zk'], 'needs the new number of replicas'],
+    [['restore', 'zk.tar', 'zk', '--from', 'latest'], 'either a file or --from'],
+    [['restore', '--undo', '--from', 'latest'], 'take no archive'],
+    [['recover', '--from', 'latest'], 'takes no --from'],
     [['consent', '1f0c9a3e'], 'needs the token and the waiting pod'],
     [['hold'], 'needs the pod'],
     [['hold', 'zk-1', '--reason', ''], '--reason needs a value'],

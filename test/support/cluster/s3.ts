@@ -32,11 +32,11 @@ export async function useS3Server() {
   await namespace.kubectl('wait', '--for=condition=Ready', 'pod/s3', '--timeout=5m');
   const address = await namespace.kubectl('get', 'pod/s3', '--output=jsonpath={.status.podIP}');
   return {
-    /** Creates the Secret with the S3 credentials, by running the commands from docs/backup-restore.md. */
+    /** Creates the Secret with the S3 credentials, by running the commands from docs/backup.md. */
     storeCredentials: (target: Namespace) =>
       target.shell(
         `S3_ENDPOINT=http://${address}:9000 S3_ACCESS_KEY_ID=${KEY_ID} S3_SECRET_ACCESS_KEY=${SECRET_KEY}
-        ${readDocumentedCommands('docs/backup-restore.md', '2. Store the credentials')}`,
+        ${readDocumentedCommands('docs/backup.md', '2. Store the credentials')}`,
       ),
     /** Runs a shell command in the directory of the archives. */
     shell: (command: string) => namespace.exec('s3', 'sh', '-c', `cd ${ARCHIVE_DIRECTORY} && ${command}`),
