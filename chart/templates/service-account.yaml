@@ -16,9 +16,8 @@ rules:
     resources: [statefulsets]
     resourceNames:
       - {{ include "zookeeper.fullname" . }}
-      {{- if .Values.observers.replicaCount }}
+      {{- /* Also without observers, because the last ones must see that their StatefulSet is gone. */}}
       - {{ include "zookeeper.fullname" . }}-observer
-      {{- end }}
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -19,7 +19,10 @@ if (typeof flags === 'string') {
   console.error(flags);
   process.exit(flags === USAGE ? 0 : 64);
 }
-process.exitCode = await run(flags).catch((error: unknown) => printHarnessError(error, { ...flags, print }));
+// After an error, the clients may still be writing, which would keep the process alive.
+process.exitCode = await run(flags).catch((error: unknown) =>
+  process.exit(printHarnessError(error, { ...flags, print })),
+);
 
 async function run(options: Flags): Promise<number> {
   const common = { seed: options.seed, program: ENTRYPOINT_PATH, print };

@@ -181,14 +181,13 @@ export const commandDefinitions = {
     })
       .argument(
         '<replicas>',
-        "the number of pods that remain, by default in this member's StatefulSet; 0 only for observers",
+        'the number of pods that remain; 0 only for observers',
         createParser('<replicas>', integerInRange({ min: 0, max: 255 }).parse),
       )
-      .option('--statefulset <name>', 'scale this StatefulSet of the ensemble instead')
-      .addOption(
-        new Option('--observers', 'scale the observers instead, highest server id first').conflicts(
-          'statefulset',
-        ),
+      // Not a flag, because saved copies of kubectl-zk would pass a flag on, and then scale the wrong StatefulSet.
+      .argument(
+        '[group]',
+        "a StatefulSet of the ensemble, or the word observers (default: this member's StatefulSet)",
       )
       .addOption(createTimeoutOption('how long to wait for all removals', 60)),
 

@@ -130,8 +130,8 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     withAction(commandDefinitions.status(), async (flags) =>
       (await import('./commands/status.ts')).status(flags),
     ),
-    withAction(commandDefinitions.scale(), async (replicas, flags) =>
-      (await import('./commands/scale.ts')).scale(replicas, flags),
+    withAction(commandDefinitions.scale(), async (replicas, group, flags) =>
+      (await import('./commands/scale.ts')).scale(replicas, group, flags),
     ),
     withAction(commandDefinitions.sanity(), async (flags) =>
       (await import('./commands/sanity.ts')).sanity(flags),

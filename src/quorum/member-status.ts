@@ -93,8 +93,7 @@ export const MemberStatusSchema = v.object({
   scale: v.optional(
     v.object({
       replicas: ServerIdSchema,
-      statefulSet: v.optional(v.pipe(v.string(), v.regex(/^[\w-]{1,63}$/))),
-      observers: v.optional(v.boolean()),
+      group: v.optional(v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,63}$/))),
       endedMsAgo: v.nullable(CountSchema),
     }),
   ),

@@ -15,6 +15,7 @@ import type { SnapshotSummary } from './snapshot-scanner.ts';
 import {
   hasValidChecksum,
   isCreateSessionRecord,
+  isRestoreRecord,
   type LogEnding,
   LogParser,
   type LogRecord,
@@ -132,6 +133,8 @@ export interface RecoveryChain {
    * data then, which the restore replaced.
    */
   readonly replacedPeriods: readonly Period[];
+  /** True if no transaction follows a restore, so that it is unknown when the restored data began to serve. */
+  readonly endsWithRestore: boolean;
 }
 
 export interface Period {
@@ -333,6 +336,7 @@ export class RecoveryChainBuilder {
       latestTimeMs: this.#latestTimeMs,
       isCutByTime: this.#isCutByTime,
       replacedPeriods: this.#replacedPeriods,
+      endsWithRestore: this.#isInRestoreLog,
     };
   }
 
@@ -347,7 +351,10 @@ export class RecoveryChainBuilder {
     if (checkContents && !hasValidChecksum(record)) return this.#recordGap({ kind: 'bad-checksum', file });
     if (zxid <= this.#lastZxid) {
       // The snapshot already contains this transaction, or ZooKeeper has logged it twice.
-      if (zxid === base && this.#lastZxid === base) this.#recordLastTransaction(record);
+      if (zxid === base && this.#lastZxid === base) {
+        if (isRestoreRecord(record)) this.#beginReplacedPeriod(timeMs);
+        this.#recordLastTransaction(record);
+      }
     } else {
       if (endZxid !== undefined && zxid > endZxid) return this.#markComplete();
       if (!this.#checkContinuity(file, record)) return false;
@@ -371,12 +378,16 @@ export class RecoveryChainBuilder {
   #trackReplacedPeriods({ zxid, timeMs }: LogRecord): void {
     const period = this.#replacedPeriods.at(-1);
     if (epochOfZxid(zxid) - epochOfZxid(this.#lastZxid) >= EPOCH_SAFETY_MARGIN) {
-      this.#replacedPeriods.push({ fromMs: this.#latestTimeMs, toMs: timeMs });
-      this.#isInRestoreLog = true;
+      this.#beginReplacedPeriod(timeMs);
     } else if (this.#isInRestoreLog && period !== undefined && timeMs !== period.toMs) {
       this.#replacedPeriods.splice(-1, 1, { ...period, toMs: Math.max(period.toMs, timeMs) });
       this.#isInRestoreLog = false;
     }
+  }
+
+  #beginReplacedPeriod(stagedMs: number): void {
+    this.#replacedPeriods.push({ fromMs: this.#latestTimeMs, toMs: stagedMs });
+    this.#isInRestoreLog = true;
   }
 
   #checkContinuity(file: DataFile, record: LogRecord): boolean {

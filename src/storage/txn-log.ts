@@ -249,6 +249,12 @@ export function isCreateSessionRecord({ bytes }: LogRecord): boolean {
   return readTxnHeader(bytes).type === OpCode.createSession;
 }
 
+/** Checks for one of the no-op transactions with which a restore ends its log. ZooKeeper never assigns session 0. */
+export function isRestoreRecord({ bytes }: LogRecord): boolean {
+  const { type, sessionId } = readTxnHeader(bytes);
+  return type === OpCode.closeSession && sessionId === 0n;
+}
+
 /** How many bytes at the end of a log `mayBeTruncated` needs. */
 export const LOG_TAIL_BYTES = 4_096;
 

@@ -87,8 +87,7 @@ function restore(operator: Operator, flags: readonly string[] = []): Promise<voi
   const { file, state } = pickRandom(operator.random, operator.archives.slice(-2));
   const name = ['restore', ...flags.slice(0, 1)].join(' ');
   const args = ['restore', file, ...flags, ...TIMEOUT_FLAGS];
-  const failAt = flags.length === 0 ? chooseInterruption(operator) : undefined;
-  return operator.replaceData({ name, args, state, mayBeRefused: false }, failAt);
+  return operator.replaceData({ name, args, state, mayBeRefused: false }, chooseInterruption(operator));
 }
 
 async function restoreMoment(operator: Operator): Promise<void> {
@@ -108,6 +107,7 @@ async function restoreWithoutMember(operator: Operator): Promise<void> {
   const member = pickRandom(operator.random, operator.pods.members.slice(1));
   await operator.pods.stop(member);
   await restore(operator, ['--without', member.host]);
+  await operator.completeInterruptedRestore();
   operator.pods.start(member);
 }
 
@@ -127,9 +127,16 @@ function undo(operator: Operator): Promise<void> {
 }
 
 async function deleteQuarantine(operator: Operator): Promise<void> {
-  const command = () => operator.pods.kubectlZk(['restore', '--delete-quarantine']);
+  const args = ['restore', '--delete-quarantine'];
+  const command = () => operator.pods.kubectlZk(args);
   // The quarantines of an unfinished restore may have the only copy of what the ensemble served last.
   const mayBeRefused = operator.interrupted !== undefined;
+  if (!mayBeRefused && operator.random() < 0.2) {
+    const failAt = `${pickRandom(operator.random, operator.pods.members).name} restore --*`;
+    await operator.run('restore --delete-quarantine', () => operator.pods.kubectlZk(args, { failAt }), {
+      failAt,
+    });
+  }
   const { exitCode } = await operator.run(
     'restore --delete-quarantine',
     () => operator.underWriter(command),
@@ -195,7 +202,10 @@ async function resize(operator: Operator, role: 'participant' | 'observer'): Pro
   const isAdding = pods.extraRole === undefined;
   const isObserver = (pods.extraRole ?? role) === 'observer';
   const change = async () => {
-    const args = isObserver ? ['scale', '0', '--observers'] : ['scale', String(INITIAL_SIZE)];
+    const args = isObserver ? ['scale', '0', 'observers'] : ['scale', String(INITIAL_SIZE)];
+    // A timeout ends the command at a random step, as Ctrl-C does.
+    const timeoutMs = Math.ceil(operator.random() * 300);
+    if (isDynamic && !isAdding) await pods.exec(first, [...args, '--timeout', `${timeoutMs}ms`]);
     const result = isDynamic && !isAdding ? await pods.exec(first, args) : DONE;
     if (result.exitCode !== 0) return result;
     pods.extraRole = isAdding ? role : undefined;

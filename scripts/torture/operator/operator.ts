@@ -144,13 +144,17 @@ export class Operator {
     return trees.at(-1)?.[1];
   }
 
+  /** Runs the same command again, as an interrupted restore advises. */
+  async completeInterruptedRestore(): Promise<void> {
+    if (this.interrupted === undefined) return;
+    await this.verify();
+    await this.replaceData({ ...this.interrupted, mayBeRefused: false });
+    this.interrupted = undefined;
+  }
+
   /** Follows the advice of the last command and of the waiting members until every member serves. */
   async followAdvice(): Promise<ZnodeTree> {
-    if (this.interrupted !== undefined) {
-      await this.verify();
-      await this.replaceData({ ...this.interrupted, mayBeRefused: false });
-      this.interrupted = undefined;
-    }
+    await this.completeInterruptedRestore();
     const deadlineMs = Date.now() + ADVICE_TIMEOUT_MS;
     const triedTokens = new Set<string>();
     for (;;) {

@@ -174,7 +174,7 @@ class DataFileVerifier {
     const latestMs = Math.max(
       earliestMs,
       isPartial ? 0 : chain.latestTimeMs,
-      isCommitted || isPartial ? takenAtMs : 0,
+      (isCommitted || isPartial) && !chain.endsWithRestore ? takenAtMs : 0,
     );
     const atMs = this.#atMs;
     if (atMs !== undefined && atMs < earliestMs)

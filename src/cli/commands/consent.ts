@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { CONTROL_SOCKET, sendControlRequest } from '../../quorum/io/control-socket.ts';
+import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
@@ -11,7 +12,10 @@ import { printLines } from '../output.ts';
  * Exits with code 64 if the token does not match the member's current state, and with 69 if the supervisor refuses it.
  */
 export async function consent(token: string, flags: FlagsOf<'consent'>): Promise<number> {
-  const { settings } = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
+  const { settings } = requireValidConfig(
+    (await loadLocalConfig(flags, DROP_PRIVILEGES)).resolution,
+    'valid',
+  );
   let message = '';
   const response = await sendControlRequest(
     join(settings.confDir, CONTROL_SOCKET),

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../../platform/clock.ts';
 import { CONTROL_SOCKET, sendControlRequest } from '../../quorum/io/control-socket.ts';
-import { formatScaleCommand } from '../../quorum/reconfig/scaling.ts';
+import { formatScaleCommand, SCALE_GROUP_PATTERN } from '../../quorum/reconfig/scaling.ts';
+import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
@@ -21,18 +22,19 @@ const STATIC_LIST_TIMEOUT_MESSAGE =
  */
 export async function scale(
   replicas: number,
-  { timeout, statefulset, observers, ...configFlags }: FlagsOf<'scale'>,
+  group: string | undefined,
+  { timeout, ...configFlags }: FlagsOf<'scale'>,
 ): Promise<number> {
-  const { settings } = (await loadLocalConfig(configFlags)).resolution;
+  const { settings } = (await loadLocalConfig(configFlags, DROP_PRIVILEGES)).resolution;
   if (settings.membership !== 'dynamic')
     throw new CliError(
       ExitCode.refused,
       'the scale command requires ZK_MEMBERSHIP=dynamic, but ZK_MEMBERSHIP is static; change ZK_REPLICAS as described in docs/operations.md, or switch to dynamic membership',
     );
-  if (statefulset !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(statefulset))
+  if (group !== undefined && !SCALE_GROUP_PATTERN.test(group))
     throw new CliError(
       ExitCode.wrongFlags,
-      '--statefulset needs the name of a StatefulSet, such as zk-observer',
+      `"${group}" is neither the name of a StatefulSet nor "observers"`,
     );
   const socketPath = join(settings.confDir, CONTROL_SOCKET);
   const deadlineMs = monotonicMs() + timeout;
@@ -50,7 +52,7 @@ export async function scale(
     const remainingMs = Math.max(0, Math.round(deadlineMs - monotonicMs()));
     const response = await sendControlRequest(
       socketPath,
-      { scale: replicas, statefulSet: statefulset, observers, timeoutMs: remainingMs },
+      { scale: replicas, group, timeoutMs: remainingMs },
       printProgress,
     );
     if (response.kind === 'status') return response.status;
@@ -65,7 +67,7 @@ export async function scale(
     )
       throw new CliError(
         ExitCode.noAnswer,
-        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${selectPlatformAdvice({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint ${formatScaleCommand({ replicas, statefulSet: statefulset, observers })}`,
+        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${selectPlatformAdvice({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint ${formatScaleCommand({ replicas, group })}`,
       );
     if (!isRestarting) printProgress('waiting for this member to start serving');
     await sleep(250);

@@ -4,10 +4,12 @@ import type { MemberStatus } from '../member-status.ts';
 /** What a `scale` command asks for. By default, it applies to the StatefulSet of the member that runs it. */
 export interface ScaleTarget {
   readonly replicas: number;
-  readonly statefulSet?: string | undefined;
-  /** True if `replicas` counts the observers, in whichever StatefulSet they run. */
-  readonly observers?: boolean | undefined;
+  /** Another StatefulSet, or the word `observers` for the observers of all StatefulSets. */
+  readonly group?: string | undefined;
 }
+
+export const SCALE_GROUP_PATTERN = /^[a-z0-9][a-z0-9-]{0,62}$/;
+const OBSERVERS = 'observers';
 
 interface ScaleContext {
   /** The member that runs the command. */
@@ -17,16 +19,23 @@ interface ScaleContext {
   readonly members: readonly Member[];
 }
 
-/** Returns the members that a `scale` command counts. Without pod names, those are the members of one role. */
-export function listScaledMembers(target: ScaleTarget, { self, members }: ScaleContext): Member[] {
-  const localPod = parsePodName(self);
-  if (target.observers) return members.filter(({ role }) => role === 'observer');
-  if (target.statefulSet !== undefined)
-    return members.filter(
-      (member) => getStatefulSetName(member) === target.statefulSet && isLocal(member, self),
-    );
-  if (localPod === undefined) return members.filter(({ role }) => role === 'participant');
-  return members.filter((member) => getStatefulSetName(member) === localPod.base && isLocal(member, self));
+/** Returns the StatefulSet that a `scale` command applies to, or undefined if it applies to the members of one role. */
+export function getScaledStatefulSet(
+  { group }: ScaleTarget,
+  { self, members }: ScaleContext,
+): string | undefined {
+  const isRole = group === OBSERVERS && !members.some((member) => getStatefulSetName(member) === group);
+  return isRole ? undefined : (group ?? getStatefulSetName(self));
+}
+
+export function listScaledMembers(target: ScaleTarget, context: ScaleContext): Member[] {
+  const name = getScaledStatefulSet(target, context);
+  const role = target.group === OBSERVERS ? 'observer' : 'participant';
+  return context.members.filter((member) =>
+    name === undefined
+      ? member.role === role
+      : getStatefulSetName(member) === name && isLocal(member, context.self),
+  );
 }
 
 /** Checks whether two members are behind the same headless Service. */
@@ -42,11 +51,10 @@ export function createRemainingMemberFilter(
   const { self, ordinalsStart } = context;
   const scaled = listScaledMembers(target, context);
   const ordinals = scaled.flatMap((member) => parsePodName(member)?.ordinal ?? []);
-  const ownName = getStatefulSetName(self);
-  const name = target.observers ? undefined : (target.statefulSet ?? ownName);
+  const name = getScaledStatefulSet(target, context);
   // The settings do not always have the first ordinal. The lowest one in use is never too low, so no member that
   // should stay is removed.
-  const first = Math.max(name === ownName ? ordinalsStart : 0, Math.min(...ordinals));
+  const first = Math.max(name === getStatefulSetName(self) ? ordinalsStart : 0, Math.min(...ordinals));
   const removed =
     name === undefined
       ? scaled.toSorted((a, b) => a.id - b.id).slice(target.replicas)
@@ -81,12 +89,12 @@ export function findScaleDowns(members: readonly Member[], isGone: (id: number) 
     const replicas = firstPod && lastPod ? lastPod.ordinal - firstPod.ordinal + 1 : lastIndex + 1;
     const hasVoter = sorted.some(({ role }) => role === 'participant');
     if (lastIndex === sorted.length - 1 || (replicas === 0 && hasVoter)) return [];
-    return [firstPod ? { replicas, statefulSet: firstPod.base } : { replicas, observers: !hasVoter }];
+    return [{ replicas, group: firstPod?.base ?? (hasVoter ? undefined : OBSERVERS) }];
   });
 }
 
-export function formatScaleCommand({ replicas, statefulSet, observers }: ScaleTarget): string {
-  return `scale ${replicas}${statefulSet === undefined ? '' : ` --statefulset ${statefulSet}`}${observers ? ' --observers' : ''}`;
+export function formatScaleCommand({ replicas, group }: ScaleTarget): string {
+  return `scale ${replicas}${group === undefined ? '' : ` ${group}`}`;
 }
 
 /** A `zk-entrypoint scale` command that a member reports in its status. */

@@ -7,6 +7,7 @@ import {
   encodeLog,
   encodeSnapshot,
   makeTestZxid,
+  START_MS,
   type Txn,
 } from '../../support/data-files.ts';
 
@@ -30,6 +31,16 @@ describe('verifying a backup archive', () => {
   it('an archive is accepted if its transaction logs continue across leader elections', async () => {
     const { chain } = await verifyLogs([buildTxns(1, 1, 5), buildTxns(2, 1, 3), buildTxns(4, 1, 2)]);
     expect(chain.lastZxid).toBe(makeTestZxid(4, 2));
+  });
+
+  it('a time is refused until the data of an earlier restore began to serve, because the old data served until then', async () => {
+    const [old, served] = [buildTxns(1, 1, 5), buildTxns(2_001, 1, 2)];
+    const stagedMs = START_MS + 600_000;
+    const logs = [old, buildTxns(2_000, 1, 3).map((txn) => ({ ...txn, timeMs: stagedMs })), served];
+    for (const atMs of [stagedMs - 1, stagedMs + 1])
+      await expect(verifyLogs(logs, atMs)).rejects.toThrow('replaced the state');
+    await expect(verifyLogs(logs.slice(0, 2), stagedMs + 1)).rejects.toThrow('too late');
+    expect((await verifyLogs(logs, served[0]?.timeMs)).chain.lastZxid).toBe(served[0]?.zxid);
   });
 
   it.each([

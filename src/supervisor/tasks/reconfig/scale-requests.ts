@@ -4,7 +4,7 @@ import type { ControlResponseLine } from '../../../quorum/io/control-socket.ts';
 import {
   createRemainingMemberFilter,
   formatScaleCommand,
-  getStatefulSetName,
+  getScaledStatefulSet,
   listScaledMembers,
   type ScaleTarget,
 } from '../../../quorum/reconfig/scaling.ts';
@@ -18,8 +18,7 @@ import { queryMembersAndService, removeMembers } from './commit-change.ts';
 const ScaleRequestSchema = v.object({
   /** The desired number of replicas. */
   scale: CountSchema,
-  statefulSet: v.optional(v.string()),
-  observers: v.optional(v.boolean()),
+  group: v.optional(v.string()),
   timeoutMs: CountSchema,
 });
 
@@ -38,27 +37,25 @@ export function serveScaleRequests(
         say: 'this version of zk-entrypoint does not support the request',
         status: ExitCode.wrongFlags,
       });
-    const { scale: replicas, timeoutMs, ...group } = request;
-    const target = { replicas, ...group };
+    const { scale: replicas, group, timeoutMs } = request;
+    const target = { replicas, group };
     await membership.refresh();
     const { members } = state.member.committed ?? state.member.config.ensemble;
     const problem = checkTarget(target, state.member, members);
     if (problem !== undefined) return reply({ say: `not done: ${problem}`, status: ExitCode.wrongFlags });
-    if (leaveStaticList !== undefined) {
-      const isKept = createKeepFilter(target, state.member, members);
-      // A member that waits to join has requested the switch, and may have to be removed afterwards.
-      const needsReconfig = membership.isReconfigRequested || !members.every(({ id }) => isKept(id));
-      return reply(
-        needsReconfig ? leaveStaticList() : createSuccessReply(target, state.member, members, false),
-      );
-    }
+    const isKept = createKeepFilter(target, state.member, members);
+    // A member that waits to join has requested the switch, and may have to be removed afterwards.
+    const needsReconfig = membership.isReconfigRequested || !members.every(({ id }) => isKept(id));
+    if (leaveStaticList !== undefined && needsReconfig) return reply(leaveStaticList());
     const { runningScale } = membership;
     if (runningScale !== undefined) return reply(createBusyReply('this member', runningScale));
     let hasSucceeded = false;
     membership.beginScale(target);
     try {
       const signal = AbortSignal.any([context.signal, clientDisconnected, AbortSignal.timeout(timeoutMs)]);
-      const result = await scaleDown(target, context, reply, signal);
+      const result = leaveStaticList
+        ? createSuccessReply(target, state.member, members, false)
+        : await scaleDown(target, context, reply, signal);
       hasSucceeded = result.status === 0;
       reply(result);
     } finally {
@@ -83,9 +80,9 @@ function checkTarget(
   const scaled = listScaledMembers(target, describeScaleContext(member, members));
   const voters = scaled.filter(({ role }) => role === 'participant');
   if (target.replicas === 0 && voters.length > 0)
-    return `only observers can be scaled to 0, and this would remove the voters ${voters.map(({ id }) => id).join(', ')}; for the observers, add --observers`;
-  if (target.replicas > 0 && target.statefulSet !== undefined && scaled.length === 0)
-    return `no member belongs to a StatefulSet named ${target.statefulSet}; if its pods have never joined, use kubectl scale`;
+    return `only observers can be scaled to 0, and this would remove the voters ${voters.map(({ id }) => id).join(', ')}; for the observers, run zk-entrypoint scale 0 observers`;
+  if (target.replicas > 0 && target.group !== undefined && scaled.length === 0)
+    return `no member belongs to ${target.group}; if those pods have never joined, use kubectl scale`;
   return undefined;
 }
 
@@ -131,12 +128,18 @@ function createSuccessReply(
 ): ControlResponseLine {
   const { replicas } = target;
   const memberIds = members.map(({ id }) => id);
+  const context = describeScaleContext(member, members);
+  if (!hasRemoved && listScaledMembers(target, context).length === 0)
+    return {
+      say: `nothing to remove: no member belongs to ${target.group ?? 'this StatefulSet'}`,
+      status: 0,
+    };
   const isScaleUp =
     !hasRemoved &&
     replicas > 0 &&
     memberIds.every(createKeepFilter({ ...target, replicas: replicas - 1 }, member, members));
   const formatReply = isScaleUp ? formatScaleUpAdvice : formatScaleSuccess;
-  const name = target.observers ? undefined : (target.statefulSet ?? getStatefulSetName(member.self));
+  const name = getScaledStatefulSet(target, context);
   return { say: formatReply(replicas, memberIds, name), status: 0 };
 }
 

@@ -29,10 +29,10 @@ const listRemaining = (target: ScaleTarget, self: Member, members = PODS) =>
 it.each([
   [{ replicas: 1 }, observer(100), [1, 2, 3, 101]],
   [{ replicas: 0 }, observer(101), [1, 2, 3]],
-  [{ replicas: 1, statefulSet: 'zk-observer' }, voter(0), [1, 2, 3, 101]],
-  [{ replicas: 2, statefulSet: 'zk' }, observer(100), [1, 2, 101, 102]],
-  [{ replicas: 0, statefulSet: 'other' }, voter(0), [1, 2, 3, 101, 102]],
-  [{ replicas: 1, observers: true }, voter(0), [1, 2, 3, 101]],
+  [{ replicas: 1, group: 'zk-observer' }, voter(0), [1, 2, 3, 101]],
+  [{ replicas: 2, group: 'zk' }, observer(100), [1, 2, 101, 102]],
+  [{ replicas: 0, group: 'other' }, voter(0), [1, 2, 3, 101, 102]],
+  [{ replicas: 1, group: 'observers' }, voter(0), [1, 2, 3, 101]],
 ])('observers whose ordinals start at 100 scale separately from the voters (%j)', (target, self, ids) => {
   expect(listRemaining(target, self)).toEqual(ids);
 });
@@ -44,10 +44,10 @@ it('a deleted StatefulSet takes observers out of the ensemble, but no voter', ()
 });
 
 it.each([
-  [PODS, [102], ['scale 1 --statefulset zk-observer']],
-  [PODS, [3, 101, 102], ['scale 2 --statefulset zk', 'scale 0 --statefulset zk-observer']],
+  [PODS, [102], ['scale 1 zk-observer']],
+  [PODS, [3, 101, 102], ['scale 2 zk', 'scale 0 zk-observer']],
   [PODS, [2, 101], []],
-  [HOSTS, [3, 102], ['scale 2', 'scale 1 --observers']],
+  [HOSTS, [3, 102], ['scale 2', 'scale 1 observers']],
 ])('the advice for members that are gone is a complete command (case %#)', (members, gone, commands) => {
   expect(findScaleDowns(members, (id) => gone.includes(id)).map(formatScaleCommand)).toEqual(commands);
 });

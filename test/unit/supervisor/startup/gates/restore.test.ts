@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Peer } from '../../../../../src/quorum/peer.ts';
-import { createRestoreGate } from '../../../../../src/supervisor/startup/gates/restore.ts';
+import {
+  createRestoreGate,
+  wasLeftOutOfRestore,
+} from '../../../../../src/supervisor/startup/gates/restore.ts';
 import type { Observation } from '../../../../../src/supervisor/startup/observation.ts';
 import { createPeer } from '../../../quorum/peer.ts';
 
@@ -114,4 +117,17 @@ it('a member with old data keeps waiting while the restored peer is slow to answ
     WAITS_WITH_OLD_DATA,
     PASSES,
   ]);
+});
+
+it('a member gives up its data for a restore only when a quorum has started with the restored data', () => {
+  const { member, volume } = observeMember(OLD_EPOCH, 'served', { id: 1, ensemble: MEMBER.ensembleName });
+  const observe = (waiting: boolean) =>
+    ({
+      member: { ...member, config: { ensemble: { myid: 1 } } },
+      volume,
+      responses: [2, 3].map((id) =>
+        createPeer(id, { volume: 'data', restoreId: 'a', restored: RESTORE_EPOCH, waiting }),
+      ),
+    }) as unknown as Observation;
+  expect([wasLeftOutOfRestore(observe(true)), wasLeftOutOfRestore(observe(false))]).toEqual([false, true]);
 });
