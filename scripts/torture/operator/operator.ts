@@ -10,7 +10,7 @@ import type { Pods } from './pods.ts';
 
 export const ROOT = '/operator';
 const ADVICE_TIMEOUT_MS = 150_000;
-const ELECTION_TIMEOUT_MS = 30_000;
+const ELECTION_TIMEOUT_MS = 20_000;
 const WRITE_PAUSE_MS = 100;
 
 export interface CommandResult {
@@ -70,9 +70,7 @@ export class Operator {
     if (isInterrupted) count.interrupted += 1;
     else if (result.exitCode !== 0) {
       count.refused += 1;
-      // `recover` has nothing left to do if an interrupted run has produced a quorum.
-      const isNecessary =
-        mayBeRefused || (name === 'recover' && (await this.#servesWithin(ELECTION_TIMEOUT_MS)));
+      const isNecessary = mayBeRefused || (await this.#wasOvertaken(name, result.output));
       if (!isNecessary) throw new ViolationError('refused', `${name} failed needlessly:\n${result.output}`);
     }
     return result;
@@ -182,8 +180,18 @@ export class Operator {
     }
   }
 
-  async #servesWithin(timeoutMs: number): Promise<boolean> {
-    const deadlineMs = Date.now() + timeoutMs;
+  /** An interrupted restore that begins to serve leaves `recover` nothing to do, and can no longer be canceled. */
+  async #wasOvertaken(name: string, output: string): Promise<boolean> {
+    if (name === 'recover') return this.waitForAnyServing();
+    if (!output.includes('began to serve') || this.model.pending.length === 0) return false;
+    await this.waitForAnyServing();
+    await this.verify();
+    return this.model.pending.length === 0;
+  }
+
+  /** Returns false if no member serves within the time that a start and an election take. */
+  async waitForAnyServing(): Promise<boolean> {
+    const deadlineMs = Date.now() + ELECTION_TIMEOUT_MS;
     while ((await this.pods.listServing()).length === 0) {
       if (Date.now() > deadlineMs) return false;
       await sleep(500);

@@ -64,6 +64,8 @@ async function runActions(operator: Operator, { commands, only }: OperatorRun): 
     const isFollowUp = followUps.length > 0 && random() < 0.8;
     if (isFollowUp) {
       await operator.underWriter(() => sleep(INTERRUPTION_PAUSE_MS));
+      // The model must know whether the interrupted restore has served, because that decides what an undo brings back.
+      await operator.waitForAnyServing();
       await operator.verify();
     } else {
       await operator.followAdvice();
