@@ -58,6 +58,27 @@ describe.skipIf(!hasCompose)('a Docker Compose file that was written for another
     expect(await compose('logs')).not.toContain('ZK-PEER-003');
   });
 
+  it('members that are on two networks form an ensemble with the default settings', async () => {
+    const members = ['zk1', 'zk2'];
+    const ZOO_SERVERS = 'server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181';
+    const services = members.map((name, index) => [
+      name,
+      {
+        image,
+        hostname: name,
+        networks: ['front', 'back'],
+        environment: { ZK_HEAP_SIZE: '64m', ZOO_MY_ID: index + 1, ZOO_SERVERS },
+      },
+    ]);
+    const { compose, exec, waitUntilServing } = await createProject(
+      JSON.stringify({ services: Object.fromEntries(services), networks: { front: {}, back: {} } }),
+    );
+    await compose('up', '--detach');
+    // The order of the addresses varies, so a quorum alone could be luck.
+    await waitUntilServing(...members);
+    expect(await exec('zk1', 'cat', '/opt/zookeeper/conf/zoo.cfg')).toContain('quorumListenOnAllIPs=true');
+  });
+
   it('members that share one network namespace form an ensemble, and zk-entrypoint tells them apart by their client ports', async () => {
     const services = IDS.map((id) => ({
       [`zk${id}`]: {
