@@ -23,7 +23,7 @@ import { readReach } from '../../storage/reach.ts';
 import { getRecordedLoadFailure } from '../../supervisor/startup/load-failure.ts';
 import { describeConfiguredMember, isSoleMember } from '../../supervisor/startup/observation.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { formatSize } from '../../util/units.ts';
+import { formatSize, MIB } from '../../util/units.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { formatCaveats, readRestoreInput, showProgress } from '../archive-input.ts';
 import { type ArchiveOutput, openArchiveOutput } from '../archive-output.ts';
@@ -34,6 +34,8 @@ import { printLines, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
 
 const SRVR_PATIENCE_MS = 30_000;
+/** The defaults of jute.maxbuffer and jute.maxbuffer.extrasize together (BinaryInputArchive). */
+const DEFAULT_MAX_RECORD_BYTES = 2 * 0xfffff;
 
 /**
  * Runs `zk-entrypoint backup`, which writes or verifies an archive. Exits with code 69 if the archive would
@@ -56,7 +58,7 @@ export async function backup({
       const archive = await verifyArchive(chunks);
       const lines = list === undefined ? [formatArchiveSummary(archive)] : formatArchiveDetails(archive);
       if (caveats.length > 0)
-        lines[0] = `the data up to zxid ${archive.manifest.last.zxid} is readable and can be restored`;
+        lines[0] = `the data up to zxid ${archive.manifest.last.zxid} is readable and can be restored${formatMaxBufferNote(archive.contents)}`;
       printLines([...lines, ...formatCaveats(caveats)]);
       if (caveats.length === 0) await recordVerifiedBackup(archive.manifest, flags, scheduled === true);
     });
@@ -219,9 +221,20 @@ async function confirmNewHistory(token: string, flags: ConfigFlags): Promise<num
   return 0;
 }
 
-export function formatArchiveSummary({
-  manifest: { member, last, files, isCommitted, isPartial, takenAt },
-}: VerifiedArchive): string {
+export function formatArchiveSummary({ manifest, contents }: VerifiedArchive): string {
+  return `${describeVerifiedArchive(manifest)}${formatMaxBufferNote(contents)}`;
+}
+
+/**
+ * Names the jute.maxbuffer that the data needs, if the default is too small. That can happen although the limit was never
+ * raised, because the transaction that closes a session lists all of its ephemeral znodes (CloseSessionTxn).
+ */
+function formatMaxBufferNote({ largestRecordBytes }: VerifiedArchive['contents']): string {
+  if (largestRecordBytes <= DEFAULT_MAX_RECORD_BYTES) return '';
+  return `; it has a znode or transaction of ${formatSize(largestRecordBytes)}, so a server can load this data only with -Djute.maxbuffer=${Math.ceil(largestRecordBytes / MIB) * MIB} in JVMFLAGS`;
+}
+
+function describeVerifiedArchive({ member, last, files, isCommitted, isPartial, takenAt }: Manifest): string {
   const formattedSize = formatSize(files.reduce((sum, file) => sum + file.bytes, 0));
   if (isPartial)
     return `verified: the backup of ${member} (zxid ${last.zxid}), ${formattedSize}, can be restored, but it ends at ${takenAt} and lacks all later writes${isCommitted ? '' : ' (its last transactions may be uncommitted)'}`;

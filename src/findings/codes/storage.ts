@@ -208,8 +208,8 @@ export const storageCodes = {
     severity: 'error',
     title: 'The data contains a record larger than jute.maxbuffer',
     cause:
-      'The data was written while `jute.maxbuffer` was higher than it is now, so ZooKeeper exits with "Unreasonable length". The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
-    fix: 'Set `jute.maxbuffer` back to its previous, higher value on all members, for example with `JVMFLAGS=-Djute.maxbuffer=8388608`.',
+      'ZooKeeper exits with "Unreasonable length", because `jute.maxbuffer` was lowered, or because a session with very many ephemeral znodes was closed in one large transaction. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
+    fix: 'Raise `jute.maxbuffer` on all members, for example with `JVMFLAGS=-Djute.maxbuffer=8388608`.',
   },
   'ZK-VOLUME-058': {
     severity: 'error',

@@ -225,8 +225,8 @@ describe.each(['gz', 'snappy'])('a server with compressed snapshots (method: %s)
       await restartMemberAndWait(member);
       const [newest] = listMemberSnapshots(member).filter((path) => !path.includes('snapshot.0.'));
       expect(newest).toMatch(new RegExp(`\\.${method}$`));
-      expect(await runMemberCommand(member, 'backup', '--to', join(ensemble.directory, 'zk.tar'))).toContain(
-        'can be restored',
+      expect(await runMemberCommand(member, 'backup', '--to', join(ensemble.directory, 'zk.tar'))).toMatch(
+        /can be restored; .*-Djute.maxbuffer=3145728/,
       );
       await stop(member);
       // Remove the initial snapshot, as a purge would, so that the server cannot fall back to it.
