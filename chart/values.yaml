@@ -85,6 +85,10 @@ minReadySeconds: 0
 # How many old revisions of the StatefulSet are kept. The default is 10.
 # schema: {type: [integer, "null"], minimum: 0}
 revisionHistoryLimit: null
+upgradeCheck:
+  # Runs `zk-entrypoint check` with the new image and settings before each upgrade, so that a mistake stops no member. The
+  # Job is a `pre-upgrade` hook, which Argo CD runs as `PreSync`.
+  enabled: false
 
 ## ZooKeeper
 
@@ -149,7 +153,8 @@ stopDelay: ""
 # Additional environment variables, evaluated as templates. `zk-entrypoint settings` lists the ZK_ variables.
 # schema: {items: {type: object, required: [name]}}
 extraEnvVars: []
-# A ConfigMap with additional environment variables. Restart the pods after you change it.
+# A ConfigMap with additional environment variables. Restart the pods after you change it. To override a variable that the
+# chart sets, use `extraEnvVars`.
 extraEnvVarsCM: ""
 # A Secret with additional environment variables. Restart the pods after you change it.
 extraEnvVarsSecret: ""

@@ -1,11 +1,21 @@
-{{- /* The next three helpers list a member's environment variables, volume mounts and volumes. Entries from the values come
+{{- /* The next four helpers list a member's environment variables, volume mounts and volumes. Entries from the values come
        after the chart's defaults, so they take precedence in zk-entrypoint.uniqueBy. */}}
 {{- define "zk-entrypoint.env" -}}
 - name: POD_NAME
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
 - name: POD_UID
   valueFrom: { fieldRef: { fieldPath: metadata.uid } }
+{{- $settings := include "zk-entrypoint.settingsEnv" . }}
+{{- $settings }}
 {{- $extraEnv := include "zk-entrypoint.renderValue" (dict "root" . "value" .Values.extraEnvVars) | fromYamlArray }}
+{{- /* An entry can extend the setting that it replaces, as in JVMFLAGS="$(JVMFLAGS) -Da=b". */}}
+{{- range $setting := fromYamlArray $settings }}
+{{- range $extraEnv }}
+{{- if and (eq .name $setting.name) $setting.value (kindIs "string" .value) }}
+{{- $_ := set . "value" (replace (printf "$(%s)" .name) $setting.value .value) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $userConfigReference := "" }}
 {{- with .Values.existingSecret }}
 - name: SECRET_CONFIG
@@ -23,6 +33,15 @@
 {{- if .Values.existingSecret }}
 - name: ZK_EXTRA_CONFIG
   value: {{ printf "%s\n%s$(SECRET_CONFIG)" (include "zk-entrypoint.extraConfig" . | trim) $userConfigReference | trim | quote }}
+{{- end }}
+{{- end }}
+
+{{- define "zk-entrypoint.envFrom" -}}
+{{- with .Values.extraEnvVarsCM }}
+- configMapRef: { name: {{ tpl . $ }} }
+{{- end }}
+{{- with .Values.extraEnvVarsSecret }}
+- secretRef: { name: {{ tpl . $ }} }
 {{- end }}
 {{- end }}
 

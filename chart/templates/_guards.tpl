@@ -39,6 +39,10 @@
 {{- if and ($values.restore).at (not $values.restore.from) }}
 {{- $problems = append $problems "restore.at has no effect without restore.from" }}
 {{- end }}
+{{- /* Every pod reads restore.at, whatever its revision. zk-entrypoint accepts several formats, which all match this pattern. */}}
+{{- if and ($values.restore).at (not (regexMatch `(?i)\d:\d\d[\d:.,]*(\s*[ap]m)?(\s+\d{4})?\s*(z|utc|gmt|[+-]\d\d)` $values.restore.at)) }}
+{{- $problems = append $problems (printf "restore.at is %s, which is not a time with a time zone: use RFC 3339, for example 2026-01-31T03:00:00Z" $values.restore.at) }}
+{{- end }}
 {{- if ne (empty $values.backup.save) (empty $values.backup.load) }}
 {{- $problems = append $problems "backup.save and backup.load must be set together: backup.save stores the archive, and backup.load reads it back" }}
 {{- end }}

@@ -330,15 +330,37 @@ ssl.quorum.clientHostnameVerification=false
 {{- toYaml $settings }}
 {{- end }}
 
-{{- /* The settings whose change must restart the pods. With dynamic membership, the server list is excluded because it is used
-       only for bootstrap. */}}
-{{- define "zk-entrypoint.checksumSettings" -}}
-{{- /* Changing the restore settings must not restart the pods, because they affect only members that have no data yet. */}}
-{{- $settings := omit (include "zk-entrypoint.settings" . | fromYaml) "ZK_RESTORE_FROM" "ZK_RESTORE_AT" }}
-{{- if eq .Values.membership "dynamic" }}
-{{- $settings = omit $settings "ZK_REPLICAS" "ZK_ENSEMBLE" }}
+{{- /* The settings as `env` entries. They are part of the pod template, so that a pod keeps the settings of its revision. A
+       ConfigMap per revision would not do, because Helm deletes it while the old pods still need it. */}}
+{{- define "zk-entrypoint.settingsEnv" -}}
+{{- $env := dict }}
+{{- range $name, $value := include "zk-entrypoint.settings" . | fromYaml }}
+{{- /* The kubelet expands $(NAME) and $$ in a value. */}}
+{{- $_ := set $env $name (dict "name" $name "value" (replace "$" "$$" $value)) }}
 {{- end }}
-{{- toYaml $settings }}
+{{- /* These settings apply only at bootstrap. They come from the ConfigMap, so that changing them restarts no pod. */}}
+{{- $shared := list "ZK_RESTORE_FROM" "ZK_RESTORE_AT" }}
+{{- if eq .Values.membership "dynamic" }}
+{{- $shared = concat $shared (list "ZK_REPLICAS" "ZK_ENSEMBLE") }}
+{{- end }}
+{{- range $name := $shared }}
+{{- $source := dict "name" (printf "%s-config" (include "zookeeper.fullname" $)) "key" $name "optional" true }}
+{{- $_ := set $env $name (dict "name" $name "valueFrom" (dict "configMapKeyRef" $source)) }}
+{{- end }}
+{{- /* `env` takes precedence over `envFrom`, so the user's ConfigMap and Secret override a setting only if it refers to them. */}}
+{{- range $kind, $object := dict "ConfigMap" .Values.extraEnvVarsCM "Secret" .Values.extraEnvVarsSecret }}
+{{- if $object }}
+{{- range $name, $_ := (lookup "v1" $kind $.Release.Namespace (tpl $object $)).data }}
+{{- if hasKey $env $name }}
+{{- $source := dict (printf "%sKeyRef" (untitle $kind)) (dict "name" (tpl $object $) "key" $name) }}
+{{- $_ := set $env $name (dict "name" $name "valueFrom" $source) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $env }}
+- {{ toJson . }}
+{{- end }}
 {{- end }}
 
 {{- /* The name of the Secret for client or quorum TLS. Arguments: root, tls. */}}

@@ -39,17 +39,18 @@ spec:
       {{- $selector | nindent 6 }}
   template:
     metadata:
+      {{- $annotations := merge (dict) $evaluated.podAnnotations $evaluated.commonAnnotations }}
+      {{- if or $annotations $values.metrics.enabled }}
       annotations:
-        # Changing a ConfigMap does not restart pods, so this checksum triggers the rolling update.
-        checksum/config: {{ include "zk-entrypoint.checksumSettings" $root | sha256sum }}
         {{- if $values.metrics.enabled }}
         prometheus.io/scrape: "true"
         prometheus.io/port: {{ $values.containerPorts.health | quote }}
         prometheus.io/path: /metrics
         {{- end }}
-        {{- with merge (dict) $evaluated.podAnnotations $evaluated.commonAnnotations }}
+        {{- with $annotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      {{- end }}
       labels:
         {{- toYaml (merge (fromYaml $selector) $evaluated.podLabels $evaluated.commonLabels) | nindent 8 }}
     spec:
@@ -128,14 +129,10 @@ spec:
           command: [zk-entrypoint, start]
           env:
             {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (include "zk-entrypoint.env" $root | fromYamlArray)) | nindent 12 }}
+          {{- with include "zk-entrypoint.envFrom" $root | trim }}
           envFrom:
-            - configMapRef: { name: {{ include "zookeeper.fullname" $root }}-config }
-            {{- with $values.extraEnvVarsCM }}
-            - configMapRef: { name: {{ tpl . $root }} }
-            {{- end }}
-            {{- with $values.extraEnvVarsSecret }}
-            - secretRef: { name: {{ tpl . $root }} }
-            {{- end }}
+            {{- . | nindent 12 }}
+          {{- end }}
           ports:
             {{- if not (include "zk-entrypoint.isPlaintextPortClosed" $root) }}
             - { name: client, containerPort: {{ int $values.containerPorts.client }} }

@@ -1,4 +1,5 @@
-# The environment variables of every member. `zk-entrypoint settings` lists all available settings.
+# The members read only the server list and the restore settings from here, and have the rest in their pod template. The rest
+# is for `helm test`, and for the pods of earlier chart versions, which still read it during an upgrade.
 apiVersion: v1
 kind: ConfigMap
 metadata:

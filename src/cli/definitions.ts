@@ -134,6 +134,12 @@ export const commandDefinitions = {
         '--fail-unchecked',
         'with --manifest: exit with code 78 if no server was checked, or if any server was checked only partly',
       )
+      .addOption(
+        new Option(
+          '--before-rollout',
+          "check new settings in a pod that stands in for a member: ignore the volume's data and storage type",
+        ).conflicts(['manifest', 'hostname']),
+      )
       .addOption(createOutputOption('text', 'json'))
       .option(
         '--explain [code]',

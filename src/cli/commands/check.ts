@@ -1,6 +1,8 @@
 import { constants, statSync } from 'node:fs';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
+import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
+import { readSecuritySteps, validateSecuritySteps } from '../../config/security-rollout.ts';
 import { findMissingFlagFiles } from '../../config/validation/jvm/flag-files.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { findTrialRunFailure } from '../../config/validation/jvm/trial-run.ts';
@@ -15,10 +17,11 @@ import { queryPeers } from '../../quorum/io/query-peers.ts';
 import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';
 import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/exit-reason.ts';
 import { MemberState } from '../../supervisor/member-state.ts';
-import { checkVulnerabilities } from '../../supervisor/startup/checks.ts';
+import { checkVolumeFiles, checkVulnerabilities } from '../../supervisor/startup/checks.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { checkHistory } from '../../supervisor/startup/gates/history.ts';
 import { predictRepair } from '../../supervisor/startup/gates/repair.ts';
+import { queryPeersWithRetry } from '../../supervisor/startup/observe-peers.ts';
 import { runPreflight } from '../../supervisor/startup/preflight.ts';
 import { collectConsentState } from '../../supervisor/startup/services.ts';
 import { readInitialObservation } from '../../supervisor/startup/start-mode.ts';
@@ -79,6 +82,7 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
   const processState = {
     isSupervisorRunning: supervisorPid !== undefined,
     hasDroppedRoot: wasRoot && !isRoot(),
+    isStandIn: flags.beforeRollout === true,
   };
   const javaFailure = checksThisMachine ? await checkLocalMachine(resolution, processState) : undefined;
 
@@ -122,34 +126,68 @@ function formatVerdict({ errors, wouldEnd, wouldWait }: CheckSummary): string {
   return wouldEnd === undefined ? 'would start' : `would exit: ${wouldEnd}`;
 }
 
+interface ProcessState {
+  readonly isSupervisorRunning: boolean;
+  readonly hasDroppedRoot: boolean;
+  /** True if this pod has the settings of a member, but not its volume (`--before-rollout`). */
+  readonly isStandIn: boolean;
+}
+
 /**
  * Checks the JVM flags, and runs the same startup checks as the `start` command. If Java cannot be executed,
  * returns the reason with which `start` would exit.
  */
 async function checkLocalMachine(
   resolution: ConfigResolution,
-  { isSupervisorRunning, hasDroppedRoot }: { isSupervisorRunning: boolean; hasDroppedRoot: boolean },
+  { isSupervisorRunning, hasDroppedRoot, isStandIn }: ProcessState,
 ): Promise<ExitReason | undefined> {
   const config = resolution.unvalidatedConfig;
   if (config === undefined) return undefined;
-  const { settings } = config;
   // Java is not tested if a supervisor is running, because its JVM has already started with these flags.
   const shouldCheckJava = !isSupervisorRunning && !config.distribution.assumed;
   if (shouldCheckJava) await checkJvmFlags(config, resolution);
+  const appliesToStart = (finding: Finding) => !(hasDroppedRoot && isFixedByChown(finding, config.settings));
+  if (isStandIn) resolution.findingStore.report((await checkStandIn(config)).filter(appliesToStart));
+  else await checkVolumeAndPeers(config, resolution, appliesToStart);
+  return shouldCheckJava ? checkJavaExecutable(config.input.java) : undefined;
+}
+
+async function checkVolumeAndPeers(
+  config: ResolvedConfig,
+  resolution: ConfigResolution,
+  appliesToStart: (finding: Finding) => boolean,
+): Promise<void> {
   const initialState = readInitialObservation(config, randomHexDigits(16));
   const state = new MemberState(initialState.observation);
   const repairableCorruption = await runPreflight(state, resolution, {
     configuredEnsemble: initialState.configuredEnsemble,
-    queryPeers: (peers, timeoutMs) => queryPeers(peers, settings, timeoutMs),
+    queryPeers: (peers, timeoutMs) => queryPeers(peers, config.settings, timeoutMs),
     getConsentState: (volume) => collectConsentState(initialState.observation.member, volume),
     reportsLoadFailure: true,
-    appliesToStart: (finding) => !(hasDroppedRoot && isFixedByChown(finding, settings)),
+    appliesToStart,
   });
   const historyConflict = checkHistory(state.observation);
   if (historyConflict !== undefined) resolution.findingStore.report([historyConflict]);
   if (repairableCorruption.length > 0 && !resolution.findingStore.refusesStartup)
     resolution.findingStore.report(predictRepair(state.observation, repairableCorruption));
-  return shouldCheckJava ? checkJavaExecutable(config.input.java) : undefined;
+}
+
+/**
+ * Runs the startup checks that do not depend on the member's data: its directories must be writable, and it must not
+ * skip a TLS or SASL step. An ensemble that is down causes no finding, because the new settings may be the fix.
+ */
+async function checkStandIn(config: ResolvedConfig): Promise<Finding[]> {
+  const { member, volume } = readInitialObservation(config, randomHexDigits(16)).observation;
+  const voters = member.peers.filter(({ id }) => member.voters.includes(id));
+  const responses = await queryPeersWithRetry(voters, (peers, timeoutMs) =>
+    queryPeers(peers, config.settings, timeoutMs),
+  );
+  const steps = readSecuritySteps(buildZooCfgEntries(config.input));
+  const peerSteps = responses.flatMap(({ status }) => status ?? []);
+  return [
+    ...checkVolumeFiles(config, volume.contents).findings.filter(({ code }) => code === 'ZK-VOLUME-003'),
+    ...validateSecuritySteps(steps, undefined, peerSteps, member.voters.length),
+  ];
 }
 
 /**

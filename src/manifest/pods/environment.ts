@@ -87,6 +87,9 @@ export function resolveContainerEnvironment(
       if (text !== undefined) variables.set(name, { text, origin: `${sourceName} data.${key}`, secret });
       else if (!isOptional)
         markUnknown(name, data ? `${sourceName} has no key ${key}` : `${sourceName} is not in the input`);
+      // A member cannot start without a server list, so its source is left out of the input rather than absent.
+      else if (data === undefined && name === 'ZK_REPLICAS')
+        markUnknown(name, `${sourceName} is not in the input`);
       continue;
     }
     if (hasValueAt(source)) {

@@ -24,7 +24,10 @@ const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string]
     /(matchLabels|spec\.selector)\.app\.kubernetes\.io\/(instance|component): /,
     'a namespace can contain several releases, and observers have a separate StatefulSet',
   ],
-  [/\.metadata\.annotations: \{ checksum\/config: \w+ \}$/, 'restarts pods after any change of a setting'],
+  [
+    /\.containers\[zookeeper\]\.(env\[ZK_\w+\]|envFrom)|^-ConfigMap\/zk-config\.metadata\.annotations/,
+    'the settings of a revision are in the pod template of the chart, and in a generated ConfigMap of the base',
+  ],
   [/\.imagePullPolicy: IfNotPresent$/, 'Kubernetes’ own default for a tag'],
   [/^Service\/zk\.metadata\.name: zk$/, 'the client Service is named after the release, as in other charts'],
 ];
@@ -37,7 +40,7 @@ it.skipIf(HELM_PATH === '' || kubectl === '')(
     });
     expect(base.status, base.stderr).toBe(0);
     const [baseObjects, chartObjects] = [
-      base.stdout,
+      base.stdout.replaceAll(/zk-config-\w+/g, 'zk-config'),
       await renderChartTemplates({ fullnameOverride: 'zk' }),
     ].map((text) =>
       Object.fromEntries(

@@ -39,17 +39,12 @@ it('every chart value is set in at least one golden-file test', () => {
   expect(missing).toEqual(Object.keys(TESTED_ELSEWHERE));
 });
 
-const CHECKSUM = /(?<=checksum\/config: )\w+/g;
 const JOB_SCRIPT = /job\.sh: \|\n( {4}.*\n|\n)+/;
 
-/** Renders the chart, and replaces the job script and the config checksum with stable placeholders. */
+/** Renders the chart, and replaces the job script with a stable placeholder. */
 async function renderObjects(values: Values) {
-  const [defaultChecksum] = (await renderChartTemplates({})).match(CHECKSUM) ?? [];
   const text = await renderChartTemplates(values);
-  const short = text.replace(JOB_SCRIPT, 'job.sh: as in files/job.sh\n');
-  return parseYamlDocuments(
-    short.replace(CHECKSUM, (checksum) => (checksum === defaultChecksum ? 'default' : 'changed')),
-  );
+  return parseYamlDocuments(text.replace(JOB_SCRIPT, 'job.sh: as in files/job.sh\n'));
 }
 
 describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(

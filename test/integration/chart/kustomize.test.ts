@@ -83,7 +83,8 @@ describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', (
         key,
         `${stringAt(mount, 'mountPath')}${file}`,
       ]);
-      expect(valueAt(findObject(objects, 'ConfigMap', 'zk-config'), 'data')).toMatchObject(
+      const configName = stringAt(pod, 'containers', 0, 'envFrom', 0, 'configMapRef', 'name') ?? '';
+      expect(valueAt(findObject(objects, 'ConfigMap', configName), 'data')).toMatchObject(
         Object.fromEntries(paths),
       );
     },
@@ -107,6 +108,36 @@ describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', (
       for (const names of ports) expect(names.toSorted()).toEqual(open);
     },
   );
+
+  const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'zk-config' } };
+  const jsonPatch = [{ op: 'add', path: '/data/ZK_LOG_LEVEL', value: 'WARN' }];
+  it.each<[string, object]>([
+    [
+      'a strategic merge patch',
+      { patches: [{ patch: stringify({ ...configMap, data: { ZK_LOG_LEVEL: 'WARN' } }) }] },
+    ],
+    [
+      'a JSON patch',
+      { patches: [{ target: { kind: 'ConfigMap', name: 'zk-config' }, patch: stringify(jsonPatch) }] },
+    ],
+    [
+      'a generator',
+      { configMapGenerator: [{ name: 'zk-config', behavior: 'merge', literals: ['ZK_LOG_LEVEL=WARN'] }] },
+    ],
+  ])('an overlay that changes zk-config with %s gives the new pods a ConfigMap of their own', (_, change) => {
+    const [before, after] = [{}, change].map((overrides) => {
+      const objects = buildWithComponent('auth', { namePrefix: 'shop-', namespace: 'shop', ...overrides });
+      const name = stringAt(listPodSpecs(objects)[0], 'containers', 0, 'envFrom', 0, 'configMapRef', 'name');
+      return { name, data: valueAt(findObject(objects, 'ConfigMap', name ?? ''), 'data') as object };
+    });
+    expect(after?.name).not.toBe(before?.name);
+    expect(after?.data).toEqual({ ...before?.data, ZK_REPLICAS: '3', ZK_LOG_LEVEL: 'WARN' });
+  });
+
+  it('scaling does not change the pod template', () => {
+    const scaled = buildWithComponent('auth', { replicas: [{ name: 'zk', count: 5 }] });
+    expect(listPodSpecs(scaled)).toEqual(listPodSpecs(buildWithComponent('auth')));
+  });
 
   it('the example overlay in the comments of certificate.yaml sets the namespace and the issuer of the Certificate', async () => {
     const comment = readManifestFiles('components/tls/certificate.yaml').match(/(?<=^# {3}).*$/gm) ?? [];

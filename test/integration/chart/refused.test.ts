@@ -62,6 +62,7 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
     { dataLogDir: '/bitnami/zookeeper/log' },
     'dataLogDir',
   ],
+  ['a time without a time zone', { restore: { from: 'latest', at: '2026-01-31 03:00' } }, 'restore.at'],
   ['backups that would all be deleted', { 'backup.enabled': true, 'backup.keep': 0 }, 'backup.keep'],
   ['quorum authentication without a user', { 'auth.quorum.enabled': true }, 'auth.quorum.enabled'],
   [

@@ -25,6 +25,15 @@ async function check(variables: Record<string, string> = {}, myid?: string, ...a
 }
 
 describe('the check command', () => {
+  it('--before-rollout ignores the data on the volume, but not the settings or the directories', async () => {
+    const checkStandIn = (variables = {}) => check(variables, '7', '--before-rollout');
+    expect(await checkStandIn()).toMatchObject({ exitCode: 0, codes: [] });
+    expect(await checkStandIn({ ZK_EXTRA_CONFIG: 'snapCount=many', ZK_LOG_DIR: '/dev/null' })).toMatchObject({
+      exitCode: 78,
+      codes: ['error ZK-CONFIG-001', 'error ZK-VOLUME-003'],
+    });
+  });
+
   it.each<[string, Record<string, string>, number, string[], string?]>([
     ['0 if the member would start', {}, 0, []],
     [

@@ -16,7 +16,6 @@ configMapGenerator:
     files: [job.sh]
     options: { disableNameSuffixHash: true }
 patches:
-  # Set the variable in the pod template and not in the ConfigMap zk-config, so that the pods restart and pick it up.
   - target: { kind: StatefulSet, name: zk }
     patch: |
       - op: add

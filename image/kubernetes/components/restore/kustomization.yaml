@@ -1,5 +1,5 @@
-# Bootstraps a new ensemble from the archive that RESTORE_FROM in the ConfigMap zk-backup names. This component has no
-# effect on an existing ensemble. List it after backup-s3 or backup-pvc, because it copies the pod template of their
+# Bootstraps a new ensemble from the archive that RESTORE_FROM in the ConfigMap zk-backup names. This component leaves
+# the data of an existing ensemble alone. List it after backup-s3 or backup-pvc, because it copies the pod template of their
 # backup job. See docs/recovery.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component

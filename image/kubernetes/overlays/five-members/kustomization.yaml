@@ -1,5 +1,5 @@
-# Five members, which tolerate two failures. Use it for a new ensemble, or apply it to a running ensemble of three. The
-# new pods join automatically.
+# Five members, which tolerate two failures. Use it for a new ensemble. To scale a running ensemble, copy only `replicas`,
+# because a change of ZK_REPLICAS, like that of any setting, also starts a rolling update.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,0 +1,85 @@
+import { describe, expect, it } from 'vitest';
+import { extractObjects } from '../../../src/manifest/objects/objects.ts';
+import { listAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
+import { resolveContainerEnvironment } from '../../../src/manifest/pods/environment.ts';
+import { CHART_VALUE_SETS, HELM_PATH, renderChartTemplates, type Values } from '../../support/helm.ts';
+import { listFindings, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+
+type Objects = ReturnType<typeof extractObjects>;
+
+const render = async (values: Values) =>
+  extractObjects(parseYamlDocuments(await renderChartTemplates(values)));
+
+const listTemplates = (objects: Objects) =>
+  objects.filter(({ kind }) => kind === 'StatefulSet').map(({ tree }) => valueAt(tree, 'spec', 'template'));
+
+/** Returns the variables of a pod of the workload `name` in `revision`, while the cluster has the objects in `live`. */
+function readEnvironment(revision: Objects, live = revision, name = 'zoo-zookeeper'): Record<string, string> {
+  const object = revision.find((each) => /^(StatefulSet|Job)$/.test(each.kind) && each.name === name);
+  if (object === undefined) throw new Error(`${name} was not rendered`);
+  const container = listAt(object.tree, 'spec', 'template', 'spec', 'containers')[0] as object;
+  const { variables } = resolveContainerEnvironment({
+    object,
+    objects: live,
+    container,
+    podName: `${name}-0`,
+  });
+  return Object.fromEntries([...variables].map(([variable, { text }]) => [variable, text]));
+}
+
+describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () => {
+  it.each<[Values, Values]>([
+    [{}, { extraConfig: 'snapCount=many' }],
+    [{ heapSize: 300, logLevel: 'WARN' }, { heapSize: 400 }],
+    [{ membership: 'static' }, { membership: 'static', replicaCount: 4 }],
+  ])('a pod with the values %j is not affected by an upgrade to %j', async (oldValues, newValues) => {
+    const [before, after] = [await render(oldValues), await render(newValues)];
+    expect(readEnvironment(before, after)).toEqual(readEnvironment(before));
+    expect(readEnvironment(after)).not.toEqual(readEnvironment(before));
+  });
+
+  it.each<[Values, Values, object]>([
+    [{}, { replicaCount: 5 }, { ZK_REPLICAS: '5' }],
+    [{}, { observers: { replicaCount: 1 } }, { ZK_ENSEMBLE: expect.stringContaining('observer-100') }],
+    [
+      { observers: { replicaCount: 1 } },
+      { observers: { replicaCount: 2 } },
+      { ZK_ENSEMBLE: expect.stringContaining('observer-101') },
+    ],
+    [{}, { restore: { from: 'latest', at: 'Sat Jan 31 03:00:00 UTC 2026' } }, { ZK_RESTORE_FROM: 'upload' }],
+  ])('an upgrade from %j to %j restarts no pod', async (oldValues, newValues, variables) => {
+    const [before, after] = [await render(oldValues), await render(newValues)];
+    expect(listTemplates(after)).toEqual(expect.arrayContaining(listTemplates(before)));
+    expect(readEnvironment(before, after)).toMatchObject(variables);
+  });
+
+  it('a value is not expanded, but an entry of extraEnvVars can refer to a setting or extend it', async () => {
+    const extraEnvVars = [
+      { name: 'JVMFLAGS', value: '$(JVMFLAGS) -Db=$(ZK_REPLICAS)' },
+      { name: 'ZK_READINESS', value: 'ruok' },
+    ];
+    const objects = await render({ jvmFlags: '-Da=$(POD_NAME)$$', extraConfig: 'a=$$', extraEnvVars });
+    expect(readEnvironment(objects)).toMatchObject({
+      JVMFLAGS: '-Da=$(POD_NAME)$$ -Db=3',
+      ZK_EXTRA_CONFIG: 'a=$$\n',
+      ZK_READINESS: 'ruok',
+    });
+  });
+
+  it.each(CHART_VALUE_SETS.filter(({ name }) => /^(variables|logins|restore|storage|observers)$/.test(name)))(
+    'the upgrade check has the variables of the new members before the ConfigMap is updated (values: $name)',
+    async ({ values }) => {
+      const objects = await render({ ...values, upgradeCheck: { enabled: true } });
+      const live = objects.filter(({ name }) => name !== 'zoo-zookeeper-config');
+      expect(readEnvironment(objects, live, 'zoo-zookeeper-check')).toEqual(readEnvironment(objects));
+    },
+  );
+
+  it('`check --manifest` reports no error for the StatefulSet without its ConfigMap', async () => {
+    const statefulSets = (await render({})).filter(({ kind }) => kind === 'StatefulSet');
+    expect(await listFindings(statefulSets.map(({ tree }) => tree))).toEqual([
+      expect.stringMatching(/^note ZK-MANIFEST-018 .* ZK_REPLICAS$/),
+      expect.stringMatching(/^note ZK-MANIFEST-006 /),
+    ]);
+  });
+});
