@@ -126,7 +126,7 @@ function createArchiveFinding(problem: string): Finding {
     subject: 'ZK_RESTORE_FROM',
     problem,
     remedy:
-      'provide an archive that zk-entrypoint backup --verify accepts, or unset ZK_RESTORE_FROM to start with no data',
+      'change the setting that the problem names, if any; otherwise provide an archive that zk-entrypoint backup --verify accepts, or unset ZK_RESTORE_FROM to start with no data',
   });
 }
 
