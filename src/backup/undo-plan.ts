@@ -39,8 +39,14 @@ export function decideUndo(reports: readonly MemberReport[], requestedSource?: s
   // Resume an interrupted undo. Choosing again would find the data that the undo has replaced on some members.
   if (latest?.source !== undefined && !latest.isConfirmed) {
     const { source } = latest;
-    const isSourcePresent = reports.some(({ pod }) => source.startsWith(`${pod}/`));
-    if (isSourcePresent || switched.length === 0) return { kind: 'restore', source };
+    const holder = reports.find(({ pod }) => source.startsWith(`${pod}/`));
+    const isDeleted = holder?.quarantines.some(({ name }) => source === `${holder.pod}/${name}`) === false;
+    if (isDeleted && switched.length === 0)
+      return {
+        kind: 'refuse',
+        problem: `the interrupted undo has taken effect, and ${source} has been deleted since, so there is nothing to complete`,
+      };
+    if ((holder !== undefined && !isDeleted) || switched.length === 0) return { kind: 'restore', source };
   }
   if (latest === undefined || switched.length === 0) return chooseQuarantine(reports, latest?.epoch);
 

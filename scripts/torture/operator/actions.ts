@@ -142,7 +142,12 @@ async function deleteQuarantine(operator: Operator): Promise<void> {
     () => operator.underWriter(command),
     { mayBeRefused },
   );
-  if (exitCode === 0) operator.model.previous = undefined;
+  if (exitCode !== 0) return;
+  await operator.verify();
+  operator.model.previous = undefined;
+  // An undo that has taken effect needs no completion, and its source is now gone.
+  if (operator.interrupted?.name === 'restore --undo' && operator.model.pending.length === 0)
+    operator.interrupted = undefined;
 }
 
 async function restartOne(operator: Operator): Promise<void> {
