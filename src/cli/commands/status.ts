@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters, styleText } from 'node:util';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import type { MemberTarget } from '../../health/ensemble/member-state.ts';
+import { type PodStates, parsePodStates } from '../../health/ensemble/pod-states.ts';
 import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
 import { type Colorize, formatCompactStatus, formatWideStatus } from '../../health/ensemble/status-text.ts';
 import { buildStatusView } from '../../health/ensemble/status-view.ts';
@@ -31,6 +32,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   const { connect, timeout: timeoutMs, output, watch: shouldWatch, ...configFlags } = flags;
   setUsesDockerAdvice(detectPlatform() === 'container');
   const config = connect === undefined ? await loadClientConfig(configFlags) : undefined;
+  const pods = readPodStates(shouldWatch === true);
   const fetchStatus = async () => {
     // The member list is read on every refresh, because members can join or leave during --watch.
     const members =
@@ -38,7 +40,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
         ? { members: toQueryTargets(connect) }
         : await listCurrentMembers(config, timeoutMs);
     return collectEnsembleStatus(
-      members,
+      { ...members, pods },
       (member) => queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
       waitForFreshStatus,
     );
@@ -49,6 +51,15 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   else print(formatStatus(ensembleStatus, output));
   if (!ensembleStatus.quorum.exists) return ExitCode.noAnswer;
   return areAllMembersHealthy(ensembleStatus.members) ? 0 : 1;
+}
+
+/**
+ * Reads the pods that `kubectl zk status` has listed. The plugin uses a variable, because earlier images would reject a
+ * flag. During --watch the list gets outdated, so no pod counts as starting.
+ */
+function readPodStates(isWatching: boolean): PodStates {
+  const pods = parsePodStates(process.env['KUBECTL_ZK_PODS']);
+  return isWatching ? new Map([...pods.keys()].map((name) => [name, 'ready'])) : pods;
 }
 
 /**
@@ -131,10 +142,10 @@ function truncateToScreen(text: string): string {
 function formatStatus(ensembleStatus: EnsembleStatus, output: OutputFormat): string {
   const view = buildStatusView(ensembleStatus, Date.now());
   if (output === 'wide') return formatWideStatus(view, colorize);
-  // Wrap the output even if stdout is a pipe. With `kubectl exec` without -t, stdout is a pipe although the
-  // user reads it in a terminal.
-  const width = Math.min(process.stdout.columns || DEFAULT_COLUMNS, DEFAULT_COLUMNS);
-  return formatCompactStatus(view, colorize, width);
+  // Wrap the messages even if stdout is a pipe. With `kubectl exec` without -t, stdout is a pipe although the
+  // user reads it in a terminal. The table keeps one line per member unless it is known not to fit.
+  const columns = process.stdout.columns || Number.POSITIVE_INFINITY;
+  return formatCompactStatus(view, colorize, Math.min(columns, DEFAULT_COLUMNS), columns);
 }
 
 const STYLE_BY_TONE = { good: 'green', warn: 'yellow', bad: 'red', faint: 'dim' } as const;

@@ -9,7 +9,7 @@ import {
   toQuorumPeer,
 } from './member-state.ts';
 import { isCommittedMember, type MemberTargets } from './members.ts';
-import { summarizeMembership } from './membership.ts';
+import { type Scaling, summarizeMembership } from './membership.ts';
 import { describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
 
 /** The state of all members at one moment. `status --output json` prints this object, so its field names are public. */
@@ -31,7 +31,7 @@ export interface EnsembleStatus {
  * and never reject. If the members' data seems to differ, they are queried again after `waitForFreshStatus`.
  */
 export async function collectEnsembleStatus(
-  { members, name, committed, configuredIds }: MemberTargets,
+  { members, name, committed, configuredIds, pods }: MemberTargets,
   queryMember: (member: MemberTarget) => Promise<MemberResponses>,
   waitForFreshStatus?: () => Promise<void>,
 ): Promise<EnsembleStatus> {
@@ -53,9 +53,10 @@ export async function collectEnsembleStatus(
     ...member,
     lag: countTransactionsBehind(leaderZxid, member.zxid),
   }));
-  const membership = committed && summarizeMembership(committed, membersWithLag, configuredIds?.observers);
+  const membership =
+    committed && summarizeMembership(committed, membersWithLag, configuredIds?.observers, pods);
   return {
-    quorum: summarizeQuorum(membersWithLag),
+    quorum: summarizeQuorum(membersWithLag, membership),
     members: membersWithLag,
     data: summarizeData(membersWithLag),
     membership,
@@ -80,9 +81,12 @@ export function countTransactionsBehind(
 }
 
 /** Counts the voters and describes the quorum in one message. */
-export function summarizeQuorum(members: readonly MemberState[]): EnsembleStatus['quorum'] {
+export function summarizeQuorum(
+  members: readonly MemberState[],
+  scaling?: Scaling,
+): EnsembleStatus['quorum'] {
   const counts = countVoters(members);
-  const { headline, advice } = describeQuorum(members, counts);
+  const { headline, advice } = describeQuorum(members, counts, scaling);
   return { ...counts, sentence: [headline, ...advice].join('; ') };
 }
 

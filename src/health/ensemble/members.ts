@@ -13,6 +13,7 @@ import { getReportedHost, type Peer } from '../../quorum/peer.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { MemberTarget } from './member-state.ts';
+import type { PodStates } from './pod-states.ts';
 
 /** A committed dynamic configuration: its hexadecimal version and its server ids. */
 export type CommittedMembers = ReturnType<typeof groupIdsByRole> & { readonly version: string };
@@ -33,6 +34,7 @@ export interface MemberTargets {
   readonly committed?: CommittedMembers | undefined;
   /** The server ids in the local settings. Undefined if the members were specified with --connect. */
   readonly configuredIds?: ReturnType<typeof groupIdsByRole> | undefined;
+  readonly pods?: PodStates;
 }
 
 export type LocalEnsembleConfig = Pick<PlanInput, 'settings' | 'ensemble'>;

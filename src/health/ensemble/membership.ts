@@ -3,11 +3,14 @@ import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
 import type { MemberState } from './member-state.ts';
 import { type CommittedMembers, isCommittedMember } from './members.ts';
+import { findStartingPods, hasPod, type PodStates } from './pod-states.ts';
 
 /** How the running members differ from the committed configuration. The field names are part of `status --output json`. */
 interface MembershipComparison extends CommittedMembers {
   /** Members that are running but are not in the configuration yet. */
   readonly joining: readonly string[];
+  /** Pods that a scale-up has added, and that do not respond yet. Only `kubectl zk status` knows them. */
+  readonly starting: readonly string[];
   /** Members that were removed from the configuration but are still running. */
   readonly removed: readonly string[];
   /** Members that are in the configuration but do not respond. */
@@ -26,17 +29,37 @@ export function summarizeMembership(
   committed: CommittedMembers,
   members: readonly MemberState[],
   configuredObservers: readonly number[] = [],
+  pods: PodStates = new Map(),
 ): MembershipComparison & { readonly sentences: readonly string[] } {
-  const comparison = compareMembers(committed, members, configuredObservers);
+  const comparison = {
+    ...compareMembers(committed, members, configuredObservers),
+    starting: findStartingPods(members, pods),
+  };
   const hasQuorum = members.some(({ serves }) => serves);
-  return { ...comparison, sentences: describeMembership(comparison, hasQuorum) };
+  // A member whose pod exists was not scaled away, so it gets no advice to remove it.
+  const namesWithPod = getMemberNames(members.filter((member) => hasPod(member, pods)));
+  const silent = comparison.silent.filter((name) => !namesWithPod.includes(name));
+  return { ...comparison, sentences: describeMembership({ ...comparison, silent }, hasQuorum) };
+}
+
+/** The members that are being added or removed. */
+export type Scaling = Pick<MembershipComparison, 'starting' | 'joining' | 'removed'>;
+
+/** Describes a scaling in progress in one sentence. Returns undefined if there is none. */
+export function describeScaling({ starting, joining, removed }: Scaling): string | undefined {
+  const added = [...joining, ...starting];
+  const changes = [
+    ...(added.length > 0 ? [`${formatNamesWithVerb(added)} being added`] : []),
+    ...(removed.length > 0 ? [`${formatNamesWithVerb(removed)} being removed`] : []),
+  ];
+  return changes.length === 0 ? undefined : `Scaling is in progress: ${changes.join(', and ')}.`;
 }
 
 function compareMembers(
   committed: CommittedMembers,
   members: readonly MemberState[],
   configuredObservers: readonly number[],
-): MembershipComparison {
+): Omit<MembershipComparison, 'starting'> {
   const { voters } = committed;
   const membersOutsideConfiguration = members.filter(
     (member) => !isCommittedMember(committed, member) && member.hasAnswered,

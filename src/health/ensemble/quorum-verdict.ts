@@ -1,5 +1,6 @@
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { MemberState } from './member-state.ts';
+import type { Scaling } from './membership.ts';
 
 /** The state of the quorum in numbers. These fields are part of `status --output json`. */
 export interface QuorumCounts {
@@ -28,10 +29,14 @@ export function areAllMembersHealthy(members: readonly MemberState[]): boolean {
 }
 
 /** Describes the state of the quorum, and what the operator should do about it. */
-export function describeQuorum(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
+export function describeQuorum(
+  members: readonly MemberState[],
+  counts: QuorumCounts,
+  scaling?: Scaling,
+): QuorumVerdict {
   if (members.length === 1) return { headline: describeSingleMember(members, counts), advice: [] };
   const verdict = counts.exists
-    ? describeServingEnsemble(members, counts)
+    ? describeServingEnsemble(members, counts, scaling)
     : describeNonServingEnsemble(members, counts);
   const queriedVoterCount = members.filter(({ votes }) => votes).length;
   if (counts.voters === queriedVoterCount) return verdict;
@@ -44,7 +49,11 @@ function describeSingleMember(members: readonly MemberState[], { exists }: Quoru
   return `${formatHealth(members)}: the only member is serving; there is no fault tolerance`;
 }
 
-function describeServingEnsemble(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
+function describeServingEnsemble(
+  members: readonly MemberState[],
+  counts: QuorumCounts,
+  scaling: Scaling | undefined,
+): QuorumVerdict {
   const { serving, needed, survives } = counts;
   const leaders = members.filter(({ mode }) => mode === 'leader');
   // Followers take several ticks (syncLimit) to notice that their leader is gone. Until then they keep serving,
@@ -83,7 +92,7 @@ function describeServingEnsemble(members: readonly MemberState[], counts: Quorum
       ? 'one more failure loses quorum'
       : `the ensemble tolerates ${pluralize(survives, 'failure')}`;
   return {
-    headline: `${formatHealth(members)}: ${formatServingVoters(counts)}; ${faultToleranceText}`,
+    headline: `${formatHealth(members, scaling)}: ${formatServingVoters(counts)}; ${faultToleranceText}`,
     advice: [],
   };
 }
@@ -149,8 +158,13 @@ function suggestRecovery(members: readonly MemberState[], quorumSize: number): s
   ];
 }
 
-function formatHealth(members: readonly MemberState[]): string {
-  return areAllMembersHealthy(members) ? 'healthy' : 'degraded';
+function formatHealth(members: readonly MemberState[], scaling?: Scaling): string {
+  if (areAllMembersHealthy(members)) return 'healthy';
+  const changingNames = [...(scaling?.joining ?? []), ...(scaling?.removed ?? [])];
+  // The leader reports that it is not in sync while a new member syncs from it.
+  const isExplained = ({ name, problems, mode, synced }: MemberState) =>
+    changingNames.includes(name) || problems.length === Number(mode === 'leader' && synced === false);
+  return changingNames.length > 0 && members.every(isExplained) ? 'scaling' : 'degraded';
 }
 
 function formatServingVoters({ serving, voters }: QuorumCounts): string {

@@ -21,14 +21,19 @@ const INDENT = '  ';
 
 /**
  * Formats the default output of the `status` command: a one-line summary of the quorum, a compact member table, and
- * the problems that need attention.
+ * the problems that need attention. Text is wrapped at `width`, and the table at `tableWidth`.
  */
-export function formatCompactStatus(view: StatusView, colorize: Colorize, width: number): string {
+export function formatCompactStatus(
+  view: StatusView,
+  colorize: Colorize,
+  width: number,
+  tableWidth = width,
+): string {
   const noteCount = view.notes.entries.length;
   const notesHint = `Use --output wide to see ${pluralize(noteCount, 'note')}.`;
   return joinBlocks([
-    formatWrappedText(view.verdict.text, view.verdict.tone, colorize, width),
-    formatTable(view.members, COMPACT_COLUMN_LABELS, colorize, width),
+    formatSummary(view, colorize, width),
+    formatTable(view.members, COMPACT_COLUMN_LABELS, colorize, tableWidth),
     view.uncompared === undefined ? [] : formatWrappedText(view.uncompared, 'plain', colorize, width),
     formatMessages(view.attention, colorize, width),
     noteCount === 0 ? [] : formatWrappedText(notesHint, 'faint', colorize, width),
@@ -39,7 +44,7 @@ export function formatCompactStatus(view: StatusView, colorize: Colorize, width:
 export function formatWideStatus(view: StatusView, colorize: Colorize): string {
   const width = Number.POSITIVE_INFINITY;
   return joinBlocks([
-    formatWrappedText(view.verdict.text, view.verdict.tone, colorize, width),
+    formatSummary(view, colorize, width),
     formatTable(view.members, listFieldLabels(view.members.entries), colorize, width),
     view.uncompared === undefined ? [] : formatWrappedText(view.uncompared, 'plain', colorize, width),
     formatMessages(view.attention, colorize, width),
@@ -47,6 +52,13 @@ export function formatWideStatus(view: StatusView, colorize: Colorize): string {
     formatTable(view.resources, listFieldLabels(view.resources.entries), colorize, width),
     formatMessages(view.membership, colorize, width),
   ]);
+}
+
+function formatSummary({ verdict, scaling }: StatusView, colorize: Colorize, width: number): string[] {
+  return [
+    ...formatWrappedText(verdict.text, verdict.tone, colorize, width),
+    ...(scaling === undefined ? [] : formatWrappedText(scaling, 'plain', colorize, width)),
+  ];
 }
 
 function joinBlocks(blocks: readonly (readonly string[])[]): string {

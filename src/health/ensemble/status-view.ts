@@ -5,6 +5,7 @@ import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../..
 import type { ReportedFinding } from '../supervisor-state.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import type { MemberState } from './member-state.ts';
+import { describeScaling } from './membership.ts';
 import { areAllMembersHealthy, describeQuorum } from './quorum-verdict.ts';
 
 type Resources = NonNullable<MemberDetails['resources']>;
@@ -18,6 +19,8 @@ export type Tone = 'plain' | 'good' | 'warn' | 'bad' | 'faint';
 export interface StatusView {
   /** The one-line summary of the quorum state. */
   readonly verdict: { readonly text: string; readonly tone: Tone };
+  /** Names the members that are being added or removed, if there are any. */
+  readonly scaling: string | undefined;
   readonly members: StatusSection;
   /** Names the serving members whose data could not be compared, if there are any. */
   readonly uncompared: string | undefined;
@@ -55,7 +58,12 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     name: stripDomain(member.name),
     host: stripDomain(member.host),
   }));
-  const { headline, advice } = describeQuorum(members, quorum);
+  const scaling = membership && {
+    starting: membership.starting,
+    joining: membership.joining.map(stripDomain),
+    removed: membership.removed.map(stripDomain),
+  };
+  const { headline, advice } = describeQuorum(members, quorum, scaling);
   const toneWithQuorum = areAllMembersHealthy(members) ? 'good' : 'warn';
   const tone = quorum.exists ? toneWithQuorum : 'bad';
   const [configurationSummary, ...membershipChanges] = membership?.sentences.map(stripDomain) ?? [];
@@ -68,6 +76,7 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
   ];
   return {
     verdict: { text: capitalize(headline), tone },
+    scaling: scaling && quorum.exists ? describeScaling(scaling) : undefined,
     members: {
       title: domain === '' ? 'Members' : `Members of ${domain.slice(1)}`,
       entries: members.map(buildMemberEntry),
@@ -191,7 +200,7 @@ function buildMemberProblemsEntry({ name, problems, details }: MemberState): Sta
   // since the server started, so the problem may have ended long ago.
   if (details?.rejectedConnections) {
     messages.push(
-      `the member has rejected ${pluralize(details.rejectedConnections, 'connection')} since it started; the usual cause is ZK_MAX_CLIENT_CNXNS (maxClientCnxns), the limit per client address`,
+      `the member has rejected ${pluralize(details.rejectedConnections, 'connection')} since it started; the usual cause is ZK_MAX_CLIENT_CNXNS (maxClientCnxns), the limit per client address, or maxCnxns, the total limit, if it is set`,
     );
   }
   return { title: name, tone: problems.length > 0 ? 'bad' : 'warn', messages: messages.map(capitalize) };

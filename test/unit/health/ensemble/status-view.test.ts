@@ -214,11 +214,34 @@ describe('the default output of the status command', () => {
     expect(renderCompact(growing).join('\n')).toContain('Membership\n  zk-3 is joining');
   });
 
+  it('the output describes a scaling as such, but not if another member has a problem too', async () => {
+    const committed = { version: '10000000a', voters: [1, 2, 3], observers: [] };
+    const render = async (third: typeof follower) =>
+      renderCompact(
+        await collectFakeStatus([leader, follower, third, createWaitingMember(4)], [3], committed),
+      );
+    expect((await render(follower)).slice(0, 2)).toEqual([
+      'Scaling: 3 of 3 voters are serving; the ensemble tolerates 1 failure',
+      'Scaling is in progress: zk-3 is being added.',
+    ]);
+    expect((await render(forBothCommands(connectionRefused)))[0]).toMatch(/^Degraded/);
+  });
+
+  it('the table keeps one line per member if its width is not limited', async () => {
+    const status = updateMembers(await collectFakeStatus([leader, follower]), ({ id }) => ({
+      name: `a-long-release-zookeeper-observer-${id}`,
+    }));
+    const text = formatCompactStatus(buildStatusView(status, NOW_MS), noColor, 80, Number.POSITIVE_INFINITY);
+    expect(text).toMatch(/^ {2}a-long-release-zookeeper-observer-2 +2 +follower +serving .* 3\.9\.6$/m);
+  });
+
   it('the output shows how many client connections a member has rejected, and names the setting that limits connections', async () => {
     const details = parseDetails({ survey: { rejectedConnections: 12 } });
     const status = await collectFakeStatus([leader, follower, follower]);
     const rejecting = updateMembers(status, ({ id }) => (id === 2 ? { details } : {}));
-    expect(renderCompact(rejecting).join(' ')).toMatch(/rejected 12 connections.*ZK_MAX_CLIENT_CNXNS/);
+    expect(renderCompact(rejecting).join(' ')).toMatch(
+      /rejected 12 connections.*ZK_MAX_CLIENT_CNXNS.*maxCnxns/,
+    );
     expect(renderCompact(status).join(' ')).not.toContain('rejected');
   });
 
