@@ -243,6 +243,15 @@ export const commandDefinitions = {
       .option('--without-quorum', 'restart a pod even if the others have no quorum without it')
       .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
 
+  'plan-replace-volume': () =>
+    createMemberCommand('plan-replace-volume', {
+      summary: 'choose the next step of kubectl zk replace-volume; changes nothing',
+      example: 'kubectl zk replace-volume zk-1',
+    })
+      .argument('<pod>', 'the pod whose volume is replaced')
+      .option('--dry-run', 'run the checks, and stop')
+      .addOption(createTimeoutOption('how long the member may take to sync', 600)),
+
   backup: () =>
     createMemberCommand('backup', {
       summary: 'back up the data of this member to an archive, or verify an archive',

@@ -143,6 +143,9 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     withAction(commandDefinitions['plan-restart'](), async (flags) =>
       (await import('./commands/plan-restart.ts')).printRestartStep(flags),
     ),
+    withAction(commandDefinitions['plan-replace-volume'](), async (pod, flags) =>
+      (await import('./commands/plan-replace-volume.ts')).printReplacementStep(pod, flags),
+    ),
     withAction(commandDefinitions.backup(), async (flags) =>
       (await import('./commands/backup.ts')).backup(flags),
     ),

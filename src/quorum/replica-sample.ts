@@ -24,3 +24,6 @@ export const ReplicaSampleSchema = v.object({
 });
 
 export type ReplicaSample = v.InferOutput<typeof ReplicaSampleSchema>;
+
+/** The reason for an `unknown` comparison that another query may turn into `different`. */
+export const UNCONFIRMED_DIFFERENCE = 'a difference was seen only once';

@@ -14,7 +14,7 @@ const shellQuote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
  */
 const FAKE_KUBECTL_SCRIPT = `
 case "$*" in
-  *status.phase=Pending*) ;;
+  *go-template*) ;;
   'get pods'*) for pod in $PODS; do echo "zk|$pod|True"; done ;;
   'get pod '*jsonpath*) echo zk ;;
   exec*)

@@ -14,13 +14,13 @@ provisioner: cluster.example/directories
 volumeBindingMode: WaitForFirstConsumer
 END
 
-create_volume() { # UID NAMESPACE NAME SIZE ACCESS_MODES
+create_volume() { # UID NAMESPACE NAME SIZE ACCESS_MODES CLASS
   kubectl create -f - <<END
 apiVersion: v1
 kind: PersistentVolume
 metadata: { name: pvc-$1 }
 spec:
-  storageClassName: local
+  storageClassName: $6
   capacity: { storage: $4 }
   accessModes: $5
   local: { path: /run/cluster/volumes/$1 }
@@ -29,14 +29,14 @@ spec:
 END
 }
 
-fields='{.metadata.uid} {.metadata.namespace} {.metadata.name} {.spec.resources.requests.storage} {.spec.accessModes}'
+fields='{.metadata.uid} {.metadata.namespace} {.metadata.name} {.spec.resources.requests.storage} {.spec.accessModes} {.spec.storageClassName}'
 fields+=' {.metadata.annotations.volume\.kubernetes\.io/selected-node}{"\n"}'
 # The API server closes every watch after a timeout, so the watch is restarted in a loop.
 while sleep 0.2; do
-  kubectl get pvc --all-namespaces --watch -o "jsonpath=$fields" | while read -r uid namespace name size modes node; do
+  kubectl get pvc --all-namespaces --watch -o "jsonpath=$fields" | while read -r uid namespace name size modes class node; do
     if [ -n "$node" ] && [ ! -e "$state/volumes/$uid" ]; then
       mkdir "$state/volumes/$uid"
-      create_volume "$uid" "$namespace" "$name" "$size" "$modes" &
+      create_volume "$uid" "$namespace" "$name" "$size" "$modes" "$class" &
     fi
   done
 done

@@ -14,21 +14,14 @@ import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { printLines } from '../output.ts';
 import { readFlagFile } from '../read-flag-file.ts';
 
-const QUERY_TIMEOUT_MS = 3_000;
+export const QUERY_TIMEOUT_MS = 3_000;
 
 /**
  * Runs `zk-entrypoint plan-restart`, which chooses the next step of a rolling restart and prints it as one
  * line. It reads the list of pods that `kubectl zk restart` sends on standard input. It changes nothing.
  */
 export async function printRestartStep(flags: FlagsOf<'plan-restart'>): Promise<number> {
-  const listing = parsePodListing(await readFlagFile('standard input', '/dev/stdin', 'a pod listing'));
-  if (listing === undefined)
-    throw new CliError(
-      ExitCode.noAnswer,
-      'standard input is not a complete pod listing; use kubectl zk restart',
-    );
-  const config = requireValidConfig((await loadLocalConfig(flags, DROP_PRIVILEGES)).resolution, 'parsed');
-  const { member } = readInitialObservation(config, '').observation;
+  const { listing, member } = await readPlanInput(flags);
   const step = planRestart({
     listing,
     statefulSets: flags.statefulset,
@@ -45,13 +38,23 @@ export async function printRestartStep(flags: FlagsOf<'plan-restart'>): Promise<
   return 0;
 }
 
+/** Reads the plugin's listing from standard input, and the configuration of the local member. */
+export async function readPlanInput(flags: Pick<FlagsOf<'plan-restart'>, 'envFile'>) {
+  const text = await readFlagFile('standard input', '/dev/stdin', 'a pod listing');
+  const listing = parsePodListing(text);
+  if (listing === undefined)
+    throw new CliError(ExitCode.noAnswer, 'standard input is not a complete pod listing; use kubectl zk');
+  const config = requireValidConfig((await loadLocalConfig(flags, DROP_PRIVILEGES)).resolution, 'parsed');
+  return { text, listing, member: readInitialObservation(config, '').observation.member };
+}
+
 /**
  * Queries every listed pod, and every voter that runs outside the listed StatefulSets.
  *
  * Pods are queried by IP address, not by name. Resolving the name of a pod just before it is replaced would
  * leave its old address in the cluster's DNS cache.
  */
-async function queryMembers(localMember: MemberDescription, { pods, statefulSets }: PodListing) {
+export async function queryMembers(localMember: MemberDescription, { pods, statefulSets }: PodListing) {
   const { settings, ensemble } = localMember.config;
   const podResults = await Promise.all(pods.map((pod) => queryPod(localMember, pod)));
   const peersWithPod = podResults.filter((peer) => typeof peer === 'object');

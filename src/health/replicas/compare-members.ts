@@ -80,7 +80,7 @@ function listDataProblems(data: DataVerdict): string[] {
   return data.isOdd
     ? [
         `the member's data differs from the majority's (${data.detail})`,
-        'to replace it with the data of the majority, run `zk-entrypoint hold` on each such member, rename version-2 in its data directory and its transaction log directory, and run `zk-entrypoint release`',
+        'to replace it with the data of the majority, run `zk-entrypoint hold` on each such member, rename version-2 in its data directory and its transaction log directory, and run `zk-entrypoint release`; in Kubernetes, `kubectl zk replace-volume POD` replaces the whole volume instead',
       ]
     : [
         `the member's data differs from another member's (${data.detail}), and no majority is known to agree`,

@@ -1,5 +1,6 @@
 /** Decides which members hold the same data, and which member is the odd one if they do not. */
 
+import { UNCONFIRMED_DIFFERENCE } from '../../quorum/replica-sample.ts';
 import { type Basis, COMPARISONS, type Evidence, type Replica } from './evidence.ts';
 
 /** How a member's data compares with the others'. The field names are part of `status --output json`. */
@@ -58,7 +59,7 @@ export function compareReplicas(
     const difference = oddPairs.find(isOwn) ?? confirmed.find((pair) => isOwn(pair) && !isOdd(pair.other));
     if (difference !== undefined) return describeDifference(difference, isOdd(replica));
     if (differing.some((pair) => isOwn(pair) && !isOdd(pair.other)))
-      return { result: 'unknown', reason: 'a difference was seen only once' };
+      return { result: 'unknown', reason: UNCONFIRMED_DIFFERENCE };
     const bases = agreeing.filter(isOwn).map(findAgreement);
     if (bases.length > 0)
       return { result: 'same', basis: bases.includes('digest') ? 'digest' : 'znode-count' };

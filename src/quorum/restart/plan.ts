@@ -39,7 +39,7 @@ export type RestartStep =
  * A pod to consider for the restart, with the status of its member. `pod` is undefined if the StatefulSet has
  * not created it yet.
  */
-interface RestartTarget {
+export interface RestartTarget {
   readonly name: string;
   readonly set: ListedStatefulSet;
   readonly pod: ListedPod | undefined;
@@ -122,7 +122,12 @@ export function planRestart(input: RestartInput): RestartStep {
 }
 
 /** Returns the pods of the selected StatefulSets, and of the StatefulSets of their observers. */
-function findTargets({ listing, statefulSets, peers, foreignPods }: RestartInput): RestartTarget[] {
+export function findTargets({
+  listing,
+  statefulSets,
+  peers,
+  foreignPods,
+}: Pick<RestartInput, 'listing' | 'statefulSets' | 'peers' | 'foreignPods'>): RestartTarget[] {
   const targets = listing.statefulSets.flatMap((set) => {
     const pods = listing.pods.filter(({ statefulSet }) => statefulSet === set.name);
     return [...new Set([...set.podNames, ...pods.map(({ name }) => name)])].map((name) => ({
@@ -165,14 +170,14 @@ function validateSelection(input: RestartInput, targets: readonly RestartTarget[
   return `Kubernetes is rolling out an update of ${targetInRollingUpdate.set.name} and deletes pods automatically; wait for kubectl rollout status statefulset/${targetInRollingUpdate.set.name}, or set updateStrategy.type to OnDelete and run this command again`;
 }
 
-function isOutdated({ name, set, pod }: RestartTarget): boolean {
+export function isOutdated({ name, set, pod }: RestartTarget): boolean {
   return pod !== undefined && set.updatedPodNames.includes(name) && pod.revision !== set.updateRevision;
 }
 
 function needsRestart(target: RestartTarget, { listing, outdatedOnly }: RestartInput): boolean {
   const { name, set, pod } = target;
   if (pod === undefined || pod.isTerminating || !set.podNames.includes(name)) return false;
-  return listing.podUidsBeforeRestart.has(pod.uid) && (!outdatedOnly || isOutdated(target));
+  return listing.initialUids.has(pod.uid) && (!outdatedOnly || isOutdated(target));
 }
 
 /**
@@ -194,7 +199,7 @@ function sortForRestart(targets: readonly RestartTarget[], voters: readonly numb
  * Checks whether it is certain that the pod runs no ZooKeeper server. Being unreachable is not enough,
  * because an unreachable server may still vote.
  */
-function hasNoServer({ pod, peer }: RestartTarget): boolean {
+export function hasNoServer({ pod, peer }: RestartTarget): boolean {
   if (peer?.mode !== undefined || peer?.isElecting) return false;
   return peer?.status === undefined ? pod?.notRunningReason !== '' : peer.status.waiting;
 }
@@ -202,7 +207,7 @@ function hasNoServer({ pod, peer }: RestartTarget): boolean {
 /**
  * Explains why a member is not working as a voter or observer. Returns undefined if the member is working.
  */
-function explainWhyDown({ pod, peer }: RestartTarget, voters: readonly number[]): string | undefined {
+export function explainWhyDown({ pod, peer }: RestartTarget, voters: readonly number[]): string | undefined {
   if (peer?.mode === undefined && pod?.notRunningReason) return `is not running (${pod.notRunningReason})`;
   if (peer === undefined) return 'does not answer';
   if (peer.mode === 'standalone' && voters.length === 1 && !peer.isStopping) return undefined;
@@ -211,7 +216,10 @@ function explainWhyDown({ pod, peer }: RestartTarget, voters: readonly number[])
 }
 
 /** Explains why a pod has not fully rejoined the ensemble yet, or returns undefined if it has. */
-function explainNotRejoined(target: RestartTarget, { voters, nowMs }: RestartInput): string | undefined {
+export function explainNotRejoined(
+  target: RestartTarget,
+  { voters, nowMs }: Pick<RestartInput, 'voters' | 'nowMs'>,
+): string | undefined {
   const { name, set, pod } = target;
   if (pod === undefined) return 'has not been created yet';
   if (pod.isTerminating || !set.podNames.includes(name)) return 'is terminating';

@@ -41,8 +41,8 @@ export interface ListedPod {
 export interface PodListing {
   readonly statefulSets: readonly ListedStatefulSet[];
   readonly pods: readonly ListedPod[];
-  /** The uids of the pods that existed when the restart began. */
-  readonly podUidsBeforeRestart: ReadonlySet<string>;
+  /** The uids of the pods that existed when the command began. `replace-volume` adds those of the PVCs. */
+  readonly initialUids: ReadonlySet<string>;
   /** The names of the pods that this restart has deleted so far. */
   readonly deletedPodNames: readonly string[];
 }
@@ -55,18 +55,22 @@ export interface PodListing {
  * must be added at the end of a record.
  */
 export function parsePodListing(text: string): PodListing | undefined {
-  const records = text.split('\n').map((line) => line.split('|'));
-  const recordsOfKind = (kind: string) =>
-    records.filter(([recordKind]) => recordKind === kind).map((fields) => fields.slice(1));
+  const recordsOfKind = (kind: string) => readRecords(text, kind);
   const valuesOfKind = (kind: string) =>
     recordsOfKind(kind).flatMap(([list = '']) => list.split(' ').filter(Boolean));
   if (recordsOfKind('end').length === 0) return undefined;
   return {
     statefulSets: recordsOfKind('set').map(parseStatefulSet),
     pods: recordsOfKind('pod').map(parsePod),
-    podUidsBeforeRestart: new Set(valuesOfKind('initial')),
+    initialUids: new Set(valuesOfKind('initial')),
     deletedPodNames: valuesOfKind('deleted'),
   };
+}
+
+/** Returns the fields of each record of one kind. */
+export function readRecords(text: string, kind: string): string[][] {
+  const records = text.split('\n').map((line) => line.split('|'));
+  return records.filter(([recordKind]) => recordKind === kind).map((fields) => fields.slice(1));
 }
 
 function parseStatefulSet(fields: readonly string[]): ListedStatefulSet {

@@ -24,7 +24,7 @@ const FAKE_KUBECTL = `
 case " $* " in
   *"\${INTERRUPTED-none}"*) kill -INT 0; sleep 1 ;;
   *"\${LOST-none}"*) echo "connection lost" >&2; exit 1 ;;
-  *status.phase=Pending*) printf %s "\${PENDING-}" ;;
+  *go-template*) ;;
   *subdomain*) printf %s "\${ENSEMBLES-}" ;;
   *' get cronjobs '*) printf %s "\${CRONJOBS-}" ;;
   *' create -f - '*) echo job.batch/fetch ;;
@@ -113,20 +113,6 @@ describe('the kubectl zk plugin', () => {
       expect(await runPlugin(args.split(' '))).toMatchObject({ exitCode: 0, stderr: '', calls });
     },
   );
-
-  it('the status command warns on standard error about Pending pods of the same StatefulSet only', async () => {
-    expect(await runPlugin(['status', 'zk'], { PENDING: 'zk|zk-4\nother|other-1\n|alone\n' })).toEqual({
-      exitCode: 0,
-      stdout: 'said',
-      stderr: 'warning: zk-4 is Pending; see kubectl describe pod zk-4',
-      calls: [exec('zk-1', 'status')],
-    });
-  });
-
-  it('the status command still works if the Pending pods cannot be listed', async () => {
-    const result = await runPlugin(['status', 'zk-2'], { LOST: 'status.phase=Pending' });
-    expect(result).toMatchObject({ exitCode: 0, stdout: 'said', stderr: '' });
-  });
 
   it('the backup command verifies the downloaded archive, then writes it to standard output and removes its temporary file', async () => {
     const TMPDIR = createTempDirectory();

@@ -131,6 +131,7 @@ function listCommandVariants(directory: string): Readonly<Record<string, readonl
     restore: [`${directory}/zk.tar`],
     'restore-step': ['report', 'report --undo', 'wants-upload'],
     'plan-restart': ['--statefulset zk'],
+    'plan-replace-volume': ['zk-0'],
   };
 }
 

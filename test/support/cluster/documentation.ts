@@ -5,11 +5,18 @@ import type { Namespace } from './namespace.ts';
 
 /** Returns the commands in the first `sh` block under a heading of a documentation page. */
 export function readDocumentedCommands(page: string, heading: string): string {
+  return readDocumentedBlocks(page, heading)[0];
+}
+
+/** Returns the commands in each `sh` block under a heading of a documentation page. */
+export function readDocumentedBlocks(page: string, heading: string): [string, ...string[]] {
   const sections = readFileSync(join(REPOSITORY, page), 'utf8').split(/^#{2,} /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`));
-  const commands = section?.match(/^ *```sh\n(.*?)^ *```$/ms)?.[1];
-  if (commands === undefined) throw new Error(`${page} has no sh block under the heading "${heading}"`);
-  return commands;
+  const [first, ...others] = [...(section?.matchAll(/^ *```sh\n(.*?)^ *```$/gms) ?? [])].map(
+    ([, commands = '']) => commands,
+  );
+  if (first === undefined) throw new Error(`${page} has no sh block under the heading "${heading}"`);
+  return [first, ...others];
 }
 
 /**

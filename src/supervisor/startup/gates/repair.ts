@@ -89,7 +89,7 @@ export function suggestRepair(observation: Observation): Finding[] {
   }
   const podName = member.config.ensemble.name;
   const manualSteps = selectPlatformAdvice({
-    kubernetes: `run kubectl delete pvc data-${podName} --wait=false (use the name of the PVC), then kubectl delete pod ${podName}`,
+    kubernetes: `run kubectl zk replace-volume ${podName}`,
     docker: 'remove this container and its volumes, and create it again',
   });
   return [

@@ -1,0 +1,118 @@
+/** Decides whether the other members have every acknowledged write, so that one member's data may be deleted. */
+
+import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
+import { countQuorumWithout, formatQuorum } from '../count-quorum.ts';
+import { isPeerServing, type Peer } from '../peer.ts';
+import type { PeerStatus } from '../peer-status.ts';
+import { UNCONFIRMED_DIFFERENCE } from '../replica-sample.ts';
+import { hasNoServer, type RestartTarget } from './plan.ts';
+
+/** The part of a member's state in the `status` command that the decision needs. */
+export interface MemberData {
+  readonly waiting?: PeerStatus['waiting'];
+  readonly synced?: boolean | undefined;
+  /** How the data compares with the others'. `isOdd` is true if a majority of the voters agree on other data. */
+  readonly data?:
+    | {
+        readonly result: 'same' | 'different' | 'unknown';
+        readonly isOdd?: boolean;
+        readonly reason?: string;
+      }
+    | undefined;
+}
+
+interface DiscardInput {
+  readonly voters: readonly number[];
+  readonly peers: readonly Peer[];
+  readonly memberData: ReadonlyMap<string, MemberData>;
+}
+
+/** Explains why the member's data must be kept, with the way out. Returns undefined if it may be deleted. */
+export function explainDataAtRisk(input: DiscardInput, target: RestartTarget): string | undefined {
+  return (
+    explainRestore(input) ??
+    explainMissingQuorum(input, target) ??
+    explainOwnData(input, target) ??
+    explainDifference(input, target)
+  );
+}
+
+function explainRestore({ peers }: DiscardInput): string | undefined {
+  const leaderZxid = peers.find(({ mode }) => mode === 'leader')?.zxid;
+  const isAheadOfLeader = (epoch = 0) => leaderZxid !== undefined && epoch > epochOfZxid(BigInt(leaderZxid));
+  const restoring = peers.find(({ status }) => status?.isRestorePending || isAheadOfLeader(status?.restored));
+  return (
+    restoring &&
+    `a restore is in progress on ${restoring.member.host}; complete it, or cancel it with kubectl zk restore --undo`
+  );
+}
+
+function explainMissingQuorum({ voters, peers }: DiscardInput, target: RestartTarget): string | undefined {
+  const { name, peer } = target;
+  const id = peer?.member.id;
+  if (id === undefined && !hasNoServer(target) && target.pod !== undefined)
+    return `cannot tell which member ${name} is: it does not report its id; see kubectl logs ${name}`;
+  const isVoter = id !== undefined && voters.includes(id);
+  if (isVoter && voters.length <= 2)
+    return `${name} ${voters.length === 1 ? 'is the only voter, so it has the only copy of the data' : 'is one of two voters, so there is no quorum without it'}; scale the ensemble to three voters first, or back it up and restore the archive (docs/recovery.md)`;
+  // As for an automatic repair, a server counts only if its supervisor confirms that it has this ensemble's data.
+  const withData = peers.map((other): Peer => {
+    if (other.status?.volume === 'data' || other.mode === undefined) return other;
+    return { ...other, mode: undefined, noStatusReason: other.noStatusReason || 'has no data yet' };
+  });
+  const quorum = countQuorumWithout(id ?? -1, voters, withData);
+  if (quorum.margin < 0)
+    return `the ensemble has no quorum without ${name} (${formatQuorum(quorum)}), so its volume may have the only copy of the latest writes; bring the other members back first (kubectl zk status), or see docs/recovery.md`;
+
+  const catchingUp = peers.find(
+    ({ member, status, isElecting, isOnHold }) =>
+      quorum.unavailable.some((voter) => voter.id === member.id) &&
+      !isOnHold &&
+      (isElecting || status?.volume === 'empty' || status?.waiting === false),
+  );
+  if (catchingUp !== undefined)
+    return `${catchingUp.member.host} is not serving with all data yet; wait until kubectl zk status shows that it is`;
+  // A member that is down may be replaced while others are down too. Otherwise two corrupt members would block each other.
+  if (isVoter && peer !== undefined && isPeerServing(peer) && quorum.unavailable.length > 0)
+    return `another voter is down (${formatQuorum(quorum)}); bring it back first (kubectl zk status)`;
+  const leaderCount = peers.filter(({ mode }) => mode === 'leader' || mode === 'standalone').length;
+  return leaderCount === 1
+    ? undefined
+    : `${leaderCount} members report that they are the leader; check kubectl zk status, and try again`;
+}
+
+/** Explains why the member may have data that the serving members never had. */
+function explainOwnData(
+  { peers, memberData }: DiscardInput,
+  { name, peer }: RestartTarget,
+): string | undefined {
+  const { waiting } = memberData.get(name) ?? {};
+  // A member with data waits if the others have another history, or were rolled back. Its own message has the way out.
+  if (peer?.status?.volume === 'data' && peer.status.waiting && !peer.isOnHold)
+    return `${name} has data that the others may lack, and has not started ZooKeeper: ${waiting ? `${waiting.for}; ${waiting.remedy}` : `see kubectl logs ${name}`}`;
+  const held = waiting?.hasData ? waiting.data : undefined;
+  if (held === undefined) return undefined;
+  const { history, restored = 0 } = peers.find(({ mode }) => mode === 'leader')?.status ?? {};
+  const isOtherHistory = held.history !== undefined && history !== undefined && held.history !== history.id;
+  // A later restore of the others has made this member's data obsolete.
+  return held.restored >= restored && (held.isDifferent || isOtherHistory)
+    ? `${name} is on hold with data that the others lack; run kubectl zk release ${name}, and kubectl zk status then shows how to keep either`
+    : undefined;
+}
+
+function explainDifference({ peers, memberData }: DiscardInput, { name }: RestartTarget): string | undefined {
+  if (memberData.get(name)?.data?.isOdd) return undefined;
+  const servingPods = peers.filter(isPeerServing).map(({ member }) => member.host);
+  const silentPod = servingPods.find((pod) => memberData.get(pod)?.data === undefined);
+  if (silentPod !== undefined && servingPods.length > 1)
+    return `${silentPod} did not report on its data; check kubectl zk status, and try again`;
+  const members = [...memberData];
+  const [oddPod] = members.find(([, { data }]) => data?.isOdd) ?? [];
+  if (oddPod !== undefined)
+    return `the data of ${oddPod} differs from the majority's, so replace that member first: kubectl zk replace-volume ${oddPod}`;
+  return members.some(
+    ([, { data }]) => data?.result === 'different' || data?.reason === UNCONFIRMED_DIFFERENCE,
+  )
+    ? `the members hold different data, and ${name} may have the right data; follow the advice of kubectl zk status`
+    : undefined;
+}
