@@ -155,10 +155,10 @@ function readPemStore(text: string, request: TlsStoreRequest): StoreContents {
   if (!key.endsWith('keyStore')) return { trusted: certificates };
   const keyOrProblem = parsePrivateKey(text, password, `${key}.passwordPath or ${key}.password`);
   // A key whose encryption OpenSSL does not support is not reported. It may be a legacy encryption that Java still
-  // supports.
+  // supports. With PBES2 and AES, the same error means that a wrong password has happened to give valid padding.
   const keyProblem =
     'problem' in keyOrProblem
-      ? keyOrProblem.isUnknown
+      ? keyOrProblem.isUnknown && !SUPPORTED_PBES2_PATTERN.test(readKeyHeader(text).keyHeaderHex)
         ? undefined
         : keyOrProblem
       : checkKeyPair(keyOrProblem, certificates);
@@ -179,13 +179,17 @@ const SUPPORTED_PBES2_PATTERN = new RegExp(`${PBES2_OID}.*2a864886f70d01050c.*60
  */
 const MIN_JAVA_VERSION_FOR_PBES2 = 19;
 
+function readKeyHeader(text: string) {
+  const [, pemLabelPrefix, base64Body = ''] = /-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]*)/.exec(text) ?? [];
+  return { pemLabelPrefix, keyHeaderHex: Buffer.from(base64Body, 'base64').subarray(0, 200).toString('hex') };
+}
+
 /** Reports a valid key in a format that ZooKeeper's PemReader cannot read. */
 function findKeyFormatProblem(
   text: string,
   { key, password, java: javaVersion = MIN_JAVA_VERSION_FOR_PBES2 }: TlsStoreRequest,
 ) {
-  const [, pemLabelPrefix, base64Body = ''] = /-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]*)/.exec(text) ?? [];
-  const keyHeaderHex = Buffer.from(base64Body, 'base64').subarray(0, 200).toString('hex');
+  const { pemLabelPrefix, keyHeaderHex } = readKeyHeader(text);
   const isEncryptionSupported =
     !keyHeaderHex.includes(PBES2_OID) ||
     (javaVersion >= MIN_JAVA_VERSION_FOR_PBES2 && SUPPORTED_PBES2_PATTERN.test(keyHeaderHex));
