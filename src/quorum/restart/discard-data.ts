@@ -6,6 +6,10 @@ import { isPeerServing, type Peer } from '../peer.ts';
 import type { PeerStatus } from '../peer-status.ts';
 import { UNCONFIRMED_DIFFERENCE } from '../replica-sample.ts';
 import { hasNoServer, type RestartTarget } from './plan.ts';
+import type { ListedClaim } from './volume-listing.ts';
+
+/** How long after the creation of its volumes a new ensemble may take to form. */
+const BOOTSTRAP_ALLOWANCE_MS = 300_000;
 
 /** The part of a member's state in the `status` command that the decision needs. */
 export interface MemberData {
@@ -28,11 +32,16 @@ interface DiscardInput {
 }
 
 /** Explains why the member's data must be kept, with the way out. Returns undefined if it may be deleted. */
-export function explainDataAtRisk(input: DiscardInput, target: RestartTarget): string | undefined {
+export function explainDataAtRisk(
+  input: DiscardInput,
+  target: RestartTarget,
+  claims: readonly ListedClaim[],
+): string | undefined {
   return (
     explainRestore(input) ??
     explainMissingQuorum(input, target) ??
     explainOwnData(input, target) ??
+    explainUnseenData(input, target, claims) ??
     explainDifference(input, target)
   );
 }
@@ -47,7 +56,10 @@ function explainRestore({ peers }: DiscardInput): string | undefined {
   );
 }
 
-function explainMissingQuorum({ voters, peers }: DiscardInput, target: RestartTarget): string | undefined {
+function explainMissingQuorum(
+  { voters, peers, memberData }: DiscardInput,
+  target: RestartTarget,
+): string | undefined {
   const { name, peer } = target;
   const id = peer?.member.id;
   if (id === undefined && !hasNoServer(target) && target.pod !== undefined)
@@ -72,8 +84,9 @@ function explainMissingQuorum({ voters, peers }: DiscardInput, target: RestartTa
   );
   if (catchingUp !== undefined)
     return `${catchingUp.member.host} is not serving with all data yet; wait until kubectl zk status shows that it is`;
-  // A member that is down may be replaced while others are down too. Otherwise two corrupt members would block each other.
-  if (isVoter && peer !== undefined && isPeerServing(peer) && quorum.unavailable.length > 0)
+  // A member that is down or has wrong data may be replaced while others are down. Otherwise two would block each other.
+  const isSound = peer !== undefined && isPeerServing(peer) && !memberData.get(name)?.data?.isOdd;
+  if (isVoter && isSound && quorum.unavailable.length > 0)
     return `another voter is down (${formatQuorum(quorum)}); bring it back first (kubectl zk status)`;
   const leaderCount = peers.filter(({ mode }) => mode === 'leader' || mode === 'standalone').length;
   return leaderCount === 1
@@ -97,6 +110,19 @@ function explainOwnData(
   // A later restore of the others has made this member's data obsolete.
   return held.restored >= restored && (held.isDifferent || isOtherHistory)
     ? `${name} is on hold with data that the others lack; run kubectl zk release ${name}, and kubectl zk status then shows how to keep either`
+    : undefined;
+}
+
+/** A member that is down cannot tell its history, but its volume's age shows whether it may have had an earlier one. */
+function explainUnseenData(
+  { peers }: DiscardInput,
+  { name, peer }: RestartTarget,
+  claims: readonly ListedClaim[],
+): string | undefined {
+  const history = peers.find(({ mode }) => mode === 'leader')?.status?.history;
+  if (peer?.status !== undefined || peer?.isOnHold || history?.origin !== 'empty') return undefined;
+  return claims.some(({ createdAtMs }) => createdAtMs + BOOTSTRAP_ALLOWANCE_MS < Date.parse(history.since))
+    ? `the other members started empty at ${history.since}, and the volume of ${name} is older, so it may have the only copy of the earlier data; start that pod, or, if you do not need that data, replace the volume by hand as described in docs/recovery.md`
     : undefined;
 }
 

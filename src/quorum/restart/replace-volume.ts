@@ -55,9 +55,14 @@ export function planVolumeReplacement(input: ReplacementInput): ReplacementStep 
   if (claimsToDelete.length > 0 || podReason !== undefined) {
     const mayHaveData = oldClaims.length > 0 || !hasNoServer(target);
     const risk = mayHaveData
-      ? (explainOtherChange(input, target, targets) ?? explainDataAtRisk(input, target))
+      ? (explainOtherChange(input, target, targets) ?? explainDataAtRisk(input, target, oldClaims))
       : undefined;
-    if (risk !== undefined) return { kind: 'blocked', message: risk };
+    const isDoomed =
+      oldClaims.some(({ isTerminating }) => isTerminating) && target.pod?.isTerminating === false;
+    const warning = isDoomed
+      ? `. The PVC of ${name} is already deleted, and its data lasts only as long as its pod: do not delete that pod, and save the data with kubectl zk backup ${name}`
+      : '';
+    if (risk !== undefined) return { kind: 'blocked', message: risk + warning };
   }
   if (input.isDryRun)
     return {
@@ -68,7 +73,7 @@ export function planVolumeReplacement(input: ReplacementInput): ReplacementStep 
     return {
       kind: 'delete-claims',
       claims: claimsToDelete,
-      message: 'the other members have a quorum and all data',
+      message: 'the other members have a quorum',
     };
   if (podReason !== undefined) return { kind: 'delete-pod', message: podReason };
 

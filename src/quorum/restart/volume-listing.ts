@@ -6,6 +6,8 @@ export interface ListedClaim {
   /** True if the PVC has been deleted. It remains until no pod on a node uses it. */
   readonly isTerminating: boolean;
   readonly storageClass: string;
+  /** NaN if unknown. */
+  readonly createdAtMs: number;
 }
 
 /** The volumeClaimTemplates of a StatefulSet, and where its containers mount their volumes. */
@@ -36,12 +38,15 @@ export function parseVolumeListing(text: string): VolumeListing {
   const splitWords = (list = '') => list.split(' ').filter(Boolean);
   const [classes] = readRecords(text, 'classes');
   return {
-    claims: readRecords(text, 'claim').map(([name = '', uid = '', deletedAt = '', storageClass = '']) => ({
-      name,
-      uid,
-      isTerminating: deletedAt !== '',
-      storageClass,
-    })),
+    claims: readRecords(text, 'claim').map(
+      ([name = '', uid = '', deletedAt = '', storageClass = '', createdAt = '']) => ({
+        name,
+        uid,
+        isTerminating: deletedAt !== '',
+        storageClass,
+        createdAtMs: Date.parse(createdAt),
+      }),
+    ),
     templates: readRecords(text, 'templates').map(
       ([statefulSet = '', names, storageClasses, volumes, paths = '']) => {
         const mountPaths = paths.split(/ (?=\/)/);

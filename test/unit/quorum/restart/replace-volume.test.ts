@@ -27,6 +27,7 @@ const WORDS: Record<string, { peer?: Partial<Peer>; status?: Partial<MemberStatu
   restoring: { status: { isRestorePending: true, waiting: true } },
   switched: { status: { restored: 9, waiting: true } },
   restored: { status: { restored: 5 } },
+  'began-empty': { status: { history: { id: 'b', origin: 'empty', since: NOW } } },
   uncompared: { data: { data: undefined } },
   removed: { status: { isRemoved: true } },
   diverged: { status: { waiting: true }, data: { waiting: WAITING } },
@@ -67,7 +68,7 @@ function plan(
       Object.assign({}, ...words.map((word) => WORDS[word]?.[key]));
     for (const claim of has('no-pvcs') ? [] : [`data-${name}`, `log-${name}`]) {
       const isDeleted = has('deleted-pvcs') || (has('deleted-data') && claim.startsWith('data'));
-      lines.push(`claim|${claim}|uid-${claim}|${isDeleted ? NOW : ''}|fast`);
+      lines.push(`claim|${claim}|uid-${claim}|${isDeleted ? NOW : ''}|fast|2026-01-01T00:00:00Z`);
       if (!has('new-pvcs')) lines.push(`initial|uid-${claim}`);
     }
     const isDown = has('crashing', 'pending', 'missing');
@@ -225,3 +226,14 @@ it.each([
 ])('exactly one of two interrupted replacements may continue (pods: %s)', (pods, first) => {
   expect(['zk-1', 'zk-2'].filter((pod) => plan(pods, { pod }).startsWith('delete-pod'))).toEqual([first]);
 });
+
+it.each([
+  ['leader began-empty, pending, follower', /^blocked: .*may have the only copy of the earlier data/],
+  ['leader, follower deleted-pvcs, crashing', /^blocked: .*do not delete that pod/],
+  ['leader, follower odd, follower, follower, crashing', /^delete data-zk-1/],
+])(
+  'data that may exist nowhere else is kept, and wrong data does not block a repair (%s)',
+  (description, step) => {
+    expect(plan(description)).toMatch(step);
+  },
+);
