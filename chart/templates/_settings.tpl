@@ -352,7 +352,7 @@ ssl.quorum.clientHostnameVerification=false
 {{- if $object }}
 {{- range $name, $_ := (lookup "v1" $kind $.Release.Namespace (tpl $object $)).data }}
 {{- if hasKey $env $name }}
-{{- $source := dict (printf "%sKeyRef" (untitle $kind)) (dict "name" (tpl $object $) "key" $name) }}
+{{- $source := dict (printf "%sKeyRef" (untitle $kind)) (dict "name" (tpl $object $) "key" $name "optional" true) }}
 {{- $_ := set $env $name (dict "name" $name "valueFrom" $source) }}
 {{- end }}
 {{- end }}

@@ -141,6 +141,6 @@ function checkMaxBuffer(
   return createFinding('ZK-VOLUME-057', {
     subject: isOversizedTransaction ? log : data,
     problem: `the data is healthy but contains ${isOversizedTransaction ? 'a transaction' : 'a znode'} that is larger than jute.maxbuffer allows`,
-    remedy: `set jute.maxbuffer back to its previous value on all members${hint}`,
+    remedy: `raise jute.maxbuffer on all members, at least to its previous value${hint}`,
   });
 }

@@ -1,4 +1,5 @@
 import { DEFAULT_OBSERVER_ID_OFFSET, quorumSize } from '../../config/ensemble/member.ts';
+import { findScaleDowns, formatScaleCommand } from '../../quorum/reconfig/scaling.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
 import type { MemberState } from './member-state.ts';
@@ -39,7 +40,32 @@ export function summarizeMembership(
   // A member whose pod exists was not scaled away, so it gets no advice to remove it.
   const namesWithPod = getMemberNames(members.filter((member) => hasPod(member, pods)));
   const silent = comparison.silent.filter((name) => !namesWithPod.includes(name));
-  return { ...comparison, sentences: describeMembership({ ...comparison, silent }, hasQuorum) };
+  const commands = listRemovalCommands(committed, members, silent);
+  return { ...comparison, sentences: describeMembership({ ...comparison, silent }, hasQuorum, commands) };
+}
+
+/** Returns the complete commands that remove silent members, and no member that responds. */
+function listRemovalCommands(
+  committed: CommittedMembers,
+  states: readonly MemberState[],
+  silent: readonly string[],
+): string[] {
+  const members = states
+    .filter((state) => isCommittedMember(committed, state))
+    .map(({ id = 0, name: host, serves }) => {
+      const role = committed.voters.includes(id) ? 'participant' : 'observer';
+      return { id, host, role, serves } as const;
+    });
+  const self = members.find(({ serves, role }) => serves && role === 'participant');
+  if (self === undefined) return [];
+  const isGone = (id: number) => members.some((member) => member.id === id && silent.includes(member.host));
+  // With the namespace, the command cannot reach an ensemble of the same name in another one.
+  const [, pod, namespace] = /^([^.]+)\.[^.]+\.([^.]+)\.svc(\.|$)/.exec(self.host) ?? [];
+  return findScaleDowns(self, members, isGone).map((target) =>
+    pod === undefined
+      ? `zk-entrypoint ${formatScaleCommand(target)} in ${self.host}`
+      : `kubectl exec -n ${namespace} ${pod} -- zk-entrypoint ${formatScaleCommand(target)}`,
+  );
 }
 
 /** The members that are being added or removed. */
@@ -94,7 +120,11 @@ function countToleratedFailures(voterCount: number): number {
   return voterCount - quorumSize(voterCount);
 }
 
-function describeMembership(comparison: MembershipComparison, hasQuorum: boolean): string[] {
+function describeMembership(
+  comparison: MembershipComparison,
+  hasQuorum: boolean,
+  removalCommands: readonly string[],
+): string[] {
   const { version, voters, observers, joining, removed, silent, survives, survivesThen } = comparison;
   // Version 0 is the initial server list, before any reconfig.
   const configurationName = version === '0' ? 'initial server list' : `committed configuration ${version}`;
@@ -118,9 +148,11 @@ function describeMembership(comparison: MembershipComparison, hasQuorum: boolean
     messages.push(`${formatNamesWithVerb(removed)} removed but still running; ${remedy}`);
   }
   if (silent.length > 0) {
-    messages.push(
-      `${formatNamesWithVerb(silent)} in the configuration but not responding; only if you scaled down on purpose, run zk-entrypoint scale <replicas> on a serving member`,
-    );
+    const advice =
+      removalCommands.length === 0
+        ? ''
+        : `; only if you scaled down on purpose, run ${removalCommands.join(' and ')}`;
+    messages.push(`${formatNamesWithVerb(silent)} in the configuration but not responding${advice}`);
   }
   return messages;
 }

@@ -1,6 +1,8 @@
 import { type Member, parsePodOrdinal } from '../../config/ensemble/member.ts';
 import type { MemberStatus } from '../member-status.ts';
 
+type ScaledMember = Pick<Member, 'id' | 'host' | 'role'>;
+
 /** What a `scale` command asks for. By default, it applies to the StatefulSet of the member that runs it. */
 export interface ScaleTarget {
   readonly replicas: number;
@@ -10,13 +12,14 @@ export interface ScaleTarget {
 
 export const SCALE_GROUP_PATTERN = /^[a-z0-9][a-z0-9-]{0,62}$/;
 const OBSERVERS = 'observers';
+const MAX_REPLICAS = 255;
 
 interface ScaleContext {
   /** The member that runs the command. */
-  readonly self: Member;
+  readonly self: ScaledMember;
   /** The first ordinal of that member's StatefulSet, according to its settings. */
   readonly ordinalsStart: number;
-  readonly members: readonly Member[];
+  readonly members: readonly ScaledMember[];
 }
 
 /** Returns the StatefulSet that a `scale` command applies to, or undefined if it applies to the members of one role. */
@@ -28,7 +31,7 @@ export function getScaledStatefulSet(
   return isRole ? undefined : (group ?? getStatefulSetName(self));
 }
 
-export function listScaledMembers(target: ScaleTarget, context: ScaleContext): Member[] {
+export function listScaledMembers(target: ScaleTarget, context: ScaleContext): ScaledMember[] {
   const name = getScaledStatefulSet(target, context);
   const role = target.group === OBSERVERS ? 'observer' : 'participant';
   return context.members.filter((member) =>
@@ -39,7 +42,7 @@ export function listScaledMembers(target: ScaleTarget, context: ScaleContext): M
 }
 
 /** Checks whether two members are behind the same headless Service. */
-export function isLocal(member: Member, self: Member): boolean {
+export function isLocal(member: ScaledMember, self: ScaledMember): boolean {
   return parsePodName(member)?.domain === parsePodName(self)?.domain;
 }
 
@@ -76,20 +79,28 @@ export function isScaledAway(
 }
 
 /**
- * Returns the `scale` commands that remove members for which `isGone` is true, and no others. A scale-down removes the
- * last members of a StatefulSet, so no command is offered for a member before one that still exists.
+ * Returns the `scale` commands that, run in `self`, remove members that are gone and no others. A scale-down removes
+ * the last members of a StatefulSet, so there is no command for a member before one that still exists.
  */
-export function findScaleDowns(members: readonly Member[], isGone: (id: number) => boolean): ScaleTarget[] {
-  const groups = Map.groupBy(members, (member) => getStatefulSetName(member) ?? `:${member.role}`);
-  return [...groups.values()].flatMap((group) => {
-    const sorted = group.toSorted((a, b) => a.id - b.id);
-    const [first] = sorted as [Member];
-    const lastIndex = sorted.findLastIndex(({ id }) => !isGone(id));
-    const [firstPod, lastPod] = [first, sorted[lastIndex]].map((member) => member && parsePodName(member));
-    const replicas = firstPod && lastPod ? lastPod.ordinal - firstPod.ordinal + 1 : lastIndex + 1;
-    const hasVoter = sorted.some(({ role }) => role === 'participant');
-    if (lastIndex === sorted.length - 1 || (replicas === 0 && hasVoter)) return [];
-    return [{ replicas, group: firstPod?.base ?? (hasVoter ? undefined : OBSERVERS) }];
+export function findScaleDowns(
+  self: ScaledMember,
+  members: readonly ScaledMember[],
+  isGone: (id: number) => boolean,
+): ScaleTarget[] {
+  const context = { self, ordinalsStart: 0, members };
+  const findGroup = (member: ScaledMember) =>
+    getStatefulSetName(member) ?? (member.role === 'observer' ? OBSERVERS : undefined);
+  const groups = new Set(members.filter(({ id }) => isGone(id)).map(findGroup));
+  return [...groups].flatMap((group) => {
+    const hasVoter = listScaledMembers({ replicas: 0, group }, context).some(
+      ({ role }) => role === 'participant',
+    );
+    for (let replicas = hasVoter ? 1 : 0; ; replicas += 1) {
+      const isKept = createRemainingMemberFilter({ replicas, group }, context);
+      const removed = members.filter(({ id }) => !isKept(id));
+      if (removed.length === 0 || replicas > MAX_REPLICAS) return [];
+      if (removed.every(({ id }) => isGone(id))) return [{ replicas, group }];
+    }
   });
 }
 
@@ -157,6 +168,6 @@ function parsePodName({ host }: Pick<Member, 'host'>) {
 }
 
 /** Returns the name of a member's StatefulSet, or undefined if its host name has no ordinal. */
-export function getStatefulSetName(self: Member): string | undefined {
+export function getStatefulSetName(self: Pick<Member, 'host'>): string | undefined {
   return parsePodName(self)?.base;
 }

@@ -34,6 +34,8 @@ case " $* " in
   *' get pod zk-2 -o name '*) echo pod/zk-2 ;;
   *' get pod zk-1 '*) printf zk ;;
   *' get pod '*) echo "pods not found" >&2; exit 1 ;;
+  *' get statefulset zk-observer '*serviceName*) printf headless ;;
+  *' get statefulsets '*) printf 'other|another\\nzk|headless\\nzk-observer|headless\\n' ;;
   *' get statefulset '*) printf 5 ;;
   *' backup --to - '*) printf %s "\${ARCHIVE-archive}"; exit "\${EXEC_STATUS:-0}" ;;
   *' backup --verify - '*) [ -z "\${ARCHIVE+set}" ] || [ "$(cat)" = archive ] || exit 69; echo verified; exit "\${EXEC_STATUS:-0}" ;;
@@ -105,6 +107,11 @@ describe('the kubectl zk plugin', () => {
       'scale 5 zk',
       'in the ensemble for an unchanged count, because a deleted pod may still be a member',
       [exec('zk-1', 'scale', '5'), replicas(5)],
+    ],
+    [
+      'scale 0 zk-observer',
+      'in a voter if no observer is running',
+      [exec('zk-1', 'scale', '0', 'zk-observer'), '<scale><statefulset><zk-observer><--replicas=0>'],
     ],
     ['scale 7 zk', 'only on the StatefulSet when it scales up', [replicas(7)]],
   ])(

@@ -222,8 +222,13 @@ describe('undoing a restore', () => {
     ],
     [
       'an interrupted undo is resumed',
-      [switched(1, [old], { source: 'zk-2/first' }), reportOf(2), reportOf(3)],
-      restores('zk-2/first'),
+      [switched(1, [old], { source: 'zk-2/old' }), reportOf(2), reportOf(3, { quarantines: [old] })],
+      restores('zk-2/old'),
+    ],
+    [
+      'the source of an undo that has served was deleted',
+      [1, 2, 3].map((id) => switched(id, [], { source: 'zk-2/old', hasServed: true })),
+      refuses('nothing to complete'),
     ],
     ['only one member ever had data', [switched(1), switched(2, []), empty(3)], restores('zk-0/old')],
     [

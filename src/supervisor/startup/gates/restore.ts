@@ -131,9 +131,8 @@ export function wasLeftOutOfRestore(observation: Observation): boolean {
     !isOtherEnsemble(stateData.ensemble, member.ensembleName);
   if (!isOwnVolume || hasNoEnsembleData(volume)) return false;
   const epoch = getNewestEpoch(observation);
-  // A restore can still be canceled on peers that have not started ZooKeeper.
   const restoredPeers = getValidatedPeers(observation).filter(
-    ({ status }) => status?.restoreId !== undefined && (status.restored ?? 0) > epoch && !status.waiting,
+    ({ status }) => status?.restoreId !== undefined && (status.restored ?? 0) > epoch,
   );
   return findLeastTolerantQuorum(member.voters, restoredPeers).margin >= 0;
 }

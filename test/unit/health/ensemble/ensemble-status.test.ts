@@ -161,7 +161,7 @@ describe('comparing the committed configuration with the running members', () =>
       'two members are joining and one is unreachable',
       '1 2 3- 4 5 6-',
       { joining: ['zk-3', 'zk-4'], silent: ['zk-2'], survivesThen: 2 },
-      ['zk-2 is in the configuration', 'zk-entrypoint scale'],
+      ['zk-2 is in the configuration', 'zk-entrypoint scale 2 zk in zk-0'],
     ],
   ])(
     'the membership summary lists the members that are joining, removed or unreachable (case: %s)',

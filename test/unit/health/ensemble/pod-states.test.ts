@@ -6,7 +6,8 @@ import { parsePodStates } from '../../../../src/health/ensemble/pod-states.ts';
 /** Summarizes an ensemble of three voters in which zk-2 does not respond. */
 function summarize(pods: string, third: Partial<MemberState> = {}) {
   const members = [1, 2, 3].map((id) => {
-    const state = { id, name: `zk-${id - 1}.zk.db.svc.cluster.local`, hasAnswered: id < 3, serves: id < 3 };
+    const name = third.name?.replace('3', `${id}`) ?? `zk-${id - 1}.zk.db.svc.cluster.local`;
+    const state = { id, name, hasAnswered: id < 3, serves: id < 3 };
     return { ...state, ...(id === 3 && third) } as MemberState;
   });
   return summarizeMembership(
@@ -45,3 +46,7 @@ it.each([
     expect(describeScaling(summarize(pods))).toBe(sentence);
   },
 );
+
+it('the advice to scale is a complete command, with the namespace and a serving pod', () => {
+  expect(summarize('').sentences.at(-1)).toMatch(/run kubectl exec -n db zk-0 -- zk-entrypoint scale 2 zk$/);
+});

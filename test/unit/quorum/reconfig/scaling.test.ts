@@ -49,14 +49,18 @@ it.each([
   [PODS, [2, 101], []],
   [HOSTS, [3, 102], ['scale 2', 'scale 1 observers']],
 ])('the advice for members that are gone is a complete command (case %#)', (members, gone, commands) => {
-  expect(findScaleDowns(members, (id) => gone.includes(id)).map(formatScaleCommand)).toEqual(commands);
+  expect(
+    findScaleDowns(members[0] as Member, members, (id) => gone.includes(id)).map(formatScaleCommand),
+  ).toEqual(commands);
 });
 
 it('an advised command removes only members that are gone, in whichever member it runs', () => {
-  const ensembles = fc.constantFrom(PODS, HOSTS).chain((all) => fc.subarray(all, { minLength: 1 }));
-  const property = fc.property(ensembles, fc.subarray(PODS.map(({ id }) => id)), (members, gone) => {
-    for (const target of findScaleDowns(members, (id) => gone.includes(id)))
-      for (const self of members) {
+  // Another cluster can have a StatefulSet with the same name.
+  const all = [...PODS, member(11, 'zk-0.other'), member(12, 'zk-1.other'), member(20, '10.0.0.20')];
+  const goneIds = fc.subarray(all.map(({ id }) => id));
+  const property = fc.property(fc.subarray(all), goneIds, (members, gone) => {
+    for (const self of members)
+      for (const target of findScaleDowns(self, members, (id) => gone.includes(id))) {
         const remaining = listRemaining(target, self, members);
         const removed = members.map(({ id }) => id).filter((id) => !remaining.includes(id));
         expect(removed).not.toEqual([]);

@@ -119,15 +119,24 @@ it('a member with old data keeps waiting while the restored peer is slow to answ
   ]);
 });
 
-it('a member gives up its data for a restore only when a quorum has started with the restored data', () => {
+it('a member gives up its data for a restore only when a quorum serves the restored data', () => {
   const { member, volume } = observeMember(OLD_EPOCH, 'served', { id: 1, ensemble: MEMBER.ensembleName });
-  const observe = (waiting: boolean) =>
+  const status = {
+    volume: 'data',
+    ensemble: 'zk',
+    domain: null,
+    voters: MEMBER.voters,
+    restoreId: 'a',
+    restored: RESTORE_EPOCH,
+  } as const;
+  const observe = (state: Partial<Peer>) =>
     ({
       member: { ...member, config: { ensemble: { myid: 1 } } },
       volume,
-      responses: [2, 3].map((id) =>
-        createPeer(id, { volume: 'data', restoreId: 'a', restored: RESTORE_EPOCH, waiting }),
-      ),
+      responses: [2, 3].map((id) => createPeer(id, status, state)),
     }) as unknown as Observation;
-  expect([wasLeftOutOfRestore(observe(true)), wasLeftOutOfRestore(observe(false))]).toEqual([false, true]);
+  expect([{}, { mode: 'follower' }].map((state) => wasLeftOutOfRestore(observe(state)))).toEqual([
+    false,
+    true,
+  ]);
 });
