@@ -186,11 +186,10 @@ async function restartAll(operator: Operator): Promise<void> {
     for (const member of pods.members.toReversed()) {
       await pods.stop(member);
       pods.start(member);
-      // An added member can serve only when the others list it.
-      const needed =
-        pods.options.membership === 'static' ? pods.members.slice(0, INITIAL_SIZE) : pods.members;
       await waitUntil(`${member.name} has rejoined`, async () => {
         const serving = await pods.listServing();
+        // An added observer can serve only when the others list it.
+        const needed = pods.options.membership === 'static' ? pods.members.slice(0, INITIAL_SIZE) : pods.members;
         return needed.every((other) => serving.includes(other));
       });
     }
@@ -229,7 +228,12 @@ async function resize(operator: Operator, role: 'participant' | 'observer'): Pro
   };
   const name = `${isAdding ? 'add' : 'remove'} ${isObserver ? 'observer' : 'voter'}`;
   await operator.run(name, () => operator.underWriter(change));
-  if (!isDynamic) await restartAll(operator);
+  if (isDynamic) return;
+  if (!isAdding || isObserver) return restartAll(operator);
+  // A rollout from three voters to four can stall, and the manual then has all pods with the old list deleted at once.
+  const oldMembers = pods.members.slice(0, INITIAL_SIZE);
+  await operator.underWriter(() => pods.stop(...oldMembers));
+  pods.start(...oldMembers);
 }
 
 async function wipe(operator: Operator, members: readonly LocalMember[]): Promise<void> {
