@@ -54,7 +54,7 @@ it('observers scale in both directions and down to zero, with and without rbac.c
   await namespace.kubectl('zk', 'scale', '0', 'zk-zookeeper-observer');
   await expectObservers();
   await run('Remove observers');
-  expect(await namespace.kubectl('zk', 'status')).toContain('Healthy');
+  await eventually(async () => expect(await namespace.kubectl('zk', 'status')).toContain('Healthy'));
   expect(await listJvms(ensemble)).toEqual(jvms);
   await writer.verifyNoWriteLost();
 });

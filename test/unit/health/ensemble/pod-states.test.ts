@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { MemberState } from '../../../../src/health/ensemble/member-state.ts';
 import { describeScaling, summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { parsePodStates } from '../../../../src/health/ensemble/pod-states.ts';
+import { wrapWords } from '../../../../src/util/wrap-words.ts';
 
 /** Summarizes an ensemble of three voters in which zk-2 does not respond. */
 function summarize(pods: string, third: Partial<MemberState> = {}) {
@@ -48,5 +49,7 @@ it.each([
 );
 
 it('the advice to scale is a complete command, with the namespace and a serving pod', () => {
-  expect(summarize('').sentences.at(-1)).toMatch(/run kubectl exec -n db zk-0 -- zk-entrypoint scale 2 zk$/);
+  const advice = summarize('').sentences.at(-1) ?? '';
+  expect(wrapWords(advice, 30).at(-1)).toBe('kubectl exec -n db zk-0 -- zk-entrypoint scale 2 zk');
+  expect(wrapWords(advice, 1_000)).toEqual([advice]);
 });
