@@ -189,7 +189,8 @@ async function restartAll(operator: Operator): Promise<void> {
       await waitUntil(`${member.name} has rejoined`, async () => {
         const serving = await pods.listServing();
         // An added observer can serve only when the others list it.
-        const needed = pods.options.membership === 'static' ? pods.members.slice(0, INITIAL_SIZE) : pods.members;
+        const needed =
+          pods.options.membership === 'static' ? pods.members.slice(0, INITIAL_SIZE) : pods.members;
         return needed.every((other) => serving.includes(other));
       });
     }
