@@ -75,7 +75,7 @@ async function leaveEnsemble(context: MemberContext, signal: AbortSignal): Promi
   if (result.kind === 'failed')
     log.write(
       'warn',
-      `this member could not leave the ensemble: ${result.reason}; the leader removes it later`,
+      `this member could not leave the ensemble: ${result.reason}; unless the leader removes it within a minute, zk-entrypoint status prints the command that does`,
     );
 }
 
