@@ -121,6 +121,8 @@ maxSessionTimeout: null
 fourlwCommandsWhitelist: ""
 # Binds the quorum and election ports to all addresses. A service mesh requires this.
 listenOnAllIPs: false
+# Runs ZooKeeper with the Java extension, which shortens leader changes and restarts (ZK_EXTENSION).
+extension: true
 autopurge:
   # How many snapshots autopurge keeps. The default is 3.
   # schema: {type: [integer, "null"], minimum: 3}

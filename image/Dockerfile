@@ -30,6 +30,14 @@ RUN jlink --add-modules ${MODULES} --strip-debug --no-header-files --no-man-page
 COPY image/certificates.sh /tmp/certificates.sh
 RUN bash /tmp/certificates.sh /certificates
 
+# Compiles the Java extension against the ZooKeeper that it will run with.
+FROM java AS extension
+COPY --from=stage /stage/zookeeper /opt/zookeeper
+COPY extension /source/extension
+COPY scripts/build-extension /source/scripts/
+COPY scripts/lib/common.sh /source/scripts/lib/
+RUN bash /source/scripts/build-extension /opt/zookeeper
+
 # Debian's snappy-java has no native library of its own. libsnappy-jni provides it, on the JVM's default library path.
 FROM ${BASE} AS system
 ARG APT_OPTIONS=
@@ -43,7 +51,7 @@ RUN apt-get ${APT_OPTIONS} -q update \
 
 COPY --from=java /opt/java /opt/java
 COPY --from=stage /stage/node /usr/local/bin/node
-COPY --from=stage /stage/zookeeper /opt/zookeeper
+COPY --from=extension /opt/zookeeper /opt/zookeeper
 COPY package.json LICENSE /usr/local/lib/zk-entrypoint/
 COPY bin /usr/local/lib/zk-entrypoint/bin
 COPY --from=stage /dist/*.cjs /usr/local/lib/zk-entrypoint/dist/

@@ -289,6 +289,9 @@ ssl.quorum.clientHostnameVerification=false
 {{- $_ := set $settings $variable (toString (int (first $valueAndDefault))) }}
 {{- end }}
 {{- end }}
+{{- if eq (toString $values.extension) "false" }}
+{{- $_ := set $settings "ZK_EXTENSION" "false" }}
+{{- end }}
 {{- range $variable, $text := dict
   "JVMFLAGS" $values.jvmFlags "ZK_4LW_WHITELIST" $values.fourlwCommandsWhitelist "ZK_LOG_LEVEL" $values.logLevel
   "ZK_DATA_LOG_DIR" $values.dataLogDir "ZK_STOP_DELAY" $values.stopDelay }}

@@ -1,6 +1,7 @@
 # A template for a custom image, based on Debian or Ubuntu, with Java, ZooKeeper and the zk-entrypoint single executable.
 # Build it from the repository root:
 #   npm run build:binary && cp -RL "$(scripts/fetch-zookeeper)" build/zookeeper
+#   scripts/build-extension build/zookeeper
 #   docker build -f image/own/Dockerfile -t registry.example/zookeeper build
 ARG BASE=docker.io/library/debian:trixie-slim
 FROM ${BASE}

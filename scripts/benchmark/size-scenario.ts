@@ -153,12 +153,13 @@ function countSnapshotTransfers(member: LocalMember): number {
 
 /**
  * Reads from a leader's log how long its election took (Leader.lead), and how long it then needed for the snapshot
- * that it writes before it accepts followers (ZooKeeperServer.loadData).
+ * that it writes before it accepts followers (ZooKeeperServer.loadData). With the extension, it may write none.
  */
 function readTakeoverTimes(leader: LocalMember): { electionMs: number; snapshotMs: number } {
   const lastTerm = leader.readLog().split('LEADING - LEADER ELECTION TOOK - ').at(-1) ?? '';
-  const [, electionMs, snapshotMs] = /^(\d+).*?Snapshot taken in (\d+) ms/s.exec(lastTerm) ?? [];
-  if (snapshotMs === undefined)
+  const pattern = /^(\d+).*?(?:Snapshot taken in (\d+) ms|Leading without a new snapshot)/s;
+  const [, electionMs, snapshotMs = 0] = pattern.exec(lastTerm) ?? [];
+  if (electionMs === undefined)
     throw new Error('the log of the new leader does not report its election and snapshot');
   return { electionMs: Number(electionMs), snapshotMs: Number(snapshotMs) };
 }

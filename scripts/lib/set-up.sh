@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Prepares a fresh clone: installs the npm packages, builds the program, and downloads Java and ZooKeeper. Steps that
-# are up to date are skipped. `set_up` exports ZK_HOME and JAVA_HOME, and puts a Node.js that can run TypeScript on
-# PATH. Source this file.
+# Prepares a fresh clone: installs the npm packages, builds the program, downloads Java and ZooKeeper, and compiles the
+# extension. Steps that are up to date are skipped. `set_up` exports ZK_HOME and JAVA_HOME, and puts a Node.js that can
+# run TypeScript on PATH. Source this file.
 
 # shellcheck source=scripts/lib/common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -15,6 +15,7 @@ set_up() { # [RELEASE]
   JAVA_HOME=$(scripts/fetch-java)
   ZK_HOME=$(scripts/fetch-zookeeper --release "${1:-$default_release}")
   export JAVA_HOME ZK_HOME
+  scripts/build-extension "$ZK_HOME"
 }
 
 install_packages() {

@@ -16,6 +16,7 @@ export interface Flags extends RandomRun {
     readonly membership: 'static' | 'dynamic';
     readonly build: string | undefined;
   };
+  readonly isMixed: boolean;
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
   /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
@@ -23,9 +24,9 @@ export interface Flags extends RandomRun {
 }
 
 export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 3|5] [--release R] [--only KINDS]
-                         [--znodes N]
+                         [--znodes N] [--mixed]
        npm run torture -- --leaders [--faults N] [--seed N]
-       npm run torture -- --elastic [--faults N] [--seed N]
+       npm run torture -- --elastic [--faults N] [--seed N] [--mixed]
        npm run torture -- --healthy [--release R [--other R]]
        npm run torture -- --operator [--commands N] [--seed N] [--membership M] [--only ACTIONS] [--build PATH]
        npm run torture -- --self-test
@@ -42,6 +43,7 @@ machine does not support are skipped and listed.
   --other R      the ZooKeeper version for upgrades and downgrades (default: 3.8.0)
   --only K[,K]   inject only these kinds of fault, for example "volume full,data damaged"
   --znodes N     start with N generated znodes, and with the default JVM flags and initLimit (N from 1000 to 1000000)
+  --mixed        run the members with an even id without the Java extension
   --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
                  the chart torture.svg is no longer produced
   --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
@@ -94,6 +96,7 @@ export function readFlags(args: string[]): Flags | string {
       members,
       release: values.release ?? '3.9',
       mode,
+      isMixed: values.mixed ?? false,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
@@ -113,6 +116,7 @@ const OPTIONS = {
   other: { type: 'string' },
   only: { type: 'string' },
   znodes: { type: 'string' },
+  mixed: { type: 'boolean' },
   out: { type: 'string' },
   docs: { type: 'boolean' },
   leaders: { type: 'boolean' },

@@ -4,6 +4,7 @@ import { ENTRYPOINT_PATH } from './installation.ts';
 import { runOperator } from './operator/run.ts';
 import { healthyPlans } from './plan/healthy.ts';
 import { printHarnessError, printOutcome, printViolations, writeReportFiles } from './report/print.ts';
+import { formatSyncCounts } from './report/syncs.ts';
 import { elasticTorture, torture } from './run.ts';
 import { runSelfTest } from './self-test.ts';
 
@@ -25,7 +26,7 @@ process.exitCode = await run(flags).catch((error: unknown) =>
 );
 
 async function run(options: Flags): Promise<number> {
-  const common = { seed: options.seed, program: ENTRYPOINT_PATH, print };
+  const common = { seed: options.seed, program: ENTRYPOINT_PATH, print, isMixed: options.isMixed };
   if (options.mode === 'self-test') return runSelfTest(common);
   if (options.operator !== undefined) {
     const program = resolve(options.operator.build ?? ENTRYPOINT_PATH);
@@ -45,11 +46,18 @@ async function run(options: Flags): Promise<number> {
   return 0;
 }
 
-async function runElastic({ faults, seed }: Flags): Promise<number> {
-  const outcome = await elasticTorture({ faults: Number(faults), seed, program: ENTRYPOINT_PATH, print });
+async function runElastic({ faults, seed, isMixed }: Flags): Promise<number> {
+  const outcome = await elasticTorture({
+    faults: Number(faults),
+    seed,
+    program: ENTRYPOINT_PATH,
+    print,
+    isMixed,
+  });
   const { changes, acknowledged, violations } = outcome;
   print(
     `seed ${seed}: ${outcome.faults} faults in ${changes} membership changes, ${acknowledged} acknowledged writes, ${violations.length} violations`,
   );
+  print(formatSyncCounts(outcome.syncs));
   return violations.length === 0 ? 0 : printViolations(outcome, print);
 }

@@ -19,6 +19,8 @@ interface RunOptions extends ReportOptions {
   readonly seed: number;
   /** The program under test: `bin/zk-entrypoint`, or a deliberately broken wrapper from `broken/`. */
   readonly program: string;
+  /** True if the members with an even id run without the Java extension. */
+  readonly isMixed?: boolean;
 }
 
 /** A run whose faults are drawn from the seed. */
@@ -109,7 +111,10 @@ export function elasticTorture(
 }
 
 /** Detects which faults this machine supports, and creates the network for the members. */
-function setUp(workspace: Workspace, { members, program }: { members: number; program: string }) {
+function setUp(
+  workspace: Workspace,
+  { members, program, isMixed = false }: RunOptions & { members: number },
+) {
   const { directory, runId } = workspace;
   const installation = readInstallation();
   const missing = findMissingCapabilities(workspace);
@@ -127,6 +132,7 @@ function setUp(workspace: Workspace, { members, program }: { members: number; pr
     members,
     hasMountedVolumes: !missing.has('volume'),
     program,
+    isMixed,
   };
   return { environment, unsupported: findUnsupportedFaults(missing) };
 }

@@ -4,7 +4,13 @@ import { dirname, join } from 'node:path';
 import { is } from 'valibot';
 import { listConfigVoterIds } from '../config/ensemble/dynamic-config.ts';
 import { detectDefaultDirectories } from '../config/io/default-directories.ts';
-import { findDistribution, findFile, findJava, readJavaRelease } from '../config/io/installation.ts';
+import {
+  findDistribution,
+  findExtension,
+  findFile,
+  findJava,
+  readJavaRelease,
+} from '../config/io/installation.ts';
 import type { Machine } from '../config/machine.ts';
 import { readMemoryLimits } from '../platform/cgroup.ts';
 import { detectPlatform } from '../platform/detect-platform.ts';
@@ -69,6 +75,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
     countCommittedVoters,
     findDomain,
     findDistribution,
+    findExtension,
     findFile,
     // The TLS module is loaded on demand, because few configurations use TLS and node:tls is slow to load.
     inspectTlsStore: async (options) => (await loadTlsKeyStores()).inspectTlsStore(options),

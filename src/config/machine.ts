@@ -3,6 +3,7 @@ import type { Platform } from '../util/mounts.ts';
 import type { MemoryLimits } from '../util/resources.ts';
 import type { Distribution } from '../zookeeper/distribution.ts';
 import type { DirectoryInspector } from './compat/detect.ts';
+import type { ExtensionChoice } from './render/plan-input.ts';
 import type {
   ConvertedTlsDirectory,
   TlsDirectory,
@@ -47,6 +48,8 @@ export interface Machine {
   readJavaRelease?(javaPath: string): string | undefined;
   /** Returns the output of `java ARGS -version`, or undefined if Java cannot be run. */
   runJava?(javaPath: string, args: readonly string[]): Promise<string | undefined>;
+  /** Looks for the Java extension that was compiled for this installation. */
+  findExtension?(distribution: Distribution): ExtensionChoice;
   /** Inspects the directories in which other ZooKeeper images, such as Bitnami's, keep their data. */
   readonly otherImageDirectoryInspector?: DirectoryInspector;
   /** Returns directories that replace the built-in defaults on this machine, by variable name (such as ZK_DATA_DIR). */

@@ -4,6 +4,7 @@ import type { CertificateExpiry } from '../util/certificate.ts';
 import { setUsesDockerAdvice } from '../util/platform-advice.ts';
 import { checkUnusedServerLists } from './compat/server-lists.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
+import { chooseExtension, createExtensionFinding } from './extension.ts';
 import { resolveHeapSize } from './heap-size.ts';
 import { shouldRequestHugePages } from './huge-pages.ts';
 import { dropRejectedKafkaFlags } from './kafka-jvm-flags.ts';
@@ -108,7 +109,9 @@ export async function resolveConfig(
   // Build the zoo.cfg entries.
   const isInitLimitSet = (origins.get('initLimitTicks')?.kind ?? 'default') !== 'default';
   const flags = listJvmArguments({ ...jvmInput, settings }).map(({ argument }) => argument);
+  const extension = chooseExtension(machine, { settings, ensemble, distribution, flags }, jvm.java);
   const renderInput = {
+    extension,
     settings,
     ensemble,
     distribution,
@@ -145,6 +148,7 @@ export async function resolveConfig(
       ...serverListFindings,
       ...identity.findings,
       ...distributionChoice.findings,
+      ...(extension?.problem === undefined ? [] : [createExtensionFinding(extension.problem)]),
       ...validateSettings(validationInput),
     ]),
   );
@@ -259,5 +263,6 @@ function viewAsOtherPod(machine: Machine, hostName: string): Machine {
     findJava,
     findFile,
     ...(readJavaRelease === undefined ? {} : { readJavaRelease }),
+    ...(machine.findExtension && { findExtension: machine.findExtension }),
   };
 }

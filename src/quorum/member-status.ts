@@ -81,6 +81,8 @@ export const MemberStatusSchema = v.object({
   changes: v.optional(v.picklist(RECONFIG_READINESS)),
   /** True if this member was removed from the committed configuration but its pod is still running. */
   isRemoved: v.optional(v.boolean()),
+  /** Whether the server runs with the Java extension. Absent for a standalone server, and in older versions. */
+  extension: v.optional(v.boolean()),
   /**
    * The role that this member requests while it is not a voter in the committed configuration. Older versions
    * do not report it.

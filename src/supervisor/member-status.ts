@@ -43,6 +43,9 @@ export function buildMemberStatus(
     ...(observation.emptyVote && hasNoEnsembleData(volume) && { emptyVote: observation.emptyVote }),
     ...describeMembership(observation, reconfigAvailability),
     ...readSecuritySteps(buildZooCfgEntries(input)),
+    ...(input.extension && {
+      extension: input.extension.jar !== undefined && !observation.hasExtensionFailed,
+    }),
     ...(isRemoved ? { isRemoved } : {}),
     ...(ensemble.targetRole && !voters.includes(ensemble.myid) && { joinsAs: ensemble.targetRole }),
     ...(restoreEpoch === undefined ? {} : { restored: restoreEpoch }),

@@ -237,6 +237,7 @@ class Supervisor {
         jsonConverter:
           resolution.settings.logFormat === 'json' ? new JsonLogConverter(this.#logContext) : undefined,
         fatalErrorMonitor,
+        findingStore: resolution.findingStore,
       });
       if (jvm.pid !== undefined) {
         this.#requests.handle('confirmRestore', createConfirmationHandler(member));

@@ -35,6 +35,11 @@ export function getTestJavaHome(): string {
   return runProjectScript('fetch-java', '--print');
 }
 
+/** Compiles the Java extension for the ZooKeeper under test, unless it is up to date. */
+export function buildTestExtension(): void {
+  runProjectScript('build-extension', getTestZooKeeperHome());
+}
+
 /** Returns a function that builds the command to start a member as plain ZooKeeper, without zk-entrypoint. */
 export function createPlainZooKeeperLaunch(): Launcher {
   return createPlainLauncher({ zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() });

@@ -53,6 +53,8 @@ export function buildStandaloneEnv(
     ZK_REPLICAS: '1',
     POD_NAME: 'zk-0',
     ZK_HOME: createFakeDistribution(directory),
+    // The fake distribution has no Java extension, and an ensemble member would report that.
+    ZK_EXTENSION: 'false',
     ZK_DATA_DIR: join(directory, 'data'),
     ZK_DATA_LOG_DIR: join(directory, 'datalog'),
     ZK_CONF_DIR: join(directory, 'conf'),

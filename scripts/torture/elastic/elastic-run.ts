@@ -3,6 +3,7 @@ import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts'
 import type { Violation } from '../checker/violation.ts';
 import { getFault } from '../faults/all.ts';
 import { createSeededRandom, pickRandom, type RandomGenerator } from '../plan/random.ts';
+import { countSyncs, type SyncCounts } from '../report/syncs.ts';
 import { TestCluster, waitUntil } from '../runner/cluster.ts';
 import type { ClusterMember, RunEnvironment } from '../runner/cluster-member.ts';
 import { verifyMembers } from '../runner/verify-members.ts';
@@ -55,6 +56,7 @@ interface ElasticRunResult {
   readonly faults: number;
   readonly changes: number;
   readonly acknowledged: number;
+  readonly syncs: SyncCounts;
   readonly violations: readonly Violation[];
 }
 
@@ -95,6 +97,7 @@ export class ElasticRun {
       faults: this.#faultCount,
       changes: this.#resizeCount,
       acknowledged: acknowledgedCount,
+      syncs: countSyncs(cluster.members),
       violations: this.#violations,
     };
   }

@@ -2,6 +2,7 @@ import type { InjectedFault } from '../checker/check-exits.ts';
 import type { Violation } from '../checker/violation.ts';
 import type { ContainerExit } from '../kubelet/container-exit.ts';
 import type { WipedVolume } from '../runner/defects.ts';
+import type { SyncCounts } from './syncs.ts';
 
 /** The result of a torture run. */
 export interface TortureResult {
@@ -10,6 +11,7 @@ export interface TortureResult {
   readonly exits: readonly ContainerExit[];
   /** The volumes that were wiped because a known ZooKeeper bug had corrupted them. */
   readonly wipedVolumes: readonly WipedVolume[];
+  readonly syncs: SyncCounts;
   /** The start time of the run, in milliseconds since the Unix epoch. */
   readonly fromMs: number;
   /** The end time of the run, in milliseconds since the Unix epoch. */

@@ -4,6 +4,7 @@ import type { Flags } from '../flags.ts';
 import type { ReportOptions } from '../machine/workspace.ts';
 import type { ZooKeeperDefect } from '../runner/defects.ts';
 import type { TortureResult } from './outcome.ts';
+import { formatSyncCounts } from './syncs.ts';
 import { formatFaultTable } from './table.ts';
 
 type PrintOptions = Flags & Pick<ReportOptions, 'print'>;
@@ -33,6 +34,7 @@ export function writeReportFiles(outcome: TortureResult, flags: PrintOptions): v
     injectedFaults,
     exits,
     wipedVolumes,
+    syncs: outcome.syncs,
   };
   mkdirSync(out, { recursive: true });
   writeFileSync(join(out, 'table.md'), `${formatFaultTable(outcome)}\n\n${formatSummary(outcome, flags)}\n`);
@@ -74,6 +76,7 @@ function formatRepeatCommand({
   release,
   only,
   znodes,
+  isMixed,
   operator,
 }: Flags): string {
   const { commands, membership, build } = operator ?? {};
@@ -87,7 +90,7 @@ function formatRepeatCommand({
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
-  return `to repeat this run: npm run torture -- ${modeFlags} --seed ${seed} --release ${release}`;
+  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''} --seed ${seed} --release ${release}`;
 }
 
 const readZooKeeperVersion = () => basename(process.env['ZK_HOME'] ?? '');
@@ -106,6 +109,7 @@ function formatSummary(outcome: TortureResult, { seed, members }: Flags): string
   return [
     `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}: ${faults.length} faults in ${minutesText} minutes,`,
     `${formatCount(exits.length)} container exits, ${formatCount(writes.acknowledged)} acknowledged writes, ${formatCount(writes.unknown)} writes without a response.`,
+    formatSyncCounts(outcome.syncs),
     `Violations: ${violations.length}.${describeDefects(outcome)}`,
   ].join('\n');
 }

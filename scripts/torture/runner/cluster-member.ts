@@ -35,6 +35,8 @@ export interface RunEnvironment {
   readonly previousProgram?: string | undefined;
   /** The data that every volume has before the first startup. */
   readonly preloadedData?: PreloadedData | undefined;
+  /** True if the members with an even id run without the Java extension. */
+  readonly isMixed?: boolean;
   onExit(exit: ContainerExit): void;
 }
 
@@ -51,6 +53,8 @@ const MEMBER_ENV = {
   ZK_REPAIR: 'quorum',
   ZK_EXTRA_CONFIG: 'preAllocSize=64',
   JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
+  // Let a leader omit its snapshot even with little data, so that every run tests that.
+  SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0',
 };
 
 /**
@@ -185,6 +189,7 @@ export class ClusterMember extends PipedMember {
       ...(existsSync(hangingVolumeLibraryPath)
         ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
         : {}),
+      ...(this.#environment.isMixed && this.id % 2 === 0 ? { ZK_EXTENSION: 'false' } : {}),
       POD_NAME: this.name,
       POD_UID: `${this.name} ${this.#podGeneration}`,
       ZK_CLIENT_ADDRESS: bindAddress,

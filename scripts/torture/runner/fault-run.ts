@@ -10,6 +10,7 @@ import type { Workspace } from '../machine/workspace.ts';
 import type { FaultRound } from '../plan/plan.ts';
 import { createSeededRandom } from '../plan/random.ts';
 import type { TortureResult } from '../report/outcome.ts';
+import { countSyncs } from '../report/syncs.ts';
 import { COUNTER_PATH } from '../workload/client.ts';
 import type { WriteHistory } from '../workload/history.ts';
 import { WORKLOAD_ROOT_PATH, type Workload } from '../workload/workload.ts';
@@ -197,6 +198,7 @@ export class FaultRun {
       faults: this.#injectedFaults,
       exits: cluster.exits,
       wipedVolumes: cluster.wipedVolumes,
+      syncs: countSyncs(cluster.members),
       fromMs: this.#startedAtMs,
       toMs: Date.now(),
       writes: {

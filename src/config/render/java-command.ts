@@ -3,6 +3,7 @@ import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
 import { formatBytes } from '../settings/types/numbers.ts';
+import { getUserValue } from './entry.ts';
 import type { PlanInput } from './plan-input.ts';
 import { getServerConfigPath } from './zoo-cfg.ts';
 
@@ -13,6 +14,8 @@ export interface JavaCommand {
 }
 
 const MAIN_CLASS = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
+/** The main class of the Java extension. It takes ZooKeeper's main class as its first argument, to fall back on. */
+const EXTENSION_MAIN_CLASS = 'zkentrypoint.QuorumPeerMain';
 
 /**
  * Builds the Java command that starts ZooKeeper. It differs from `zkServer.sh start-foreground` in these ways:
@@ -31,6 +34,9 @@ export function buildJavaCommand(
 ): JavaCommand {
   const { settings, distribution, heapBytes, java } = input;
   const heap = formatBytes(heapBytes);
+  const extensionJar = input.extension?.jar;
+  const keepsSizeFactor =
+    extensionJar !== undefined && getUserValue('snapshotSizeFactor', input) !== undefined;
   return {
     file: java,
     args: [
@@ -41,13 +47,16 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
+      ...(keepsSizeFactor ? ['-Dzkentrypoint.keepSizeFactor=true'] : []),
       '-cp',
-      distribution.jars.join(':'),
+      // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.
+      [...distribution.jars, ...(extensionJar === undefined ? [] : [extensionJar])].join(':'),
       `-Xmx${heap}`,
       `-Xms${heap}`,
       ...getSaslJvmFlags(settings),
       ...settings.serverJvmFlags,
       ...settings.jvmFlags,
+      ...(extensionJar === undefined ? [] : [EXTENSION_MAIN_CLASS]),
       MAIN_CLASS,
       getServerConfigPath(input),
     ],

@@ -4,6 +4,12 @@ import type { Ensemble } from '../ensemble/member.ts';
 import type { StartMode } from '../ensemble/start-mode.ts';
 import type { Settings } from '../settings/table.ts';
 
+/** The jar of the Java extension, or the `problem` that keeps it from being used. Neither is set if it is turned off. */
+export interface ExtensionChoice {
+  readonly jar?: string;
+  readonly problem?: string;
+}
+
 /** The input from which the configuration files and the Java command are rendered. Rendering itself does no I/O. */
 export interface PlanInput {
   readonly settings: Settings;
@@ -26,6 +32,7 @@ export interface PlanInput {
   readonly java: string;
   /** The path of the class data sharing (CDS) archive, which shortens JVM startup, if there is one. */
   readonly classArchive?: string | undefined;
+  readonly extension?: ExtensionChoice | undefined;
   /**
    * Says whether the server bootstraps, joins or resumes an ensemble with dynamic membership. If this field is
    * undefined, as in the `render` command, the files are rendered for a new ensemble.

@@ -38,6 +38,13 @@ export const jvmCodes = {
       'zkServer.sh adds `CLASSPATH` to the class path of the server, but zk-entrypoint uses only the jars in `ZK_HOME` and its lib/ directory.',
     fix: 'Copy or mount the additional jars into the lib/ directory of `ZK_HOME`, and unset `CLASSPATH`.',
   },
+  'ZK-DISTRIBUTION-012': {
+    severity: 'note',
+    title: 'ZooKeeper runs without the Java extension',
+    cause:
+      'The extension is missing, was compiled for another build of ZooKeeper, or was not tested with this version. The data is as safe as with it. With much data, however, a leader change stops writes for longer, and a restarted member needs a full snapshot.',
+    fix: "Use the zk-entrypoint image. For your own installation of ZooKeeper 3.8 or 3.9, run `scripts/build-extension ZK_HOME` in a clone of zk-entrypoint's repository. Set `ZK_EXTENSION=false` to run without the extension and without this note.",
+  },
   'ZK-JVM-003': {
     severity: 'error',
     title: 'The JVM flags contain an argument that is not a JVM option',

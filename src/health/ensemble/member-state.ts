@@ -101,6 +101,8 @@ export interface MemberState extends MemberTarget, ObservedState {
   /** How the member's data compares with the others'. Undefined if it is the only member or is not serving. */
   readonly data?: DataVerdict | undefined;
   readonly details: MemberDetails | undefined;
+  /** Whether the server runs with the Java extension, if its supervisor reports that. */
+  readonly extension?: boolean;
 }
 
 const DEFAULT_OBSERVED_STATE: ObservedState = {
@@ -148,6 +150,7 @@ export function deriveMemberState(
     },
     configuration: memberStatus?.committed?.version,
     details: report?.details,
+    ...(memberStatus?.extension !== undefined && { extension: memberStatus.extension }),
     withoutQuorumSeconds: report?.server?.withoutQuorumSeconds,
     ...DEFAULT_OBSERVED_STATE,
     ...observedState,

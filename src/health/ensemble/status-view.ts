@@ -139,6 +139,7 @@ function buildMemberEntry(member: MemberState): StatusEntry {
       Connections: member.connections,
       Version: member.version,
       Data: describeData(member),
+      Extension: member.extension === undefined ? undefined : member.extension ? 'active' : 'off',
       Probes: describeProbes(member),
       'Last zxid': member.zxid,
       'Avg latency': latencyMs && `${formatMilliseconds(latencyMs.avg)} ms`,

@@ -1,5 +1,6 @@
 import { isOtherImageSecret } from '../../config/compat/detect.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
+import { createExtensionFinding, EXTENSION_FAILURE_PATTERN } from '../../config/extension.ts';
 import { applyPlan } from '../../config/io/write-files.ts';
 import { makePlan } from '../../config/render/plan.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
@@ -17,8 +18,10 @@ import { quarantineSnapshots } from '../../storage/io/marker-files.ts';
 import { deleteHeaderlessLog } from '../../storage/io/read-data-files.ts';
 import { refreshSnapshotBytes } from '../../storage/io/snapshot-sizes.ts';
 import type { VolumeLock } from '../../storage/io/volume-lock.ts';
+import { findTrustedLogStart } from '../../storage/trusted-log.ts';
 import type { Variables } from '../../util/input.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
+import { formatZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
 import type { MemberState } from '../member-state.ts';
@@ -138,6 +141,7 @@ interface LaunchOptions {
   /** Converts the JVM's output to JSON. It is defined only with ZK_LOG_FORMAT=json. */
   readonly jsonConverter: JsonLogConverter | undefined;
   readonly fatalErrorMonitor: FatalErrorMonitor;
+  readonly findingStore: FindingStore;
 }
 
 /** Starts the JVM, and begins to watch it for fatal errors. */
@@ -148,13 +152,30 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   fatalErrorMonitor.watchErrorLog();
   const lockDescriptors = lock.descriptors;
   return startJvm({
-    command: plan.java,
+    command: { ...plan.java, args: [...buildTrustedLogFlags(context.state), ...plan.java.args] },
     env: buildJvmEnvironment(variables),
     inheritedDescriptors: lockDescriptors,
     outputForwarder,
     jsonConverter,
-    onStderr: (text) => fatalErrorMonitor.handleStderr(text),
+    onStderr(text) {
+      fatalErrorMonitor.handleStderr(text);
+      reportExtensionFailure(fatalErrorMonitor.stderrTail, context.state, options.findingStore);
+    },
   });
+}
+
+/** Tells the Java extension which part of the existing transaction logs is known to have no gap. */
+function buildTrustedLogFlags({ member, volume }: MemberState): string[] {
+  const zxid = findTrustedLogStart(volume.contents, volume.stateData);
+  if (zxid === undefined || member.config.input.extension?.jar === undefined) return [];
+  return [`-Dzkentrypoint.logTrustedFrom=${formatZxid(zxid)}`];
+}
+
+function reportExtensionFailure(stderr: string, state: MemberState, findingStore: FindingStore): void {
+  const [, error] = EXTENSION_FAILURE_PATTERN.exec(stderr) ?? [];
+  if (error === undefined || state.observation.hasExtensionFailed) return;
+  state.updateObservation({ hasExtensionFailed: true });
+  findingStore.report([createExtensionFinding(`Java could not load it (${error})`)]);
 }
 
 /** Formats the log line that announces the start of the server. */

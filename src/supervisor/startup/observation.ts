@@ -78,6 +78,8 @@ export interface Observation {
    * member has decided how to start (bootstrap, resume, join or static list).
    */
   readonly desiredEnsemble?: Ensemble | undefined;
+  /** True if the JVM could not load the Java extension, and has started ZooKeeper without it. */
+  readonly hasExtensionFailed?: boolean;
 }
 
 /**

@@ -50,6 +50,18 @@ describe.skipIf(!canRunContainers)(
       ]);
     });
 
+    it('a member of an ensemble would run with the Java extension', async () => {
+      const { stdout } = await pod.exec(
+        'env',
+        'ZK_REPLICAS=3',
+        'zk-entrypoint',
+        'render',
+        '--hostname',
+        'zk-0',
+      );
+      expect(stdout).toContain('zkentrypoint.QuorumPeerMain');
+    });
+
     /** Lists the processes in the container, except for `ps` itself. */
     async function listProcesses(): Promise<string[]> {
       const { stdout } = await pod.exec('ps', '-eo', 'stat=,comm=');

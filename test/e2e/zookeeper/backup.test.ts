@@ -144,7 +144,11 @@ describe('backup and manual restore', () => {
 
 describe('backup and restore safeguards in a three-member ensemble', () => {
   it('`backup --since` is refused on a member whose transaction logs have a gap because it caught up from a snapshot', async () => {
-    const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+    // With the extension, the member would catch up from the leader's log.
+    const ensemble = await startMembers({
+      size: 3,
+      launch: createEntrypointLaunch({ ZK_EXTENSION: 'false' }),
+    });
     onTestFinished(() => ensemble.close());
     const oldLeader = await ensemble.leader();
     const others = ensemble.members.filter((member) => member !== oldLeader);

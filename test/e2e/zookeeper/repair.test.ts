@@ -191,7 +191,9 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
   () => {
     let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
     beforeAll(async () => {
-      ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch({ ZK_REPAIR: 'quorum' }) });
+      // With the extension, the member would catch up from the leader's log.
+      const launch = createEntrypointLaunch({ ZK_REPAIR: 'quorum', ZK_EXTENSION: 'false' });
+      ensemble = await startMembers({ size: 3, launch });
     });
     afterAll(() => ensemble?.close());
     beforeEach(() => clearQuarantine(ensemble.members));

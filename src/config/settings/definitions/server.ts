@@ -50,6 +50,11 @@ export const jvmSettings = {
     merge: mergeJvmFlags,
     secret: true,
   }),
+  extension: defineSetting('ZK_EXTENSION', booleanType, true, {
+    description:
+      'Whether members of an ensemble run ZooKeeper 3.8 or 3.9 with the Java extension, which shortens leader changes and restarts. With `false`, a new leader writes a snapshot before it serves, and a follower that is far behind always receives a full snapshot.',
+    goesTo: 'java command',
+  }),
   home: defineSetting('ZK_HOME', absolutePath, '/opt/zookeeper', {
     description:
       'The ZooKeeper installation directory, which contains lib/ and bin/. If the default directory does not exist, zk-entrypoint finds the installation by searching PATH for zkServer.sh.',

@@ -2,6 +2,7 @@
  * These tests show why zk-entrypoint sets snapshotSizeFactor=-1, which stops a leader from syncing followers from its
  * on-disk log. Checking the log for gaps at startup would not be enough. A running server that receives a snapshot
  * (SNAP sync) keeps writing to its open log file, so the gap appears later (Learner.syncWithLeader).
+ * They run without the extension, which log-gap-extension.test.ts covers.
  */
 import { afterEach, describe, expect, it } from 'vitest';
 import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
@@ -51,7 +52,7 @@ async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void
 async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: string): Promise<number> {
   const created = await createLocalEnsemble({
     size: 3,
-    launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extraConfig }),
+    launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extraConfig, ZK_EXTENSION: 'false' }),
   });
   ensemble = created;
   const [first, second, third] = created.members;
@@ -95,7 +96,7 @@ async function countLostWrites(absence: 'frozen' | 'restarted', extraConfig: str
 describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
   'a leader with a gap in its transaction log, left by an earlier snapshot sync',
   () => {
-    it('with the default settings of zk-entrypoint, a follower that syncs from this leader receives every write', async () => {
+    it('with snapshotSizeFactor=-1, a follower that syncs from this leader receives every write', async () => {
       expect(await countLostWrites('frozen', '')).toBe(0);
     });
 

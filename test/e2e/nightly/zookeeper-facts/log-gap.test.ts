@@ -7,7 +7,11 @@ import { cutPower, openMemberSession, stop } from '../../../../scripts/lib/local
 import { findMissingWrites } from '../../../../scripts/lib/local-ensemble/writer.ts';
 import { interpretSrvrResult } from '../../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-client.ts';
-import { createEntrypointLaunch, getTestZooKeeperHome } from '../../../support/real-members.ts';
+import {
+  buildTestExtension,
+  createEntrypointLaunch,
+  getTestZooKeeperHome,
+} from '../../../support/real-members.ts';
 
 const SERVING = { timeoutMs: 60_000 };
 /**
@@ -65,10 +69,10 @@ async function zxid({ host, port }: LocalMember): Promise<string | undefined> {
  * Makes a member with a gap in its transaction log the leader, and lets the fifth member sync from it. Returns the
  * acknowledged writes that are then missing on the fifth member.
  */
-async function missingAfterwards(extra: string): Promise<number[]> {
+async function missingAfterwards(env: Readonly<Record<string, string>>): Promise<number[]> {
   ensemble = await createLocalEnsemble({
     size: 5,
-    launch: createEntrypointLaunch({ ZK_EXTRA_CONFIG: extra }),
+    launch: createEntrypointLaunch(env),
   });
   const five = ensemble.members as unknown as Five;
   const [one, two, three, four, last] = five;
@@ -120,11 +124,15 @@ async function missingAfterwards(extra: string): Promise<number[]> {
 // These tests skip ZooKeeper 3.4, whose leader never syncs a follower from the on-disk transaction log.
 describe.skipIf(getTestZooKeeperHome().includes('3.4'))('a leader with a gap in its transaction log', () => {
   it('with the default settings of zk-entrypoint, a member that syncs from this leader after an outage receives every write that it missed', async () => {
-    expect(await missingAfterwards(SMALL_LOGS)).toEqual([]);
+    buildTestExtension();
+    expect(await missingAfterwards({ ZK_EXTRA_CONFIG: SMALL_LOGS })).toEqual([]);
   });
 
-  it('negative control: with ZooKeeper’s default snapshotSizeFactor, a member that syncs from this leader misses the writes in the gap (ZOOKEEPER-2846)', async () => {
-    const missing = await missingAfterwards(`${SMALL_LOGS}\nsnapshotSizeFactor=0.33`);
+  it('negative control: without the extension and with ZooKeeper’s default snapshotSizeFactor, a member that syncs from this leader misses the writes in the gap (ZOOKEEPER-2846)', async () => {
+    const missing = await missingAfterwards({
+      ZK_EXTRA_CONFIG: `${SMALL_LOGS}\nsnapshotSizeFactor=0.33`,
+      ZK_EXTENSION: 'false',
+    });
     expect(missing.length).toBeGreaterThan(CHANGES - 10);
   });
 });

@@ -1,0 +1,39 @@
+package zkentrypoint;
+
+import java.lang.reflect.InvocationTargetException;
+import java.util.Arrays;
+
+/**
+ * Starts ZooKeeper with the extension, or without it if the extension cannot be loaded.
+ *
+ * <p>The first argument names ZooKeeper's own main class, and the others are passed on. With that argument and the name of this
+ * class, {@code pgrep -f}, {@code jps} and {@code jcmd QuorumPeerMain} find the server as usual. This class refers to no other
+ * class of the extension or of ZooKeeper directly, so it always links.
+ */
+public final class QuorumPeerMain {
+  private static final String[] CLASSES = {
+    "ExtendedServer", "ExtendedServer$Peer", "ExtendedServer$LeaderServer", "TrackedDatabase", "ContinuousLog"
+  };
+
+  private QuorumPeerMain() {}
+
+  public static void main(String[] args) throws Throwable {
+    String mainClass = "zkentrypoint.ExtendedServer";
+    try {
+      for (String name : CLASSES) {
+        // Listing the methods makes the JVM link the class now, before the server starts.
+        Class.forName("zkentrypoint.".concat(name)).getDeclaredMethods();
+      }
+    } catch (ClassNotFoundException | LinkageError error) {
+      // The supervisor looks for this line (src/config/extension.ts).
+      System.err.println("the zk-entrypoint extension was not loaded: " + error);
+      mainClass = args[0];
+    }
+    Object serverArgs = Arrays.copyOfRange(args, 1, args.length);
+    try {
+      Class.forName(mainClass).getMethod("main", String[].class).invoke(null, serverArgs);
+    } catch (InvocationTargetException error) {
+      throw error.getCause();
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package zkentrypoint;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.jute.Record;
+import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.TxnLogProposalIterator;
+import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.persistence.SnapshotInfo;
+import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
+import org.apache.zookeeper.server.persistence.Util;
+import org.apache.zookeeper.server.quorum.Leader.Proposal;
+import org.apache.zookeeper.server.util.ZxidUtils;
+import org.apache.zookeeper.txn.TxnDigest;
+import org.apache.zookeeper.txn.TxnHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A database that remembers the order in which it applied transactions, and can therefore tell whether its transaction log has
+ * a gap. docs/design.md explains why these rules are sufficient.
+ */
+final class TrackedDatabase extends ZKDatabase {
+  private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
+  private static final long UNKNOWN = -1;
+  private static final long NOTHING = Long.MAX_VALUE;
+  /** True if the user has set snapshotSizeFactor. Otherwise it is the -1 that keeps ZooKeeper safe without this class. */
+  private static final boolean KEEPS_SIZE_FACTOR = Boolean.getBoolean("zkentrypoint.keepSizeFactor");
+  /** With less data, a leader still writes its snapshot, which is quicker than checking the log. Tests set this to 0. */
+  private static final long SMALL_DATA_BYTES = Long.getLong("zkentrypoint.smallDataBytes", 1 << 20);
+  /** ZooKeeper pads each log file to 64 MiB, so this much log may be nearly empty. */
+  private static final long LOG_ALLOWANCE_BYTES = 128 << 20;
+
+  /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
+  private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
+  /** The zxid of the last transaction that was applied, or of the snapshot if none was applied since. */
+  private volatile long lastApplied = UNKNOWN;
+  /** Maps the first transaction of each epoch to the zxid that was applied before it. */
+  private final Map<Long, Long> predecessors = new ConcurrentHashMap<>();
+  /** The number of transactions that were replayed after the newest snapshot. */
+  private volatile int replayedCount;
+
+  TrackedDatabase(FileTxnSnapLog files) {
+    super(files);
+    if (!KEEPS_SIZE_FACTOR) setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
+    LOG.info("The zk-entrypoint extension is active");
+  }
+
+  /** Every SNAP and TRUNC sync starts here. Both apply transactions without logging them (Learner.syncWithLeader). */
+  @Override
+  public void clear() {
+    trustedFrom = NOTHING;
+    lastApplied = UNKNOWN;
+    predecessors.clear();
+    replayedCount = 0;
+    super.clear();
+  }
+
+  @Override
+  public long loadDataBase() throws IOException {
+    long zxid = super.loadDataBase();
+    lastApplied = zxid;
+    if (trustedFrom == UNKNOWN) trustedFrom = zxid;
+    // Without a snapshot, even a DIFF sync does not log (ZooKeeperServer.shouldForceWriteInitialSnapshotAfterLeaderElection).
+    if (snapLog.getLastSnapshotInfo() == null) trustedFrom = NOTHING;
+    return zxid;
+  }
+
+  /** A SNAP sync tells the zxid of the received snapshot here. */
+  @Override
+  public void setlastProcessedZxid(long zxid) {
+    if (lastApplied == UNKNOWN) lastApplied = zxid;
+    super.setlastProcessedZxid(zxid);
+  }
+
+  /** Called for each transaction that is applied, unless it is replayed from the log. */
+  @Override
+  public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
+    recordApplied(header.getZxid());
+    return super.processTxn(header, txn, digest);
+  }
+
+  /** Called for each transaction that is replayed, and for the others except during some syncs. */
+  @Override
+  public void addCommittedProposal(Request request) {
+    if (isInitialized()) {
+      if (trustedFrom == NOTHING) trustedFrom = request.zxid;
+    } else {
+      SnapshotInfo snapshot = snapLog.getLastSnapshotInfo();
+      if (lastApplied == UNKNOWN && snapshot != null) lastApplied = snapshot.zxid;
+      replayedCount++;
+    }
+    recordApplied(request.zxid);
+    super.addCommittedProposal(request);
+  }
+
+  private void recordApplied(long zxid) {
+    if (zxid <= lastApplied) return;
+    if (ZxidUtils.getCounterFromZxid(zxid) == 1) predecessors.put(zxid, lastApplied);
+    lastApplied = zxid;
+  }
+
+  @Override
+  public long calculateTxnLogSizeLimit() {
+    long limit = super.calculateTxnLogSizeLimit();
+    return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, LOG_ALLOWANCE_BYTES);
+  }
+
+  /**
+   * Returns the logged transactions from the learner's last zxid to the start of the in-memory commit log. If the result is empty
+   * or ends earlier, LearnerHandler.syncFollower discards it and sends a snapshot.
+   */
+  @Override
+  public Iterator<Proposal> getProposalsFromTxnLog(long learnerZxid, long sizeLimit) {
+    long end = getminCommittedLog();
+    if (learnerZxid >= trustedFrom && learnerZxid < end) {
+      try {
+        TxnIterator log = snapLog.readTxnLog(learnerZxid, false);
+        if (seek(log, learnerZxid, sizeLimit)) {
+          // The leader queues the whole DIFF in its heap, and the learner does too.
+          return new TxnLogProposalIterator(new ContinuousLog(log, predecessors, end, Runtime.getRuntime().maxMemory() / 16));
+        }
+        log.close();
+      } catch (IOException error) {
+        LOG.warn("The transaction log cannot be read", error);
+      }
+    }
+    LOG.info("Using a snapshot, because 0x{} is not in the usable part of the transaction log", Long.toHexString(learnerZxid));
+    return TxnLogProposalIterator.EMPTY_ITERATOR;
+  }
+
+  /**
+   * Advances to exactly the learner's last transaction. ZooKeeper would also accept the start of an epoch or a zxid between two
+   * transactions, but neither shows that the learner has the same history.
+   */
+  private static boolean seek(TxnIterator log, long zxid, long sizeLimit) throws IOException {
+    if (sizeLimit > 0 && log.getStorageSize() > sizeLimit) return false;
+    while (log.getHeader() != null && log.getHeader().getZxid() < zxid) log.next();
+    return log.getHeader() != null && log.getHeader().getZxid() == zxid;
+  }
+
+  /** Checks whether a restart would rebuild the current data from the newest snapshot and the log, so that no new one is needed. */
+  boolean canLeadWithoutSnapshot() {
+    if (!isInitialized() || getDataTree().cachedApproximateDataSize() < SMALL_DATA_BYTES) return false;
+    // A new leader deletes ephemeral znodes that have no session. No transaction records that, only its snapshot.
+    if (!getSessionWithTimeOuts().keySet().containsAll(getSessions())) return false;
+    try {
+      // The newest snapshot must be one that this JVM has loaded or written completely.
+      SnapshotInfo snapshot = snapLog.getLastSnapshotInfo();
+      File file = snapLog.findMostRecentSnapshot();
+      if (snapshot == null || file == null || Util.getZxidFromName(file.getName(), "snapshot") != snapshot.zxid) return false;
+      if (getTxnSize() > file.length() + LOG_ALLOWANCE_BYTES || !isLoggedAfter(snapshot.zxid)) return false;
+      LOG.info("Leading without a new snapshot, because {} and the transaction log have all the data", file.getName());
+      return true;
+    } catch (IOException error) {
+      LOG.warn("The transaction log cannot be read", error);
+      return false;
+    }
+  }
+
+  /** Checks whether the log has every transaction that was applied after {@code zxid}. */
+  private boolean isLoggedAfter(long zxid) throws IOException {
+    if (zxid == lastApplied) return true;
+    try (ContinuousLog log = new ContinuousLog(snapLog.readTxnLog(zxid + 1), predecessors, lastApplied, ContinuousLog.UNLIMITED)) {
+      if (!log.follows(zxid)) return false;
+      while (log.getHeader().getZxid() != lastApplied) {
+        if (!log.next()) return false;
+      }
+      return true;
+    }
+  }
+
+  /**
+   * SyncRequestProcessor writes a snapshot when this count approaches snapCount. ZooKeeper counts from 0 after each restart, so
+   * without the leader's snapshots, a server that restarts often would never write one.
+   */
+  @Override
+  public int getTxnCount() {
+    // Wait for the epoch's first transaction. A snapshot that is named after the start of an epoch looks like one from a leader.
+    boolean isEpochStart = ZxidUtils.getCounterFromZxid(getDataTreeLastProcessedZxid()) == 0;
+    return super.getTxnCount() + (isEpochStart ? 0 : replayedCount);
+  }
+
+  @Override
+  public void rollLog() throws IOException {
+    super.rollLog();
+    replayedCount = 0;
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * Decides whether the server runs with the Java extension (the directory extension/ of the repository), which lets a
+ * leader sync followers from its transaction log and serve without writing a snapshot first.
+ */
+import { createFinding, type Finding } from '../findings/finding.ts';
+import {
+  compareZooKeeperVersions,
+  formatZooKeeperVersion,
+  isAtLeast,
+  NEWEST_TESTED_VERSION,
+} from '../zookeeper/version.ts';
+import type { Machine } from './machine.ts';
+import type { ZooCfgInput } from './render/entry.ts';
+import type { ExtensionChoice } from './render/plan-input.ts';
+
+/** The Java version that scripts/build-extension compiles for. */
+const MIN_JAVA_VERSION = 11;
+const CLASS_PATH_FLAG_PATTERN = /^(-cp|-classpath|--class-path|-Djava\.class\.path)(=|$)/;
+
+/** Matches the line that the extension's main class prints before it starts ZooKeeper without the extension. */
+export const EXTENSION_FAILURE_PATTERN = /^the zk-entrypoint extension was not loaded: (.*)\n/m;
+
+/**
+ * Returns the extension's jar, or the reason why it is not used. Returns undefined if the question does not arise, as
+ * for a standalone server, which has neither a leader nor followers.
+ */
+export function chooseExtension(
+  machine: Pick<Machine, 'findExtension'>,
+  { settings, ensemble, distribution, flags = [] }: ZooCfgInput,
+  javaVersion: number | undefined,
+): ExtensionChoice | undefined {
+  if (ensemble === undefined || (ensemble.members.length < 2 && settings.membership === 'static'))
+    return undefined;
+  if (machine.findExtension === undefined || distribution?.assumed !== false) return undefined;
+  if (!settings.extension) return {};
+  const { version } = distribution;
+  if (!isAtLeast(version, '3.8.0') || compareZooKeeperVersions(version, NEWEST_TESTED_VERSION) > 0)
+    return { problem: `it was not tested with ZooKeeper ${formatZooKeeperVersion(version)}` };
+  if (javaVersion !== undefined && javaVersion < MIN_JAVA_VERSION)
+    return { problem: `it needs Java ${MIN_JAVA_VERSION} or later` };
+  if (flags.some((flag) => CLASS_PATH_FLAG_PATTERN.test(flag)))
+    return { problem: 'a JVM flag replaces the class path' };
+  return machine.findExtension(distribution);
+}
+
+/** Creates the note that says why the extension is not active. */
+export function createExtensionFinding(problem: string): Finding {
+  return createFinding('ZK-DISTRIBUTION-012', {
+    subject: 'ZK_EXTENSION',
+    problem: `ZooKeeper runs without the extension, because ${problem}; with much data, leader changes and restarts take longer`,
+    remedy: 'use the zk-entrypoint image, or set ZK_EXTENSION=false to hide this note',
+  });
+}

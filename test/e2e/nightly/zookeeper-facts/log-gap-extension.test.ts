@@ -1,0 +1,232 @@
+/**
+ * The extension lets a leader sync others from its transaction log. Each case gives the leader a log that must not be
+ * used, and counts the writes that are then missing on a member that syncs from it. Its negative control runs plain
+ * ZooKeeper with the same sync enabled, and must lose writes.
+ */
+import { readdirSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { createLocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
+import { buildPlainServerCommand, type Launcher } from '../../../../scripts/lib/local-ensemble/launch.ts';
+import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
+import {
+  cutPower,
+  openMemberSession,
+  stop,
+  wipeMemberVolume,
+  write,
+} from '../../../../scripts/lib/local-ensemble/member-actions.ts';
+import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
+import { isAtLeast } from '../../../../src/zookeeper/version.ts';
+import { putMembersOnHold, runMemberCommand } from '../../../support/member-commands.ts';
+import {
+  buildTestExtension,
+  createEntrypointLaunch,
+  getTestJavaHome,
+  getTestZooKeeperHome,
+  getTestZooKeeperVersion,
+  waitForServingMembers,
+} from '../../../support/real-members.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+/** More than the 500 transactions that a leader keeps in memory (commitLogCount). */
+const WRITES = 520;
+const POLL = { timeout: 120_000 };
+const GUARDED = { SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0' };
+/** A size factor of 0 lets a leader sync from logs of any size (ZKDatabase.getProposalsFromTxnLog). */
+const UNGUARDED = { ZK_EXTENSION: 'false', ZK_EXTRA_CONFIG: 'snapshotSizeFactor=0' };
+
+async function writeBelow(parent: string, member: LocalMember, count = WRITES): Promise<readonly number[]> {
+  await write(member, parent, '');
+  const writer = new Writer([member], parent);
+  await expect.poll(() => writer.acknowledgedCount, POLL).toBeGreaterThan(count);
+  return (await writer.end()).acknowledged;
+}
+
+async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void> {
+  const readZxid = async (member: LocalMember) => {
+    const srvr = await member.querySrvr();
+    return srvr.serving ? srvr.zxid : member.name;
+  };
+  await expect.poll(async () => new Set(await Promise.all(members.map(readZxid))).size, POLL).toBe(1);
+}
+
+async function start(...members: readonly LocalMember[]): Promise<void> {
+  for (const member of members) member.start();
+  await waitForServingMembers(...members);
+}
+
+function signalJvm(signal: 'SIGSTOP' | 'SIGCONT', ...members: readonly LocalMember[]): void {
+  for (const member of members) process.kill(member.jvmPid() ?? Number.NaN, signal);
+}
+
+/**
+ * Starts three voters and an observer, and stops the observer once all have the same data. Only the third member runs
+ * with `variables`. The others have no extension, so they always send a snapshot, which leaves a gap in its log.
+ */
+async function setUp(variables: Variables) {
+  const launch: Launcher = (spec) => {
+    const command = createEntrypointLaunch(spec.id === 3 ? variables : { ZK_EXTENSION: 'false' })(spec);
+    return { ...command, env: { ...command.env, ZK_ENSEMBLE: `${command.env['ZK_ENSEMBLE']}:observer` } };
+  };
+  const ensemble = await createLocalEnsemble({ size: 4, launch });
+  onTestFinished(() => ensemble.close());
+  const [first, second, third, observer] = ensemble.members;
+  await start(...ensemble.members);
+  await write(first, '/before-the-gap', '');
+  await waitUntilInSync(...ensemble.members);
+  await stop(observer);
+
+  const restartOthers = async () => {
+    await stop(first, second);
+    await start(first, second);
+  };
+  /** The third member wins, because the first has the same zxid and a lower id. */
+  const electThird = async () => {
+    await waitUntilInSync(first, second, third);
+    await stop(first, second);
+    await start(first);
+    expect(await ensemble.leader()).toBe(third);
+  };
+  /** Makes the third member miss a whole epoch. Its log then continues with transaction 1 of a later one. */
+  const missEpoch = async () => {
+    const logOffset = third.readLog().length;
+    signalJvm('SIGSTOP', third);
+    await restartOthers();
+    const missed = await writeBelow('/gap', first);
+    await restartOthers();
+    signalJvm('SIGCONT', third);
+    await expect
+      .poll(() => third.readLog().slice(logOffset), POLL)
+      .toContain('Getting a snapshot from leader');
+    await waitForServingMembers(third);
+    await write(first, '/after-the-gap', '');
+    return missed;
+  };
+  const countMissingOn = async (member: LocalMember, writes: readonly number[]) => {
+    await start(member);
+    return (await findMissingWrites(member, '/gap', writes)).length;
+  };
+  return { first, second, third, observer, restartOthers, electThird, missEpoch, countMissingOn };
+}
+
+/** Each case returns the number of acknowledged writes that are missing. */
+const CASES: Record<string, (variables: Variables) => Promise<number>> = {
+  async 'a gap that spans an election, and an observer from before it'(variables) {
+    const { observer, electThird, missEpoch, countMissingOn } = await setUp(variables);
+    const missed = await missEpoch();
+    await electThird();
+    return countMissingOn(observer, missed);
+  },
+
+  async 'a gap from before the leader’s own restart'(variables) {
+    const { first, third, observer, electThird, countMissingOn } = await setUp(variables);
+    await cutPower(third);
+    await waitForServingMembers(first);
+    const missed = await writeBelow('/gap', first);
+    await start(third);
+    await write(first, '/after-the-gap', '');
+    await waitUntilInSync(first, third);
+    await stop(third);
+    await start(third);
+    await electThird();
+    return countMissingOn(observer, missed);
+  },
+
+  async 'a follower whose last transaction is in the gap'(variables) {
+    const { first, second, third, restartOthers, countMissingOn } = await setUp(variables);
+    signalJvm('SIGSTOP', third);
+    await restartOthers();
+    const missed = await writeBelow('/gap', first);
+    signalJvm('SIGCONT', third);
+    await waitUntilInSync(first, second, third);
+    await stop(first);
+    await waitForServingMembers(second, third);
+    await writeBelow('/after-the-gap', third);
+    await waitUntilInSync(second, third);
+    await stop(second);
+    await start(second);
+    expect(await third.querySrvr()).toMatchObject({ mode: 'leader' });
+    return countMissingOn(first, missed);
+  },
+
+  async 'a TRUNC sync after the SNAP sync'(variables) {
+    const { first, second, third, observer, electThird, missEpoch, countMissingOn } = await setUp(variables);
+    const missed = await missEpoch();
+    await electThird();
+    await start(second);
+    // The leader logs a write that no follower receives.
+    const session = await openMemberSession(third);
+    await waitUntilInSync(first, second, third);
+    signalJvm('SIGSTOP', first, second);
+    await session.create({ path: '/uncommitted', value: '', ephemeral: false });
+    signalJvm('SIGSTOP', third);
+    await cutPower(first, second);
+    await start(first, second);
+    signalJvm('SIGCONT', third);
+    await expect.poll(() => third.readLog(), POLL).toContain('Truncating log to get in sync');
+    await waitForServingMembers(third);
+    await write(first, '/after-the-truncation', '');
+    await electThird();
+    return countMissingOn(observer, missed);
+  },
+
+  async 'a restore, and a member whose old zxid also occurs in the archive'(variables) {
+    const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch(variables) });
+    onTestFinished(() => ensemble.close());
+    const [first, second, third] = ensemble.members;
+    const archive = join(ensemble.directory, 'zk.tar');
+    await start(...ensemble.members);
+    const archived = await writeBelow('/gap', first);
+    await runMemberCommand(first, 'backup', '--to', archive);
+    await stop(...ensemble.members);
+    for (const member of ensemble.members) wipeMemberVolume(member);
+    await start(...ensemble.members);
+    await writeBelow('/replaced', first, 20);
+    await waitUntilInSync(...ensemble.members);
+    await stop(third);
+    await waitForServingMembers(first, second);
+    await putMembersOnHold(first, second);
+    await runMemberCommand(first, 'restore', archive, '--without', third.host);
+    await runMemberCommand(second, 'restore', '--join');
+    for (const member of [first, second]) await runMemberCommand(member, 'release');
+    await waitForServingMembers(first, second);
+    // Start the third member without its supervisor, which would quarantine the old data before the leader sees it.
+    const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() };
+    third.start({
+      launch: () => buildPlainServerCommand(installation, join(third.directory, 'conf/zoo.cfg')),
+    });
+    await waitForServingMembers(third);
+    return (await findMissingWrites(third, '/gap', archived)).length;
+  },
+};
+
+describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))(
+  'a sync from the leader’s transaction log',
+  () => {
+    beforeAll(buildTestExtension);
+
+    it('stops at a log file that was truncated while the leader ran, and sends a snapshot', async () => {
+      const { first, third, observer, electThird, countMissingOn } = await setUp({
+        ZK_EXTRA_CONFIG: 'snapCount=200\npreAllocSize=64',
+      });
+      const missed = await writeBelow('/gap', first, 2 * WRITES);
+      await electThird();
+      const directory = join(third.directory, 'datalog/version-2');
+      truncateSync(join(directory, readdirSync(directory).sort()[1] ?? ''), 1_000);
+      expect(await countMissingOn(observer, missed)).toBe(0);
+      expect(third.readLog()).toContain('the next transaction is not known to follow it');
+    });
+
+    describe.each(Object.entries(CASES))('%s', (_name, countLostWrites) => {
+      it('with the extension, no write is lost', async () => {
+        expect(await countLostWrites(GUARDED)).toBe(0);
+      });
+
+      it('negative control: without its guard, writes are lost', async () => {
+        expect(await countLostWrites(UNGUARDED)).toBeGreaterThan(0);
+      });
+    });
+  },
+);

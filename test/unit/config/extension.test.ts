@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import type { Variables } from '../../../src/util/input.ts';
+import type { MachineDescription } from '../../support/fake-machine.ts';
+import { resolveWith } from './validation/resolve-config.ts';
+
+const JAR = '/opt/zookeeper/extension/zk-entrypoint.jar';
+
+async function resolve(variables: Variables, description: MachineDescription = {}) {
+  const { config, findings } = await resolveWith(variables, description, {
+    findExtension: () => ({ jar: JAR }),
+  });
+  const args = config?.plan.java.args ?? [];
+  return {
+    args,
+    isActive: args.includes('zkentrypoint.QuorumPeerMain'),
+    note: findings.find(({ code }) => code === 'ZK-DISTRIBUTION-012')?.problem,
+    zooCfg: config?.plan.files.find(({ path }) => path.endsWith('/zoo.cfg'))?.content,
+  };
+}
+
+describe('the Java extension', () => {
+  it.each(['3.8.0', '3.9.6'])(
+    'runs with ZooKeeper %s, and zoo.cfg stays safe without it',
+    async (release) => {
+      const { args, isActive, note, zooCfg } = await resolve({}, { release });
+      expect([isActive, note]).toEqual([true, undefined]);
+      expect(args[args.indexOf('-cp') + 1]?.split(':').at(-1)).toBe(JAR);
+      expect(args.at(-2)).toBe('org.apache.zookeeper.server.quorum.QuorumPeerMain');
+      expect(zooCfg).toContain('snapshotSizeFactor=-1\n');
+    },
+  );
+
+  it.each<[Variables, MachineDescription, string | undefined]>([
+    [{ ZK_EXTENSION: 'false' }, {}, undefined],
+    [{ ZK_REPLICAS: '1' }, {}, undefined],
+    [{}, { release: '3.4.13' }, 'not tested with ZooKeeper 3.4.13'],
+    [{}, { release: '3.10.0' }, 'not tested with ZooKeeper 3.10.0'],
+    [{}, { javaRelease: 'JAVA_VERSION="1.8.0_402"' }, 'needs Java 11'],
+    [{ JVMFLAGS: '--class-path=/opt/zookeeper/lib/*' }, {}, 'replaces the class path'],
+  ])('is not used with %j on %j', async (variables, description, reason) => {
+    const { args, isActive, note } = await resolve(variables, description);
+    expect([args.length > 0, isActive]).toEqual([true, false]);
+    expect(note).toEqual(reason && expect.stringContaining(reason));
+  });
+
+  it.each<[Variables, boolean]>([
+    [{}, false],
+    [{ ZK_EXTRA_CONFIG: 'snapshotSizeFactor=-1' }, true],
+    [{ JVMFLAGS: '-Dzookeeper.snapshotSizeFactor=0.1' }, true],
+  ])('keeps a snapshotSizeFactor that the user has set: %j', async (variables, isKept) => {
+    expect((await resolve(variables)).args.includes('-Dzkentrypoint.keepSizeFactor=true')).toBe(isKept);
+  });
+});
