@@ -29,12 +29,12 @@ final class TrackedDatabase extends ZKDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
   private static final long UNKNOWN = -1;
   private static final long NOTHING = Long.MAX_VALUE;
-  /** True if the user has set snapshotSizeFactor. Otherwise it is the -1 that keeps ZooKeeper safe without this class. */
+  /** Set if the user has chosen a snapshotSizeFactor, or if this ZooKeeper version needs the -1 in zoo.cfg even with this class. */
   private static final boolean KEEPS_SIZE_FACTOR = Boolean.getBoolean("zkentrypoint.keepSizeFactor");
   /** With less data, a leader still writes its snapshot, which is quicker than checking the log. Tests set this to 0. */
   private static final long SMALL_DATA_BYTES = Long.getLong("zkentrypoint.smallDataBytes", 1 << 20);
-  /** ZooKeeper pads each log file to 64 MiB, so this much log may be nearly empty. */
-  private static final long LOG_ALLOWANCE_BYTES = 128 << 20;
+  /** ZooKeeper pads each log file, so this much of it may be empty. */
+  private static final long PADDING_BYTES = 64 << 20;
 
   /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
   private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
@@ -44,6 +44,8 @@ final class TrackedDatabase extends ZKDatabase {
   private final Map<Long, Long> predecessors = new ConcurrentHashMap<>();
   /** The number of transactions that were replayed after the newest snapshot. */
   private volatile int replayedCount;
+  /** Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. */
+  private final Object appendLock = new Object();
 
   TrackedDatabase(FileTxnSnapLog files) {
     super(files);
@@ -106,9 +108,22 @@ final class TrackedDatabase extends ZKDatabase {
   }
 
   @Override
+  public boolean append(Request request) throws IOException {
+    synchronized (appendLock) {
+      return super.append(request);
+    }
+  }
+
+  private TxnIterator readLog(long zxid, boolean skipsEarlier) throws IOException {
+    synchronized (appendLock) {
+      return snapLog.readTxnLog(zxid, skipsEarlier);
+    }
+  }
+
+  @Override
   public long calculateTxnLogSizeLimit() {
     long limit = super.calculateTxnLogSizeLimit();
-    return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, LOG_ALLOWANCE_BYTES);
+    return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, 2 * PADDING_BYTES);
   }
 
   /**
@@ -120,7 +135,7 @@ final class TrackedDatabase extends ZKDatabase {
     long end = getminCommittedLog();
     if (learnerZxid >= trustedFrom && learnerZxid < end) {
       try {
-        TxnIterator log = snapLog.readTxnLog(learnerZxid, false);
+        TxnIterator log = readLog(learnerZxid, false);
         if (seek(log, learnerZxid, sizeLimit)) {
           // The leader queues the whole DIFF in its heap, and the learner does too.
           return new TxnLogProposalIterator(new ContinuousLog(log, predecessors, end, Runtime.getRuntime().maxMemory() / 16));
@@ -154,7 +169,10 @@ final class TrackedDatabase extends ZKDatabase {
       SnapshotInfo snapshot = snapLog.getLastSnapshotInfo();
       File file = snapLog.findMostRecentSnapshot();
       if (snapshot == null || file == null || Util.getZxidFromName(file.getName(), "snapshot") != snapshot.zxid) return false;
-      if (getTxnSize() > file.length() + LOG_ALLOWANCE_BYTES || !isLoggedAfter(snapshot.zxid)) return false;
+      // Writing a snapshot is quicker than checking a log that is much larger.
+      long logBytes = 0;
+      for (File log : snapLog.getSnapshotLogs(snapshot.zxid)) logBytes += Math.max(0, log.length() - PADDING_BYTES);
+      if (logBytes > file.length() + PADDING_BYTES || !isLoggedAfter(snapshot.zxid)) return false;
       LOG.info("Leading without a new snapshot, because {} and the transaction log have all the data", file.getName());
       return true;
     } catch (IOException error) {
@@ -166,7 +184,7 @@ final class TrackedDatabase extends ZKDatabase {
   /** Checks whether the log has every transaction that was applied after {@code zxid}. */
   private boolean isLoggedAfter(long zxid) throws IOException {
     if (zxid == lastApplied) return true;
-    try (ContinuousLog log = new ContinuousLog(snapLog.readTxnLog(zxid + 1), predecessors, lastApplied, ContinuousLog.UNLIMITED)) {
+    try (ContinuousLog log = new ContinuousLog(readLog(zxid + 1, true), predecessors, lastApplied, ContinuousLog.UNLIMITED)) {
       if (!log.follows(zxid)) return false;
       while (log.getHeader().getZxid() != lastApplied) {
         if (!log.next()) return false;

@@ -55,6 +55,11 @@ export const FEATURES = {
    * fixes.
    */
   hasDataLossFixes: ['3.9.4'],
+  /**
+   * A follower persists a DIFF sync before it takes the new epoch (ZOOKEEPER-4785), and adds it to the commit log that
+   * it syncs others from (ZOOKEEPER-4925). In older versions, a long DIFF puts that many writes at risk.
+   */
+  persistsDiffSync: ['3.8.5', '3.9.4'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 export type FeatureName = keyof typeof FEATURES;

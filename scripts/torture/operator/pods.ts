@@ -46,6 +46,7 @@ export class Pods {
     });
     const env = {
       JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
+      SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0',
       ZK_MEMBERSHIP: membership,
       ZK_ENSEMBLE: servers.join(';'),
       ZK_EXTRA_CONFIG: 'preAllocSize=64',

@@ -1,4 +1,5 @@
 import { MIB } from '../../util/units.ts';
+import { hasFeature } from '../../zookeeper/features.ts';
 import { getSaslJvmFlags } from '../settings/sasl.ts';
 import type { Settings } from '../settings/table.ts';
 import { usesNetty } from '../settings/tls.ts';
@@ -35,8 +36,9 @@ export function buildJavaCommand(
   const { settings, distribution, heapBytes, java } = input;
   const heap = formatBytes(heapBytes);
   const extensionJar = input.extension?.jar;
-  const keepsSizeFactor =
-    extensionJar !== undefined && getUserValue('snapshotSizeFactor', input) !== undefined;
+  const liftsSizeFactor =
+    hasFeature(distribution.version, 'persistsDiffSync') &&
+    getUserValue('snapshotSizeFactor', input) === undefined;
   return {
     file: java,
     args: [
@@ -47,7 +49,7 @@ export function buildJavaCommand(
       ...(paths.security === undefined ? [] : [`-Djava.security.properties=${paths.security}`]),
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
-      ...(keepsSizeFactor ? ['-Dzkentrypoint.keepSizeFactor=true'] : []),
+      ...(extensionJar === undefined || liftsSizeFactor ? [] : ['-Dzkentrypoint.keepSizeFactor=true']),
       '-cp',
       // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.
       [...distribution.jars, ...(extensionJar === undefined ? [] : [extensionJar])].join(':'),

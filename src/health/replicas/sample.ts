@@ -34,6 +34,8 @@ export interface ReplicaReading {
   /** The numbers of failed digest checks and of snapshots since the JVM started. */
   readonly mismatchCount: number | undefined;
   readonly snapshotCount: number | undefined;
+  /** False if this JVM has only ever been the leader. */
+  readonly wasLearner: boolean;
   readonly learners: ReplicaSample['learners'];
 }
 
@@ -74,6 +76,10 @@ export async function readReplica(
     uptimeMs: readCount('zk_uptime'),
     mismatchCount: readCount('zk_digest_mismatches_count'),
     snapshotCount: readCount('zk_cnt_snapshottime'),
+    wasLearner:
+      after.mode !== 'leader' ||
+      readCount('zk_cnt_follower_sync_time') !== 0 ||
+      readCount('zk_cnt_observer_sync_time') !== 0,
     learners:
       follower === undefined
         ? undefined
@@ -104,9 +110,8 @@ export function trackReplica(previous: TrackedReplica | undefined, reading: Repl
   const { zxid, nodeCount, digests, dataBytes, mismatchCount, isLeader, learners } = reading;
   const isSameQuorum = previous !== undefined && isInSameQuorum(previous.reading, reading);
   const isSameTree = isSameQuorum || (previous !== undefined && continuesDigests(previous.reading, reading));
-  // A learner takes a snapshot after every snapshot sync (Learner.syncWithLeader), and a leader takes one when it is
-  // elected (ZooKeeperServer.loadData).
-  const mayHaveSynced = reading.snapshotCount !== (isLeader ? 1 : 0);
+  // A learner takes a snapshot after every snapshot sync (Learner.syncWithLeader).
+  const mayHaveSynced = reading.wasLearner && reading.snapshotCount !== 0;
   const keepsTrust = isSameTree && previous?.hasCaughtUp === true;
   const doubtfulUpTo = keepsTrust ? previous.sample.doubtfulUpTo : zxid;
   const hasCaughtUp =

@@ -11,6 +11,7 @@ import {
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
@@ -66,9 +67,10 @@ describe.runIf(isSupported)('an ensemble with the extension and more than 1 MiB 
     oldLeader.start();
     await waitForServingMembers(oldLeader);
     const { acknowledged } = await writer.end();
-    expect(newLeader.readLog()).toContain('Use txnlog and committedLog');
-    expect(members.flatMap(listMemberSnapshots)).toEqual(snapshots);
-    for (const member of [oldLeader, newLeader]) {
+    const syncsFromLog = hasFeature(getTestZooKeeperVersion(), 'persistsDiffSync');
+    expect(newLeader.readLog().includes('Use txnlog and committedLog')).toBe(syncsFromLog);
+    expect(members.flatMap(listMemberSnapshots)).toHaveLength(snapshots.length + (syncsFromLog ? 0 : 1));
+    for (const member of syncsFromLog ? [oldLeader, newLeader] : [newLeader]) {
       const archive = join(ensemble.directory, `${member.name}.tar`);
       await runMemberCommand(member, 'backup', '--to', archive, '--since', since);
     }

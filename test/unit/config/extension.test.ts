@@ -48,6 +48,17 @@ describe('the Java extension', () => {
     [{ ZK_EXTRA_CONFIG: 'snapshotSizeFactor=-1' }, true],
     [{ JVMFLAGS: '-Dzookeeper.snapshotSizeFactor=0.1' }, true],
   ])('keeps a snapshotSizeFactor that the user has set: %j', async (variables, isKept) => {
-    expect((await resolve(variables)).args.includes('-Dzkentrypoint.keepSizeFactor=true')).toBe(isKept);
+    const { args } = await resolve(variables, { release: '3.9.6' });
+    expect(args.includes('-Dzkentrypoint.keepSizeFactor=true')).toBe(isKept);
+  });
+
+  it.each([
+    ['3.8.4', false],
+    ['3.8.5', true],
+    ['3.9.3', false],
+    ['3.9.4', true],
+  ])('syncs from the log with ZooKeeper %s: %s', async (release, syncsFromLog) => {
+    const { args, isActive } = await resolve({}, { release });
+    expect([isActive, !args.includes('-Dzkentrypoint.keepSizeFactor=true')]).toEqual([true, syncsFromLog]);
   });
 });

@@ -17,7 +17,7 @@ import {
   write,
 } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
-import { isAtLeast } from '../../../../src/zookeeper/version.ts';
+import { formatZooKeeperVersion, isAtLeast } from '../../../../src/zookeeper/version.ts';
 import { putMembersOnHold, runMemberCommand } from '../../../support/member-commands.ts';
 import {
   buildTestExtension,
@@ -209,7 +209,7 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))(
 
     it('stops at a log file that was truncated while the leader ran, and sends a snapshot', async () => {
       const { first, third, observer, electThird, countMissingOn } = await setUp({
-        ZK_EXTRA_CONFIG: 'snapCount=200\npreAllocSize=64',
+        ZK_EXTRA_CONFIG: 'snapCount=200\npreAllocSize=64\nsnapshotSizeFactor=0',
       });
       const missed = await writeBelow('/gap', first, 2 * WRITES);
       await electThird();
@@ -217,6 +217,27 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))(
       truncateSync(join(directory, readdirSync(directory).sort()[1] ?? ''), 1_000);
       expect(await countMissingOn(observer, missed)).toBe(0);
       expect(third.readLog()).toContain('the next transaction is not known to follow it');
+    });
+
+    // This is why the extension leaves the sync from the log off in older versions (ZOOKEEPER-4925).
+    it.each<[string, Variables, boolean]>([
+      ['the defaults', GUARDED, false],
+      [
+        'the sync from the log forced on',
+        { ...GUARDED, ZK_EXTRA_CONFIG: 'snapshotSizeFactor=0' },
+        formatZooKeeperVersion(getTestZooKeeperVersion()) === '3.9.3',
+      ],
+    ])('after the leader has received a DIFF itself, with %s', async (_name, variables, losesWrites) => {
+      const { first, third, observer, electThird, countMissingOn } = await setUp(variables);
+      await writeBelow('/earlier', first);
+      await waitUntilInSync(first, third);
+      await stop(third);
+      await waitForServingMembers(first);
+      const missed = await writeBelow('/gap', first, 50);
+      await start(third);
+      await write(first, '/after-the-gap', '');
+      await electThird();
+      expect((await countMissingOn(observer, missed)) > 0).toBe(losesWrites);
     });
 
     describe.each(Object.entries(CASES))('%s', (_name, countLostWrites) => {

@@ -59,6 +59,7 @@ function track(...readings: readonly (Partial<ReplicaReading> & { readonly atMs:
       uptimeMs: reading.atMs,
       mismatchCount: 0,
       snapshotCount: 1,
+      wasLearner: true,
       learners: undefined,
       ...reading,
     });
@@ -81,6 +82,19 @@ describe('trackReplica', () => {
     const sample = track({ atMs: 300, snapshotCount: 0 }, { atMs: 900, snapshotCount: 0, mismatchCount: 1 });
     expect(sample).toMatchObject({ doubtfulUpTo: undefined, checks: { from: '0x300', failedAt: '0x900' } });
   });
+
+  it.each([
+    [true, 1, false],
+    [true, 0, true],
+    [false, 1, true],
+    [false, 0, true],
+  ])(
+    'a leader that was a learner (%s) and has written %i snapshots reports its mismatches: %s',
+    (wasLearner, snapshotCount, hasMismatch) => {
+      const sample = track({ atMs: 300, isLeader: true, wasLearner, snapshotCount, mismatchCount: 3 });
+      expect(sample?.size?.hasMismatch).toBe(hasMismatch);
+    },
+  );
 
   it('notices a sync between two readings', () => {
     const sample = track(
