@@ -155,8 +155,8 @@ stopDelay: ""
 # Additional environment variables, evaluated as templates. `zk-entrypoint settings` lists the ZK_ variables.
 # schema: {items: {type: object, required: [name]}}
 extraEnvVars: []
-# A ConfigMap with additional environment variables. Restart the pods after you change it. To override a variable that the
-# chart sets, use `extraEnvVars`.
+# A ConfigMap with additional environment variables. Restart the pods after you change it. After you add a variable that the
+# chart also sets, run `helm upgrade` instead.
 extraEnvVarsCM: ""
 # A Secret with additional environment variables. Restart the pods after you change it.
 extraEnvVarsSecret: ""

@@ -1,23 +1,25 @@
 {{- /* The next four helpers list a member's environment variables, volume mounts and volumes. Entries from the values come
-       after the chart's defaults, so they take precedence in zk-entrypoint.uniqueBy. */}}
+       after the chart's defaults, so they take precedence in zk-entrypoint.uniqueBy. The arguments of the first
+       are root and withSettings. */}}
 {{- define "zk-entrypoint.env" -}}
 - name: POD_NAME
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
 - name: POD_UID
   valueFrom: { fieldRef: { fieldPath: metadata.uid } }
-{{- $settings := include "zk-entrypoint.settingsEnv" . }}
-{{- $settings }}
-{{- $extraEnv := include "zk-entrypoint.renderValue" (dict "root" . "value" .Values.extraEnvVars) | fromYamlArray }}
+{{- $root := .root }}
+{{- $extraEnv := include "zk-entrypoint.renderValue" (dict "root" $root "value" $root.Values.extraEnvVars) | fromYamlArray }}
+{{- if .withSettings }}
+{{- include "zk-entrypoint.settingsEnv" $root }}
 {{- /* An entry can extend the setting that it replaces, as in JVMFLAGS="$(JVMFLAGS) -Da=b". */}}
-{{- range $setting := fromYamlArray $settings }}
+{{- $settings := include "zk-entrypoint.settings" $root | fromYaml }}
 {{- range $extraEnv }}
-{{- if and (eq .name $setting.name) $setting.value (kindIs "string" .value) }}
-{{- $_ := set . "value" (replace (printf "$(%s)" .name) $setting.value .value) }}
+{{- if and (hasKey $settings .name) (kindIs "string" .value) }}
+{{- $_ := set . "value" (replace (printf "$(%s)" .name) (get $settings .name | replace "$" "$$") .value) }}
 {{- end }}
 {{- end }}
 {{- end }}
 {{- $userConfigReference := "" }}
-{{- with .Values.existingSecret }}
+{{- with $root.Values.existingSecret }}
 - name: SECRET_CONFIG
   valueFrom: { secretKeyRef: { name: {{ . }}, key: extra-config } }
 {{- range $extraEnv }}
@@ -30,9 +32,9 @@
 {{- with $extraEnv }}
 {{ toYaml . }}
 {{- end }}
-{{- if .Values.existingSecret }}
+{{- if $root.Values.existingSecret }}
 - name: ZK_EXTRA_CONFIG
-  value: {{ printf "%s\n%s$(SECRET_CONFIG)" (include "zk-entrypoint.extraConfig" . | trim) $userConfigReference | trim | quote }}
+  value: {{ printf "%s\n%s$(SECRET_CONFIG)" (include "zk-entrypoint.extraConfig" $root | trim) $userConfigReference | trim | quote }}
 {{- end }}
 {{- end }}
 

@@ -333,6 +333,31 @@ ssl.quorum.clientHostnameVerification=false
 {{- toYaml $settings }}
 {{- end }}
 
+{{- /* These variables apply only at bootstrap. All revisions share them, so that changing them restarts no pod. */}}
+{{- define "zk-entrypoint.bootstrapVariables" -}}
+ZK_RESTORE_FROM ZK_RESTORE_AT{{ if eq .Values.membership "dynamic" }} ZK_REPLICAS ZK_ENSEMBLE{{ end }}
+{{- end }}
+
+{{- /* Without cluster access, as in `helm template` and Argo CD, the chart cannot see which settings extraEnvVarsCM and
+       extraEnvVarsSecret override. It then passes the settings through `envFrom`, ahead of those two. This helper returns the
+       data of the ConfigMaps for that, by name. No Helm release exists that would delete the one of an earlier revision. */}}
+{{- define "zk-entrypoint.settingsConfigMaps" -}}
+{{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
+{{- if not (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}
+{{- $settings := include "zk-entrypoint.settings" . | fromYaml }}
+{{- $bootstrap := dict }}
+{{- range $name := include "zk-entrypoint.bootstrapVariables" . | splitList " " }}
+{{- if hasKey $settings $name }}
+{{- $_ := set $bootstrap $name (get $settings $name) }}
+{{- $_ := unset $settings $name }}
+{{- end }}
+{{- end }}
+{{- $name := include "zookeeper.fullname" . }}
+{{- dict (printf "%s-bootstrap" $name) $bootstrap (printf "%s-config-%.10s" $name (toJson $settings | sha256sum)) $settings | toYaml }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* The settings as `env` entries. They are part of the pod template, so that a pod keeps the settings of its revision. A
        ConfigMap per revision would not do, because Helm deletes it while the old pods still need it. */}}
 {{- define "zk-entrypoint.settingsEnv" -}}
@@ -341,12 +366,7 @@ ssl.quorum.clientHostnameVerification=false
 {{- /* The kubelet expands $(NAME) and $$ in a value. */}}
 {{- $_ := set $env $name (dict "name" $name "value" (replace "$" "$$" $value)) }}
 {{- end }}
-{{- /* These settings apply only at bootstrap. They come from the ConfigMap, so that changing them restarts no pod. */}}
-{{- $shared := list "ZK_RESTORE_FROM" "ZK_RESTORE_AT" }}
-{{- if eq .Values.membership "dynamic" }}
-{{- $shared = concat $shared (list "ZK_REPLICAS" "ZK_ENSEMBLE") }}
-{{- end }}
-{{- range $name := $shared }}
+{{- range $name := include "zk-entrypoint.bootstrapVariables" . | splitList " " }}
 {{- $source := dict "name" (printf "%s-config" (include "zookeeper.fullname" $)) "key" $name "optional" true }}
 {{- $_ := set $env $name (dict "name" $name "valueFrom" (dict "configMapKeyRef" $source)) }}
 {{- end }}

@@ -127,10 +127,15 @@ spec:
           image: {{ include "zk-entrypoint.image" $root }}
           imagePullPolicy: {{ $values.image.pullPolicy }}
           command: [zk-entrypoint, start]
+          {{- $configMaps := include "zk-entrypoint.settingsConfigMaps" $root | fromYaml }}
+          {{- $env := include "zk-entrypoint.env" (dict "root" $root "withSettings" (empty $configMaps)) | fromYamlArray }}
           env:
-            {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (include "zk-entrypoint.env" $root | fromYamlArray)) | nindent 12 }}
+            {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" $env) | nindent 12 }}
           {{- with include "zk-entrypoint.envFrom" $root | trim }}
           envFrom:
+            {{- range $name, $_ := $configMaps }}
+            - configMapRef: { name: {{ $name }} }
+            {{- end }}
             {{- . | nindent 12 }}
           {{- end }}
           ports:

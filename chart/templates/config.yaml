@@ -6,3 +6,14 @@ metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" . "name" (printf "%s-config" (include "zookeeper.fullname" .))) | trim | nindent 2 }}
 data:
   {{- include "zk-entrypoint.settings" . | nindent 2 }}
+{{- /* Pods that have not been updated yet still need the ConfigMap of their revision, so GitOps tools must not prune it. */}}
+{{- $kept := dict "argocd.argoproj.io/sync-options" "Prune=false" "argocd.argoproj.io/compare-options" "IgnoreExtraneous" "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
+{{- range $name, $data := include "zk-entrypoint.settingsConfigMaps" . | fromYaml }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" $name "annotations" $kept) | trim | nindent 2 }}
+data:
+  {{- toYaml $data | nindent 2 }}
+{{- end }}

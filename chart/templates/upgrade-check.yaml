@@ -11,7 +11,7 @@
 {{- /* The hook runs before the ConfigMap is updated, so it needs the new values of the settings that members read from there. */}}
 {{- $settings := include "zk-entrypoint.settings" . | fromYaml }}
 {{- $env := list }}
-{{- range include "zk-entrypoint.env" . | fromYamlArray }}
+{{- range include "zk-entrypoint.env" (dict "root" . "withSettings" true) | fromYamlArray }}
 {{- if eq .name "POD_NAME" }}
 {{- /* Each Job sets it below. */}}
 {{- else if ne (dig "valueFrom" "configMapKeyRef" "name" "" .) (printf "%s-config" $name) }}

@@ -16,3 +16,10 @@ data:
   ZK_MEMBERSHIP: dynamic # Uses dynamic reconfiguration, so you can run kubectl scale statefulset zk --replicas=5
   ZK_REPLICAS: "3" # The number of members at bootstrap. Do not change it when you scale.
   ZK_READINESS: serving # A member without a quorum is removed from the client Service.
+---
+# Variables that apply only at bootstrap, and that override those of zk-config. All revisions share this ConfigMap, so a
+# change restarts no pod. The overlay five-members and the component restore use it.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: zk-bootstrap

@@ -25,7 +25,7 @@ const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string]
     'a namespace can contain several releases, and observers have a separate StatefulSet',
   ],
   [
-    /\.containers\[zookeeper\]\.(env\[ZK_\w+\]|envFrom)|^-ConfigMap\/zk-config\.metadata\.annotations/,
+    /\.containers\[zookeeper\]\.(env\[ZK_\w+\]|envFrom)|^-ConfigMap\/zk-config\.metadata\.annotations|^-?ConfigMap\/zk-bootstrap/,
     'the settings of a revision are in the pod template of the chart, and in a generated ConfigMap of the base',
   ],
   [/\.imagePullPolicy: IfNotPresent$/, 'Kubernetes’ own default for a tag'],

@@ -139,6 +139,15 @@ describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', (
     expect(listPodSpecs(scaled)).toEqual(listPodSpecs(buildWithComponent('auth')));
   });
 
+  it.each([
+    ['overlays/five-members', 'base'],
+    ['components/restore', 'components/backup-pvc'],
+  ])('%s restarts no running pod of %s', (path, before) => {
+    const findTemplate = (objects: YamlValue[]) =>
+      valueAt(findObject(objects, 'StatefulSet', 'zk'), 'spec', 'template', 'spec');
+    expect(findTemplate(build(path))).toEqual(findTemplate(build(before)));
+  });
+
   it('the example overlay in the comments of certificate.yaml sets the namespace and the issuer of the Certificate', async () => {
     const comment = readManifestFiles('components/tls/certificate.yaml').match(/(?<=^# {3}).*$/gm) ?? [];
     const [commented] = parseYamlDocuments(comment.join('\n'));

@@ -53,6 +53,45 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
     expect(readEnvironment(before, after)).toMatchObject(variables);
   });
 
+  describe.each([
+    ['extraEnvVarsCM', 'kind: ConfigMap\ndata'],
+    ['extraEnvVarsSecret', 'kind: Secret\nstringData'],
+  ])('with %s and no cluster access', (value, header) => {
+    const own = extractObjects(
+      parseYamlDocuments(`${header}: { ZK_TICK_TIME: "500", ZK_REPLICAS: "1" }\nmetadata: { name: own }`),
+    );
+    const renderWithOwn = async (values: Values) => [...(await render({ [value]: 'own', ...values })), ...own];
+
+    it('the user’s variables override the chart’s, and extraEnvVars overrides both', async () => {
+      const values = { tickTime: 3_000, logLevel: 'WARN' };
+      expect(readEnvironment(await renderWithOwn(values))).toMatchObject({
+        ZK_TICK_TIME: '500',
+        ZK_REPLICAS: '1',
+        ZK_LOG_LEVEL: 'WARN',
+      });
+      const extraEnvVars = [{ name: 'ZK_TICK_TIME', value: '$(ZK_TICK_TIME)0' }];
+      expect(readEnvironment(await renderWithOwn({ ...values, extraEnvVars }))['ZK_TICK_TIME']).toBe('5000');
+    });
+
+    it('a pod keeps the settings of its revision, and scaling restarts no pod', async () => {
+      const before = await renderWithOwn({});
+      const after = await renderWithOwn({ extraConfig: 'snapCount=many' });
+      const notPruned = before.filter(({ name }) => !after.some((each) => each.name === name));
+      expect(notPruned.map(({ tree }) => valueAt(tree, 'metadata', 'annotations'))).toMatchObject([
+        { 'argocd.argoproj.io/sync-options': 'Prune=false' },
+      ]);
+      expect(readEnvironment(before, [...after, ...notPruned])).toEqual(readEnvironment(before));
+      expect(readEnvironment(after)['ZK_EXTRA_CONFIG']).toBe('snapCount=many\n');
+      expect(listTemplates(await renderWithOwn({ replicaCount: 5 }))).toEqual(listTemplates(before));
+    });
+  });
+
+  it('an entry of extraEnvVars can extend the server list', async () => {
+    const extraEnvVars = [{ name: 'ZK_ENSEMBLE', value: '$(ZK_ENSEMBLE);other' }];
+    const objects = await render({ observers: { replicaCount: 1 }, extraEnvVars });
+    expect(readEnvironment(objects)['ZK_ENSEMBLE']).toMatch(/^zoo-zookeeper-0;.*:observer;other$/);
+  });
+
   it('a value is not expanded, but an entry of extraEnvVars can refer to a setting or extend it', async () => {
     const extraEnvVars = [
       { name: 'JVMFLAGS', value: '$(JVMFLAGS) -Db=$(ZK_REPLICAS)' },

@@ -6,9 +6,8 @@ kind: Component
 resources:
   - job.yaml
 patches:
-  - target: { kind: ConfigMap, name: zk-config }
-    patch: |
-      - { op: add, path: /data/ZK_RESTORE_FROM, value: upload }
+  - patch: |
+      { apiVersion: v1, kind: ConfigMap, metadata: { name: zk-bootstrap }, data: { ZK_RESTORE_FROM: upload } }
   - target: { kind: ConfigMap, name: zk-backup }
     patch: |
       - { op: add, path: /data/RESTORE_FROM, value: latest }

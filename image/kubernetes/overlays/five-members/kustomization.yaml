@@ -1,5 +1,4 @@
-# Five members, which tolerate two failures. Use it for a new ensemble. To scale a running ensemble, copy only `replicas`,
-# because a change of ZK_REPLICAS, like that of any setting, also starts a rolling update.
+# Five members, which tolerate two failures. Applying it to a running ensemble adds the members and restarts nobody.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -7,6 +6,5 @@ resources:
 replicas:
   - { name: zk, count: 5 }
 patches:
-  - target: { kind: ConfigMap, name: zk-config }
-    patch: |
-      - { op: replace, path: /data/ZK_REPLICAS, value: "5" }
+  - patch: |
+      { apiVersion: v1, kind: ConfigMap, metadata: { name: zk-bootstrap }, data: { ZK_REPLICAS: "5" } }
