@@ -155,6 +155,7 @@ export class Operator {
     await this.completeInterruptedRestore();
     const deadlineMs = Date.now() + ADVICE_TIMEOUT_MS;
     const triedTokens = new Set<string>();
+    let recoverAtMs = Date.now() + ELECTION_TIMEOUT_MS;
     for (;;) {
       const serving = await this.pods.listServing();
       const tree = serving.length === this.pods.members.length ? await this.verify() : undefined;
@@ -171,7 +172,15 @@ export class Operator {
         await this.run('consent', () => this.pods.kubectlZk(['consent', token, member.name]));
         break;
       }
-      if (Date.now() > deadlineMs)
+      if (
+        serving.length === 0 &&
+        Date.now() > recoverAtMs &&
+        advice.join().includes('run kubectl zk recover')
+      ) {
+        recoverAtMs = Number.POSITIVE_INFINITY;
+        const args = ['recover', '--timeout', '120s'];
+        await this.replaceData({ name: 'recover', args, state: this.model.current, mayBeRefused: false });
+      } else if (Date.now() > deadlineMs)
         throw new ViolationError(
           'not converged',
           `the advice does not lead to a serving ensemble:\n${advice.join('\n')}`,
