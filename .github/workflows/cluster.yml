@@ -30,14 +30,7 @@ jobs:
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       # The runner image includes kind, Docker and podman.
-      - run: kind create cluster --name ci --config scripts/lib/cluster/kind.yaml --wait 5m
-      - name: Cache cluster names for 30 s, as the local cluster does
-        run: |
-          kubectl --context kind-ci --namespace kube-system get configmap coredns --output yaml |
-            sed -E '/^ +disable (success|denial) /d' |
-            kubectl --context kind-ci replace --filename -
-          kubectl --context kind-ci --namespace kube-system rollout restart deployment/coredns
-          kubectl --context kind-ci --namespace kube-system rollout status deployment/coredns --timeout 5m
+      - run: scripts/cluster --name kind:ci up
       - if: github.event_name != 'schedule'
         run: scripts/test --cluster=kind:ci
       - if: github.event_name == 'schedule'

@@ -103,6 +103,9 @@ jobs:
           for variant in plain root; do
             docker tag "$IMAGE:$VERSION-$ARCH-$variant" "$IMAGE:$VERSION-$variant-$ARCH"
           done
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none # The backup image gets kubectl and rclone from conda-forge.
       - run: scripts/build-image --engine docker --target backup --tag "$IMAGE:$VERSION-backup-$ARCH"
       - name: Save the images and the SBOM
         run: |

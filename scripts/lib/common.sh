@@ -11,6 +11,8 @@ default_release=3.9
 # The tested ZooKeeper versions, oldest first.
 # shellcheck disable=SC2034
 releases="3.4.13 3.8.0 3.9.3 $default_release"
+# The conda-forge packages that the backup image contains, and that the tests use.
+kubectl_package=kubernetes-client=1.34.3 rclone_package=rclone=1.73.3
 
 # Prints a message on stderr, prefixed with the name of the script.
 say() { printf '%s: %s\n' "$me" "$*" >&2; }

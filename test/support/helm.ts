@@ -12,10 +12,10 @@ export const CHART_PATH = join(repositoryDir, 'chart');
  * Returns the path of Helm or kubectl, as provided by scripts/fetch-tool. If the tool is unavailable, prints
  * a notice and returns an empty string. The tests that need the tool are then skipped.
  */
-export function fetchToolOrSkip(name: 'helm' | 'kubectl'): string {
+export function fetchToolOrSkip(name: 'helm' | 'kubectl' | 'snappy'): string {
   const fetched = spawnSync(join(repositoryDir, 'scripts/fetch-tool'), [name], { encoding: 'utf8' });
   if (fetched.status === 0) return fetched.stdout.trim();
-  process.stderr.write(`SKIPPED: no ${name}, so the chart is not tested with it: ${fetched.stderr}\n`);
+  process.stderr.write(`SKIPPED: no ${name}, so the tests that need it do not run: ${fetched.stderr}\n`);
   return '';
 }
 

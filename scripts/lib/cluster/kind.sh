@@ -1,10 +1,23 @@
 # shellcheck shell=bash disable=SC2154 # scripts/cluster sets $name, and common.sh sets $repo and $cache.
-# The backend of scripts/cluster for an existing kind cluster on Docker. kind.yaml describes a suitable one.
+# The backend of scripts/cluster for a kind cluster on Docker.
 
 kind_name=${name#kind:}
+kubeconfig=$cache/kind-$kind_name.kubeconfig
 
-cluster_up() { fail 64 "use kind to create it: kind create cluster --name $kind_name --config scripts/lib/cluster/kind.yaml"; }
-cluster_down() { fail 64 "use kind to delete it: kind delete cluster --name $kind_name"; }
+cluster_up() {
+  local kubectl
+  [ $# = 0 ] || fail 64 'a kind cluster takes no flags: edit scripts/lib/cluster/kind.yaml'
+  have kind || fail 69 'kind is not on PATH: see "Cluster tests" in CONTRIBUTING.md'
+  kubectl=("$("$repo/scripts/fetch-tool" kubectl)" --kubeconfig "$kubeconfig" --namespace kube-system)
+  mkdir -p "$cache"
+  kind create cluster --name "$kind_name" --kubeconfig "$kubeconfig" --config "$repo/scripts/lib/cluster/kind.yaml" --wait 5m
+  # Cache cluster names for 30 s, as the local cluster does.
+  "${kubectl[@]}" get configmap coredns --output yaml | sed -E '/^ +disable (success|denial) /d' | "${kubectl[@]}" replace --filename -
+  "${kubectl[@]}" rollout restart deployment/coredns
+  "${kubectl[@]}" rollout status deployment/coredns --timeout 5m
+}
+
+cluster_down() { kind delete cluster --name "$kind_name" --kubeconfig "$kubeconfig" && rm -f "$kubeconfig"; }
 
 require_cluster() {
   have kind || fail 69 'kind is not on PATH'
@@ -12,7 +25,7 @@ require_cluster() {
 }
 
 cluster_exec() { # COMMAND...
-  local helm kubectl kubeconfig=$cache/kind-$kind_name.kubeconfig
+  local helm kubectl
   helm=$("$repo/scripts/fetch-tool" helm)
   kubectl=$("$repo/scripts/fetch-tool" kubectl)
   mkdir -p "$cache"

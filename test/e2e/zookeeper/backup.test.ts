@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { createWriteStream, existsSync, globSync, readFileSync, rmSync } from 'node:fs';
+import { createWriteStream, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
@@ -12,6 +12,7 @@ import {
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
+import { fetchToolOrSkip } from '../../support/helm.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
@@ -210,14 +211,16 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
 });
 
 describe.each(['gz', 'snappy'])('a server with compressed snapshots (method: %s)', (method) => {
-  // On Debian, snappy compression needs the native library from the libsnappy-jni package. Without it, the snappy case
-  // is skipped.
-  const lacksSnappy = globSync('/usr/lib/*/jni/libsnappyjava.so').length === 0;
+  // Debian's ZooKeeper needs native libraries for snappy.
+  const libraries = method === 'snappy' ? fetchToolOrSkip('snappy') : undefined;
 
-  it.skipIf(method === 'snappy' && lacksSnappy)(
+  it.skipIf(libraries === '')(
     'a server with a large znode can be backed up, and reports that jute.maxbuffer is too small if it restarts with the default limit',
     async () => {
-      const config = { ZK_EXTRA_CONFIG: `snapshot.compression.method=${method}` };
+      const config = {
+        ZK_EXTRA_CONFIG: `snapshot.compression.method=${method}`,
+        ...(libraries && { LD_LIBRARY_PATH: `${libraries}:${libraries}/jni` }),
+      };
       const largeBuffer = { env: { JVMFLAGS: '-Djute.maxbuffer=8388608' } };
       const ensemble = await startMembers({
         size: 1,
