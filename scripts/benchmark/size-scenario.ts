@@ -22,6 +22,7 @@ export interface Variant {
 }
 
 export interface Scenario {
+  readonly znodes: number;
   /** The directory of the generated data. */
   readonly dataSet: string;
   /** The environment variables that slow down the volume of a member. */

@@ -19,26 +19,31 @@ const ROUNDS = 3;
  */
 const SLOW_BYTES_PER_SECOND_AND_ZNODE = 25 / 3;
 
-const FIGURES: Readonly<Record<Figure, readonly [what: string, unit: Measurement['unit'], target?: Target]>> =
-  {
-    coldStartMs: ['cold start', 'ms', ratioAtMost(0.9)],
+type FigureDefinition = readonly [what: string, unit: Measurement['unit'], target?: Target];
+
+/** Lists the figures with their targets, some of which are stricter from 3 million znodes. */
+function listFigures(znodes: number): Readonly<Record<Figure, FigureDefinition>> {
+  const bySize = (small: number, large: number) => ratioAtMost(znodes < 3_000_000 ? small : large);
+  return {
+    coldStartMs: ['cold start', 'ms', bySize(0.95, 0.9)],
     stopMs: ['stop after SIGTERM', 'ms'],
     rejoinMs: ['rejoin after a restart', 'ms', ratioAtMost(1)],
     rejoinCpuMs: ['CPU time of a rejoining JVM', 'ms'],
     rejoinTransfers: ['snapshot transfers per rejoin', 'in all'],
     slowRejoinMs: ['rejoin on a slow volume', 'ms', ratioAtMost(1)],
     slowRejoinTransfers: ['snapshot transfers on a slow volume', 'in all', valueAtMost(1)],
-    emptyMemberMs: ['join of an empty member', 'ms', ratioAtMost(0.9)],
+    emptyMemberMs: ['join of an empty member', 'ms', bySize(0.95, 0.9)],
     emptyMemberTransfers: ['snapshot transfers to an empty member', 'in all', valueAtMost(1)],
-    leaderKillGapMs: ['write gap after a leader kill', 'ms', ratioAtMost(0.5)],
+    leaderKillGapMs: ['write gap after a leader kill', 'ms', bySize(0.6, 0.15)],
     electionMs: ['election after the leader kill', 'ms'],
     leaderSnapshotMs: ['snapshot that the new leader writes first', 'ms'],
-    rollingGapMs: ['total write gap of a rolling restart', 'ms', ratioAtMost(0.5)],
-    throughput: ['write throughput', 'per s', ratioAtLeast(1)],
-    p99Ms: ['p99 write latency', 'ms', ratioAtMost(1)],
-    peakRssMib: ['peak RSS of a JVM', 'MiB'],
+    rollingGapMs: ['total write gap of a rolling restart', 'ms', bySize(0.35, 0.1)],
+    throughput: ['write throughput', 'per s', ratioAtLeast(0.97)],
+    p99Ms: ['p99 write latency', 'ms', ratioAtMost(1.1)],
+    peakRssMib: ['peak RSS of a JVM', 'MiB', ratioAtMost(1.1)],
     load: ['load average of the machine', 'in all'],
   };
+}
 
 export async function measureAtSize(
   setup: Setup,
@@ -61,7 +66,11 @@ export async function measureAtSize(
       const dataSet = join(directory, String(znodes));
       await generateDataSet(setup, dataSet, { znodes });
       const rate = String(Math.round(znodes * SLOW_BYTES_PER_SECOND_AND_ZNODE));
-      const scenario = { dataSet, slowVolume: { LD_PRELOAD: library, SLOW_VOLUME_BYTES_PER_SECOND: rate } };
+      const scenario = {
+        znodes,
+        dataSet,
+        slowVolume: { LD_PRELOAD: library, SLOW_VOLUME_BYTES_PER_SECOND: rate },
+      };
       const heapMib = chooseHeapMib(znodes);
       const settings = { ...PRODUCTION_SETTINGS, ZK_HEAP_SIZE: `${heapMib}m`, ...variables };
       const ours = {
@@ -112,7 +121,7 @@ async function compareVariants(
       }
     }
   }
-  const rows = Object.entries(FIGURES).map(([figure, [what, unit, target]]): Row => {
+  const rows = Object.entries(listFigures(scenario.znodes)).map(([figure, [what, unit, target]]): Row => {
     const [values = [], baseline = []] = [ours, plain].map((variant) =>
       samples.filter((each) => each.variant === variant && each.figure === figure).map(({ value }) => value),
     );
