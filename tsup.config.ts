@@ -6,23 +6,6 @@ import * as severityTables from './src/findings/severities.ts';
 
 type Plugin = NonNullable<Options['esbuildPlugins']>[number];
 
-/** The parts of pino for files, worker threads and redaction. The supervisor gives pino its own stream and logs no secrets. */
-const UNUSED_PINO_MODULES =
-  /^(sonic-boom|on-exit-leak-free|(node:)?worker_threads|@pinojs\/redact|(\.\/lib|\.)\/(transport|multistream))$/;
-
-/** Replaces the unused parts of pino with stubs that throw, which saves the supervisor about 1 MiB of memory. */
-const stubUnusedPino: Plugin = {
-  name: 'stub-unused-pino',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: UNUSED_PINO_MODULES }, ({ path, importer }) =>
-      /\/node_modules\/pino\//.test(importer) ? { path, namespace: 'left-out' } : undefined,
-    );
-    onLoad({ filter: /./, namespace: 'left-out' }, ({ path }) => ({
-      contents: `module.exports = class { constructor() { throw new Error(${JSON.stringify(`${path} is not bundled`)}) } }`,
-    }));
-  },
-};
-
 /** Reduces package.json to the version, which is the only field that the program reads. */
 const packageVersionOnly: Plugin = {
   name: 'package-version-only',
@@ -80,7 +63,7 @@ export default defineConfig({
   minify: true,
   // The metafile lists the bundled packages, for the license notices, the SBOM and the vulnerability scan.
   metafile: true,
-  esbuildPlugins: [stubUnusedPino, inlineSeverities, packageVersionOnly, writeNotices],
+  esbuildPlugins: [inlineSeverities, packageVersionOnly, writeNotices],
   // Compile import() to require(), because bin/compiled.js runs the bundles without an ES module loader.
   esbuildOptions(options) {
     options.supported = { ...options.supported, 'dynamic-import': false };

@@ -14,7 +14,7 @@ import { randomHexDigits } from '../platform/crypto.ts';
 import { IMPORT_DIR } from '../storage/io/marker-files.ts';
 import { DROP_PRIVILEGES } from '../supervisor/startup/drop-privileges.ts';
 import { describeLocalMember } from '../supervisor/startup/gates/restore.ts';
-import { readInitialObservation } from '../supervisor/startup/start-mode.ts';
+import { readInitialObservation } from '../supervisor/startup/initial-observation.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatSize } from '../util/units.ts';
 import { formatZxid } from '../zookeeper/zxid.ts';

@@ -1,9 +1,15 @@
 import { isOtherImageSecret } from '../config/compat/detect.ts';
-import { type ConfigResolution, type ResolvedConfig, resolveConfig } from '../config/resolve.ts';
+import type { Machine } from '../config/machine.ts';
+import {
+  type ConfigResolution,
+  loadSettings,
+  type ResolvedConfig,
+  resolveConfig,
+} from '../config/resolve.ts';
 import { type EnvFile, mergeEnvFiles, readEnvFile } from '../config/settings/env-file.ts';
-import { listSecretVariables } from '../config/settings/table.ts';
-import type { ResolveOptions } from '../config/sources.ts';
-import { formatFindingLine, hasErrors } from '../findings/finding.ts';
+import { listSecretVariables, type Settings } from '../config/settings/table.ts';
+import type { ResolveOptions, WaitForVolumes } from '../config/sources.ts';
+import { type Finding, formatFindingLine, hasErrors } from '../findings/finding.ts';
 import { getRefusalExitCode } from '../supervisor/startup/refusal.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import type { FlagsOf } from './definitions.ts';
@@ -17,7 +23,25 @@ export type ConfigFlags = Partial<
   Pick<FlagsOf<'render'>, 'envFile' | 'hostname' | 'zookeeperVersion' | 'from'>
 >;
 
-type PrivilegeOptions = Pick<ResolveOptions, 'dropPrivileges'>;
+/** What a command does to its own process after it has read the settings. */
+interface ProcessSteps {
+  readonly waitForVolumes?: WaitForVolumes;
+  /** Switches from root to ZK_USER. Returns the errors if that is not possible. */
+  dropPrivileges?(settings: Settings, areSettingsValid: boolean): readonly Finding[];
+}
+
+/** Resolves the configuration, and drops root privileges before anything except the settings is read or run. */
+export async function resolveInProcess(
+  machine: Machine,
+  options: ResolveOptions,
+  { waitForVolumes, dropPrivileges }: ProcessSteps,
+): Promise<ConfigResolution> {
+  const loaded = await loadSettings(machine, options, waitForVolumes);
+  const { settings } = loaded.parsed;
+  await waitForVolumes?.([settings.dataDir, settings.dataLogDir, settings.logDir]);
+  const privilegeFindings = dropPrivileges?.(settings, loaded.isParsed) ?? [];
+  return resolveConfig(machine, options, { ...loaded, privilegeFindings });
+}
 
 /** Converts flags to options for resolving the configuration. An unreadable --env-file exits with code 64. */
 export async function buildResolveOptions(
@@ -48,7 +72,7 @@ export async function buildResolveOptions(
  *
  * @param privileges How to drop root privileges, for commands that access the volume.
  */
-export async function loadLocalConfig(flags: ConfigFlags = {}, privileges: PrivilegeOptions = {}) {
+export async function loadLocalConfig(flags: ConfigFlags = {}, privileges: ProcessSteps = {}) {
   const overridesSettings = flags.envFile !== undefined || flags.hostname !== undefined;
   return resolveWithSupervisor(overridesSettings ? undefined : findContainerSupervisor(), flags, privileges);
 }
@@ -56,23 +80,24 @@ export async function loadLocalConfig(flags: ConfigFlags = {}, privileges: Privi
 async function resolveWithSupervisor(
   supervisor: SupervisorProcess | undefined,
   flags: ConfigFlags,
-  privileges: PrivilegeOptions = {},
+  privileges: ProcessSteps = {},
 ): Promise<{ resolution: ConfigResolution; startedAs?: number }> {
-  const options = { ...(await buildResolveOptions(flags, supervisor?.envFiles)), ...privileges };
+  const options = await buildResolveOptions(flags, supervisor?.envFiles);
   if (supervisor?.variables === undefined) {
     if (supervisor !== undefined)
       printToStderr(
         `cannot read the environment of the running supervisor (pid ${supervisor.pid}), so this command uses its own environment; set the same variables, for example: env ZK_REPLICAS=3 zk-entrypoint status`,
       );
-    return { resolution: await resolveConfig(createLocalMachine(), options) };
+    return { resolution: await resolveInProcess(createLocalMachine(), options, privileges) };
   }
   // The supervisor's variables may have been read from its JVM process, whose environment has no secrets. The secrets
   // are therefore taken from the environment of this command, which gets the same values from the pod spec.
   const secretNames = [...listSecretVariables(), ...Object.keys(process.env).filter(isOtherImageSecret)];
   const secrets = Object.fromEntries(secretNames.map((name) => [name, process.env[name]]));
-  const resolution = await resolveConfig(
+  const resolution = await resolveInProcess(
     createLocalMachine({ ...secrets, ...supervisor.variables }),
     options,
+    privileges,
   );
   return { resolution, startedAs: supervisor.pid };
 }

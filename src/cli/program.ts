@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Command, type CommandUnknownOpts, type OptionValues } from '@commander-js/extra-typings';
 import { CommanderError } from 'commander';
 import packageJson from '../../package.json' with { type: 'json' };
+import { detectPlatform } from '../platform/detect-platform.ts';
 import { describeFileError, errorCode } from '../platform/errors.ts';
 import { WriteFailure } from '../platform/fs/write.ts';
 import { suggestWriteRemedy } from '../storage/write-errors.ts';
@@ -69,7 +70,10 @@ function reportError(error: unknown): number {
 function toCliError(error: unknown): CliError {
   if (error instanceof CliError) return error;
   if (error instanceof WriteFailure)
-    return new CliError(ExitCode.cannotWrite, `cannot write: ${error.message}; ${suggestWriteRemedy(error)}`);
+    return new CliError(
+      ExitCode.cannotWrite,
+      `cannot write: ${error.message}; ${suggestWriteRemedy(error, detectPlatform())}`,
+    );
   const fileError = describeFileError(error);
   if (fileError !== undefined) return new CliError(ExitCode.refused, fileError.problem);
   const message = error instanceof Error ? error.message : String(error);

@@ -2,13 +2,10 @@
  * Decides whether the server runs with the Java extension (the directory extension/ of the repository), which lets a
  * leader sync followers from its transaction log and serve without writing a snapshot first.
  */
+
 import { createFinding, type Finding } from '../findings/finding.ts';
-import {
-  compareZooKeeperVersions,
-  formatZooKeeperVersion,
-  isAtLeast,
-  NEWEST_TESTED_VERSION,
-} from '../zookeeper/version.ts';
+import { hasFeature } from '../zookeeper/features.ts';
+import { formatZooKeeperVersion, isNewerReleaseLine, NEWEST_TESTED_VERSION } from '../zookeeper/version.ts';
 import type { Machine } from './machine.ts';
 import type { ZooCfgInput } from './render/entry.ts';
 import type { ExtensionChoice } from './render/plan-input.ts';
@@ -34,7 +31,7 @@ export function chooseExtension(
   if (machine.findExtension === undefined || distribution?.assumed !== false) return undefined;
   if (!settings.extension) return {};
   const { version } = distribution;
-  if (!isAtLeast(version, '3.8.0') || compareZooKeeperVersions(version, NEWEST_TESTED_VERSION) > 0)
+  if (!hasFeature(version, 'fitsExtension') || isNewerReleaseLine(version, NEWEST_TESTED_VERSION))
     return { problem: `it was not tested with ZooKeeper ${formatZooKeeperVersion(version)}` };
   if (javaVersion !== undefined && javaVersion < MIN_JAVA_VERSION)
     return { problem: `it needs Java ${MIN_JAVA_VERSION} or later` };

@@ -1,7 +1,8 @@
 import { type Finding, hasErrors } from '../findings/finding.ts';
 import { FindingStore } from '../findings/store.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
-import { setUsesDockerAdvice } from '../util/platform-advice.ts';
+import type { Variables } from '../util/input.ts';
+import type { Platform } from '../util/mounts.ts';
 import { checkUnusedServerLists } from './compat/server-lists.ts';
 import { resolveIdentity } from './ensemble/resolve-identity.ts';
 import { chooseExtension, createExtensionFinding } from './extension.ts';
@@ -23,6 +24,7 @@ import {
   chooseDistribution,
   collectSettingSources,
   type ResolveOptions,
+  type WaitForVolumes,
 } from './sources.ts';
 import type { ValidationInput } from './validation/input.ts';
 import { listJvmArguments } from './validation/jvm/command-line.ts';
@@ -47,31 +49,53 @@ export interface ConfigResolution extends Omit<ParsedSettings, 'invalidKeys'> {
 
 export interface ResolvedConfig
   extends Pick<PlanInput, 'settings' | 'ensemble' | 'distribution' | 'heapBytes'> {
+  readonly platform?: Platform | undefined;
   readonly input: PlanInput;
   readonly plan: Plan;
 }
 
+/** The parsed settings, with what they were read from. */
+interface LoadedSettings {
+  readonly sources: SettingSources;
+  /** The variables of the process and of the env file. */
+  readonly variables: Variables;
+  readonly parsed: ParsedSettings;
+  /** The problems with the variables and files of another ZooKeeper image. */
+  readonly translationFindings: readonly Finding[];
+  readonly isParsed: boolean;
+  /** The errors of a caller that has tried to switch to ZK_USER. */
+  readonly privilegeFindings?: readonly Finding[];
+}
+
+/** Reads and parses the settings. This is all that has to happen before the process can drop root privileges. */
+export async function loadSettings(
+  localMachine: Machine,
+  options: ResolveOptions,
+  waitForVolumes?: WaitForVolumes,
+): Promise<LoadedSettings> {
+  const machine = selectMachine(localMachine, options);
+  const { sources, variables, findings } = await collectSettingSources(machine, options, waitForVolumes);
+  const parsed = readSettings(sources);
+  const isParsed = !hasErrors([...findings, ...parsed.findings]);
+  return { sources, variables, parsed, translationFindings: findings, isParsed };
+}
+
 /**
- * Resolves the configuration for the `render`, `check` and `start` commands. The function reads the settings,
- * identifies this member and the ZooKeeper installation, and validates everything, so that all problems are reported at
- * once. It then builds the plan, which lists the files to write and the Java command to run.
+ * Resolves the configuration for the `render`, `check` and `start` commands. It identifies this member and the
+ * ZooKeeper installation, validates everything, so that all problems are reported at once, and builds the plan: the
+ * files to write and the Java command to run. It changes nothing, and learns about the world only through `Machine`.
  */
 export async function resolveConfig(
   localMachine: Machine,
   options: ResolveOptions,
+  loadedSettings?: LoadedSettings,
 ): Promise<ConfigResolution> {
-  const machine =
-    options.hostName === undefined ? localMachine : viewAsOtherPod(localMachine, options.hostName);
-  setUsesDockerAdvice(machine.platform === 'container');
+  const machine = selectMachine(localMachine, options);
+  const { platform } = machine;
+  const loaded = loadedSettings ?? (await loadSettings(localMachine, options));
+  const { sources, parsed, translationFindings, privilegeFindings = [] } = loaded;
 
-  // Read the settings.
-  const { sources, ...collected } = await collectSettingSources(machine, options);
-  const parsed = readSettings(sources);
-  const areSettingsParsed = !hasErrors([...collected.findings, ...parsed.findings]);
-  const { dataDir, dataLogDir, logDir } = parsed.settings;
-  await options.waitForVolumes?.([dataDir, dataLogDir, logDir]);
-  // Drop root privileges before anything else is read or run.
-  const privilegeFindings = options.dropPrivileges?.(parsed.settings, areSettingsParsed) ?? [];
+  // Complete the JVM settings.
   const javaPath = machine.findJava(parsed.settings.javaHome);
   const variables = { ...options.envFile?.variables, ...machine.variables };
   const jvm = { variables, java: parseJavaVersion(machine.readJavaRelease?.(javaPath)) };
@@ -80,7 +104,7 @@ export async function resolveConfig(
   const parsedForJava = await dropRejectedKafkaFlags(parsed, jvmInput, runJava);
   const parsedWithHeap = resolveHeapSize(parsedForJava, { ...jvmInput, sources, machine });
   const { origins, memory, heapBytes } = parsedWithHeap;
-  const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, collected.findings);
+  const unknownSettings = findUnknownSettings(parsedWithHeap, options.unknown, translationFindings);
 
   // Identify this member and the ZooKeeper installation.
   const {
@@ -98,7 +122,7 @@ export async function resolveConfig(
     hasSeveralOwnAddresses(machine, ensemble.self.host);
   const settings = needsAllAddresses ? { ...memberSettings, quorumListenOnAllIps: true } : memberSettings;
   const serverListFindings = areValuesKnown({ unknown: unknownSettings }, 'replicas', 'ensemble')
-    ? checkUnusedServerLists(settings, { variables: collected.variables, readText: machine.readText })
+    ? checkUnusedServerLists(settings, { variables: loaded.variables, readText: machine.readText })
     : [];
   const { distribution, ...distributionChoice } = chooseDistribution(
     machine,
@@ -128,6 +152,7 @@ export async function resolveConfig(
   // Validate the configuration.
   const validationInput: ValidationInput = {
     settings,
+    platform,
     unknown: unknownSettings,
     entries: zooCfgEntries,
     ensemble,
@@ -139,10 +164,10 @@ export async function resolveConfig(
     readText: machine.readText,
     machine: describeLocalMachine(machine, { settings, distribution, sources }),
   };
-  const findingStore = new FindingStore(settings);
+  const findingStore = new FindingStore(settings, platform);
   findingStore.report(
     addOriginalVariableNames(origins, [
-      ...collected.findings,
+      ...translationFindings,
       ...parsedWithHeap.findings,
       ...privilegeFindings,
       ...serverListFindings,
@@ -155,12 +180,14 @@ export async function resolveConfig(
 
   // Build the plan: the files to write and the Java command to run.
   const canBuildPlan =
-    areSettingsParsed &&
-    privilegeFindings.length === 0 &&
-    ensemble !== undefined &&
-    distribution !== undefined;
+    loaded.isParsed && privilegeFindings.length === 0 && ensemble !== undefined && distribution !== undefined;
   const planInput = canBuildPlan ? { ...renderInput, ensemble, distribution } : undefined;
-  const unvalidatedConfig = planInput && { ...planInput, input: planInput, plan: makePlan(planInput) };
+  const unvalidatedConfig = planInput && {
+    ...planInput,
+    platform,
+    input: planInput,
+    plan: makePlan(planInput),
+  };
   return {
     settings,
     origins,
@@ -246,10 +273,11 @@ function addOriginalVariableNames(
 }
 
 /**
- * Returns a Machine that represents the pod that `--hostname` selects. The volumes, key stores and addresses of that
- * pod are not accessible from here, so the methods that inspect them are omitted.
+ * Returns the local machine, or one that represents the pod that `--hostname` selects. The volumes, key stores and
+ * addresses of that pod are not accessible from here, so the methods that inspect them are omitted.
  */
-function viewAsOtherPod(machine: Machine, hostName: string): Machine {
+function selectMachine(machine: Machine, { hostName }: ResolveOptions): Machine {
+  if (hostName === undefined) return machine;
   const { variables, memory, readText, findDistribution, findJava, findFile, readJavaRelease } = machine;
   return {
     variables,

@@ -55,13 +55,10 @@ export interface ResolveOptions {
    * The other ZooKeeper image that the variables were written for. By default it is detected from the variable names.
    */
   readonly from?: ImageProfile['id'] | undefined;
-  /** Waits until the volumes with these directories can be accessed. It is called before the directories are read. */
-  waitForVolumes?(directories: readonly string[]): Promise<unknown>;
-  /**
-   * Switches from root to ZK_USER, directly after the settings are read. Returns the errors if that is not possible.
-   */
-  dropPrivileges?(settings: Settings, areSettingsValid: boolean): readonly Finding[];
 }
+
+/** Waits until the volumes with these directories can be accessed. It is called before the directories are read. */
+export type WaitForVolumes = (directories: readonly string[]) => Promise<unknown>;
 
 /**
  * Collects everything that settings are read from: the environment, the env file, and the files that NAME_FILE
@@ -70,7 +67,8 @@ export interface ResolveOptions {
  */
 export async function collectSettingSources(
   machine: Machine,
-  { envFile, from, waitForVolumes }: ResolveOptions,
+  { envFile, from }: ResolveOptions,
+  waitForVolumes?: WaitForVolumes,
 ) {
   const { readText, otherImageDirectoryInspector: inspector = {} } = machine;
   const environment = { variables: machine.variables, ...(envFile === undefined ? {} : { envFile }) };
@@ -130,7 +128,7 @@ export async function collectSettingSources(
 async function keepLogsOnDataVolume(
   sources: SettingSources & { readonly foreign: TranslatedSettingValues },
   inspector: DirectoryInspector,
-  waitForVolumes: ResolveOptions['waitForVolumes'],
+  waitForVolumes: WaitForVolumes | undefined,
 ): Promise<SettingSources> {
   const { foreign, defaults } = sources;
   const { ZK_DATA_DIR: defaultDataDir, ZK_DATA_LOG_DIR: logDir } = DEFAULT_DIRECTORIES;

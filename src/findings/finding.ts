@@ -1,4 +1,6 @@
 import { escapeControlChars } from '../util/escape.ts';
+import type { Platform } from '../util/mounts.ts';
+import { type PlatformAdvice, selectPlatformAdvice } from '../util/platform-advice.ts';
 import type { FindingCode, Severity } from './catalog.ts';
 import { replacementByRetiredCode, severities } from './severities.ts';
 
@@ -12,6 +14,8 @@ export interface Finding {
   readonly problem: string;
   /** What to do, as an imperative in lower case, without a semicolon or a final period. */
   readonly remedy: string;
+  /** Set if the remedy depends on the platform, until `FindingStore` selects one. `remedy` is the one for Kubernetes. */
+  readonly remedies?: PlatformAdvice;
   /**
    * If set, `ZK_STRICT=true` does not turn this warning into an error, but `ZK_STRICT=all` still does. One use is for
    * warnings about the variables of other ZooKeeper images. Earlier versions ignored those variables, and a pod that
@@ -23,7 +27,7 @@ export interface Finding {
 /** The description of a problem and the way to fix it. Neither text may quote anything that could be a secret. */
 export type ProblemAndRemedy = Pick<Finding, 'problem' | 'remedy'>;
 
-type FindingText = ProblemAndRemedy & Pick<Finding, 'subject'>;
+export type FindingText = Pick<Finding, 'subject' | 'problem'> & { readonly remedy: string | PlatformAdvice };
 
 /**
  * The maximum number of characters in the subject, problem or remedy of a message. Without it, a huge quoted value
@@ -38,7 +42,17 @@ export function createFinding(code: FindingCode, { subject, problem, remedy }: F
     severity: severities[code],
     subject: escapeControlChars(subject, MAX_TEXT_LENGTH),
     problem: escapeControlChars(problem, MAX_TEXT_LENGTH),
-    remedy: escapeControlChars(remedy, MAX_TEXT_LENGTH),
+    remedy: escapeControlChars(typeof remedy === 'string' ? remedy : remedy.kubernetes, MAX_TEXT_LENGTH),
+    ...(typeof remedy === 'object' && { remedies: remedy }),
+  };
+}
+
+/** Gives a finding the remedy for this platform. */
+export function selectRemedy({ remedies, ...finding }: Finding, platform: Platform | undefined): Finding {
+  if (remedies === undefined) return finding;
+  return {
+    ...finding,
+    remedy: escapeControlChars(selectPlatformAdvice(platform, remedies), MAX_TEXT_LENGTH),
   };
 }
 

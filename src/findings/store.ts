@@ -1,5 +1,6 @@
+import type { Platform } from '../util/mounts.ts';
 import type { FindingCode } from './catalog.ts';
-import { type Finding, formatFindingLine, hasErrors } from './finding.ts';
+import { type Finding, formatFindingLine, hasErrors, selectRemedy } from './finding.ts';
 import { strictnessByCode } from './severities.ts';
 
 /**
@@ -43,11 +44,12 @@ type RecheckFunction = () => readonly Finding[] | Promise<readonly Finding[]>;
 
 /**
  * Collects the errors, warnings and notes of one process, for the log, `/status`, `/metrics` and the `check` command.
- * It applies ZK_IGNORE_FINDINGS and ZK_STRICT, and reports each finding only once. If a check is repeated and its
- * problem is gone, the finding is removed.
+ * It applies ZK_IGNORE_FINDINGS and ZK_STRICT, selects the remedy for the platform, and reports each finding only once.
+ * If a check is repeated and its problem is gone, the finding is removed.
  */
 export class FindingStore {
   readonly #policy: FindingPolicy;
+  readonly #platform: Platform | undefined;
   readonly #seenLines = new Set<string>();
   /** The repeatable checks that currently have findings, by name. */
   readonly #checks = new Map<
@@ -58,8 +60,9 @@ export class FindingStore {
   #findings: readonly Finding[] = [];
   #ignoredCount = 0;
 
-  constructor(policy: FindingPolicy) {
+  constructor(policy: FindingPolicy, platform?: Platform) {
     this.#policy = policy;
+    this.#platform = platform;
   }
 
   /** Adds findings, skipping those that were already reported. */
@@ -67,7 +70,7 @@ export class FindingStore {
     const newFindings: Finding[] = [];
     for (const finding of findings) {
       const line = formatFindingLine(finding);
-      if (!this.#seenLines.has(line)) newFindings.push(finding);
+      if (!this.#seenLines.has(line)) newFindings.push(selectRemedy(finding, this.#platform));
       this.#seenLines.add(line);
     }
     const acceptedFindings = applyFindingPolicy(newFindings, this.#policy);

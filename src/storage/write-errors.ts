@@ -1,3 +1,4 @@
+import type { Platform } from '../util/mounts.ts';
 import { selectPlatformAdvice } from '../util/platform-advice.ts';
 import { systemErrors } from '../util/system-errors.ts';
 import type { UserIds } from '../util/user-ids.ts';
@@ -22,14 +23,18 @@ export interface WriteErrorContext extends UserIds {
 }
 
 /** Returns advice for fixing a failed write to a path, based on the error code and on who owns the path. */
-export function suggestWriteRemedy({ errorCode, uid, gid, owner, isInImage }: WriteErrorContext): string {
+export function suggestWriteRemedy(
+  { errorCode, uid, gid, owner, isInImage }: WriteErrorContext,
+  platform: Platform,
+): string {
   const [, remedy] = systemErrors[errorCode ?? ''] ?? [];
   if (remedy !== undefined) return remedy;
   if (errorCode !== 'EACCES' && errorCode !== 'EPERM')
     return 'remove the file or directory at that path, or choose another path';
+  if (platform === 'machine') return `make it writable for uid ${uid}, gid ${gid}, or choose another path`;
   // If even root cannot write, the container lacks a Linux capability, so advice about groups would not help.
   if (uid === 0)
-    return selectPlatformAdvice({
+    return selectPlatformAdvice(platform, {
       kubernetes: "run as the ZooKeeper user (set runAsUser and fsGroup in the pod's securityContext)",
       docker:
         'run the container as the owner of the path (set user: in the Compose file), or do not drop the CHOWN capability',
@@ -37,11 +42,11 @@ export function suggestWriteRemedy({ errorCode, uid, gid, owner, isInImage }: Wr
   // Do not suggest fsGroup for a path inside the image, because fsGroup affects only volumes. The directories
   // that the zk-entrypoint image prepares are writable by group 0.
   if (isInImage && owner !== 0)
-    return selectPlatformAdvice({
+    return selectPlatformAdvice(platform, {
       kubernetes: 'mount an emptyDir there, or set runAsGroup: 0 in the securityContext',
       docker: `run with group 0 (user: "${uid}:0" in Compose), or mount a writable directory at that path`,
     });
-  return selectPlatformAdvice({
+  return selectPlatformAdvice(platform, {
     kubernetes: isInImage
       ? 'mount a volume at that path, or choose a path on a volume'
       : `make it writable for uid ${uid}, gid ${gid}, for example with fsGroup: ${gid} in the securityContext`,

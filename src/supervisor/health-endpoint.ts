@@ -64,7 +64,12 @@ interface StatusSources {
   readonly startedAtMs: number;
   readonly monitors: Pick<
     BackgroundTasks,
-    'certificates' | 'getResourceUsage' | 'syncActivity' | 'resumeSyncMonitor' | 'replicaMonitor'
+    | 'certificates'
+    | 'startCertificateCheck'
+    | 'getResourceUsage'
+    | 'syncActivity'
+    | 'resumeSyncMonitor'
+    | 'replicaMonitor'
   >;
   isWaitingToStop(): boolean;
 }
@@ -74,8 +79,6 @@ interface StatusSources {
  * During startup, its responses contain only the state that is known so far.
  */
 export class HealthEndpoint {
-  /** True if at least one health or metrics port is enabled. */
-  readonly hasPorts: boolean;
   readonly #resolution: ConfigResolution;
   readonly #sources: StatusSources;
   readonly #counters = new RequestCounters();
@@ -102,7 +105,6 @@ export class HealthEndpoint {
       ),
     ];
     this.#unopenedListeners = listeners.filter(({ port }) => port > 0);
-    this.hasPorts = this.#unopenedListeners.length > 0;
   }
 
   /**
@@ -113,10 +115,11 @@ export class HealthEndpoint {
   }
 
   /**
-   * Opens every health and metrics port that is not open yet. Returns a finding (a problem report) for each port that
-   * cannot be opened.
+   * Opens every health and metrics port that is not open yet. Returns a finding for each port that cannot be opened.
    */
   async open(): Promise<readonly Finding[]> {
+    // The responses say when the certificates expire.
+    if (this.#unopenedListeners.length > 0) this.#sources.monitors.startCertificateCheck();
     const attempts = await Promise.all(
       this.#unopenedListeners.map(async (listener) => ({
         listener,

@@ -6,7 +6,7 @@ import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts'
 import type { ReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
 import type { ScaleTarget } from '../quorum/reconfig/scaling.ts';
 import type { MemberState } from './member-state.ts';
-import { getStartModeFromVolume, type MemberResolver } from './startup/start-mode.ts';
+import { getStartModeFromVolume, type MemberResolver } from './startup/initial-observation.ts';
 
 /** How long `refresh` waits for the volume, so that a volume that hangs does not block its callers. */
 const REFRESH_TIMEOUT_MS = 1_000;

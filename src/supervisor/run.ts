@@ -9,21 +9,16 @@ import { createLogger, type LogContext } from '../platform/logging/logger.ts';
 import { OutputForwarder } from '../platform/logging/output-forwarder.ts';
 import { tuneV8ForLowMemory } from '../platform/process/limit-memory.ts';
 import { waitForLocalServer } from '../quorum/io/local-server.ts';
-import { readHoldFile, waitForHoldFile } from '../storage/io/marker-files.ts';
-import { type LockedVolume, VolumeLock } from '../storage/io/volume-lock.ts';
+import { VolumeLock } from '../storage/io/volume-lock.ts';
 import type { MemberContext } from './context.ts';
 import { ControlRequests } from './control-requests.ts';
 import { HealthEndpoint } from './health-endpoint.ts';
 import { JsonLogConverter } from './jvm/json-log-converter.ts';
-import { launchJvm, writeStartupFiles } from './jvm/launch.ts';
+import { launchJvm } from './jvm/launch.ts';
 import { createFailedJvm } from './jvm/spawn.ts';
 import { createInternalErrorExitReason, type ExitReason, type StopCause } from './lifecycle/exit-reason.ts';
 import { type Jvm, Lifecycle, type StopTimeouts } from './lifecycle/lifecycle.ts';
-import {
-  createConfirmationHandler,
-  createReplacementHandler,
-  type ReplacementPhase,
-} from './restore-requests.ts';
+import { createConfirmationHandler } from './restore-requests.ts';
 import type { SupervisorScope } from './scope.ts';
 import { exitContainer } from './shutdown/exit-container.ts';
 import { forwardNodeWarnings, installSignalHandlers } from './signals.ts';
@@ -83,8 +78,6 @@ class Supervisor {
    * it.
    */
   #isWaitingToStop = false;
-  /** True once the startup has gone past the wait for the `release` command. */
-  #isReleased = false;
 
   constructor(loadConfig: ConfigLoader) {
     // Until the settings are parsed, the log format comes straight from the environment variable.
@@ -152,7 +145,7 @@ class Supervisor {
     });
 
     const tasks = new BackgroundTasks(resolution, this.#scope);
-    const healthEndpoint = new HealthEndpoint(resolution, {
+    const endpoint = new HealthEndpoint(resolution, {
       log,
       lifecycle,
       waiting: this.#waitReporter,
@@ -165,17 +158,10 @@ class Supervisor {
       ...this.#scope,
       waiting: this.#waitReporter,
       lock: this.#volumeLock,
-      openHealthEndpoint: () => {
-        // Start monitoring the TLS certificates now, because the health endpoint reports when they expire.
-        if (healthEndpoint.hasPorts) tasks.startCertificateCheck();
-        return healthEndpoint.open();
-      },
-      publishMember: (context) => healthEndpoint.publishMember(context),
-      startFindingRechecks: (isStarting) => tasks.startFindingRechecks(this.#waitReporter, isStarting),
       requests: this.#requests,
-      acceptRequests: (volume) => this.#acceptRequests(volume, settings.confDir),
-      watchForHold: () => this.#watchForHold(settings.dataDir),
-      restartForRestore: () => lifecycle.stop('restore'),
+      lifecycle,
+      endpoint,
+      tasks,
     });
     if (member === undefined) return describeRefusal(findingStore.findings);
     this.#startedMember = {
@@ -185,45 +171,10 @@ class Supervisor {
       fatalErrorMonitor: new FatalErrorMonitor(member, lifecycle),
       reachRecorder: new ReachRecorder(member),
     };
-
-    await healthEndpoint.releaseClientPort();
-    await writeStartupFiles(member, findingStore, tasks);
-    if (findingStore.refusesStartup) return describeRefusal(findingStore.findings);
     await handlePendingSignals();
     // A single member has no peers to wait for when it stops.
     const isSingleMember = member.state.member.peers.length === 0 && settings.membership === 'static';
     return isSingleMember ? { ...settings, stopWaitMs: 0 } : settings;
-  }
-
-  #acceptRequests(volume: LockedVolume, confDir: string): void {
-    const replacementHost = {
-      log: this.#scope.log,
-      getPhase: () => this.#getReplacementPhase(),
-      restart: () => this.#lifecycle.stop('restore'),
-    };
-    this.#requests.handle('replace', createReplacementHandler(volume, replacementHost));
-    this.#requests.listen(confDir, this.#scope);
-  }
-
-  #getReplacementPhase(): ReplacementPhase {
-    const { phase, jvm } = this.#lifecycle;
-    if (phase === 'stopping' || phase === 'stopped') return 'stopping';
-    if (jvm !== undefined) return 'running';
-    return this.#isReleased ? 'starting' : 'held';
-  }
-
-  /** A hold makes the container exit. The restarted container waits for the `release` command. */
-  #watchForHold(dataDir: string): void {
-    this.#isReleased = true;
-    this.#requests.handle('hold', async (_request, reply) => {
-      // A command for another member, which has the same ZK_CONF_DIR but its own volume, must not stop this one.
-      if (readHoldFile(dataDir) === undefined) return reply({ say: 'not on hold', isUnavailable: true });
-      reply({ say: 'stopping', status: 0 });
-      this.#lifecycle.stop('hold');
-    });
-    void waitForHoldFile(dataDir, this.#scope.signal).then(
-      (isHeld) => isHeld && this.#lifecycle.stop('hold'),
-    );
   }
 
   #spawn(): Jvm {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import packageJson from '../../package.json' with { type: 'json' };
 import { collectEnsembleStatus, type EnsembleStatus } from '../health/ensemble/ensemble-status.ts';
-import type { MemberResponses, MemberTarget } from '../health/ensemble/member-state.ts';
+import type { MemberResponses, MemberTarget } from '../health/ensemble/member-summary.ts';
 import {
   findNewestConfiguration,
   type LocalEnsembleConfig,

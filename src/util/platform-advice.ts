@@ -1,34 +1,29 @@
-let isDocker = false;
+import type { Platform } from './mounts.ts';
 
-/**
- * Selects whether the advice in error messages is written for Docker or for Kubernetes. This function is
- * called when the settings are resolved. It changes only the wording of messages.
- */
-export function setUsesDockerAdvice(shouldUseDockerAdvice: boolean): void {
-  isDocker = shouldUseDockerAdvice;
-}
-
-/**
- * Picks the advice that fits the platform. The Docker text is used in a Docker or Podman container, and when
- * a Compose file is checked. The Kubernetes text is used everywhere else.
- */
-export function selectPlatformAdvice(advice: {
+/** Advice whose wording depends on where ZooKeeper runs. */
+export interface PlatformAdvice {
   readonly kubernetes: string;
+  /** For a Docker or Podman container, and for a Compose file. */
   readonly docker: string;
-}): string {
-  return isDocker ? advice.docker : advice.kubernetes;
+  /** Outside any container. The default is the Kubernetes text, because `render` and `check` preview a pod there. */
+  readonly machine?: string;
 }
 
-/** Returns advice on how to make a mounted secret readable only by ZooKeeper. */
-export function getSecretPermissionsAdvice(): string {
-  return selectPlatformAdvice({
-    kubernetes: 'mount the Secret with defaultMode: 0440, and set fsGroup to the group of ZooKeeper',
-    docker:
-      'on the host, run chmod 0440 on the file and chgrp it to the group of the container (1000 by default)',
-  });
+/** Picks the advice that fits the platform, or the one for Kubernetes if the platform is unknown. */
+export function selectPlatformAdvice(platform: Platform | undefined, advice: PlatformAdvice): string {
+  if (platform === 'container') return advice.docker;
+  return (platform === 'machine' && advice.machine) || advice.kubernetes;
 }
+
+/** How to make a mounted secret readable only by ZooKeeper. */
+export const SECRET_PERMISSIONS_ADVICE: PlatformAdvice = {
+  kubernetes: 'mount the Secret with defaultMode: 0440, and set fsGroup to the group of ZooKeeper',
+  docker:
+    'on the host, run chmod 0440 on the file and chgrp it to the group of the container (1000 by default)',
+  machine: 'run chmod o-r on the file',
+};
 
 /** Returns the Kubernetes or Compose field that sets the container's memory limit, for use in messages. */
-export function getMemoryLimitFieldName(): string {
-  return selectPlatformAdvice({ kubernetes: 'resources.limits.memory', docker: 'mem_limit' });
+export function getMemoryLimitFieldName(platform: Platform | undefined): string {
+  return selectPlatformAdvice(platform, { kubernetes: 'resources.limits.memory', docker: 'mem_limit' });
 }

@@ -36,6 +36,8 @@ export const FEATURES = {
   autocreate: ['3.6.0'],
   /** The distribution ships with Logback instead of log4j 1.x (ZOOKEEPER-4427). */
   shipsLogback: ['3.8.0'],
+  /** The server has the methods that the Java extension overrides. */
+  fitsExtension: ['3.8.0'],
   /** FIPS mode is on unless fips-mode is false (X509Util.getFipsMode, ZOOKEEPER-4393). */
   fipsByDefault: ['3.9.0'],
   /** In FIPS mode, members and clients may not use DIGEST-MD5 for outgoing connections (ZOOKEEPER-4889). */

@@ -21,10 +21,10 @@ import { checkVolumeFiles, checkVulnerabilities } from '../../supervisor/startup
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { checkHistory } from '../../supervisor/startup/gates/history.ts';
 import { predictRepair } from '../../supervisor/startup/gates/repair.ts';
+import { readInitialObservation } from '../../supervisor/startup/initial-observation.ts';
 import { queryPeersWithRetry } from '../../supervisor/startup/observe-peers.ts';
 import { runPreflight } from '../../supervisor/startup/preflight.ts';
 import { collectConsentState } from '../../supervisor/startup/services.ts';
-import { readInitialObservation } from '../../supervisor/startup/start-mode.ts';
 import { CliError, ExitCode, invalidFlagError } from '../../util/exit-codes.ts';
 import { pluralize } from '../../util/units.ts';
 import type { FlagsOf } from '../definitions.ts';

@@ -10,7 +10,7 @@ import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
 import { decideHold } from '../../quorum/safe-stop.ts';
 import { deleteHoldFile, readHoldFile, writeHoldFile } from '../../storage/io/marker-files.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
-import { readInitialObservation } from '../../supervisor/startup/start-mode.ts';
+import { readInitialObservation } from '../../supervisor/startup/initial-observation.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { interpretSrvrResult, isVotingMode } from '../../zookeeper/four-letter/responses.ts';
@@ -47,7 +47,7 @@ export async function hold({ reason, withoutQuorum, ...configFlags }: FlagsOf<'h
   }
   // A supervisor that does not answer, such as one in another container, finds the hold file within seconds.
   await askSupervisor(confDir, { hold: true }, QUERY_TIMEOUT_MS);
-  const afterStopHint = selectPlatformAdvice({
+  const afterStopHint = selectPlatformAdvice(config.platform, {
     kubernetes: 'the container restarts but does not start ZooKeeper',
     docker:
       'the container exits; unless its restart policy is always or unless-stopped, run docker start to continue',

@@ -5,8 +5,8 @@ import { getReportedEnsembleName, type Peer, verifyPeerIdentity } from '../../qu
 import { planRestart } from '../../quorum/restart/plan.ts';
 import { type ListedPod, type PodListing, parsePodListing } from '../../quorum/restart/pod-listing.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
+import { readInitialObservation } from '../../supervisor/startup/initial-observation.ts';
 import type { MemberDescription } from '../../supervisor/startup/observation.ts';
-import { readInitialObservation } from '../../supervisor/startup/start-mode.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { FlagsOf } from '../definitions.ts';

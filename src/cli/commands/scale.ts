@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../../platform/clock.ts';
+import { detectPlatform } from '../../platform/detect-platform.ts';
 import { CONTROL_SOCKET, sendControlRequest } from '../../quorum/io/control-socket.ts';
 import { formatScaleCommand, SCALE_GROUP_PATTERN } from '../../quorum/reconfig/scaling.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
@@ -67,7 +68,7 @@ export async function scale(
     )
       throw new CliError(
         ExitCode.noAnswer,
-        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${selectPlatformAdvice({ kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint ${formatScaleCommand({ replicas, group })}`,
+        `cannot connect to the supervisor at ${socketPath} (${response.code}); run this command in a member that is serving: ${selectPlatformAdvice(detectPlatform(), { kubernetes: 'kubectl exec zk-0 --', docker: 'docker exec CONTAINER' })} zk-entrypoint ${formatScaleCommand({ replicas, group })}`,
       );
     if (!isRestarting) printProgress('waiting for this member to start serving');
     await sleep(250);

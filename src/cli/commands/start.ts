@@ -1,9 +1,8 @@
-import { resolveConfig } from '../../config/resolve.ts';
 import { type ConfigLoader, runSupervisor } from '../../supervisor/run.ts';
 import { CHOWN_AND_DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
-import { buildResolveOptions } from '../load-config.ts';
+import { buildResolveOptions, resolveInProcess } from '../load-config.ts';
 import { createLocalMachine } from '../machine.ts';
 
 /**
@@ -14,11 +13,10 @@ export function start(flags: FlagsOf<'start'>, initWarning: string | undefined):
   // If Node exits early because its event loop is empty, the exit code must not be 0.
   process.exitCode = ExitCode.bug;
   const loadConfig: ConfigLoader = async (waiting) =>
-    resolveConfig(createLocalMachine(), {
-      ...(await buildResolveOptions(flags)),
-      versionAssumption: { kind: 'nothing' },
-      waitForVolumes: (directories) => waiting.waitForVolumes(directories),
-      ...CHOWN_AND_DROP_PRIVILEGES,
-    });
+    resolveInProcess(
+      createLocalMachine(),
+      { ...(await buildResolveOptions(flags)), versionAssumption: { kind: 'nothing' } },
+      { waitForVolumes: (directories) => waiting.waitForVolumes(directories), ...CHOWN_AND_DROP_PRIVILEGES },
+    );
   return runSupervisor(loadConfig, initWarning);
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters, styleText } from 'node:util';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
-import type { MemberTarget } from '../../health/ensemble/member-state.ts';
+import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
 import { type PodStates, parsePodStates } from '../../health/ensemble/pod-states.ts';
 import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
 import { type Colorize, formatCompactStatus, formatWideStatus } from '../../health/ensemble/status-text.ts';
@@ -9,7 +9,6 @@ import { buildStatusView } from '../../health/ensemble/status-view.ts';
 import { queryMemberStatus, waitForFreshStatus } from '../../health/io/query-member.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
-import { setUsesDockerAdvice } from '../../util/platform-advice.ts';
 import { listCurrentMembers } from '../current-members.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadClientConfig } from '../load-config.ts';
@@ -30,7 +29,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   // the others. libuv uses at most half of the pool for DNS lookups.
   process.env['UV_THREADPOOL_SIZE'] ??= '64';
   const { connect, timeout: timeoutMs, output, watch: shouldWatch, ...configFlags } = flags;
-  setUsesDockerAdvice(detectPlatform() === 'container');
+  const platform = detectPlatform();
   const config = connect === undefined ? await loadClientConfig(configFlags) : undefined;
   const pods = readPodStates(shouldWatch === true);
   const fetchStatus = async () => {
@@ -40,7 +39,7 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
         ? { members: toQueryTargets(connect) }
         : await listCurrentMembers(config, timeoutMs);
     return collectEnsembleStatus(
-      { ...members, pods },
+      { ...members, pods, platform },
       (member) => queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
       waitForFreshStatus,
     );

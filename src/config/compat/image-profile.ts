@@ -1,4 +1,4 @@
-import type { Finding, ProblemAndRemedy } from '../../findings/finding.ts';
+import type { Finding, FindingText, ProblemAndRemedy } from '../../findings/finding.ts';
 import type { FileText, Variables } from '../../util/input.ts';
 import type { RawValue } from '../settings/read-setting.ts';
 import type { DirectoryInspector } from './detect.ts';
@@ -91,7 +91,7 @@ export function createTranslatedValue(text: string, source: string): RawValue {
 /**
  * A problem found while translating the configuration of another image. The caller looks up its severity by its code.
  */
-export type CompatFinding = Omit<Finding, 'severity'>;
+export type CompatFinding = FindingText & Pick<Finding, 'code'>;
 
 /** Parses a boolean like `is_boolean_yes` in Bitnami's scripts: 1, yes and true mean yes, and anything else means no. */
 export function isYes(value: string | undefined): boolean {

@@ -1,5 +1,4 @@
 import type { FileText } from '../../util/input.ts';
-import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { RENDERED_FILE_HEADER } from '../render/properties.ts';
 import { parseJavaProperties } from '../settings/types/extra-config.ts';
 import {
@@ -135,7 +134,12 @@ function createUnreadableFinding(
     code: 'ZK-DIALECT-010',
     subject: path,
     problem: `the file ${problem}, and it may be needed for ${neededFor}`,
-    remedy: `make it readable by the container's user (${selectPlatformAdvice({ kubernetes: 'defaultMode, fsGroup', docker: 'chmod on the host' })}), correct it, or remove the mount`,
+    remedy: {
+      kubernetes:
+        "make it readable by the container's user (defaultMode, fsGroup), correct it, or remove the mount",
+      docker: "make it readable by the container's user (chmod on the host), correct it, or remove the mount",
+      machine: 'make it readable by the ZooKeeper user, or correct it',
+    },
   };
 }
 

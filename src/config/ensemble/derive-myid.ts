@@ -1,5 +1,4 @@
 import { createFinding, type Finding, hasErrors } from '../../findings/finding.ts';
-import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { Settings } from '../settings/table.ts';
 import { createJoiningMember, resolveLocalMember } from './local-member.ts';
 import {
@@ -44,10 +43,10 @@ export function deriveEnsemble(settings: Settings, host: HostIdentity): Identity
     const missingServerListFinding = createFinding('ZK-SETTING-006', {
       subject: 'ZK_REPLICAS',
       problem: 'the variable is not set, and neither is ZK_ENSEMBLE',
-      remedy: selectPlatformAdvice({
+      remedy: {
         kubernetes: "set ZK_REPLICAS to the StatefulSet's number of replicas (1 for a standalone server)",
         docker: `set ZK_REPLICAS=1 for a standalone server (with ZK_DATA_DIR and ZK_DATA_LOG_DIR on a mounted volume), or for an ensemble set ZK_MYID and ${COMPOSE_SERVER_LIST_EXAMPLE}`,
-      }),
+      },
     });
     return { ensemble: undefined, findings: [missingServerListFinding] };
   }
@@ -167,11 +166,11 @@ function* checkDomain(
     problem: `the variable is not set and the host ${hostName} ${podNameDiffersFromHost ? `is not ${podName}` : 'has no domain'}, so peers could not resolve the short name ${localName.name}`,
     remedy:
       firstEntry === undefined
-        ? selectPlatformAdvice({
+        ? {
             kubernetes:
               'set serviceName in the StatefulSet, or ZK_DOMAIN=zk-headless.default.svc.cluster.local',
             docker: `replace ZK_REPLICAS with a list of the service names, as in ${COMPOSE_SERVER_LIST_EXAMPLE}`,
-          })
+          }
         : `set ZK_DOMAIN, or list the members with their ids, as in server.1=${firstEntry.host}, if the short names resolve (Docker Compose)`,
   });
 }

@@ -1,5 +1,4 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { Settings } from '../settings/table.ts';
 import {
   COMPOSE_SERVER_LIST_EXAMPLE,
@@ -158,11 +157,11 @@ function createMissingOrdinalFinding(name: string): Finding {
   return createFinding('ZK-IDENTITY-001', {
     subject: 'POD_NAME',
     problem: `the name "${name}" does not end in an ordinal (as in zk-0), so the server id and the member names cannot be derived`,
-    remedy: selectPlatformAdvice({
+    remedy: {
       kubernetes:
         'run as a StatefulSet pod, set POD_NAME from metadata.name, or list all members in ZK_ENSEMBLE and set ZK_MYID',
       docker: `set a unique ZK_MYID in each container, and the same server list in all of them, as in ${COMPOSE_SERVER_LIST_EXAMPLE}`,
-    }),
+    },
   });
 }
 

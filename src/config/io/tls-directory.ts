@@ -13,7 +13,7 @@ import {
   parsePrivateKey,
 } from '../../platform/tls/certificates.ts';
 import { buildJksTrustStore } from '../../platform/tls/jks.ts';
-import { getSecretPermissionsAdvice } from '../../util/platform-advice.ts';
+import { SECRET_PERMISSIONS_ADVICE } from '../../util/platform-advice.ts';
 import type { ConvertedTlsDirectory, TlsDirectory } from '../validation/tls/store-contents.ts';
 import { checkValidityPeriod } from '../validation/tls/tls.ts';
 
@@ -93,7 +93,7 @@ export function convertTlsDirectory({
       createFinding('ZK-LOGIN-005', {
         subject: keyPath,
         problem: 'the file can be read by every user of the container',
-        remedy: getSecretPermissionsAdvice(),
+        remedy: SECRET_PERMISSIONS_ADVICE,
       }),
     );
   const certificates = readAndParse(certificatePath, parsePemCertificates) ?? [];

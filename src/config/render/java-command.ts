@@ -65,6 +65,11 @@ export function buildJavaCommand(
   };
 }
 
+/** Returns the arguments of a Java command that come before its main class. */
+export function omitMainClass(args: readonly string[]): string[] {
+  return args.slice(0, args.at(-3) === EXTENSION_MAIN_CLASS ? -3 : -2);
+}
+
 /** Returns the default JVM flags that can be derived from the settings alone. The user's flags can override them. */
 export function buildDefaultJvmFlags(settings: PlanInput['settings']): readonly string[] {
   return [

@@ -1,14 +1,9 @@
 import type { RenderedFile } from '../../util/rendered-file.ts';
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
-import {
-  type CommittedConfiguration,
-  formatServerLines,
-  formatServerLinesWithClientPorts,
-} from '../ensemble/dynamic-config.ts';
+import { type CommittedConfiguration, formatServerLines } from '../ensemble/dynamic-config.ts';
 import type { StartMode } from '../ensemble/start-mode.ts';
 import { MASK } from '../settings/mask.ts';
 import { settingDefinitions } from '../settings/table.ts';
-import { getPlaintextAddress } from '../settings/tls.ts';
 import { createEntries } from './entry.ts';
 import { maskConfigValue } from './mask-values.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
@@ -92,18 +87,15 @@ export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
 }
 
 /**
- * Renders a committed dynamic configuration as a file on the data volume. The file is needed if ZooKeeper has not
- * written the configuration itself, or has written it without the client ports. The default file name, `heard.VERSION`,
- * marks a copy that zk-entrypoint keeps for itself.
+ * Renders zk-entrypoint's own copy of a committed dynamic configuration, which is needed if ZooKeeper has not written
+ * that configuration to the volume.
  */
 export function renderCommittedConfig(
-  settings: Pick<PlanInput['settings'], 'dataDir' | 'clientPort' | 'clientAddress'>,
+  { dataDir }: Pick<PlanInput['settings'], 'dataDir'>,
   configuration: CommittedConfiguration,
-  fileName: 'heard' | 'zoo.cfg.dynamic' = 'heard',
 ): RenderedFile {
-  const path = `${getDynamicConfigDir(settings.dataDir)}/${fileName}.${configuration.version.toString(16)}`;
-  const ports = { clientPort: settings.clientPort, clientAddress: getPlaintextAddress(settings) };
-  return createTextFile(path, formatServerLinesWithClientPorts(configuration, ports));
+  const path = `${getDynamicConfigDir(dataDir)}/heard.${configuration.version.toString(16)}`;
+  return createTextFile(path, formatServerLines(configuration));
 }
 
 function renderServerConfig(input: PlanInput, serverListPath: string): RenderedFile {

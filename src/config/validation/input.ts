@@ -1,5 +1,6 @@
 import type { Finding } from '../../findings/finding.ts';
 import type { FileText } from '../../util/input.ts';
+import type { Platform } from '../../util/mounts.ts';
 import type { MemoryLimits } from '../../util/resources.ts';
 import type { Distribution } from '../../zookeeper/distribution.ts';
 import type { Ensemble } from '../ensemble/member.ts';
@@ -19,6 +20,7 @@ export interface ValidationInput {
   readonly ensemble: Ensemble | undefined;
   /** The ZooKeeper installation. Undefined if none was found. */
   readonly distribution: Distribution | undefined;
+  readonly platform?: Platform | undefined;
   readonly heapBytes: number;
   readonly memory: MemoryLimits;
   readonly jvm: {

@@ -2,12 +2,12 @@ import { findLeastTolerantQuorum } from '../../quorum/count-quorum.ts';
 import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 import { compareMembers, type DataSummary, summarizeData } from '../replicas/compare-members.ts';
 import {
-  deriveMemberState,
   type MemberResponses,
-  type MemberState,
+  type MemberSummary,
   type MemberTarget,
+  summarizeMember,
   toQuorumPeer,
-} from './member-state.ts';
+} from './member-summary.ts';
 import { isCommittedMember, type MemberTargets } from './members.ts';
 import { type Scaling, summarizeMembership } from './membership.ts';
 import { describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
@@ -15,7 +15,7 @@ import { describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
 /** The state of all members at one moment. `status --output json` prints this object, so its field names are public. */
 export interface EnsembleStatus {
   readonly quorum: QuorumCounts & { readonly sentence: string };
-  readonly members: readonly MemberState[];
+  readonly members: readonly MemberSummary[];
   /** Whether the serving members hold the same data. */
   readonly data?: DataSummary | undefined;
   /** How the running members differ from the committed configuration. Present only with dynamic reconfiguration. */
@@ -31,13 +31,13 @@ export interface EnsembleStatus {
  * and never reject. If the members' data seems to differ, they are queried again after `waitForFreshStatus`.
  */
 export async function collectEnsembleStatus(
-  { members, name, committed, configuredIds, pods }: MemberTargets,
+  { members, name, committed, configuredIds, pods, platform }: MemberTargets,
   queryMember: (member: MemberTarget) => Promise<MemberResponses>,
   waitForFreshStatus?: () => Promise<void>,
 ): Promise<EnsembleStatus> {
   const query = async (member: MemberTarget) => {
     const responses = await queryMember(member);
-    return { member, responses, state: deriveMemberState(member, responses, members.length, name) };
+    return { member, responses, state: summarizeMember(member, responses, members.length, name, platform) };
   };
   const queriedMembers = await compareMembers(
     await Promise.all(members.map(query)),
@@ -54,7 +54,7 @@ export async function collectEnsembleStatus(
     lag: countTransactionsBehind(leaderZxid, member.zxid),
   }));
   const membership =
-    committed && summarizeMembership(committed, membersWithLag, configuredIds?.observers, pods);
+    committed && summarizeMembership(committed, membersWithLag, configuredIds?.observers, pods, platform);
   return {
     quorum: summarizeQuorum(membersWithLag, membership),
     members: membersWithLag,
@@ -82,7 +82,7 @@ export function countTransactionsBehind(
 
 /** Counts the voters and describes the quorum in one message. */
 export function summarizeQuorum(
-  members: readonly MemberState[],
+  members: readonly MemberSummary[],
   scaling?: Scaling,
 ): EnsembleStatus['quorum'] {
   const counts = countVoters(members);
@@ -90,7 +90,7 @@ export function summarizeQuorum(
   return { ...counts, sentence: [headline, ...advice].join('; ') };
 }
 
-function countVoters(members: readonly MemberState[]): QuorumCounts {
+function countVoters(members: readonly MemberSummary[]): QuorumCounts {
   const { voters, available, needed, margin } = countLeastTolerantQuorum(members);
   const isStandalone = members.some(({ serves, mode }) => serves && mode === 'standalone');
   return {
@@ -109,7 +109,7 @@ function countVoters(members: readonly MemberState[]): QuorumCounts {
  * failures. The voter lists can differ during a rolling update.
  */
 function countLeastTolerantQuorum(
-  members: readonly MemberState[],
+  members: readonly MemberSummary[],
 ): ReturnType<typeof findLeastTolerantQuorum> {
   // Each member reports its voters as a list of server ids. Those lists are usable only if the id of every serving
   // member is known. The id can be unknown for a member that was specified with --connect, unless its supervisor

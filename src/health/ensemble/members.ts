@@ -12,7 +12,8 @@ import { getClientTlsMode, getPlaintextAddress } from '../../config/settings/tls
 import { getReportedHost, type Peer } from '../../quorum/peer.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
-import type { MemberTarget } from './member-state.ts';
+import type { Platform } from '../../util/mounts.ts';
+import type { MemberTarget } from './member-summary.ts';
 import type { PodStates } from './pod-states.ts';
 
 /** A committed dynamic configuration: its hexadecimal version and its server ids. */
@@ -28,6 +29,8 @@ export function isCommittedMember(
 
 /** The members to query and, with dynamic reconfiguration, the committed configuration. */
 export interface MemberTargets {
+  /** Where the command runs, which selects the wording of advice. */
+  readonly platform?: Platform;
   readonly members: readonly MemberTarget[];
   /** The name of the ensemble. It is undefined if the members were specified with --connect. */
   readonly name?: EnsembleName;

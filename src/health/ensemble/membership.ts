@@ -1,8 +1,9 @@
 import { DEFAULT_OBSERVER_ID_OFFSET, quorumSize } from '../../config/ensemble/member.ts';
 import { findScaleDowns, formatScaleCommand } from '../../quorum/reconfig/scaling.ts';
+import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
-import type { MemberState } from './member-state.ts';
+import type { MemberSummary } from './member-summary.ts';
 import { type CommittedMembers, isCommittedMember } from './members.ts';
 import { findStartingPods, hasPod, type PodStates } from './pod-states.ts';
 
@@ -28,9 +29,10 @@ interface MembershipComparison extends CommittedMembers {
  */
 export function summarizeMembership(
   committed: CommittedMembers,
-  members: readonly MemberState[],
+  members: readonly MemberSummary[],
   configuredObservers: readonly number[] = [],
   pods: PodStates = new Map(),
+  platform?: Platform,
 ): MembershipComparison & { readonly sentences: readonly string[] } {
   const comparison = {
     ...compareMembers(committed, members, configuredObservers),
@@ -41,13 +43,16 @@ export function summarizeMembership(
   const namesWithPod = getMemberNames(members.filter((member) => hasPod(member, pods)));
   const silent = comparison.silent.filter((name) => !namesWithPod.includes(name));
   const commands = listRemovalCommands(committed, members, silent);
-  return { ...comparison, sentences: describeMembership({ ...comparison, silent }, hasQuorum, commands) };
+  return {
+    ...comparison,
+    sentences: describeMembership({ ...comparison, silent }, hasQuorum, commands, platform),
+  };
 }
 
 /** Returns the complete commands that remove silent members, and no member that responds. */
 function listRemovalCommands(
   committed: CommittedMembers,
-  states: readonly MemberState[],
+  states: readonly MemberSummary[],
   silent: readonly string[],
 ): string[] {
   const members = states
@@ -83,7 +88,7 @@ export function describeScaling({ starting, joining, removed }: Scaling): string
 
 function compareMembers(
   committed: CommittedMembers,
-  members: readonly MemberState[],
+  members: readonly MemberSummary[],
   configuredObservers: readonly number[],
 ): Omit<MembershipComparison, 'starting'> {
   const { voters } = committed;
@@ -91,7 +96,7 @@ function compareMembers(
     (member) => !isCommittedMember(committed, member) && member.hasAnswered,
   );
   const joiningMembers = membersOutsideConfiguration.filter(({ removed }) => !removed);
-  const willJoinAsVoter = ({ id = 0, reported }: MemberState) => {
+  const willJoinAsVoter = ({ id = 0, reported }: MemberSummary) => {
     if (reported?.joinsAs !== undefined) return reported.joinsAs === 'participant';
     // An older zk-entrypoint does not report whether it joins as a voter or an observer, so infer the role from the
     // server id. Observers in a separate StatefulSet (ZK_OBSERVER_OF) have ids from DEFAULT_OBSERVER_ID_OFFSET
@@ -112,7 +117,7 @@ function compareMembers(
   };
 }
 
-function getMemberNames(members: readonly MemberState[]): string[] {
+function getMemberNames(members: readonly MemberSummary[]): string[] {
   return members.map(({ name }) => name);
 }
 
@@ -124,6 +129,7 @@ function describeMembership(
   comparison: MembershipComparison,
   hasQuorum: boolean,
   removalCommands: readonly string[],
+  platform: Platform | undefined,
 ): string[] {
   const { version, voters, observers, joining, removed, silent, survives, survivesThen } = comparison;
   // Version 0 is the initial server list, before any reconfig.
@@ -141,7 +147,7 @@ function describeMembership(
     );
   }
   if (removed.length > 0) {
-    const remedy = selectPlatformAdvice({
+    const remedy = selectPlatformAdvice(platform, {
       kubernetes: 'reduce the replicas with kubectl scale, or delete the pod to let it rejoin',
       docker: 'remove the container, or restart it to let it rejoin',
     });

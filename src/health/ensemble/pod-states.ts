@@ -1,15 +1,15 @@
-import type { MemberState } from './member-state.ts';
+import type { MemberSummary } from './member-summary.ts';
 
 /** The pods of the ensemble by name, as `kubectl zk status` has listed them. */
-export type PodStates = ReadonlyMap<string, 'ready' | 'unready' | 'terminating'>;
+export type PodStates = ReadonlyMap<string, 'ready' | 'unready' | 'failing' | 'terminating'>;
 
 /** Parses a list such as `zk-0=ready zk-1=unready`. The plugin may be newer, so other entries are ignored. */
 export function parsePodStates(text = ''): PodStates {
-  const entries = text.matchAll(/(?<=^| )([a-z0-9-]{1,63})=(ready|unready|terminating)(?= |$)/g);
+  const entries = text.matchAll(/(?<=^| )([a-z0-9-]{1,63})=(ready|unready|failing|terminating)(?= |$)/g);
   return new Map([...entries].map(([, name, state]) => [name, state])) as PodStates;
 }
 
-function getPodName({ name }: Pick<MemberState, 'name'>): string {
+function getPodName({ name }: Pick<MemberSummary, 'name'>): string {
   return name.split('.', 1)[0]?.toLowerCase() ?? name;
 }
 
@@ -17,13 +17,13 @@ function getPodName({ name }: Pick<MemberState, 'name'>): string {
  * Checks whether the pod of a member that does not respond is known to exist. Without a list of the pods, a refused
  * connection to the pod's DNS name shows this too.
  */
-export function hasPod(member: MemberState, pods: PodStates): boolean {
+export function hasPod(member: MemberSummary, pods: PodStates): boolean {
   const isRefused = member.address !== undefined && !member.outOfReach;
   return pods.has(getPodName(member)) || (isRefused && /\.svc(\.|$)/.test(member.name));
 }
 
-/** Returns the pods that are not Ready and that no member runs in yet. They have been added by a scale-up. */
-export function findStartingPods(members: readonly MemberState[], pods: PodStates): string[] {
+/** Returns the pods that a scale-up has added, and that are still starting: no member runs in them, and none has failed. */
+export function findStartingPods(members: readonly MemberSummary[], pods: PodStates): string[] {
   const memberPods = members.map(getPodName);
   // If the server list does not use the names of the pods, no pod can be told from a member.
   if (!memberPods.some((name) => pods.has(name))) return [];

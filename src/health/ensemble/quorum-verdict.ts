@@ -1,5 +1,5 @@
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
-import type { MemberState } from './member-state.ts';
+import type { MemberSummary } from './member-summary.ts';
 import type { Scaling } from './membership.ts';
 
 /** The state of the quorum in numbers. These fields are part of `status --output json`. */
@@ -23,14 +23,14 @@ interface QuorumVerdict {
 }
 
 /** Checks whether the ensemble has at most one leader and no member has a problem. */
-export function areAllMembersHealthy(members: readonly MemberState[]): boolean {
+export function areAllMembersHealthy(members: readonly MemberSummary[]): boolean {
   const leaderCount = members.filter(({ mode }) => mode === 'leader').length;
   return leaderCount <= 1 && members.every(({ problems }) => problems.length === 0);
 }
 
 /** Describes the state of the quorum, and what the operator should do about it. */
 export function describeQuorum(
-  members: readonly MemberState[],
+  members: readonly MemberSummary[],
   counts: QuorumCounts,
   scaling?: Scaling,
 ): QuorumVerdict {
@@ -44,13 +44,13 @@ export function describeQuorum(
   return { ...verdict, advice: [...verdict.advice, voterCountNote] };
 }
 
-function describeSingleMember(members: readonly MemberState[], { exists }: QuorumCounts): string {
+function describeSingleMember(members: readonly MemberSummary[], { exists }: QuorumCounts): string {
   if (!exists) return 'down: the only member is not serving clients';
   return `${formatHealth(members)}: the only member is serving; there is no fault tolerance`;
 }
 
 function describeServingEnsemble(
-  members: readonly MemberState[],
+  members: readonly MemberSummary[],
   counts: QuorumCounts,
   scaling: Scaling | undefined,
 ): QuorumVerdict {
@@ -97,7 +97,7 @@ function describeServingEnsemble(
   };
 }
 
-function describeNonServingEnsemble(members: readonly MemberState[], counts: QuorumCounts): QuorumVerdict {
+function describeNonServingEnsemble(members: readonly MemberSummary[], counts: QuorumCounts): QuorumVerdict {
   const { voters, needed } = counts;
   // If no member responds, report the quorum as unknown rather than lost. A healthy server may listen only on
   // loopback or only on its TLS port, where this command cannot query it.
@@ -125,7 +125,7 @@ function describeNonServingEnsemble(members: readonly MemberState[], counts: Quo
 }
 
 /** Returns the next steps for an ensemble that has no quorum. */
-function suggestRecovery(members: readonly MemberState[], quorumSize: number): string[] {
+function suggestRecovery(members: readonly MemberSummary[], quorumSize: number): string[] {
   const voters = members.filter(({ votes }) => votes);
   const electingVoters = voters.filter(({ elects }) => elects);
   const syncingVoters = voters.filter(({ details }) => details?.activity !== undefined);
@@ -158,11 +158,11 @@ function suggestRecovery(members: readonly MemberState[], quorumSize: number): s
   ];
 }
 
-function formatHealth(members: readonly MemberState[], scaling?: Scaling): string {
+function formatHealth(members: readonly MemberSummary[], scaling?: Scaling): string {
   if (areAllMembersHealthy(members)) return 'healthy';
   const changingNames = [...(scaling?.joining ?? []), ...(scaling?.removed ?? [])];
   // The leader reports that it is not in sync while a new member syncs from it.
-  const isExplained = ({ name, problems, mode, synced }: MemberState) =>
+  const isExplained = ({ name, problems, mode, synced }: MemberSummary) =>
     changingNames.includes(name) || problems.length === Number(mode === 'leader' && synced === false);
   return changingNames.length > 0 && members.every(isExplained) ? 'scaling' : 'degraded';
 }
@@ -171,6 +171,6 @@ function formatServingVoters({ serving, voters }: QuorumCounts): string {
   return `${serving} of ${pluralize(voters, 'voter')} ${serving === 1 ? 'is' : 'are'} serving`;
 }
 
-function joinMemberNames(members: readonly MemberState[]): string {
+function joinMemberNames(members: readonly MemberSummary[]): string {
   return members.map(({ name }) => name).join(', ');
 }

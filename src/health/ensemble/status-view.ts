@@ -4,7 +4,7 @@ import type { MemberDetails } from '../../quorum/peer-status.ts';
 import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { ReportedFinding } from '../supervisor-state.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
-import type { MemberState } from './member-state.ts';
+import type { MemberSummary } from './member-summary.ts';
 import { describeScaling } from './membership.ts';
 import { areAllMembersHealthy, describeQuorum } from './quorum-verdict.ts';
 
@@ -118,13 +118,13 @@ function capitalize(text: string): string {
  * Returns the DNS suffix that all member names share, such as `.zk-headless.shop.svc.cluster.local`. Returns an empty
  * string if there is no common suffix.
  */
-function findCommonDomain(members: readonly MemberState[]): string {
+function findCommonDomain(members: readonly MemberSummary[]): string {
   const domains = members.map(({ name }) => /^[^.]*[a-z][^.]*(\..*[a-z].*)$/i.exec(name)?.[1]);
   const [domain = '', ...otherDomains] = new Set(domains);
   return otherDomains.length === 0 ? domain : '';
 }
 
-function buildMemberEntry(member: MemberState): StatusEntry {
+function buildMemberEntry(member: MemberSummary): StatusEntry {
   const { id, name, host, address, port, mode, latencyMs, uptimeSeconds } = member;
   return {
     title: name,
@@ -154,7 +154,7 @@ function buildMemberEntry(member: MemberState): StatusEntry {
  * Describes what the server is doing, in a word or two. The result of the readiness probe is not used for this, because
  * by default that probe passes even without quorum.
  */
-function describeState({ waiting, stops, serves, elects, hasAnswered, details }: MemberState): string {
+function describeState({ waiting, stops, serves, elects, hasAnswered, details }: MemberSummary): string {
   if (waiting !== undefined) return waiting.kind === 'held' ? 'on hold' : 'waiting';
   if (stops) return 'stopping';
   if (serves) return 'serving';
@@ -163,14 +163,14 @@ function describeState({ waiting, stops, serves, elects, hasAnswered, details }:
   return hasAnswered ? 'not serving' : 'unreachable';
 }
 
-function describeProbes({ details }: MemberState): string | undefined {
+function describeProbes({ details }: MemberSummary): string | undefined {
   if (details?.alive === false) return 'not live';
   if (details?.ready === undefined) return undefined;
   return details.ready ? 'ready' : 'not ready';
 }
 
 /** Describes how far the member is behind the leader. Returns undefined for the leader, or if the lag is unknown. */
-function describeSync({ lag, synced, mode, data }: MemberState): string | undefined {
+function describeSync({ lag, synced, mode, data }: MemberSummary): string | undefined {
   if (data?.result === 'different') return 'data differs';
   if (mode === 'leader') return undefined;
   if (synced === false) return 'not in sync';
@@ -179,12 +179,12 @@ function describeSync({ lag, synced, mode, data }: MemberState): string | undefi
   return data === undefined ? undefined : 'in sync';
 }
 
-function describeData({ data }: MemberState): string | undefined {
+function describeData({ data }: MemberSummary): string | undefined {
   if (data?.result === 'same') return data.basis === 'digest' ? 'same digest' : 'same znode count';
   return data && (data.result === 'different' ? 'differs' : 'not compared');
 }
 
-function describeUncompared(members: readonly MemberState[]): string | undefined {
+function describeUncompared(members: readonly MemberSummary[]): string | undefined {
   const namesByReason = new Map<string, string[]>();
   for (const { name, data } of members)
     if (data?.result === 'unknown')
@@ -195,7 +195,7 @@ function describeUncompared(members: readonly MemberState[]): string | undefined
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
-function buildMemberProblemsEntry({ name, problems, details }: MemberState): StatusEntry {
+function buildMemberProblemsEntry({ name, problems, details }: MemberSummary): StatusEntry {
   const messages = [...problems];
   // Show rejected connections as a warning that does not make the member unhealthy. The count covers the whole time
   // since the server started, so the problem may have ended long ago.
@@ -213,7 +213,10 @@ const SEVERITY_TONES = { error: 'bad', warning: 'warn', note: 'plain' } as const
  * Lists the members' findings of one severity (error, warning or note). If several members report the same finding,
  * it is listed once, with the names of all those members.
  */
-function listFindings(members: readonly MemberState[], severity: ReportedFinding['severity']): StatusEntry[] {
+function listFindings(
+  members: readonly MemberSummary[],
+  severity: ReportedFinding['severity'],
+): StatusEntry[] {
   const groupsByFinding = new Map<
     string,
     { readonly finding: ReportedFinding; readonly names: Set<string> }

@@ -3,7 +3,7 @@ import { getFallbackHealthPort } from '../../config/health-port.ts';
 import { readLocalHealthPort } from '../../config/io/health-port-file.ts';
 import { isLocalClientPort, mayUseFallbackHealthPort } from '../../config/io/shared-host.ts';
 import { findSupervisor, isResponseFrom } from '../../quorum/io/find-supervisor.ts';
-import type { MemberTarget } from '../ensemble/member-state.ts';
+import type { MemberTarget } from '../ensemble/member-summary.ts';
 import type { LocalEnsembleConfig } from '../ensemble/members.ts';
 
 const MAX_PORT_LOOKUP_TIMEOUT_MS = 1_000;

@@ -10,7 +10,7 @@ import {
   isSupervisorReportSufficient,
   type MemberResponses,
   type MemberTarget,
-} from '../ensemble/member-state.ts';
+} from '../ensemble/member-summary.ts';
 import { readReplica } from '../replicas/sample.ts';
 
 const MAX_RESPONSE_BYTES = 262_144;

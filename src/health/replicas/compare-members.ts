@@ -1,7 +1,7 @@
 /** Compares the data of the members that `status` has queried, and queries them again while the result is open. */
 
 import type { ReplicaSample } from '../../quorum/replica-sample.ts';
-import type { MemberResponses, MemberState, MemberTarget } from '../ensemble/member-state.ts';
+import type { MemberResponses, MemberSummary, MemberTarget } from '../ensemble/member-summary.ts';
 import { compareReplicas, type DataVerdict, type RoundResult } from './compare.ts';
 import type { Replica } from './evidence.ts';
 import { type TrackedReplica, trackReplica } from './sample.ts';
@@ -10,7 +10,7 @@ const MAX_ROUNDS = 3;
 
 interface QueriedMember {
   readonly member: MemberTarget;
-  readonly state: MemberState;
+  readonly state: MemberSummary;
   readonly responses: MemberResponses;
 }
 
@@ -29,7 +29,7 @@ export interface DataSummary {
 export async function compareMembers(
   members: readonly QueriedMember[],
   queryAgain: ((member: MemberTarget) => Promise<QueriedMember>) | undefined,
-): Promise<MemberState[]> {
+): Promise<MemberSummary[]> {
   const states = members.map(({ state }) => state);
   if (members.length < 2) return states;
   const voterCount = Math.max(
@@ -89,7 +89,7 @@ function listDataProblems(data: DataVerdict): string[] {
 }
 
 /** Returns undefined if there is nothing to compare, because there is only one member or none is serving. */
-export function summarizeData(members: readonly MemberState[]): DataSummary | undefined {
+export function summarizeData(members: readonly MemberSummary[]): DataSummary | undefined {
   const results = members.map(({ data }) => data?.result);
   const result = (['different', 'unknown', 'same'] as const).find((candidate) => results.includes(candidate));
   const oddMembers = members.filter(({ data }) => data?.result === 'different' && data.isOdd);

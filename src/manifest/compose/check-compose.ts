@@ -2,7 +2,6 @@ import { parse } from 'dotenv';
 import { IMAGE_VOLUME } from '../../config/settings/data-directories.ts';
 import type { VersionAssumption } from '../../config/sources.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { setUsesDockerAdvice } from '../../util/platform-advice.ts';
 import { checkDataLeftInOldContainer } from '../checks/volumes.ts';
 import {
   countAt,
@@ -43,18 +42,6 @@ const PLACEHOLDER_CONTAINER_ID = '0123456789ab';
 
 /** Checks every service of a Compose file that runs ZooKeeper, in the order of the file. */
 export async function checkComposeFile(
-  file: ComposeFile,
-  versionAssumption: VersionAssumption,
-): Promise<CheckResult[]> {
-  setUsesDockerAdvice(true);
-  try {
-    return await checkServices(file, versionAssumption);
-  } finally {
-    setUsesDockerAdvice(false);
-  }
-}
-
-async function checkServices(
   file: ComposeFile,
   versionAssumption: VersionAssumption,
 ): Promise<CheckResult[]> {
@@ -210,7 +197,7 @@ function resolveServiceEnvironment(
     if (file?.ok) return Object.entries(parse(file.text));
     if (file !== undefined && stringAt(entry, 'required') !== 'false') {
       hasMissingSource = true;
-      findings.push(createUnknownValueFinding(`${title} env_file`, `${path} ${file.problem}`));
+      findings.push(createUnknownValueFinding(`${title} env_file`, `${path} ${file.problem}`, 'container'));
     }
     return [];
   });
@@ -223,14 +210,20 @@ function resolveServiceEnvironment(
     if (missing.length === 0) variables.set(key, { text: value, origin: '', secret: /PASSWORD/.test(key) });
     else {
       findings.push(
-        createUnknownValueFinding(`${title} environment.${key}`, `the value refers to ${missing.join(', ')}`),
+        createUnknownValueFinding(
+          `${title} environment.${key}`,
+          `the value refers to ${missing.join(', ')}`,
+          'container',
+        ),
       );
       unknownVariables.push(key);
     }
   }
   for (const [key, isExported] of findShellAssignments(commandLine))
     if (SETTING_NAME_PATTERN.test(key) && (variables.delete(key) || isExported)) {
-      findings.push(createUnknownValueFinding(`${title} ${key}`, 'the shell command sets the variable'));
+      findings.push(
+        createUnknownValueFinding(`${title} ${key}`, 'the shell command sets the variable', 'container'),
+      );
       unknownVariables.push(key);
     }
   return { variables, unknown: unknownVariables, hasMissingSource, findings };

@@ -123,7 +123,7 @@ function explainUnwritable(
   if (existsInImage)
     return {
       problem: `${mount?.target ?? directory} belongs to uid 1000 and group 0, so uid ${user.uid} cannot write to it`,
-      remedy: suggestWriteRemedy({ errorCode: 'EACCES', ...user, isInImage: true }),
+      remedy: suggestWriteRemedy({ errorCode: 'EACCES', ...user, isInImage: true }, 'container'),
     };
   const problem =
     mount === undefined

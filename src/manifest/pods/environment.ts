@@ -1,4 +1,5 @@
 import { createFinding, type Finding } from '../../findings/finding.ts';
+import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { findKubernetesObject } from '../objects/objects.ts';
 import { entriesAt, hasValueAt, listAt, stringAt, valueAt, type YamlValue } from '../objects/yaml-value.ts';
@@ -180,11 +181,15 @@ function resolveFieldRef(source: YamlValue, { object, podName }: ContainerContex
 }
 
 /** Creates the note that tells the user that a value cannot be determined from the checked files. */
-export function createUnknownValueFinding(subject: string, reason: string): Finding {
+export function createUnknownValueFinding(
+  subject: string,
+  reason: string,
+  platform: Platform = 'kubernetes',
+): Finding {
   return createFinding('ZK-MANIFEST-018', {
     subject,
     problem: `${reason}, so the value is unknown and is checked as if it were not set`,
-    remedy: selectPlatformAdvice({
+    remedy: selectPlatformAdvice(platform, {
       kubernetes:
         'pass the missing object with another --manifest, or check the running pod: kubectl exec zk-0 -- zk-entrypoint check',
       docker: 'check the container: docker compose run --rm SERVICE zk-entrypoint check',

@@ -99,6 +99,7 @@ export async function resolvePod(
     readMountedFile,
     hasMissingSource,
   } = description;
+  const platform = compose === undefined ? 'kubernetes' : 'container';
   const variables = new Map(description.variables);
   const unknownVariables = [...description.unknown];
   const findings = [...description.findings];
@@ -118,7 +119,7 @@ export async function resolvePod(
     // stored with the manifests, so their absence is expected.
     if (file === undefined || !listSecretVariables().includes(variable.replace(/_FILE$/, '')))
       findings.push(
-        createUnknownValueFinding(`${title} ${variable}`, `the file ${text} is not in the input`),
+        createUnknownValueFinding(`${title} ${variable}`, `the file ${text} is not in the input`, platform),
       );
   }
   const configFile = findZkServerCall(commandLine, variables.get('ZOOCFG')?.text)?.configFile;
@@ -131,6 +132,7 @@ export async function resolvePod(
       createUnknownValueFinding(
         `${title} zoo.cfg`,
         'the command provides its own zoo.cfg, including the server list',
+        platform,
       ),
     );
   }
@@ -152,7 +154,7 @@ export async function resolvePod(
   const machine: Machine = {
     variables: variableValues,
     hostName,
-    platform: compose === undefined ? 'kubernetes' : 'container',
+    platform,
     ...(compose && {
       isDropIn: !compose.isPlainImage,
       readServerId: (directory) => parseMyid(readMountedFile(`${directory}/myid`)),
@@ -202,7 +204,7 @@ export async function resolvePod(
     const subject = `${title} ${finding.subject}${origin ? ` (${origin})` : ''}`;
     findings.push(
       isAboutUnavailableFile(finding)
-        ? createUnknownValueFinding(subject, 'the file is not in the input')
+        ? createUnknownValueFinding(subject, 'the file is not in the input', platform)
         : { ...finding, subject },
     );
   }

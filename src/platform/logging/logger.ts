@@ -1,4 +1,4 @@
-import { type LoggerOptions, pino } from 'pino';
+import { type Logger, type LoggerOptions, pino } from 'pino';
 import { escapeControlChars } from '../../util/escape.ts';
 import { OutputQueue } from './output-queue.ts';
 
@@ -44,41 +44,47 @@ export function createLogger({
   format = () => 'text',
   descriptor = STDERR_DESCRIPTOR,
 }: LogOptions): Log {
-  const getCommonFields = () => ({
-    logger: LOGGER_NAME,
-    thread: 'main',
-    myid: context.myid(),
-    role: context.role,
-  });
-  // pino only formats the JSON lines, and writes them to this array. It does so synchronously, so a line can
-  // be taken from the array right after the logging call.
-  const pinoLines: string[] = [];
-  const logger = pino(
-    { ...PINO_OPTIONS, mixin: getCommonFields },
-    { write: (line: string) => pinoLines.push(line) },
-  );
-  const formatLine = (level: LogLevel, message: string, fields: LogFields): string => {
-    if (format() === 'text') {
-      const keyValuePairs = Object.entries(fields).map(([key, value]) =>
-        escapeControlChars(` ${key}=${value}`),
-      );
-      const prefix = `${formatLocalTime()} [myid:${context.myid() ?? ''}] - ${level.toUpperCase().padEnd(5)}`;
-      return `${prefix} [${LOGGER_NAME}] - ${message}${keyValuePairs.join('')}\n`;
-    }
-    const [, code] = ERROR_CODE_PATTERN.exec(message) ?? [];
-    logger[level](code === undefined ? fields : { code, ...fields }, message);
-    return pinoLines.pop() ?? '';
-  };
   const outputQueue = new OutputQueue({
     descriptor,
-    dropped: (lineCount) =>
-      formatLine('warn', `${lineCount} lines were dropped here: ${DROPPED_LINES_REASON}`, {}),
+    dropped: (lineCount) => {
+      let notice = '';
+      const write = (line: string) => {
+        notice = line;
+      };
+      createPino(context, format, write).warn(
+        `${lineCount} lines were dropped here: ${DROPPED_LINES_REASON}`,
+      );
+      return notice;
+    },
   });
+  const logger = createPino(context, format, (line) => outputQueue.enqueue(line));
   return {
-    write: (level, message, fields = {}) =>
-      outputQueue.enqueue(formatLine(level, escapeControlChars(message), fields)),
+    write(level, message, fields = {}) {
+      const [, code] = ERROR_CODE_PATTERN.exec(message) ?? [];
+      logger[level](code === undefined ? fields : { code, ...fields }, escapeControlChars(message));
+    },
     flush: (idleTimeoutMs) => outputQueue.flush(idleTimeoutMs),
   };
+}
+
+function createPino(
+  context: LogContext,
+  format: () => 'text' | 'json',
+  write: (line: string) => void,
+): Logger {
+  const mixin = () => ({ logger: LOGGER_NAME, thread: 'main', myid: context.myid(), role: context.role });
+  return pino(
+    { ...PINO_OPTIONS, mixin },
+    { write: (record: string) => write(format() === 'json' ? record : formatAsText(JSON.parse(record))) },
+  );
+}
+
+/** Formats one of pino's records in ZooKeeper's text layout. The error code is already part of the message. */
+function formatAsText(record: Readonly<Record<string, string>>): string {
+  const { time = '', level = '', myid = '', logger, message, thread, role, code, ...fields } = record;
+  const keyValuePairs = Object.entries(fields).map(([key, value]) => escapeControlChars(` ${key}=${value}`));
+  const prefix = `${formatLocalTime(new Date(time))} [myid:${myid}] - ${level.padEnd(5)} [${logger}]`;
+  return `${prefix} - ${message}${keyValuePairs.join('')}\n`;
 }
 
 /** Extracts the error code from a message that starts like `warning ZK-VOLUME-018`. */
@@ -96,8 +102,7 @@ const PINO_OPTIONS: LoggerOptions = {
 };
 
 /** Returns the local time in log4j's ISO8601 format: `2026-11-24 03:56:34,123`. */
-function formatLocalTime(): string {
-  const now = new Date();
-  const localTime = new Date(now.getTime() - now.getTimezoneOffset() * 60_000);
+function formatLocalTime(time: Date): string {
+  const localTime = new Date(time.getTime() - time.getTimezoneOffset() * 60_000);
   return localTime.toISOString().replace('T', ' ').replace('.', ',').replace('Z', '');
 }

@@ -61,5 +61,6 @@ function buildOwnCommandLine(): string[] {
   if (process.getBuiltinModule('node:sea').isSea()) return [process.execPath, ...process.argv.slice(2)];
   // --disable-sigusr1 keeps SIGUSR1 from opening Node's debugger. `--` keeps Node from interpreting
   // zk-entrypoint's --env-file flag as its own.
-  return [process.execPath, ...process.execArgv, '--disable-sigusr1', '--', ...process.argv.slice(1)];
+  const nodeFlags = process.execArgv.filter((flag) => flag !== '--disable-sigusr1');
+  return [process.execPath, ...nodeFlags, '--disable-sigusr1', '--', ...process.argv.slice(1)];
 }

@@ -4,6 +4,7 @@ import type { Member } from '../../config/ensemble/member.ts';
 import { isLocalClientPort } from '../../config/io/shared-host.ts';
 import type { Settings } from '../../config/settings/table.ts';
 import { withTimeout } from '../../platform/clock.ts';
+import { detectPlatform } from '../../platform/detect-platform.ts';
 import { hasLocalAddress, lookUpAddresses } from '../../platform/network/hostname.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
@@ -132,7 +133,7 @@ function explainMissingStatus(result: MemberObservation['supervisor'], timeoutMs
   if (result === undefined) return 'cannot be queried because ZK_HEALTH_PORT is 0';
   const { answer: response, signature, port: healthPort } = result;
   if (response.kind === 'refused')
-    return `does not listen on port ${healthPort} (${selectPlatformAdvice({ kubernetes: 'it has not started, or it uses a different ZK_HEALTH_PORT', docker: 'it has not started, the port is not published, or it uses a different ZK_HEALTH_PORT' })})`;
+    return `does not listen on port ${healthPort} (${selectPlatformAdvice(detectPlatform(), { kubernetes: 'it has not started, or it uses a different ZK_HEALTH_PORT', docker: 'it has not started, the port is not published, or it uses a different ZK_HEALTH_PORT' })})`;
   if (signature === 'none' || signature === 'wrong') return describeSignatureProblem(signature);
   if (response.kind === 'answer') return `answers on port ${healthPort} with HTTP status ${response.status}`;
   if (response.kind === 'unreachable')

@@ -4,7 +4,7 @@ import { countQuorum } from '../count-quorum.ts';
 import { isPeerServing, type Peer } from '../peer.ts';
 import type { StopInput } from '../safe-stop.ts';
 import { sameVoters } from '../voter-sets.ts';
-import type { StartModeInput } from './start-mode.ts';
+import type { StartModeInput } from './decide-start-mode.ts';
 
 /**
  * This file decides how a running ensemble switches from its static server list to dynamic configuration.

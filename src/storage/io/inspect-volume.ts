@@ -168,11 +168,11 @@ export function createAccessFinding(subject: string, errorCode: string): Finding
   const user = { uid: process.getuid?.() ?? -1, gid: process.getgid?.() ?? -1 };
   const problem = `the path ${describeErrno(Object.assign(new Error(errorCode), { code: errorCode }))}`;
   const ownerUid = tryOrUndefined(() => statSync(subject).uid);
-  const isInImage =
-    detectPlatform() !== 'machine' && tryOrUndefined(() => isOnMountedVolume(subject)) === false;
+  const platform = detectPlatform();
+  const isInImage = platform !== 'machine' && tryOrUndefined(() => isOnMountedVolume(subject)) === false;
   return createFinding('ZK-VOLUME-003', {
     subject,
     problem,
-    remedy: suggestWriteRemedy({ errorCode, ...user, owner: ownerUid, isInImage }),
+    remedy: suggestWriteRemedy({ errorCode, ...user, owner: ownerUid, isInImage }, platform),
   });
 }

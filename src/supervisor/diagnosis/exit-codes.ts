@@ -1,4 +1,5 @@
 import { escapeControlChars } from '../../util/escape.ts';
+import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { formatSize } from '../../util/units.ts';
 import type { JvmExit } from '../lifecycle/exit-reason.ts';
@@ -28,7 +29,7 @@ const MAX_QUOTED_ERROR_LENGTH = 300;
  * the JVM was ended by a signal that zk-entrypoint did not send.
  */
 export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): ExitExplanation {
-  const { reportedError, hasResponded = false } = context;
+  const { reportedError, hasResponded = false, platform } = context;
   if (exitCode === 137) return explainSigkill(context);
   // Exit code 3 has two causes. With -XX:+ExitOnOutOfMemoryError, the JVM exits with it and logs no error. ZooKeeper
   // also uses it for UNABLE_TO_ACCESS_DATADIR, but logs an error in that case.
@@ -45,7 +46,7 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exi
   if (signalNumber > 0 && signalNumber <= MAX_SIGNAL_NUMBER)
     return {
       explanation: `${SIGNAL_NAMES[signalNumber] ?? `signal ${signalNumber}`} was sent directly to the JVM instead of zk-entrypoint`,
-      remedy: selectPlatformAdvice({
+      remedy: selectPlatformAdvice(platform, {
         kubernetes:
           'to stop the container, delete the pod or signal zk-entrypoint; look for kill in preStop hooks and exec sessions',
         docker: 'to stop the container, use docker stop; look for kill in exec sessions',
@@ -57,8 +58,8 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exi
         ? 'the ZooKeeper log has the reason'
         : `the server failed with "${escapeControlChars(reportedError, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
-      findKnownRemedy(reportedError) ??
-      `read the last ERROR in the log (${selectPlatformAdvice({ kubernetes: 'kubectl logs --previous', docker: 'docker logs' })})`,
+      findKnownRemedy(reportedError, platform) ??
+      `read the last ERROR in the log (${selectPlatformAdvice(platform, { kubernetes: 'kubectl logs --previous', docker: 'docker logs' })})`,
   };
 }
 
@@ -153,11 +154,11 @@ function explainOutOfMemory(context: JvmExitContext): ExitExplanation {
  * Explains why zk-entrypoint killed the JVM after a critical ZooKeeper thread failed. `errorLine` is the log line that
  * reported the failure.
  */
-export function explainCriticalThreadFailure(errorLine: string): ExitExplanation {
+export function explainCriticalThreadFailure(errorLine: string, platform?: Platform): ExitExplanation {
   return {
     explanation: `zk-entrypoint killed the JVM, because ${explainKillDecision(errorLine)}; the error was "${escapeControlChars(errorLine, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
-      findKnownRemedy(errorLine) ??
+      findKnownRemedy(errorLine, platform) ??
       'see the first ERROR above for the cause; most often the volume is full, so free space or expand it',
   };
 }

@@ -1,9 +1,11 @@
+import type { Platform } from '../../util/mounts.ts';
 import { getMemoryLimitFieldName, selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { MIB } from '../../util/units.ts';
 import { maxHeapForMemoryLimit, minMemoryLimitForHeap } from '../../zookeeper/memory-overhead.ts';
 
 /** What is known about the container and the configuration when the JVM exits. Every field is optional. */
 export interface JvmExitContext {
+  readonly platform?: Platform | undefined;
   /** The memory limit of the container. It is undefined if there is no limit. */
   readonly memoryLimitBytes?: number | undefined;
   readonly heapBytes?: number | undefined;
@@ -43,15 +45,15 @@ const GROWTH_FACTOR = 1.5;
 export function adviseAfterOomKill(context: JvmExitContext): string {
   const { memoryLimitBytes: limitBytes, heapBytes, usesNetty = false, snapshotBytes = 0 } = context;
   if (limitBytes === undefined || heapBytes === undefined)
-    return `raise ${getMemoryLimitFieldName()}: threads, buffers and TLS need memory in addition to the heap`;
+    return `raise ${getMemoryLimitFieldName(context.platform)}: threads, buffers and TLS need memory in addition to the heap`;
   const requiredLimitBytes = minMemoryLimitForHeap(heapBytes, { usesNetty });
   const maxHeapBytes = maxHeapForMemoryLimit(limitBytes, { usesNetty });
   // Lowering the heap size is advised only if the data would still fit in the smaller heap.
   const doesDataFitMaxHeap =
     maxHeapBytes >= Math.max(ROUNDING_STEP_BYTES, HEAP_TO_SNAPSHOT_RATIO * snapshotBytes);
   if (requiredLimitBytes <= limitBytes)
-    return `raise ${getMemoryLimitFieldName()} to ${roundUpToStep(limitBytes * GROWTH_FACTOR) / MIB}Mi: the heap would fit, so look for what else uses memory (exec sessions, agents, files in ${selectPlatformAdvice({ kubernetes: 'an emptyDir in memory', docker: 'a tmpfs' })})`;
-  const advice = `raise ${getMemoryLimitFieldName()} to ${roundUpToStep(requiredLimitBytes) / MIB}Mi`;
+    return `raise ${getMemoryLimitFieldName(context.platform)} to ${roundUpToStep(limitBytes * GROWTH_FACTOR) / MIB}Mi: the heap would fit, so look for what else uses memory (exec sessions, agents, files in ${selectPlatformAdvice(context.platform, { kubernetes: 'an emptyDir in memory', docker: 'a tmpfs' })})`;
+  const advice = `raise ${getMemoryLimitFieldName(context.platform)} to ${roundUpToStep(requiredLimitBytes) / MIB}Mi`;
   return doesDataFitMaxHeap && heapBytes > maxHeapBytes
     ? `lower ZK_HEAP_SIZE to at most ${maxHeapBytes / MIB}m, or ${advice}`
     : advice;
@@ -67,7 +69,7 @@ export function adviseAfterHeapExhaustion(context: JvmExitContext): string {
   const advisedLimitBytes = roundUpToStep(minMemoryLimitForHeap(advisedHeapBytes, { usesNetty }));
   const advice = `raise ZK_HEAP_SIZE to ${advisedHeapBytes / MIB}m`;
   return limitBytes !== undefined && advisedLimitBytes > limitBytes
-    ? `${advice} and ${getMemoryLimitFieldName()} to ${advisedLimitBytes / MIB}Mi`
+    ? `${advice} and ${getMemoryLimitFieldName(context.platform)} to ${advisedLimitBytes / MIB}Mi`
     : advice;
 }
 

@@ -1,19 +1,22 @@
 import { findSystemErrorRemedy } from '../../storage/write-errors.ts';
+import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 
 /** Returns patterns for errors of Java and ZooKeeper, each with its remedy. The first match applies. */
-const listKnownRemedies = (): readonly (readonly [pattern: RegExp, remedy: string])[] => [
+const listKnownRemedies = (
+  platform: Platform | undefined,
+): readonly (readonly [pattern: RegExp, remedy: string])[] => [
   [
     /(?:Bind|Socket)Exception: Permission denied/,
     'use ports from 1024 up, because this user is not permitted to bind lower ports',
   ],
   [
     /Permission denied/,
-    `give the ZooKeeper user access to that path: set ${selectPlatformAdvice({ kubernetes: "fsGroup in the pod's securityContext", docker: 'user: in the service' })}, or change the owner`,
+    `give the ZooKeeper user access to that path: set ${selectPlatformAdvice(platform, { kubernetes: "fsGroup in the pod's securityContext", docker: 'user: in the service', machine: 'its permissions' })}, or change the owner`,
   ],
   [
     /unable to create (?:new )?native thread|Could not create \w*Thread|Cannot create [\w ]+ thread/,
-    `raise the process limit: ${selectPlatformAdvice({ kubernetes: 'podPidsLimit of the kubelet', docker: 'pids_limit' })}, or pids.max or ulimit -u where the container is started`,
+    `raise the process limit: ${selectPlatformAdvice(platform, { kubernetes: 'podPidsLimit of the kubelet', docker: 'pids_limit' })}, or pids.max or ulimit -u where the container is started`,
   ],
   [
     /Port already in use: |JMX connector server communication error/,
@@ -52,8 +55,9 @@ const listKnownRemedies = (): readonly (readonly [pattern: RegExp, remedy: strin
  * Returns the remedy for an error message of Java, ZooKeeper or the system, or undefined if the error is not
  * known.
  */
-export function findKnownRemedy(message = ''): string | undefined {
+export function findKnownRemedy(message = '', platform?: Platform): string | undefined {
   return (
-    listKnownRemedies().find(([pattern]) => pattern.test(message))?.[1] ?? findSystemErrorRemedy(message)
+    listKnownRemedies(platform).find(([pattern]) => pattern.test(message))?.[1] ??
+    findSystemErrorRemedy(message)
   );
 }

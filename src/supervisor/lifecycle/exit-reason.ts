@@ -1,6 +1,5 @@
 import { escapeControlChars } from '../../util/escape.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
-import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import type { StopSignal } from './signals.ts';
 
@@ -127,12 +126,8 @@ export function createOnHoldExitReason(summary: string): ExitReason {
   return {
     summary,
     exitCode: ExitCode.stopped,
-    remedy: selectPlatformAdvice({
-      kubernetes:
-        'wait for the kubelet to restart the container (outside Kubernetes, start it yourself), and run zk-entrypoint release when ZooKeeper should start again',
-      docker:
-        'run docker start unless the restart policy is always or unless-stopped, and run zk-entrypoint release when ZooKeeper should start again',
-    }),
+    remedy:
+      'wait for the container to restart (without a kubelet or a restart policy, use docker start), and run zk-entrypoint release when ZooKeeper should start again',
   };
 }
 

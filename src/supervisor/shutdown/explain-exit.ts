@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { omitMainClass } from '../../config/render/java-command.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { getPlaintextAddress, usesNetty } from '../../config/settings/tls.ts';
@@ -54,9 +55,9 @@ export async function diagnoseJvmExit(
   exit: JvmExit,
 ): Promise<ExitReason> {
   const { resolution, member, fatalErrorMonitor, oomKillsAtStart } = evidence;
-  if (fatalErrorMonitor.fatalLine !== undefined)
-    return { ...reason, ...explainCriticalThreadFailure(fatalErrorMonitor.fatalLine) };
   const config = member.state.member.config;
+  if (fatalErrorMonitor.fatalLine !== undefined)
+    return { ...reason, ...explainCriticalThreadFailure(fatalErrorMonitor.fatalLine, config.platform) };
   const { settings } = config;
   const errorLog = readErrorLog(settings);
   const mayBeStartupFailure =
@@ -157,9 +158,8 @@ async function findRejectedFlag(
  */
 async function reproduceJvmError({ input, plan }: ResolvedConfig): Promise<string | undefined> {
   const { file, args } = plan.java;
-  // The last two arguments are the main class and the path of zoo.cfg (see config/render/java-command.ts).
-  const flags = args.slice(0, -2);
-  return file === input.java ? extractJvmError((await getJavaVersionOutput(file, flags)) ?? '') : undefined;
+  if (file !== input.java) return undefined;
+  return extractJvmError((await getJavaVersionOutput(file, omitMainClass(args))) ?? '');
 }
 
 /** Lists the ports from zoo.cfg on which another process is listening, now that the server has exited. */
@@ -187,12 +187,12 @@ export function createOomKillFinding(config: ResolvedConfig, { limitBytes = 0 }:
 }
 
 function collectMemoryDetails(
-  { settings, heapBytes }: ResolvedConfig,
+  { settings, heapBytes, platform }: ResolvedConfig,
   memoryLimitBytes: number | undefined,
   isVolumeResponsive: boolean,
 ): JvmExitContext {
   const snapshotBytes = isVolumeResponsive ? readNewestSnapshotSize(settings.dataDir) : 0;
-  return { memoryLimitBytes, heapBytes, usesNetty: usesNetty(settings), snapshotBytes };
+  return { platform, memoryLimitBytes, heapBytes, usesNetty: usesNetty(settings), snapshotBytes };
 }
 
 function readNewestSnapshotSize(dataDir: string): number {

@@ -22,7 +22,7 @@ import { getAccessError, nearestExistingPath } from '../../platform/fs/paths.ts'
 import { readText } from '../../platform/fs/read.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
 import { isPeerServing } from '../../quorum/peer.ts';
-import { createMembershipWaitFinding } from '../../quorum/reconfig/start-mode.ts';
+import { createMembershipWaitFinding } from '../../quorum/reconfig/decide-start-mode.ts';
 import { findPeerConflicts, findSignatureProblems } from '../../quorum/startup/peer-findings.ts';
 import { validateVolumeIdentity } from '../../quorum/startup/volume-identity.ts';
 import { type ConsentState, createConsentChecker, deriveConsent } from '../../storage/consent-token.ts';
@@ -36,8 +36,8 @@ import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { buildMemberStatus } from '../member-status.ts';
 import { chooseStartMode } from './gates/membership.ts';
 import { checkVoterSet } from './gates/vote.ts';
+import { formatMemberIds } from './initial-observation.ts';
 import { excludeFormerMembers, getValidatedPeers, isSoleMember, type Observation } from './observation.ts';
-import { formatMemberIds } from './start-mode.ts';
 import { areAllPeersStatic, findPreviousConfiguration } from './static-list.ts';
 
 /**

@@ -1,5 +1,6 @@
 import type { Settings } from '../../config/settings/table.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
+import { detectPlatform } from '../../platform/detect-platform.ts';
 import { describeErrno } from '../../platform/errors.ts';
 import { chownTree, UnsafeChownError } from '../../platform/fs/chown.ts';
 import { findAccount, isRoot } from '../../platform/process/accounts.ts';
@@ -68,9 +69,10 @@ function setProcessUser(user: UserIds): Finding[] {
 }
 
 function formatRunAsAdvice({ uid, gid }: UserIds): string {
-  return selectPlatformAdvice({
+  return selectPlatformAdvice(detectPlatform(), {
     kubernetes: `runAsUser: ${uid} and fsGroup: ${gid} in the pod's securityContext`,
     docker: `user: "${uid}:${gid}" in the service`,
+    machine: `uid ${uid} and gid ${gid} for the process`,
   });
 }
 

@@ -9,7 +9,7 @@ import type { Consent } from '../../config/settings/types/consent-list.ts';
 import { readStoredDynamicConfig, type StoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts';
 import type { MemberStatus } from '../../quorum/member-status.ts';
 import { type Peer, verifyPeerIdentity } from '../../quorum/peer.ts';
-import { getEnsembleForStartMode } from '../../quorum/reconfig/start-mode.ts';
+import { getEnsembleForStartMode } from '../../quorum/reconfig/decide-start-mode.ts';
 import { isVoterSetUnchanged, type VoterChangeInput } from '../../quorum/startup/static-list-change.ts';
 import { classifyVolumeData } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';

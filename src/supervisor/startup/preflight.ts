@@ -5,11 +5,11 @@ import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
 import type { MemberState } from '../member-state.ts';
 import { checkPeers, checkVolume } from './checks.ts';
 import { suggestRepair } from './gates/repair.ts';
+import { formatMemberIds } from './initial-observation.ts';
 import { checkCompressedSnapshot, getRecordedLoadFailure } from './load-failure.ts';
 import { type Observation, readVolumeState } from './observation.ts';
 import { queryPeersWithRetry, selectPeersToQuery } from './observe-peers.ts';
 import type { StartupServices } from './services.ts';
-import { formatMemberIds } from './start-mode.ts';
 import { adoptCommittedConfiguration } from './static-list.ts';
 
 /**

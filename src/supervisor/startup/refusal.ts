@@ -1,4 +1,5 @@
 import { type Finding, formatProblem } from '../../findings/finding.ts';
+import { detectPlatform } from '../../platform/detect-platform.ts';
 import { describeFileError, getErrorMessage } from '../../platform/errors.ts';
 import { WriteFailure } from '../../platform/fs/write.ts';
 import { suggestWriteRemedy } from '../../storage/write-errors.ts';
@@ -38,7 +39,7 @@ export function describeStartupError(error: unknown): ExitReason {
     return createRefusalReason(
       ExitCode.cannotWrite,
       `cannot write: ${error.message}`,
-      suggestWriteRemedy(error),
+      suggestWriteRemedy(error, detectPlatform()),
     );
   if (error instanceof CliError) return createRefusalReason(error.exitCode, error.message);
   const fileError = describeFileError(error);
@@ -47,7 +48,7 @@ export function describeStartupError(error: unknown): ExitReason {
     return createRefusalReason(
       ExitCode.refused,
       fileError.problem,
-      suggestWriteRemedy({ errorCode: fileError.code, ...user }),
+      suggestWriteRemedy({ errorCode: fileError.code, ...user }, detectPlatform()),
     );
   }
   return createInternalErrorExitReason(getErrorMessage(error));

@@ -7,7 +7,7 @@ import {
 } from '../../config/ensemble/dynamic-config.ts';
 import type { StartMode } from '../../config/ensemble/start-mode.ts';
 import type { Peer } from '../../quorum/peer.ts';
-import { findServingConfig } from '../../quorum/reconfig/start-mode.ts';
+import { findServingConfig } from '../../quorum/reconfig/decide-start-mode.ts';
 import {
   describeMemberInMode,
   getValidatedPeers,

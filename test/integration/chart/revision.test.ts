@@ -60,7 +60,10 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
     const own = extractObjects(
       parseYamlDocuments(`${header}: { ZK_TICK_TIME: "500", ZK_REPLICAS: "1" }\nmetadata: { name: own }`),
     );
-    const renderWithOwn = async (values: Values) => [...(await render({ [value]: 'own', ...values })), ...own];
+    const renderWithOwn = async (values: Values) => [
+      ...(await render({ [value]: 'own', ...values })),
+      ...own,
+    ];
 
     it('the user’s variables override the chart’s, and extraEnvVars overrides both', async () => {
       const values = { tickTime: 3_000, logLevel: 'WARN' };

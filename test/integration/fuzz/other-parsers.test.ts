@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { it } from 'vitest';
 import { readSettings } from '../../../src/config/settings/read.ts';
 import { settingEntries } from '../../../src/config/settings/table.ts';
-import { deriveMemberState } from '../../../src/health/ensemble/member-state.ts';
+import { summarizeMember } from '../../../src/health/ensemble/member-summary.ts';
 import { readJks } from '../../../src/platform/tls/jks.ts';
 import { parseDataDirListing } from '../../../src/storage/data-files.ts';
 import { parseMountInfo } from '../../../src/util/mounts.ts';
@@ -49,7 +49,7 @@ const parsers: readonly (readonly [name: string, run: () => void])[] = [
       fuzz({
         inputs,
         read: (text) =>
-          deriveMemberState(
+          summarizeMember(
             member,
             { address: 'a', srvr: createCommandResult(text), mntr: createCommandResult(text) },
             3,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeQuorum } from '../../../src/health/ensemble/ensemble-status.ts';
-import type { MemberState } from '../../../src/health/ensemble/member-state.ts';
+import type { MemberSummary } from '../../../src/health/ensemble/member-summary.ts';
 import { buildStatusView } from '../../../src/health/ensemble/status-view.ts';
 import { html } from '../../../src/health/ensemble/web-page.ts';
 import { type PeerStatus, parsePeerStatus } from '../../../src/quorum/peer-status.ts';
@@ -151,7 +151,7 @@ describe('parsing randomly corrupted JSON', () => {
         port: 2181,
         problems: [],
         details: parsed,
-      } as unknown as MemberState;
+      } as unknown as MemberSummary;
       const quorum = summarizeQuorum([member]);
       const view = JSON.stringify(buildStatusView({ quorum, members: [member] }, 0));
       assertInvariant(!/NaN|Infinity|undefined/.test(view), view);

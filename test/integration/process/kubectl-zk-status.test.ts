@@ -110,7 +110,7 @@ describe.skipIf(kubectl === '')('the kubectl zk plugin, when pods have problems'
       exitCode: 1,
       stderr: '',
       calls:
-        'exec zk-1 -- env KUBECTL_ZK_PODS=zk-0=unready zk-1=ready zk-2=ready zk-3=ready zk-observer-100=unready zk-entrypoint status',
+        'exec zk-1 -- env KUBECTL_ZK_PODS=zk-0=failing zk-1=ready zk-2=ready zk-3=ready zk-observer-100=unready zk-entrypoint status',
     });
     expect(result.stdout.replaceAll(/ at 2\S+Z/g, '').split('\n')).toEqual([
       '{}',
@@ -161,6 +161,15 @@ describe.skipIf(kubectl === '')('the kubectl zk plugin, when pods have problems'
       });
     },
   );
+
+  it('status asks a voter if it is given the name of observers that are all crashing', async () => {
+    const pods = [createPod('zk-0', running, true), createPod('zk-observer-100', crashing())];
+    expect(await runPlugin('status zk-observer', pods)).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining(REFUSAL),
+      calls: expect.stringMatching(/^exec zk-0 /),
+    });
+  });
 
   it('status works with a pod name if the user may not list pods', async () => {
     const run = (pod: string) => runPlugin(`status ${pod}`, SOME_CRASHING, { mayList: false });

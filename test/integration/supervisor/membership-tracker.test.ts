@@ -5,7 +5,7 @@ import { type ResolvedConfig, resolveConfig } from '../../../src/config/resolve.
 import { MemberState } from '../../../src/supervisor/member-state.ts';
 import { MembershipTracker } from '../../../src/supervisor/membership-tracker.ts';
 import { withdrawVoterCountFinding } from '../../../src/supervisor/startup/checks.ts';
-import { readInitialObservation } from '../../../src/supervisor/startup/start-mode.ts';
+import { readInitialObservation } from '../../../src/supervisor/startup/initial-observation.ts';
 import { createFakeMachine } from '../../support/fake-machine.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { readSettings } from '../../../src/config/settings/read.ts';
-import type { MemberResponses, MemberTarget } from '../../../src/health/ensemble/member-state.ts';
+import type { MemberResponses, MemberTarget } from '../../../src/health/ensemble/member-summary.ts';
 import type { LocalEnsembleConfig } from '../../../src/health/ensemble/members.ts';
 import { cacheWithTtl, createHealthHandler } from '../../../src/health/request-handler.ts';
 import { RequestCounters } from '../../../src/health/supervisor-state.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { omitMainClass } from '../../../src/config/render/java-command.ts';
 import type { Variables } from '../../../src/util/input.ts';
 import type { MachineDescription } from '../../support/fake-machine.ts';
 import { resolveWith } from './validation/resolve-config.ts';
@@ -19,13 +20,14 @@ async function resolve(variables: Variables, description: MachineDescription = {
 }
 
 describe('the Java extension', () => {
-  it.each(['3.8.0', '3.9.6'])(
+  it.each(['3.8.0', '3.9.6', '3.9.7'])(
     'runs with ZooKeeper %s, and zoo.cfg stays safe without it',
     async (release) => {
       const { args, isActive, note, zooCfg } = await resolve({}, { release });
       expect([isActive, note]).toEqual([true, undefined]);
       expect(args[args.indexOf('-cp') + 1]?.split(':').at(-1)).toBe(JAR);
       expect(args.at(-2)).toBe('org.apache.zookeeper.server.quorum.QuorumPeerMain');
+      expect(omitMainClass(args).filter((arg) => arg.includes('QuorumPeerMain'))).toEqual([]);
       expect(zooCfg).toContain('snapshotSizeFactor=-1\n');
     },
   );

@@ -165,3 +165,23 @@ it('an -Xmx flag in JAVA_TOOL_OPTIONS sets the heap size even if the variable co
   const { config } = await resolveConfig(machine, { versionAssumption: { kind: 'newest' }, envFile });
   expect(config?.plan.java.args).toContain('-Xmx222m');
 });
+
+it('two configurations that are resolved at the same time each get the advice for their own platform', async () => {
+  const resolutions = await Promise.all(
+    (['container', 'kubernetes'] as const).map((platform) =>
+      resolveConfig(
+        { ...createFakeMachine({ variables: {} }), platform },
+        { versionAssumption: { kind: 'newest' } },
+      ),
+    ),
+  );
+  expect(resolutions.map(({ findings }) => findings.find(({ code }) => code === 'ZK-SETTING-006'))).toEqual(
+    [/mounted volume/, /StatefulSet/].map((remedy) => ({
+      code: 'ZK-SETTING-006',
+      severity: 'error',
+      subject: 'ZK_REPLICAS',
+      problem: expect.any(String),
+      remedy: expect.stringMatching(remedy),
+    })),
+  );
+});

@@ -1,5 +1,5 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
-import { getSecretPermissionsAdvice } from '../../../util/platform-advice.ts';
+import { SECRET_PERMISSIONS_ADVICE } from '../../../util/platform-advice.ts';
 import { isKeySupportedBy } from '../../../zookeeper/config-keys.ts';
 import { formatZooKeeperVersion } from '../../../zookeeper/version.ts';
 import {
@@ -44,7 +44,7 @@ export function* checkCredentials(input: ValidationInput): Generator<Finding> {
     yield createFinding(variable === 'ZK_PEER_KEY_FILE' ? 'ZK-PEER-012' : 'ZK-LOGIN-005', {
       subject: variable,
       problem: `the file ${path} can be read by every user of the container`,
-      remedy: getSecretPermissionsAdvice(),
+      remedy: SECRET_PERMISSIONS_ADVICE,
     });
 }
 

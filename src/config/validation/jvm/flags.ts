@@ -1,5 +1,4 @@
 import { createFinding, type Finding } from '../../../findings/finding.ts';
-import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import {
   describeExpectedValue,
   exitsOnInvalidValue,
@@ -127,7 +126,11 @@ export function* checkRemoteAccess(input: ValidationInput): Generator<Finding> {
       problem: waitsForDebugger
         ? `${formatJvmArgument(argument)} makes the JVM wait for a debugger before it starts ZooKeeper`
         : `${formatJvmArgument(argument)} lets anyone who can reach the debugger port run code in the server`,
-      remedy: `set suspend=n and address=127.0.0.1:PORT in that flag, and ${selectPlatformAdvice({ kubernetes: 'use kubectl port-forward', docker: 'run the debugger in the network namespace of the container' })}`,
+      remedy: {
+        kubernetes: 'set suspend=n and address=127.0.0.1:PORT in that flag, and use kubectl port-forward',
+        docker:
+          'set suspend=n and address=127.0.0.1:PORT in that flag, and run the debugger in the network namespace of the container',
+      },
     });
   }
 }

@@ -87,7 +87,7 @@ export function* checkHeapFitsMemory(input: ValidationInput): Generator<Finding>
         ? `${heapDescription}, which is ${Math.round((100 * heapBytes) / memoryBytes)} % of ${limitDescription}, so the rest of the JVM would not fit`
         : `${heapDescription}, which leaves ${formatBytes(memoryBytes - heapBytes)} of ${limitDescription} for non-heap memory`,
       // Suggest the limit in Mi, because Kubernetes would read the JVM notation "198m" as 0.198 bytes.
-      remedy: `raise ${getMemoryLimitFieldName()} to ${requiredBytes / MIB}Mi${suggestSmallerHeap(memoryBytes)}`,
+      remedy: `raise ${getMemoryLimitFieldName(input.platform)} to ${requiredBytes / MIB}Mi${suggestSmallerHeap(memoryBytes)}`,
     });
   }
   // When a container exceeds the cgroup value memory.high, the kernel throttles its processes while it reclaims memory.

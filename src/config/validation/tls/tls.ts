@@ -84,13 +84,13 @@ function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
  * Reports the problems that were found in the certificate directories. Also reports a ZK_TLS_WORK_DIR that is on disk,
  * because private keys and passwords are written there.
  */
-function* checkTlsDirectories({ podFiles, settings }: ValidationInput): Generator<Finding> {
+function* checkTlsDirectories({ podFiles, settings, platform }: ValidationInput): Generator<Finding> {
   yield* podFiles?.directoryFindings ?? [];
   if (podFiles?.workDirStorage === 'disk')
     yield createFinding('ZK-TLS-019', {
       subject: 'ZK_TLS_WORK_DIR',
       problem: `${settings.tlsWorkDir} is not an in-memory file system, so private keys or passwords would be written to disk`,
-      remedy: `use the default /dev/shm/zk-entrypoint, or mount ${selectPlatformAdvice({ kubernetes: 'an emptyDir with medium: Memory', docker: 'a tmpfs' })} there`,
+      remedy: `use the default /dev/shm/zk-entrypoint, or mount ${selectPlatformAdvice(platform, { kubernetes: 'an emptyDir with medium: Memory', docker: 'a tmpfs' })} there`,
     });
 }
 

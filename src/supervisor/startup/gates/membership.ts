@@ -1,18 +1,18 @@
 import { type Ensemble, listVotingMembers } from '../../../config/ensemble/member.ts';
 import type { StartMode } from '../../../config/ensemble/start-mode.ts';
 import type { Peer } from '../../../quorum/peer.ts';
-import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-list.ts';
 import {
   createMembershipWaitFinding,
   decideStartMode,
   findSurvivorsConfig,
   getEnsembleForStartMode,
   type StartModeDecision,
-} from '../../../quorum/reconfig/start-mode.ts';
+} from '../../../quorum/reconfig/decide-start-mode.ts';
+import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-list.ts';
+import { formatMemberIds, type MemberResolver } from '../initial-observation.ts';
 import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
-import { formatMemberIds, type MemberResolver } from '../start-mode.ts';
 
 const SERVICE_QUERY_TIMEOUT_MS = 2_000;
 

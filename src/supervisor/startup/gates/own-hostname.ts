@@ -11,6 +11,12 @@ const LOOKUP_TIMEOUT_MS = 5_000;
 
 const DOCKER_REMEDY = "use the Compose service name or 0.0.0.0 in this member's entry of the server list";
 
+const UNRESOLVED_REMEDY = {
+  kubernetes:
+    'set publishNotReadyAddresses: true in the headless Service, and check serviceName and ZK_DOMAIN',
+  docker: DOCKER_REMEDY,
+};
+
 /**
  * Creates the startup check that waits up to ZK_DNS_TIMEOUT until the hostname of this member resolves. ZooKeeper binds
  * its election port to that name, and version 3.4 exits if the bind fails.
@@ -39,7 +45,7 @@ export function createHostnameGate(
         wait: {
           reason: 'name',
           message: `waiting up to ${dnsTimeoutMs / 1_000} s for this member's hostname ${host} to resolve (${lookupResult.problem})`,
-          remedy: getUnresolvedRemedy(),
+          remedy: selectPlatformAdvice(member.config.platform, UNRESOLVED_REMEDY),
           isReady: true,
           retryDelayMs: RETRY_DELAY_MS,
           skipsRefresh: true,
@@ -61,14 +67,6 @@ export function createHostnameGate(
   };
 }
 
-function getUnresolvedRemedy(): string {
-  return selectPlatformAdvice({
-    kubernetes:
-      'set publishNotReadyAddresses: true in the headless Service, and check serviceName and ZK_DOMAIN',
-    docker: DOCKER_REMEDY,
-  });
-}
-
 function checkAddress(host: string, lookupResult: LocalNameLookup): Finding[] {
   if (lookupResult.kind === 'local') return [];
   const isUnresolved = lookupResult.kind === 'unresolved';
@@ -76,8 +74,8 @@ function checkAddress(host: string, lookupResult: LocalNameLookup): Finding[] {
     ? `this member's hostname does not resolve (${lookupResult.problem})`
     : `this member's hostname resolves to ${lookupResult.addresses.join(', ')}, which is not this machine`;
   const remedy = isUnresolved
-    ? getUnresolvedRemedy()
-    : selectPlatformAdvice({ kubernetes: 'check the headless Service and ZK_DOMAIN', docker: DOCKER_REMEDY });
+    ? UNRESOLVED_REMEDY
+    : { kubernetes: 'check the headless Service and ZK_DOMAIN', docker: DOCKER_REMEDY };
   return [createFinding('ZK-PEER-005', { subject: host, problem, remedy })];
 }
 

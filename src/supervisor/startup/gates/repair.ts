@@ -88,7 +88,7 @@ export function suggestRepair(observation: Observation): Finding[] {
     return [createRepairFinding(problem, KEEP_VOLUMES_REMEDY)];
   }
   const podName = member.config.ensemble.name;
-  const manualSteps = selectPlatformAdvice({
+  const manualSteps = selectPlatformAdvice(member.config.platform, {
     kubernetes: `run kubectl zk replace-volume ${podName}`,
     docker: 'remove this container and its volumes, and create it again',
   });

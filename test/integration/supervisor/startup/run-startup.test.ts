@@ -7,11 +7,10 @@ import type { Log } from '../../../../src/platform/logging/logger.ts';
 import { deleteHoldFile, quarantineData, writeHoldFile } from '../../../../src/storage/io/marker-files.ts';
 import { type LockedVolume, VolumeLock } from '../../../../src/storage/io/volume-lock.ts';
 import { STATE_FILE_NAME } from '../../../../src/storage/state-file.ts';
-import type { MemberContext } from '../../../../src/supervisor/context.ts';
 import { ControlRequests } from '../../../../src/supervisor/control-requests.ts';
-import { writeStartupFiles } from '../../../../src/supervisor/jvm/launch.ts';
 import { getLastQuarantineTime } from '../../../../src/supervisor/startup/gates/repair.ts';
-import { runStartup, type StartupHost } from '../../../../src/supervisor/startup/run-startup.ts';
+import { runStartup } from '../../../../src/supervisor/startup/run-startup.ts';
+import type { StartupHost } from '../../../../src/supervisor/startup/startup-host.ts';
 import { WaitReporter } from '../../../../src/supervisor/startup/waiting.ts';
 import type { Variables } from '../../../../src/util/input.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
@@ -63,20 +62,21 @@ async function beginStartup(overrides: Variables = {}) {
     ...scope,
     waiting,
     lock,
-    openHealthEndpoint: async () => {
-      steps.push('open endpoint');
-      return [];
-    },
-    publishMember: () => void steps.push('publish member'),
-    startFindingRechecks: () => undefined,
     requests: new ControlRequests(),
-    acceptRequests: () => undefined,
-    watchForHold: () => void steps.push('watch requests'),
-    restartForRestore: () => void steps.push('restart'),
+    lifecycle: { stop: (cause) => void steps.push(`stop for ${cause}`), phase: 'preparing', jvm: undefined },
+    endpoint: {
+      open: async () => {
+        steps.push('open endpoint');
+        return [];
+      },
+      publishMember: () => void steps.push('publish member'),
+      releaseClientPort: async () => void steps.push(`write files after ${readdirSync(join(root, 'data'))}`),
+    },
+    tasks: { startFindingRechecks: () => undefined, startTlsReload: () => undefined },
   };
   const findingStore = prepared.findingStore;
   const getCodes = () => findingStore.findings.map(({ code }) => code);
-  return { waiting, abortController, steps, getCodes, findingStore, result: runStartup(prepared, host) };
+  return { waiting, abortController, steps, getCodes, result: runStartup(prepared, host) };
 }
 
 async function waitUntil(condition: () => boolean): Promise<void> {
@@ -86,8 +86,7 @@ async function waitUntil(condition: () => boolean): Promise<void> {
 it('the startup checks open the health endpoint as their last step, and write only a lock file to the data directory', async () => {
   const { steps, result } = await beginStartup();
   expect((await result)?.state.decision).toMatchObject({ isBootstrapping: false });
-  expect(steps).toEqual(['watch requests', 'publish member', 'open endpoint']);
-  expect(readdirSync(join(root, 'data'))).toEqual(['zk-entrypoint.lock']);
+  expect(steps).toEqual(['publish member', 'open endpoint', 'write files after zk-entrypoint.lock']);
 });
 
 it('startup is refused before the health endpoint opens if the data volume belongs to another member', async () => {
@@ -95,7 +94,7 @@ it('startup is refused before the health endpoint opens if the data volume belon
   const { steps, getCodes, result } = await beginStartup();
   expect(await result).toBeUndefined();
   expect(getCodes()).toContain('ZK-VOLUME-001');
-  expect(steps).toEqual(['watch requests']);
+  expect(steps).toEqual([]);
 });
 
 it.each(['ZK_DATA_DIR', 'ZK_DATA_LOG_DIR'])(
@@ -120,8 +119,7 @@ it.each(['ZK_DATA_DIR', 'ZK_DATA_LOG_DIR'])(
 );
 
 it('the ids of the voting members are saved in the state file on the volume before the JVM starts', async () => {
-  const { findingStore, result } = await beginStartup();
-  await writeStartupFiles((await result) as MemberContext, findingStore, { startTlsReload: () => undefined });
+  await (await beginStartup()).result;
   expect(readdirSync(join(root, 'data'))).toContain(STATE_FILE_NAME);
   const record = JSON.parse(readFileSync(join(root, 'data', STATE_FILE_NAME), 'utf8'));
   expect(record.begun.voters).toEqual([1]);

@@ -3,7 +3,7 @@ import {
   collectEnsembleStatus,
   countTransactionsBehind,
 } from '../../../../src/health/ensemble/ensemble-status.ts';
-import type { MemberResponses, MemberState } from '../../../../src/health/ensemble/member-state.ts';
+import type { MemberResponses, MemberSummary } from '../../../../src/health/ensemble/member-summary.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { areAllMembersHealthy } from '../../../../src/health/ensemble/quorum-verdict.ts';
 import type { MemberDetails } from '../../../../src/quorum/peer-status.ts';
@@ -143,7 +143,7 @@ function compareMembership(members: string, serves = true) {
       removed: entry.endsWith('!'),
       serves: serves && hasAnswered,
     };
-    return state as MemberState;
+    return state as MemberSummary;
   });
   return summarizeMembership(committed, states);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { MemberResponses } from '../../../../src/health/ensemble/member-state.ts';
+import type { MemberResponses } from '../../../../src/health/ensemble/member-summary.ts';
 import { createCommandResult } from '../route-input.ts';
 import {
   collectFakeStatus,

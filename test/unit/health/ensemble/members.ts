@@ -1,5 +1,5 @@
 import { collectEnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
-import type { MemberResponses, MemberTarget } from '../../../../src/health/ensemble/member-state.ts';
+import type { MemberResponses, MemberTarget } from '../../../../src/health/ensemble/member-summary.ts';
 import type { CommittedMembers } from '../../../../src/health/ensemble/members.ts';
 import { readReplica } from '../../../../src/health/replicas/sample.ts';
 import { respondToRequest } from '../../../../src/health/routes.ts';

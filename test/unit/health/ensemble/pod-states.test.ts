@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import type { MemberState } from '../../../../src/health/ensemble/member-state.ts';
+import type { MemberSummary } from '../../../../src/health/ensemble/member-summary.ts';
 import { describeScaling, summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { parsePodStates } from '../../../../src/health/ensemble/pod-states.ts';
 import { wrapWords } from '../../../../src/util/wrap-words.ts';
 
 /** Summarizes an ensemble of three voters in which zk-2 does not respond. */
-function summarize(pods: string, third: Partial<MemberState> = {}) {
+function summarize(pods: string, third: Partial<MemberSummary> = {}) {
   const members = [1, 2, 3].map((id) => {
     const name = third.name?.replace('3', `${id}`) ?? `zk-${id - 1}.zk.db.svc.cluster.local`;
     const state = { id, name, hasAnswered: id < 3, serves: id < 3 };
-    return { ...state, ...(id === 3 && third) } as MemberState;
+    return { ...state, ...(id === 3 && third) } as MemberSummary;
   });
   return summarizeMembership(
     { version: '1', voters: [1, 2, 3], observers: [] },
@@ -19,7 +19,7 @@ function summarize(pods: string, third: Partial<MemberState> = {}) {
   );
 }
 
-it.each<[string, string, Partial<MemberState>, boolean]>([
+it.each<[string, string, Partial<MemberSummary>, boolean]>([
   ['the plugin has listed its pod', 'zk-0=ready zk-2=unready', {}, false],
   ['its pod refuses the connection', '', { address: '10.0.0.3', outOfReach: false }, false],
   ['its pod is not listed', 'zk-0=ready zk-1=unready', {}, true],
@@ -35,7 +35,7 @@ it.each<[string, string, Partial<MemberState>, boolean]>([
 
 it.each([
   [
-    'zk-0=ready zk-2=unready zk-3=unready zk-4=unready',
+    'zk-0=ready zk-2=unready zk-3=unready zk-4=unready zk-5=failing',
     'Scaling is in progress: zk-3, zk-4 are being added.',
   ],
   ['zk-0=ready zk-2=unready zk-3=terminating', undefined],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { EnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
-import type { MemberState } from '../../../../src/health/ensemble/member-state.ts';
+import type { MemberSummary } from '../../../../src/health/ensemble/member-summary.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { formatCompactStatus, formatWideStatus } from '../../../../src/health/ensemble/status-text.ts';
 import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
@@ -40,7 +40,7 @@ const renderPage = (status: EnsembleStatus) =>
 
 function updateMembers(
   status: EnsembleStatus,
-  update: (member: MemberState, index: number) => Partial<MemberState>,
+  update: (member: MemberSummary, index: number) => Partial<MemberSummary>,
 ): EnsembleStatus {
   return {
     ...status,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { collectEnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
-import type { MemberTarget } from '../../../../src/health/ensemble/member-state.ts';
+import type { MemberTarget } from '../../../../src/health/ensemble/member-summary.ts';
 import { formatCompactStatus } from '../../../../src/health/ensemble/status-text.ts';
 import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
 import { renderStatusPage } from '../../../../src/health/ensemble/web-page.ts';

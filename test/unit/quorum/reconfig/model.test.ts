@@ -5,7 +5,7 @@ import {
   decideStartMode,
   type StartModeDecision,
   type StartModeInput,
-} from '../../../../src/quorum/reconfig/start-mode.ts';
+} from '../../../../src/quorum/reconfig/decide-start-mode.ts';
 import { isLongTestRun } from '../../../support/long.ts';
 import {
   type Cluster,

@@ -4,7 +4,10 @@ import {
   includesMember,
   listConfigVoterIds,
 } from '../../../../src/config/ensemble/dynamic-config.ts';
-import type { decideStartMode, StartModeDecision } from '../../../../src/quorum/reconfig/start-mode.ts';
+import type {
+  decideStartMode,
+  StartModeDecision,
+} from '../../../../src/quorum/reconfig/decide-start-mode.ts';
 import { createPeer } from '../peer.ts';
 
 /**

@@ -3,7 +3,7 @@ import {
   type CommittedConfiguration,
   listConfigVoterIds,
 } from '../../../../src/config/ensemble/dynamic-config.ts';
-import { decideStartMode } from '../../../../src/quorum/reconfig/start-mode.ts';
+import { decideStartMode } from '../../../../src/quorum/reconfig/decide-start-mode.ts';
 import { createPeer } from '../peer.ts';
 import { createConfiguration } from './model.ts';
 

@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { formatServerLines } from '../../../../src/config/ensemble/dynamic-config.ts';
 import type { Ensemble, Member } from '../../../../src/config/ensemble/member.ts';
 import {
+  createMembershipWaitFinding,
+  getEnsembleForStartMode,
+} from '../../../../src/quorum/reconfig/decide-start-mode.ts';
+import {
   createRemainingMemberFilter,
   decideJoinAfterScaling,
   getStatefulSetName,
   type ScaleCommandStatus,
 } from '../../../../src/quorum/reconfig/scaling.ts';
-import {
-  createMembershipWaitFinding,
-  getEnsembleForStartMode,
-} from '../../../../src/quorum/reconfig/start-mode.ts';
 import { createConfiguration } from './model.ts';
 
 function member(id: number, host: string, role: Member['role'] = 'participant'): Member {

@@ -3,6 +3,7 @@ import { explainMissingVote, type QuorumPeer } from '../../quorum/count-quorum.t
 import type { MemberStatus } from '../../quorum/member-status.ts';
 import { explainWrongIdentity } from '../../quorum/peer.ts';
 import type { MemberDetails, PeerStatus } from '../../quorum/peer-status.ts';
+import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
@@ -78,7 +79,7 @@ interface ObservedState extends Partial<ServerStats> {
 }
 
 /** The state of one member. An unknown value is undefined. The field names are part of `status --output json`. */
-export interface MemberState extends MemberTarget, ObservedState {
+export interface MemberSummary extends MemberTarget, ObservedState {
   readonly address: string | undefined;
   /** How long the member has been without quorum, if its supervisor reports it. */
   readonly withoutQuorumSeconds?: number | undefined;
@@ -118,12 +119,13 @@ const DEFAULT_OBSERVED_STATE: ObservedState = {
  * Derives the state of one member from its responses. The caller adds the `lag` field afterwards, because the lag
  * also depends on the leader's response.
  */
-export function deriveMemberState(
+export function summarizeMember(
   member: MemberTarget,
   responses: MemberResponses,
   ensembleSize: number,
   ensembleName?: EnsembleName,
-): MemberState {
+  platform?: Platform,
+): MemberSummary {
   const claimedIdentity = responses.report?.member;
   const identityMismatch =
     claimedIdentity && member.id !== undefined
@@ -135,9 +137,9 @@ export function deriveMemberState(
     identityMismatch === undefined
       ? (readSupervisorState(member, responses, ensembleSize) ??
         readZooKeeperState(responses, ensembleSize) ??
-        buildNoResponseState(member, responses))
+        buildNoResponseState(member, responses, platform))
       : { hasAnswered: false, problems: [`the server at this member's address ${identityMismatch}`] };
-  const memberState: MemberState = {
+  const memberState: MemberSummary = {
     ...member,
     address: responses.address,
     removed: memberStatus?.isRemoved === true,
@@ -164,7 +166,7 @@ export function deriveMemberState(
 }
 
 /** Adds a problem if a serving member is listed as a voter but does not actually vote. */
-function addMissingVoteProblem(state: MemberState): MemberState {
+function addMissingVoteProblem(state: MemberSummary): MemberSummary {
   if (!state.serves || state.mode === 'standalone') return state;
   const peer = toQuorumPeer(state, state.id ?? state.reported?.id ?? 0);
   // For a member that was specified with --connect, the settings do not say whether it is a voter. Such a member
@@ -180,7 +182,7 @@ function addMissingVoteProblem(state: MemberState): MemberState {
 }
 
 export function toQuorumPeer(
-  { name, mode, stops: isStopping, reported }: MemberState,
+  { name, mode, stops: isStopping, reported }: MemberSummary,
   id: number,
 ): QuorumPeer {
   return { member: { id, host: name }, mode, isStopping, status: reported };
@@ -270,6 +272,7 @@ function readZooKeeperState(
 function buildNoResponseState(
   { healthPort }: MemberTarget,
   responses: MemberResponses,
+  platform: Platform | undefined,
 ): Partial<ObservedState> {
   const { address, srvr, report } = responses;
   const parsedSrvr = srvr && interpretSrvrResult(srvr);
@@ -282,16 +285,16 @@ function buildNoResponseState(
     const code = srvr.kind === 'unreachable' ? srvr.code : 'timeout';
     problem = `cannot connect (${code}): the node is down or partitioned from this host, or a NetworkPolicy drops the packets`;
   } else if (isSupervisorDown && srvr?.kind === 'unreachable')
-    problem = `the host name does not resolve (${srvr.code}); ${suggestContainerCheck()}`;
+    problem = `the host name does not resolve (${srvr.code}); ${suggestContainerCheck(platform)}`;
   else if (isSupervisorDown && srvr?.kind === 'refused')
-    problem = `nothing listens on the client port, and the supervisor does not respond on port ${healthPort}; ${suggestContainerCheck()}`;
+    problem = `nothing listens on the client port, and the supervisor does not respond on port ${healthPort}; ${suggestContainerCheck(platform)}`;
   else if (report !== undefined)
     problem += `; the supervisor on port ${healthPort} does not report on this member`;
   return { hasAnswered: false, outOfReach, problems: [problem] };
 }
 
-function suggestContainerCheck(): string {
-  const command = selectPlatformAdvice({
+function suggestContainerCheck(platform: Platform | undefined): string {
+  const command = selectPlatformAdvice(platform, {
     kubernetes: 'kubectl describe pod',
     docker: 'docker ps -a and docker logs',
   });

@@ -9,11 +9,11 @@ import {
   createStartModeGate,
   isMembershipConfirmed,
 } from '../../../../src/supervisor/startup/gates/membership.ts';
+import { getStartModeFromVolume } from '../../../../src/supervisor/startup/initial-observation.ts';
 import {
   describeMemberInMode,
   type MemberDescription,
 } from '../../../../src/supervisor/startup/observation.ts';
-import { getStartModeFromVolume } from '../../../../src/supervisor/startup/start-mode.ts';
 import {
   adoptCommittedConfiguration,
   areAllPeersStatic,
