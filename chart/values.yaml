@@ -301,7 +301,8 @@ persistence:
   enabled: true
   # An existing PVC to use, evaluated as a template. It requires an ensemble of one member.
   existingClaim: ""
-  # The StorageClass of the PVCs. `-` means none. The default is the global one, or else the cluster's.
+  # The StorageClass of the PVCs. `-` means none. The default is the global one, or else the cluster's. To change it later, see
+  # "Move to another StorageClass" in docs/operations.md.
   storageClass: ""
   # The access modes of the PVCs.
   # schema: {items: {enum: [ReadWriteOnce, ReadWriteOncePod, ReadWriteMany]}, minItems: 1}

@@ -170,7 +170,7 @@ function renderExitCodes(): string {
     // Exit code 3 has two causes. ZooKeeper defines it, but far more often the JVM exits with 3 after an
     // OutOfMemoryError.
     const displayedName = exitCode === '3' ? `${name}, or -XX:+ExitOnOutOfMemoryError` : name;
-    return `| ${exitCodeLabel} | ${displayedName} | ${escapeTableCell(explanation)} | ${escapeTableCell(remedy)} |`;
+    return `| ${exitCodeLabel} | ${displayedName} | ${escapeTableCell(LOGGED_CAUSES[exitCode] ?? explanation)} | ${escapeTableCell(remedy)} |`;
   });
   return `## Exit codes
 
@@ -188,6 +188,14 @@ below. The last log line and the termination message in \`kubectl describe pod\`
 |---|---|---|---|
 ${zooKeeperRows.join('\n')}`;
 }
+
+/** The usual causes of the exit codes for which the supervisor quotes ZooKeeper's own error. */
+const LOGGED_CAUSES: Readonly<Record<string, string>> = {
+  1: 'the JVM rejects a flag, the data cannot be loaded, or a port is in use',
+  2: 'ZooKeeper rejects a value in zoo.cfg',
+  4: 'the port of the AdminServer is in use, or its classes are missing',
+  10: 'a snapshot cannot be written, usually because the volume is full',
+};
 
 /** Escapes text for a Markdown table cell, where `<version>` would be read as HTML and `|` would end the cell. */
 function escapeTableCell(text: string): string {

@@ -1,4 +1,5 @@
 # Five members, which tolerate two failures. Applying it to a running ensemble adds the members and restarts nobody.
+# With ZK_MEMBERSHIP=static, every member needs the new number, so set ZK_REPLICAS in zk-config instead.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
