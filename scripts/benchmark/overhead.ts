@@ -124,7 +124,7 @@ export function measureIdleCost(setup: Setup): Promise<Row[]> {
         unit: 'MiB',
         value: readAnonymousMemoryMib(pid),
         reference,
-        target: valueAtMost(20),
+        target: valueAtMost(30),
         runs: 1,
       },
       {

@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { collectGarbagePeriodically } from '../../platform/process/limit-memory.ts';
 import { type HealthRequest, parseRequestHead } from '../parse-request.ts';
 import { createTextResponse, type HealthResponse } from '../routes.ts';
 
@@ -104,7 +103,6 @@ export class HealthConnection {
       () => this.#socket.end(),
     );
     this.#socket.resume();
-    collectGarbagePeriodically();
   }
 
   #setDeadline(timeoutMs: number, onTimeout: () => void): void {

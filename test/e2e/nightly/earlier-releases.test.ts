@@ -39,17 +39,22 @@ async function forceFailover(ensemble: LocalEnsemble, writer: Writer): Promise<v
   await ensemble.waitUntilServing(SERVING_TIMEOUT);
 }
 
+/** A rollback must work to this release, but not further. */
+const PREVIOUS_RELEASE = '46140bbc';
+
 describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-entrypoint', () => {
   it.each([
     // Release d71d1b45 supports only a static server list, so it gets no dynamic membership setting.
     ['d71d1b45', {}],
     ['081c2795', DYNAMIC],
     ['9e4596ff', DYNAMIC],
+    [PREVIOUS_RELEASE, DYNAMIC],
   ])(
     'a rolling upgrade loses no write, even with rollbacks and leader failures partway through (earlier release: %s)',
     async (commit, settings) => {
       const earlier = createEarlierEntrypointLaunch(commit, settings);
       const current = createEntrypointLaunch(DYNAMIC);
+      const rolledBack = commit === PREVIOUS_RELEASE ? earlier : current;
       const ensemble = await startMembers({ size: 3, launch: earlier });
       onTestFinished(() => ensemble.close());
       const { members } = ensemble;
@@ -60,12 +65,12 @@ describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-
       try {
         await replaceMember(ensemble, third, current);
         await forceFailover(ensemble, writer);
-        await replaceMember(ensemble, third, earlier);
+        await replaceMember(ensemble, third, rolledBack);
         await replaceMember(ensemble, third, current);
         await replaceMember(ensemble, second, current);
         await forceFailover(ensemble, writer);
         await replaceMember(ensemble, first, current);
-        await replaceMember(ensemble, third, earlier);
+        await replaceMember(ensemble, third, rolledBack);
         await forceFailover(ensemble, writer);
       } finally {
         await writer.end();
@@ -79,7 +84,7 @@ describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-
     },
   );
 
-  it.each(['081c2795', '9e4596ff'])(
+  it.each([PREVIOUS_RELEASE])(
     'an ensemble that the current build created keeps its data during a rolling downgrade (earlier release: %s)',
     async (commit) => {
       const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(DYNAMIC) });
