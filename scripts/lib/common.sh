@@ -12,6 +12,7 @@ default_release=3.9
 # shellcheck disable=SC2034
 releases="3.4.13 3.8.0 3.9.3 $default_release"
 # The conda-forge packages that the backup image contains, and that the tests use.
+# shellcheck disable=SC2034
 kubectl_package=kubernetes-client=1.34.3 rclone_package=rclone=1.73.3
 
 # Prints a message on stderr, prefixed with the name of the script.

@@ -183,7 +183,7 @@ describe.skipIf(!canDropCapabilities)(
           await runInFixture(
             'start',
             ownedBy(uid),
-            /(runAsUser: |user: ")4242/,
+            /(runAsUser: |user: "|set uid )4242/,
             dropCapabilities(capabilities),
           ),
         ).toBe(expectedExitCode);

@@ -5,7 +5,7 @@ const Module = require('node:module');
 
 const load = Module._load;
 Module._load = (request, ...rest) => {
-  if (request.endsWith('.cjs'))
+  if (/dist\/\w+\.cjs$/.test(request))
     for (const signal of process.env.SIGNALS.split(' ')) process.kill(process.pid, signal);
   return load(request, ...rest);
 };
