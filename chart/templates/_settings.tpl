@@ -340,17 +340,15 @@ ZK_RESTORE_FROM ZK_RESTORE_AT{{ if eq .Values.membership "dynamic" }} ZK_REPLICA
 
 {{- /* Without cluster access, as in `helm template` and Argo CD, the chart cannot see which settings extraEnvVarsCM and
        extraEnvVarsSecret override. It then passes the settings through `envFrom`, ahead of those two. This helper returns the
-       data of the ConfigMaps for that, by name. No Helm release exists that would delete the one of an earlier revision. */}}
+       data of the ConfigMaps for that, by name. The same applies to an installation into a namespace that does not exist yet. */}}
 {{- define "zk-entrypoint.settingsConfigMaps" -}}
 {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
 {{- if not (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}
 {{- $settings := include "zk-entrypoint.settings" . | fromYaml }}
-{{- $bootstrap := dict }}
+{{- /* The server list is always included, because old pods still need it during a switch to static membership. */}}
+{{- $bootstrap := pick $settings "ZK_RESTORE_FROM" "ZK_RESTORE_AT" "ZK_REPLICAS" "ZK_ENSEMBLE" }}
 {{- range $name := include "zk-entrypoint.bootstrapVariables" . | splitList " " }}
-{{- if hasKey $settings $name }}
-{{- $_ := set $bootstrap $name (get $settings $name) }}
 {{- $_ := unset $settings $name }}
-{{- end }}
 {{- end }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- dict (printf "%s-bootstrap" $name) $bootstrap (printf "%s-config-%.10s" $name (toJson $settings | sha256sum)) $settings | toYaml }}

@@ -6,8 +6,8 @@ metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" . "name" (printf "%s-config" (include "zookeeper.fullname" .))) | trim | nindent 2 }}
 data:
   {{- include "zk-entrypoint.settings" . | nindent 2 }}
-{{- /* Pods that have not been updated yet still need the ConfigMap of their revision, so GitOps tools must not prune it. */}}
-{{- $kept := dict "argocd.argoproj.io/sync-options" "Prune=false" "argocd.argoproj.io/compare-options" "IgnoreExtraneous" "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
+{{- /* Pods that have not been updated yet still need the ConfigMap of their revision, so nothing may prune it. */}}
+{{- $kept := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false" "argocd.argoproj.io/compare-options" "IgnoreExtraneous" "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
 {{- range $name, $data := include "zk-entrypoint.settingsConfigMaps" . | fromYaml }}
 ---
 apiVersion: v1

@@ -55,7 +55,7 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.uid } }
           envFrom:
             - configMapRef: { name: zk-config }
-            - configMapRef: { name: zk-bootstrap, optional: true }
+            - configMapRef: { name: zk-bootstrap }
           ports:
             - { name: client, containerPort: 2181 }
             - { name: server, containerPort: 2888 }

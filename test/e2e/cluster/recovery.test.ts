@@ -7,7 +7,9 @@ import { collectWrites, expectRestoredState } from '../../support/cluster/restor
 
 it('a time before a rolling restart under load can be restored, and `kubectl zk recover` works after scaling', async () => {
   const namespace = await useNamespace('recovery');
-  const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
+  // Without the extension, a member that is far behind always gets a snapshot, which leaves a gap in its logs.
+  const settings = { ZK_EXTENSION: 'false' };
+  const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'], settings });
   const writer = await useWriter(ensemble);
   const since = new Date().toISOString();
   const kept = await collectWrites(writer);

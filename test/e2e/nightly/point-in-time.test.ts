@@ -6,7 +6,7 @@ import { createKubectlZk } from '../../support/local-kubectl.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 
 it('a time before a rolling restart under load can be restored, but not after a restore has replaced it', async () => {
-  const launch = createEntrypointLaunch();
+  const launch = createEntrypointLaunch({ ZK_EXTENSION: 'false' });
   const ensemble = await startMembers({ size: 3, launch });
   onTestFinished(() => ensemble.close());
   const { members } = ensemble;
@@ -21,7 +21,7 @@ it('a time before a rolling restart under load can be restored, but not after a 
     await waitForServingMembers(...others);
     await write(others[0] ?? first, `/${member.name}`, '');
     times.push(new Date().toISOString());
-    // A member that misses more than 500 transactions catches up from a snapshot, which leaves a gap in its logs.
+    // Without the extension, a member that misses more than 500 transactions catches up from a snapshot, leaving a gap.
     const writer = new Writer(others, `/${member.name}`, { pauseMs: 0 });
     await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(600);
     await writer.end();

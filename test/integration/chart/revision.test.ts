@@ -78,12 +78,13 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
 
     it('a pod keeps the settings of its revision, and scaling restarts no pod', async () => {
       const before = await renderWithOwn({});
-      const after = await renderWithOwn({ extraConfig: 'snapCount=many' });
+      const after = await renderWithOwn({ extraConfig: 'snapCount=many', membership: 'static' });
       const notPruned = before.filter(({ name }) => !after.some((each) => each.name === name));
       expect(notPruned.map(({ tree }) => valueAt(tree, 'metadata', 'annotations'))).toMatchObject([
         { 'argocd.argoproj.io/sync-options': 'Prune=false' },
       ]);
-      expect(readEnvironment(before, [...after, ...notPruned])).toEqual(readEnvironment(before));
+      const withoutOwn = (objects: Objects) => objects.filter(({ name }) => name !== 'own');
+      expect(readEnvironment(before, withoutOwn([...after, ...notPruned]))).toEqual(readEnvironment(withoutOwn(before)));
       expect(readEnvironment(after)['ZK_EXTRA_CONFIG']).toBe('snapCount=many\n');
       expect(listTemplates(await renderWithOwn({ replicaCount: 5 }))).toEqual(listTemplates(before));
     });
