@@ -22,7 +22,7 @@ export const storageCodes = {
     title: 'The volume belongs to another member',
     cause:
       "The server id that is stored on the volume differs from this member's id, or the `myid` file is unreadable. The id is stored in `myid` and in the state file, zk-entrypoint.json. Running with another member's data can lose writes.",
-    fix: 'Attach the PVC that belongs to this member, and do not edit `myid`. If the volumes come from a chart whose ids start at 0, set `ZK_MYID_OFFSET=0`.',
+    fix: 'Attach the PVC that belongs to this member, and do not edit `myid`. If the volumes come from a chart whose ids start at 0, set `ZK_MYID_OFFSET=0`. If the PVC is the right one and only `myid` is damaged, `kubectl zk replace-volume POD` gives the member a new volume.',
   },
   'ZK-VOLUME-003': {
     severity: 'error',
