@@ -80,7 +80,8 @@ describe('backup and manual restore', () => {
         /was restored from a backup, but this member still has the data from before/,
       );
     expect([second.jvmPid(), third.jvmPid()]).toEqual([undefined, undefined]);
-    for (const other of [second, third]) await runMemberCommand(other, 'restore', '--join');
+    // Once a majority belongs to the restore, the third member joins by itself.
+    await runMemberCommand(second, 'restore', '--join');
     await waitForServingMembers(...ensemble.members);
     expect(await read(third, '/lost')).toBe('(no-node)');
     expect(await read(third, '/afterwards')).toBe('works');

@@ -84,7 +84,9 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
         { 'argocd.argoproj.io/sync-options': 'Prune=false' },
       ]);
       const withoutOwn = (objects: Objects) => objects.filter(({ name }) => name !== 'own');
-      expect(readEnvironment(before, withoutOwn([...after, ...notPruned]))).toEqual(readEnvironment(withoutOwn(before)));
+      expect(readEnvironment(before, withoutOwn([...after, ...notPruned]))).toEqual(
+        readEnvironment(withoutOwn(before)),
+      );
       expect(readEnvironment(after)['ZK_EXTRA_CONFIG']).toBe('snapCount=many\n');
       expect(listTemplates(await renderWithOwn({ replicaCount: 5 }))).toEqual(listTemplates(before));
     });

@@ -17,7 +17,7 @@ it.each([
   ['up --dns-cache', 'invalid --dns-cache'],
   ['down other', 'down takes no arguments'],
   ['node stop worker1', 'usage: scripts/cluster node off|on NODE'],
-  ['--name kind:zk down', 'kind delete cluster --name zk'],
+  ['--name kind:zk up --workers 2', 'a kind cluster takes no flags'],
 ])(
   'scripts/cluster exits with a usage error if its arguments are invalid (arguments: "%s")',
   async (args, message) => {
