@@ -57,7 +57,7 @@ describe.skipIf(!canRunContainers)(
         'zk-entrypoint',
         'render',
         '--hostname',
-        'zk-0',
+        'zk-0.zk-headless.default.svc.cluster.local',
       );
       expect(stdout).toContain('zkentrypoint.QuorumPeerMain');
     });
