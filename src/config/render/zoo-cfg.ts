@@ -1,9 +1,15 @@
 import type { RenderedFile } from '../../util/rendered-file.ts';
 import { isKeySupportedBy } from '../../zookeeper/config-keys.ts';
-import { type CommittedConfiguration, formatServerLines } from '../ensemble/dynamic-config.ts';
+import {
+  type CommittedConfiguration,
+  formatServerLines,
+  formatServerLinesWithClientPorts,
+  includesMember,
+} from '../ensemble/dynamic-config.ts';
 import type { StartMode } from '../ensemble/start-mode.ts';
 import { MASK } from '../settings/mask.ts';
 import { settingDefinitions } from '../settings/table.ts';
+import { getPlaintextAddress } from '../settings/tls.ts';
 import { createEntries } from './entry.ts';
 import { maskConfigValue } from './mask-values.ts';
 import { createTextFile, type PlanInput } from './plan-input.ts';
@@ -73,7 +79,11 @@ export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
   // adopt an outdated configuration from a member that was offline, and form a quorum with that member.
   const versionSuffix =
     'configuration' in startMode ? `.${startMode.configuration.version.toString(16)}` : '';
-  const usesCommittedFile = startMode.kind === 'resume' && !startMode.configuration.hasClientPorts;
+  // A removed member that resumes is an observer only in its own list. ZooKeeper would not start with the committed one.
+  const usesCommittedFile =
+    startMode.kind === 'resume' &&
+    !startMode.configuration.hasClientPorts &&
+    includesMember(startMode.configuration, input.ensemble.myid);
   const fileName = versionSuffix === '' || usesCommittedFile ? 'zoo.cfg.dynamic' : 'joining';
   const serverListFile = createTextFile(`${directory}/${fileName}${versionSuffix}`, serverLines);
   const zooCfgFile = renderServerConfig(input, serverListFile.path);
@@ -87,15 +97,18 @@ export function renderDynamicConfigFiles(input: PlanInput): RenderedFile[] {
 }
 
 /**
- * Renders zk-entrypoint's own copy of a committed dynamic configuration, which is needed if ZooKeeper has not written
- * that configuration to the volume.
+ * Renders a committed dynamic configuration as a file on the data volume. The file is needed if ZooKeeper has not
+ * written the configuration itself, or has written it without the client ports. The default file name, `heard.VERSION`,
+ * marks a copy that zk-entrypoint keeps for itself.
  */
 export function renderCommittedConfig(
-  { dataDir }: Pick<PlanInput['settings'], 'dataDir'>,
+  settings: Pick<PlanInput['settings'], 'dataDir' | 'clientPort' | 'clientAddress'>,
   configuration: CommittedConfiguration,
+  fileName: 'heard' | 'zoo.cfg.dynamic' = 'heard',
 ): RenderedFile {
-  const path = `${getDynamicConfigDir(dataDir)}/heard.${configuration.version.toString(16)}`;
-  return createTextFile(path, formatServerLines(configuration));
+  const path = `${getDynamicConfigDir(settings.dataDir)}/${fileName}.${configuration.version.toString(16)}`;
+  const ports = { clientPort: settings.clientPort, clientAddress: getPlaintextAddress(settings) };
+  return createTextFile(path, formatServerLinesWithClientPorts(configuration, ports));
 }
 
 function renderServerConfig(input: PlanInput, serverListPath: string): RenderedFile {

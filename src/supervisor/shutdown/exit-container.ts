@@ -12,6 +12,7 @@ import { NO_REACH, type Reach } from '../../storage/reach.ts';
 import { type ExitReason, formatExitReason, formatTerminationMessage } from '../lifecycle/exit-reason.ts';
 import type { Lifecycle, LifecycleResult } from '../lifecycle/lifecycle.ts';
 import { stopSignals } from '../lifecycle/signals.ts';
+import { addClientPorts } from '../tasks/reconfig/save-config.ts';
 import type { ReachRecorder } from '../tasks/record-reach.ts';
 import { diagnoseJvmExit, type ExitEvidence } from './explain-exit.ts';
 
@@ -136,8 +137,11 @@ async function releaseVolume(
   reason: ExitReason,
   reach: Reach,
 ): Promise<void> {
-  if (member !== undefined && lifecycle.jvm?.pid !== undefined)
+  if (member !== undefined && lifecycle.jvm?.pid !== undefined) {
     await member.stateFile.recordExit({ isClean: reason.exitCode === 0, reach });
+    const { settings } = member.state.member.config;
+    if (settings.membership === 'dynamic') await addClientPorts(settings);
+  }
   // The lock is released only after the state file is written, because the next supervisor reads that file as soon as
   // it has the lock.
   await lock.release();

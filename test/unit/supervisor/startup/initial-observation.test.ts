@@ -91,6 +91,15 @@ it('the ensemble name comes from the settings, even if a cloned volume has the a
   );
 });
 
+it('a removed member that resumes gets a server list that includes it', async () => {
+  const { config } = await createMemberWith('dynamic');
+  const configuration = { ...createConfiguration([2, 3], 18n), isOnVolume: true };
+  const member = describeMemberInMode(config, 'local-instance', { kind: 'resume', configuration }, config.ensemble);
+  const { files } = member.config.plan;
+  const [, listPath] = /^dynamicConfigFile=(.*)$/m.exec(files.map(({ content }) => content).join('')) ?? [];
+  expect(files.find(({ path }) => path === listPath)?.content).toMatch(/^server\.1=.*:observer$/m);
+});
+
 const four = createConfiguration([1, 2, 3, 4], 17n);
 const getZooCfg = (member: MemberDescription) =>
   member.config.plan.files.find(({ path }) => path.endsWith('/zoo.cfg'))?.content ?? '';
