@@ -18,7 +18,8 @@ import {
 } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
 import { formatZooKeeperVersion, isAtLeast } from '../../../../src/zookeeper/version.ts';
-import { putMembersOnHold, runMemberCommand } from '../../../support/member-commands.ts';
+import { createKubectlZk } from '../../../support/local-kubectl.ts';
+import { runMemberCommand } from '../../../support/member-commands.ts';
 import {
   buildTestExtension,
   createEntrypointLaunch,
@@ -173,7 +174,8 @@ const CASES: Record<string, (variables: Variables) => Promise<number>> = {
   },
 
   async 'a restore, and a member whose old zxid also occurs in the archive'(variables) {
-    const ensemble = await createLocalEnsemble({ size: 3, launch: createEntrypointLaunch(variables) });
+    const launch = createEntrypointLaunch(variables);
+    const ensemble = await createLocalEnsemble({ size: 3, launch });
     onTestFinished(() => ensemble.close());
     const [first, second, third] = ensemble.members;
     const archive = join(ensemble.directory, 'zk.tar');
@@ -187,10 +189,8 @@ const CASES: Record<string, (variables: Variables) => Promise<number>> = {
     await waitUntilInSync(...ensemble.members);
     await stop(third);
     await waitForServingMembers(first, second);
-    await putMembersOnHold(first, second);
-    await runMemberCommand(first, 'restore', archive, '--without', third.host);
-    await runMemberCommand(second, 'restore', '--join');
-    for (const member of [first, second]) await runMemberCommand(member, 'release');
+    const restore = await createKubectlZk(ensemble, launch)(['restore', archive, '--without', third.host]);
+    expect(restore).toMatchObject({ exitCode: 0 });
     await waitForServingMembers(first, second);
     // Start the third member without its supervisor, which would quarantine the old data before the leader sees it.
     const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() };

@@ -94,7 +94,12 @@ it('the ensemble name comes from the settings, even if a cloned volume has the a
 it('a removed member that resumes gets a server list that includes it', async () => {
   const { config } = await createMemberWith('dynamic');
   const configuration = { ...createConfiguration([2, 3], 18n), isOnVolume: true };
-  const member = describeMemberInMode(config, 'local-instance', { kind: 'resume', configuration }, config.ensemble);
+  const member = describeMemberInMode(
+    config,
+    'local-instance',
+    { kind: 'resume', configuration },
+    config.ensemble,
+  );
   const { files } = member.config.plan;
   const [, listPath] = /^dynamicConfigFile=(.*)$/m.exec(files.map(({ content }) => content).join('')) ?? [];
   expect(files.find(({ path }) => path === listPath)?.content).toMatch(/^server\.1=.*:observer$/m);
