@@ -64,7 +64,7 @@ export default defineConfig({
   // The metafile lists the bundled packages, for the license notices, the SBOM and the vulnerability scan.
   metafile: true,
   esbuildPlugins: [inlineSeverities, packageVersionOnly, writeNotices],
-  // Compile import() to require(), so that Node does not have to start its ES module loader.
+  // Compile import() to require(), because bin/compiled.js runs the bundles without an ES module loader.
   esbuildOptions(options) {
     options.supported = { ...options.supported, 'dynamic-import': false };
   },

@@ -66,7 +66,7 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
       };
     };
     return [
-      createRow('startup to the first response', times.plain, 'zkServer.sh', times.script, 0.85),
+      createRow('startup to the first response', times.plain, 'zkServer.sh', times.script, 0.65),
       createRow('startup to the first response with TLS', times.tls, 'without TLS', times.plain),
     ];
   } finally {
@@ -122,6 +122,9 @@ export async function measureTimeToExec(setup: Setup): Promise<Row[]> {
     mkdirSync(join(javaHome, 'bin'));
     writeFileSync(join(javaHome, 'bin/java'), FAKE_JAVA);
     chmodSync(join(javaHome, 'bin/java'), 0o755);
+    // Start one real server first, so that zk-entrypoint writes its V8 code cache. The image already contains
+    // that cache, so the measurement must include it too.
+    await timeFirstResponse(createEntrypointLauncher(setup));
     const timeExec = (launch: Launcher) =>
       measureStart(launch, async (member, startMs) => {
         await member.exited;

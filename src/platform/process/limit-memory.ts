@@ -7,6 +7,8 @@ import { setFlagsFromString } from 'node:v8';
  * instead would cost memory and slow down startup.
  */
 export function tuneV8ForLowMemory(): void {
+  // Tell bin/compiled.js to save the V8 code cache now. The next startup would reject one saved with other flags.
+  process.emit('zk-entrypoint:started');
   for (const flag of ['--semi-space-growth-factor=1', '--no-opt', '--no-maglev', '--no-sparkplug'])
     setFlagsFromString(flag);
 }

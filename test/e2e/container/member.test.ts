@@ -161,14 +161,16 @@ describe.skipIf(!canRunContainers)('a container with a restricted security conte
 });
 
 it.skipIf(!canRunContainers)(
-  'when zk-entrypoint is the container command, it starts only one Node.js process',
+  'when zk-entrypoint is the container command, it starts only one Node.js process and reuses the V8 code cache that ships in the image',
   async () => {
-    // This preloaded script prints "node" once per Node.js process.
-    const reportScript = "console.log('node')";
+    // This preloaded script prints "node" once per Node.js process. On exit it prints 0, unless the launcher has
+    // registered the listener that rewrites the V8 code cache.
+    const reportScript =
+      "console.log('node');process.on('exit',()=>console.log(process.listenerCount('zk-entrypoint:started')))";
     const options = `NODE_OPTIONS=--import=data:text/javascript,${reportScript}`;
     const flags = ['--rm', '--network=none', '--user=12345', '--entrypoint=zk-entrypoint', '-e', options];
     // An invalid setting makes the container exit instead of starting a standalone server.
     const result = await tryEngine('run', ...flags, '-e', 'ZK_REPLICAS=many', image, 'start');
-    expect(result).toMatchObject({ exitCode: 78, stdout: 'node' });
+    expect(result).toMatchObject({ exitCode: 78, stdout: 'node\n0' });
   },
 );

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { createTempDirectory } from '../../support/run-program.ts';
 
 const distPath = (name: string) => join(import.meta.dirname, `../../../dist/${name}`);
 const readBundle = (name: string) => readFileSync(distPath(`${name}.cjs`), 'utf8');
@@ -66,5 +67,51 @@ describe('the JavaScript bundles in dist/', () => {
     expect(optional.filter((name) => loaded.includes(name))).toEqual([]);
     // The supervisor needs child_process. Finding it in the list proves that the test can detect loaded modules.
     expect(loaded).toContain('child_process');
+  });
+});
+
+describe('the V8 code cache', () => {
+  /** Writes a small JavaScript bundle and runs it once, so that V8's code cache file for the bundle exists. */
+  function prepareCachedBundle() {
+    const directory = createTempDirectory();
+    const path = join(directory, 'bundle.cjs');
+    const run = (output: string, ...flags: string[]) => {
+      writeFileSync(path, `(function say() { console.log('${output}') })()`);
+      const load = 'require(process.argv[1])(process.argv[2])';
+      return execaSync(process.execPath, [...flags, '-e', load, distPath('../bin/compiled.js'), path]).stdout;
+    };
+    run('one');
+    const cachePath = join(
+      directory,
+      readdirSync(directory).find((name) => name.endsWith('.compiled')) ?? 'none',
+    );
+    return { run, cachePath, directory };
+  }
+
+  it('the cache file is reused for an unchanged bundle, but not for a different bundle of the same length', () => {
+    const { run, cachePath } = prepareCachedBundle();
+    const { ino } = statSync(cachePath);
+    expect([run('one'), statSync(cachePath).ino]).toEqual(['one', ino]);
+    expect(run('two')).toBe('two');
+  });
+
+  it('the cache file is replaced if any part of it is corrupt', () => {
+    const { run, cachePath } = prepareCachedBundle();
+    const intact = readFileSync(cachePath);
+    for (let start = 0; start < intact.length; start += 100) {
+      const corrupt = Buffer.from(intact).fill(0xff, start, Math.min(start + 100, intact.length));
+      writeFileSync(cachePath, corrupt);
+      expect(run('one')).toBe('one');
+      expect(readFileSync(cachePath).equals(corrupt)).toBe(false);
+    }
+  });
+
+  it('the bundle still runs if the cache file is truncated, was made with other V8 flags, or cannot be replaced', () => {
+    const { run, cachePath, directory } = prepareCachedBundle();
+    truncateSync(cachePath, statSync(cachePath).size - 100);
+    expect([run('one'), run('one', '--no-lazy')]).toEqual(['one', 'one']);
+    rmSync(cachePath);
+    mkdirSync(cachePath);
+    expect([run('one'), readdirSync(directory).length]).toEqual(['one', 2]);
   });
 });

@@ -5,7 +5,7 @@ const Module = require('node:module');
 
 const load = Module._load;
 Module._load = (request, ...rest) => {
-  if (/dist\/\w+\.cjs$/.test(request))
+  if (request === './compiled.js')
     for (const signal of process.env.SIGNALS.split(' ')) process.kill(process.pid, signal);
   return load(request, ...rest);
 };
