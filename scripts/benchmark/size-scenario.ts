@@ -8,6 +8,13 @@ import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { cutPower, stop, wipeMemberVolume } from '../lib/local-ensemble/member-actions.ts';
 import { copyDataSet } from './large-data.ts';
 import { readUsage } from './measure.ts';
+import {
+  countSnapshotsBegun,
+  countSnapshotTransfers,
+  isWritingSnapshot,
+  readReplayMs,
+  readTakeoverTimes,
+} from './server-log.ts';
 import { measureThroughput, SteadyWriter } from './write-load.ts';
 
 /** A way to run ZooKeeper. */
@@ -35,6 +42,7 @@ export type Figure =
   | 'stopMs'
   | 'rejoinMs'
   | 'rejoinCpuMs'
+  | 'rejoinReplayMs'
   | 'rejoinTransfers'
   | 'rollingGapMs'
   | 'leaderKillGapMs'
@@ -52,7 +60,8 @@ const WRITES_PER_SECOND = 200;
 /** About the time that Kubernetes takes to replace a pod. */
 const DOWNTIME_MS = 3_000;
 const WARM_UP_MS = 5_000;
-const SAMPLE_MS = 10_000;
+const LATENCY_SAMPLES = { count: 3, durationMs: 10_000 };
+const THROUGHPUT_SAMPLES = { count: 5, durationMs: 3_000 };
 const TIMEOUT_MS = 300_000;
 
 /** Runs the scenario and passes each figure to `record`. @throws if a member does not serve in time */
@@ -90,9 +99,13 @@ export async function runScenario(
     await waitUntilServing();
     record('coldStartMs', performance.now() - startMs);
 
-    writer = new SteadyWriter(members, WRITES_PER_SECOND);
+    const steadyWriter = new SteadyWriter(members, WRITES_PER_SECOND);
+    writer = steadyWriter;
     await sleep(WARM_UP_MS);
-    record('p99Ms', (await writer.observe(() => sleep(SAMPLE_MS))).p99Ms);
+    const measureP99 = async (durationMs: number) =>
+      (await steadyWriter.observe(() => sleep(durationMs))).p99Ms;
+    for (const p99Ms of await sampleBetweenSnapshots(members, LATENCY_SAMPLES, measureP99))
+      record('p99Ms', p99Ms);
 
     const order = restartsLeaderLast
       ? [...(await listFollowers()), await ensemble.leader()]
@@ -104,6 +117,7 @@ export async function runScenario(
         record('stopMs', performance.now() - stopStartMs);
         const { ms, transfers } = await rejoin(member);
         record('rejoinMs', ms);
+        record('rejoinReplayMs', readReplayMs(member));
         record('rejoinTransfers', transfers);
         record('rejoinCpuMs', readUsage(member.jvmPid() ?? 0).cpuMs);
       }
@@ -129,8 +143,10 @@ export async function runScenario(
     record('emptyMemberMs', emptyMember.ms);
     record('emptyMemberTransfers', emptyMember.transfers);
 
-    await measureThroughput(members, WARM_UP_MS);
-    record('throughput', await measureThroughput(members, SAMPLE_MS));
+    const measureWrites = (durationMs: number) => measureThroughput(members, durationMs);
+    await measureWrites(WARM_UP_MS);
+    for (const perSecond of await sampleBetweenSnapshots(members, THROUGHPUT_SAMPLES, measureWrites))
+      record('throughput', perSecond);
     record('peakRssMib', Math.max(...members.map(readPeakRssMib)));
     record('load', loadavg()[1] ?? 0);
 
@@ -145,24 +161,26 @@ export async function runScenario(
 }
 
 /**
- * Counts the snapshots that a member has fetched from the leader (SNAP syncs), from the line that
- * Learner.syncWithLeader logs.
+ * Takes samples during which no member writes a snapshot. Over a long run both variants write one per snapCount, but
+ * one that happens to fall into a sample of a few seconds would decide its result.
  */
-function countSnapshotTransfers(member: LocalMember): number {
-  return member.readLog().split('Getting a snapshot from leader').length - 1;
-}
-
-/**
- * Reads from a leader's log how long its election took (Leader.lead), and how long it then needed for the snapshot
- * that it writes before it accepts followers (ZooKeeperServer.loadData). With the extension, it may write none.
- */
-function readTakeoverTimes(leader: LocalMember): { electionMs: number; snapshotMs: number } {
-  const lastTerm = leader.readLog().split('LEADING - LEADER ELECTION TOOK - ').at(-1) ?? '';
-  const pattern = /^(\d+).*?(?:Snapshot taken in (\d+) ms|Leading without a new snapshot)/s;
-  const [, electionMs, snapshotMs = 0] = pattern.exec(lastTerm) ?? [];
-  if (electionMs === undefined)
-    throw new Error('the log of the new leader does not report its election and snapshot');
-  return { electionMs: Number(electionMs), snapshotMs: Number(snapshotMs) };
+async function sampleBetweenSnapshots(
+  members: readonly LocalMember[],
+  { count, durationMs }: { count: number; durationMs: number },
+  measure: (durationMs: number) => Promise<number>,
+): Promise<number[]> {
+  const countAll = () => members.reduce((sum, member) => sum + countSnapshotsBegun(member), 0);
+  const samples: number[] = [];
+  while (samples.length < count) {
+    const begunBefore = countAll();
+    if (members.some(isWritingSnapshot)) {
+      await sleep(500);
+      continue;
+    }
+    const value = await measure(durationMs);
+    if (countAll() === begunBefore) samples.push(value);
+  }
+  return samples;
 }
 
 function readPeakRssMib(member: LocalMember): number {

@@ -29,6 +29,7 @@ function listFigures(znodes: number): Readonly<Record<Figure, FigureDefinition>>
     stopMs: ['stop after SIGTERM', 'ms'],
     rejoinMs: ['rejoin after a restart', 'ms', ratioAtMost(1)],
     rejoinCpuMs: ['CPU time of a rejoining JVM', 'ms'],
+    rejoinReplayMs: ['log replay in a rejoin', 'ms'],
     rejoinTransfers: ['snapshot transfers per rejoin', 'in all'],
     slowRejoinMs: ['rejoin on a slow volume', 'ms', ratioAtMost(1)],
     slowRejoinTransfers: ['snapshot transfers on a slow volume', 'in all', valueAtMost(1)],
