@@ -126,13 +126,20 @@ const MIN_G1_HEAP_BYTES = 512 * MIB;
  */
 const GC_SELECTION_FLAG_PATTERN =
   /^-XX:([+-](Use\w+GC|AggressiveHeap|NeverActAsServerClassMachine)$|(Flags|VMOptionsFile)=)/;
+/** Matches the JVM flags that size the young generation, or replace the heap size that its limit is derived from. */
+const GENERATION_SIZE_FLAG_PATTERN = /^(-Xm[nx]|-XX:\w*(NewSize|NewRatio|MaxHeapSize))/;
 
 /**
  * Selects the G1 garbage collector, unless the heap is small or the user has chosen a collector. With fewer than 2 CPUs
  * or less than 2 GiB of memory, the JVM would default to the serial collector. With a large data set, its pauses last
  * seconds and come close to syncLimit (docs/performance.md).
+ *
+ * The young generation is limited to a quarter of the heap. With -Xms equal to -Xmx, G1 would grow it to 60%, and the
+ * JVM would soon use its whole heap, however little data it has.
  */
 function chooseGarbageCollectorFlags({ heapBytes, flags = [] }: PlanInput): string[] {
   const isChosenByUser = flags.some((flag) => GC_SELECTION_FLAG_PATTERN.test(flag));
-  return isChosenByUser || heapBytes < MIN_G1_HEAP_BYTES ? [] : ['-XX:+UseG1GC'];
+  if (isChosenByUser || heapBytes < MIN_G1_HEAP_BYTES) return [];
+  const isSizedByUser = flags.some((flag) => GENERATION_SIZE_FLAG_PATTERN.test(flag));
+  return ['-XX:+UseG1GC', ...(isSizedByUser ? [] : [`-XX:MaxNewSize=${Math.floor(heapBytes / 4 / MIB)}m`])];
 }

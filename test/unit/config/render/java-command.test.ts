@@ -60,4 +60,20 @@ describe('the garbage collector', () => {
       expect(args).not.toContain(G1);
     },
   );
+
+  it('the young generation is limited to a quarter of the heap', async () => {
+    expect(await renderJavaArgs({ ...standalone, ZK_HEAP_SIZE: '3G' })).toContain('-XX:MaxNewSize=768m');
+  });
+
+  it.each([
+    '-Xmn600m',
+    '-Xmx4G',
+    '-XX:NewSize=600m',
+    '-XX:NewRatio=1',
+    '-XX:G1NewSizePercent=40',
+    '-XX:+UseZGC',
+  ])('the young generation is not limited if the user set %s', async (flag) => {
+    const args = await renderJavaArgs({ ...standalone, ZK_HEAP_SIZE: '1G', JVMFLAGS: flag });
+    expect(args.join(' ')).not.toContain('MaxNewSize');
+  });
 });
