@@ -16,6 +16,8 @@ export interface PreloadedData {
   verify(member: ClientAddress & { readonly name: string }): Promise<Violation[]>;
 }
 
+/** From this size, zk-entrypoint selects all the JVM flags that it uses for large data. */
+const MIN_HEAP_MIB = 1_024;
 const REQUEST_TIMEOUT_MS = 20_000;
 /** The parents of the generated znodes, which all have the same number of children (LargeData.java). */
 const PARENT_PATHS = Array.from(
@@ -31,7 +33,11 @@ export async function generatePreloadedData(
   await generateDataSet(environment, dataSet, { znodes });
   const expectedCount = znodes - (znodes % PARENT_PATHS.length);
   return {
-    env: { ZK_HEAP_SIZE: `${chooseHeapMib(znodes)}m`, ZK_INIT_LIMIT: '', JVMFLAGS: '' },
+    env: {
+      ZK_HEAP_SIZE: `${Math.max(MIN_HEAP_MIB, chooseHeapMib(znodes))}m`,
+      ZK_INIT_LIMIT: '',
+      JVMFLAGS: '',
+    },
     copyTo(volumePath, id) {
       const options = { recursive: true, preserveTimestamps: true };
       cpSync(join(dataSet, 'data'), join(volumePath, 'data'), options);

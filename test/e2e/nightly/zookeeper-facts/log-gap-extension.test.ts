@@ -16,7 +16,7 @@ import {
   wipeMemberVolume,
   write,
 } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
-import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
+import { findMissingWrites } from '../../../../scripts/lib/local-ensemble/writer.ts';
 import { formatZooKeeperVersion, isAtLeast } from '../../../../src/zookeeper/version.ts';
 import { createKubectlZk } from '../../../support/local-kubectl.ts';
 import { runMemberCommand } from '../../../support/member-commands.ts';
@@ -28,30 +28,14 @@ import {
   getTestZooKeeperVersion,
   waitForServingMembers,
 } from '../../../support/real-members.ts';
+import { WRITES, waitUntilInSync, writeBelow } from './log-gap-writes.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
-/** More than the 500 transactions that a leader keeps in memory (commitLogCount). */
-const WRITES = 520;
 const POLL = { timeout: 120_000 };
 const GUARDED = { SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0' };
 /** A size factor of 0 lets a leader sync from logs of any size (ZKDatabase.getProposalsFromTxnLog). */
 const UNGUARDED = { ZK_EXTENSION: 'false', ZK_EXTRA_CONFIG: 'snapshotSizeFactor=0' };
-
-async function writeBelow(parent: string, member: LocalMember, count = WRITES): Promise<readonly number[]> {
-  await write(member, parent, '');
-  const writer = new Writer([member], parent);
-  await expect.poll(() => writer.acknowledgedCount, POLL).toBeGreaterThan(count);
-  return (await writer.end()).acknowledged;
-}
-
-async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void> {
-  const readZxid = async (member: LocalMember) => {
-    const srvr = await member.querySrvr();
-    return srvr.serving ? srvr.zxid : member.name;
-  };
-  await expect.poll(async () => new Set(await Promise.all(members.map(readZxid))).size, POLL).toBe(1);
-}
 
 async function start(...members: readonly LocalMember[]): Promise<void> {
   for (const member of members) member.start();

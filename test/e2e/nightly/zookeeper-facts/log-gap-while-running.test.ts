@@ -8,14 +8,10 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
 import { cutPower, stop, write } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
-import { findMissingWrites, Writer } from '../../../../scripts/lib/local-ensemble/writer.ts';
+import { findMissingWrites } from '../../../../scripts/lib/local-ensemble/writer.ts';
 import { createEntrypointLaunch, getTestZooKeeperHome } from '../../../support/real-members.ts';
+import { WRITES, waitUntilInSync, writeBelow } from './log-gap-writes.ts';
 
-/**
- * The number of writes that a member misses. It exceeds the 500 transactions that a leader keeps in memory
- * (commitLogCount).
- */
-const WRITES = 700;
 const POLL = { timeout: 60_000 };
 /**
  * A setting that lets the leader sync followers only from its newest log file. The resulting size limit is far below
@@ -29,21 +25,6 @@ afterEach(async () => {
   await ensemble?.close();
   ensemble = undefined;
 });
-
-async function writeBelow(parent: string, member: LocalMember): Promise<readonly number[]> {
-  await write(member, parent, '');
-  const writer = new Writer([member], parent);
-  await expect.poll(() => writer.acknowledgedCount, POLL).toBeGreaterThan(WRITES);
-  return (await writer.end()).acknowledged;
-}
-
-async function waitUntilInSync(...members: readonly LocalMember[]): Promise<void> {
-  const readZxid = async (member: LocalMember) => {
-    const srvr = await member.querySrvr();
-    return srvr.serving ? srvr.zxid : member.name;
-  };
-  await expect.poll(async () => new Set(await Promise.all(members.map(readZxid))).size, POLL).toBe(1);
-}
 
 /**
  * Makes the third member miss some writes, catch up from a snapshot, and become the leader. The first member then syncs
