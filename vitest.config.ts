@@ -23,9 +23,6 @@ const LONG_TIMEOUTS = {
 /** A cluster test has several rolling updates, and each waits for the DNS cache once per pod. */
 const CLUSTER_TEST_TIMEOUT_MS = 1_200_000;
 
-/** This test injects faults for several minutes. */
-const TORTURE = ['test/e2e/torture/each-kind.test.ts'];
-
 /** Unit tests are pure, `host` tests use files and sockets, and the other projects start real processes. */
 export default defineConfig({
   test: {
@@ -116,9 +113,10 @@ export default defineConfig({
       {
         test: {
           name: 'torture',
-          include: TORTURE,
+          include: ['test/e2e/torture/*.test.ts'],
           testTimeout: 3_700_000,
-          sequence: { groupOrder: SERVERS },
+          maxWorkers: 1,
+          sequence: { groupOrder: EXCLUSIVE },
         },
       },
       // Only a new ZooKeeper version can break these tests, so they run nightly against every version.
