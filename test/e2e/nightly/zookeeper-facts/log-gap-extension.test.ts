@@ -106,12 +106,8 @@ const CASES: Record<string, (variables: Variables) => Promise<number>> = {
   },
 
   async 'a gap from before the leader’s own restart'(variables) {
-    const { first, third, observer, electThird, countMissingOn } = await setUp(variables);
-    await cutPower(third);
-    await waitForServingMembers(first);
-    const missed = await writeBelow('/gap', first);
-    await start(third);
-    await write(first, '/after-the-gap', '');
+    const { first, third, observer, electThird, missEpoch, countMissingOn } = await setUp(variables);
+    const missed = await missEpoch();
     await waitUntilInSync(first, third);
     await stop(third);
     await start(third);
@@ -201,6 +197,21 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))(
       truncateSync(join(directory, readdirSync(directory).sort()[1] ?? ''), 1_000);
       expect(await countMissingOn(observer, missed)).toBe(0);
       expect(third.readLog()).toContain('the next transaction is not known to follow it');
+    });
+
+    // This case has no negative control, because a learner of ZooKeeper 3.9.6 notices such a gap and exits.
+    it('is not used across a gap within one epoch', async () => {
+      const { first, third, observer, electThird, countMissingOn } = await setUp(GUARDED);
+      await cutPower(third);
+      await waitForServingMembers(first);
+      const missed = await writeBelow('/gap', first);
+      await start(third);
+      await write(first, '/after-the-gap', '');
+      await waitUntilInSync(first, third);
+      await stop(third);
+      await start(third);
+      await electThird();
+      expect(await countMissingOn(observer, missed)).toBe(0);
     });
 
     // This is why the extension leaves the sync from the log off in older versions (ZOOKEEPER-4925).
