@@ -1,6 +1,7 @@
 import {
   type CommittedConfiguration,
   formatServerLines,
+  includesMember,
   listConfigVoterIds,
 } from '../../config/ensemble/dynamic-config.ts';
 import type { Member } from '../../config/ensemble/member.ts';
@@ -26,8 +27,6 @@ export interface ReconfigFailure {
    * What went wrong. Messages print this text after "the server", as in "the server rejected the reconfig".
    */
   readonly message: string;
-  /** True if too few of the new voters are synced with the leader. */
-  readonly lacksQuorum?: boolean;
 }
 
 export type RemovalStep =
@@ -58,14 +57,22 @@ export function planPromotion(committed: CommittedConfiguration, self: Member): 
 }
 
 /**
- * Returns a reconfig that does not change the membership. Such a reconfig is needed before a second member
- * can join a single server.
+ * Checks whether a new voter must become a non-voting follower before it is added. `mode` is that of its server.
  *
- * The leader adds the second voter only if it counts that member as synced. A joining member starts as an
- * observer, and the leader does not count observers (Leader.isQuorumSynced). When a configuration without the
- * joining member is committed, that member becomes a non-voting follower (QuorumPeer.updateLearnerType). The
- * leader then counts it.
+ * A joining member starts as an observer, which does not acknowledge proposals. The reconfig that adds it needs a
+ * majority of the new voters, so one failure among the others could block it, and every write after it. The leader
+ * would not step down, because it counts the observer as connected (Leader.lead). Committing any configuration without
+ * the member makes it a non-voting follower (QuorumPeer.updateLearnerType), which does acknowledge.
  */
+export function mustFollowBeforeJoining(
+  committed: CommittedConfiguration,
+  self: Member,
+  mode: string | undefined,
+): boolean {
+  return self.role === 'participant' && !includesMember(committed, self.id) && mode !== 'follower';
+}
+
+/** Returns a reconfig that does not change the membership, but gives it a new version, which every server applies. */
 export function buildNoOpReconfig(committed: CommittedConfiguration): ReconfigRequest {
   return buildReconfig(committed.members, committed);
 }
@@ -142,9 +149,5 @@ const RETRYABLE_CODES: readonly number[] = [
 export function describeReconfigRejection(code = 0): ReconfigFailure | undefined {
   const message = REJECTION_MESSAGES[code];
   if (message === undefined) return undefined;
-  return {
-    isRetryable: RETRYABLE_CODES.includes(code),
-    message,
-    ...(code === ErrorCode.newConfigNoQuorum ? { lacksQuorum: true } : {}),
-  };
+  return { isRetryable: RETRYABLE_CODES.includes(code), message };
 }

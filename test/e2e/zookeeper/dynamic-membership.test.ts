@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { queryMemberProbe, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { queryMemberProbe, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import {
   createEntrypointLaunch,
@@ -224,5 +224,26 @@ it.skipIf(isZooKeeper34)(
     } finally {
       await close();
     }
+  },
+);
+
+it.skipIf(isZooKeeper34)(
+  'writes continue if a voter stops responding while a new voter is added',
+  async () => {
+    // With this syncLimit, the leader still counts the frozen voter as synced when it accepts the reconfig.
+    const { members, memberAddresses, close, leader } = await createLocalEnsemble({
+      size: 4,
+      launch: createEntrypointLaunch({ ...DYNAMIC, ZK_INIT_LIMIT: '1200', ZK_SYNC_LIMIT: '1200' }),
+    });
+    onTestFinished(close);
+    const [voters, joining] = [members.slice(0, 3), members[3]];
+    for (const voter of voters) voter.start({ memberAddresses: memberAddresses.slice(0, 3) });
+    await waitForServingMembers(...voters);
+    const leading = await leader();
+    const frozenPid = voters.find((voter) => voter !== leading)?.jvmPid() ?? Number.NaN;
+    process.kill(frozenPid, 'SIGSTOP');
+    joining.start();
+    await waitForVoters([1, 2, 3, 4], leading, joining);
+    await write(leading, '/without-the-frozen-voter', '');
   },
 );

@@ -1,11 +1,18 @@
 import { type CommittedConfiguration, includesMember } from '../../../config/ensemble/dynamic-config.ts';
 import { getFirstOrdinal, type Member } from '../../../config/ensemble/member.ts';
 import { sleepUnlessAborted } from '../../../platform/poll.ts';
+import { queryLocalServer } from '../../../quorum/io/local-server.ts';
 import type { ReconfigResult } from '../../../quorum/io/reconfig-client.ts';
 import { getReportedHost } from '../../../quorum/peer.ts';
 import { formatStaticMemberIds } from '../../../quorum/reconfig/leave-static-list.ts';
-import { buildNoOpReconfig, planPromotion } from '../../../quorum/reconfig/next-change.ts';
+import {
+  buildNoOpReconfig,
+  mustFollowBeforeJoining,
+  planPromotion,
+  type ReconfigRequest,
+} from '../../../quorum/reconfig/next-change.ts';
 import { decideJoinAfterScaling } from '../../../quorum/reconfig/scaling.ts';
+import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 import { commitReconfig, queryMembersAndService, readEnsembleConfig } from './commit-change.ts';
 
@@ -54,7 +61,6 @@ async function reconfigUntilMember(
 ): Promise<'member' | 'removed' | undefined> {
   const { log, signal } = context;
   let lastProblem = '';
-  let hasSentNoOpReconfig = false;
   let retryDelayMs = MIN_RETRY_DELAY_MS;
   while (!signal.aborted) {
     let result = await readEnsembleConfig(context);
@@ -67,15 +73,12 @@ async function reconfigUntilMember(
       }
       const change = planPromotion(committed, self);
       if (change === undefined) return 'member';
-      result = joinPermission === 'yes' ? await commitReconfig(context, change) : DEFERRED_JOIN_RESULT;
+      result =
+        joinPermission === 'yes' ? await commitJoin(context, self, committed, change) : DEFERRED_JOIN_RESULT;
       if (result.kind === 'done') {
         const version = result.configuration.version.toString(16);
         log.write('info', `this member is in the committed configuration ${version} as ${self.role}`);
         return 'member';
-      }
-      if (result.lacksQuorum && !hasSentNoOpReconfig) {
-        await commitReconfig(context, buildNoOpReconfig(committed));
-        hasSentNoOpReconfig = true;
       }
     }
     const isTransient = result.isRetryable;
@@ -87,6 +90,20 @@ async function reconfigUntilMember(
     retryDelayMs = Math.min(2 * retryDelayMs, MAX_RETRY_DELAY_MS);
   }
   return undefined;
+}
+
+/** Commits the change that adds this member, or else prepares the local server for it and asks for a retry. */
+async function commitJoin(
+  context: MemberContext,
+  self: Member,
+  committed: CommittedConfiguration,
+  change: ReconfigRequest,
+): Promise<ReconfigResult> {
+  const srvr = interpretSrvrResult(await queryLocalServer(context.state.member.config.settings, 'srvr'));
+  if (!mustFollowBeforeJoining(committed, self, srvr.serving ? srvr.mode : undefined))
+    return commitReconfig(context, change);
+  const result = await commitReconfig(context, buildNoOpReconfig(committed));
+  return result.kind === 'done' ? DEFERRED_JOIN_RESULT : result;
 }
 
 function logRemoval({ log, state }: MemberContext): void {

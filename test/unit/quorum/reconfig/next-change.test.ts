@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   describeReconfigRejection,
+  mustFollowBeforeJoining,
   planNextRemoval,
   planPromotion,
 } from '../../../../src/quorum/reconfig/next-change.ts';
@@ -18,6 +19,19 @@ describe('the reconfig that adds a joining member', () => {
     expect(planPromotion(three, self)).toEqual(change);
     expect(planPromotion(three, { ...self, id: 2 })).toBeUndefined();
   });
+
+  it.each([
+    ['a new voter that still observes', self, 'observer', true],
+    ['a new voter whose server is reconnecting', self, undefined, true],
+    ['a new voter that already follows', self, 'follower', false],
+    ['a new observer', { ...self, role: 'observer' }, 'observer', false],
+    ['a member that is already in the configuration', { ...self, id: 2 }, 'observer', false],
+  ] as const)(
+    'only a new voter must become a non-voting follower first (%s)',
+    (_name, member, mode, expected) => {
+      expect(mustFollowBeforeJoining(three, member, mode)).toBe(expected);
+    },
+  );
 
   it('the reconfig promotes an observer that is now configured as a voter, but never demotes a voter to an observer', () => {
     const [voter, observer] = [{ ...self, id: 1 }, { ...self, id: 1, role: 'observer' } as const];
