@@ -45,6 +45,7 @@ export class MembershipTracker implements MembershipStatus {
   readonly #state: MemberState;
   readonly #options: TrackerOptions;
   #hasJoined = false;
+  #areJoinsStopped = false;
   #unconfirmedRequest: { readonly requester: ReconfigRequester | undefined } | undefined;
   #isReconfigRequested = false;
   #runningScale: ScaleOperation | undefined;
@@ -57,6 +58,15 @@ export class MembershipTracker implements MembershipStatus {
 
   get wasMember(): boolean {
     return this.#hasJoined || this.#state.decision.wasMember;
+  }
+
+  get areJoinsStopped(): boolean {
+    return this.#areJoinsStopped;
+  }
+
+  /** Keeps a member that is shutting down from adding itself, which would leave a voter that no longer runs. */
+  stopJoins(): void {
+    this.#areJoinsStopped = true;
   }
 
   get reconfigAvailability(): ReconfigReadiness | undefined {

@@ -33,6 +33,7 @@ export async function prepareShutdown(
   timeoutMs: number,
   isCausedBySignal: boolean,
 ): Promise<void> {
+  context.membership.stopJoins();
   const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]);
   const endpointRemoval = isCausedBySignal ? waitForEndpointRemoval(context, signal) : undefined;
   const isDynamicMembership = context.state.member.config.settings.membership !== 'static';

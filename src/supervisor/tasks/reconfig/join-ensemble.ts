@@ -61,11 +61,14 @@ async function reconfigUntilMember(
 ): Promise<'member' | 'removed' | undefined> {
   const { log, signal } = context;
   let lastProblem = '';
+  let lastVersion: bigint | undefined;
   let retryDelayMs = MIN_RETRY_DELAY_MS;
   while (!signal.aborted) {
     let result = await readEnsembleConfig(context);
     if (result.kind === 'done') {
       const committed = result.configuration;
+      if (committed.version !== lastVersion) retryDelayMs = MIN_RETRY_DELAY_MS;
+      lastVersion = committed.version;
       const joinPermission = await checkMayJoin(context, self, committed);
       if (joinPermission === 'no') {
         logRemoval(context);
@@ -100,6 +103,7 @@ async function commitJoin(
   change: ReconfigRequest,
 ): Promise<ReconfigResult> {
   const srvr = interpretSrvrResult(await queryLocalServer(context.state.member.config.settings, 'srvr'));
+  if (context.membership.areJoinsStopped) return DEFERRED_JOIN_RESULT;
   if (!mustFollowBeforeJoining(committed, self, srvr.serving ? srvr.mode : undefined))
     return commitReconfig(context, change);
   const result = await commitReconfig(context, buildNoOpReconfig(committed));
