@@ -3,6 +3,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '../../..');
+const withDocker = join(root, 'scripts/with-docker');
 const TIMEOUT_MS = 2_400_000;
 
 /** The engine exists only while one command runs, so all steps are in one script. */
@@ -26,7 +27,7 @@ it.skipIf(process.getuid?.() !== 0)(
   'Docker Engine builds the four images with BuildKit, and each server image accepts writes and stops cleanly',
   async () => {
     const options = { cwd: root, all: true, reject: false, timeout: TIMEOUT_MS - 60_000 } as const;
-    const { exitCode, all } = await execa('scripts/with-docker', ['bash', '-euc', STEPS], options);
+    const { exitCode, all } = await execa(withDocker, ['bash', '-euc', STEPS], options);
     expect(exitCode, all).toBe(0);
     expect(all.match(/^\S+ exited with \d+$/gm)).toEqual(
       ['zk:test', 'zk:test-plain', 'zk:test-root'].map((image) => `${image} exited with 0`),
