@@ -90,7 +90,7 @@ export interface HistoryConflict {
   readonly peers: readonly Peer[];
   /** The history of the first of them. */
   readonly history: History;
-  /** True if they are a majority, or include the leader. */
+  /** True if they are a majority, or include the leader. Those that wait with data from before a restore do not count. */
   readonly isOutvoted: boolean;
 }
 
@@ -121,7 +121,12 @@ export function findHistoryConflict(
   );
   const history = peers[0]?.status?.history;
   if (history === undefined) return undefined;
-  const isOutvoted = peers.length >= quorumSize(voters.length) || peers.some(({ mode }) => mode === 'leader');
+  // Members that were left out of a restore wait only as long as they see the restored member, so it must keep running.
+  const waitsForRestore = ({ status }: Peer) =>
+    status?.waiting === true && own.history !== undefined && isReplacedByRestore(status.history, own.history);
+  const rivals = peers.filter((peer) => !waitsForRestore(peer));
+  const isOutvoted =
+    rivals.length >= quorumSize(voters.length) || rivals.some(({ mode }) => mode === 'leader');
   return { peers, history, isOutvoted };
 }
 

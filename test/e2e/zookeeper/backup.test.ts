@@ -80,9 +80,9 @@ describe('backup and manual restore', () => {
         /was restored from a backup, but this member still has the data from before/,
       );
     expect([second.jvmPid(), third.jvmPid()]).toEqual([undefined, undefined]);
-    // Once a majority belongs to the restore, the third member joins by itself.
-    await runMemberCommand(second, 'restore', '--join');
+    for (const other of [second, third]) await runMemberCommand(other, 'restore', '--join');
     await waitForServingMembers(...ensemble.members);
+    expect(first.readLog()).not.toContain('a conflict with another history');
     expect(await read(third, '/lost')).toBe('(no-node)');
     expect(await read(third, '/afterwards')).toBe('works');
   });

@@ -88,6 +88,17 @@ describe('whether a member with data waits for another history', () => {
     expect(waits(asFirstOfThree(own, ...peers))).toBe(expected);
   });
 
+  it('restored data is outvoted by a majority with older data only if that majority runs', () => {
+    const restored = {
+      history: { ...named('r', 'restore'), since: '2026-02-01T00:00:00.000Z' },
+      isHistoryConfirmed: true,
+    };
+    const isOutvotedBy = (create: typeof waitingPeer) =>
+      findHistoryConflict(asFirstOfThree(restored, create(2, confirmed('a')), create(3, confirmed('a'))), 0)
+        ?.isOutvoted;
+    expect([isOutvotedBy(waitingPeer), isOutvotedBy(peer)]).toEqual([false, true]);
+  });
+
   it('restored data does not wait for a member that was left out of the restore, but for a later history', () => {
     const restoredAt = (since: string) => ({
       history: { ...named('r', 'restore'), since },
