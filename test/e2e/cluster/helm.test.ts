@@ -33,9 +33,10 @@ it('the data survives when the Helm chart is installed with the commands in its 
   expect(await heapOfEachMember(ensemble)).toEqual(defaultHeaps);
 
   await namespace.helm('uninstall', 'zk', '--wait', '--cascade=foreground');
-  expect(await namespace.kubectl('get', 'statefulsets,services,poddisruptionbudgets', '--output=name')).toBe(
-    '',
-  );
+  // Helm can return before the garbage collector has removed the StatefulSet.
+  await expect
+    .poll(() => namespace.kubectl('get', 'statefulsets,services,poddisruptionbudgets', '--output=name'))
+    .toBe('');
   // This repository has the `-plain` image, which lacks the compatibility scripts for other images.
   const plainImageFlag = '--set-string=image.repository=zookeeper/zk-entrypoint';
   await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, plainImageFlag, '--wait');
