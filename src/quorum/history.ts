@@ -90,7 +90,7 @@ export interface HistoryConflict {
   readonly peers: readonly Peer[];
   /** The history of the first of them. */
   readonly history: History;
-  /** True if they are a majority, or include the leader. Those that wait with data from before a restore do not count. */
+  /** True if they are a majority, or include the leader. */
   readonly isOutvoted: boolean;
 }
 
@@ -121,12 +121,7 @@ export function findHistoryConflict(
   );
   const history = peers[0]?.status?.history;
   if (history === undefined) return undefined;
-  // Members that were left out of a restore wait only as long as they see the restored member, so it must keep running.
-  const waitsForRestore = ({ status }: Peer) =>
-    status?.waiting === true && own.history !== undefined && isReplacedByRestore(status.history, own.history);
-  const rivals = peers.filter((peer) => !waitsForRestore(peer));
-  const isOutvoted =
-    rivals.length >= quorumSize(voters.length) || rivals.some(({ mode }) => mode === 'leader');
+  const isOutvoted = peers.length >= quorumSize(voters.length) || peers.some(({ mode }) => mode === 'leader');
   return { peers, history, isOutvoted };
 }
 
@@ -143,6 +138,17 @@ export function mustWaitForHistory(input: HistoryInput, conflict: HistoryConflic
     ({ mode, status }) => mode === 'leader' && status?.history?.id === history.id,
   );
   return !hasLeader && conflict.peers.some(({ status }) => status?.waiting === false);
+}
+
+/**
+ * Checks whether a running server must stop because of a conflict. A restore that replaces its history stops it itself.
+ * A restored server keeps running while the members that were left out wait, because they wait only while they see it.
+ */
+export function mustStopForHistory({ history }: HistoryRecord, conflict: HistoryConflict): boolean {
+  if (!conflict.isOutvoted || isReplacedByRestore(history, conflict.history)) return false;
+  const waitsForRestore = ({ status }: Peer) =>
+    status?.waiting === true && history !== undefined && isReplacedByRestore(status.history, history);
+  return !conflict.peers.every(waitsForRestore);
 }
 
 /**

@@ -1,7 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../../platform/clock.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
-import { agreeOnHistory, findHistoryConflict, isReplacedByRestore } from '../../quorum/history.ts';
+import {
+  agreeOnHistory,
+  findHistoryConflict,
+  isReplacedByRestore,
+  mustStopForHistory,
+} from '../../quorum/history.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
 import { createHistory } from '../../storage/io/create-history.ts';
@@ -45,8 +50,7 @@ export async function trackHistory(context: MemberContext, restart: () => void):
     const input = getHistoryInput({ ...state.observation, responses });
     if (signal.aborted) return;
     const conflict = findHistoryConflict(input, state.decision.lastJoinedMs);
-    const isRestored = conflict !== undefined && isReplacedByRestore(input.own.history, conflict.history);
-    if (conflict?.isOutvoted && !isRestored) {
+    if (conflict !== undefined && mustStopForHistory(input.own, conflict)) {
       log.write('warn', `${describeConflict(input.own, conflict)}, so ZooKeeper is stopped`);
       return restart();
     }
@@ -54,7 +58,8 @@ export async function trackHistory(context: MemberContext, restart: () => void):
 
     // A member that was left out of a restore has received the restored data once it serves in a restored epoch.
     const hasRestoredData =
-      isRestored &&
+      conflict !== undefined &&
+      isReplacedByRestore(input.own.history, conflict.history) &&
       conflict.peers.some(({ status }) => epoch >= (status?.restored ?? Number.POSITIVE_INFINITY));
     const record = hasRestoredData
       ? { history: conflict.history, isHistoryConfirmed: true }

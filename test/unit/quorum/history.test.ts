@@ -3,9 +3,11 @@ import { createSeededRandom } from '../../../scripts/torture/plan/random.ts';
 import {
   agreeOnHistory,
   findHistoryConflict,
+  type HistoryConflict,
   type HistoryFactory,
   type HistoryInput,
   type HistoryRecord,
+  mustStopForHistory,
   mustWaitForHistory,
   recordEmptyStart,
 } from '../../../src/quorum/history.ts';
@@ -88,15 +90,19 @@ describe('whether a member with data waits for another history', () => {
     expect(waits(asFirstOfThree(own, ...peers))).toBe(expected);
   });
 
-  it('restored data is outvoted by a majority with older data only if that majority runs', () => {
+  it('a restored server keeps running while all members with older data wait, but does not start beside them', () => {
     const restored = {
       history: { ...named('r', 'restore'), since: '2026-02-01T00:00:00.000Z' },
       isHistoryConfirmed: true,
     };
-    const isOutvotedBy = (create: typeof waitingPeer) =>
-      findHistoryConflict(asFirstOfThree(restored, create(2, confirmed('a')), create(3, confirmed('a'))), 0)
-        ?.isOutvoted;
-    expect([isOutvotedBy(waitingPeer), isOutvotedBy(peer)]).toEqual([false, true]);
+    const withThird = (third: Peer) => asFirstOfThree(restored, waitingPeer(2, confirmed('a')), third);
+    const stops = (input: HistoryInput) =>
+      mustStopForHistory(restored, findHistoryConflict(input, 0) as HistoryConflict);
+    const [allWait, oneRuns] = [
+      withThird(waitingPeer(3, confirmed('a'))),
+      withThird(peer(3, confirmed('a'))),
+    ];
+    expect([stops(allWait), stops(oneRuns), waits(allWait)]).toEqual([false, true, true]);
   });
 
   it('restored data does not wait for a member that was left out of the restore, but for a later history', () => {
