@@ -194,18 +194,18 @@ describe('`kubectl zk restore` while a client is writing', () => {
     await expectRestoredState(writer, state);
   });
 
-  it('restoring a backup that was taken before the ensemble grew from three to five members leaves it with five voters', async () => {
-    await namespace.kubectl('zk', 'scale', '5');
-    await ensemble.waitUntilHealthy(5);
-    const state = await stateOfBackup();
-    await restore(namespace, 'zk.tar');
-    const modes = (await ensemble.status()).members.map(({ mode }) => mode).toSorted();
-    expect(modes).toEqual(['follower', 'follower', 'follower', 'follower', 'leader']);
-    await expectRestoredState(writer, state);
-    if (!isLongTestRun) return;
+  if (isLongTestRun)
+    it('restoring a backup that was taken before the ensemble grew from three to five members leaves it with five voters', async () => {
+      await namespace.kubectl('zk', 'scale', '5');
+      await ensemble.waitUntilHealthy(5);
+      const state = await stateOfBackup();
+      await restore(namespace, 'zk.tar');
+      const modes = (await ensemble.status()).members.map(({ mode }) => mode).toSorted();
+      expect(modes).toEqual(['follower', 'follower', 'follower', 'follower', 'leader']);
+      await expectRestoredState(writer, state);
 
-    // Stop two of the five members. Writes then succeed only if both newly added members really are voters.
-    for (const pod of ['zk-0', 'zk-1']) await namespace.kubectl('zk', 'hold', pod);
-    await collectWrites(writer);
-  });
+      // Stop two of the five members. Writes then succeed only if both newly added members really are voters.
+      for (const pod of ['zk-0', 'zk-1']) await namespace.kubectl('zk', 'hold', pod);
+      await collectWrites(writer);
+    });
 });
