@@ -115,7 +115,7 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
   const isCovered =
     recordedEpochs.includes(epoch - 1n) ||
     (recordedEpochs.some((it) => it < epoch) && recordedEpochs.some((it) => it >= epoch));
-  if (isCovered) return undefined;
+  if (isCovered || isLoggedTwice(listing.log, zxid)) return undefined;
   // Unless an earlier transaction has matched, the snapshot may just be fuzzy and already contain this one.
   if (!listing.log.logs.some((log) => log.zxid > snapshot.zxid && log.zxid < zxid)) {
     const summary = await summarizeSnapshot(listing.data, snapshot);
@@ -129,6 +129,19 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
     remedy:
       'first check with a client that the other members have all data; if they do, let this member join with an empty volume; if not, add digest.enabled=false to ZK_EXTRA_CONFIG to start with the data as it is, and zk-entrypoint status compares the members',
   });
+}
+
+/**
+ * A follower whose sync fails halfway can log the same transactions again (ZOOKEEPER-4394). Replaying them twice is
+ * harmless, but their digests do not match the second time.
+ */
+function isLoggedTwice({ path, logs }: DataDirListing, zxid: bigint): boolean {
+  let count = 0;
+  for (const { name } of logs.filter((log) => log.zxid <= zxid))
+    readTxnLog(join(path, name), (record) => {
+      if (record.zxid === zxid) count += 1;
+    });
+  return count > 1;
 }
 
 /** Verifies a snapshot. The decompressors are imported on demand, because a healthy start never needs them. */

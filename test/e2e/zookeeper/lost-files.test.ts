@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
@@ -10,6 +10,8 @@ import {
   stop,
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
+import { FILE_HEADER_BYTES } from '../../../src/storage/snapshot-header.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
@@ -23,6 +25,12 @@ import {
 const REFUSED = { status: 78, signal: null };
 
 const getStateFilePath = ({ directory }: LocalMember) => join(directory, 'data/zk-entrypoint.json');
+
+/** Writes the state file as an earlier version or a restore would, without the recorded reach. */
+function forgetReach(member: LocalMember, state: string): void {
+  const withoutReach = (key: string, value: unknown) => (/^(reached|ended)$/.test(key) ? undefined : value);
+  writeFileSync(getStateFilePath(member), JSON.stringify(JSON.parse(state), withoutReach));
+}
 
 /** Returns the paths of the member's transaction logs, oldest first. */
 function listLogs({ directory }: LocalMember): string[] {
@@ -148,9 +156,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
 
     it('is stopped by the digests if an earlier version wrote the volume', async () => {
       const [first] = ensemble.members;
-      const withoutReach = (key: string, value: unknown) =>
-        /^(reached|ended)$/.test(key) ? undefined : value;
-      writeFileSync(getStateFilePath(first), JSON.stringify(JSON.parse(recordedState), withoutReach));
+      forgetReach(first, recordedState);
       first.start();
       expect(await first.waitForExit()).toEqual(REFUSED);
       expect(first.readLog()).toMatch(/ZK-VOLUME-072 .*does not match the digest/);
@@ -169,5 +175,34 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
       await restartMemberAndWait(first);
       expect(await read(first, '/second-epoch')).toBe('kept');
     });
+  },
+);
+
+it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
+  'a member that has logged the first transactions of an epoch twice is not taken for one with a gap',
+  async () => {
+    const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+    onTestFinished(() => ensemble.close());
+    const { members } = ensemble;
+    const [first] = members;
+    await writeToLog(first, '/first-epoch');
+    await stop(...members);
+    for (const member of members) member.start();
+    await waitForServingMembers(...members);
+    const log = await writeToLog(first, '/second-epoch');
+    await stop(first);
+    let end = 0;
+    readTxnLog(log, (record) => {
+      end = record.end;
+    });
+    const bytes = readFileSync(log).subarray(0, end);
+    writeFileSync(log, Buffer.concat([bytes, bytes.subarray(FILE_HEADER_BYTES)]));
+    forgetReach(first, readFileSync(getStateFilePath(first), 'utf8'));
+
+    first.start();
+    await waitForServingMembers(first);
+    expect(await read(first, '/second-epoch')).toBe('kept');
+    expect(first.readLog()).toContain('First digest mismatch');
+    expect(first.readLog()).not.toContain('ZK-VOLUME-072');
   },
 );
