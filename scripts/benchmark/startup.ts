@@ -39,7 +39,7 @@ async function measureStart(
 const timeFirstResponse = (launch: Launcher) =>
   measureStart(launch, async (member, startMs) => (await waitForFirstResponse(member)) - startMs);
 
-/** Measures the time from startup to the first response, compared with zkServer.sh, and the time that TLS adds. */
+/** Measures the time from startup to the first response, compared with zkServer.sh, and what the extension and TLS add. */
 export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
   const rounds = setup.scaleRounds(ROUNDS);
   const certificates = createCertificates();
@@ -47,6 +47,7 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
     const times = await measureMedians(rounds, {
       plain: () => timeFirstResponse(createEntrypointLauncher(setup)),
       script: () => timeFirstResponse(launchZkServer(setup)),
+      withoutExtension: () => timeFirstResponse(createEntrypointLauncher(setup, { ZK_EXTENSION: 'false' })),
       tls: () => timeFirstResponse(launchWithTls(setup, certificates)),
     });
     const createRow = (
@@ -67,6 +68,7 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
     };
     return [
       createRow('startup to the first response', times.plain, 'zkServer.sh', times.script, 0.65),
+      createRow('the same with the extension', times.plain, 'without it', times.withoutExtension),
       createRow('startup to the first response with TLS', times.tls, 'without TLS', times.plain),
     ];
   } finally {
