@@ -68,7 +68,7 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
     };
     return [
       createRow('startup to the first response', times.plain, 'zkServer.sh', times.script, 0.65),
-      createRow('the same with the extension', times.plain, 'without it', times.withoutExtension),
+      createRow('startup with the extension', times.plain, 'without it', times.withoutExtension),
       createRow('startup to the first response with TLS', times.tls, 'without TLS', times.plain),
     ];
   } finally {

@@ -141,8 +141,9 @@ export function mustWaitForHistory(input: HistoryInput, conflict: HistoryConflic
 }
 
 /**
- * Checks whether a running server must stop because of a conflict. A restore that replaces its history stops it itself.
- * A restored server keeps running while the members that were left out wait, because they wait only while they see it.
+ * Checks whether the supervisor must stop a running server that another history has outvoted. There are two exceptions:
+ * - The other history is a later restore. The restore command stops this server itself.
+ * - This server was restored, and the others wait with older data. If it stopped, they would start with that data.
  */
 export function mustStopForHistory({ history }: HistoryRecord, conflict: HistoryConflict): boolean {
   if (!conflict.isOutvoted || isReplacedByRestore(history, conflict.history)) return false;
