@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.SyncRequestProcessor;
 import org.apache.zookeeper.server.TxnLogProposalIterator;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
@@ -201,7 +202,9 @@ final class TrackedDatabase extends ZKDatabase {
   public int getTxnCount() {
     // Wait for the epoch's first transaction. A snapshot that is named after the start of an epoch looks like one from a leader.
     boolean isEpochStart = ZxidUtils.getCounterFromZxid(getDataTreeLastProcessedZxid()) == 0;
-    return super.getTxnCount() + (isEpochStart ? 0 : replayedCount);
+    // A snapshot is due from half of snapCount. Without this allowance, it would often start in the middle of a rolling restart.
+    int allowance = SyncRequestProcessor.getSnapCount() / 2;
+    return super.getTxnCount() + (isEpochStart ? 0 : Math.max(0, replayedCount - allowance));
   }
 
   @Override

@@ -112,15 +112,17 @@ describe.runIf(isSupported)('a leader that writes no snapshot', () => {
   });
 
   it('counts transactions toward snapCount across restarts', async () => {
-    // ZooKeeper writes a snapshot after 16 to 30 transactions. Each run has 12, as a write also opens and closes a session.
+    // ZooKeeper writes a snapshot after 16 to 30 transactions, and a restart adds 15 to that.
+    // Each run has 12, as a write also opens and closes a session.
     const member = await startSoleLeader({ ZK_EXTRA_CONFIG: 'snapCount=30' });
     const snapshots = listMemberSnapshots(member);
-    for (let run = 0; run < 3; run += 1) {
+    for (let run = 0; run < 4; run += 1) {
       if (run > 0) await restartMemberAndWait(member);
+      if (run === 2) expect(listMemberSnapshots(member)).toEqual(snapshots);
       for (let index = 0; index < 4; index += 1) await write(member, `/${run}-${index}`, '');
     }
     await expect.poll(() => listMemberSnapshots(member).length).toBeGreaterThan(snapshots.length);
-    expect(member.readLog().split(NO_SNAPSHOT)).toHaveLength(4);
+    expect(member.readLog().split(NO_SNAPSHOT)).toHaveLength(5);
   });
 
   it.each([
