@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
 import { createLocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import type { Launcher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
@@ -59,8 +60,9 @@ export type Figure =
 const WRITES_PER_SECOND = 200;
 /** About the time that Kubernetes takes to replace a pod. */
 const DOWNTIME_MS = 3_000;
+const SETTLE_MS = 15_000;
 const WARM_UP_MS = 5_000;
-const LATENCY_SAMPLES = { count: 3, durationMs: 10_000 };
+const LATENCY_SAMPLES = { count: 10, durationMs: 5_000 };
 const THROUGHPUT_SAMPLES = { count: 5, durationMs: 3_000 };
 const TIMEOUT_MS = 300_000;
 
@@ -94,6 +96,7 @@ export async function runScenario(
   let writer: SteadyWriter | undefined;
   try {
     copyDataSet(dataSet, members);
+    await flushDisks();
     const startMs = performance.now();
     for (const member of members) member.start();
     await waitUntilServing();
@@ -101,12 +104,7 @@ export async function runScenario(
 
     const steadyWriter = new SteadyWriter(members, WRITES_PER_SECOND);
     writer = steadyWriter;
-    await sleep(WARM_UP_MS);
-    const measureP99 = async (durationMs: number) =>
-      (await steadyWriter.observe(() => sleep(durationMs))).p99Ms;
-    for (const p99Ms of await sampleBetweenSnapshots(members, LATENCY_SAMPLES, measureP99))
-      record('p99Ms', p99Ms);
-
+    await sleep(SETTLE_MS);
     const order = restartsLeaderLast
       ? [...(await listFollowers()), await ensemble.leader()]
       : members.toReversed();
@@ -147,6 +145,11 @@ export async function runScenario(
     await measureWrites(WARM_UP_MS);
     for (const perSecond of await sampleBetweenSnapshots(members, THROUGHPUT_SAMPLES, measureWrites))
       record('throughput', perSecond);
+    // Latency is measured after the full load. In a JVM's first minute, it mostly shows how busy the JIT compiler is.
+    const measureP99 = async (durationMs: number) =>
+      (await steadyWriter.observe(() => sleep(durationMs))).p99Ms;
+    for (const p99Ms of await sampleBetweenSnapshots(members, LATENCY_SAMPLES, measureP99))
+      record('p99Ms', p99Ms);
     record('peakRssMib', Math.max(...members.map(readPeakRssMib)));
     record('load', loadavg()[1] ?? 0);
 
@@ -177,10 +180,16 @@ async function sampleBetweenSnapshots(
       await sleep(500);
       continue;
     }
+    await flushDisks();
     const value = await measure(durationMs);
     if (countAll() === begunBefore) samples.push(value);
   }
   return samples;
+}
+
+/** ZooKeeper does not fsync a periodic snapshot. The kernel would write it up to 30 s later, and delay every fsync on the disk. */
+async function flushDisks(): Promise<void> {
+  await execa('sync');
 }
 
 function readPeakRssMib(member: LocalMember): number {
