@@ -114,7 +114,8 @@ describe.skipIf(!hasPromtool)('validation with promtool', () => {
   });
 
   it('the promtool unit tests pass, and test every alert both when it should fire and when it should not', () => {
-    const { status, output } = runPromtool(['test', 'rules', 'zookeeper-rules.test.yaml']);
+    const files = ['zookeeper-rules.test.yaml', 'zookeeper-rules-days.test.yaml'];
+    const { status, output } = runPromtool(['test', 'rules', ...files]);
     expect(status, output).toBe(0);
     const { tests } = parse(readRepoFile('image/monitoring/zookeeper-rules.test.yaml')) as {
       tests: { alert_rule_test: { alertname: string; exp_alerts: unknown[] }[] }[];
