@@ -175,26 +175,37 @@ export class LogParser {
   }
 }
 
+/** Returns the position after the record that starts at `position` of a buffer. */
+export function findRecordEnd(view: DataView, position: number): number | 'incomplete' | 'invalid' {
+  const bodyOffset = position + RECORD_PREFIX_BYTES;
+  if (bodyOffset > view.byteLength) return 'incomplete';
+  const length = view.getInt32(position + CHECKSUM_BYTES);
+  if (length < TXN_HEADER_BYTES) return 'invalid';
+  if (bodyOffset + length >= view.byteLength) return 'incomplete';
+  return view.getUint8(bodyOffset + length) === END_OF_RECORD_BYTE ? bodyOffset + length + 1 : 'invalid';
+}
+
+export function readRecordZxid(view: DataView, position: number): bigint {
+  return view.getBigInt64(position + RECORD_PREFIX_BYTES + ZXID_OFFSET);
+}
+
 /** Parses the record at `position` of a buffer that starts at `fileOffset` of a transaction log. */
-export function parseRecord(
+function parseRecord(
   bytes: Uint8Array,
   view: DataView,
   position: number,
   fileOffset: number,
 ): LogRecord | 'incomplete' | 'invalid' {
+  const end = findRecordEnd(view, position);
+  if (typeof end === 'string') return end;
   const bodyOffset = position + RECORD_PREFIX_BYTES;
-  if (bodyOffset > bytes.length) return 'incomplete';
-  const length = view.getInt32(position + CHECKSUM_BYTES);
-  if (length < TXN_HEADER_BYTES) return 'invalid';
-  if (bodyOffset + length >= bytes.length) return 'incomplete';
-  if (bytes[bodyOffset + length] !== END_OF_RECORD_BYTE) return 'invalid';
   return {
-    zxid: view.getBigInt64(bodyOffset + ZXID_OFFSET),
+    zxid: readRecordZxid(view, position),
     timeMs: Number(view.getBigInt64(bodyOffset + TIME_OFFSET)),
-    bytes: bytes.subarray(bodyOffset, bodyOffset + length),
+    bytes: bytes.subarray(bodyOffset, end - 1),
     checksum: view.getBigInt64(position),
     start: fileOffset + position,
-    end: fileOffset + bodyOffset + length + 1,
+    end: fileOffset + end,
   };
 }
 

@@ -12,7 +12,7 @@ import type { DataDirListing, DataFile } from '../data-files.ts';
 import { compactZxids } from '../reach.ts';
 import { selectLogsAfterSnapshot } from '../recovery-chain.ts';
 import { FILE_HEADER_BYTES } from '../snapshot-header.ts';
-import { parseRecord } from '../txn-log.ts';
+import { findRecordEnd, readRecordZxid } from '../txn-log.ts';
 import { looksCompleteAsync } from './read-data-files.ts';
 import { enqueueVolumeTask } from './volume-queue.ts';
 
@@ -60,19 +60,21 @@ async function advanceCursor(
   const zxids = [...start.zxids];
   for (let buffer = Buffer.allocUnsafe(CHUNK_BYTES); ; ) {
     const { bytesRead } = await enqueueVolumeTask('read', () => file.read(buffer, 0, buffer.length, offset));
-    const bytes = buffer.subarray(0, bytesRead);
-    const view = toDataView(bytes);
+    const view = toDataView(buffer.subarray(0, bytesRead));
     let position = 0;
-    let record = parseRecord(bytes, view, position, 0);
-    while (typeof record === 'object' && record.zxid <= (limit ?? record.zxid)) {
-      if (zxids.at(-1) === record.zxid - 1n) zxids.pop();
+    // This loop runs for every write, so it reads nothing but the zxid.
+    let end = findRecordEnd(view, position);
+    while (typeof end === 'number') {
+      const zxid = readRecordZxid(view, position);
+      if (zxid > (limit ?? zxid)) break;
+      if (zxids.at(-1) === zxid - 1n) zxids.pop();
       // A record that is read while it is being written can have a zxid that ends in zeros.
-      if (!isEpochStart(record.zxid)) zxids.push(record.zxid);
-      position = record.end;
-      record = parseRecord(bytes, view, position, 0);
+      if (!isEpochStart(zxid)) zxids.push(zxid);
+      position = end;
+      end = findRecordEnd(view, position);
     }
     offset += position;
-    if (record !== 'incomplete' || bytesRead < buffer.length) return { offset, zxids: compactZxids(zxids) };
+    if (end !== 'incomplete' || bytesRead < buffer.length) return { offset, zxids: compactZxids(zxids) };
     if (position === 0) buffer = Buffer.allocUnsafe(2 * buffer.length);
   }
 }
