@@ -1,9 +1,11 @@
 import { defineConfig } from 'vitest/config';
+import { isLongTestRun } from './test/support/long.ts';
 
 /** Projects with different worker counts must run in separate groups. The fast projects run first, in group 0. */
 const PROCESSES = 1;
 const SERVERS = 2;
 const EXCLUSIVE = 3;
+const TORTURE = 4;
 
 /** By default vitest leaves one core unused, which is half of a small machine. */
 const ALL_CORES = { maxWorkers: '100%' } as const;
@@ -69,13 +71,13 @@ export default defineConfig({
           sequence: { groupOrder: PROCESSES },
         },
       },
-      // Real servers mostly wait for each other, so two test files can run in parallel.
+      // Real servers mostly wait for each other, so three test files can run in parallel.
       {
         test: {
           name: 'zookeeper',
           include: ['test/e2e/zookeeper/**/*.test.ts'],
           ...LONG_TIMEOUTS,
-          maxWorkers: 2,
+          maxWorkers: 3,
           sequence: { groupOrder: SERVERS },
         },
       },
@@ -84,7 +86,7 @@ export default defineConfig({
           name: 'container',
           include: ['test/e2e/container/**/*.test.ts'],
           ...LONG_TIMEOUTS,
-          maxWorkers: 2,
+          maxWorkers: 3,
           sequence: { groupOrder: SERVERS },
         },
       },
@@ -92,7 +94,10 @@ export default defineConfig({
       {
         test: {
           name: 'cluster',
-          include: ['test/e2e/cluster/*.test.ts'],
+          include: [
+            'test/e2e/cluster/*.test.ts',
+            ...(isLongTestRun ? ['test/e2e/cluster/nightly/*.test.ts'] : []),
+          ],
           ...LONG_TIMEOUTS,
           testTimeout: CLUSTER_TEST_TIMEOUT_MS,
           maxWorkers: 3,
@@ -115,8 +120,8 @@ export default defineConfig({
           name: 'torture',
           include: ['test/e2e/torture/*.test.ts'],
           testTimeout: 3_700_000,
-          maxWorkers: 1,
-          sequence: { groupOrder: EXCLUSIVE },
+          maxWorkers: 2,
+          sequence: { groupOrder: TORTURE },
         },
       },
       // Only a new ZooKeeper version can break these tests, so they run nightly against every version.
@@ -125,7 +130,7 @@ export default defineConfig({
           name: 'facts',
           include: ['test/e2e/nightly/zookeeper-facts/**/*.test.ts'],
           ...LONG_TIMEOUTS,
-          maxWorkers: 2,
+          maxWorkers: 3,
           sequence: { groupOrder: SERVERS },
         },
       },
@@ -134,7 +139,7 @@ export default defineConfig({
           name: 'nightly',
           include: ['test/e2e/nightly/*.test.ts'],
           ...LONG_TIMEOUTS,
-          maxWorkers: 2,
+          maxWorkers: 3,
           sequence: { groupOrder: SERVERS },
         },
       },

@@ -6,7 +6,7 @@ import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { corruptMembers } from '../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
-it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a corrupt member and changes the StorageClass', async () => {
+it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a corrupt member', async () => {
   const namespace = await useNamespace('replace-volume');
   const zk = (...args: string[]) => namespace.tryRun('kubectl', 'zk', ...args);
   const listClaims = (field: string) =>
@@ -36,6 +36,7 @@ it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a 
   ]);
   const replacement = readDocumentedCommands('docs/recovery.md', 'Replace the data of one member');
   expect(await namespace.shell(replacement)).toContain('zk-1 has synced and is serving on a new volume');
+  if (!isLongTestRun) return writer.verifyNoWriteLost();
   await writer.waitForWrites();
 
   const { provisioner, volumeBindingMode } = (
@@ -50,21 +51,19 @@ it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a 
   expect(await listClaims('spec.storageClassName')).toBe('fast fast fast');
   await writer.waitForWrites();
 
-  if (isLongTestRun) {
-    // This is the state after an interruption between the two deletions.
-    await namespace.kubectl('delete', 'pvc', 'data-zk-2', '--wait=false');
-    expect((await zk('replace-volume', 'zk-0')).stderr).toContain('finish that first');
-    await namespace.kubectl('zk', 'replace-volume', 'zk-2');
-    await namespace.helm(
-      'upgrade',
-      'zk',
-      'chart',
-      '--reuse-values',
-      '--wait',
-      '--set=observers.replicaCount=1',
-    );
-    expect(await namespace.kubectl('zk', 'replace-volume', 'zk-observer-100')).toContain('new volume');
-  }
+  // This is the state after an interruption between the two deletions.
+  await namespace.kubectl('delete', 'pvc', 'data-zk-2', '--wait=false');
+  expect((await zk('replace-volume', 'zk-0')).stderr).toContain('finish that first');
+  await namespace.kubectl('zk', 'replace-volume', 'zk-2');
+  await namespace.helm(
+    'upgrade',
+    'zk',
+    'chart',
+    '--reuse-values',
+    '--wait',
+    '--set=observers.replicaCount=1',
+  );
+  expect(await namespace.kubectl('zk', 'replace-volume', 'zk-observer-100')).toContain('new volume');
 
   const restartWith = async (variable: string) => {
     await namespace.kubectl('set', 'env', 'statefulset/zk', variable);

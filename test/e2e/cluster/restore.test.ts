@@ -95,17 +95,17 @@ describe('`kubectl zk restore` while a client is writing', () => {
     expect((await ensemble.pods()).map(({ restarts }) => restarts)).toEqual([0, 0, 0]);
   });
 
-  it('an undo after a partial switch keeps every acknowledged write, and a second undo changes nothing', async () => {
-    const before = await collectWrites(writer);
-    await interruptRestore(namespace, 'switch of a minority', 'KILL', 'zk.tar');
-    const kept = [...before, ...(await collectWrites(writer))];
-    expect(await restore(namespace, '--undo')).toContain('Restore canceled');
-    expect(await restore(namespace, '--undo')).toContain('already canceled');
-    await ensemble.waitUntilHealthy();
-    await expectRestoredState(writer, { kept, undone: [] });
-  });
-
   if (isLongTestRun) {
+    it('an undo after a partial switch keeps every acknowledged write, and a second undo changes nothing', async () => {
+      const before = await collectWrites(writer);
+      await interruptRestore(namespace, 'switch of a minority', 'KILL', 'zk.tar');
+      const kept = [...before, ...(await collectWrites(writer))];
+      expect(await restore(namespace, '--undo')).toContain('Restore canceled');
+      expect(await restore(namespace, '--undo')).toContain('already canceled');
+      await ensemble.waitUntilHealthy();
+      await expectRestoredState(writer, { kept, undone: [] });
+    });
+
     it.each(withEachSignal([...STEPS_BEFORE_SWITCH, ...STEPS_FROM_SWITCH]))(
       'an interrupted restore completes when it is run again (step: %s, signal: SIG%s)',
       async (step, signal) => {
@@ -177,24 +177,22 @@ describe('`kubectl zk restore` while a client is writing', () => {
         );
       expect(await namespace.tryRun('kubectl', 'zk', 'restore', '--undo')).toMatchObject({ exitCode: 69 });
     });
-  }
 
-  it('the restore is refused until a member in CrashLoopBackOff is excluded with --without, and that member recovers after the restore', async () => {
-    await corruptMembers(ensemble, 'zk-0');
-    const state = await stateOfBackup();
-    expect(await namespace.tryRun('kubectl', 'zk', 'restore', 'zk.tar')).toMatchObject({
-      exitCode: 78,
-      stderr: expect.stringMatching(/add --without zk-0.*nothing was changed/s),
+    it('the restore is refused until a member in CrashLoopBackOff is excluded with --without, and that member recovers after the restore', async () => {
+      await corruptMembers(ensemble, 'zk-0');
+      const state = await stateOfBackup();
+      expect(await namespace.tryRun('kubectl', 'zk', 'restore', 'zk.tar')).toMatchObject({
+        exitCode: 78,
+        stderr: expect.stringMatching(/add --without zk-0.*nothing was changed/s),
+      });
+      await restore(namespace, 'zk.tar', '--without', 'zk-0');
+      // Delete the pod only to avoid waiting for the restart back-off of the kubelet. The volume with the corrupt data is
+      // kept.
+      await namespace.kubectl('delete', 'pod', 'zk-0');
+      await ensemble.waitUntilHealthy();
+      await expectRestoredState(writer, state);
     });
-    await restore(namespace, 'zk.tar', '--without', 'zk-0');
-    // Delete the pod only to avoid waiting for the restart back-off of the kubelet. The volume with the corrupt data is
-    // kept.
-    await namespace.kubectl('delete', 'pod', 'zk-0');
-    await ensemble.waitUntilHealthy();
-    await expectRestoredState(writer, state);
-  });
 
-  if (isLongTestRun)
     it('restoring a backup that was taken before the ensemble grew from three to five members leaves it with five voters', async () => {
       await namespace.kubectl('zk', 'scale', '5');
       await ensemble.waitUntilHealthy(5);
@@ -208,4 +206,5 @@ describe('`kubectl zk restore` while a client is writing', () => {
       for (const pod of ['zk-0', 'zk-1']) await namespace.kubectl('zk', 'hold', pod);
       await collectWrites(writer);
     });
+  }
 });

@@ -31,21 +31,22 @@ it('the commands in docs/operations.md scale an ensemble from 3 to 5 members and
   await writer.verifyNoWriteLost();
 });
 
-it('with the optional `leave-by-itself` kustomize component, scaling the StatefulSet down removes a member from the ensemble, but deleting a pod does not', async () => {
-  const namespace = await useNamespace('leave');
-  const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes', 'leave-by-itself'] });
-  const writer = await useWriter(ensemble);
-  await namespace.kubectl('scale', 'statefulset/zk', '--replicas=4');
-  await ensemble.waitUntilHealthy(4);
+if (isLongTestRun)
+  it('with the optional `leave-by-itself` kustomize component, scaling the StatefulSet down removes a member from the ensemble, but deleting a pod does not', async () => {
+    const namespace = await useNamespace('leave');
+    const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes', 'leave-by-itself'] });
+    const writer = await useWriter(ensemble);
+    await namespace.kubectl('scale', 'statefulset/zk', '--replicas=4');
+    await ensemble.waitUntilHealthy(4);
 
-  // Record the configuration version. It would change if the deleted pod left the ensemble and then rejoined.
-  const { membership } = await ensemble.status();
-  await namespace.kubectl('delete', 'pod', 'zk-3');
-  await ensemble.waitUntilHealthy(4);
-  expect((await ensemble.status()).membership?.version).toBe(membership?.version);
+    // Record the configuration version. It would change if the deleted pod left the ensemble and then rejoined.
+    const { membership } = await ensemble.status();
+    await namespace.kubectl('delete', 'pod', 'zk-3');
+    await ensemble.waitUntilHealthy(4);
+    expect((await ensemble.status()).membership?.version).toBe(membership?.version);
 
-  await namespace.kubectl('scale', 'statefulset/zk', '--replicas=3');
-  await ensemble.waitUntilHealthy(3);
-  expect(await votersOf(ensemble)).toEqual([1, 2, 3]);
-  await writer.verifyNoWriteLost();
-});
+    await namespace.kubectl('scale', 'statefulset/zk', '--replicas=3');
+    await ensemble.waitUntilHealthy(3);
+    expect(await votersOf(ensemble)).toEqual([1, 2, 3]);
+    await writer.verifyNoWriteLost();
+  });

@@ -101,7 +101,7 @@ describe('`kubectl zk restore`', () => {
     expect(ensemble.members.map((member) => member.jvmPid())).toEqual(jvmPids);
   });
 
-  // Only the first case runs by default, because test/e2e/cluster already interrupts a restore at every step. The
+  // Only the first case runs by default, because test/e2e/cluster already interrupts a restore at several steps. The
   // nightly run adds the other cases.
   it.each([
     'zk-[12] restore-step switch*',

@@ -39,7 +39,7 @@ export async function setNodePower(node: string, state: 'on' | 'off'): Promise<v
  * Retries `check` until it no longer throws, and returns its result. After STEP_TIMEOUT_MS, throws the last
  * error.
  */
-export async function eventually<T>(check: () => T | Promise<T>, intervalMs = 1_000): Promise<T> {
+export async function eventually<T>(check: () => T | Promise<T>, intervalMs = 2_000): Promise<T> {
   const deadlineMs = performance.now() + STEP_TIMEOUT_MS;
   for (;;) {
     try {

@@ -21,10 +21,10 @@ const SERVICE_TIMEOUT_MS = 6_000;
  */
 const MEMBER_TIMEOUT_MS = 1_000;
 const VERIFY_TIMEOUT_MS = 30_000;
-const PAUSE_MS = 50;
 const CONCURRENT_READS = 200;
 
 let connection: ConnectionOptions;
+let pauseMs: number;
 let isWriting = false;
 const memberAddresses = new Map<string, string>();
 
@@ -67,7 +67,7 @@ async function writeUntilStopped(
       if (session.kind === 'connected') void session.close();
       session = undefined;
     }
-    await sleep(PAUSE_MS);
+    await sleep(pauseMs);
   }
   if (session?.kind === 'connected') await session.close();
 }
@@ -117,7 +117,7 @@ const clients: Promise<void>[] = [];
 async function handleRequest(request: Request): Promise<void> {
   switch (request.type) {
     case 'start':
-      ({ connection } = request);
+      ({ connection, pauseMs } = request);
       isWriting = true;
       for (let index = 0; index < request.serviceClients; index += 1)
         clients.push(writeUntilStopped(`service-${index}`, () => connection.service, SERVICE_TIMEOUT_MS));

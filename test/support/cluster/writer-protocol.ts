@@ -23,7 +23,12 @@ export interface ConnectionOptions extends ClientCredentials {
 }
 
 export type Request =
-  | { readonly type: 'start'; readonly connection: ConnectionOptions; readonly serviceClients: number }
+  | {
+      readonly type: 'start';
+      readonly connection: ConnectionOptions;
+      readonly serviceClients: number;
+      readonly pauseMs: number;
+    }
   | { readonly type: 'member-address'; readonly pod: string; readonly address: string }
   | { readonly type: 'stop' }
   | { readonly type: 'try-write'; readonly address: string; readonly connection: ConnectionOptions }

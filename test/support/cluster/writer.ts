@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { isLongTestRun } from '../long.ts';
 import { eventually } from './cluster.ts';
 import type { Ensemble } from './ensemble.ts';
 import { createWriterPod, WRITER_COMMAND } from './writer-pod.ts';
@@ -44,7 +45,9 @@ export class Writer {
     this.#ensemble = ensemble;
     this.#program = this.#spawnKubectl(WRITER_COMMAND, (line) => this.#receive(JSON.parse(line)));
     const connection = { service: ensemble.service, port, tls, user };
-    this.#send({ type: 'start', connection, serviceClients: SERVICE_CLIENT_COUNT });
+    // Frequent writes keep the JIT compilers busy, which slows down all tests on a small machine.
+    const pauseMs = measureQuorum || isLongTestRun ? 50 : 300;
+    this.#send({ type: 'start', connection, serviceClients: SERVICE_CLIENT_COUNT, pauseMs });
     if (measureQuorum) this.#followMemberAddresses();
   }
 

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../support/cluster/cluster.ts';
-import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import type { Writer } from '../../support/cluster/writer.ts';
-import { isLongTestRun } from '../../support/long.ts';
+import { eventually } from '../../../support/cluster/cluster.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster/ensemble.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import type { Writer } from '../../../support/cluster/writer.ts';
 
 const BAD_SETTINGS = { ZK_EXTRA_CONFIG: 'snapCount=many' };
 
@@ -54,22 +53,20 @@ it('with Helm, the upgrade check keeps a bad setting from every pod, and without
   expect(await namespace.shell(showReason)).toMatch(/error ZK-CONFIG-001.*snapCount/);
 
   const upgrade = ['upgrade', 'zk', 'chart', '--reuse-values'];
-  if (isLongTestRun) {
-    await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
-    for (const [values, reason] of [
-      ['auth.quorum.enabled=true,auth.quorum.existingSecret=zk-auth,auth.quorum.user=zk', 'ZK-LOGIN-003'],
-      ['jvmFlags=-XX:+NoSuchFlag', 'NoSuchFlag'],
-      ['heapSize=2g,resources.limits.memory=1500Mi', 'error ZK-MEMORY-'],
-    ]) {
-      await expect(namespace.helm(...upgrade, `--set=${values}`)).rejects.toThrow('pre-upgrade hooks failed');
-      expect(await namespace.shell(showReason)).toContain(reason);
-    }
-    await namespace.helm(
-      ...upgrade,
-      '--wait',
-      '--set=observers.replicaCount=1,observers.resources.limits.memory=768Mi',
-    );
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'SASL authentication'));
+  for (const [values, reason] of [
+    ['auth.quorum.enabled=true,auth.quorum.existingSecret=zk-auth,auth.quorum.user=zk', 'ZK-LOGIN-003'],
+    ['jvmFlags=-XX:+NoSuchFlag', 'NoSuchFlag'],
+    ['heapSize=2g,resources.limits.memory=1500Mi', 'error ZK-MEMORY-'],
+  ]) {
+    await expect(namespace.helm(...upgrade, `--set=${values}`)).rejects.toThrow('pre-upgrade hooks failed');
+    expect(await namespace.shell(showReason)).toContain(reason);
   }
+  await namespace.helm(
+    ...upgrade,
+    '--wait',
+    '--set=observers.replicaCount=1,observers.resources.limits.memory=768Mi',
+  );
   expect(await ensemble.pods()).toEqual(pods);
 
   const history: { revision: number; status: string }[] = JSON.parse(
@@ -89,26 +86,22 @@ it('with kustomize, a bad setting reaches only the updated pod', async () => {
   const commands = readDocumentedCommands('docs/operations.md', 'Change a setting');
   const [apply = ''] = commands.split('\n');
   const ensemble = new Ensemble(namespace);
-  if (isLongTestRun) {
-    // A new installation has no quorum, so the corrected setting reaches the first two pods only when they are deleted.
-    namespace.writeOverlay({ settings: { ZK_EXTRA_CONFIG: 'snapCount=few' } }, 'mine');
-    await namespace.shell(apply);
-    for (const pod of ['zk-0', 'zk-1', 'zk-2']) await waitForRefusal(ensemble, pod);
-  }
+  // A new installation has no quorum, so the corrected setting reaches the first two pods only when they are deleted.
+  namespace.writeOverlay({ settings: { ZK_EXTRA_CONFIG: 'snapCount=few' } }, 'mine');
+  await namespace.shell(apply);
+  for (const pod of ['zk-0', 'zk-1', 'zk-2']) await waitForRefusal(ensemble, pod);
   namespace.writeOverlay({}, 'mine');
   await namespace.shell(apply);
-  if (isLongTestRun) await namespace.kubectl('delete', 'pod', 'zk-1', 'zk-0');
+  await namespace.kubectl('delete', 'pod', 'zk-1', 'zk-0');
   await ensemble.waitUntilHealthy();
   const writer = await useWriter(ensemble);
 
   namespace.writeOverlay({ settings: BAD_SETTINGS }, 'mine');
   await namespace.shell(apply);
   await expectOldPodToRecover(ensemble, writer);
-  if (isLongTestRun) {
-    // Kubernetes recreates the last of the old pods from the new revision. Reverting the setting must bring the quorum back.
-    await namespace.kubectl('delete', 'pod', 'zk-1');
-    await waitForRefusal(ensemble, 'zk-1');
-  }
+  // Kubernetes recreates the last of the old pods from the new revision. Reverting the setting must bring the quorum back.
+  await namespace.kubectl('delete', 'pod', 'zk-1');
+  await waitForRefusal(ensemble, 'zk-1');
 
   namespace.writeOverlay({}, 'mine');
   await namespace.shell(commands);

@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
-import { runBackupJob, runDocumented } from '../../support/cluster/backup-job.ts';
-import { eventually } from '../../support/cluster/cluster.ts';
-import { Ensemble } from '../../support/cluster/ensemble.ts';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import type { Namespace } from '../../support/cluster/namespace.ts';
-import { expectRestoredState, recordWritesAroundBackup, restore } from '../../support/cluster/restore.ts';
-import { useS3Server } from '../../support/cluster/s3.ts';
-import { isLongTestRun } from '../../support/long.ts';
+import { runBackupJob, runDocumented } from '../../../support/cluster/backup-job.ts';
+import { eventually } from '../../../support/cluster/cluster.ts';
+import { Ensemble } from '../../../support/cluster/ensemble.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import type { Namespace } from '../../../support/cluster/namespace.ts';
+import { expectRestoredState, recordWritesAroundBackup, restore } from '../../../support/cluster/restore.ts';
+import { useS3Server } from '../../../support/cluster/s3.ts';
 
 function fetchS3Archive(namespace: Namespace): Promise<string> {
   return runDocumented(namespace, 'List and fetch the archives in S3', 'REMOTE=store:zk-backups/zk');
@@ -25,7 +24,7 @@ const TOOLS = [
   { tool: 'kustomize', install: '3b. Enable the job with kustomize', service: 'zk-client' },
 ];
 
-it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
+it.each(TOOLS)(
   'a backup that the backup job stored in S3 while one member was down can be restored into a new namespace (installed with $tool)',
   async ({ tool, install, service }) => {
     const [s3, old] = await Promise.all([useS3Server(), useNamespace('backup-s3')]);
@@ -49,14 +48,12 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     );
     const files = (await s3.shell('ls')).split('\n');
     expect([files.length, files[0], files[1]]).toEqual([31, 'notes.txt', 'zk-2020-01-03T031700Z.tar']);
-    if (isLongTestRun) {
-      const metrics = await readBackupMetrics(old, 'zk-1');
-      expect(metrics).toHaveLength(2);
-      await old.kubectl('zk', 'release', 'zk-0');
-      await oldEnsemble.waitUntilHealthy();
-      await old.kubectl('delete', 'pod', 'zk-1');
-      await eventually(async () => expect(await readBackupMetrics(old, 'zk-1')).toEqual(metrics));
-    }
+    const metrics = await readBackupMetrics(old, 'zk-1');
+    expect(metrics).toHaveLength(2);
+    await old.kubectl('zk', 'release', 'zk-0');
+    await oldEnsemble.waitUntilHealthy();
+    await old.kubectl('delete', 'pod', 'zk-1');
+    await eventually(async () => expect(await readBackupMetrics(old, 'zk-1')).toEqual(metrics));
     oldWriter.close();
     await old.kubectl('delete', 'namespace', old.name, '--wait=false');
 
@@ -70,10 +67,8 @@ it.each(isLongTestRun ? TOOLS : TOOLS.slice(0, 1))(
     expect(await restore(namespace, '--from', 'latest', '--dry-run', '--of', 'zk')).toContain(
       'would succeed',
     );
-    if (isLongTestRun) {
-      expect(await fetchS3Archive(namespace)).toMatch(/ zk-2020-01-03T031700Z\.tar$/m);
-      expect(await restore(namespace, 'zk.tar', '--dry-run', '--of', 'zk')).toContain('would succeed');
-    }
+    expect(await fetchS3Archive(namespace)).toMatch(/ zk-2020-01-03T031700Z\.tar$/m);
+    expect(await restore(namespace, 'zk.tar', '--dry-run', '--of', 'zk')).toContain('would succeed');
 
     // The manifest still says to restore from S3. A member that loses its volume must nevertheless recover after the
     // bucket and its credentials are gone.

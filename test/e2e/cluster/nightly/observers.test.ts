@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../support/cluster/cluster.ts';
-import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { listJvms } from '../../support/cluster/restore.ts';
+import { eventually } from '../../../support/cluster/cluster.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster/ensemble.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { listJvms } from '../../../support/cluster/restore.ts';
 
 it('observers scale in both directions and down to zero, with and without rbac.create, and no voter restarts', async () => {
   const namespace = await useNamespace('observers');
