@@ -45,6 +45,8 @@ final class TrackedDatabase extends ZKDatabase {
   private final Map<Long, Long> predecessors = new ConcurrentHashMap<>();
   /** The number of transactions that were replayed after the newest snapshot. */
   private volatile int replayedCount;
+  /** The size of the logs that were begun after that snapshot and before this start. */
+  private volatile long replayedBytes;
   /** Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. */
   private final Object appendLock = new Object();
 
@@ -61,6 +63,7 @@ final class TrackedDatabase extends ZKDatabase {
     lastApplied = UNKNOWN;
     predecessors.clear();
     replayedCount = 0;
+    replayedBytes = 0;
     super.clear();
   }
 
@@ -70,8 +73,18 @@ final class TrackedDatabase extends ZKDatabase {
     lastApplied = zxid;
     if (trustedFrom == UNKNOWN) trustedFrom = zxid;
     // Without a snapshot, even a DIFF sync does not log (ZooKeeperServer.shouldForceWriteInitialSnapshotAfterLeaderElection).
-    if (snapLog.getLastSnapshotInfo() == null) trustedFrom = NOTHING;
+    SnapshotInfo snapshot = snapLog.getLastSnapshotInfo();
+    if (snapshot == null) trustedFrom = NOTHING;
+    else replayedBytes = measureLogsAfter(snapshot.zxid);
     return zxid;
+  }
+
+  private long measureLogsAfter(long zxid) {
+    long bytes = 0;
+    for (File log : snapLog.getSnapshotLogs(zxid)) {
+      if (Util.getZxidFromName(log.getName(), "log") > zxid) bytes += log.length();
+    }
+    return bytes;
   }
 
   /** A SNAP sync tells the zxid of the received snapshot here. */
@@ -137,11 +150,15 @@ final class TrackedDatabase extends ZKDatabase {
     if (learnerZxid >= trustedFrom && learnerZxid < end) {
       try {
         TxnIterator log = readLog(learnerZxid, false);
-        if (seek(log, learnerZxid, sizeLimit)) {
-          // The leader queues the whole DIFF in its heap, and the learner does too.
-          return new TxnLogProposalIterator(new ContinuousLog(log, predecessors, end, Runtime.getRuntime().maxMemory() / 16));
+        boolean isFound = false;
+        try {
+          isFound = seek(log, learnerZxid, sizeLimit);
+        } finally {
+          if (!isFound) log.close();
         }
-        log.close();
+        // The leader queues the whole DIFF in its heap, and the learner does too.
+        long maxBytes = Runtime.getRuntime().maxMemory() / 16;
+        if (isFound) return new TxnLogProposalIterator(new ContinuousLog(log, predecessors, end, maxBytes));
       } catch (IOException error) {
         LOG.warn("The transaction log cannot be read", error);
       }
@@ -200,16 +217,26 @@ final class TrackedDatabase extends ZKDatabase {
    */
   @Override
   public int getTxnCount() {
-    // Wait for the epoch's first transaction. A snapshot that is named after the start of an epoch looks like one from a leader.
-    boolean isEpochStart = ZxidUtils.getCounterFromZxid(getDataTreeLastProcessedZxid()) == 0;
     // A snapshot is due from half of snapCount. Without this allowance, it would often start in the middle of a rolling restart.
     int allowance = SyncRequestProcessor.getSnapCount() / 2;
-    return super.getTxnCount() + (isEpochStart ? 0 : Math.max(0, replayedCount - allowance));
+    return super.getTxnCount() + (isAtEpochStart() ? 0 : Math.max(0, replayedCount - allowance));
+  }
+
+  /** The same for snapSizeLimitInKb, which keeps the logs from filling the volume. */
+  @Override
+  public long getTxnSize() {
+    return super.getTxnSize() + (isAtEpochStart() ? 0 : replayedBytes);
+  }
+
+  /** A snapshot must wait for the epoch's first transaction. One that is named after the start of an epoch looks like a leader's. */
+  private boolean isAtEpochStart() {
+    return ZxidUtils.getCounterFromZxid(getDataTreeLastProcessedZxid()) == 0;
   }
 
   @Override
   public void rollLog() throws IOException {
     super.rollLog();
     replayedCount = 0;
+    replayedBytes = 0;
   }
 }

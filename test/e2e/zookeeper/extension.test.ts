@@ -125,6 +125,17 @@ describe.runIf(isSupported)('a leader that writes no snapshot', () => {
     expect(member.readLog().split(NO_SNAPSHOT)).toHaveLength(5);
   });
 
+  it('counts the size of the logs toward snapSizeLimitInKb across restarts', async () => {
+    // ZooKeeper writes a snapshot after 128 to 256 KiB.
+    const member = await startSoleLeader({ ZK_EXTRA_CONFIG: 'snapSizeLimitInKb=256\npreAllocSize=8' });
+    const snapshots = listMemberSnapshots(member);
+    for (let run = 0; run < 4; run += 1) {
+      if (run > 0) await restartMemberAndWait(member);
+      await write(member, `/${run}`, 'x'.repeat(90_000));
+    }
+    await expect.poll(() => listMemberSnapshots(member).length).toBeGreaterThan(snapshots.length);
+  });
+
   it.each([
     ['its snapshots', 'data', 'snapshot.'],
     ['its transaction logs', 'datalog', 'log.'],
