@@ -16,6 +16,7 @@ import {
   readReplayMs,
   readTakeoverTimes,
 } from './server-log.ts';
+import { percentile } from './statistics.ts';
 import { measureThroughput, SteadyWriter } from './write-load.ts';
 
 /** A way to run ZooKeeper. */
@@ -40,6 +41,7 @@ export interface Scenario {
 export type Figure =
   | 'coldStartMs'
   | 'p99Ms'
+  | 'typicalP99Ms'
   | 'stopMs'
   | 'rejoinMs'
   | 'rejoinCpuMs'
@@ -60,9 +62,10 @@ export type Figure =
 const WRITES_PER_SECOND = 200;
 /** About the time that Kubernetes takes to replace a pod. */
 const DOWNTIME_MS = 3_000;
-const SETTLE_MS = 15_000;
+const SETTLE_MS = 10_000;
 const WARM_UP_MS = 5_000;
-const LATENCY_SAMPLES = { count: 10, durationMs: 5_000 };
+/** A whole minute, so that the samples include each periodic task of the supervisor. */
+const LATENCY_SAMPLES = { count: 12, durationMs: 5_000 };
 const THROUGHPUT_SAMPLES = { count: 5, durationMs: 3_000 };
 const TIMEOUT_MS = 300_000;
 
@@ -146,10 +149,11 @@ export async function runScenario(
     for (const perSecond of await sampleBetweenSnapshots(members, THROUGHPUT_SAMPLES, measureWrites))
       record('throughput', perSecond);
     // Latency is measured after the full load. In a JVM's first minute, it mostly shows how busy the JIT compiler is.
-    const measureP99 = async (durationMs: number) =>
-      (await steadyWriter.observe(() => sleep(durationMs))).p99Ms;
-    for (const p99Ms of await sampleBetweenSnapshots(members, LATENCY_SAMPLES, measureP99))
-      record('p99Ms', p99Ms);
+    const measureLatencies = async (durationMs: number) =>
+      (await steadyWriter.observe(() => sleep(durationMs))).latenciesMs;
+    const latencySamples = await sampleBetweenSnapshots(members, LATENCY_SAMPLES, measureLatencies);
+    for (const sample of latencySamples) record('typicalP99Ms', percentile(sample, 99));
+    record('p99Ms', percentile(latencySamples.flat(), 99));
     record('peakRssMib', Math.max(...members.map(readPeakRssMib)));
     record('load', loadavg()[1] ?? 0);
 
@@ -167,13 +171,13 @@ export async function runScenario(
  * Takes samples during which no member writes a snapshot. Over a long run both variants write one per snapCount, but
  * one that happens to fall into a sample of a few seconds would decide its result.
  */
-async function sampleBetweenSnapshots(
+async function sampleBetweenSnapshots<Sample>(
   members: readonly LocalMember[],
   { count, durationMs }: { count: number; durationMs: number },
-  measure: (durationMs: number) => Promise<number>,
-): Promise<number[]> {
+  measure: (durationMs: number) => Promise<Sample>,
+): Promise<Sample[]> {
   const countAll = () => members.reduce((sum, member) => sum + countSnapshotsBegun(member), 0);
-  const samples: number[] = [];
+  const samples: Sample[] = [];
   while (samples.length < count) {
     const begunBefore = countAll();
     if (members.some(isWritingSnapshot)) {

@@ -41,6 +41,7 @@ function listFigures(znodes: number): Readonly<Record<Figure, FigureDefinition>>
     rollingGapMs: ['total write gap of a rolling restart', 'ms', bySize(0.35, 0.1)],
     throughput: ['write throughput', 'per s', ratioAtLeast(0.97)],
     p99Ms: ['p99 write latency', 'ms', ratioAtMost(1.1)],
+    typicalP99Ms: ['p99 write latency within 5 s', 'ms'],
     peakRssMib: ['peak RSS of a JVM', 'MiB', ratioAtMost(1.1)],
     load: ['load average of the machine', 'in all'],
   };

@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientConnection } from '../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
-import { percentile } from './statistics.ts';
 
 const VALUE = 'x'.repeat(200);
 /** A znode that every generated data set has (LargeData.java). */
@@ -35,14 +34,14 @@ export class SteadyWriter {
     this.#loops = [this.#writeSteadily(writesPerSecond), ...members.map((each) => this.#stayConnected(each))];
   }
 
-  /** Runs `action`, waits for the next acknowledged write, and returns the total gap and the p99 latency of that time. */
-  async observe(action: () => Promise<unknown>): Promise<{ gapMs: number; p99Ms: number }> {
+  /** Runs `action`, waits for the next acknowledged write, and returns the total gap and the latencies of that time. */
+  async observe(action: () => Promise<unknown>): Promise<{ gapMs: number; latenciesMs: readonly number[] }> {
     await this.#waitForAck();
     this.#gapMs = 0;
     this.#latenciesMs = [];
     await action();
     await this.#waitForAck();
-    return { gapMs: this.#gapMs, p99Ms: percentile(this.#latenciesMs, 99) };
+    return { gapMs: this.#gapMs, latenciesMs: [...this.#latenciesMs] };
   }
 
   async stop(): Promise<void> {
