@@ -242,6 +242,11 @@ publish() {
 back_up_member() {
   if [ -z "${SAVE-}" ]; then
     ask_to_store check || return
+    if [ "$may_postpone" = true ] && [ -n "$(answer prefer)" ]; then
+      echo "trying other members first, because the logs of $pod do not reach back to the newest archive"
+      postponed_pods="$postponed_pods $pod"
+      return 1
+    fi
     for old in $(answer delete); do storage delete "$old" || true; done
   fi
   upload_archive && load "$upload" | ask verify || return
@@ -309,10 +314,15 @@ back_up() { # POD...
     echo "reading the archives in $location"
     read_catalog
   fi
-  refusal='' earlier_pods=''
+  refusal='' earlier_pods='' postponed_pods='' may_postpone=true
+  [ $# -gt 1 ] || may_postpone=false
   for pod; do
     is_serving "$pod" || { echo "skipping $pod, which is not serving" && continue; }
     if runs_earlier_version; then earlier_pods="$earlier_pods $pod" && continue; fi
+    if back_up_member; then return; fi
+  done
+  may_postpone=false
+  for pod in $postponed_pods; do
     if back_up_member; then return; fi
   done
   if [ -z "$refusal" ]; then

@@ -90,7 +90,10 @@ async function checkBeforeUpload(): Promise<string[]> {
   if ('refusal' in verdict) return verdict.refusal;
   // After a loss of data, an interrupted upload may be the newest copy, so it is kept like the archives.
   const abandoned = verdict.isConfirmed ? [] : listAbandonedUploads(catalog, manifest);
-  return abandoned.map((name) => `delete ${name}`);
+  return [
+    ...(verdict.isUnproven ? ['prefer another member'] : []),
+    ...abandoned.map((name) => `delete ${name}`),
+  ];
 }
 
 /** Judges the uploaded archive itself, because the ensemble may have lost its data since the check. */
@@ -115,6 +118,8 @@ type Verdict =
   | { readonly refusal: string[] }
   | {
       readonly isConfirmed: boolean;
+      /** True if this member's logs are purged or have a gap, so that they would not reveal a rollback. */
+      readonly isUnproven?: boolean;
       /** The archives that the new one continues, which may expire. */
       readonly line: readonly StoredArchive[];
       /** The archives that it does not continue, which must stay. */
@@ -132,14 +137,17 @@ async function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfi
   // A loss stays known after the zxid has caught up and the logs that showed it have been purged.
   const isLossKnown =
     (hasEnded || hasRecordedLoss(dataDir, token)) && !isRestoredSince(previous.manifest, manifest);
+  let isUnproven = false;
   const discontinuity =
-    (await findDiscontinuityOnMember(previous.manifest, manifest, (timeMs, beforeZxid) =>
-      findZxidAt(describeVolume(config), timeMs, beforeZxid),
-    )) ??
+    (await findDiscontinuityOnMember(previous.manifest, manifest, async (timeMs, beforeZxid) => {
+      const zxid = await findZxidAt(describeVolume(config), timeMs, beforeZxid);
+      isUnproven = zxid === undefined;
+      return zxid;
+    })) ??
     (isLossKnown
       ? { mayBeLagging: false, reason: 'an earlier run found that the ensemble had lost data since then' }
       : undefined);
-  if (discontinuity === undefined) return accepted;
+  if (discontinuity === undefined) return { ...accepted, isUnproven };
   if (isConfirmed(dataDir, token)) return { isConfirmed: true, line: [], kept: [...line, ...strays] };
   requestConfirmation(dataDir, token, isLossKnown || provesLoss(previous.manifest, manifest, discontinuity));
   return {

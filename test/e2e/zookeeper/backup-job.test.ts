@@ -72,8 +72,18 @@ it('the job refuses volumes that were rolled back, although a new epoch has rais
     copyVolume(join(directory, 'copy'), directory);
   });
   await restartAll(() => {});
+  // After a SNAP sync, the logs of the first member no longer show the rollback.
+  await stop(members[0]);
+  wipeMemberVolume(members[0]);
+  members[0].start();
+  await waitForServingMembers(...members);
   await write(members[0], '/fourth', '');
   const { exitCode, output } = await job.backUp(3, { KEEP: '1' });
   expect([exitCode, output]).toEqual([1, expect.stringContaining('emptied or rolled back')]);
+  expect(output).toContain('the logs of zk-0 do not reach back');
   expect(readdirSync(job.archiveDir).toSorted()).toEqual([archiveName(1), archiveName(2)]);
+
+  expect(await job.runPrintedCommand(output)).toMatchObject({ exitCode: 0 });
+  const { files } = await job.backUp(4, { KEEP: '1' });
+  expect(listArchives(files)).toEqual([1, 2, 4].map(archiveName));
 });
