@@ -86,4 +86,15 @@ it('the job refuses volumes that were rolled back, although a new epoch has rais
   expect(await job.runPrintedCommand(output)).toMatchObject({ exitCode: 0 });
   const { files } = await job.backUp(4, { KEEP: '1' });
   expect(listArchives(files)).toEqual([1, 2, 4].map(archiveName));
+
+  // If no member's logs can tell, the job still takes a backup.
+  await write(members[0], '/fifth', '');
+  for (const member of members) {
+    await stop(member);
+    wipeMemberVolume(member);
+    member.start();
+    await waitForServingMembers(...members);
+  }
+  const unproven = await job.backUp(5);
+  expect([unproven.exitCode, unproven.output.match(/do not reach back/g)?.length]).toEqual([0, 3]);
 });

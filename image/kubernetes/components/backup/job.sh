@@ -323,7 +323,7 @@ back_up() { # POD...
   done
   may_postpone=false
   for pod in $postponed_pods; do
-    if back_up_member; then return; fi
+    if is_serving "$pod" && back_up_member; then return; fi
   done
   if [ -z "$refusal" ]; then
     for pod in $earlier_pods; do
