@@ -7,7 +7,7 @@ import type { ReplicaSample } from '../../quorum/replica-sample.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import type { MemberContext } from '../context.ts';
 
-/** A comparison slows writes for about 0.4 s on busy cores. Twice a minute, that would decide the p99 latency. */
+/** A comparison slows writes for about 0.4 s on busy cores. At this interval, that affects under 1% of the writes. */
 const INTERVAL_MS = 60_000;
 /** `mntr` is expensive with thousands of top-level znodes, and on 3.4 with a large tree. It is then sent less often. */
 const SLOW_MNTR = { thresholdMs: 250, intervalMs: 300_000 } as const;
