@@ -44,9 +44,10 @@ export function buildJksTrustStore(certificates: readonly Uint8Array[]): Buffer 
 const CERTIFICATE_PREFIX = Buffer.from('\0\x05X.509');
 /**
  * In a JKS file, this algorithm identifier precedes each encrypted private key. It is the OID
- * 1.3.6.1.4.1.42.2.17.1.1 with NULL parameters.
+ * 1.3.6.1.4.1.42.2.17.1.1. Depending on the Java release, NULL parameters follow it.
  */
-const KEY_PROTECTOR_OID = Buffer.from('2b060104012a021101010500', 'hex');
+const KEY_PROTECTOR_OID = Buffer.from('2b060104012a02110101', 'hex');
+const DER_NULL = 0x0500;
 
 /**
  * Inspects a JKS key store, or returns undefined if the file has another format. In the result, `opens` is
@@ -62,7 +63,9 @@ export function readJks(bytes: Buffer, password = '') {
     bytes.subarray(-DIGEST_BYTES),
   );
   if (!isDigestValid) return { opens: false };
-  const keyOffsets = findOffsetsAfter(bytes, KEY_PROTECTOR_OID);
+  const keyOffsets = findOffsetsAfter(bytes, KEY_PROTECTOR_OID).map((offset) =>
+    bytes.readUInt16BE(offset) === DER_NULL ? offset + 2 : offset,
+  );
   const certificates = findOffsetsAfter(bytes, CERTIFICATE_PREFIX).map((offset) => ({
     offset,
     der: readLengthPrefixed(bytes, offset, 4),

@@ -15,15 +15,19 @@ const entryHeader = (tag: number) => Buffer.concat([number(tag), text('alias'), 
  * A minimal encrypted key entry: the OID of Java's key protection algorithm, followed by 40 zero bytes for the salt and
  * the digest. The key itself is empty.
  */
-const encryptedKey = Buffer.concat([Buffer.from('2b060104012a0211010105000428', 'hex'), Buffer.alloc(40)]);
-const key = (chain: number) =>
-  Buffer.concat([
+const key = (chain: number, parameters = '0500') => {
+  const encryptedKey = Buffer.concat([
+    Buffer.from(`2b060104012a02110101${parameters}0428`, 'hex'),
+    Buffer.alloc(40),
+  ]);
+  return Buffer.concat([
     entryHeader(1),
     number(encryptedKey.length),
     encryptedKey,
     number(chain),
     ...Array(chain).fill(certificate),
   ]);
+};
 const trusted = Buffer.concat([entryHeader(2), certificate]);
 
 /** Builds a JKS key store from the given entries, with `secret` as its password. */
@@ -37,6 +41,7 @@ function buildStore(entries: readonly Buffer[], secret = 'secret', version = 2):
 describe('reading a JKS file', () => {
   it.each([
     ['one key with two certificates', [key(2)], [DER, DER], [DER, DER]],
+    ['a key whose algorithm has no parameters', [key(1, '')], [DER], [DER]],
     ['a key between trusted certificates', [trusted, key(1), trusted], [DER, DER], [DER, DER, DER]],
     ['two keys', [key(1), key(1)], undefined, [DER, DER]],
     ['no key', [trusted], [], [DER]],
