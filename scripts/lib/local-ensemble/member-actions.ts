@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { querySupervisor } from '../../../src/quorum/io/supervisor-client.ts';
 import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
@@ -50,9 +50,19 @@ export function listMemberSnapshots({ directory }: LocalMember): string[] {
     .map((name) => join(snapshotDir, name));
 }
 
+export function getStateFilePath({ directory }: LocalMember): string {
+  return join(directory, 'data/zk-entrypoint.json');
+}
+
 /** Reads the member's state file, zk-entrypoint.json. */
-export function readMemberStateFile({ directory }: LocalMember) {
-  return JSON.parse(readFileSync(join(directory, 'data/zk-entrypoint.json'), 'utf8'));
+export function readMemberStateFile(member: LocalMember) {
+  return JSON.parse(readFileSync(getStateFilePath(member), 'utf8'));
+}
+
+/** Writes the state file as an earlier version or a restore would, without the recorded reach. */
+export function forgetReach(member: LocalMember, state: unknown = readMemberStateFile(member)): void {
+  const withoutReach = (key: string, value: unknown) => (/^(reached|ended)$/.test(key) ? undefined : value);
+  writeFileSync(getStateFilePath(member), JSON.stringify(state, withoutReach));
 }
 
 /** Opens a client session with the member, or throws if that fails. */

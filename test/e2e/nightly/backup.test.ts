@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { createEntrypointLauncher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
+  forgetReach,
   listMemberSnapshots,
   read,
   stop,
@@ -94,6 +95,8 @@ it('a backup of a truncated transaction log ends at the last complete transactio
   const completeArchive = join(source.directory, 'whole.tar');
   await runMemberCommand(member, 'backup', '--to', completeArchive);
   expect(records.length).toBeGreaterThan(40);
+  // A log that ends before the recorded reach has lost writes, and lost-files.test.ts tests that refusal.
+  forgetReach(member);
   for (let index = records.length - 1; index >= 0; index -= 1) {
     const record = records[index] as RecordPosition;
     const previous = records[index - 1] ?? { zxid: 0n, end: FILE_HEADER_BYTES };

@@ -4,6 +4,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
+  forgetReach,
+  getStateFilePath,
   listMemberSnapshots,
   read,
   readMemberStateFile,
@@ -23,14 +25,6 @@ import {
 } from '../../support/real-members.ts';
 
 const REFUSED = { status: 78, signal: null };
-
-const getStateFilePath = ({ directory }: LocalMember) => join(directory, 'data/zk-entrypoint.json');
-
-/** Writes the state file as an earlier version or a restore would, without the recorded reach. */
-function forgetReach(member: LocalMember, state: string): void {
-  const withoutReach = (key: string, value: unknown) => (/^(reached|ended)$/.test(key) ? undefined : value);
-  writeFileSync(getStateFilePath(member), JSON.stringify(JSON.parse(state), withoutReach));
-}
 
 /** Returns the paths of the member's transaction logs, oldest first. */
 function listLogs({ directory }: LocalMember): string[] {
@@ -156,7 +150,7 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
 
     it('is stopped by the digests if an earlier version wrote the volume', async () => {
       const [first] = ensemble.members;
-      forgetReach(first, recordedState);
+      forgetReach(first, JSON.parse(recordedState));
       first.start();
       expect(await first.waitForExit()).toEqual(REFUSED);
       expect(first.readLog()).toMatch(/ZK-VOLUME-072 .*does not match the digest/);
@@ -197,7 +191,7 @@ it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
     });
     const bytes = readFileSync(log).subarray(0, end);
     writeFileSync(log, Buffer.concat([bytes, bytes.subarray(FILE_HEADER_BYTES)]));
-    forgetReach(first, readFileSync(getStateFilePath(first), 'utf8'));
+    forgetReach(first);
 
     first.start();
     await waitForServingMembers(first);
