@@ -21,9 +21,12 @@ const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
 /** Matches the write errors that leave a partial record in the transaction log. */
 const OUT_OF_SPACE_PATTERN = /No space left on device|Disk quota exceeded|File too large/;
 
-/** Matches an exception during the sync from the leader (Learner.syncWithLeader), except for a lost connection. */
+/**
+ * Matches an exception during the sync from the leader (Learner.syncWithLeader), unless a retry can succeed. That is so
+ * after a lost connection, and after a NullPointerException, which concurrent writes can cause (ZOOKEEPER-4394).
+ */
 const LEADER_SYNC_FAILURE_PATTERN =
-  /^(?!Caused by|java\.net\.|java\.io\.EOF|javax\.net\.)(\S.*)\n(?:\t.*\n)*?\t.*syncWithLeader/m;
+  /^(?!Caused by|java\.net\.|java\.io\.EOF|javax\.net\.|java\.lang\.NullPointer)(\S.*)\n(?:\t.*\n)*?\t.*syncWithLeader/m;
 
 /**
  * The initial content of the file to which ZooKeeper logs severe errors. The single newline makes the file system

@@ -63,8 +63,12 @@ it('the supervisor pauses a member whose sync with the leader fails with the err
   expect(await isOnHoldAfterFailedSync('java.io.IOException: Unreasonable length = 3000088')).toBe(true);
 });
 
-it.each(['java.io.EOFException', 'java.net.SocketException: Connection reset'])(
-  'the supervisor does not pause a member whose sync with the leader fails with a connection error (error: "%s")',
+it.each([
+  'java.io.EOFException',
+  'java.net.SocketException: Connection reset',
+  'java.lang.NullPointerException: Cannot read field "hdr" because "pif" is null',
+])(
+  'the supervisor does not pause a member whose sync with the leader fails with a temporary error (error: "%s")',
   async (exception) => {
     expect(await isOnHoldAfterFailedSync(exception)).toBe(false);
   },
