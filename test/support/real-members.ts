@@ -11,6 +11,8 @@ import {
 import type { LocalMember, StartOverrides } from '../../scripts/lib/local-ensemble/member.ts';
 import { stop, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../scripts/lib/local-ensemble/writer.ts';
+import { isKeySupportedBy } from '../../src/zookeeper/config-keys.ts';
+import { hasFeature } from '../../src/zookeeper/features.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../src/zookeeper/version.ts';
 
 const SERVING_TIMEOUT_MS = 300_000;
@@ -29,6 +31,12 @@ export function getTestZooKeeperVersion(): ZooKeeperVersion {
     throw new Error(`the path ${getTestZooKeeperHome()} contains no ZooKeeper version`);
   return version;
 }
+
+/** ZooKeeper 3.4 writes no snapshot at startup, so a new or restarted server may have none to back up. */
+export const takesSnapshotAtStart = (): boolean => hasFeature(getTestZooKeeperVersion(), 'snapshotAtStart');
+
+export const supportsDynamicMembership = (): boolean =>
+  isKeySupportedBy(getTestZooKeeperVersion(), 'reconfigEnabled');
 
 /** Returns the JAVA_HOME that scripts/fetch-java found or downloaded. */
 export function getTestJavaHome(): string {

@@ -4,48 +4,58 @@ import { expect, it, onTestFinished } from 'vitest';
 import { read, stop, wipeMemberVolume, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { archiveName, createBackupJob, readBackupTime } from '../../support/backup-job.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
-import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
+import {
+  createEntrypointLaunch,
+  startMembers,
+  takesSnapshotAtStart,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
 
 const launch = createEntrypointLaunch({ ZK_BACKUP_SCHEDULED: 'true' });
 const listArchives = (files: readonly string[]) => files.filter((name) => !name.endsWith('.kept'));
 
-it('after the volume is lost, the job deletes nothing and fails until the data is restored or confirmed', async () => {
-  const ensemble = await startMembers({ size: 1, launch });
-  onTestFinished(() => ensemble.close());
-  const [member] = ensemble.members;
-  const job = createBackupJob(ensemble, launch);
-  const loseVolume = async (env = {}) => {
-    await stop(member);
-    wipeMemberVolume(member);
-    member.start({ env });
-  };
-  await write(member, '/real', 'data');
-  expect(await job.backUp(1)).toMatchObject({ exitCode: 0, files: [archiveName(1)] });
-  const storedAt = await readBackupTime(ensemble);
-  const manual = join(member.directory, 'manual.tar');
-  await runMemberCommand(member, 'backup', '--to', manual);
-  await runMemberCommand(member, 'backup', '--verify', manual);
-  expect([storedAt > 0, await readBackupTime(ensemble)]).toEqual([true, storedAt]);
+it.runIf(takesSnapshotAtStart())(
+  'after the volume is lost, the job deletes nothing and fails until the data is restored or confirmed',
+  async () => {
+    const ensemble = await startMembers({ size: 1, launch });
+    onTestFinished(() => ensemble.close());
+    const [member] = ensemble.members;
+    const job = createBackupJob(ensemble, launch);
+    const loseVolume = async (env = {}) => {
+      await stop(member);
+      wipeMemberVolume(member);
+      member.start({ env });
+    };
+    await write(member, '/real', 'data');
+    expect(await job.backUp(1)).toMatchObject({ exitCode: 0, files: [archiveName(1)] });
+    const storedAt = await readBackupTime(ensemble);
+    const manual = join(member.directory, 'manual.tar');
+    await runMemberCommand(member, 'backup', '--to', manual);
+    await runMemberCommand(member, 'backup', '--verify', manual);
+    expect([storedAt > 0, await readBackupTime(ensemble)]).toEqual([true, storedAt]);
 
-  // A deliberate restore needs no confirmation.
-  await loseVolume({ ZK_RESTORE_FROM: 'upload' });
-  expect((await job.restore('latest')).output).toContain(`the ensemble serves the data of ${archiveName(1)}`);
-  expect(await read(member, '/real')).toBe('data');
-  expect(await job.backUp(2, { KEEP: '1' })).toMatchObject({ exitCode: 0, files: [archiveName(2)] });
+    // A deliberate restore needs no confirmation.
+    await loseVolume({ ZK_RESTORE_FROM: 'upload' });
+    expect((await job.restore('latest')).output).toContain(
+      `the ensemble serves the data of ${archiveName(1)}`,
+    );
+    expect(await read(member, '/real')).toBe('data');
+    expect(await job.backUp(2, { KEEP: '1' })).toMatchObject({ exitCode: 0, files: [archiveName(2)] });
 
-  await loseVolume();
-  await waitForServingMembers(member);
-  await write(member, '/new', '');
-  const refused = await job.backUp(3, { KEEP: '1' });
-  expect(refused).toMatchObject({ exitCode: 1, files: [archiveName(2)] });
-  expect(await readBackupTime(ensemble)).toBeNaN();
-  expect(await job.runPrintedCommand(`${refused.output}0`)).toMatchObject({ exitCode: 78 });
-  expect(await job.runPrintedCommand(refused.output)).toMatchObject({ exitCode: 0 });
-  for (const day of [4, 5]) {
-    const { exitCode, files } = await job.backUp(day, { KEEP: '1' });
-    expect([exitCode, listArchives(files)]).toEqual([0, [archiveName(2), archiveName(day)]]);
-  }
-});
+    await loseVolume();
+    await waitForServingMembers(member);
+    await write(member, '/new', '');
+    const refused = await job.backUp(3, { KEEP: '1' });
+    expect(refused).toMatchObject({ exitCode: 1, files: [archiveName(2)] });
+    expect(await readBackupTime(ensemble)).toBeNaN();
+    expect(await job.runPrintedCommand(`${refused.output}0`)).toMatchObject({ exitCode: 78 });
+    expect(await job.runPrintedCommand(refused.output)).toMatchObject({ exitCode: 0 });
+    for (const day of [4, 5]) {
+      const { exitCode, files } = await job.backUp(day, { KEEP: '1' });
+      expect([exitCode, listArchives(files)]).toEqual([0, [archiveName(2), archiveName(day)]]);
+    }
+  },
+);
 
 it('the job refuses volumes that were rolled back, although a new epoch has raised the zxid', async () => {
   const ensemble = await startMembers({ size: 3, launch });

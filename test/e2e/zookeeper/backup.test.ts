@@ -12,12 +12,15 @@ import {
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { fetchToolOrSkip } from '../../support/helm.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
+  getTestZooKeeperVersion,
   restartMemberAndWait,
   startMembers,
+  takesSnapshotAtStart,
   waitForMemberLog,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -87,36 +90,39 @@ describe('backup and manual restore', () => {
     expect(await read(third, '/afterwards')).toBe('works');
   });
 
-  it('the `restore` command changes nothing if the archive is truncated, or if ZooKeeper is started while the archive is being read', async () => {
-    const standalone = await startMembers({ size: 1, launch: createEntrypointLaunch() });
-    onTestFinished(() => standalone.close());
-    const [member] = standalone.members;
-    const [archive, pipe] = ['zk.tar', 'pipe'].map((name) => join(member.directory, name)) as [
-      string,
-      string,
-    ];
-    await runMemberCommand(member, 'backup', '--to', archive);
-    execFileSync('mkfifo', [pipe]);
-    for (const [missingBytes, message] of [
-      [0, 'is still running'],
-      [1, 'end-of-archive marker is missing'],
-    ] as const) {
-      await putMembersOnHold(member);
-      const restoring = member.run(['restore', pipe]);
-      const pipeStream = createWriteStream(pipe);
-      const bytes = readFileSync(archive);
-      pipeStream.write(bytes.subarray(0, 512));
-      // Opening a FIFO blocks until it has a reader, so also watch for a command that exits without opening it.
-      const earlyExit = await Promise.race([once(pipeStream, 'open').then(() => undefined), restoring]);
-      expect(earlyExit, 'the command exited before it opened the archive').toBeUndefined();
-      await runMemberCommand(member, 'release');
-      await waitForServingMembers(member);
-      pipeStream.end(bytes.subarray(512, bytes.length - missingBytes));
-      expect(await restoring).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(message) });
-      expect(existsSync(join(member.directory, 'data/zk-entrypoint.restore'))).toBe(false);
-    }
-    await write(member, '/afterwards', 'works');
-  });
+  it.runIf(takesSnapshotAtStart())(
+    'the `restore` command changes nothing if the archive is truncated, or if ZooKeeper is started while the archive is being read',
+    async () => {
+      const standalone = await startMembers({ size: 1, launch: createEntrypointLaunch() });
+      onTestFinished(() => standalone.close());
+      const [member] = standalone.members;
+      const [archive, pipe] = ['zk.tar', 'pipe'].map((name) => join(member.directory, name)) as [
+        string,
+        string,
+      ];
+      await runMemberCommand(member, 'backup', '--to', archive);
+      execFileSync('mkfifo', [pipe]);
+      for (const [missingBytes, message] of [
+        [0, 'is still running'],
+        [1, 'end-of-archive marker is missing'],
+      ] as const) {
+        await putMembersOnHold(member);
+        const restoring = member.run(['restore', pipe]);
+        const pipeStream = createWriteStream(pipe);
+        const bytes = readFileSync(archive);
+        pipeStream.write(bytes.subarray(0, 512));
+        // Opening a FIFO blocks until it has a reader, so also watch for a command that exits without opening it.
+        const earlyExit = await Promise.race([once(pipeStream, 'open').then(() => undefined), restoring]);
+        expect(earlyExit, 'the command exited before it opened the archive').toBeUndefined();
+        await runMemberCommand(member, 'release');
+        await waitForServingMembers(member);
+        pipeStream.end(bytes.subarray(512, bytes.length - missingBytes));
+        expect(await restoring).toMatchObject({ exitCode: 69, stderr: expect.stringContaining(message) });
+        expect(existsSync(join(member.directory, 'data/zk-entrypoint.restore'))).toBe(false);
+      }
+      await write(member, '/afterwards', 'works');
+    },
+  );
 
   it('a standalone server can be restored to a point in time, and its zxid does not go backwards', async () => {
     const [first, , third] = ensemble.members;
@@ -145,44 +151,47 @@ describe('backup and manual restore', () => {
 });
 
 describe('backup and restore safeguards in a three-member ensemble', () => {
-  it('`backup --since` is refused on a member whose transaction logs have a gap because it caught up from a snapshot', async () => {
-    // With the extension, the member would catch up from the leader's log.
-    const ensemble = await startMembers({
-      size: 3,
-      launch: createEntrypointLaunch({ ZK_EXTENSION: 'false' }),
-    });
-    onTestFinished(() => ensemble.close());
-    const oldLeader = await ensemble.leader();
-    const others = ensemble.members.filter((member) => member !== oldLeader);
-    const [other] = others as [LocalMember];
-    await write(oldLeader, '/written', '');
-    const since = new Date().toISOString();
-    await stop(oldLeader);
-    await waitForServingMembers(...others);
-    const writer = new Writer(others, '/written', { pauseMs: 0 });
-    // Write more than the 500 transactions that the leader keeps in memory, so that the stopped member must catch up
-    // from a snapshot.
-    await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(700);
-    const { acknowledged } = await writer.end();
-    oldLeader.start();
-    await waitForServingMembers(oldLeader);
-    await write(oldLeader, '/after-sync', '');
-    const archive = join(ensemble.directory, 'zk.tar');
-    const refused = await oldLeader.run(['backup', '--to', archive, '--since', since]);
-    expect([refused.exitCode, refused.stderr]).toEqual([69, expect.stringContaining('SNAP sync')]);
-    await runMemberCommand(other, 'backup', '--to', archive, '--since', since);
+  it.runIf(takesSnapshotAtStart())(
+    '`backup --since` is refused on a member whose transaction logs have a gap because it caught up from a snapshot',
+    async () => {
+      // With the extension, the member would catch up from the leader's log.
+      const ensemble = await startMembers({
+        size: 3,
+        launch: createEntrypointLaunch({ ZK_EXTENSION: 'false' }),
+      });
+      onTestFinished(() => ensemble.close());
+      const oldLeader = await ensemble.leader();
+      const others = ensemble.members.filter((member) => member !== oldLeader);
+      const [other] = others as [LocalMember];
+      await write(oldLeader, '/written', '');
+      const since = new Date().toISOString();
+      await stop(oldLeader);
+      await waitForServingMembers(...others);
+      const writer = new Writer(others, '/written', { pauseMs: 0 });
+      // Write more than the 500 transactions that the leader keeps in memory, so that the stopped member must catch up
+      // from a snapshot.
+      await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(700);
+      const { acknowledged } = await writer.end();
+      oldLeader.start();
+      await waitForServingMembers(oldLeader);
+      await write(oldLeader, '/after-sync', '');
+      const archive = join(ensemble.directory, 'zk.tar');
+      const refused = await oldLeader.run(['backup', '--to', archive, '--since', since]);
+      expect([refused.exitCode, refused.stderr]).toEqual([69, expect.stringContaining('SNAP sync')]);
+      await runMemberCommand(other, 'backup', '--to', archive, '--since', since);
 
-    await runMemberCommand(oldLeader, 'backup', '--to', archive);
-    await putMembersOnHold(...ensemble.members);
-    const tooEarly = await other.run(['restore', archive, '--at', since]);
-    expect([tooEarly.exitCode, tooEarly.stderr]).toEqual([69, expect.stringContaining('begins at')]);
-    await runMemberCommand(other, 'restore', archive);
-    for (const member of ensemble.members)
-      if (member !== other) await runMemberCommand(member, 'restore', '--join');
-    for (const member of ensemble.members) await runMemberCommand(member, 'release');
-    await waitForServingMembers(...ensemble.members);
-    expect(await findMissingWrites(oldLeader, '/written', acknowledged)).toEqual([]);
-  });
+      await runMemberCommand(oldLeader, 'backup', '--to', archive);
+      await putMembersOnHold(...ensemble.members);
+      const tooEarly = await other.run(['restore', archive, '--at', since]);
+      expect([tooEarly.exitCode, tooEarly.stderr]).toEqual([69, expect.stringContaining('begins at')]);
+      await runMemberCommand(other, 'restore', archive);
+      for (const member of ensemble.members)
+        if (member !== other) await runMemberCommand(member, 'restore', '--join');
+      for (const member of ensemble.members) await runMemberCommand(member, 'release');
+      await waitForServingMembers(...ensemble.members);
+      expect(await findMissingWrites(oldLeader, '/written', acknowledged)).toEqual([]);
+    },
+  );
 
   it('`restore --join`, which discards the data of a member, is refused until a member is restored, and on the last member that has data', async () => {
     const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
@@ -215,7 +224,7 @@ describe.each(['gz', 'snappy'])('a server with compressed snapshots (method: %s)
   // Debian's ZooKeeper needs native libraries for snappy.
   const libraries = method === 'snappy' ? fetchToolOrSkip('snappy') : undefined;
 
-  it.skipIf(libraries === '')(
+  it.runIf(libraries !== '' && hasFeature(getTestZooKeeperVersion(), 'readsPackedSnapshots'))(
     'a server with a large znode can be backed up, and reports that jute.maxbuffer is too small if it restarts with the default limit',
     async () => {
       const config = {

@@ -9,7 +9,12 @@ import {
   openMemberSession,
   stop,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
+import {
+  createEntrypointLaunch,
+  startMembers,
+  supportsDynamicMembership,
+  waitForServingMembers,
+} from '../../support/real-members.ts';
 
 /** Overwrites one znode `count` times. Returns the number of writes that were acknowledged before the first failure. */
 async function overwrite(member: LocalMember, count: number, value: string): Promise<number> {
@@ -22,13 +27,16 @@ async function overwrite(member: LocalMember, count: number, value: string): Pro
 }
 
 describe('the default settings of zk-entrypoint', () => {
-  it('a leader keeps accepting large writes even when their total size exceeds its heap', async () => {
-    // Use dynamic membership so that the single member runs as a leader, which keeps recent transactions in memory.
-    const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic', ZK_HEAP_SIZE: '1024m' });
-    const ensemble = await startMembers({ size: 1, launch });
-    onTestFinished(() => ensemble.close());
-    expect(await overwrite(ensemble.members[0], 1_200, 'x'.repeat(600_000))).toBe(1_200);
-  });
+  it.runIf(supportsDynamicMembership())(
+    'a leader keeps accepting large writes even when their total size exceeds its heap',
+    async () => {
+      // Use dynamic membership so that the single member runs as a leader, which keeps recent transactions in memory.
+      const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic', ZK_HEAP_SIZE: '1024m' });
+      const ensemble = await startMembers({ size: 1, launch });
+      onTestFinished(() => ensemble.close());
+      expect(await overwrite(ensemble.members[0], 1_200, 'x'.repeat(600_000))).toBe(1_200);
+    },
+  );
 
   it('a JVM with a large heap asks the kernel for huge pages exactly if the kernel is in madvise mode', async () => {
     const modeFile = '/sys/kernel/mm/transparent_hugepage/enabled';

@@ -18,6 +18,7 @@ import {
   createEntrypointLaunch,
   restartMemberAndWait,
   startMembers,
+  takesSnapshotAtStart,
   waitForMemberLog,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -65,45 +66,48 @@ async function expectToWaitForOperator(member: LocalMember): Promise<void> {
   expect(member.jvmPid()).toBeUndefined();
 }
 
-it('a survivor waits after the other members have begun a new history, and its data can be restored', async () => {
-  const members = await startWithOldData();
-  const [survivor, second, third] = members;
-  const oldHistory = await waitForHistory(...members);
-  expect(oldHistory.origin).toBe('empty');
-  await stop(second, third, survivor);
-  await beginNewHistory(second, third);
-  expect((await waitForHistory(second, third)).id).not.toBe(oldHistory.id);
+it.runIf(takesSnapshotAtStart())(
+  'a survivor waits after the other members have begun a new history, and its data can be restored',
+  async () => {
+    const members = await startWithOldData();
+    const [survivor, second, third] = members;
+    const oldHistory = await waitForHistory(...members);
+    expect(oldHistory.origin).toBe('empty');
+    await stop(second, third, survivor);
+    await beginNewHistory(second, third);
+    expect((await waitForHistory(second, third)).id).not.toBe(oldHistory.id);
 
-  expect(await survivor.run(['check'])).toMatchObject({
-    exitCode: 78,
-    stdout: expect.stringMatching(/would\s+wait/),
-  });
-  survivor.start();
-  await expectToWaitForOperator(survivor);
-  expect(await second.run(['status'])).toMatchObject({ exitCode: 1 });
+    expect(await survivor.run(['check'])).toMatchObject({
+      exitCode: 78,
+      stdout: expect.stringMatching(/would\s+wait/),
+    });
+    survivor.start();
+    await expectToWaitForOperator(survivor);
+    expect(await second.run(['status'])).toMatchObject({ exitCode: 1 });
 
-  // After a power failure, the survivor must not win the election with one of the others, and must not block them.
-  await cutPower(...members);
-  survivor.start();
-  await expect.poll(() => survivor.querySrvr()).toMatchObject({ cause: 'no-quorum' });
-  second.start();
-  await expectToWaitForOperator(second);
-  third.start();
-  await expectToWaitForOperator(survivor);
-  await waitForServingMembers(second, third);
-  expect(await read(third, '/new')).toBe('kept');
+    // After a power failure, the survivor must not win the election with one of the others, and must not block them.
+    await cutPower(...members);
+    survivor.start();
+    await expect.poll(() => survivor.querySrvr()).toMatchObject({ cause: 'no-quorum' });
+    second.start();
+    await expectToWaitForOperator(second);
+    third.start();
+    await expectToWaitForOperator(survivor);
+    await waitForServingMembers(second, third);
+    expect(await read(third, '/new')).toBe('kept');
 
-  const archive = join(survivor.directory, 'survivor.tar');
-  await runMemberCommand(survivor, 'backup', '--to', archive);
-  expect(readFileSync(archive, 'latin1')).toContain(oldHistory.id);
-  await putMembersOnHold(...members);
-  await runMemberCommand(survivor, 'restore', archive);
-  for (const member of [second, third]) await runMemberCommand(member, 'restore', '--join');
-  for (const member of members) await runMemberCommand(member, 'release');
-  await waitForServingMembers(...members);
-  for (const member of members) expect(await read(member, '/old')).toBe('kept');
-  expect((await waitForHistory(...members)).origin).toBe('restore');
-});
+    const archive = join(survivor.directory, 'survivor.tar');
+    await runMemberCommand(survivor, 'backup', '--to', archive);
+    expect(readFileSync(archive, 'latin1')).toContain(oldHistory.id);
+    await putMembersOnHold(...members);
+    await runMemberCommand(survivor, 'restore', archive);
+    for (const member of [second, third]) await runMemberCommand(member, 'restore', '--join');
+    for (const member of members) await runMemberCommand(member, 'release');
+    await waitForServingMembers(...members);
+    for (const member of members) expect(await read(member, '/old')).toBe('kept');
+    expect((await waitForHistory(...members)).origin).toBe('restore');
+  },
+);
 
 it('a survivor that kept running is stopped when it finds another history, and its data can be discarded', async () => {
   const members = await startWithOldData();
@@ -125,25 +129,28 @@ it('a survivor that kept running is stopped when it finds another history, and i
   await waitForHistory(...members);
 });
 
-it('a running member that is left out of a restore gets its identity with its data, and restarts', async () => {
-  const members = await startWithOldData();
-  const [first, second, absent] = members;
-  await waitForHistory(...members);
-  const archive = join(first.directory, 'backup.tar');
-  await runMemberCommand(first, 'backup', '--to', archive);
-  for (const { pid } of absent.processes()) sendSignal(pid, 'SIGSTOP');
-  await putMembersOnHold(first, second);
-  await runMemberCommand(first, 'restore', archive, '--without', absent.host);
-  await runMemberCommand(second, 'restore', '--join');
-  for (const member of [first, second]) await runMemberCommand(member, 'release');
-  await runMemberCommand(second, 'consent', await waitForToken(second), '--allow-empty-majority');
-  await waitForServingMembers(first, second);
-  await write(first, '/new', 'kept');
-  for (const { pid } of absent.processes()) sendSignal(pid, 'SIGCONT');
-  await expect.poll(() => readMemberStateFile(absent).history.origin).toBe('restore');
-  await restartMemberAndWait(absent);
-  expect(await read(absent, '/new')).toBe('kept');
-});
+it.runIf(takesSnapshotAtStart())(
+  'a running member that is left out of a restore gets its identity with its data, and restarts',
+  async () => {
+    const members = await startWithOldData();
+    const [first, second, absent] = members;
+    await waitForHistory(...members);
+    const archive = join(first.directory, 'backup.tar');
+    await runMemberCommand(first, 'backup', '--to', archive);
+    for (const { pid } of absent.processes()) sendSignal(pid, 'SIGSTOP');
+    await putMembersOnHold(first, second);
+    await runMemberCommand(first, 'restore', archive, '--without', absent.host);
+    await runMemberCommand(second, 'restore', '--join');
+    for (const member of [first, second]) await runMemberCommand(member, 'release');
+    await runMemberCommand(second, 'consent', await waitForToken(second), '--allow-empty-majority');
+    await waitForServingMembers(first, second);
+    await write(first, '/new', 'kept');
+    for (const { pid } of absent.processes()) sendSignal(pid, 'SIGCONT');
+    await expect.poll(() => readMemberStateFile(absent).history.origin).toBe('restore');
+    await restartMemberAndWait(absent);
+    expect(await read(absent, '/new')).toBe('kept');
+  },
+);
 
 it('a survivor whose volume has no identity waits too', async () => {
   const members = await startWithOldData();
@@ -177,8 +184,9 @@ it('volumes get an identity during a rolling upgrade, and keep it through a roll
   for (const member of members) expect(await read(member, '/old')).toBe('kept');
 });
 
-it('a slow peer or server is not taken for an absent one', async () => {
-  const members = await startWithOldData();
+it.runIf(takesSnapshotAtStart())('a slow peer or server is not taken for an absent one', async () => {
+  // The pauses in this test must be shorter than syncLimit, which is otherwise 2.5 s.
+  const members = await startWithOldData(createEntrypointLaunch({ ZK_SYNC_LIMIT: '60' }));
   const [first, second, third] = members;
   await stop(first);
   for (const peer of [second, third]) peer.kill('SIGSTOP');

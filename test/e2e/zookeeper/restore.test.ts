@@ -18,6 +18,7 @@ import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
   startMembers,
+  supportsDynamicMembership,
   waitForMemberLog,
   waitForServingMembers,
 } from '../../support/real-members.ts';
@@ -27,7 +28,7 @@ const readAll = (members: readonly LocalMember[], path: string) =>
   Promise.all(members.map((member) => read(member, path)));
 const isStaged = ({ directory }: LocalMember) => existsSync(join(directory, 'data/zk-entrypoint.restore'));
 
-describe('`kubectl zk restore`', () => {
+describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
   const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
   let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
   let kubectlZk: ReturnType<typeof createKubectlZk>;

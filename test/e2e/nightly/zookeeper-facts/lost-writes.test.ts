@@ -18,6 +18,7 @@ import {
   createEntrypointLaunch,
   createPlainZooKeeperLaunch,
   getTestZooKeeperVersion,
+  takesSnapshotAtStart,
   waitForMemberLog,
   waitForServingMembers,
 } from '../../../support/real-members.ts';
@@ -132,32 +133,35 @@ describe('failures of plain ZooKeeper that the safety checks of zk-entrypoint pr
     expect(split).toEqual(['zk-0', 'zk-1', 'zk-2']);
   });
 
-  it('an acknowledged write is lost when two servers use the same volume (prevented by ZK-VOLUME-031)', async () => {
-    const { members, memberAddresses } = await startPlainEnsemble(2, 1);
-    const [first, second] = members;
-    const launch = createPlainZooKeeperLaunch();
-    second.start({
-      launch: (spec) =>
-        launch({
-          ...spec,
-          id: 1,
-          directory: first.directory,
-          memberAddresses: [{ ...spec.memberAddresses[1], id: 1 }] as never,
-        }),
-    });
-    await waitForServingMembers(second);
-    for (const name of ['a', 'b', 'c', 'd']) await write(first, `/first-${name}`, 'x');
-    // Restart the first server so that it writes a snapshot. That snapshot has a higher zxid than the second server's
-    // next write, so recovery will skip that write.
-    await stop(first);
-    first.start({ memberAddresses: memberAddresses.slice(0, 1) });
-    await waitForServingMembers(first);
-    await write(second, '/second', 'x');
-    await stop(first, second);
-    first.start({ memberAddresses: memberAddresses.slice(0, 1) });
-    await waitForServingMembers(first);
-    expect(await read(first, '/second')).toBe(LOST);
-  });
+  it.runIf(takesSnapshotAtStart())(
+    'an acknowledged write is lost when two servers use the same volume (prevented by ZK-VOLUME-031)',
+    async () => {
+      const { members, memberAddresses } = await startPlainEnsemble(2, 1);
+      const [first, second] = members;
+      const launch = createPlainZooKeeperLaunch();
+      second.start({
+        launch: (spec) =>
+          launch({
+            ...spec,
+            id: 1,
+            directory: first.directory,
+            memberAddresses: [{ ...spec.memberAddresses[1], id: 1 }] as never,
+          }),
+      });
+      await waitForServingMembers(second);
+      for (const name of ['a', 'b', 'c', 'd']) await write(first, `/first-${name}`, 'x');
+      // Restart the first server so that it writes a snapshot. That snapshot has a higher zxid than the second server's
+      // next write, so recovery will skip that write.
+      await stop(first);
+      first.start({ memberAddresses: memberAddresses.slice(0, 1) });
+      await waitForServingMembers(first);
+      await write(second, '/second', 'x');
+      await stop(first, second);
+      first.start({ memberAddresses: memberAddresses.slice(0, 1) });
+      await waitForServingMembers(first);
+      expect(await read(first, '/second')).toBe(LOST);
+    },
+  );
 
   // This test needs ZooKeeper 3.6 or later. With older versions, a member never creates an empty database while another
   // member has data.
