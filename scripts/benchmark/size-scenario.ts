@@ -63,8 +63,7 @@ const WRITES_PER_SECOND = 200;
 /** About the time that Kubernetes takes to replace a pod. */
 const DOWNTIME_MS = 3_000;
 const SETTLE_MS = 10_000;
-/** Throughput more than doubles over this many writes, while the JIT compiler optimizes the server. */
-const WARM_UP_WRITES = 200_000;
+const WARM_UP_MS = 5_000;
 /** A whole minute, so that the samples include each periodic task of the supervisor. */
 const LATENCY_SAMPLES = { count: 12, durationMs: 5_000 };
 const THROUGHPUT_SAMPLES = { count: 5, durationMs: 3_000 };
@@ -146,7 +145,7 @@ export async function runScenario(
     record('emptyMemberTransfers', emptyMember.transfers);
 
     const measureWrites = (durationMs: number) => measureThroughput(members, durationMs);
-    for (let written = 0; written < WARM_UP_WRITES; ) written += 2 * (await measureWrites(2_000));
+    await measureWrites(WARM_UP_MS);
     for (const perSecond of await sampleBetweenSnapshots(members, THROUGHPUT_SAMPLES, measureWrites))
       record('throughput', perSecond);
     // Latency is measured after the full load. In a JVM's first minute, it mostly shows how busy the JIT compiler is.
