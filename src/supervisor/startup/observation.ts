@@ -12,7 +12,7 @@ import { type Peer, verifyPeerIdentity } from '../../quorum/peer.ts';
 import { getEnsembleForStartMode } from '../../quorum/reconfig/decide-start-mode.ts';
 import { isVoterSetUnchanged, type VoterChangeInput } from '../../quorum/startup/static-list-change.ts';
 import { classifyVolumeData } from '../../storage/data-files.ts';
-import { parseCurrentEpoch } from '../../storage/epochs.ts';
+import { findHighestEpoch, parseCurrentEpoch } from '../../storage/epochs.ts';
 import { readVolumeContents } from '../../storage/io/inspect-volume.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
 import { readReach } from '../../storage/reach.ts';
@@ -25,6 +25,7 @@ import {
   type StateFileReadResult,
   type VolumeHistory,
 } from '../../storage/state-file.ts';
+import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 
 /** The identity of the local member, and the server list that it starts with. */
 export interface MemberDescription {
@@ -160,18 +161,28 @@ export function buildVolumeState(
 ): VolumeState {
   const stateData = stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
   const directories = contents.listing;
-  const epoch = parseCurrentEpoch(contents.epochs);
+  const currentEpoch = parseCurrentEpoch(contents.epochs);
   // If an ensemble member has no transaction logs and only unreadable snapshots, its volume counts as empty. Otherwise
   // the member would vote as if it had the data.
   const hasLostData =
     member.peers.length > 0 &&
     directories.log.logs.length === 0 &&
     hasOnlyDiscardableSnapshots(contents, member.config.distribution.version);
-  const dataStateInFiles = hasLostData ? 'empty' : classifyVolumeData(directories, epoch);
+  const dataStateInFiles = hasLostData ? 'empty' : classifyVolumeData(directories, currentEpoch);
   // An empty volume counts as intact if the state file shows that no transaction was ever written, because there was no
   // data to lose.
   const data = dataStateInFiles === 'empty' && stateData?.isUnwritten === true ? 'served' : dataStateInFiles;
+  const epoch = Math.min(currentEpoch, findProvenEpoch(contents, stateData));
   return { contents, stateFileResult, stateData, stateFileText: text, membership, data, epoch };
+}
+
+/**
+ * Returns the highest epoch that the files or the state file confirm. A currentEpoch above it is corrupt, and would make
+ * this member appear to have newer data than its peers.
+ */
+function findProvenEpoch({ epochs, listing }: VolumeContents, stateData: StateFileData | undefined): number {
+  const reachedEpochs = readReach(stateData).zxids.map((zxid) => Number(epochOfZxid(zxid)));
+  return Math.max(findHighestEpoch(epochs, listing), stateData?.begun?.epoch ?? 0, ...reachedEpochs);
 }
 
 /**

@@ -152,6 +152,18 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))('a member wi
     expect(existsSync(quarantinePath(third))).toBe(true);
   });
 
+  it('a member whose currentEpoch is corrupted to a higher number is repaired, and not taken for the only one with new data', async () => {
+    const [, , third] = ensemble.members;
+    await stop(third);
+    await waitForServingMembers(...ensemble.members.slice(0, 2));
+    writeFileSync(join(versionDirPath(third, 'data'), 'currentEpoch'), '500');
+    third.start();
+    expect((await third.waitForExit()).status).not.toBe(0);
+    third.start();
+    await waitForServingMembers(third);
+    expect(await read(third, '/early')).toBe('kept');
+  });
+
   it('a member syncs again if it was killed after it saved a snapshot from the leader but before it updated currentEpoch', async () => {
     const [first, second, third] = ensemble.members;
     await stop(third);

@@ -25,6 +25,7 @@ export const DATA_FILES = ['snapshot.100000001', 'log.100000002'];
 
 interface VolumeOptions {
   readonly fileNames?: readonly string[];
+  readonly epochFiles?: { readonly acceptedEpoch: string; readonly currentEpoch: string };
   readonly record?: Partial<StateFileData> | undefined;
   readonly committed?: CommittedConfiguration | undefined;
 }
@@ -32,10 +33,15 @@ interface VolumeOptions {
 /** Creates the state of a volume that has its snapshots and transaction logs in one directory. */
 export function createVolume(
   member: MemberDescription,
-  { fileNames = DATA_FILES, record, committed }: VolumeOptions = {},
+  { fileNames = DATA_FILES, epochFiles, record, committed }: VolumeOptions = {},
 ): VolumeState {
   const directory = parseDataDirListing('/data/version-2', fileNames);
-  const epochs = { acceptedEpoch: undefined, currentEpoch: undefined, currentEpochTmp: undefined };
+  const epochs = {
+    acceptedEpoch: undefined,
+    currentEpoch: undefined,
+    currentEpochTmp: undefined,
+    ...epochFiles,
+  };
   const contents = {
     listing: { data: directory, log: directory },
     accessError: undefined,

@@ -23,3 +23,16 @@ it('if the address of a peer leads back to the member itself, the message sugges
   ]);
   expect(getValidatedPeers(observation)[0]?.noStatusReason).toMatch(/itself.*ZK_MYID/);
 });
+
+it.each([
+  ['acceptedEpoch', '5', {}, 5],
+  ['nothing', '1', {}, 1],
+  ['the recorded reach', '1', { reached: { zxids: ['500000007'], consents: 0 } }, 5],
+  ['the previous start', '1', { begun: { voters: [1, 2, 3], epoch: 5 } }, 5],
+])(
+  'a currentEpoch above that of the data files counts only if it is confirmed (by: %s)',
+  async (_, acceptedEpoch, record, expected) => {
+    const epochFiles = { acceptedEpoch, currentEpoch: '5' };
+    expect(createVolume(await createMember(), { epochFiles, record }).epoch).toBe(expected);
+  },
+);
