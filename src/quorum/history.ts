@@ -169,8 +169,12 @@ export function isUnrelatedHistory(history: History | undefined, newest: History
   return history.id !== newest.id && !isReplacedByRestore(history, newest);
 }
 
+/** A server in a quorum has data, although its supervisor may report an empty volume for up to a second longer. */
 function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {
-  return peers.filter(({ member, status }) => voters.includes(member.id) && status?.volume === 'data');
+  return peers.filter(
+    ({ member, status, mode }) =>
+      voters.includes(member.id) && (status?.volume === 'data' || (status !== undefined && isInQuorum(mode))),
+  );
 }
 
 function isHeldByMajority({ id }: History, input: HistoryInput): boolean {

@@ -53,6 +53,15 @@ describe('whether a member with data waits for another history', () => {
       confirmed('a'),
       [peer(2, proposed('b'), 'leader'), peer(3, proposed('b'), 'follower')],
     ],
+    [
+      'they serve it, but still report empty volumes',
+      true,
+      confirmed('a'),
+      [
+        peer(2, { ...proposed('b'), volume: 'empty' }, 'leader'),
+        peer(3, { ...proposed('b'), volume: 'empty' }, 'follower'),
+      ],
+    ],
     ['it could form a quorum with one of them', true, confirmed('a'), [waitingPeer(2, confirmed('b'))]],
     [
       'a running survivor could win the election',
