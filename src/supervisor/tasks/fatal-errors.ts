@@ -22,8 +22,8 @@ const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
 const OUT_OF_SPACE_PATTERN = /No space left on device|Disk quota exceeded|File too large/;
 
 /**
- * Matches an exception during the sync from the leader (Learner.syncWithLeader), unless a retry can succeed. That is so
- * after a lost connection, and after a NullPointerException, which concurrent writes can cause (ZOOKEEPER-4394).
+ * Matches an exception during the sync from the leader (Learner.syncWithLeader), except for temporary ones: a lost
+ * connection, or a NullPointerException, which concurrent writes can cause (ZOOKEEPER-4394).
  */
 const LEADER_SYNC_FAILURE_PATTERN =
   /^(?!Caused by|java\.net\.|java\.io\.EOF|javax\.net\.|java\.lang\.NullPointer)(\S.*)\n(?:\t.*\n)*?\t.*syncWithLeader/m;
