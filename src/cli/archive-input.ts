@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { InvalidArchiveError } from '../backup/archive.ts';
 import type { RestoreInput } from '../backup/io/foreign-data.ts';
+import { waitForReplacement } from '../backup/io/request-replacement.ts';
 import { readFileChunks, withRestoreInput } from '../backup/io/restore-input.ts';
 import { formatTime, type VerifiedArchive } from '../backup/io/verify.ts';
 import type { LocalMember } from '../backup/local-member.ts';
@@ -104,9 +105,13 @@ export async function* showProgress(
  * Loads the configuration and the stored state of the member in this container. If the command runs as root,
  * it switches to ZooKeeper's user, because the restored files must belong to that user.
  */
-export async function loadLocalMember(flags: ConfigFlags): Promise<LocalMember> {
+export async function loadLocalMember(
+  flags: ConfigFlags,
+  { waitsForReplacement = false } = {},
+): Promise<LocalMember> {
   const { resolution } = await loadLocalConfig(flags, DROP_PRIVILEGES);
   const config = requireValidConfig(resolution, 'valid');
+  if (waitsForReplacement) await waitForReplacement(config.settings);
   return describeLocalMember(readInitialObservation(config, '').observation, config, resolution);
 }
 

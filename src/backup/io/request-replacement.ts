@@ -53,19 +53,17 @@ export async function requestReplacement(
 }
 
 /**
- * Waits until a committed replacement is complete. Returns false at once if there is none.
+ * Waits until a committed replacement is complete, if there is one.
  * @throws CliError, WriteFailure
  */
-export async function waitForReplacement(directories: DataDirs): Promise<boolean> {
+export async function waitForReplacement(directories: DataDirs): Promise<void> {
   const isPending = () => existsSync(join(directories.dataDir, RESTORE_COMMIT_FILE));
-  if (!isPending()) return false;
   const deadlineMs = monotonicMs() + REPLACEMENT_TIMEOUT_MS;
   while (isPending() && monotonicMs() < deadlineMs) {
     await sleep(POLL_INTERVAL_MS);
     await runIfUnlocked(directories, (volume) => isPending() && recoverReplacement(volume));
   }
   assertNoReplacementPending(directories);
-  return true;
 }
 
 export function createVolumeInUseError(): CliError {

@@ -9,7 +9,7 @@ import { describeCancellation, describeRestore, type PlanDescription } from '../
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { inspectQuarantines, openQuarantine } from '../../backup/io/quarantine.ts';
 import { assertNoReplacementPending, createStagedDataGoneError } from '../../backup/io/replace-data.ts';
-import { requestReplacement, waitForReplacement } from '../../backup/io/request-replacement.ts';
+import { requestReplacement } from '../../backup/io/request-replacement.ts';
 import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
 import { assertNoRestoreProblems, lockStaging, stageMember } from '../../backup/io/stage-member.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
@@ -80,10 +80,11 @@ const STEPS = {
 } satisfies Record<string, StepHandler>;
 
 export async function restoreStep(step: keyof typeof STEPS, flags: StepFlags): Promise<number> {
-  let localMember = await loadLocalMember({});
   // These steps depend on which data the member has, and an interrupted restore may be replacing it right now.
-  if ((step === 'report' || step === 'switch') && (await waitForReplacement(localMember.config.settings)))
-    localMember = await loadLocalMember({});
+  const localMember = await loadLocalMember(
+    {},
+    { waitsForReplacement: step === 'report' || step === 'switch' },
+  );
   await STEPS[step](localMember, flags);
   return 0;
 }

@@ -2,7 +2,9 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { encodeSnapshot } from '../../support/data-files.ts';
 import { createTempDirectory, LAUNCHER_PATH } from '../../support/run-program.ts';
+import { createStoppedMember } from '../../support/stopped-member.ts';
 import { type Container, isRunning, startContainer } from '../../support/supervised-process.ts';
 import {
   buildMemberEnv,
@@ -81,6 +83,19 @@ it('a SIGTERM that arrives just before the supervisor restarts in place is not l
   void member.run('restore', '--join');
   await member.waitForOutput(/aborting startup/);
   await expect.poll(() => isRunning(member.pid)).toBe(false);
+});
+
+it('a report describes the restored data if the supervisor finishes the replacement while the command starts', async () => {
+  const member = await createStoppedMember({ 'snapshot.0': encodeSnapshot([]) });
+  const restore = { epoch: 1_000, hasServed: false, isConfirmed: false };
+  const stateFile = buildStateFile({ restored: 1_000, restoreId: 'archive', restore });
+  const { program } = preload(`const fs = require('node:fs'), { existsSync } = fs;
+    fs.existsSync = (path) => {
+      if (String(path).endsWith('decided.json')) fs.writeFileSync('data/zk-entrypoint.json', ${JSON.stringify(stateFile)});
+      return existsSync(path);
+    };`);
+  const { stdout } = await member.shell(`${program.join(' ')} restore-step report`);
+  expect(stdout).toMatch(/^unserved /m);
 });
 
 const history = (id: string) => ({ id: id.repeat(16), origin: 'empty', since: '2026-01-02T03:04:05.678Z' });
