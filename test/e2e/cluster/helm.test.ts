@@ -32,8 +32,8 @@ it('the data survives when the Helm chart is installed with the commands in its 
   await ensemble.waitUntilHealthy();
   expect(await heapOfEachMember(ensemble)).toEqual(defaultHeaps);
 
-  await namespace.helm('uninstall', 'zk', '--wait', '--cascade=foreground');
-  // Helm can return before the garbage collector has removed the StatefulSet.
+  // With --wait, Helm 4.1 can return too early or report a deleted resource as existing (helm/helm#31651, #31766).
+  await namespace.helm('uninstall', 'zk', '--cascade=foreground');
   await expect
     .poll(() => namespace.kubectl('get', 'statefulsets,services,poddisruptionbudgets', '--output=name'))
     .toBe('');
