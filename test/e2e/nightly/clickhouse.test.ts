@@ -31,8 +31,8 @@ async function startReplica(
   workDir: string,
   zooKeepers: readonly LocalMember[],
 ): Promise<Query> {
-  const { ports, release } = await reservePortBlock(2);
-  const [httpPort, interserverPort] = ports;
+  const { ports, release } = await reservePortBlock(3);
+  const [httpPort, tcpPort, interserverPort] = ports;
   const nodes = zooKeepers.map(({ host, port }) => `<node><host>${host}</host><port>${port}</port></node>`);
   const config = join(workDir, `${name}.xml`);
   writeFileSync(
@@ -41,6 +41,7 @@ async function startReplica(
       <logger><level>warning</level><log>${workDir}/${name}.log</log></logger>
       <listen_host>127.0.0.1</listen_host>
       <http_port>${httpPort}</http_port>
+      <tcp_port>${tcpPort}</tcp_port>
       <interserver_http_host>127.0.0.1</interserver_http_host>
       <interserver_http_port>${interserverPort}</interserver_http_port>
       <path>${workDir}/${name}/</path>
@@ -73,6 +74,7 @@ async function startReplica(
   await query(
     `CREATE TABLE events (id UInt32) ENGINE = ReplicatedMergeTree('/clickhouse/events', '${name}') ORDER BY id`,
   );
+  await expect.poll(() => query('SELECT active_replicas = total_replicas FROM system.replicas')).toBe('1');
   return query;
 }
 
