@@ -24,11 +24,6 @@ export const RESYNC_OR_RESTORE_REMEDY =
 /** The message that ZooKeeper logs when it cannot read any snapshot (FileSnap.deserialize). */
 export const NO_VALID_SNAPSHOT_MESSAGE = 'Not able to find valid snapshots';
 
-/** Builds the remedy for an outdated epoch file. `correction` says which number to write into which file. */
-function formatEpochRemedy(correction: string): string {
-  return `restore the volume from a backup; alternatively, if you are sure that the data belongs to this member, ${correction}`;
-}
-
 interface LoadErrorPattern {
   readonly pattern: RegExp;
   readonly code: FindingCode;
@@ -65,16 +60,15 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: ([, zxid = '']) =>
-      formatEpochRemedy(
-        `write ${epochOfZxid(BigInt(zxid))} into currentEpoch, and into acceptedEpoch only if that is lower`,
-      ),
+      `restore the volume from a backup; alternatively, if you are sure that the data belongs to this member, write ${epochOfZxid(BigInt(zxid))} into currentEpoch, and into acceptedEpoch only if that is lower`,
   },
+  // Either file may be the corrupt one. Copying a currentEpoch that is too high would let stale data win an election.
   {
-    pattern: /The accepted epoch, [\da-f]+ is less than the current epoch, ([\da-f]+)/,
+    pattern: /The accepted epoch, [\da-f]+ is less than the current epoch, [\da-f]+/,
     code: 'ZK-VOLUME-010',
     directory: 'data',
-    remedy: ([, currentEpochHex]) =>
-      formatEpochRemedy(`write ${BigInt(`0x${currentEpochHex}`)} into acceptedEpoch`),
+    remedy: () =>
+      `${RESYNC_OR_RESTORE_REMEDY} or write the epoch of its newest transaction into currentEpoch, and the highest acceptedEpoch of all members (at least that epoch) into acceptedEpoch`,
   },
   // The header of a transaction log is corrupt (FileTxnLog).
   { pattern: /Transaction log: .* has invalid magic number/, code: 'ZK-VOLUME-007', directory: 'log' },

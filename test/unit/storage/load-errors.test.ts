@@ -36,7 +36,7 @@ describe('diagnosing why ZooKeeper could not load its data', () => {
     ],
     [
       'java.io.IOException: The accepted epoch, ffffffffffffffff is less than the current epoch, 1c94876',
-      /010 .*write 29968502 into acceptedEpoch/,
+      /010 (?!.*29968502).*empty volume.*epoch of its newest transaction into currentEpoch/,
     ],
     [
       'java.io.IOException: Transaction log: /log/version-2/log.a has invalid magic number 0 != 1514884167',

@@ -167,12 +167,7 @@ const memberWithData: readonly DamageCase[] = [
     { acceptedEpoch: '1', currentEpoch: '1' },
     INVALID_EPOCH,
   ],
-  [
-    'acceptedEpoch is lower than currentEpoch',
-    { acceptedEpoch: '2' },
-    INVALID_EPOCH,
-    'write 3 into acceptedEpoch',
-  ],
+  ['acceptedEpoch is lower than currentEpoch', { acceptedEpoch: '2' }, INVALID_EPOCH, RESYNC_REMEDY],
   ['acceptedEpoch is higher than currentEpoch', { acceptedEpoch: '9' }],
   ['both epochs are higher than the epoch of the logs', { acceptedEpoch: '9', currentEpoch: '9' }],
   [
