@@ -180,7 +180,10 @@ export function buildVolumeState(
  * Returns the highest epoch that the files or the state file confirm. A currentEpoch above it is corrupt, and would make
  * this member appear to have newer data than its peers.
  */
-function findProvenEpoch({ epochs, listing }: VolumeContents, stateData: StateFileData | undefined): number {
+export function findProvenEpoch(
+  { epochs, listing }: VolumeContents,
+  stateData: StateFileData | undefined,
+): number {
   const reachedEpochs = readReach(stateData).zxids.map((zxid) => Number(epochOfZxid(zxid)));
   return Math.max(findHighestEpoch(epochs, listing), stateData?.begun?.epoch ?? 0, ...reachedEpochs);
 }

@@ -2,13 +2,12 @@ import { existsSync } from 'node:fs';
 import type { Settings } from '../../../config/settings/table.ts';
 import { createFinding, type Finding, formatProblem } from '../../../findings/finding.ts';
 import { decideRepair, type RepairDecision } from '../../../quorum/startup/repair.ts';
-import { findHighestEpoch } from '../../../storage/epochs.ts';
 import { listQuarantineTimes, quarantineData } from '../../../storage/io/marker-files.ts';
 import type { LockedVolume } from '../../../storage/io/volume-lock.ts';
 import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import { formatFeatureVersions, hasFeature } from '../../../zookeeper/features.ts';
 import { checkVolume } from '../checks.ts';
-import { getValidatedPeers, type Observation, readVolumeState } from '../observation.ts';
+import { findProvenEpoch, getValidatedPeers, type Observation, readVolumeState } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 
@@ -126,7 +125,7 @@ function evaluateRepair(observation: Observation): RepairDecision {
   const lastQuarantineMs = getLastQuarantineTime(settings);
   return decideRepair({
     self: { id: ensemble.myid, voters: member.voters },
-    epoch: Math.max(findHighestEpoch(contents.epochs, contents.listing), stateData?.begun?.epoch ?? 0),
+    epoch: findProvenEpoch(contents, stateData),
     isOwnVolume: stateData?.id === ensemble.myid,
     peers: getValidatedPeers(observation),
     msSinceLastRepair:
