@@ -144,6 +144,15 @@ it('a member that starts empty proposes an identity only if its empty database c
   expect(start(false)).toBeUndefined();
 });
 
+it('a proposal is dropped if a member with older data wins the election, although another follower still reports it', () => {
+  const input = asFirstOfThree(
+    proposed('b'),
+    peer(2, NONE, 'leader'),
+    peer(3, { ...proposed('b'), volume: 'empty' }, 'follower'),
+  );
+  expect(agreeOnHistory(input, false, () => named('new'))).toEqual(NONE);
+});
+
 it.each([
   ['a bootstrap', 3],
   ['a bootstrap', 5],
