@@ -67,11 +67,12 @@ export function agreeOnHistory(
   );
   const reports = servingPeers.flatMap(({ status }) => status ?? []);
   const leader = isLeader ? undefined : servingPeers.find(({ mode }) => mode === 'leader')?.status;
-  // A peer that still reports an empty volume may have received older data, which voids its proposal.
-  const settled = { ...input, peers: input.peers.filter(({ status }) => status?.volume === 'data') };
+  // Do not count a peer that still reports an empty volume. It may have synced older data, and will then drop its proposal.
+  const peersWithData = input.peers.filter(({ status }) => status?.volume === 'data');
+  const hasMajority = (history: History) => isHeldByMajority(history, { ...input, peers: peersWithData });
   const confirmed =
     (leader?.isHistoryConfirmed ? leader.history : undefined) ??
-    [...reports, own].find(({ history }) => history && isHeldByMajority(history, settled))?.history ??
+    [...reports, own].find(({ history }) => history && hasMajority(history))?.history ??
     reports.find(({ isHistoryConfirmed }) => isHistoryConfirmed)?.history;
   if (confirmed !== undefined) return { history: confirmed, isHistoryConfirmed: true };
   if (leader?.history !== undefined) return { history: leader.history, isHistoryConfirmed: false };
