@@ -61,22 +61,23 @@ const FAST_STARTUP_FLAGS = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
  * overrides environment variables.
  */
 export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {}): Launcher {
-  return createLauncher(resolveInRepository('bin/zk-entrypoint'), env);
+  return createLauncher(resolveInRepository('bin/zk-entrypoint'), getTestZooKeeperHome(), env);
 }
 
 /**
- * Returns a function that builds the command to start a member with zk-entrypoint from an earlier commit.
- * Throws if the git clone does not have that commit.
+ * Returns a function that builds the command to start a member with zk-entrypoint from an earlier commit, and
+ * with the Java extension of that commit. Throws if the git clone does not have that commit.
  */
 export function createEarlierEntrypointLaunch(
   commit: string,
   env: Readonly<Record<string, string>> = {},
 ): Launcher {
-  return createLauncher(runProjectScript('earlier-build', commit), env);
+  const zkHome = runProjectScript('earlier-build', '--home', getTestZooKeeperHome(), commit);
+  return createLauncher(runProjectScript('earlier-build', commit), zkHome, env);
 }
 
-function createLauncher(program: string, env: Readonly<Record<string, string>>): Launcher {
-  const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome(), program };
+function createLauncher(program: string, zkHome: string, env: Readonly<Record<string, string>>): Launcher {
+  const installation = { zkHome, javaHome: getTestJavaHome(), program };
   return createEntrypointLauncher(installation, { JVMFLAGS: FAST_STARTUP_FLAGS, ...env });
 }
 

@@ -10,16 +10,18 @@ import {
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { LATEST_RELEASE, listReleasesSince } from '../../support/releases.ts';
 
-const PREVIOUS_COMMIT = '9e4596ff';
+const RELEASES_WITH_BACKUP = listReleasesSince('9e4596ff');
 
-it.each(['static', 'dynamic'])(
-  `the current build restores archives written by ${PREVIOUS_COMMIT}, and that version can open the restored volumes (%s membership)`,
-  async (membership) => {
+it.each(
+  RELEASES_WITH_BACKUP.flatMap((commit) => ['static', 'dynamic'].map((membership) => [commit, membership])),
+)(
+  'the current build restores archives written by %s, and the latest release opens the restored volumes (%s membership)',
+  async (commit, membership) => {
     const env = { ZK_MEMBERSHIP: membership };
     const current = createEntrypointLaunch(env);
-    const previous = createEarlierEntrypointLaunch(PREVIOUS_COMMIT, env);
-    let launch = previous;
+    let launch = createEarlierEntrypointLaunch(commit, env);
     const ensemble = await startMembers({ size: 3, launch: (spec) => launch(spec) });
     onTestFinished(() => ensemble.close());
     const { members, directory } = ensemble;
@@ -60,7 +62,7 @@ it.each(['static', 'dynamic'])(
     await restore(plain);
     await expectValues('early', 'late', '(no-node)');
 
-    await restartWith(previous);
+    await restartWith(createEarlierEntrypointLaunch(LATEST_RELEASE, env));
     await expectValues('early', 'late', '(no-node)');
     await write(first, '/unsaved', 'again');
     await expectValues('early', 'late', 'again');

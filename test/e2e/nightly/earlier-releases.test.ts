@@ -12,6 +12,7 @@ import {
   getTestZooKeeperHome,
   startMembers,
 } from '../../support/real-members.ts';
+import { LATEST_RELEASE, listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
 
 const hasDynamicMembership = !getTestZooKeeperHome().includes('zookeeper-3.4');
 const DYNAMIC = { ZK_MEMBERSHIP: 'dynamic' };
@@ -39,22 +40,16 @@ async function forceFailover(ensemble: LocalEnsemble, writer: Writer): Promise<v
   await ensemble.waitUntilServing(SERVING_TIMEOUT);
 }
 
-/** A rollback must work to this release, but not further. */
-const PREVIOUS_RELEASE = '46140bbc';
+const RELEASES_WITH_DYNAMIC_MEMBERSHIP = listReleasesSince('081c2795');
 
 describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-entrypoint', () => {
-  it.each([
-    // Release d71d1b45 supports only a static server list, so it gets no dynamic membership setting.
-    ['d71d1b45', {}],
-    ['081c2795', DYNAMIC],
-    ['9e4596ff', DYNAMIC],
-    [PREVIOUS_RELEASE, DYNAMIC],
-  ])(
+  it.each(RELEASED_COMMITS)(
     'a rolling upgrade loses no write, even with rollbacks and leader failures partway through (earlier release: %s)',
-    async (commit, settings) => {
+    async (commit) => {
+      const settings = RELEASES_WITH_DYNAMIC_MEMBERSHIP.includes(commit) ? DYNAMIC : {};
       const earlier = createEarlierEntrypointLaunch(commit, settings);
       const current = createEntrypointLaunch(DYNAMIC);
-      const rolledBack = commit === PREVIOUS_RELEASE ? earlier : current;
+      const rolledBack = commit === LATEST_RELEASE ? earlier : current;
       const ensemble = await startMembers({ size: 3, launch: earlier });
       onTestFinished(() => ensemble.close());
       const { members } = ensemble;
@@ -84,7 +79,7 @@ describe.runIf(hasDynamicMembership)('compatibility with earlier releases of zk-
     },
   );
 
-  it.each([PREVIOUS_RELEASE])(
+  it.each([LATEST_RELEASE])(
     'an ensemble that the current build created keeps its data during a rolling downgrade (earlier release: %s)',
     async (commit) => {
       const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch(DYNAMIC) });
