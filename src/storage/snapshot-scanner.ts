@@ -1,6 +1,7 @@
 import { ByteWindow, toDataView } from '../util/byte-window.ts';
 import { makeZxid } from '../zookeeper/zxid.ts';
 import { Adler32, FILE_HEADER_BYTES } from './snapshot-header.ts';
+import { SLASH } from './transactions.ts';
 
 /** Describes the transactions and znodes that a complete snapshot contains. */
 export interface SnapshotSummary {
@@ -145,6 +146,11 @@ const TTL_ZNODE_PREFIX = 0xff_0000;
 const MAX_SESSIONS = 4_000_000;
 const MAX_PATH_BYTES = 16_777_216;
 /**
+ * A higher session count is believed only while each session has a positive timeout. After a corrupt count, that ends
+ * at the zeros of the first znodes.
+ */
+const MAX_UNCHECKED_SESSIONS = 65_536;
+/**
  * The zxids and the modification time of /zookeeper/config are ignored. Each server rewrites that znode
  * outside any transaction, with its own clock (ZKDatabase.initConfigInZKDatabase).
  */
@@ -240,6 +246,8 @@ class DataTreeParser {
         this.#sessions.add(view.getBigInt64(offset));
         this.#sessionsLeft -= 1;
         this.#selectPartAfterSession();
+        if (this.#sessionsLeft > MAX_UNCHECKED_SESSIONS && view.getInt32(offset + 8) <= 0)
+          this.#nextPart = 'done';
         return SESSION_ENTRY_BYTES;
       case 'acl-count':
         if (availableBytes < 4) return undefined;
@@ -289,11 +297,18 @@ class DataTreeParser {
     const pathBytes = readLength(view, offset);
     // A path of length 1 is "/", which marks the end of the data tree. The root znode itself is stored with
     // an empty path, and only once.
-    if (pathBytes === 1 || (pathBytes === 0 && this.#hasRootZnode) || pathBytes > MAX_PATH_BYTES) {
+    const isPath = pathBytes === 0 ? !this.#hasRootZnode : view.getUint8(offset + 4) === SLASH;
+    if (pathBytes === 1 || !isPath || pathBytes > MAX_PATH_BYTES) {
       this.#nextPart = 'done';
       return undefined;
     }
-    if (availableBytes < pathBytes + 8) return undefined;
+    if (availableBytes < pathBytes + 8) {
+      // A path cannot contain NUL (PathUtils.validatePath), whereas every Stat does.
+      const start = view.byteOffset + offset + 4;
+      if (new Uint8Array(view.buffer, start, Math.min(pathBytes, availableBytes - 4)).includes(0))
+        this.#nextPart = 'done';
+      return undefined;
+    }
     this.#hasRootZnode ||= pathBytes === 0;
     this.#isConfigZnode =
       pathBytes === CONFIG_ZNODE_PATH.length &&

@@ -1,7 +1,14 @@
 import { ByteWindow, toDataView } from '../util/byte-window.ts';
 import { MIB } from '../util/units.ts';
 import { Adler32, FILE_HEADER_BYTES } from './snapshot-header.ts';
-import { OpCode, readTxnHeader, TIME_OFFSET, TXN_HEADER_BYTES, ZXID_OFFSET } from './transactions.ts';
+import {
+  mayHaveLength,
+  OpCode,
+  readTxnHeader,
+  TIME_OFFSET,
+  TXN_HEADER_BYTES,
+  ZXID_OFFSET,
+} from './transactions.ts';
 
 /** One transaction in a transaction log (FileTxnLog.append). */
 export interface LogRecord {
@@ -46,6 +53,11 @@ const DEFAULT_SEARCH_BYTES = MIB;
  * exhaust the memory.
  */
 const MAX_SEARCHED_RECORD_BYTES = 16 * MIB;
+/**
+ * A longer record is buffered only while its fields agree with its length, which may be corrupt. A fixed limit would
+ * refuse the records of a server with a raised jute.maxbuffer.
+ */
+const MAX_UNCHECKED_RECORD_BYTES = 2 * MIB;
 
 /**
  * Controls how the parser searches for intact records after an unreadable record, where ZooKeeper would stop
@@ -73,6 +85,9 @@ export class LogParser {
   #state: 'header' | 'records' | 'search' | 'damaged' | 'bad-header' | 'stopped' = 'header';
   readonly #shouldSearchToEnd: () => boolean;
   #searchedBytes = 0;
+  #receivedBytes = 0;
+  /** The file offset at which the unreadable record claims to end. */
+  #claimedEnd = 0;
   #highestZxid: bigint;
 
   /** `onRecord` is called for each record, and can return `false` to stop parsing. */
@@ -88,8 +103,9 @@ export class LogParser {
   /** Returns false once the rest of the file is not needed. */
   write(chunk: Uint8Array): boolean {
     if (!this.#needsMoreInput()) return false;
+    this.#receivedBytes += chunk.length;
     if (this.#state === 'search') {
-      this.#searchedBytes += chunk.length;
+      if (this.#receivedBytes > this.#claimedEnd) this.#searchedBytes += chunk.length;
       if (this.#isPadding(chunk)) return this.#needsMoreInput();
     }
     this.#inputBuffer.append(chunk);
@@ -104,7 +120,7 @@ export class LogParser {
     if (isInsideRecord || this.#state === 'search') this.#searchForIntactRecord({ isAtEnd: true });
     if (this.#state === 'damaged' || this.#state === 'bad-header' || this.#state === 'stopped')
       return this.#state;
-    return isInsideRecord ? 'truncated' : 'clean';
+    return isInsideRecord || this.#receivedBytes < this.#claimedEnd ? 'truncated' : 'clean';
   }
 
   #needsMoreInput(): boolean {
@@ -163,8 +179,12 @@ export class LogParser {
     while (this.#state === 'records') {
       const record = parseRecord(bytes, view, position, this.#bufferFileOffset);
       if (record === 'incomplete') break;
-      if (record === 'invalid') this.#state = 'search';
-      else {
+      if (record === 'invalid') {
+        this.#state = 'search';
+        const length = view.getInt32(position + CHECKSUM_BYTES);
+        if (length >= TXN_HEADER_BYTES)
+          this.#claimedEnd = this.#bufferFileOffset + position + RECORD_PREFIX_BYTES + length + 1;
+      } else {
         position = record.end - this.#bufferFileOffset;
         if (record.zxid > this.#highestZxid) this.#highestZxid = record.zxid;
         if (this.#onRecord(record) === false) this.#state = 'stopped';
@@ -181,7 +201,11 @@ export function findRecordEnd(view: DataView, position: number): number | 'incom
   if (bodyOffset > view.byteLength) return 'incomplete';
   const length = view.getInt32(position + CHECKSUM_BYTES);
   if (length < TXN_HEADER_BYTES) return 'invalid';
-  if (bodyOffset + length >= view.byteLength) return 'incomplete';
+  if (bodyOffset + length >= view.byteLength) {
+    if (length <= MAX_UNCHECKED_RECORD_BYTES) return 'incomplete';
+    const body = new Uint8Array(view.buffer, view.byteOffset + bodyOffset, view.byteLength - bodyOffset);
+    return mayHaveLength(body, length) ? 'incomplete' : 'invalid';
+  }
   return view.getUint8(bodyOffset + length) === END_OF_RECORD_BYTE ? bodyOffset + length + 1 : 'invalid';
 }
 
