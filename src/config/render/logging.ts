@@ -17,7 +17,7 @@ const CONNECTION_ACCEPT_LOGGER = 'org.apache.zookeeper.server.NIOServerCnxnFacto
  * The loggers whose errors explain why the server exits. ZooKeeperCriticalThread logs the failure of a critical thread
  * (handleException). The two main classes log fatal errors and threads that died from an uncaught exception.
  *
- * These errors are also written to the file severe.log. Clients cannot trigger them, so the file stays small.
+ * These errors are also written to the file severe.log. The supervisor limits its size (supervisor/jvm/error-log.ts).
  */
 const FATAL_ERROR_LOGGERS = qualifyServerLoggers(
   'ZooKeeperCriticalThread',

@@ -31,7 +31,7 @@ import {
   detectLostTransactions,
   diagnoseLoadFailure,
 } from '../startup/load-failure.ts';
-import { type FatalErrorMonitor, readErrorLog } from '../tasks/fatal-errors.ts';
+import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 
 /** The JVM exits with this code for an invalid flag, for data that cannot be loaded, and for many other errors. */
 const GENERIC_FAILURE_EXIT_CODE = 1;
@@ -59,7 +59,7 @@ export async function diagnoseJvmExit(
   if (fatalErrorMonitor.fatalLine !== undefined)
     return { ...reason, ...explainCriticalThreadFailure(fatalErrorMonitor.fatalLine, config.platform) };
   const { settings } = config;
-  const errorLog = readErrorLog(settings);
+  const errorLog = fatalErrorMonitor.readErrorLog();
   const mayBeStartupFailure =
     exit.exitCode === GENERIC_FAILURE_EXIT_CODE || fatalErrorMonitor.hasLostTransactions;
   // A hanging volume may be the cause of the exit, so the volume is read only if it responds.

@@ -1,17 +1,17 @@
 import { watch } from 'node:fs';
 import { getSevereLogPath } from '../../config/render/logging.ts';
-import type { PlanInput } from '../../config/render/plan-input.ts';
-import { describeErrno, getErrorMessage } from '../../platform/errors.ts';
-import { readText, tryReadText } from '../../platform/fs/read.ts';
-import { writeRenderedFile } from '../../platform/fs/write.ts';
+import { monotonicMs } from '../../platform/clock.ts';
+import { describeErrno, getErrorMessage, tryOrUndefined } from '../../platform/errors.ts';
 import { writeHoldFile } from '../../storage/io/marker-files.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import type { MemberContext } from '../context.ts';
+import { addSyncFailures, isPermanentSyncFailure, type SyncFailures } from '../diagnosis/sync-failures.ts';
 import {
   explainKillDecision,
   findDeadThreadError,
   MAIN_THREAD_DIED_PATTERN,
 } from '../diagnosis/zookeeper-errors.ts';
+import { ErrorLog } from '../jvm/error-log.ts';
 import type { Lifecycle } from '../lifecycle/lifecycle.ts';
 import { DIGEST_MISMATCH_PATTERN, detectLostTransactions } from '../startup/load-failure.ts';
 
@@ -21,39 +21,12 @@ const SYNC_THREAD_FAILURE_PATTERN = /^.*thread : SyncThread.*$/m;
 /** Matches the write errors that leave a partial record in the transaction log. */
 const OUT_OF_SPACE_PATTERN = /No space left on device|Disk quota exceeded|File too large/;
 
-/**
- * Matches an exception during the sync from the leader (Learner.syncWithLeader), except for temporary ones: a lost
- * connection, or a NullPointerException, which concurrent writes can cause (ZOOKEEPER-4394).
- */
-const LEADER_SYNC_FAILURE_PATTERN =
-  /^(?!Caused by|java\.net\.|java\.io\.EOF|javax\.net\.|java\.lang\.NullPointer)(\S.*)\n(?:\t.*\n)*?\t.*syncWithLeader/m;
-
-/**
- * The initial content of the file to which ZooKeeper logs severe errors. The single newline makes the file system
- * allocate a block, so that ZooKeeper can still log an error when the disk is full.
- */
-const INITIAL_ERROR_LOG = {
-  mode: 0o644,
-  content: '\n',
-  onlyIfAbsent: false,
-  remade: true,
-} as const;
-
 const MAX_STDERR_LENGTH = 16_384;
 /**
  * How long to wait before killing a JVM whose main thread has died. Such a JVM normally exits at once, but another
  * thread can keep it alive.
  */
 const MAIN_THREAD_GRACE_MS = 1_000;
-
-/**
- * Reads the file to which ZooKeeper logs its severe errors. Returns an empty string if the user has replaced the
- * logging configuration, because ZooKeeper then does not write that file.
- */
-export function readErrorLog(settings: PlanInput['settings']): string {
-  const path = getSevereLogPath(settings);
-  return (path && tryReadText(path)) ?? '';
-}
 
 /**
  * Watches ZooKeeper's errors, and kills the server after an error that makes it unsafe or useless to keep running. The
@@ -66,6 +39,9 @@ export class FatalErrorMonitor {
   #fatalLine: string | undefined;
   #hasSeenDigestMismatch = false;
   #hasLostTransactions = false;
+  #syncFailures: SyncFailures | undefined;
+  #isOnHold = false;
+  #errorLog: ErrorLog | undefined;
 
   constructor(
     context: Pick<MemberContext, 'log' | 'signal' | 'state'>,
@@ -95,6 +71,11 @@ export class FatalErrorMonitor {
     return this.#hasLostTransactions;
   }
 
+  /** Returns ZooKeeper's recent severe errors. There are none if the user has replaced the logging configuration. */
+  readErrorLog(): string {
+    return tryOrUndefined(() => this.#errorLog?.read().text) ?? '';
+  }
+
   handleStderr(text: string): void {
     this.#stderrTail = (this.#stderrTail + text).slice(-MAX_STDERR_LENGTH);
     const mainThreadError = MAIN_THREAD_DIED_PATTERN.exec(this.#stderrTail)?.[0];
@@ -112,27 +93,33 @@ export class FatalErrorMonitor {
         'warn',
         `${path} ${describeErrno(error)}; fatal errors in ZooKeeper threads will not be detected`,
       );
-    const checkErrorLog = () => {
+    const check = (errorLog: ErrorLog) => {
       try {
-        const errorLog = readText(path);
-        this.#handleErrorLog(errorLog);
-        if (this.#lifecycle.phase === 'starting')
-          this.#killIfTransactionsWereLost(errorLog).catch(logFailure);
+        const { text, added } = errorLog.read();
+        this.#countSyncFailures(added);
+        this.#killAfterFatalError(text);
+        if (this.#lifecycle.phase === 'starting') this.#killIfTransactionsWereLost(text).catch(logFailure);
       } catch (error) {
         logFailure(error);
       }
     };
     try {
-      writeRenderedFile({ ...INITIAL_ERROR_LOG, path });
-      watch(path, { persistent: false, signal }, checkErrorLog).on('error', logFailure);
+      const errorLog = new ErrorLog(path);
+      this.#errorLog = errorLog;
+      watch(path, { persistent: false, signal }, () => check(errorLog)).on('error', logFailure);
     } catch (error) {
       logFailure(error);
     }
   }
 
-  #handleErrorLog(errorLog: string): void {
-    const syncError = LEADER_SYNC_FAILURE_PATTERN.exec(errorLog)?.[1];
-    if (syncError !== undefined && this.#context.state.isResyncing) this.#holdAfterFailedResync(syncError);
+  #countSyncFailures(logText: string): void {
+    const failures = addSyncFailures(this.#syncFailures, logText, monotonicMs());
+    this.#syncFailures = failures;
+    if (failures !== undefined && isPermanentSyncFailure(failures) && this.#context.state.isResyncing)
+      this.#holdAfterFailedResync(failures);
+  }
+
+  #killAfterFatalError(errorLog: string): void {
     const fatalLine = this.#findPartialWriteError(errorLog) ?? findDeadThreadError(errorLog);
     if (fatalLine !== undefined) this.#killServer(fatalLine);
   }
@@ -172,13 +159,15 @@ export class FatalErrorMonitor {
   }
 
   /**
-   * Keeps ZooKeeper stopped after its sync from the leader has failed, because the sync would fail again after every
-   * restart. It writes the same file as the `hold` command. The supervisor notices the file, stops the server, and
+   * Keeps ZooKeeper stopped after its sync has failed again and again, because each attempt makes the leader send all
+   * its data. It writes the same file as the `hold` command. The supervisor notices the file, stops the server, and
    * waits for the `release` command.
    */
-  #holdAfterFailedResync(syncError: string): void {
+  #holdAfterFailedResync({ count, lastError }: SyncFailures): void {
+    if (this.#isOnHold) return;
+    this.#isOnHold = true;
     const { log, state } = this.#context;
-    const reason = `the data of this member was moved to a quarantine directory, and then the sync from the leader failed: ${syncError}`;
+    const reason = `the data of this member was moved to a quarantine directory, and then the sync from the leader failed ${count} times: ${lastError}`;
     try {
       writeHoldFile(state.member.config.settings.dataDir, reason);
       log.write('error', `${reason}; this member is on hold until you run zk-entrypoint release`);

@@ -1,6 +1,6 @@
-import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { MemberContext } from '../../../../src/supervisor/context.ts';
 import type { Lifecycle } from '../../../../src/supervisor/lifecycle/lifecycle.ts';
 import { FatalErrorMonitor } from '../../../../src/supervisor/tasks/fatal-errors.ts';
@@ -29,7 +29,7 @@ function startMonitor(confDir = createTempDirectory()) {
     lifecycle as unknown as Lifecycle,
   ).watchErrorLog();
   const isOnHold = () => existsSync(join(dataDir, 'zk-entrypoint.hold'));
-  return { events, isOnHold, appendError: (text: string) => appendFileSync(path, text) };
+  return { events, isOnHold, path, appendError: (text: string) => appendFileSync(path, text) };
 }
 
 it('the supervisor kills the JVM exactly once when ZooKeeper logs a fatal error in the thread that writes the transaction log', async () => {
@@ -45,34 +45,35 @@ it('the supervisor kills the JVM exactly once when ZooKeeper logs a fatal error 
   expect(events).toEqual(['killed', expect.stringContaining('SyncThread:2')]);
 });
 
-/**
- * Appends a failed sync with the leader to ZooKeeper's error log, and returns whether the monitor then paused the
- * member (put it on hold).
- */
-async function isOnHoldAfterFailedSync(exception: string): Promise<boolean> {
-  const { events, isOnHold, appendError } = startMonitor();
-  const stackTrace =
-    '\tat org.example.Jute.read(Jute.java:1)\n\tat org.example.Learner.syncWithLeader(L.java:2)\n';
-  appendError(`Exception when following the leader\n${exception}\n${stackTrace}`);
-  appendError('from thread : SyncThread:1\njava.io.IOException: No space left on device\n');
-  await expect.poll(() => events).toContain('killed');
-  return isOnHold();
-}
-
-it('the supervisor pauses a member whose sync with the leader fails with the error "Unreasonable length"', async () => {
-  expect(await isOnHoldAfterFailedSync('java.io.IOException: Unreasonable length = 3000088')).toBe(true);
-});
+const formatFailedSync = (exception: string) =>
+  `Exception when following the leader\n${exception}\n\tat org.example.Jute.read(Jute.java:1)\n\tat org.example.Learner.syncWithLeader(L.java:2)\n`;
+const FATAL_ERROR = 'from thread : SyncThread:1\njava.io.IOException: No space left on device\n';
 
 it.each([
-  'java.io.EOFException',
-  'java.net.SocketException: Connection reset',
-  'java.lang.NullPointerException: Cannot read field "hdr" because "pif" is null',
-])(
-  'the supervisor does not pause a member whose sync with the leader fails with a temporary error (error: "%s")',
-  async (exception) => {
-    expect(await isOnHoldAfterFailedSync(exception)).toBe(false);
-  },
-);
+  ['once', 0, false],
+  ['again and again', 5, true],
+])('a sync that fails %s puts the member on hold only if it repeats', async (_, repeats, expected) => {
+  const { events, isOnHold, appendError } = startMonitor();
+  // Every reading of the clock is 20 s later than the one before.
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 20_000));
+  onTestFinished(() => clock.mockRestore());
+  const failure = formatFailedSync('java.io.IOException: Unreasonable length = 3000088');
+  appendError(failure + FATAL_ERROR);
+  await expect.poll(() => events).toContain('killed');
+  appendError(failure.repeat(repeats));
+  await expect.poll(isOnHold).toBe(expected);
+});
+
+it('the error log stays small, and a fatal error is still noticed after it was shortened', async () => {
+  const { events, path, appendError } = startMonitor();
+  for (let round = 0; round < 3; round += 1) {
+    appendError(formatFailedSync('java.net.SocketException: Connection reset').repeat(2_000));
+    await expect.poll(() => statSync(path).size).toBeLessThan(40_000);
+  }
+  appendError(FATAL_ERROR);
+  await expect.poll(() => events).toContain('killed');
+});
 
 it('if the supervisor cannot watch ZooKeeper’s error log, it only logs a warning', () => {
   expect(startMonitor(join(createTempDirectory(), 'missing')).events).toEqual([
