@@ -286,10 +286,9 @@ export const commandDefinitions = {
       )
       .option('--list <file>', 'verify an archive and list its contents; - is standard input')
       .addOption(
-        new Option(
-          '--scheduled',
-          'with --verify, update the backup metric although ZK_BACKUP_SCHEDULED is set; for your own backup job',
-        ).conflicts(['to', 'confirm']),
+        new Option('--scheduled', 'has no effect, because --verify always updates the backup metric')
+          .conflicts(['to', 'confirm'])
+          .hideHelp(),
       )
       .addOption(
         new Option(

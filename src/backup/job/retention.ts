@@ -33,12 +33,29 @@ function assertReadableAfter({ archives }: Catalog, archive: StoredArchive | und
     );
 }
 
-/** Lists the interrupted uploads of this ensemble. Those of another ensemble may still be in progress. */
-export function listAbandonedUploads({ partials, keptNames }: Catalog, owner: Owner): string[] {
+/** The `activeDeadlineSeconds` of the backup job. */
+const JOB_DEADLINE_MS = 6 * 3_600_000;
+
+/** Lists the unfinished uploads of this ensemble, and those that are too short to show their ensemble. */
+export function listOwnUploads({ partials, keptNames }: Catalog, owner: Owner): string[] {
   const own = partials.filter(({ content }) =>
     typeof content === 'string' ? content === 'stub' : isSameOwner(content, owner),
   );
   return toNames(own).filter((name) => !keptNames.has(name));
+}
+
+/** Lists the uploads whose job has ended. A younger one may belong to a Job that is still running. */
+export function listAbandonedUploads(catalog: Catalog, owner: Owner, nowMs: number): string[] {
+  return listOwnUploads(catalog, owner).filter(
+    (name) => nowMs - (parseStartTime(name) ?? nowMs) > JOB_DEADLINE_MS,
+  );
+}
+
+/** Returns the time at which the job that named a file started. */
+export function parseStartTime(name: string): number | undefined {
+  const [, date, ...time] = /^zk-([\d-]{10})T(\d\d)(\d\d)(\d\d)Z/.exec(name) ?? [];
+  const timeMs = Date.parse(`${date}T${time.join(':')}Z`);
+  return date === undefined || Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
 /**

@@ -18,6 +18,8 @@ import {
   chooseFinalName,
   listAbandonedUploads,
   listExpired,
+  listOwnUploads,
+  parseStartTime,
   selectLatest,
   traceCurrentArchives,
 } from '../../backup/job/retention.ts';
@@ -76,7 +78,7 @@ async function readCatalog(): Promise<Catalog> {
 }
 
 /** Saves the upload of an archive that would be refused, and frees the space that interrupted uploads take. */
-async function checkBeforeUpload(): Promise<string[]> {
+async function checkBeforeUpload({ upload = '' }: Flags): Promise<string[]> {
   const catalog = await readCatalog();
   const config = await loadConfig();
   const openSource = async () => openBackupSource(describeVolume(config));
@@ -89,7 +91,9 @@ async function checkBeforeUpload(): Promise<string[]> {
   const verdict = await judge(catalog, manifest, config);
   if ('refusal' in verdict) return verdict.refusal;
   // After a loss of data, an interrupted upload may be the newest copy, so it is kept like the archives.
-  const abandoned = verdict.isConfirmed ? [] : listAbandonedUploads(catalog, manifest);
+  const abandoned = verdict.isConfirmed
+    ? []
+    : listAbandonedUploads(catalog, manifest, parseStartTime(upload) ?? Date.now());
   return [
     ...(verdict.isUnproven ? ['prefer another member'] : []),
     ...abandoned.map((name) => `delete ${name}`),
@@ -104,7 +108,7 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
     throw new CliError(ExitCode.noAnswer, `the storage does not have the archive ${upload}`);
   const verdict = await judge(catalog, archive.manifest, await loadConfig());
   if ('refusal' in verdict) return verdict.refusal;
-  const partials = verdict.isConfirmed ? listAbandonedUploads(catalog, archive.manifest) : [];
+  const partials = verdict.isConfirmed ? listOwnUploads(catalog, archive.manifest) : [];
   return [
     ...[...verdict.kept.map(({ name }) => name), ...partials.filter((name) => name !== upload)].map(
       (name) => `keep ${name}`,

@@ -16,7 +16,6 @@ import { readStoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts
 import { queryLocalSrvrPatiently } from '../../quorum/io/local-server.ts';
 import type { History } from '../../storage/history.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
-import { isFromEarlierJob } from '../../storage/io/earlier-backup-job.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { readStateFile } from '../../storage/io/marker-files.ts';
 import { readReach } from '../../storage/reach.ts';
@@ -48,7 +47,7 @@ export async function backup({
   verify,
   list,
   confirm,
-  scheduled,
+  scheduled: _,
   ...flags
 }: FlagsOf<'backup'>): Promise<number> {
   if (confirm !== undefined) return confirmNewHistory(confirm, flags);
@@ -60,7 +59,7 @@ export async function backup({
       if (caveats.length > 0)
         lines[0] = `the data up to zxid ${archive.manifest.last.zxid} is readable and can be restored${formatMaxBufferNote(archive.contents)}`;
       printLines([...lines, ...formatCaveats(caveats)]);
-      if (caveats.length === 0) await recordVerifiedBackup(archive.manifest, flags, scheduled === true);
+      if (caveats.length === 0) await recordVerifiedBackup(archive.manifest, flags);
     });
     return 0;
   }
@@ -188,24 +187,18 @@ function writeAndVerify(
 
 /**
  * Records the time of a verified backup, which the member in this container exports as a metric. Does nothing
- * if the archive is from another ensemble, or if no supervisor is running here. If backups are scheduled, a manual
- * one does not count, because it would hide a failing schedule.
+ * if the archive is from another ensemble, or if no supervisor is running here. A manual backup would hide a failing
+ * schedule, so `kubectl zk backup` sets ZK_BACKUP_SCHEDULED=false, which records it where that member does not look.
  */
-async function recordVerifiedBackup(
-  manifest: Manifest,
-  flags: ConfigFlags,
-  isScheduled: boolean,
-): Promise<void> {
+async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Promise<void> {
   const { settings, config } = (await loadLocalConfig(flags)).resolution;
   if (
     config === undefined ||
     isOtherEnsemble(deriveEnsembleName(settings, config.ensemble), manifest.ensemble)
   )
     return;
-  const takenAt = new Date(manifest.takenAt);
-  if (settings.isBackupScheduled && !isScheduled && !isFromEarlierJob(settings.confDir, takenAt)) return;
   if ((await queryLocalSupervisor(settings)) === undefined) return;
-  recordBackupTime(settings, takenAt);
+  recordBackupTime(settings, new Date(manifest.takenAt));
 }
 
 async function confirmNewHistory(token: string, flags: ConfigFlags): Promise<number> {

@@ -9,7 +9,6 @@ import { explainNotServing, formatAliveNote } from '../../health/probes.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { readTextWithReason } from '../../platform/fs/read.ts';
 import { querySupervisor } from '../../quorum/io/supervisor-client.ts';
-import { noteEarlierJobProbe } from '../../storage/io/earlier-backup-job.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import type { FileText } from '../../util/input.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
@@ -26,13 +25,10 @@ const MAX_RESPONSE_BYTES = 1_024;
  */
 export async function probe(name: ProbeName, timeoutMs = 3_000): Promise<number> {
   const { ok, message } = (await probeSupervisor(name, timeoutMs)) ?? (await probeZooKeeper(name, timeoutMs));
-  if (ok && name === 'ready') noteEarlierJobProbe(getConfDir(), process.env);
   // Write errors are ignored, because a closed pipe or a full disk says nothing about the health of the server.
   tryOrUndefined(() => writeSync(ok ? 1 : 2, `${escapeControlChars(message)}\n`));
   return ok ? 0 : 1;
 }
-
-const getConfDir = () => process.env['ZK_CONF_DIR'] || DEFAULT_DIRECTORIES.ZK_CONF_DIR;
 
 interface ProbeResult {
   readonly ok: boolean;
@@ -42,7 +38,7 @@ interface ProbeResult {
 async function probeSupervisor(name: ProbeName, timeoutMs: number): Promise<ProbeResult | undefined> {
   const port = readLocalHealthPort({
     healthPort: readSetting(probeSettingDefinitions.healthPort, DEFAULT_HEALTH_PORT),
-    confDir: getConfDir(),
+    confDir: process.env['ZK_CONF_DIR'] || DEFAULT_DIRECTORIES.ZK_CONF_DIR,
   });
   if (port === 0) return undefined;
   const host = getLocalConnectAddress(readSetting(probeSettingDefinitions.healthAddress, undefined));

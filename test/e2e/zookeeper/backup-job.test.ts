@@ -1,4 +1,4 @@
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { read, stop, wipeMemberVolume, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
@@ -31,8 +31,20 @@ it.runIf(takesSnapshotAtStart())(
     const storedAt = await readBackupTime(ensemble);
     const manual = join(member.directory, 'manual.tar');
     await runMemberCommand(member, 'backup', '--to', manual);
-    await runMemberCommand(member, 'backup', '--verify', manual);
+    const verify = (variables: string) =>
+      job.runPrintedCommand(`zk-0 env ${variables} zk-entrypoint backup --verify ${manual}`);
+    expect(await verify('ZK_BACKUP_SCHEDULED=false')).toMatchObject({ exitCode: 0 });
     expect([storedAt > 0, await readBackupTime(ensemble)]).toEqual([true, storedAt]);
+    // This is how a user's own job updates the metric.
+    expect(await verify('')).toMatchObject({ exitCode: 0 });
+    expect(await readBackupTime(ensemble)).toBeGreaterThan(storedAt);
+
+    // Another job started an hour before this one, and is still uploading.
+    const upload = 'zk-2026-01-01T031700Z-0123abcd.tar.partial';
+    writeFileSync(join(job.archiveDir, upload), '');
+    const later = await job.backUp(1, { ARCHIVE_NAME: 'zk-2026-01-01T041700Z.tar', KEEP: '2' });
+    expect(later).toMatchObject({ exitCode: 0, files: expect.arrayContaining([upload]) });
+    rmSync(join(job.archiveDir, 'zk-2026-01-01T041700Z.tar'));
 
     // A deliberate restore needs no confirmation.
     await loseVolume({ ZK_RESTORE_FROM: 'upload' });

@@ -7,7 +7,7 @@
 #   KEEP              how many archives to keep
 #   SAVE, LOAD, TIDY  commands that replace the defaults: store the archive $FILE, print it again, and run after it is verified
 #   RESTORE_FROM      the archive to restore: a name or "latest", optionally after a directory or an rclone directory
-#   STORAGE_TIMEOUT   for how many seconds the storage may make no progress; the default is 75
+#   STORAGE_TIMEOUT   for how many seconds a transfer may make no progress; the default is 75, and none for SAVE, LOAD and TIDY
 set -eu
 location=${REMOTE:-${DIRECTORY:-/backups}}
 timeout=${STORAGE_TIMEOUT:-75}
@@ -20,14 +20,21 @@ require_count() { # VARIABLE VALUE
 
 ## Members
 
-in_pod() { # POD COMMAND...
+# The watchdog kills the command if the member stalls during a backup. Such a member gets no further command.
+in_pod() ( # POD COMMAND...
   pod_name=$1 && shift
-  kubectl exec --quiet --stdin --container=zookeeper "$pod_name" -- "$@"
-}
+  [ ! -e "$work/stalled-$pod_name" ] || exit 1
+  if [ "$action" = backup ] && read -r pid _ </proc/self/stat; then echo "$pod_name $pid" >"$work/member"; fi
+  code=0
+  kubectl exec --quiet --stdin --container=zookeeper "$pod_name" -- "$@" || code=$?
+  true >"$work/member"
+  [ ! -e "$work/stalled-$pod_name" ] || cat "$work/stalled-$pod_name" >&4
+  exit "$code"
+)
 
 # Succeeds if ZooKeeper in the pod serves clients. ZooKeeper is queried directly, because a pod can be Ready without a
 # quorum. The Ready condition is checked first, because kubectl exec is slow to fail if the node is down.
-# ZK_BACKUP_SCHEDULED=false tells this script from its earlier version, whose verifications count as stored backups.
+# Without ZK_BACKUP_SCHEDULED=false, members of commit e327f2b3 would take this script for its earlier version.
 is_serving() { # POD
   [ "$(kubectl get pod "$1" --ignore-not-found --output='jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = True ] &&
     in_pod "$1" env ZK_HEALTH_PORT=0 ZK_READINESS=serving ZK_BACKUP_SCHEDULED=false zk-entrypoint ready </dev/null >/dev/null
@@ -44,7 +51,7 @@ runs_earlier_version() {
 
 ## Storage
 
-access() { # list | head NAME | write NAME | read NAME | rename NAME NEW_NAME | delete NAME
+access() { # list | sizes | heads | head NAME | write NAME | read NAME | rename NAME NEW_NAME | delete NAME
   case $location in /*) kind=local ;; *) kind=rclone ;; esac
   case $location in *[:/]) prefix=$location ;; *) prefix=$location/ ;; esac
   case $kind:$1 in
@@ -57,6 +64,8 @@ access() { # list | head NAME | write NAME | read NAME | rename NAME NEW_NAME | 
     # With its default retries, rclone takes minutes to report a refused connection. Exit code 3 means that the
     # directory does not exist yet.
     rclone:list) rclone lsf --files-only --retries=2 --low-level-retries=2 "$location" || [ $? = 3 ] ;;
+    rclone:sizes) rclone lsf --files-only --format=ps --separator=' ' --files-from-raw="$work/wanted" --retries=1 --low-level-retries=2 "$location" ;;
+    rclone:heads) rclone cat --head=32768 --max-depth=1 --files-from-raw="$work/wanted" --retries=1 --low-level-retries=2 "$location" ;;
     rclone:head) rclone cat --head=32768 --retries=1 --low-level-retries=2 "$prefix$2" ;;
     rclone:write) rclone rcat "$prefix$2" ;;
     rclone:read) rclone cat "$prefix$2" ;;
@@ -86,7 +95,9 @@ watched() ( # DESCRIPTION COMMAND...
 )
 
 storage() { watched "$1 ${2:-the files} in the storage $location" access "$@"; }
-hook() { watched "run the custom $1 command for the storage of $FILE" sh -euc "$2"; } # NAME COMMAND
+
+# A custom command may wait for a server without moving data, so it has a limit only if the user has set one.
+hook() { watched "${STORAGE_TIMEOUT:+run the custom $1 command for the storage of $FILE}" sh -euc "$2"; } # NAME COMMAND
 save() { if [ -n "${SAVE-}" ]; then hook save "$SAVE"; else storage write "$1"; fi; }
 load() { if [ -n "${LOAD-}" ]; then hook load "$LOAD"; else storage read "$1"; fi; }
 fail_storage() { fail "cannot $1 in the storage $location; check its address, credentials and free space"; }
@@ -97,9 +108,26 @@ list_files() {
   grep -E '^zk-[0-9-]{10}T[0-9]{6}Z(-[0-9a-f]{8})?\.(tar|kept|tar(\.[0-9a-z.]+)?\.partial)$' "$work/listing" | sort >"$work/names"
 }
 
+# Fetches the start of all new archives with one rclone process, which prints them in the order of their names and
+# without separators. If the sizes do not add up, read_catalog fetches them one by one.
+fetch_heads() {
+  case $location in /*) return ;; esac
+  for name in $(list_archives); do [ -e "$work/heads/$name" ] || echo "$name"; done >"$work/wanted"
+  [ -s "$work/wanted" ] && storage sizes >"$work/sizes" </dev/null && storage heads >"$work/batch" </dev/null || return 0
+  total=0
+  LC_ALL=C sort "$work/sizes" | while read -r name size; do echo "$name $((size < 32768 ? size : 32768))"; done >"$work/lengths"
+  while read -r _ length; do total=$((total + length)); done <"$work/lengths"
+  [ "$total" -eq "$(wc -c <"$work/batch")" ] || return 0
+  while read -r name length; do
+    [ "$length" -le 0 ] || dd bs="$length" count=1 of="$work/heads/$name" <&3 2>/dev/null || rm -f "$work/heads/$name"
+  done <"$work/lengths" 3<"$work/batch"
+  rm "$work/batch"
+}
+
 # Describes the stored files for `backup-step`: each name, and the start of the file, where an archive has its manifest.
 read_catalog() {
   list_files
+  fetch_heads
   names=$(cat "$work/names")
   for name in $names; do
     file=$work/heads/$name
@@ -119,9 +147,23 @@ read_catalog() {
 
 ## The watchdog
 
-# Prints the process ids of this script's descendants, except for the watchdog.
-list_processes() {
-  parents=$$
+# Copies an archive between a member and the storage, and tells the watchdog for which of the two it is waiting.
+relay() ( # SOURCE DESTINATION
+  code=0
+  while [ "$code" = 0 ]; do
+    echo "$1" >"$work/awaited"
+    dd bs=65536 count=64 of="$work/chunk" 2>/dev/null || code=$?
+    [ -s "$work/chunk" ] || break
+    echo "$2" >"$work/awaited"
+    cat "$work/chunk" || code=$?
+  done
+  true >"$work/awaited"
+  exit "$code"
+)
+
+# Prints the process ids of a process's descendants, except for the watchdog.
+list_processes() { # PID
+  parents=$1
   while [ -n "$parents" ]; do
     children=$(grep -lsE "^PPid:[[:space:]]*($parents)\$" /proc/[0-9]*/status | cut -d / -f 3 | grep -vx "$watchdog")
     echo "$children"
@@ -129,18 +171,19 @@ list_processes() {
   done
 }
 
-# Prints how many KiB those processes have read and written. Where the kernel does not tell, a transfer never times out.
+# Prints how many KiB the job's processes have read and written. Where the kernel does not tell, a transfer never times out.
 count_kib() {
   [ -r /proc/self/io ] || case $operation in write* | read* | run*) echo "${now}000" && return ;; esac
   total=0
-  for count in $(for pid in $(list_processes); do sed -n 's/^[rw]char: //p' "/proc/$pid/io" 2>/dev/null; done); do
+  for count in $(for pid in $(list_processes $$); do sed -n 's/^[rw]char: //p' "/proc/$pid/io" 2>/dev/null; done); do
     total=$((total + count / 1024))
   done
   echo "$total"
 }
 
-# Ends the job if a storage operation stops moving data. A limit on its total time would also end a large upload.
-watch_storage() {
+# Ends the job if a storage operation stops moving data, and a member's command if the member does. A limit on the total
+# time would also end a large upload.
+watch_progress() {
   set +e
   read -r watchdog _ </proc/self/stat || return
   IFS=. read -r started _ </proc/uptime
@@ -148,6 +191,15 @@ watch_storage() {
   while sleep 1 && kill -0 $$; do
     IFS=. read -r now _ </proc/uptime
     read -r operation <"$work/operation"
+    read -r member member_pid <"$work/member"
+    read -r awaited <"$work/awaited"
+    if [ "$awaited" = storage ]; then member=''; fi
+    limit=$timeout
+    if [ -n "$member" ]; then
+      operation="run $member_pid in $member"
+      # Before and after a transfer, the member reads its data, which may take minutes and shows no progress here.
+      [ -n "$awaited" ] || limit=$((timeout * 8))
+    fi
     if [ -z "$operation" ] || [ "$operation" != "$previous" ]; then
       previous=$operation began=$now progressed=$now checked=$now
     fi
@@ -161,11 +213,17 @@ watch_storage() {
       if [ $((now - began)) -lt $((began - started)) ]; then { access list && touch "$work/responded"; } & fi
       ;;
     esac
-    [ $((now - progressed)) -ge "$timeout" ] || continue
+    [ $((now - progressed)) -ge "$limit" ] || continue
+    if [ -n "$member" ]; then
+      echo "warning: giving up on $member, which has made no progress for $limit s; if it is only slow, raise STORAGE_TIMEOUT" >"$work/stalled-$member"
+      # shellcheck disable=SC2046 # One argument for each process.
+      kill -KILL $(list_processes "$member_pid")
+      continue
+    fi
     echo "$operation" >"$work/stalled"
     trap '' TERM
     # shellcheck disable=SC2046 # One argument for each process.
-    set -- $(list_processes)
+    set -- $(list_processes $$)
     kill -USR1 $$
     kill -KILL "$@"
     return
@@ -189,7 +247,7 @@ upload_archive() {
     # The member reads its data before it sends the first byte, which must not count as waiting for the storage.
     dd bs=1 count=1 of="$work/first-byte" 2>/dev/null
     [ -s "$work/first-byte" ] || exit 2
-    cat "$work/first-byte" - | save "$upload" || exit 1
+    { cat "$work/first-byte" && relay member storage; } | save "$upload" || exit 1
   } || code=$?
   if [ "$code" = 1 ]; then
     [ -z "${SAVE-}" ] || fail "the custom save command could not write $FILE to its storage; no archive was deleted"
@@ -197,7 +255,7 @@ upload_archive() {
     fail_storage "write $upload"
   fi
   # Read the stored archive back and verify it, to detect a failed or truncated transfer.
-  [ "$code" = 0 ] && echo "checking the stored copy"
+  [ "$code" = 0 ] && [ ! -e "$work/stalled-$pod" ] && echo "checking the stored copy"
 }
 
 discard_upload() { [ -n "${SAVE-}" ] || storage delete "$upload" 2>/dev/null || true; }
@@ -241,7 +299,7 @@ publish() {
 # Backs up $pod. Fails if another member should be tried. No archive is deleted before the new one has its final name.
 back_up_member() {
   if [ -z "${SAVE-}" ]; then
-    ask_to_store check || return
+    ask_to_store check --upload "$unique_name" || return
     if [ "$may_postpone" = true ] && [ -n "$(answer prefer)" ]; then
       echo "trying other members first, because the logs of $pod do not reach back to the newest archive"
       postponed_pods="$postponed_pods $pod"
@@ -249,7 +307,7 @@ back_up_member() {
     fi
     for old in $(answer delete); do storage delete "$old" || true; done
   fi
-  upload_archive && load "$upload" | ask verify || return
+  upload_archive && load "$upload" | relay storage member | ask verify || return
   taken=$(answer taken) expired=''
   if [ -z "${SAVE-}" ]; then
     read_catalog_with_upload
@@ -280,7 +338,7 @@ list_archives() { grep '\.tar$' "$work/names" | sort -r; }
 # nothing is deleted.
 back_up_earlier_member() {
   # Without the variable, the verification would already update the backup metric.
-  upload_archive && load "$upload" | in_pod "$pod" env ZK_BACKUP_SCHEDULED=false zk-entrypoint backup --verify - || return
+  upload_archive && load "$upload" | relay storage member | in_pod "$pod" env ZK_BACKUP_SCHEDULED=false zk-entrypoint backup --verify - || return
   if [ -z "${SAVE-}" ]; then
     read_catalog_with_upload
     new=$(summarize "$unique_name")
@@ -298,7 +356,7 @@ If the ensemble has lost its data, restore a backup. Otherwise upgrade the membe
     fi
   fi
   publish
-  load "$FILE" | in_pod "$pod" zk-entrypoint backup --verify - >/dev/null || echo "warning: $pod did not update the backup metric" >&2
+  load "$FILE" | relay storage member | in_pod "$pod" zk-entrypoint backup --verify - >/dev/null || echo "warning: $pod did not update the backup metric" >&2
 }
 
 back_up() { # POD...
@@ -425,9 +483,11 @@ require_count STORAGE_TIMEOUT "$timeout"
 # /dev/shm is writable even if the root file system is read-only.
 work=$(mktemp -d 2>/dev/null || mktemp -d /dev/shm/job.XXXXXX)
 mkdir "$work/heads"
-true >"$work/operation"
+touch "$work/operation" "$work/member" "$work/awaited"
+# For messages that must reach the log although the output of a command is discarded.
+exec 4>&2
 trap fail_stalled USR1
-watch_storage >/dev/null 2>&1 &
+watch_progress >/dev/null 2>&1 4>&- &
 watchdog=$!
 trap 'kill "$watchdog" 2>/dev/null || true; rm -rf "$work"' EXIT
 case $action in

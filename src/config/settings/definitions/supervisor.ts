@@ -88,7 +88,7 @@ const restoreSourceType: ValueType<string> = {
 export const backupSettings = {
   isBackupScheduled: defineSetting('ZK_BACKUP_SCHEDULED', booleanType, false, {
     description:
-      'Set it to `true` if a job takes regular backups. The time of the job’s last backup is then stored on the data volume, and manual backups do not change it. The ZooKeeperBackupOld alert then also fires if no backup has ever succeeded.',
+      'Set it to `true` if a job takes regular backups. The time of the job’s last backup is then stored on the data volume, and `kubectl zk backup` does not change it. The ZooKeeperBackupOld alert then also fires if no backup has ever succeeded.',
     goesTo: '/metrics',
   }),
   restoreFrom: defineOptionalSetting('ZK_RESTORE_FROM', restoreSourceType, {

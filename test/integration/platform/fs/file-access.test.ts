@@ -25,7 +25,6 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   // This module touches a file after each backup. A metric reports that file's timestamp as the time of the last
   // backup.
   'storage/io/backup-timestamp.ts': ['openSync'],
-  'storage/io/earlier-backup-job.ts': ['openSync'],
   // This module opens a directory in order to lock it while a restore writes its files.
   'backup/io/stage-member.ts': ['openSync'],
 };

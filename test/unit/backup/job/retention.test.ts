@@ -168,7 +168,10 @@ describe('retention', () => {
     ];
     const alone = { [`${own}.partial`]: backup(1, '5') };
     const shared = catalogOf({ ...alone, [`${other}.partial`]: backup(1, '5', inNamespace('other')) });
-    expect(listAbandonedUploads(shared, inNamespace('shop'))).toEqual([`${own}.partial`]);
+    expect(listAbandonedUploads(shared, inNamespace('shop'), Date.parse(time(2)))).toEqual([
+      `${own}.partial`,
+    ]);
+    expect(listAbandonedUploads(shared, inNamespace('shop'), Date.parse(time(1)) + 3_600_000)).toEqual([]);
     expect(chooseFinalName(catalogOf(alone), `${own}.partial`)).toBe(name(1));
     expect(chooseFinalName(shared, `${own}.partial`)).toBe(own);
   });
