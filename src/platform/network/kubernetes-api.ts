@@ -21,8 +21,10 @@ const RETRY_DELAY_MS = 200;
  * not respond in time"), because the caller puts "the API server" in front of it.
  */
 type StatefulSetSize =
-  | { readonly replicas: number; readonly ordinalsStart: number }
+  | { readonly replicas: number; readonly ordinalsStart: number; readonly isDeleted?: true }
   | { readonly problem: string };
+
+const DELETED: StatefulSetSize = { replicas: 0, ordinalsStart: 0, isDeleted: true };
 
 export function hasServiceAccountToken({ KUBERNETES_SERVICE_HOST: host }: Variables): boolean {
   return host !== undefined && tryReadText(join(SERVICE_ACCOUNT_DIR, 'token')) !== undefined;
@@ -83,14 +85,15 @@ async function fetchStatefulSetSize(
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     const { statusCode: status = 0 } = response;
     const responseBody = (await response.setEncoding('utf8').toArray()).join('');
-    if (status === 404) return { replicas: 0, ordinalsStart: 0 };
+    if (status === 404) return DELETED;
     // Only 429 and 5xx responses are retried. Others, such as Forbidden, would not change on a retry.
     if (status !== 200)
       return { problem: `responded with HTTP ${status}`, isFinal: status < 500 && status !== 429 };
     const { metadata, spec } = JSON.parse(responseBody);
+    if (metadata?.deletionTimestamp) return DELETED;
     // If a field is missing, use its default in the Kubernetes API.
     return {
-      replicas: metadata?.deletionTimestamp ? 0 : (spec.replicas ?? 1),
+      replicas: spec.replicas ?? 1,
       ordinalsStart: spec.ordinals?.start ?? 0,
     };
   } catch (error) {

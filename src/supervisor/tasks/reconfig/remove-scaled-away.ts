@@ -1,4 +1,5 @@
 import type { Member } from '../../../config/ensemble/member.ts';
+import { probeName } from '../../../platform/network/cluster-dns.ts';
 import { readStatefulSetSize } from '../../../platform/network/kubernetes-api.ts';
 import { queryLocalServer } from '../../../quorum/io/local-server.ts';
 import { queryPeers } from '../../../quorum/io/query-peers.ts';
@@ -27,7 +28,7 @@ export async function removeScaledAwayMembers(context: MemberContext): Promise<v
     const name = getStatefulSetName(member);
     if (name === undefined || status !== undefined || mode !== undefined) continue;
     const size = await readStatefulSetSize(name, process.env, API_TIMEOUT_MS);
-    if (size !== undefined && !('problem' in size) && isScaledAway(member, size)) gone.push(member);
+    if (await isPodGone(member, size)) gone.push(member);
   }
   if (gone.length === 0) return;
   await removeMembers(context, {
@@ -35,4 +36,17 @@ export async function removeScaledAwayMembers(context: MemberContext): Promise<v
     signal: AbortSignal.any([context.signal, AbortSignal.timeout(REMOVAL_TIMEOUT_MS)]),
     reportProgress: (message) => log.write('info', `after a scale-down, ${message}`),
   });
+}
+
+/**
+ * Checks whether a member's StatefulSet has given up its pod. The pods outlive a StatefulSet that was deleted with
+ * `--cascade=orphan`, so a deleted one counts only once the pod has lost its DNS name.
+ */
+export async function isPodGone(
+  member: Member,
+  size: Awaited<ReturnType<typeof readStatefulSetSize>>,
+  probe = probeName,
+): Promise<boolean> {
+  if (size === undefined || 'problem' in size || !isScaledAway(member, size)) return false;
+  return size.isDeleted !== true || (await probe(member.host)) === 'missing';
 }
