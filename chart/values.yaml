@@ -89,6 +89,12 @@ upgradeCheck:
   # Runs `zk-entrypoint check` with the new image and settings before each upgrade, so that a mistake stops no member. The
   # Job is a `pre-upgrade` hook, which Argo CD runs as `PreSync`.
   enabled: false
+  # Labels for the Job's pod, which override the members' `podLabels`. Use them to turn off the sidecar of a service mesh.
+  # schema: {type: object, additionalProperties: {type: string}}
+  podLabels: {}
+  # Annotations for the Job's pod, which override the members' `podAnnotations`.
+  # schema: {type: object, additionalProperties: {type: string}}
+  podAnnotations: {}
 
 ## ZooKeeper
 
@@ -155,10 +161,9 @@ stopDelay: ""
 # Additional environment variables, evaluated as templates. `zk-entrypoint settings` lists the ZK_ variables.
 # schema: {items: {type: object, required: [name]}}
 extraEnvVars: []
-# A ConfigMap with additional environment variables. Restart the pods after you change it. After you add a variable that the
-# chart also sets, run `helm upgrade` instead.
+# A ConfigMap with environment variables, which override the chart's settings. Restart the pods after you change it.
 extraEnvVarsCM: ""
-# A Secret with additional environment variables. Restart the pods after you change it.
+# A Secret with environment variables, which override the chart's settings. Restart the pods after you change it.
 extraEnvVarsSecret: ""
 
 ## Pods

@@ -133,10 +133,28 @@
 {{- if and $values.networkPolicy.extraEgress (or (not $values.networkPolicy.enabled) $values.networkPolicy.allowExternalEgress) }}
 {{- $problems = append $problems "networkPolicy.extraEgress has no effect without networkPolicy.allowExternalEgress: false" }}
 {{- end }}
-{{- if and $values.rbac.create $values.networkPolicy.enabled (not $values.networkPolicy.allowExternalEgress) (not $values.networkPolicy.extraEgress) }}
-{{- $problems = append $problems "rbac.create has no effect, because networkPolicy.allowExternalEgress: false blocks the Kubernetes API: add a rule to networkPolicy.extraEgress for the addresses and ports from `kubectl get endpointslice kubernetes -n default`" }}
+{{- if .Release.IsInstall }}
+{{- with include "zk-entrypoint.describeForeignService" . }}
+{{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set nameOverride=%s-helm,fullnameOverride=%s" . $.Chart.Name (include "zookeeper.fullname" $)) }}
+{{- end }}
 {{- end }}
 {{- if $problems }}
 {{- fail (printf "\n- %s" (join "\n- " $problems)) }}
 {{- end }}
+{{- end }}
+
+{{- /* Describes a Service of another ensemble that would also select the pods of this release, as those of the kustomize base do. */}}
+{{- define "zk-entrypoint.describeForeignService" -}}
+{{- $selector := dict "app.kubernetes.io/name" (.Values.nameOverride | default .Chart.Name) }}
+{{- $description := "" }}
+{{- range $service := (lookup "v1" "Service" .Release.Namespace "").items }}
+{{- if and (not $description) (deepEqual (dig "spec" "selector" dict $service) $selector) }}
+{{- range (lookup "apps/v1" "StatefulSet" $.Release.Namespace "").items }}
+{{- if deepEqual (dig "spec" "selector" "matchLabels" dict .) $selector }}
+{{- $description = printf "the Service %s of the StatefulSet %s also selects the pods of this release, so its clients could reach the wrong ensemble" $service.metadata.name .metadata.name }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $description }}
 {{- end }}

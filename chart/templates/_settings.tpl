@@ -338,12 +338,10 @@ ssl.quorum.clientHostnameVerification=false
 ZK_RESTORE_FROM ZK_RESTORE_AT{{ if eq .Values.membership "dynamic" }} ZK_REPLICAS ZK_ENSEMBLE{{ end }}
 {{- end }}
 
-{{- /* Without cluster access, as in `helm template` and Argo CD, the chart cannot see which settings extraEnvVarsCM and
-       extraEnvVarsSecret override. It then passes the settings through `envFrom`, ahead of those two. This helper returns the
-       data of the ConfigMaps for that, by name. The same applies to an installation into a namespace that does not exist yet. */}}
+{{- /* `env` would take precedence over extraEnvVarsCM and extraEnvVarsSecret. If one of them is set, the settings therefore go
+       through `envFrom`, ahead of those two. This helper returns the data of the ConfigMaps for that, by name. */}}
 {{- define "zk-entrypoint.settingsConfigMaps" -}}
 {{- if or .Values.extraEnvVarsCM .Values.extraEnvVarsSecret }}
-{{- if not (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}
 {{- $settings := include "zk-entrypoint.settings" . | fromYaml }}
 {{- /* The server list is always included, because old pods still need it during a switch to static membership. */}}
 {{- $bootstrap := pick $settings "ZK_RESTORE_FROM" "ZK_RESTORE_AT" "ZK_REPLICAS" "ZK_ENSEMBLE" }}
@@ -354,10 +352,9 @@ ZK_RESTORE_FROM ZK_RESTORE_AT{{ if eq .Values.membership "dynamic" }} ZK_REPLICA
 {{- dict (printf "%s-bootstrap" $name) $bootstrap (printf "%s-config-%.10s" $name (toJson $settings | sha256sum)) $settings | toYaml }}
 {{- end }}
 {{- end }}
-{{- end }}
 
-{{- /* The settings as `env` entries. They are part of the pod template, so that a pod keeps the settings of its revision. A
-       ConfigMap per revision would not do, because Helm deletes it while the old pods still need it. */}}
+{{- /* The settings as `env` entries. They are part of the pod template, so that a pod keeps the settings of its revision. Unlike
+       a ConfigMap per revision, they leave nothing behind. */}}
 {{- define "zk-entrypoint.settingsEnv" -}}
 {{- $env := dict }}
 {{- range $name, $value := include "zk-entrypoint.settings" . | fromYaml }}
@@ -367,17 +364,6 @@ ZK_RESTORE_FROM ZK_RESTORE_AT{{ if eq .Values.membership "dynamic" }} ZK_REPLICA
 {{- range $name := include "zk-entrypoint.bootstrapVariables" . | splitList " " }}
 {{- $source := dict "name" (printf "%s-config" (include "zookeeper.fullname" $)) "key" $name "optional" true }}
 {{- $_ := set $env $name (dict "name" $name "valueFrom" (dict "configMapKeyRef" $source)) }}
-{{- end }}
-{{- /* `env` takes precedence over `envFrom`, so the user's ConfigMap and Secret override a setting only if it refers to them. */}}
-{{- range $kind, $object := dict "ConfigMap" .Values.extraEnvVarsCM "Secret" .Values.extraEnvVarsSecret }}
-{{- if $object }}
-{{- range $name, $_ := (lookup "v1" $kind $.Release.Namespace (tpl $object $)).data }}
-{{- if hasKey $env $name }}
-{{- $source := dict (printf "%sKeyRef" (untitle $kind)) (dict "name" (tpl $object $) "key" $name "optional" true) }}
-{{- $_ := set $env $name (dict "name" $name "valueFrom" $source) }}
-{{- end }}
-{{- end }}
-{{- end }}
 {{- end }}
 {{- range $env }}
 - {{ toJson . }}

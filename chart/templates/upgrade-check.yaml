@@ -4,22 +4,34 @@
 {{- if ($values.upgradeCheck).enabled }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- $evaluated := dict }}
-{{- range $key := list "podAnnotations" "commonLabels" "nodeSelector" }}
+{{- range $key := list "podAnnotations" "podLabels" "commonLabels" "nodeSelector" "affinity" }}
 {{- $_ := set $evaluated $key (include "zk-entrypoint.renderValue" (dict "root" $ "value" (index $values $key)) | fromYaml) }}
 {{- end }}
+{{- range $key := list "podAnnotations" "podLabels" }}
+{{- $own := include "zk-entrypoint.renderValue" (dict "root" $ "value" (index $values.upgradeCheck $key | default dict)) | fromYaml }}
+{{- $_ := set $evaluated $key (mergeOverwrite (index $evaluated $key) $own) }}
+{{- end }}
+{{- /* A ServiceAccount that the chart creates does not exist yet in the upgrade that enables it, or before Argo CD's first sync. */}}
+{{- $serviceAccount := include "zk-entrypoint.serviceAccountName" . }}
+{{- if and (or $values.serviceAccount.create $values.rbac.create) (not (lookup "v1" "ServiceAccount" .Release.Namespace $serviceAccount)) }}
+{{- $serviceAccount = "" }}
+{{- end }}
 {{- $labels := merge (dict "app.kubernetes.io/component" "check" "app.kubernetes.io/name" (printf "%s-check" ($values.nameOverride | default .Chart.Name))) (include "zk-entrypoint.releaseLabels" . | fromYaml) }}
-{{- /* The hook runs before the ConfigMap is updated, so it needs the new values of the settings that members read from there. */}}
-{{- $settings := include "zk-entrypoint.settings" . | fromYaml }}
 {{- $env := list }}
-{{- range include "zk-entrypoint.env" (dict "root" . "withSettings" true) | fromYamlArray }}
-{{- if eq .name "POD_NAME" }}
-{{- /* Each Job sets it below. */}}
-{{- else if ne (dig "valueFrom" "configMapKeyRef" "name" "" .) (printf "%s-config" $name) }}
+{{- range include "zk-entrypoint.env" (dict "root" . "withSettings" false) | fromYamlArray }}
+{{- /* Each Job sets POD_NAME below. */}}
+{{- if ne .name "POD_NAME" }}
 {{- $env = append $env . }}
-{{- else if hasKey $settings .valueFrom.configMapKeyRef.key }}
-{{- $env = append $env (dict "name" .name "value" (get $settings .valueFrom.configMapKeyRef.key)) }}
 {{- end }}
 {{- end }}
+{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+# The new settings. The check runs before the members' ConfigMaps are updated.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (printf "%s-check" $name) "labels" $labels "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook)) | trim | nindent 2 }}
+data:
+  {{- include "zk-entrypoint.settings" . | nindent 2 }}
 {{- /* Empty directories replace the members' PVCs. */}}
 {{- $volumes := append (include "zk-entrypoint.volumes" . | fromYamlArray) (dict "name" "data" "emptyDir" dict) }}
 {{- if $values.persistence.dataLogDir.enabled }}
@@ -37,8 +49,7 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" }}
-  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" (printf "%s-check" .set) "labels" $labels "annotations" $hook) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" (printf "%s-check" .set) "labels" $labels "annotations" (merge (dict "helm.sh/hook-output-log-policy" "hook-failed") $hook)) | trim | nindent 2 }}
 spec:
   backoffLimit: 0
   # Argo CD would wait forever for a pod that cannot start. Helm waits for five minutes.
@@ -49,9 +60,9 @@ spec:
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      # No Service selects these labels.
+      # The name label differs from the members', so no Service of the chart selects the pod.
       labels:
-        {{- toYaml (merge (dict) $labels $evaluated.commonLabels) | nindent 8 }}
+        {{- toYaml (merge (dict) $labels $evaluated.podLabels $evaluated.commonLabels) | nindent 8 }}
     spec:
       restartPolicy: Never
       # The pod has the host name of the first member, but no DNS record.
@@ -59,9 +70,8 @@ spec:
       subdomain: {{ include "zk-entrypoint.headlessServiceName" $ }}
       enableServiceLinks: false
       automountServiceAccountToken: {{ $values.automountServiceAccountToken }}
-      {{- /* A ServiceAccount that the chart creates may not exist yet. */}}
-      {{- if and $values.serviceAccount.name (not (or $values.serviceAccount.create $values.rbac.create)) }}
-      serviceAccountName: {{ $values.serviceAccount.name }}
+      {{- with $serviceAccount }}
+      serviceAccountName: {{ . }}
       {{- end }}
       {{- with include "zk-entrypoint.pullSecrets" $ | trim }}
       {{- . | nindent 6 }}
@@ -69,6 +79,11 @@ spec:
       {{- if $values.podSecurityContext.enabled }}
       securityContext:
         {{- include "zk-entrypoint.securityContext" (dict "root" $ "context" $values.podSecurityContext) | nindent 8 }}
+      {{- end }}
+      {{- /* The members' anti-affinity would keep the pod off every node that has one. */}}
+      {{- with pick $evaluated.affinity "nodeAffinity" }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with $evaluated.nodeSelector }}
       nodeSelector:
@@ -89,8 +104,9 @@ spec:
           env:
             - { name: POD_NAME, value: {{ $pod }} }
             {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" $env) | nindent 12 }}
-          {{- with include "zk-entrypoint.envFrom" $ | trim }}
           envFrom:
+            - configMapRef: { name: {{ $name }}-check }
+          {{- with include "zk-entrypoint.envFrom" $ | trim }}
             {{- . | nindent 12 }}
           {{- end }}
           {{- with include "zk-entrypoint.resources" (dict "root" $ "resources" .resources) | fromYaml }}

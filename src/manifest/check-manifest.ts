@@ -5,7 +5,8 @@ import { checkPodsAgainstServerList } from './checks/ensemble.ts';
 import { checkGracePeriod } from './checks/grace-period.ts';
 import { checkPermissions } from './checks/permissions.ts';
 import { checkProbes } from './checks/probes.ts';
-import { checkCertificateDnsNames, checkHeadlessService } from './checks/services.ts';
+import { checkRestoreJob } from './checks/restore-job.ts';
+import { checkCertificateDnsNames, checkHeadlessService, checkSharedServices } from './checks/services.ts';
 import { checkDataVolumes } from './checks/volumes.ts';
 import { deduplicateObjects, type KubernetesObject } from './objects/objects.ts';
 import { hasValueAt, listAt } from './objects/yaml-value.ts';
@@ -14,11 +15,16 @@ import { type ResolvedWorkload, resolvePods } from './pods/pods.ts';
 import { toWorkload, WORKLOAD_KINDS } from './pods/workload.ts';
 import { buildCheckResult, buildSkippedResult, type CheckResult } from './result.ts';
 
-const WORKLOAD_CHECKS: readonly ((workload: ResolvedWorkload) => Iterable<Finding>)[] = [
+const WORKLOAD_CHECKS: readonly ((
+  workload: ResolvedWorkload,
+  all: readonly ResolvedWorkload[],
+) => Iterable<Finding>)[] = [
   checkDataVolumes,
   checkPermissions,
   checkPodsAgainstServerList,
   checkHeadlessService,
+  checkSharedServices,
+  checkRestoreJob,
   checkProbes,
   checkDisruptions,
   checkGracePeriod,
@@ -31,7 +37,7 @@ export async function checkKubernetesObjects(
   versionAssumption: VersionAssumption,
 ): Promise<CheckResult[]> {
   const uniqueObjects = deduplicateObjects(objects);
-  const results: CheckResult[] = [];
+  const entries: (CheckResult | ResolvedWorkload)[] = [];
   // The output of `kubectl get all` also contains the ReplicaSets and Pods of a workload. Only the workload itself is checked.
   const isOwnedByController = ({ kind, tree }: KubernetesObject) =>
     /^(Pod|Replica)/.test(kind) && hasValueAt(tree, 'metadata', 'ownerReferences');
@@ -44,12 +50,15 @@ export async function checkKubernetesObjects(
       const containers = listAt(tree, 'spec', 'template', 'spec', 'containers');
       const zooKeeperContainer = containers.find((container) => looksLikeZooKeeper(container, name));
       if (zooKeeperContainer !== undefined || kind === 'StatefulSet')
-        results.push(buildSkippedResult(`${kind}/${name}`, zooKeeperContainer));
+        entries.push(buildSkippedResult(`${kind}/${name}`, zooKeeperContainer));
       continue;
     }
-    const resolvedWorkload = await resolvePods(workload, versionAssumption);
-    const findings = WORKLOAD_CHECKS.flatMap((check) => [...check(resolvedWorkload)]);
-    results.push(buildCheckResult({ ...resolvedWorkload, findings }));
+    entries.push(await resolvePods(workload, versionAssumption));
   }
-  return results;
+  const workloads = entries.filter((entry) => 'object' in entry);
+  return entries.map((entry) => {
+    if (!('object' in entry)) return entry;
+    const findings = WORKLOAD_CHECKS.flatMap((check) => [...check(entry, workloads)]);
+    return buildCheckResult({ ...entry, findings });
+  });
 }

@@ -6,8 +6,6 @@ kind: ConfigMap
 metadata:
   name: zk-config
   annotations:
-    # A configMapGenerator sets this annotation too, but this file must also work on its own.
-    internal.config.kubernetes.io/needsHashSuffix: enabled
     # Pods that have not been updated yet still need the previous ConfigMap, so GitOps tools must not prune it.
     argocd.argoproj.io/sync-options: Prune=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
@@ -16,10 +14,3 @@ data:
   ZK_MEMBERSHIP: dynamic # Uses dynamic reconfiguration, so you can run kubectl scale statefulset zk --replicas=5
   ZK_REPLICAS: "3" # The number of members at bootstrap. Do not change it when you scale.
   ZK_READINESS: serving # A member without a quorum is removed from the client Service.
----
-# Variables that apply only at bootstrap, and that override those of zk-config. All revisions share this ConfigMap, so a
-# change restarts no pod. The overlay five-members and the component restore use it.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: zk-bootstrap

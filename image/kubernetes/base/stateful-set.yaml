@@ -16,6 +16,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: zookeeper
+        zk-ensemble: zk # For the component own-pods.
     spec:
       # The Service zk-client would otherwise set ZK_CLIENT_PORT=tcp://… in every pod.
       enableServiceLinks: false
@@ -112,3 +113,11 @@ spec:
         resources:
           requests:
             storage: 20Gi
+---
+# Your overrides of zk-config that apply only at bootstrap, such as ZK_RESTORE_AT. All revisions share this ConfigMap, so a
+# change restarts no pod. No component uses it, because an overlay that replaces `envFrom` would lose those variables.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: zk-bootstrap
+data: {}

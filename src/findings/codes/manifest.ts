@@ -176,4 +176,18 @@ export const manifestCodes = {
       'The pod has no `fsGroup`. With most storage drivers, root owns a new volume, and the server cannot write to it (`ZK-VOLUME-003`). The manifest does not show who owns the volume.',
     fix: "Set `fsGroup: 1000` in the pod's security context. No action is needed if the cluster assigns an `fsGroup`, as OpenShift does, or if the container's user already owns the volume.",
   },
+  'ZK-MANIFEST-048': {
+    severity: 'error',
+    title: 'The members would not wait for the restore Job',
+    cause:
+      'The manifest has a restore Job, but `ZK_RESTORE_FROM` is not set in the members. They would start as an empty ensemble, and the Job would restore nothing.',
+    fix: 'Set `ZK_RESTORE_FROM=upload`. If your overlay replaces the `envFrom` of the members, keep the ConfigMap `zk-config` in it.',
+  },
+  'ZK-MANIFEST-049': {
+    severity: 'warning',
+    title: 'A Service selects the pods of two ensembles',
+    cause:
+      'The clients of the Service would reach either ensemble, and see different data on each connection.',
+    fix: 'Select a label that only one ensemble has. With kustomize, add the component `own-pods`.',
+  },
 } satisfies CodeDefinitions;

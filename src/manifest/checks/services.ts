@@ -1,6 +1,6 @@
 import { certificateNameMatches } from '../../config/validation/tls/hostnames.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { findKubernetesObject } from '../objects/objects.ts';
+import { findKubernetesObject, labelsAt } from '../objects/objects.ts';
 import { stringAt, stringsAt, valueAt } from '../objects/yaml-value.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
 import { findVolume } from '../pods/volumes.ts';
@@ -26,6 +26,37 @@ export function* checkHeadlessService(workload: ResolvedWorkload): Iterable<Find
       problem: 'the field is not true, so a member has a DNS name only while it is ready',
       remedy: 'set publishNotReadyAddresses: true',
     });
+}
+
+/** Reports Services that select both this workload and one whose server list has no member in common with it. */
+export function* checkSharedServices(
+  workload: ResolvedWorkload,
+  all: readonly ResolvedWorkload[],
+): Iterable<Finding> {
+  const { object, objects } = workload;
+  const listHosts = ({ pods }: ResolvedWorkload) => pods[0]?.ensemble?.members.map(({ host }) => host) ?? [];
+  const hosts = listHosts(workload);
+  const isOtherEnsemble = (other: ResolvedWorkload) =>
+    other.object.namespace === object.namespace &&
+    // The members of one ensemble can name each other differently, but share their headless Service.
+    other.serviceName !== workload.serviceName &&
+    Math.min(hosts.length, listHosts(other).length) > 1 &&
+    !listHosts(other).some((host) => hosts.includes(host));
+  for (const { kind, name, namespace, tree } of objects) {
+    if (kind !== 'Service' || namespace !== object.namespace) continue;
+    const selector = [...labelsAt(tree, 'spec', 'selector')];
+    const isSelected = ({ labels }: ResolvedWorkload) =>
+      selector.length > 0 && selector.every(([key, value]) => labels.get(key) === value);
+    const other = isSelected(workload)
+      ? all.find((each) => isSelected(each) && isOtherEnsemble(each))
+      : undefined;
+    if (other !== undefined)
+      yield createFinding('ZK-MANIFEST-049', {
+        subject: `Service/${name} spec.selector`,
+        problem: `it selects the pods of both ${workload.title} and ${other.title}, which are different ensembles`,
+        remedy: 'select a label that only one of them has; with kustomize, add the component own-pods',
+      });
+  }
 }
 
 /**

@@ -133,7 +133,8 @@ function checkService(
   const { title, tree, container, imageProfile, mounts, pod } = service;
   const mountInfo = { mounts: mounts.map(({ target }) => target), platform: 'compose' } as const;
   const findings = [...checkDataLeftInOldContainer({ title, imageProfile }, pod, mountInfo)];
-  if (findings.length === 0 && hasValueAt(tree, 'volumes')) findings.push(...checkUnmountedData(service));
+  if (findings.length === 0 && !hasValueAt(tree, 'volumes_from'))
+    findings.push(...checkUnmountedData(service));
   const replicas = countAt(tree, countAt(tree, 1, 'deploy', 'replicas'), 'scale');
   if (replicas > 1 && pod.ensemble?.members.length === 1)
     findings.push(

@@ -28,6 +28,10 @@ const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string]
     /\.containers\[zookeeper\]\.(env\[ZK_\w+\]|envFrom)|^-ConfigMap\/zk-config\.metadata\.annotations|^-?ConfigMap\/zk-bootstrap/,
     'the settings of a revision are in the pod template of the chart, and in a generated ConfigMap of the base',
   ],
+  [
+    /\.labels\.zk-ensemble$/,
+    'it tells the ensembles of kustomize apart, as the label `instance` does for Helm',
+  ],
   [/\.imagePullPolicy: IfNotPresent$/, 'Kubernetes’ own default for a tag'],
   [/^Service\/zk\.metadata\.name: zk$/, 'the client Service is named after the release, as in other charts'],
 ];

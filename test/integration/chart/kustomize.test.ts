@@ -1,10 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { listAt, stringAt, valueAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
-import { CHART_PATH, fetchToolOrSkip } from '../../support/helm.ts';
+import { CHART_PATH } from '../../support/helm.ts';
 import {
   findPodSecurityViolations,
   listPodSpecs,
@@ -17,14 +16,7 @@ import {
   parseYamlDocuments,
   readManifestFiles,
 } from '../../unit/manifest/manifests.ts';
-
-const kubectl = fetchToolOrSkip('kubectl');
-
-function kustomize(directory: string): YamlValue[] {
-  const { status, stdout, stderr } = spawnSync(kubectl, ['kustomize', directory], { encoding: 'utf8' });
-  if (status !== 0) throw new Error(stderr);
-  return parseYamlDocuments(stdout);
-}
+import { buildOverlay, KUBECTL_PATH, kustomize } from './rendered.ts';
 
 /** Renders the kustomize base together with the named kustomize component, and returns the resulting objects. */
 function buildWithComponent(name: string, overrides: object = {}): YamlValue[] {
@@ -52,7 +44,7 @@ const shipped = ['overlays', 'components'].flatMap((directory) =>
   readdirSync(join(KUBERNETES_MANIFESTS_DIR, directory)).map((name) => `${directory}/${name}`),
 );
 
-describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', () => {
+describe.skipIf(KUBECTL_PATH === '')('the kustomize manifests in image/kubernetes', () => {
   it.each(['base', ...shipped])(
     'each kustomization passes `check --manifest`, the Kubernetes API schemas and the restricted Pod Security Standard (directory: %s)',
     async (path) => {
@@ -139,13 +131,26 @@ describe.skipIf(kubectl === '')('the kustomize manifests in image/kubernetes', (
     expect(listPodSpecs(scaled)).toEqual(listPodSpecs(buildWithComponent('auth')));
   });
 
-  it.each([
-    ['overlays/five-members', 'base'],
-    ['components/restore', 'components/backup-pvc'],
-  ])('%s restarts no running pod of %s', (path, before) => {
-    const findTemplate = (objects: YamlValue[]) =>
-      valueAt(findObject(objects, 'StatefulSet', 'zk'), 'spec', 'template', 'spec');
-    expect(findTemplate(build(path))).toEqual(findTemplate(build(before)));
+  it('a change of zk-bootstrap restarts no pod', () => {
+    const patch = stringify({ ...configMap, metadata: { name: 'zk-bootstrap' }, data: { ZK_REPLICAS: '5' } });
+    expect(listPodSpecs(buildWithComponent('auth', { patches: [{ patch }] }))).toEqual(
+      listPodSpecs(buildWithComponent('auth')),
+    );
+  });
+
+  it('`check --manifest` refuses a restore Job whose members would start empty', async () => {
+    const configMapGenerator = [{ name: 'zk-config', behavior: 'replace', literals: ['ZK_REPLICAS=3'] }];
+    const objects = buildOverlay({ resources: ['overlays/restore-from-s3'], configMapGenerator });
+    expect(await listManifestFindingLines(objects.map(({ tree }) => tree))).toContainEqual(
+      expect.stringContaining('error ZK-MANIFEST-048'),
+    );
+  });
+
+  it('Flux does not substitute the variables in job.sh', () => {
+    const script = findObject(buildWithComponent('backup-s3'), 'ConfigMap', 'zk-backup-script');
+    expect(valueAt(script, 'metadata', 'annotations')).toEqual({
+      'kustomize.toolkit.fluxcd.io/substitute': 'disabled',
+    });
   });
 
   it('the example overlay in the comments of certificate.yaml sets the namespace and the issuer of the Certificate', async () => {

@@ -118,6 +118,11 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
     ],
     ['how to add one member at a time to a static ensemble', 'membership=static', ['replicaCount=4']],
     ['that data is lost without a volume', 'persistence.enabled=false', ['WARNING: persistence.enabled']],
+    [
+      'that the API server must be reachable',
+      'rbac.create=true,networkPolicy.allowExternalEgress=false',
+      ['WARNING: rbac.create'],
+    ],
   ])(
     'the notes that helm install prints give the advice that fits the chosen values (advice: %s)',
     async (_, values, facts) => {

@@ -118,11 +118,6 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
     'persistence.existingClaim persistence.dataLogDir.enabled pdb.minAvailable podManagementPolicy metrics.prometheusRule.enabled networkPolicy.ingressNSMatchLabels networkPolicy.extraEgress',
   ],
   [
-    'RBAC with a NetworkPolicy that blocks the Kubernetes API',
-    { 'rbac.create': true, 'networkPolicy.allowExternalEgress': false },
-    'rbac.create',
-  ],
-  [
     'backup values that contradict each other',
     {
       'image.digest': `sha256:${'0'.repeat(64)}`,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { extractObjects } from '../../../src/manifest/objects/objects.ts';
-import { listAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
-import { resolveContainerEnvironment } from '../../../src/manifest/pods/environment.ts';
+import { valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { CHART_VALUE_SETS, HELM_PATH, renderChartTemplates, type Values } from '../../support/helm.ts';
 import { listFindings, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+import { readEnvironment, useApiServer } from './rendered.ts';
 
 type Objects = ReturnType<typeof extractObjects>;
 
@@ -12,20 +12,6 @@ const render = async (values: Values) =>
 
 const listTemplates = (objects: Objects) =>
   objects.filter(({ kind }) => kind === 'StatefulSet').map(({ tree }) => valueAt(tree, 'spec', 'template'));
-
-/** Returns the variables of a pod of the workload `name` in `revision`, while the cluster has the objects in `live`. */
-function readEnvironment(revision: Objects, live = revision, name = 'zoo-zookeeper'): Record<string, string> {
-  const object = revision.find((each) => /^(StatefulSet|Job)$/.test(each.kind) && each.name === name);
-  if (object === undefined) throw new Error(`${name} was not rendered`);
-  const container = listAt(object.tree, 'spec', 'template', 'spec', 'containers')[0] as object;
-  const { variables } = resolveContainerEnvironment({
-    object,
-    objects: live,
-    container,
-    podName: `${name}-0`,
-  });
-  return Object.fromEntries([...variables].map(([variable, { text }]) => [variable, text]));
-}
 
 describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () => {
   it.each<[Values, Values]>([
@@ -56,7 +42,7 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
   describe.each([
     ['extraEnvVarsCM', 'kind: ConfigMap\ndata'],
     ['extraEnvVarsSecret', 'kind: Secret\nstringData'],
-  ])('with %s and no cluster access', (value, header) => {
+  ])('with %s', (value, header) => {
     const own = extractObjects(
       parseYamlDocuments(`${header}: { ZK_TICK_TIME: "500", ZK_REPLICAS: "1" }\nmetadata: { name: own }`),
     );
@@ -119,6 +105,26 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
       expect(readEnvironment(objects, live, 'zoo-zookeeper-check')).toEqual(readEnvironment(objects));
     },
   );
+
+  it('the upgrade check has the labels, the node affinity and the ServiceAccount of the members', async () => {
+    const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
+    const values = {
+      rbac: { create: true },
+      podLabels: { team: 'a', mesh: 'enabled' },
+      affinity: { nodeAffinity, podAntiAffinity: {} },
+      upgradeCheck: { enabled: true, podLabels: { mesh: 'disabled' } },
+    };
+    const flags = [...(await useApiServer(await render(values))), '--is-upgrade'];
+    const job = extractObjects(parseYamlDocuments(await renderChartTemplates(values, flags))).find(
+      ({ kind }) => kind === 'Job',
+    );
+    const template = valueAt(job?.tree, 'spec', 'template');
+    expect(template).toMatchObject({
+      metadata: { labels: { team: 'a', mesh: 'disabled', 'app.kubernetes.io/name': 'zookeeper-check' } },
+      spec: { serviceAccountName: 'zoo-zookeeper' },
+    });
+    expect(valueAt(template, 'spec', 'affinity')).toEqual({ nodeAffinity });
+  });
 
   it('`check --manifest` reports no error for the StatefulSet without its ConfigMap', async () => {
     const statefulSets = (await render({})).filter(({ kind }) => kind === 'StatefulSet');

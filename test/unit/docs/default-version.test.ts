@@ -13,6 +13,7 @@ it.each([
   ['image/compose/compose.yaml', /zk-entrypoint:(\d+\.\d+)/],
   ['image/kubernetes/base/kustomization.yaml', /newTag: "(.+)"/],
   ['image/kubernetes/overlays/backup-s3/kustomization.yaml', /newTag: "?(\d+\.\d+)/],
+  ['image/kubernetes/overlays/template/kustomization.yaml', /newTag: "(.+)"/],
   ['image/kubernetes/overlays/example/kustomization.yaml', /newTag: "(.+)"/],
   ['image/kubernetes/tutorial.yaml', /image: zk-entrypoint:(.+)/],
   ['scripts/bench', /zk-entrypoint:(\d+\.\d+)/],

@@ -14,7 +14,10 @@ configurations:
 configMapGenerator:
   - name: zk-backup-script
     files: [job.sh]
-    options: { disableNameSuffixHash: true }
+    options:
+      disableNameSuffixHash: true
+      # Flux would take the script's ${...} for its own variables.
+      annotations: { kustomize.toolkit.fluxcd.io/substitute: disabled }
 patches:
   - target: { kind: StatefulSet, name: zk }
     patch: |

@@ -7,7 +7,7 @@ resources:
   - job.yaml
 patches:
   - patch: |
-      { apiVersion: v1, kind: ConfigMap, metadata: { name: zk-bootstrap }, data: { ZK_RESTORE_FROM: upload } }
+      { apiVersion: v1, kind: ConfigMap, metadata: { name: zk-config }, data: { ZK_RESTORE_FROM: upload } }
   - target: { kind: ConfigMap, name: zk-backup }
     patch: |
       - { op: add, path: /data/RESTORE_FROM, value: latest }

@@ -1,5 +1,4 @@
-# Five members, which tolerate two failures. Applying it to a running ensemble adds the members and restarts nobody.
-# With ZK_MEMBERSHIP=static, every member needs the new number, so set ZK_REPLICAS in zk-config instead.
+# Five members, which tolerate two failures. To scale a running ensemble without a restart, set only `replicas`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -8,4 +7,4 @@ replicas:
   - { name: zk, count: 5 }
 patches:
   - patch: |
-      { apiVersion: v1, kind: ConfigMap, metadata: { name: zk-bootstrap }, data: { ZK_REPLICAS: "5" } }
+      { apiVersion: v1, kind: ConfigMap, metadata: { name: zk-config }, data: { ZK_REPLICAS: "5" } }

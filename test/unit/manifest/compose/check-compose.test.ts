@@ -163,6 +163,15 @@ describe('check --manifest on a Compose service', () => {
     expect(result).toMatchObject({ checked: true, findings: [] });
   });
 
+  it.each([
+    ['', ['ZK-MANIFEST-014']],
+    ['volumes_from: [data]', []],
+    ['extends: common', ['ZK-MANIFEST-018']],
+  ])('a service without volumes loses its data, unless it inherits them (%j)', async (line, codes) => {
+    const result = await checkService(`image: zk-entrypoint\nenvironment: [ZK_REPLICAS=1]\n${line}`);
+    expect(listCodes(result)).toEqual(codes);
+  });
+
   it('a Compose file named compose.json is not also treated as an override file for itself', async () => {
     const result = await checkService(
       'image: zk-entrypoint\nenvironment: [ZK_REPLICAS=1]\nvolumes: [d:/var/lib/zk]',
@@ -177,7 +186,8 @@ describe('check --manifest on a Compose service', () => {
   });
 
   it('an invalid setting in one service causes an error only for that service', async () => {
-    const service = (more: string) => `{image: zk-entrypoint, environment: {ZK_REPLICAS: 1, ${more}}}`;
+    const service = (more: string) =>
+      `{image: zk-entrypoint, volumes: ['d:/var/lib/zookeeper'], environment: {ZK_REPLICAS: 1, ${more}}}`;
     const [valid, invalid] = await checkCompose(
       `services: {a: ${service('')}, b: ${service('ZK_TICK_TIME: x')}, web: {image: nginx}}`,
     );

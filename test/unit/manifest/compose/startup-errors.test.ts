@@ -162,7 +162,7 @@ describe('check --manifest on a Compose file with one server', () => {
     expect(await checkServices({ zk })).toMatchObject([{ checked: false }]);
     for (const image of ['registry.example/zookeeper', zk.image])
       expect(await checkServices({ zk }, [image])).toMatchObject([
-        { checked: true, findings: [{ code: 'ZK-SETTING-001' }] },
+        { checked: true, findings: [{ code: 'ZK-SETTING-001' }, { code: 'ZK-MANIFEST-014' }] },
       ]);
   });
 });

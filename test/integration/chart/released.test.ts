@@ -1,0 +1,237 @@
+/** Compares what values and overlays, as users write them, do in the released commits and now. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { extractObjects, type KubernetesObject, labelsAt } from '../../../src/manifest/objects/objects.ts';
+import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
+import { CHART_PATH, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
+import { listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
+import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+import { buildOverlay, KUBECTL_PATH, type Overlay, readEnvironment, useApiServer } from './rendered.ts';
+
+let releasesDir: string;
+beforeAll(() => {
+  releasesDir = mkdtempSync(join(tmpdir(), 'zk-releases-'));
+  const cwd = join(CHART_PATH, '..');
+  for (const commit of RELEASED_COMMITS) {
+    const paths = ['image/kubernetes', ...(listReleasesSince('081c2795').includes(commit) ? ['chart'] : [])];
+    // In CI the clone may belong to another user.
+    const args = ['-c', `safe.directory=${cwd}`, 'archive', `--prefix=${commit}/`, commit, ...paths];
+    execFileSync('tar', ['-x', '-C', releasesDir], { input: execFileSync('git', args, { cwd }) });
+  }
+});
+afterAll(() => rmSync(releasesDir, { recursive: true, force: true }));
+
+const findStatefulSet = (objects: readonly KubernetesObject[]) =>
+  objects.find(({ kind }) => kind === 'StatefulSet') as KubernetesObject;
+
+/** Later releases have added POD_UID and ZK_MEMBERSHIP, and the first backup component did not set its variable. */
+const ADDED_VARIABLES = ['POD_UID', 'ZK_MEMBERSHIP', 'ZK_BACKUP_SCHEDULED'];
+
+/** Asserts that the members get the same variables, and that applying `current` over `released` disturbs nothing. */
+function expectCompatible(commit: string, released: KubernetesObject[], current: KubernetesObject[]): void {
+  const [before, after] = [released, current].map((objects) => {
+    const { name, tree } = findStatefulSet(objects);
+    const { selector, serviceName, podManagementPolicy } = valueAt(tree, 'spec') as Record<string, unknown>;
+    const claims = listAt(tree, 'spec', 'volumeClaimTemplates').map((claim) => [
+      valueAt(claim, 'metadata'),
+      valueAt(claim, 'spec'),
+    ]);
+    return {
+      variables: readEnvironment(objects, objects, name),
+      immutable: { name, selector, serviceName, podManagementPolicy, claims },
+      // Pruning would delete a PVC that is no longer rendered.
+      claims: objects.filter(({ kind }) => kind === 'PersistentVolumeClaim').map((claim) => claim.name),
+    };
+  });
+  for (const name of ADDED_VARIABLES)
+    if (!listReleasesSince('46140bbc').includes(commit) && before?.variables[name] === undefined)
+      delete after?.variables[name];
+  expect(after, commit).toEqual(before);
+
+  const oldPodLabels = Object.fromEntries(
+    labelsAt(findStatefulSet(released).tree, 'spec', 'template', 'metadata', 'labels'),
+  );
+  for (const { kind, name, tree } of current)
+    if (kind === 'Service')
+      expect(oldPodLabels, `${name} must select the pods of ${commit}`).toMatchObject(
+        valueAt(tree, 'spec', 'selector') as object,
+      );
+}
+
+const patchConfigMap = (name: string, data: object) => ({
+  patch: stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data }),
+});
+const editConfigMap = (name: string, op: string, key: string, value: string) => ({
+  target: { kind: 'ConfigMap', name },
+  patch: stringify([{ op, path: `/data/${key}`, value }]),
+});
+const patchContainer = (container: object) => ({
+  patch: stringify({
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'zk' },
+    spec: { template: { spec: { containers: [{ name: 'zookeeper', ...container }] } } },
+  }),
+});
+const REPLACED_ENV_FROM = {
+  patches: [
+    patchContainer({ envFrom: [{ configMapRef: { name: 'zk-config' } }, { secretRef: { name: 'mine' } }] }),
+  ],
+  secretGenerator: [{ name: 'mine', literals: ['JVMFLAGS=-Da=b'] }],
+};
+const [BASE, FIVE, RESTORE] = [['base'], ['overlays/five-members'], ['overlays/restore-from-s3']] as const;
+
+/** e327f2b3 silently ignored the user's setting in these cases, so only the other releases count. */
+const WRONG_IN_E327F2B3 = RELEASED_COMMITS.filter((commit) => commit !== 'e327f2b3');
+const WITH_BOOTSTRAP = listReleasesSince('e327f2b3');
+
+describe.skipIf(KUBECTL_PATH === '')('an overlay has the same effect as in the released commits', () => {
+  it.each<[string, Overlay, (readonly string[])?]>([
+    ['the base', { resources: BASE }],
+    ['the example', { resources: ['overlays/example'] }],
+    ['one member', { resources: ['overlays/development'] }],
+    [
+      'a name prefix, a namespace and labels',
+      {
+        resources: FIVE,
+        namePrefix: 'shop-',
+        namespace: 'shop',
+        labels: [{ pairs: { team: 'a' }, includeSelectors: true }],
+      },
+    ],
+    [
+      'components and a name suffix',
+      { resources: BASE, components: ['components/auth', 'components/backup'], nameSuffix: '-a' },
+    ],
+    ['a restore with a name prefix', { resources: RESTORE, namePrefix: 'shop-' }],
+    [
+      'a generator that merges',
+      {
+        resources: FIVE,
+        configMapGenerator: [{ name: 'zk-config', behavior: 'merge', literals: ['ZK_HEAP_SIZE=1g'] }],
+      },
+    ],
+    ['a replaced envFrom', { resources: BASE, ...REPLACED_ENV_FROM }],
+    [
+      'a variable in the container',
+      { resources: FIVE, patches: [patchContainer({ env: [{ name: 'ZK_REPLICAS', value: '7' }] })] },
+    ],
+    ['a restore and a replaced envFrom', { resources: RESTORE, ...REPLACED_ENV_FROM }, WRONG_IN_E327F2B3],
+    ['five members and a replaced envFrom', { resources: FIVE, ...REPLACED_ENV_FROM }, WRONG_IN_E327F2B3],
+    [
+      'a restore from a file',
+      { resources: RESTORE, patches: [patchConfigMap('zk-config', { ZK_RESTORE_FROM: '/backups/zk.tar' })] },
+      WRONG_IN_E327F2B3,
+    ],
+    [
+      'seven members',
+      { resources: FIVE, patches: [editConfigMap('zk-config', 'replace', 'ZK_REPLICAS', '7')] },
+      WRONG_IN_E327F2B3,
+    ],
+    [
+      'seven members in zk-bootstrap',
+      { resources: FIVE, patches: [patchConfigMap('zk-bootstrap', { ZK_REPLICAS: '7' })] },
+      WITH_BOOTSTRAP,
+    ],
+    [
+      'a JSON patch that replaces a key of zk-bootstrap',
+      { resources: FIVE, patches: [editConfigMap('zk-bootstrap', 'replace', 'ZK_REPLICAS', '7')] },
+      WITH_BOOTSTRAP,
+    ],
+    [
+      'a JSON patch that adds a key to zk-bootstrap',
+      {
+        resources: RESTORE,
+        patches: [editConfigMap('zk-bootstrap', 'add', 'ZK_RESTORE_AT', '2026-01-31T03:00:00Z')],
+      },
+      WITH_BOOTSTRAP,
+    ],
+  ])('%s', (_, overlay, commits = RELEASED_COMMITS) => {
+    const locate = (commit: string) => join(releasesDir, commit, 'image/kubernetes');
+    const paths = [...overlay.resources, ...(overlay.components ?? [])];
+    const releases = commits.filter((commit) =>
+      paths.every((path) => existsSync(join(locate(commit), path))),
+    );
+    expect(releases).not.toEqual([]);
+    const current = buildOverlay(overlay, KUBERNETES_MANIFESTS_DIR);
+    for (const commit of releases) expectCompatible(commit, buildOverlay(overlay, locate(commit)), current);
+  });
+});
+
+async function render(values: Values, chartPath: string, extraArgs: readonly string[] = []) {
+  const { exitCode, stdout, stderr } = await tryRenderChart(values, { chartPath, extraArgs });
+  expect(exitCode, stderr).toBe(0);
+  return extractObjects(parseYamlDocuments(stdout));
+}
+
+const OVERRIDES = { JVMFLAGS: '-Djute.maxbuffer=8388608', ZK_MAX_CLIENT_CNXNS: '500', ZK_READINESS: 'ruok' };
+const OVERRIDDEN = { jvmFlags: '-Da=b', maxClientCnxns: 50 };
+const SECRET = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'mine', namespace: 'default' },
+  stringData: OVERRIDES,
+};
+const CONFIG_MAP = { apiVersion: 'v1', kind: 'ConfigMap', metadata: SECRET.metadata, data: OVERRIDES };
+
+describe.skipIf(HELM_PATH === '')(
+  'values have the same effect as in the released commits, with and without cluster access',
+  () => {
+    it.each<[string, Values, (readonly string[])?]>([
+      ['the defaults', {}],
+      [
+        'settings and observers',
+        { ...OVERRIDDEN, heapSize: 300, extraConfig: 'snapCount=5000', observers: { replicaCount: 1 } },
+      ],
+      [
+        'a variable that extends a setting',
+        { ...OVERRIDDEN, extraEnvVars: [{ name: 'JVMFLAGS', value: '$(JVMFLAGS) -Dc=d' }] },
+      ],
+      [
+        'a Secret that the release creates',
+        { ...OVERRIDDEN, extraEnvVarsSecret: 'mine', extraDeploy: [SECRET] },
+      ],
+      [
+        'a ConfigMap that the release creates',
+        { ...OVERRIDDEN, extraEnvVarsCM: 'mine', extraDeploy: [CONFIG_MAP] },
+      ],
+      [
+        'a restore',
+        { restore: { from: 'latest' }, backup: { enabled: true } },
+        listReleasesSince('46140bbc'),
+      ],
+      [
+        'RBAC, with egress to the API server in another policy',
+        { rbac: { create: true }, networkPolicy: { allowExternalEgress: false } },
+        ['46140bbc'],
+      ],
+    ])('%s', async (_, values, commits = listReleasesSince('081c2795')) => {
+      const current = await render(values, CHART_PATH);
+      for (const commit of commits)
+        expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
+      expect(await render(values, CHART_PATH, await useApiServer([]))).toEqual(current);
+      expect(await render(values, CHART_PATH, [...(await useApiServer(current)), '--is-upgrade'])).toEqual(
+        current,
+      );
+    });
+
+    it('an upgrade still lists the settings of earlier revisions, because `helm rollback` fails on an object that it does not', async () => {
+      const values = { extraEnvVarsCM: 'mine' };
+      const listNames = (objects: KubernetesObject[]) => objects.map(({ name }) => name);
+      const before = await render(values, CHART_PATH);
+      const otherRelease = await render({ ...values, fullnameOverride: 'zoo-zookeeper-b' }, CHART_PATH);
+      const flags = [...(await useApiServer([...before, ...otherRelease])), '--is-upgrade'];
+      const after = await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags);
+      expect(readEnvironment(before, after)).toEqual(readEnvironment(before));
+      expect(listNames(after)).toHaveLength(before.length + 1);
+      const hashed = after.filter(({ name }) => /-config-/.test(name));
+      expect(
+        hashed.map(({ tree }) => stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy')),
+      ).toEqual(['keep', 'keep']);
+    });
+  },
+);
