@@ -2,6 +2,7 @@ package zkentrypoint;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
 import org.apache.zookeeper.server.persistence.Util;
@@ -17,16 +18,16 @@ import org.slf4j.LoggerFactory;
 final class ContinuousLog implements TxnIterator {
   private static final Logger LOG = LoggerFactory.getLogger(ContinuousLog.class);
   /** An estimate of the heap that a transaction needs during a sync, in addition to its own bytes. */
-  private static final int OVERHEAD_BYTES = 512;
+  static final int OVERHEAD_BYTES = 512;
   static final long UNLIMITED = Long.MAX_VALUE;
 
   private final TxnIterator log;
   private final Map<Long, Long> predecessors;
-  private final long end;
+  private final LongSupplier end;
   private long remainingBytes;
 
   /** {@code predecessors} maps the first zxid of an epoch to the zxid before it. */
-  ContinuousLog(TxnIterator log, Map<Long, Long> predecessors, long end, long maxBytes) {
+  ContinuousLog(TxnIterator log, Map<Long, Long> predecessors, LongSupplier end, long maxBytes) {
     this.log = log;
     this.predecessors = predecessors;
     this.end = end;
@@ -42,12 +43,12 @@ final class ContinuousLog implements TxnIterator {
   @Override
   public boolean next() {
     long previous = getHeader().getZxid();
-    if (previous >= end) return false;
+    if (previous >= end.getAsLong()) return false;
     try {
       if (!log.next() || !follows(previous)) return stop(previous, "the next transaction is not known to follow it");
       if (remainingBytes == UNLIMITED) return true;
       remainingBytes -= OVERHEAD_BYTES + Util.marshallTxnEntry(getHeader(), getTxn(), getDigest()).length;
-      return remainingBytes >= 0 || stop(previous, "more transactions would need too much heap");
+      return remainingBytes >= 0 || stop(previous, "the transactions would be larger than a snapshot, or need too much heap");
     } catch (IOException error) {
       return stop(previous, error.toString());
     }

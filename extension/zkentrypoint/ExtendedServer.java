@@ -10,9 +10,11 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.apache.zookeeper.server.quorum.StateSummary;
 import org.apache.zookeeper.util.ServiceUtils;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +64,23 @@ public final class ExtendedServer extends QuorumPeerMain {
 
     @Override
     protected Leader makeLeader(FileTxnSnapLog files) throws IOException {
-      return new Leader(this, new LeaderServer(files, this, (TrackedDatabase) getZkDb()));
+      return new ExtendedLeader(this, new LeaderServer(files, this, (TrackedDatabase) getZkDb()));
+    }
+  }
+
+  private static final class ExtendedLeader extends Leader {
+    private final TrackedDatabase database;
+
+    ExtendedLeader(Peer peer, LeaderServer server) throws IOException {
+      super(peer, server);
+      database = server.database;
+    }
+
+    /** The last step of a LearnerHandler before it syncs its learner, and the first in which the learner's zxid is known. */
+    @Override
+    public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {
+      super.waitForEpochAck(id, learner);
+      if (Thread.currentThread() instanceof LearnerHandler) database.prepareDiff(learner.getLastZxid());
     }
   }
 

@@ -12,7 +12,14 @@ import java.util.Arrays;
  */
 public final class QuorumPeerMain {
   private static final String[] CLASSES = {
-    "ExtendedServer", "ExtendedServer$Peer", "ExtendedServer$LeaderServer", "TrackedDatabase", "ContinuousLog"
+    "ContinuousLog",
+    "ExtendedServer",
+    "ExtendedServer$ExtendedLeader",
+    "ExtendedServer$LeaderServer",
+    "ExtendedServer$Peer",
+    "LogDiff",
+    "TolerantTree",
+    "TrackedDatabase",
   };
 
   private QuorumPeerMain() {}
@@ -21,8 +28,9 @@ public final class QuorumPeerMain {
     String mainClass = "zkentrypoint.ExtendedServer";
     try {
       for (String name : CLASSES) {
-        // Listing the methods makes the JVM link the class now, before the server starts.
-        Class.forName("zkentrypoint.".concat(name)).getDeclaredMethods();
+        // Listing the methods makes the JVM link the class now, before the server starts. It must not be initialized yet,
+        // because its superclass may read system properties that QuorumPeerConfig sets only when it parses zoo.cfg.
+        Class.forName("zkentrypoint.".concat(name), false, QuorumPeerMain.class.getClassLoader()).getDeclaredMethods();
       }
     } catch (ClassNotFoundException | LinkageError error) {
       // The supervisor looks for this line (src/config/extension.ts).

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.apache.jute.Record;
+import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.SyncRequestProcessor;
@@ -36,6 +38,8 @@ final class TrackedDatabase extends ZKDatabase {
   private static final long SMALL_DATA_BYTES = Long.getLong("zkentrypoint.smallDataBytes", 1 << 20);
   /** ZooKeeper pads each log file, so this much of it may be empty. */
   private static final long PADDING_BYTES = 64 << 20;
+  /** A DIFF of this size is quick, however small the snapshot would be. */
+  private static final long SMALL_DIFF_BYTES = 8 << 20;
 
   /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
   private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
@@ -49,11 +53,17 @@ final class TrackedDatabase extends ZKDatabase {
   private volatile long replayedBytes;
   /** Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. */
   private final Object appendLock = new Object();
+  private final ThreadLocal<Iterator<Proposal>> preparedDiff = new ThreadLocal<>();
 
   TrackedDatabase(FileTxnSnapLog files) {
     super(files);
     if (!KEEPS_SIZE_FACTOR) setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
     LOG.info("The zk-entrypoint extension is active");
+  }
+
+  @Override
+  public DataTree createDataTree() {
+    return new TolerantTree();
   }
 
   /** Every SNAP and TRUNC sync starts here. Both apply transactions without logging them (Learner.syncWithLeader). */
@@ -140,14 +150,26 @@ final class TrackedDatabase extends ZKDatabase {
     return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, 2 * PADDING_BYTES);
   }
 
+  /** Reads the log for the learner that the current thread is about to sync, while commits can continue. */
+  void prepareDiff(long learnerZxid) {
+    if (!isTxnLogSyncEnabled() || Boolean.getBoolean("zookeeper.forceSnapshotSync") || learnerZxid >= getminCommittedLog()) return;
+    preparedDiff.set(readDiff(learnerZxid, calculateTxnLogSizeLimit()));
+  }
+
   /**
    * Returns the logged transactions from the learner's last zxid to the start of the in-memory commit log. If the result is empty
    * or ends earlier, LearnerHandler.syncFollower discards it and sends a snapshot.
    */
   @Override
   public Iterator<Proposal> getProposalsFromTxnLog(long learnerZxid, long sizeLimit) {
-    long end = getminCommittedLog();
-    if (learnerZxid >= trustedFrom && learnerZxid < end) {
+    Iterator<Proposal> diff = preparedDiff.get();
+    preparedDiff.remove();
+    return diff != null ? diff : readDiff(learnerZxid, sizeLimit);
+  }
+
+  private Iterator<Proposal> readDiff(long learnerZxid, long sizeLimit) {
+    LongSupplier end = this::getminCommittedLog;
+    if (learnerZxid >= trustedFrom && learnerZxid < end.getAsLong()) {
       try {
         TxnIterator log = readLog(learnerZxid, false);
         boolean isFound = false;
@@ -156,15 +178,19 @@ final class TrackedDatabase extends ZKDatabase {
         } finally {
           if (!isFound) log.close();
         }
-        // The leader queues the whole DIFF in its heap, and the learner does too.
-        long maxBytes = Runtime.getRuntime().maxMemory() / 16;
-        if (isFound) return new TxnLogProposalIterator(new ContinuousLog(log, predecessors, end, maxBytes));
+        if (isFound) return new LogDiff(new ContinuousLog(log, predecessors, end, calculateMaxDiffBytes()), end);
       } catch (IOException error) {
         LOG.warn("The transaction log cannot be read", error);
       }
     }
     LOG.info("Using a snapshot, because 0x{} is not in the usable part of the transaction log", Long.toHexString(learnerZxid));
     return TxnLogProposalIterator.EMPTY_ITERATOR;
+  }
+
+  /** A DIFF should cost less than a snapshot. The leader also queues all of it in its heap, and the learner does too. */
+  private long calculateMaxDiffBytes() {
+    long treeBytes = getDataTree().cachedApproximateDataSize() + (long) getNodeCount() * ContinuousLog.OVERHEAD_BYTES;
+    return Math.min(Runtime.getRuntime().maxMemory() / 16, Math.max(treeBytes, SMALL_DIFF_BYTES));
   }
 
   /**
@@ -202,7 +228,7 @@ final class TrackedDatabase extends ZKDatabase {
   /** Checks whether the log has every transaction that was applied after {@code zxid}. */
   private boolean isLoggedAfter(long zxid) throws IOException {
     if (zxid == lastApplied) return true;
-    try (ContinuousLog log = new ContinuousLog(readLog(zxid + 1, true), predecessors, lastApplied, ContinuousLog.UNLIMITED)) {
+    try (ContinuousLog log = new ContinuousLog(readLog(zxid + 1, true), predecessors, () -> lastApplied, ContinuousLog.UNLIMITED)) {
       if (!log.follows(zxid)) return false;
       while (log.getHeader().getZxid() != lastApplied) {
         if (!log.next()) return false;

@@ -12,8 +12,10 @@ export interface LoadErrorContext {
   readonly log: string;
   /** Checks whether a transaction log has a record of this length with a correct checksum. */
   hasIntactRecord(bytes: number): boolean;
-  /** Checks whether the newest snapshot has a correct checksum. */
-  hasIntactSnapshot(): boolean;
+  /** The newest snapshot, if it has a correct checksum. */
+  readonly intactSnapshot?: { readonly largestZnodeBytes: number } | undefined;
+  /** The size of the largest znode or transaction that the server can read. */
+  readonly maxRecordBytes: number;
 }
 
 /**
@@ -108,33 +110,35 @@ export function diagnoseLoadError(severeLog: string, volume: LoadErrorContext): 
     const [message = ''] = match[0].split('\n');
     const problem = `ZooKeeper cannot load the data: "${escapeControlChars(message, MAX_QUOTED_ERROR_LENGTH)}"`;
     return (
-      checkMaxBuffer(message, volume) ??
+      explainIntactData(message, volume) ??
       createFinding(code, { subject: volume[directory], problem, remedy: remedy(match) })
     );
   }
   return undefined;
 }
 
-/**
- * Detects data that is intact but was written with a larger jute.maxbuffer than the current one. ZooKeeper's
- * error looks like corruption in that case, because it rejects the record's length without reading the
- * record.
- */
-function checkMaxBuffer(
-  message: string,
-  { data, log, hasIntactRecord, hasIntactSnapshot }: LoadErrorContext,
-): Finding | undefined {
+/** Detects data that is intact, but that the server's settings keep it from reading. The error looks like corruption. */
+function explainIntactData(message: string, volume: LoadErrorContext): Finding | undefined {
+  const { data, log, hasIntactRecord, intactSnapshot, maxRecordBytes } = volume;
   const [, recordLength] = /^Unreasonable length = (\d+)/.exec(message) ?? [];
-  const isOversizedTransaction = recordLength !== undefined && hasIntactRecord(Number(recordLength));
-  if (!isOversizedTransaction && !(message.startsWith(NO_VALID_SNAPSHOT_MESSAGE) && hasIntactSnapshot()))
-    return undefined;
-  const requiredMaxBufferBytes = Math.ceil(Number(recordLength) / MIB) * MIB;
-  const hint = isOversizedTransaction
-    ? ` (JVMFLAGS=-Djute.maxbuffer=${requiredMaxBufferBytes} is large enough for that transaction)`
-    : '';
+  if (recordLength !== undefined && hasIntactRecord(Number(recordLength)))
+    return createMaxBufferFinding(log, 'transaction', Number(recordLength));
+  if (!message.startsWith(NO_VALID_SNAPSHOT_MESSAGE) || intactSnapshot === undefined) return undefined;
+  if (intactSnapshot.largestZnodeBytes > maxRecordBytes)
+    return createMaxBufferFinding(data, 'znode', intactSnapshot.largestZnodeBytes);
+  return createFinding('ZK-VOLUME-076', {
+    subject: data,
+    problem:
+      'the newest snapshot is intact, but ZooKeeper cannot read it, which usually means that it was written with another value of digest.enabled',
+    remedy:
+      'start with digest.enabled=false, and without serializeLastProcessedZxid.enabled=true, in ZK_EXTRA_CONFIG until the server has written a new snapshot; if that fails too, see "problem reading snap file" in the log',
+  });
+}
+
+function createMaxBufferFinding(subject: string, record: 'transaction' | 'znode', bytes: number): Finding {
   return createFinding('ZK-VOLUME-057', {
-    subject: isOversizedTransaction ? log : data,
-    problem: `the data is healthy but contains ${isOversizedTransaction ? 'a transaction' : 'a znode'} that is larger than jute.maxbuffer allows`,
-    remedy: `raise jute.maxbuffer on all members, at least to its previous value${hint}`,
+    subject,
+    problem: `the data is healthy but contains a ${record} that is larger than jute.maxbuffer allows`,
+    remedy: `raise jute.maxbuffer on all members, at least to its previous value (JVMFLAGS=-Djute.maxbuffer=${Math.ceil(bytes / MIB) * MIB} is large enough for that ${record})`,
   });
 }

@@ -59,9 +59,10 @@ export const FEATURES = {
   hasDataLossFixes: ['3.9.4'],
   /**
    * A follower persists a DIFF sync before it takes the new epoch (ZOOKEEPER-4785), and adds it to the commit log that
-   * it syncs others from (ZOOKEEPER-4925). In older versions, a long DIFF puts that many writes at risk.
+   * it syncs others from (ZOOKEEPER-4925). In older versions, a long DIFF puts that many writes at risk. 3.8.5 has
+   * only the first fix.
    */
-  persistsDiffSync: ['3.8.5', '3.9.4'],
+  persistsDiffSync: ['3.9.4'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 export type FeatureName = keyof typeof FEATURES;

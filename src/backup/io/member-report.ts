@@ -3,12 +3,9 @@ import { statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatServerLines } from '../../config/ensemble/dynamic-config.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
+import { getMaxRecordBytes } from '../../config/max-record-size.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
-import {
-  getEffectiveValue,
-  getSystemProperty,
-  isKeyEnabled,
-} from '../../config/validation/effective-values.ts';
+import { getEffectiveValue, isKeyEnabled } from '../../config/validation/effective-values.ts';
 import type { ValidationInput } from '../../config/validation/input.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { nearestExistingPath, toFileSystemSpace } from '../../platform/fs/paths.ts';
@@ -19,7 +16,6 @@ import { readHoldFile, UNFINISHED_RESTORE_FILE } from '../../storage/io/marker-f
 import { readEpochs } from '../../storage/io/read-data-files.ts';
 import { getRestoreRecord } from '../../storage/restore-record.ts';
 import { parseJson } from '../../util/json.ts';
-import { hasFeature } from '../../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { LocalMember } from '../local-member.ts';
 import type { MemberReport, RestorePlan } from '../restore-plan.ts';
@@ -27,10 +23,6 @@ import type { MemberCapacity, VolumeSpace } from '../restore-requirements.ts';
 import { listQuarantines } from './quarantine.ts';
 import { getStagingPath } from './replace-data.ts';
 
-/** The default of jute.maxbuffer (BinaryInputArchive). */
-const DEFAULT_MAX_BUFFER_BYTES = 0xfffff;
-/** The lowest value that ZooKeeper uses for jute.maxbuffer.extrasize (BinaryInputArchive). */
-const MIN_EXTRA_BUFFER_BYTES = 1_024;
 /** The default and the minimum of commitLogCount (ZKDatabase). */
 const MIN_COMMIT_LOG_COUNT = 500;
 
@@ -61,27 +53,19 @@ export function readMemberReport(localMember: LocalMember): MemberReport {
 }
 
 function readCapacity(
-  { settings, ensemble, distribution, heapBytes }: ResolvedConfig,
+  { settings, ensemble, distribution, heapBytes, input }: ResolvedConfig,
   validationInput: ValidationInput,
 ): MemberCapacity {
   const { version } = distribution;
   const { dataDir, dataLogDir } = settings;
   const { data } = listVolume(settings, version);
-  const maxBufferBytes = Number(
-    getSystemProperty(validationInput, 'jute.maxbuffer')?.value ?? DEFAULT_MAX_BUFFER_BYTES,
-  );
-  const defaultExtraBytes = hasFeature(version, 'digestsInFiles') ? maxBufferBytes : MIN_EXTRA_BUFFER_BYTES;
-  const extraBufferBytes = Math.max(
-    MIN_EXTRA_BUFFER_BYTES,
-    Number(getEffectiveValue(validationInput, 'jute.maxbuffer.extrasize')?.value ?? defaultExtraBytes),
-  );
   const areDirsOnSameVolume =
     statSync(nearestExistingPath(dataDir)).dev === statSync(nearestExistingPath(dataLogDir)).dev;
   return {
     pod: ensemble.name,
     zookeeper: formatZooKeeperVersion(version),
     heapBytes,
-    maxRecordBytes: maxBufferBytes + extraBufferBytes,
+    maxRecordBytes: getMaxRecordBytes(input),
     hasExtendedTypes: isKeyEnabled(validationInput, 'extendedTypesEnabled'),
     dataVolume: readVolumeSpace(areDirsOnSameVolume ? [dataDir, dataLogDir] : [dataDir]),
     logVolume: areDirsOnSameVolume ? undefined : readVolumeSpace([dataLogDir]),

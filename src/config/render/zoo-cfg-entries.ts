@@ -27,6 +27,7 @@ export function buildZooCfgEntries(input: ZooCfgInput): readonly ZooCfgEntry[] {
       value,
       variable: settingDefinitions.extraConfig.variable,
     })),
+    ...buildSnapshotFormatEntries(input),
     ...buildTxnLogLimitEntries(input),
   ];
   return distribution === undefined
@@ -158,6 +159,18 @@ function buildQuorumDefaults(input: ZooCfgInput): ZooCfgEntry[] {
     connectToLearnerMasterLimit:
       chooseInitLimit(input) > settings.initLimitTicks ? settings.initLimitTicks : undefined,
   }).filter(({ key }) => getUserValue(key, input) === undefined);
+}
+
+/**
+ * Leaves the last zxid out of snapshots if digests are off. ZooKeeper 3.9 would otherwise mistake the digest of an
+ * existing snapshot for that zxid, and reject the file (FileSnap.deserialize). Without either, it loads every snapshot,
+ * and writes snapshots that load with any setting.
+ */
+function buildSnapshotFormatEntries(input: ZooCfgInput): ZooCfgEntry[] {
+  const key = 'serializeLastProcessedZxid.enabled';
+  const hasDigests = /^true$/i.test(getUserValue('digest.enabled', input) ?? 'true');
+  if (hasDigests || getUserValue(key, input) !== undefined) return [];
+  return createEntries(settingDefinitions.dataDir.variable, { [key]: false });
 }
 
 /** ZooKeeper's default for snapSizeLimitInKb (ZooKeeperServer). */

@@ -239,4 +239,11 @@ export const storageCodes = {
       'At the start of an epoch, the data differs from what the leader of that epoch had. Either this volume has lost a transaction log, or the leader had. The volume has no record that shows which, so `ZK_REPAIR` does not replace its data.',
     fix: 'Check with a client that the other members have all data. If they do, give this member an empty volume. If not, add `digest.enabled=false` to `ZK_EXTRA_CONFIG` to start it with its data as it is.',
   },
+  'ZK-VOLUME-076': {
+    severity: 'error',
+    title: 'ZooKeeper cannot read an intact snapshot',
+    cause:
+      'The newest snapshot has a correct checksum, but ZooKeeper rejects it. Without the extension, ZooKeeper 3.9 does that if the snapshot was written with another value of `digest.enabled`. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
+    fix: 'Add `digest.enabled=false` to `ZK_EXTRA_CONFIG`, and remove `serializeLastProcessedZxid.enabled=true` if you have set it. Once the server has written a new snapshot, you can change both again. For any other cause, see "problem reading snap file" in the log.',
+  },
 } satisfies CodeDefinitions;

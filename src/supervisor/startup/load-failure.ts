@@ -2,6 +2,8 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { getMaxRecordBytes } from '../../config/max-record-size.ts';
+import { getUserValue } from '../../config/render/entry.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { createFinding, type Finding, resolveFindingCode } from '../../findings/finding.ts';
 import type { DataDirListing, DataFile } from '../../storage/data-files.ts';
@@ -31,7 +33,7 @@ export const DIGEST_MISMATCH_PATTERN = /^First digest mismatch on txn: -?\d+,-?\
  * Returns a finding with the cause and a remedy if ZooKeeper's error log shows that the server could not load its data.
  */
 export async function diagnoseLoadFailure(
-  { volume }: Observation,
+  { member, volume }: Observation,
   errorLog: string,
 ): Promise<Finding | undefined> {
   const dataDir = volume.contents.listing.data;
@@ -41,14 +43,13 @@ export async function diagnoseLoadFailure(
   const newestSnapshot = errorLog.includes(NO_VALID_SNAPSHOT_MESSAGE)
     ? findNewestCompleteSnapshot(dataDir)
     : undefined;
-  const isSnapshotValid =
-    newestSnapshot !== undefined && (await summarizeSnapshot(dataDir, newestSnapshot.file)) !== undefined;
   return diagnoseLoadError(errorLog, {
     data: dataDir.path,
     log: txnLogDir.path,
     hasIntactRecord: (length) =>
       txnLogDir.logs.some(({ name }) => hasIntactRecord(join(txnLogDir.path, name), length)),
-    hasIntactSnapshot: () => isSnapshotValid,
+    intactSnapshot: newestSnapshot && (await summarizeSnapshot(dataDir, newestSnapshot.file)),
+    maxRecordBytes: getMaxRecordBytes(member.config.input),
   });
 }
 
@@ -163,7 +164,7 @@ export function createLoadFailureRecord(
 
 /**
  * Returns the error with which ZooKeeper failed to load its data at the previous start. Returns nothing if the data
- * files, the ZooKeeper version or jute.maxbuffer have changed since then, because loading may now succeed.
+ * files, the ZooKeeper version or a setting that affects loading have changed since then, because loading may now succeed.
  */
 export function getRecordedLoadFailure(
   config: ResolvedConfig,
@@ -176,16 +177,27 @@ export function getRecordedLoadFailure(
   return [createFinding(code, failure)];
 }
 
+/** The zoo.cfg keys that decide how ZooKeeper parses its files. */
+const FORMAT_KEYS = [
+  'digest.enabled',
+  'serializeLastProcessedZxid.enabled',
+  'closeSessionTxn.enabled',
+  'jute.maxbuffer.extrasize',
+];
+
 /**
- * Returns a string that changes whenever a data file, the ZooKeeper version or jute.maxbuffer changes. File changes are
- * detected by ctime, which changes even if a file is copied back with its original modification time.
+ * Returns a string that changes whenever a data file, the ZooKeeper version or a setting that affects loading changes.
+ * File changes are detected by ctime, which changes even if a file is copied back with its original modification time.
  */
-function computeDataFingerprint({ settings, distribution, plan }: ResolvedConfig): string {
+function computeDataFingerprint({ settings, distribution, plan, input }: ResolvedConfig): string {
   const { data, log } = listVolume(settings, distribution.version);
   const paths = [data, log].flatMap(({ path, names }) => [path, ...names.map((name) => join(path, name))]);
   const changeTimesMs = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0);
   const maxBufferFlags = plan.java.args.filter((flag) => flag.includes('jute.maxbuffer'));
-  return [Math.max(...changeTimesMs), formatZooKeeperVersion(distribution.version), ...maxBufferFlags].join(
-    ' ',
-  );
+  const formatValues = FORMAT_KEYS.flatMap((key) => {
+    const value = getUserValue(key, input);
+    return value === undefined ? [] : [`${key}=${value}`];
+  });
+  const version = formatZooKeeperVersion(distribution.version);
+  return [Math.max(...changeTimesMs), version, ...maxBufferFlags, ...formatValues].join(' ');
 }

@@ -6,6 +6,7 @@ import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts'
 import {
   cutPower,
   listMemberSnapshots,
+  openMemberSession,
   read,
   stop,
   write,
@@ -37,7 +38,7 @@ beforeAll(buildTestExtension);
 describe.runIf(isSupported)('an ensemble with the extension and more than 1 MiB of data', () => {
   let ensemble: Awaited<ReturnType<typeof startMembers<3>>>;
   beforeAll(async () => {
-    ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+    ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch({ ZK_HEAP_SIZE: '256m' }) });
     for (const name of ['a', 'b', 'c']) await write(ensemble.members[0], `/${name}`, 'x'.repeat(400_000));
   });
   afterAll(() => ensemble?.close());
@@ -81,6 +82,30 @@ describe.runIf(isSupported)('an ensemble with the extension and more than 1 MiB 
     for (const member of members)
       expect(await findMissingWrites(member, '/written', acknowledged)).toEqual([]);
   });
+
+  it.runIf(hasFeature(getTestZooKeeperVersion(), 'persistsDiffSync'))(
+    'a member that has missed more than a snapshot holds gets one, and the leader decides that before it blocks commits',
+    async () => {
+      const leader = await ensemble.leader();
+      const follower = ensemble.members.find((member) => member !== leader) as LocalMember;
+      const session = await openMemberSession(leader);
+      await session.set('/a', '');
+      await read(follower, '/a');
+      await stop(follower);
+      // 11 MB are more than the data, and less than a sixteenth of the heap. The small writes push them out of the commit log.
+      for (let count = 0; count < 28; count += 1) await session.set('/a', 'x'.repeat(400_000));
+      await Promise.all(Array.from({ length: 520 }, () => session.set('/a', 'last')));
+      await session.close();
+      const logOffset = leader.readLog().length;
+      follower.start();
+      await waitForServingMembers(follower);
+      // LearnerHandler logs "Synchronizing" as soon as it has the lock.
+      expect(leader.readLog().slice(logOffset)).toMatch(
+        /larger than a snapshot.*Synchronizing with Learner.*Sending snapshot/s,
+      );
+      expect(await read(follower, '/a')).toBe('last');
+    },
+  );
 });
 
 /** With dynamic membership, a single member runs as a quorum of one, and becomes the leader at each startup. */

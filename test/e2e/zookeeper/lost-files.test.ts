@@ -161,6 +161,16 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
       await expectBackupRefusal(first);
     });
 
+    it('starts with the remedy for that error', async () => {
+      const [first] = ensemble.members;
+      const overrides = { env: { ZK_EXTRA_CONFIG: 'digest.enabled=false' } };
+      expect((await first.run(['check'], overrides)).exitCode).toBe(0);
+      first.start(overrides);
+      await waitForServingMembers(first);
+      expect(await read(first, '/third-epoch')).toBe('kept');
+      await stop(first);
+    });
+
     it('is repaired from the quorum, and restarts afterwards', async () => {
       const [first] = ensemble.members;
       writeFileSync(getStateFilePath(first), recordedState);

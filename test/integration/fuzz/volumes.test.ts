@@ -63,7 +63,7 @@ describe('parsing ZooKeeper files that have random content', () => {
       data: '/data',
       log: '/log',
       hasIntactRecord: () => false,
-      hasIntactSnapshot: () => false,
+      maxRecordBytes: 2_097_150,
     };
     const read = (text: string) =>
       assertInvariant((diagnoseLoadError(text, context)?.problem.length ?? 0) < 3_000, text);

@@ -56,7 +56,7 @@ describe('the Java extension', () => {
 
   it.each([
     ['3.8.4', false],
-    ['3.8.5', true],
+    ['3.8.7', false],
     ['3.9.3', false],
     ['3.9.4', true],
   ])('syncs from the log with ZooKeeper %s: %s', async (release, syncsFromLog) => {

@@ -5,7 +5,7 @@ const context: LoadErrorContext = {
   data: '/data/version-2',
   log: '/log/version-2',
   hasIntactRecord: () => false,
-  hasIntactSnapshot: () => false,
+  maxRecordBytes: 2_097_150,
 };
 /** Returns the log output that ZooKeeper's main class (QuorumPeerMain) prints when it exits because of `cause`. */
 const formatFatalError = (cause: string) =>
@@ -67,8 +67,14 @@ describe('diagnosing a load failure caused by jute.maxbuffer', () => {
       hasIntactRecord: (bytes) => bytes === 3_000_071,
     });
     expect(oversizedRecord).toMatch(/^ZK-VOLUME-057 .*is healthy.*-Djute.maxbuffer=3145728/);
-    const snapshotError = 'java.io.IOException: Not able to find valid snapshots in /data/version-2';
-    expect(diagnose(snapshotError, { hasIntactSnapshot: () => true })).toMatch(/^ZK-VOLUME-057 .*is healthy/);
+  });
+
+  it.each([
+    [2_097_151, /^ZK-VOLUME-057 .*is healthy.*-Djute.maxbuffer=2097152/],
+    [2_097_150, /^ZK-VOLUME-076 (?!.*maxbuffer).*digest.enabled=false/],
+  ])('an intact snapshot blames it only if a znode exceeds it: %i bytes', (largestZnodeBytes, expected) => {
+    const error = 'java.io.IOException: Not able to find valid snapshots in /data/version-2';
+    expect(diagnose(error, { intactSnapshot: { largestZnodeBytes } })).toMatch(expected);
   });
 });
 
