@@ -45,13 +45,19 @@ keep_only_system_properties() { # NAME
 # after the heap flags.
 configure_tool_jvm() { # FLAGS...
   local logging name
+  # If the memory runs out, the kernel should kill the tool and not the server (proc_pid_oom_score_adj(5)).
+  { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
   for name in JVMFLAGS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do keep_only_system_properties "$name"; done
   logging=$(cd "${BASH_SOURCE[0]%/*}/../libexec" && pwd) || exit 127
   logging="-Dlogback.configurationFile=file:$logging/tool-logback.xml -Dlog4j.configuration=file:$logging/tool-log4j.properties"
   export JVMFLAGS="${JVMFLAGS-} $logging $* ${CLIENT_JVMFLAGS-}" ZOO_LOG4J_PROP=${ZOO_LOG4J_PROP:-WARN,CONSOLE}
 }
 
-# Configures a client JVM with a small heap. ZK_CLIENT_HEAP is ZooKeeper's variable for the heap size in MB.
+# Configures a client JVM with a small heap. ZK_CLIENT_HEAP is ZooKeeper's variable for the heap size in MB. Unless
+# jute.maxbuffer is set, it is raised, so that `ls` and `deleteall` work on a znode with very many children.
 configure_client_jvm() {
+  if [[ "${JVMFLAGS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-}" != *-Djute.maxbuffer=* ]]; then
+    JVMFLAGS="${JVMFLAGS-} -Djute.maxbuffer=67108864"
+  fi
   configure_tool_jvm -Xms8m "-Xmx${ZK_CLIENT_HEAP:-128}m"
 }

@@ -5,16 +5,18 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.txn.CreateTxn;
 import org.apache.zookeeper.txn.SetDataTxn;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /**
  * Writes a snapshot and a transaction log of any size with the classes of ZooKeeper 3.9, without a server.
- * Arguments: DATA_DIR LOG_DIR ZNODES TRANSACTIONS BYTES_PER_TRANSACTION
+ * Arguments: DATA_DIR LOG_DIR ZNODES TRANSACTIONS BYTES_PER_TRANSACTION HAS_ONE_PARENT
  *
  * The tree resembles that of ClickHouse: 100 tables with 10 replicas each, and the parts below them. A znode takes about 230 bytes in the
  * snapshot and 450 bytes of heap. The data is in epoch 1, and its last transaction has the current time.
@@ -28,6 +30,7 @@ public final class LargeData {
     private final Random random = new Random(1);
     private long zxid = 1L << 32;
     private long timeMs;
+    private boolean hasOneParent;
 
     public static void main(String[] args) throws Exception {
         int transactions = Integer.parseInt(args[3]);
@@ -35,6 +38,7 @@ public final class LargeData {
         FileTxnSnapLog files = new FileTxnSnapLog(new File(args[1]), new File(args[0]));
         LargeData data = new LargeData();
         data.timeMs = System.currentTimeMillis() - transactions;
+        data.hasOneParent = Boolean.parseBoolean(args[5]);
         data.createTree(Integer.parseInt(args[2]));
         files.save(data.tree, new ConcurrentHashMap<>(), false);
         Files.setLastModifiedTime(versionDir.resolve("snapshot." + Long.toHexString(data.zxid)), FileTime.fromMillis(data.timeMs));
@@ -54,7 +58,7 @@ public final class LargeData {
                 String path = tablePath(table) + "/r" + replica;
                 create(path, 0);
                 for (int part = 0; part < znodes / (TABLES * REPLICAS); part++) {
-                    create(path + "/202612_" + part + "_" + part + "_0", BYTES_PER_PART);
+                    create(hasOneParent ? queuePath(zxid) : path + "/202612_" + part + "_" + part + "_0", BYTES_PER_PART);
                 }
             }
         }
@@ -63,15 +67,22 @@ public final class LargeData {
 
     private void appendTransactions(FileTxnSnapLog files, int count, int bytes) throws Exception {
         for (int index = 0; index < count; index++) {
-            TxnHeader header = new TxnHeader(1, index, ++zxid, ++timeMs, ZooDefs.OpCode.setData);
-            SetDataTxn change = new SetDataTxn(tablePath(index % TABLES), randomText(bytes), index / TABLES + 1);
-            files.append(new Request(1, index, ZooDefs.OpCode.setData, header, change, zxid));
+            int type = hasOneParent ? ZooDefs.OpCode.create : ZooDefs.OpCode.setData;
+            TxnHeader header = new TxnHeader(1, index, ++zxid, ++timeMs, type);
+            Record change = hasOneParent
+                ? new CreateTxn(queuePath(zxid), randomText(bytes), ZooDefs.Ids.OPEN_ACL_UNSAFE, false, -1)
+                : new SetDataTxn(tablePath(index % TABLES), randomText(bytes), index / TABLES + 1);
+            files.append(new Request(1, index, type, header, change, zxid));
         }
         files.commit();
     }
 
     private void create(String path, int bytes) throws Exception {
         tree.createNode(path, randomText(bytes), ZooDefs.Ids.OPEN_ACL_UNSAFE, 0, -1, ++zxid, timeMs);
+    }
+
+    private static String queuePath(long number) {
+        return tablePath(0) + "/r0/log-" + number;
     }
 
     private static String tablePath(int table) {

@@ -9,6 +9,7 @@ const BENCHMARK_NAMES = [
   'restarts',
   'scaling',
   'restore',
+  'inspect',
   'image',
   'size',
 ] as const;
@@ -66,8 +67,13 @@ export function parseBenchFlags(args: string[]): BenchFlags {
   if (values.output !== 'text' && values.output !== 'json')
     throw new Error(`invalid value "${values.output}" for --output: expected text or json`);
   const selected = [...positionals.map(parseName), ...(values.only?.split(',').map(parseNumber) ?? [])];
-  if ((values.znodes ?? values.rounds ?? values.set) !== undefined && !selected.includes('size'))
-    throw new Error('--znodes, --rounds and --set apply only to the size benchmark');
+  const sizeFlags = selected.includes('inspect')
+    ? values.set
+    : (values.znodes ?? values.rounds ?? values.set);
+  if (sizeFlags !== undefined && !selected.includes('size'))
+    throw new Error(
+      '--znodes, --rounds and --set apply only to the size benchmark, and the first two to inspect',
+    );
   return {
     // The size benchmark takes longer than all others together, so it runs only on request.
     names: BENCHMARK_NAMES.filter((name) =>

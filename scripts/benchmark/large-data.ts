@@ -9,6 +9,8 @@ interface DataSize {
   /** The writes in the transaction log after the snapshot. */
   readonly transactions?: number;
   readonly bytesPerTransaction?: number;
+  /** True to put all znodes below one parent, to which the transactions add more. */
+  readonly hasOneParent?: boolean;
 }
 
 const DIRECTORIES = ['data', 'datalog'];
@@ -17,7 +19,7 @@ const DIRECTORIES = ['data', 'datalog'];
 export async function generateDataSet(
   { zkHome, javaHome }: Installation,
   directory: string,
-  { znodes, transactions = 50_000, bytesPerTransaction = 200 }: DataSize,
+  { znodes, transactions = 50_000, bytesPerTransaction = 200, hasOneParent = false }: DataSize,
 ): Promise<void> {
   await execa(join(javaHome, 'bin/java'), [
     `-Xmx${Math.ceil(256 + znodes / 1_000)}m`,
@@ -27,7 +29,7 @@ export async function generateDataSet(
     join(zkHome, 'lib/*'),
     join(import.meta.dirname, 'LargeData.java'),
     ...DIRECTORIES.map((name) => join(directory, name)),
-    ...[znodes, transactions, bytesPerTransaction].map(String),
+    ...[znodes, transactions, bytesPerTransaction, hasOneParent].map(String),
   ]);
 }
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { type BenchFlags, type BenchmarkName, parseBenchFlags } from './flags.ts';
 import { measureImageSize } from './image-size.ts';
+import { measureInspect } from './inspect.ts';
 import type { Setup } from './measure.ts';
 import { measureIdleCost, measureProbeCost } from './overhead.ts';
 import { describeMachine, formatJson, formatTable, type Row } from './report.ts';
@@ -18,6 +19,7 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   restarts: measureRestartGaps,
   scaling: measureScalingGaps,
   restore: measureRestore,
+  inspect: measureInspect,
   image: measureImageSize,
   size: measureAtSize,
 };

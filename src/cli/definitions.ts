@@ -54,6 +54,15 @@ const createTimeoutOption = (description: string, defaultSeconds: number) =>
 const createOutputOption = <const Format extends string>(...formats: readonly Format[]) =>
   new Option('--output <format>', 'output format').choices(formats).default('text' as const);
 
+const createLimitOption = (description: string) =>
+  new Option('--limit <count>', description).argParser(
+    createParser('--limit', integerInRange({ min: 1, max: 10_000 }).parse),
+  );
+/** Unlike a path that is written to, this one may be below /zookeeper, and may end in a slash. */
+const inspectedPathType = defineValueType('znode path, such as /app/config', (text) =>
+  /^(\/|(\/[^/]+)+\/?)$/.test(text) ? text.replace(/(?<=.)\/$/, '') : undefined,
+);
+
 interface CommandHelp {
   /** The one-line summary that `zk-entrypoint --help` shows in its list of commands. */
   readonly summary: string;
@@ -176,6 +185,58 @@ export const commandDefinitions = {
       .addOption(connectOption)
       .addOption(createTimeoutOption('how long to wait for each member', 3))
       .addOption(createOutputOption('text', 'wide', 'json')),
+
+  inspect: () =>
+    createMemberCommand('inspect', {
+      summary: 'show what fills the data, or how a znode has changed',
+      description:
+        'Shows the largest subtrees, the parents with the most children, the largest znodes, and the sessions with the most ' +
+        'ephemeral znodes. It reads the snapshot and the transaction logs, whether or not ZooKeeper runs, and changes nothing. ' +
+        'Exits with code 1 if the result is partial because of a gap or a corrupt file.',
+      example: 'kubectl exec zk-0 -- zk-entrypoint inspect /app/config --history',
+    })
+      .argument(
+        '[path]',
+        'look only at this znode and its descendants',
+        createParser('[path]', inspectedPathType.parse),
+        '/',
+      )
+      .option(
+        '--history',
+        'list the changes that the transaction logs still have, with a time for restore --at',
+      )
+      .option('--values', 'with --history: also show the data that was written')
+      .addOption(
+        new Option(
+          '--from <source>',
+          'read an archive, a data directory, a tar file of one, or a snapshot; - is standard input',
+        ).conflicts('envFile'),
+      )
+      .addOption(createLimitOption('the number of rows in each list (default: 5), or of changes'))
+      .addOption(createOutputOption('text', 'json')),
+
+  top: () =>
+    createMemberCommand('top', {
+      summary: 'show which clients, sessions and paths cause the load',
+      description:
+        'Measures the requests, connections and watches of each client of this member, and the writes of the whole ensemble. ' +
+        'Exits with code 1 if the clients cannot be measured, and 69 if ZooKeeper is not serving.',
+      example: 'kubectl exec zk-0 -- zk-entrypoint top',
+    })
+      .option('--watch', 'measure again and again until Ctrl-C')
+      .addOption(
+        new Option('--interval <duration>', 'how long to measure, such as 10s')
+          .argParser(createParser('--interval', duration.parse))
+          .default(3_000, '3s'),
+      )
+      .addOption(createLimitOption('the number of rows in each list').default(5))
+      .addOption(createOutputOption('text', 'json')),
+
+  'plan-tool-heap': () =>
+    createCommand('plan-tool-heap', {
+      summary: "choose the heap size of one of ZooKeeper's tools; changes nothing",
+      example: 'zk-entrypoint plan-tool-heap zkSnapShotToolkit.sh',
+    }).argument('<tool>', 'the name of the script'),
 
   scale: () =>
     createMemberCommand('scale', {

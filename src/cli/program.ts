@@ -134,6 +134,13 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     withAction(commandDefinitions.status(), async (flags) =>
       (await import('./commands/status.ts')).status(flags),
     ),
+    withAction(commandDefinitions.inspect(), async (path, flags) =>
+      (await import('./commands/inspect.ts')).inspect(path, flags),
+    ),
+    withAction(commandDefinitions.top(), async (flags) => (await import('./commands/top.ts')).top(flags)),
+    withAction(commandDefinitions['plan-tool-heap'](), async (tool) =>
+      (await import('./commands/plan-tool-heap.ts')).printToolHeap(tool),
+    ),
     withAction(commandDefinitions.scale(), async (replicas, group, flags) =>
       (await import('./commands/scale.ts')).scale(replicas, group, flags),
     ),

@@ -64,12 +64,28 @@ export function readMemoryLimits(root = CGROUP_ROOT, membership = readOwnMembers
  * Returns the working set in bytes, as the kubelet computes it: memory usage minus the inactive page cache.
  */
 export function readWorkingSetBytes(root = CGROUP_ROOT): number | undefined {
+  return readUsageWithout(['inactive_file'], root);
+}
+
+/** Returns how much more the container can allocate, or undefined if it has no memory limit. The page cache counts as free. */
+export function readFreeMemoryBytes(root = CGROUP_ROOT): number | undefined {
+  const { memoryBytes, memorySource } = readMemoryLimits(root);
+  const usedBytes =
+    memorySource === 'limit' ? readUsageWithout(['inactive_file', 'active_file'], root) : undefined;
+  return usedBytes === undefined ? undefined : Math.max(0, memoryBytes - usedBytes);
+}
+
+/** Returns the memory usage minus these fields of memory.stat. */
+function readUsageWithout(fields: readonly string[], root: string): number | undefined {
   const { v2, memory } = findOwnCgroup(root);
   const usageBytes =
     readNumberFile(`${v2}/memory.current`) ?? readNumberFile(`${memory}/memory.usage_in_bytes`);
   const memoryStatText = tryReadText(`${v2}/memory.stat`) ?? tryReadText(`${memory}/memory.stat`);
-  const inactiveFileBytes = parseNamedNumber('(?:total_)?inactive_file', memoryStatText) ?? 0;
-  return usageBytes === undefined ? undefined : Math.max(0, usageBytes - inactiveFileBytes);
+  const cacheBytes = fields.reduce(
+    (sum, field) => sum + (parseNamedNumber(`(?:total_)?${field}`, memoryStatText) ?? 0),
+    0,
+  );
+  return usageBytes === undefined ? undefined : Math.max(0, usageBytes - cacheBytes);
 }
 
 /**

@@ -377,7 +377,8 @@ export class RecoveryChainBuilder {
    */
   #trackReplacedPeriods({ zxid, timeMs }: LogRecord): void {
     const period = this.#replacedPeriods.at(-1);
-    if (epochOfZxid(zxid) - epochOfZxid(this.#lastZxid) >= EPOCH_SAFETY_MARGIN) {
+    const isJump = zxid !== this.#lastZxid + 1n;
+    if (isJump && epochOfZxid(zxid) - epochOfZxid(this.#lastZxid) >= EPOCH_SAFETY_MARGIN) {
       this.#beginReplacedPeriod(timeMs);
     } else if (this.#isInRestoreLog && period !== undefined && timeMs !== period.toMs) {
       this.#replacedPeriods.splice(-1, 1, { ...period, toMs: Math.max(period.toMs, timeMs) });

@@ -1,3 +1,4 @@
+import { toDataView } from '../util/byte-window.ts';
 import type { DataFile } from './data-files.ts';
 
 /** The size of a data file, and its first and last bytes. */
@@ -45,11 +46,9 @@ function decodeLatin1(bytes: Uint8Array): string {
 
 /** The largest prime below 2^16 (RFC 1950). */
 const ADLER_MODULUS = 65_521;
-/**
- * How many bytes can be added to the Adler-32 sums before the modulus must be applied to avoid overflow (RFC
- * 1950).
- */
-const MAX_BYTES_PER_REDUCTION = 5_552;
+/** A block has 16 words. With many more, the 16-bit sums of `Adler32.add` would overflow. */
+const BLOCK_BYTES = 64;
+const EVEN_BYTES = 0x00ff_00ff;
 
 /**
  * Incrementally computes the checksum that ZooKeeper uses in transaction logs and snapshots
@@ -59,22 +58,48 @@ export class Adler32 {
   #lowSum = 1;
   #highSum = 0;
 
+  /**
+   * Reads four bytes at a time, and keeps a 16-bit sum for each of them in the halves of two integers. That is about
+   * three times as fast as the loop of RFC 1950.
+   */
   add(bytes: Uint8Array, start = 0, end = bytes.length): this {
-    let [lowSum, highSum] = [this.#lowSum, this.#highSum];
-    for (let position = start; position < end; ) {
-      const blockEnd = Math.min(end, position + MAX_BYTES_PER_REDUCTION);
-      for (; position < blockEnd; position += 1) {
-        lowSum += bytes[position] as number;
-        highSum += lowSum;
+    const view = toDataView(bytes);
+    let lowSum = this.#lowSum;
+    let highSum = this.#highSum;
+    let position = start;
+    for (; position + BLOCK_BYTES <= end; position += BLOCK_BYTES) {
+      let even = 0;
+      let odd = 0;
+      let evenTotal = 0;
+      let oddTotal = 0;
+      for (let offset = 0; offset < BLOCK_BYTES; offset += 4) {
+        const word = view.getInt32(position + offset, true);
+        even = (even + (word & EVEN_BYTES)) | 0;
+        odd = (odd + ((word >>> 8) & EVEN_BYTES)) | 0;
+        evenTotal = (evenTotal + even) | 0;
+        oddTotal = (oddTotal + odd) | 0;
       }
-      lowSum %= ADLER_MODULUS;
-      highSum %= ADLER_MODULUS;
+      // Byte n of a word enters the high sum n times less often than the first.
+      const surplus = (odd & 0xffff) + 2 * (even >>> 16) + 3 * (odd >>> 16);
+      highSum =
+        (highSum + BLOCK_BYTES * lowSum + 4 * (addHalves(evenTotal) + addHalves(oddTotal)) - surplus) %
+        ADLER_MODULUS;
+      lowSum = (lowSum + addHalves(even) + addHalves(odd)) % ADLER_MODULUS;
     }
-    [this.#lowSum, this.#highSum] = [lowSum, highSum];
+    for (; position < end; position += 1) {
+      lowSum += bytes[position] as number;
+      highSum += lowSum;
+    }
+    this.#lowSum = lowSum % ADLER_MODULUS;
+    this.#highSum = highSum % ADLER_MODULUS;
     return this;
   }
 
   get value(): bigint {
     return BigInt(this.#highSum * 65_536 + this.#lowSum);
   }
+}
+
+function addHalves(value: number): number {
+  return (value & 0xffff) + (value >>> 16);
 }

@@ -30,6 +30,14 @@ export interface SnapshotSummary {
   readonly largestZnodeBytes: number;
 }
 
+/** Receives each znode of a snapshot in two calls, parents first. */
+export interface ZnodeVisitor {
+  /** The path is the range from `start` to `end` of `bytes`, which the next chunk overwrites. It is empty for the root. */
+  visitPath(bytes: Uint8Array, start: number, end: number, dataBytes: number): void;
+  /** `owner` is the session of an ephemeral znode. */
+  visitOwner(owner: bigint | undefined): void;
+}
+
 /**
  * The length of a seal, which ends each section of a snapshot. A seal is a checksum of all preceding bytes,
  * followed by the string "/" (SnapStream.sealStream).
@@ -63,8 +71,8 @@ export class SnapshotScanner {
    * Znode modification times after `ignoreTimesAfterMs` are ignored, because they must have come from a wrong
    * clock.
    */
-  constructor(ignoreTimesAfterMs: number) {
-    this.#treeParser = new DataTreeParser(ignoreTimesAfterMs);
+  constructor(ignoreTimesAfterMs: number, visitor?: ZnodeVisitor) {
+    this.#treeParser = new DataTreeParser(ignoreTimesAfterMs, visitor);
   }
 
   write(chunk: Uint8Array): void {
@@ -177,6 +185,9 @@ type SnapshotPart =
 class DataTreeParser {
   readonly #inputBuffer = new ByteWindow();
   readonly #ignoreTimesAfterMs: number;
+  readonly #visitor: ZnodeVisitor | undefined;
+  /** The bytes that are being parsed. */
+  #bytes: Uint8Array = new Uint8Array(0);
   readonly #highestZxidCounterByEpoch = new Map<number, number>();
   readonly #sessions = new Set<bigint>();
   #latestTimeMs = 0;
@@ -192,8 +203,9 @@ class DataTreeParser {
   /** How many bytes have arrived since the tree ended, or turned out to be invalid. */
   bytesAfterEnd = 0;
 
-  constructor(ignoreTimesAfterMs: number) {
+  constructor(ignoreTimesAfterMs: number, visitor: ZnodeVisitor | undefined) {
     this.#ignoreTimesAfterMs = ignoreTimesAfterMs;
+    this.#visitor = visitor;
   }
 
   write(chunk: Uint8Array): void {
@@ -203,6 +215,7 @@ class DataTreeParser {
     }
     this.#inputBuffer.append(chunk);
     const { bytes } = this.#inputBuffer;
+    this.#bytes = bytes;
     const view = toDataView(bytes);
     let position = 0;
     for (;;) {
@@ -274,7 +287,7 @@ class DataTreeParser {
         return this.#parsePathAndData(view, offset, availableBytes);
       case 'stat':
         if (availableBytes < ACL_ID_AND_STAT_BYTES) return undefined;
-        if (!this.#isConfigZnode) this.#parseStat(view, offset);
+        this.#parseStat(view, offset);
         this.#nextPart = 'path';
         return ACL_ID_AND_STAT_BYTES;
       case 'done':
@@ -304,9 +317,7 @@ class DataTreeParser {
     }
     if (availableBytes < pathBytes + 8) {
       // A path cannot contain NUL (PathUtils.validatePath), whereas every Stat does.
-      const start = view.byteOffset + offset + 4;
-      if (new Uint8Array(view.buffer, start, Math.min(pathBytes, availableBytes - 4)).includes(0))
-        this.#nextPart = 'done';
+      if (this.#bytes.subarray(offset + 4, offset + 4 + pathBytes).includes(0)) this.#nextPart = 'done';
       return undefined;
     }
     this.#hasRootZnode ||= pathBytes === 0;
@@ -316,25 +327,33 @@ class DataTreeParser {
     this.#nextPart = 'stat';
     const dataBytes = readLength(view, offset + 4 + pathBytes);
     this.#largestZnodeBytes = Math.max(this.#largestZnodeBytes, dataBytes);
+    this.#visitor?.visitPath(this.#bytes, offset + 4, offset + 4 + pathBytes, dataBytes);
     return pathBytes + 8 + dataBytes;
   }
 
   #parseStat(view: DataView, offset: number): void {
+    const owner = this.#trackEphemeralOwner(view, offset + EPHEMERAL_OWNER_OFFSET);
+    this.#visitor?.visitOwner(owner);
+    if (this.#isConfigZnode) return;
     this.#trackHighestZxid(view, offset + CZXID_OFFSET);
     this.#trackHighestZxid(view, offset + MZXID_OFFSET);
     this.#trackHighestZxid(view, offset + PZXID_OFFSET);
-    this.#trackEphemeralOwner(view, offset + EPHEMERAL_OWNER_OFFSET);
     const timeMs = view.getInt32(offset + MTIME_OFFSET) * 2 ** 32 + view.getUint32(offset + MTIME_OFFSET + 4);
     if (timeMs > this.#latestTimeMs && timeMs <= this.#ignoreTimesAfterMs) this.#latestTimeMs = timeMs;
   }
 
-  #trackEphemeralOwner(view: DataView, offset: number): void {
+  /** Returns the session that owns the znode, if any. */
+  #trackEphemeralOwner(view: DataView, offset: number): bigint | undefined {
     const ownerUpperHalf = view.getUint32(offset);
     if ((ownerUpperHalf === 0 || ownerUpperHalf === CONTAINER_ZNODE_FLAG) && view.getUint32(offset + 4) === 0)
-      return;
+      return undefined;
     const owner = view.getBigInt64(offset);
-    if (ownerUpperHalf >>> 8 === TTL_ZNODE_PREFIX && !this.#sessions.has(owner)) this.#hasTtlZnodes = true;
-    else if (this.#sessions.size < MAX_SESSIONS) this.#sessions.add(owner);
+    if (ownerUpperHalf >>> 8 === TTL_ZNODE_PREFIX && !this.#sessions.has(owner)) {
+      this.#hasTtlZnodes = true;
+      return undefined;
+    }
+    if (this.#sessions.size < MAX_SESSIONS) this.#sessions.add(owner);
+    return owner;
   }
 
   /**

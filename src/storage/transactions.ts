@@ -34,6 +34,10 @@ export function readTxnHeader(bytes: Uint8Array): { readonly sessionId: bigint; 
   return { sessionId: view.getBigInt64(0), type: view.getInt32(TYPE_OFFSET) };
 }
 
+export function formatSessionId(sessionId: bigint): string {
+  return `0x${BigInt.asUintN(64, sessionId).toString(16)}`;
+}
+
 /** A change of one znode. Its path and data are given as positions in the transaction, to avoid copies. */
 export interface ZnodeChange {
   readonly operation: 'create' | 'delete' | 'setData' | 'setACL';
@@ -52,6 +56,12 @@ export function listChanges(bytes: Uint8Array): readonly ZnodeChange[] | undefin
   const reader = new TransactionReader(bytes, bytes.length);
   if (reader.read() === 'complete') return reader.hasFailed ? [] : reader.changes;
   return readTxnHeader(bytes).type === OpCode.closeSession ? [] : undefined;
+}
+
+/** Checks whether a transaction without changes is a closeSession that does not say which znodes it deletes. */
+export function omitsEphemerals(bytes: Uint8Array): boolean {
+  if (readTxnHeader(bytes).type !== OpCode.closeSession) return false;
+  return bytes.length < TXN_HEADER_BYTES + 4 || toDataView(bytes).getInt32(TXN_HEADER_BYTES) > 0;
 }
 
 /** What may follow the fields of a transaction: its digest, and room for fields of later versions. */

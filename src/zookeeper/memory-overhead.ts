@@ -43,3 +43,32 @@ export function maxHeapForMemoryLimit(limitBytes: number, options: OverheadOptio
   const availableHeapBytes = (limitBytes - computeFixedOverheadBytes(options)) / (1 + GC_OVERHEAD_RATIO);
   return Math.max(0, Math.floor(Math.min(MAX_HEAP_RATIO * limitBytes, availableHeapBytes) / MIB) * MIB);
 }
+
+/** The non-heap memory of a short-lived JVM. */
+const TOOL_OVERHEAD_BYTES = 64 * MIB;
+const MIN_TOOL_HEAP_BYTES = 32 * MIB;
+
+interface ToolSituation {
+  readonly limitBytes: number;
+  readonly freeBytes: number;
+  /** Undefined if no server runs in the container. */
+  readonly server: (OverheadOptions & { readonly heapBytes: number }) | undefined;
+  readonly loadsSnapshot: boolean;
+}
+
+/**
+ * Returns the heap for one of ZooKeeper's tools, such that the server can still fill its own. Returns undefined if too
+ * little is left to load a snapshot.
+ */
+export function chooseToolHeapBytes({
+  limitBytes,
+  freeBytes,
+  server,
+  loadsSnapshot,
+}: ToolSituation): number | undefined {
+  const unclaimedBytes =
+    server === undefined ? freeBytes : maxHeapForMemoryLimit(limitBytes, server) - server.heapBytes;
+  const heapBytes = (Math.min(freeBytes, unclaimedBytes) - TOOL_OVERHEAD_BYTES) / (1 + GC_OVERHEAD_RATIO);
+  if (heapBytes >= MIN_TOOL_HEAP_BYTES) return heapBytes;
+  return loadsSnapshot ? undefined : MIN_TOOL_HEAP_BYTES;
+}

@@ -7,14 +7,15 @@ export function int(value: number): Buffer {
   return bytes;
 }
 
-function long(value: bigint | number): Buffer {
+export function long(value: bigint | number): Buffer {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(BigInt(value));
   return bytes;
 }
 
-const text = (value: string | Buffer) => Buffer.concat([int(Buffer.byteLength(value)), Buffer.from(value)]);
-const OPEN_ACL = Buffer.concat([int(1), int(31), text('world'), text('anyone')]);
+export const text = (value: string | Buffer) =>
+  Buffer.concat([int(Buffer.byteLength(value)), Buffer.from(value)]);
+export const OPEN_ACL = Buffer.concat([int(1), int(31), text('world'), text('anyone')]);
 
 export interface Operation {
   readonly type: number;

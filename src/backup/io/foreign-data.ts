@@ -12,7 +12,12 @@ import { getErrorMessage } from '../../platform/errors.ts';
 import { toFileSystemSpace } from '../../platform/fs/paths.ts';
 import { listDirectory, openChunkedFile, readBytes, readChunks } from '../../platform/fs/read.ts';
 import { WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
-import { type DataFile, isZooKeeperFileName, parseDataDirListing } from '../../storage/data-files.ts';
+import {
+  type DataFile,
+  isZooKeeperFileName,
+  parseDataDirListing,
+  type VolumeListing,
+} from '../../storage/data-files.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
 import { NO_REACH } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
@@ -77,6 +82,13 @@ export function toReadable(source: AsyncIterable<Uint8Array>): Readable {
   return Readable.from(copy(), { objectMode: false });
 }
 
+/** Finds the snapshots and transaction logs of one server in a directory or below it. */
+export function findDataFiles(rootDir: string): VolumeListing {
+  const paths = listFiles(rootDir, MAX_SEARCH_DEPTH);
+  const list = (kind: string) => listDataFiles(findOnlyDirectory(paths, kind) ?? rootDir);
+  return { data: list('snapshot'), log: list('log') };
+}
+
 /** With `atMs`, the archive starts from a snapshot before that time and ends at it. */
 export async function convertDirectory(rootDir: string, atMs: number | undefined): Promise<RestoreInput> {
   const paths = listFiles(rootDir, MAX_SEARCH_DEPTH);
@@ -122,9 +134,20 @@ export async function convertSnapshot(
   extension: string,
   scratchDir: string,
 ): Promise<RestoreInput> {
-  const checkedChunks = extension === '' ? rejectCorruptSnapshot(chunks) : chunks;
-  await writeScratchFile(checkedChunks, join(scratchDir, `snapshot.0${extension}`));
+  await unpackSnapshot(chunks, extension, scratchDir);
   return convertNewestSnapshot(scratchDir);
+}
+
+/** Returns the name of the file. */
+export async function unpackSnapshot(
+  chunks: AsyncIterable<Uint8Array>,
+  extension: string,
+  scratchDir: string,
+): Promise<string> {
+  const name = `snapshot.0${extension}`;
+  const checkedChunks = extension === '' ? rejectCorruptSnapshot(chunks) : chunks;
+  await writeScratchFile(checkedChunks, join(scratchDir, name));
+  return name;
 }
 
 /** Passes an uncompressed snapshot through, and throws as soon as it cannot be valid, before it fills the disk. */
@@ -155,7 +178,7 @@ export async function convertTar(
  * Extracts ZooKeeper's data files, manifest.json and SHA256SUMS from a tar file directly into `scratchDir`,
  * without subdirectories. Returns the paths that these files had inside the tar file.
  */
-async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: string): Promise<string[]> {
+export async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: string): Promise<string[]> {
   const paths: string[] = [];
   const entries = extract();
   pipeline(toReadable(chunks), entries as unknown as NodeJS.WritableStream, () => undefined);

@@ -13,6 +13,8 @@ import {
   convertTar,
   type RestoreInput,
   toReadable,
+  unpackSnapshot,
+  unpackTar,
 } from './foreign-data.ts';
 
 export interface RestoreInputOptions {
@@ -84,20 +86,49 @@ async function openInput(
   source: AsyncIterable<Uint8Array>,
   { scratchDir, atMs }: RestoreInputOptions,
 ): Promise<RestoreInput> {
+  const { format, chunks, extension } = await detectFormat(source);
+  if (format === 'snapshot') return convertSnapshot(chunks, extension, scratchDir);
+  if (format === 'log')
+    throw new InvalidArchiveError(
+      'is a transaction log, which cannot be restored without its snapshot; pass the whole version-2 directory',
+    );
+  return format === 'tar' ? convertTar(chunks, scratchDir, atMs) : { chunks, caveats: [] };
+}
+
+/**
+ * Writes the data files of an archive, a tar file or a snapshot to a directory, without checking that they can be
+ * restored. For a single snapshot, it returns the name of the file.
+ * @throws InvalidArchiveError
+ */
+export async function unpackDataFiles(
+  source: AsyncIterable<Uint8Array>,
+  directory: string,
+): Promise<string | undefined> {
+  const { format, chunks, extension } = await detectFormat(source);
+  if (format === 'snapshot') return unpackSnapshot(chunks, extension, directory);
+  if (format === 'log')
+    throw new InvalidArchiveError('is a transaction log; pass the directory that it is in');
+  if (format === 'unknown')
+    throw new InvalidArchiveError('is neither a backup archive, nor a tar file, nor a ZooKeeper snapshot');
+  await unpackTar(chunks, directory);
+  return undefined;
+}
+
+/** Detects the format of a file, and returns its decompressed chunks. A snappy snapshot stays compressed. */
+async function detectFormat(source: AsyncIterable<Uint8Array>) {
   let { head, chunks } = await peekFirstBlock(source);
   const decompressor = DECOMPRESSORS.find(({ magic }) => head.subarray(0, magic.length).equals(magic));
   if (decompressor !== undefined) ({ head, chunks } = await peekFirstBlock(decompress(chunks, decompressor)));
   const hasMagic = (text: string, offset = 0) =>
     head.toString('latin1', offset, offset + text.length) === text;
-  if (hasMagic('ZKSN')) return convertSnapshot(chunks, '', scratchDir);
-  if (hasMagic('\u0082SNAPPY')) return convertSnapshot(chunks, '.snappy', scratchDir);
-  if (hasMagic('ZKLG'))
-    throw new InvalidArchiveError(
-      'is a transaction log, which cannot be restored without its snapshot; pass the whole version-2 directory',
-    );
-  if (!isArchiveHeader(head) && hasMagic('ustar', TAR_MAGIC_OFFSET))
-    return convertTar(chunks, scratchDir, atMs);
-  return { chunks, caveats: [] };
+  const extension = hasMagic('\u0082SNAPPY') ? '.snappy' : '';
+  const classify = () => {
+    if (hasMagic('ZKSN') || extension !== '') return 'snapshot';
+    if (hasMagic('ZKLG')) return 'log';
+    if (isArchiveHeader(head)) return 'archive';
+    return hasMagic('ustar', TAR_MAGIC_OFFSET) ? 'tar' : 'unknown';
+  };
+  return { format: classify(), chunks, extension } as const;
 }
 
 /**

@@ -5,7 +5,7 @@ import { uncompress } from 'snappyjs';
 import { readChunksAsync } from '../../platform/fs/read-async.ts';
 import { ByteWindow, toDataView } from '../../util/byte-window.ts';
 import type { DataFile } from '../data-files.ts';
-import { SnapshotScanner, type SnapshotSummary } from '../snapshot-scanner.ts';
+import { SnapshotScanner, type SnapshotSummary, type ZnodeVisitor } from '../snapshot-scanner.ts';
 
 /**
  * Receives a snapshot file in chunks. The caller may overwrite a chunk's buffer once `write` has finished.
@@ -26,8 +26,12 @@ const MAX_CLOCK_SKEW_MS = 24 * 60 * 60 * 1_000;
  * Returns a sink that decompresses, verifies and summarizes a snapshot. `existedAtMs` is a time at which the
  * snapshot is known to have existed. It is used to detect znode times from a wrong clock.
  */
-export function openSnapshotSink({ compression }: DataFile, existedAtMs: number): SnapshotSink {
-  const scanner = new SnapshotScanner(existedAtMs + MAX_CLOCK_SKEW_MS);
+export function openSnapshotSink(
+  { compression }: DataFile,
+  existedAtMs: number,
+  visitor?: ZnodeVisitor,
+): SnapshotSink {
+  const scanner = new SnapshotScanner(existedAtMs + MAX_CLOCK_SKEW_MS, visitor);
   if (compression === 'gz') return openGzipSink(scanner);
   if (compression === 'snappy') return openSnappySink(scanner);
   return { write: (chunk) => scanner.write(chunk), end: async () => scanner.end() };
@@ -37,8 +41,9 @@ export function openSnapshotSink({ compression }: DataFile, existedAtMs: number)
 export async function scanSnapshot(
   file: DataFile,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  visitor?: ZnodeVisitor,
 ): Promise<SnapshotSummary | undefined> {
-  const sink = openSnapshotSink(file, Date.now());
+  const sink = openSnapshotSink(file, Date.now(), visitor);
   for await (const chunk of chunks) await sink.write(chunk);
   return sink.end();
 }

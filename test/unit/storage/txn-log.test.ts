@@ -27,6 +27,11 @@ it('the Adler-32 checksum equals the one from zlib, however the input is split i
   );
 });
 
+it('the Adler-32 sums do not overflow with the highest byte values', () => {
+  const bytes = Buffer.alloc(100_003, 0xff);
+  expect(new Adler32().add(bytes).value).toBe(adler32(bytes));
+});
+
 describe('parsing a transaction log', () => {
   it.each<[string, Buffer, readonly bigint[], string]>([
     ['only a header', logOf(), [], 'clean'],

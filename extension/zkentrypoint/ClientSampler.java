@@ -1,0 +1,165 @@
+package zkentrypoint;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.lang.reflect.Field;
+import java.net.InetSocketAddress;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.zookeeper.jmx.MBeanRegistry;
+import org.apache.zookeeper.jmx.ZKMBeanInfo;
+import org.apache.zookeeper.server.ConnectionBean;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.ServerCnxn;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.ZooKeeperServerBean;
+
+/**
+ * Reports the counters of each client connection to {@code zk-entrypoint top}, which loads this class into the running server as
+ * a Java agent. It only reads, and its thread ends soon after the last request.
+ *
+ * <p>The command creates {@code NAME.request} in a private directory, and gets {@code NAME.sample} in return. Files are used
+ * because Java 11 has no Unix sockets. src/health/top/sample.ts parses the format.
+ */
+public final class ClientSampler {
+  private static final long POLL_INTERVAL_MS = 50;
+  private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final AtomicBoolean IS_RUNNING = new AtomicBoolean();
+
+  private ClientSampler() {}
+
+  public static void agentmain(String directory) {
+    if (!IS_RUNNING.compareAndSet(false, true)) {
+      return;
+    }
+    Thread thread = new Thread(() -> serve(Path.of(directory)), "zk-entrypoint-top");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void serve(Path directory) {
+    try {
+      for (long lastRequest = System.nanoTime(); System.nanoTime() - lastRequest < IDLE_TIMEOUT_NANOS; ) {
+        try (DirectoryStream<Path> requests = Files.newDirectoryStream(directory, "*.request")) {
+          for (Path request : requests) {
+            answer(request);
+            lastRequest = System.nanoTime();
+          }
+        }
+        Thread.sleep(POLL_INTERVAL_MS);
+      }
+    } catch (IOException | InterruptedException | RuntimeException | LinkageError error) {
+      // An uncaught exception would reach ZooKeeper's handler, which logs it as the death of a server thread.
+      System.err.println("zk-entrypoint top cannot report the clients: " + error);
+    } finally {
+      IS_RUNNING.set(false);
+    }
+  }
+
+  private static void answer(Path request) throws IOException {
+    try (Writer out = Files.newBufferedWriter(request)) {
+      try {
+        writeSample(out);
+      } catch (ReflectiveOperationException | RuntimeException | LinkageError error) {
+        out.write("error " + error + "\n");
+      }
+    }
+    String name = request.getFileName().toString().replace(".request", ".sample");
+    Files.move(request, request.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static void writeSample(Writer out) throws IOException, ReflectiveOperationException {
+    Collection<ZKMBeanInfo> beans = MBeanRegistry.getInstance().getRegisteredBeans();
+    ZooKeeperServer server = null;
+    for (ZKMBeanInfo bean : beans) {
+      if (bean instanceof ZooKeeperServerBean) {
+        server = (ZooKeeperServer) read(ZooKeeperServerBean.class, "zks", bean);
+      }
+    }
+    if (server == null || !server.isRunning()) {
+      return;
+    }
+    long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    out.write("server " + nowMs + " " + server.serverStats().getPacketsReceived() + "\n");
+    List<WatchTable> watchTables = findWatchTables(server.getZKDatabase().getDataTree());
+    for (ZKMBeanInfo bean : beans) {
+      if (bean instanceof ConnectionBean) {
+        writeConnection(out, (ServerCnxn) read(ConnectionBean.class, "connection", bean), watchTables);
+      }
+    }
+  }
+
+  private static void writeConnection(Writer out, ServerCnxn connection, List<WatchTable> watchTables) throws IOException {
+    InetSocketAddress remote = connection.getRemoteSocketAddress();
+    if (remote == null) {
+      return;
+    }
+    long watches = watchTables.isEmpty() ? -1 : 0;
+    for (WatchTable table : watchTables) {
+      watches += table.count(connection);
+    }
+    Object[] fields = {
+      Long.toHexString(connection.getSessionId()),
+      remote.getAddress().getHostAddress(),
+      remote.getPort(),
+      connection.getPacketsReceived(),
+      connection.getOutstandingRequests(),
+      watches,
+      connection.getLastOperation()
+    };
+    out.write("connection");
+    for (Object field : fields) {
+      out.write(" " + field);
+    }
+    out.write("\n");
+  }
+
+  /** Returns nothing with WatchManagerOptimized, which does not keep the watches by connection. */
+  private static List<WatchTable> findWatchTables(DataTree tree) {
+    List<WatchTable> tables = new ArrayList<>();
+    try {
+      for (String name : List.of("dataWatches", "childWatches")) {
+        Object manager = read(DataTree.class, name, tree);
+        tables.add(new WatchTable(manager, (Map<?, ?>) read(manager.getClass(), "watch2Paths", manager)));
+      }
+    } catch (ReflectiveOperationException error) {
+      tables.clear();
+    }
+    return tables;
+  }
+
+  private static Object read(Class<?> type, String name, Object instance) throws ReflectiveOperationException {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(instance);
+  }
+
+  /** Counts watches in place. ZooKeeper's own report copies them all, which could exhaust a heap that they have filled. */
+  private static final class WatchTable {
+    private final Object lock;
+    private final Map<?, ?> pathsByWatcher;
+
+    WatchTable(Object lock, Map<?, ?> pathsByWatcher) {
+      this.lock = lock;
+      this.pathsByWatcher = pathsByWatcher;
+    }
+
+    int count(ServerCnxn connection) {
+      synchronized (lock) {
+        Object paths = pathsByWatcher.get(connection);
+        if (paths instanceof Map) {
+          return ((Map<?, ?>) paths).size();
+        }
+        return paths instanceof Collection ? ((Collection<?>) paths).size() : 0;
+      }
+    }
+  }
+}

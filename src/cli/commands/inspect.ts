@@ -1,0 +1,67 @@
+import { getSystemProperty } from '../../config/validation/effective-values.ts';
+import { formatHistory } from '../../storage/contents/history-text.ts';
+import { type Coverage, formatContents } from '../../storage/contents/summary-text.ts';
+import { type DataSource, readContents, readHistory } from '../../storage/io/read-contents.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import type { FlagsOf } from '../definitions.ts';
+import { type FoundFiles, findMemberFiles, withFilesFrom } from '../inspect-source.ts';
+import { loadLocalConfig } from '../load-config.ts';
+import { createMemoryGuard } from '../memory-guard.ts';
+import { printJson, printLines } from '../output.ts';
+
+type Flags = FlagsOf<'inspect'>;
+type Read = <Result extends Coverage>(read: (source: DataSource) => Promise<Result>) => Promise<Result>;
+
+/** The default of jute.maxbuffer (BinaryInputArchive). */
+const DEFAULT_MAX_BUFFER_BYTES = 0xfffff;
+const DEFAULT_LIMITS = { rankings: 5, text: 20, json: 1_000 };
+
+/** Runs `zk-entrypoint inspect`. Returns exit code 1 if the result is partial. */
+export async function inspect(path: string, flags: Flags): Promise<number> {
+  if (flags.values && !flags.history) throw new CliError(ExitCode.wrongFlags, '--values needs --history');
+  const onChunk = createMemoryGuard(
+    'put this member on hold first, or take a backup and run zk-entrypoint inspect --from on another machine',
+  );
+  const run = (findFiles: () => FoundFiles, maxBufferBytes: number) => {
+    // A record that a running server is writing can look corrupt, so a problem must show twice.
+    const read: Read = async (readSource) => {
+      const result = await readSource({ ...findFiles(), onChunk });
+      return result.isPartial ? readSource({ ...findFiles(), onChunk }) : result;
+    };
+    return flags.history ? printHistory(read, path, flags) : printContents(read, path, maxBufferBytes, flags);
+  };
+  const { from, ...configFlags } = flags;
+  if (from !== undefined) return withFilesFrom(from, (find) => run(find, DEFAULT_MAX_BUFFER_BYTES));
+  // Other errors in the settings are ignored, because they may be why the member is down.
+  const { settings, validationInput } = (await loadLocalConfig(configFlags)).resolution;
+  const maxBufferBytes = Number(getSystemProperty(validationInput, 'jute.maxbuffer')?.value);
+  return run(() => findMemberFiles(settings), maxBufferBytes > 0 ? maxBufferBytes : DEFAULT_MAX_BUFFER_BYTES);
+}
+
+async function printContents(
+  read: Read,
+  path: string,
+  maxBufferBytes: number,
+  flags: Flags,
+): Promise<number> {
+  const { limit = DEFAULT_LIMITS.rankings, output } = flags;
+  const { report, problems } = await read((source) => readContents(source, { path, limit, maxBufferBytes }));
+  if (report === undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      problems.length > 0
+        ? `${path} is not in the readable part of the data: ${problems.join('; ')}`
+        : `${path} does not exist; add --history to see whether it was deleted`,
+    );
+  if (output === 'json') printJson(report);
+  else printLines(formatContents(report));
+  return report.isPartial ? 1 : 0;
+}
+
+async function printHistory(read: Read, path: string, { limit, output, values }: Flags): Promise<number> {
+  const options = { path, limit: limit ?? DEFAULT_LIMITS[output], includesValues: values === true };
+  const report = await read((source) => readHistory(source, options));
+  if (output === 'json') printJson({ ...report, series: undefined });
+  else printLines(formatHistory(report, limit === undefined && !values));
+  return report.isPartial ? 1 : 0;
+}

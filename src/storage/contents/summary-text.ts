@@ -1,0 +1,124 @@
+import {
+  appendName,
+  formatCount,
+  formatCountOf,
+  formatParagraph,
+  formatShare,
+  formatTable,
+} from '../../util/text-table.ts';
+import { formatSize } from '../../util/units.ts';
+import {
+  estimateHeapBytes,
+  MIN_SHARE,
+  NEAR_MAX_BUFFER,
+  type Subtree,
+  type TreeSummary,
+} from './tree-summary.ts';
+
+/** Says how much of the data a result covers. */
+export interface Coverage {
+  /** True if a file is corrupt or transactions are missing. `problems` has the reasons. */
+  readonly isPartial: boolean;
+  readonly problems: readonly string[];
+}
+
+/** The result of `inspect`, which is also its JSON output. */
+export interface ContentsReport extends Coverage, TreeSummary {
+  readonly snapshot: string | null;
+  /** How many transactions were replayed after the snapshot. */
+  readonly transactions: number;
+  readonly zxid: string;
+  /** The time of the last transaction, if a log has it. */
+  readonly time: string | null;
+  readonly maxBufferBytes: number;
+}
+
+export function formatContents(report: ContentsReport): string[] {
+  const { path, znodes, dataBytes, pathBytes, ephemerals, snapshot, transactions, zxid, time } = report;
+  const largestSubtrees =
+    report.subtrees.length === 0 ? [] : listSubtreeRows(report, estimateHeapBytes(report), '', '');
+  return [
+    ...formatProblems(report),
+    ...(path === '/' ? [] : appendName('Path: ', path)),
+    `Total:  ${formatCountOf(znodes, 'znode')} (${formatCount(ephemerals)} ephemeral), ${formatSize(dataBytes)} of data, ${formatSize(pathBytes)} of paths`,
+    `As of:  zxid ${zxid}${time === null ? '' : `, written at ${time}`}`,
+    `From:   ${snapshot ?? 'no snapshot'} and ${formatCountOf(transactions, 'transaction')}`,
+    ...formatTable(
+      'Largest subtrees, by their estimated share of the heap',
+      ['SHARE'.padEnd(13), 'ZNODES', 'SIZE', 'PATH'],
+      largestSubtrees,
+    ),
+    ...formatTable(
+      'Most children',
+      ['CHILDREN', 'LIST SIZE', 'PATH'],
+      report.mostChildren.map((znode) => [
+        formatCount(znode.children),
+        formatSize(znode.childListBytes),
+        znode.path,
+      ]),
+    ),
+    ...formatTable(
+      'Largest znodes',
+      ['DATA', 'PATH'],
+      report.largestZnodes.map((znode) => [formatSize(znode.dataBytes), znode.path]),
+    ),
+    ...formatTable(
+      'Sessions with the most ephemeral znodes',
+      ['ZNODES', 'SESSION', 'EXAMPLE'],
+      report.mostEphemerals.map((owner) => [formatCount(owner.ephemerals), owner.session, owner.example]),
+    ),
+    ...formatMaxBufferWarning(report),
+  ];
+}
+
+export function formatProblems({ isPartial, problems }: Coverage): string[] {
+  return isPartial
+    ? [...problems.flatMap((problem) => formatParagraph(`PARTIAL RESULT: ${problem}.`)), '']
+    : [];
+}
+
+function listSubtreeRows(tree: Subtree, totalBytes: number, branch: string, indent: string): string[][] {
+  const sumRest = (field: 'znodes' | 'dataBytes' | 'pathBytes') =>
+    tree.subtrees.reduce((rest, subtree) => rest - subtree[field], tree[field]);
+  const rest = {
+    path: '(other)',
+    znodes: sumRest('znodes'),
+    dataBytes: sumRest('dataBytes'),
+    pathBytes: sumRest('pathBytes'),
+    subtrees: [],
+  };
+  const showsRest =
+    tree.subtrees.length > 0 && rest.znodes > 1 && estimateHeapBytes(rest) >= MIN_SHARE * totalBytes;
+  const parts = showsRest ? [...tree.subtrees, rest] : tree.subtrees;
+  return [
+    [
+      formatShare(estimateHeapBytes(tree) / totalBytes),
+      formatCount(tree.znodes),
+      formatSize(tree.dataBytes + tree.pathBytes),
+      branch + tree.path,
+    ],
+    ...parts.flatMap((part, index) =>
+      index === parts.length - 1
+        ? listSubtreeRows(part, totalBytes, `${indent}└ `, `${indent}  `)
+        : listSubtreeRows(part, totalBytes, `${indent}├ `, `${indent}│ `),
+    ),
+  ];
+}
+
+function formatMaxBufferWarning({ nearMaxBuffer, maxBufferBytes }: ContentsReport): string[] {
+  const rows = nearMaxBuffer.flatMap(({ path, dataBytes, childListBytes }) =>
+    Object.entries({ value: dataBytes, 'child list': childListBytes })
+      .filter(([, bytes]) => bytes > NEAR_MAX_BUFFER * maxBufferBytes)
+      .map(([part, bytes]) => [
+        `${Math.floor((100 * bytes) / maxBufferBytes)}%`,
+        formatSize(bytes),
+        part,
+        path,
+      ]),
+  );
+  return formatTable(
+    `WARNING: requests fail above jute.maxbuffer (${formatCount(maxBufferBytes)} bytes)`,
+    ['OF LIMIT', 'SIZE', 'PART', 'PATH'],
+    rows,
+  );
+}
