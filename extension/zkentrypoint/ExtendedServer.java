@@ -8,6 +8,7 @@ import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
+import org.apache.zookeeper.server.quorum.Election;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
@@ -59,7 +60,12 @@ public final class ExtendedServer extends QuorumPeerMain {
     /** Replaces the new, empty database that QuorumPeerMain.runFromConfig passes. */
     @Override
     public void setZKDatabase(ZKDatabase unused) {
-      super.setZKDatabase(new TrackedDatabase(getTxnFactory()));
+      super.setZKDatabase(new TrackedDatabase(getTxnFactory(), this));
+    }
+
+    @Override
+    protected Election makeLEStrategy() {
+      return Supervisor.guard(super.makeLEStrategy(), this);
     }
 
     @Override

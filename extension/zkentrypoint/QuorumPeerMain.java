@@ -18,6 +18,8 @@ public final class QuorumPeerMain {
     "ExtendedServer$LeaderServer",
     "ExtendedServer$Peer",
     "LogDiff",
+    "Supervisor",
+    "Supervisor$1",
     "TolerantTree",
     "TrackedDatabase",
   };

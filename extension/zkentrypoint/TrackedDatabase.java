@@ -18,6 +18,7 @@ import org.apache.zookeeper.server.persistence.SnapshotInfo;
 import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
 import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.util.ZxidUtils;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
@@ -55,8 +56,11 @@ final class TrackedDatabase extends ZKDatabase {
   private final Object appendLock = new Object();
   private final ThreadLocal<Iterator<Proposal>> preparedDiff = new ThreadLocal<>();
 
-  TrackedDatabase(FileTxnSnapLog files) {
+  private final QuorumPeer peer;
+
+  TrackedDatabase(FileTxnSnapLog files, QuorumPeer peer) {
     super(files);
+    this.peer = peer;
     if (!KEEPS_SIZE_FACTOR) setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
     LOG.info("The zk-entrypoint extension is active");
   }
@@ -64,6 +68,13 @@ final class TrackedDatabase extends ZKDatabase {
   @Override
   public DataTree createDataTree() {
     return new TolerantTree();
+  }
+
+  /** After the exception, ZooKeeper begins a new election. */
+  @Override
+  public boolean truncateLog(long zxid) throws IOException {
+    if (!Supervisor.allowsTruncation(zxid, peer)) throw new IOException("The leader lacks committed transactions of this server");
+    return super.truncateLog(zxid);
   }
 
   /** Every SNAP and TRUNC sync starts here. Both apply transactions without logging them (Learner.syncWithLeader). */

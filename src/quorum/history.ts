@@ -1,5 +1,5 @@
 /**
- * The rules by which the members agree on the identity of their history, and recognize another history.
+ * The rules by which the members agree on the identity of their history.
  *
  * A member holds an identity provisionally until it sees that a majority of the voters holds it, or that a serving
  * member has seen this. Only then is the identity confirmed, and it never changes again. A provisional identity can be
@@ -7,7 +7,7 @@
  */
 
 import { quorumSize } from '../config/ensemble/member.ts';
-import type { History } from '../storage/history.ts';
+import { getRestoreEpochOf, type History } from '../storage/history.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus } from './member-status.ts';
 import type { Peer } from './peer.ts';
@@ -88,82 +88,15 @@ export function agreeOnHistory(
   return voters.every(hasNone) ? { history: createHistory('existing'), isHistoryConfirmed: false } : own;
 }
 
-export interface HistoryConflict {
-  /** The voters whose data belongs to another history. */
-  readonly peers: readonly Peer[];
-  /** The history of the first of them. */
-  readonly history: History;
-  /** True if they are a majority, or include the leader. */
-  readonly isOutvoted: boolean;
-}
-
 /**
- * Finds the voters whose data belongs to another history than this member's.
- *
- * `lastJoinedMs` is when this member last joined a quorum. It identifies the data of earlier versions, which recorded
- * no identity: that data cannot belong to a history that began empty at a later time.
- */
-export function findHistoryConflict(
-  input: HistoryInput,
-  lastJoinedMs: number | undefined,
-): HistoryConflict | undefined {
-  const { own, voters } = input;
-  const differsFromOwn = ({ id, origin, since }: History) =>
-    own.isHistoryConfirmed === undefined
-      ? origin === 'empty' && lastJoinedMs !== undefined && lastJoinedMs < Date.parse(since)
-      : own.isHistoryConfirmed && id !== own.history?.id;
-  const votersWithData = listVotersWithData(input);
-  const leaderHistory = votersWithData.find(({ mode }) => mode === 'leader')?.status?.history;
-  const isEstablished = (history: History) =>
-    history.id === leaderHistory?.id && isHeldByMajority(history, { ...input, own: NO_HISTORY });
-  const peers = votersWithData.filter(
-    ({ status }) =>
-      status?.history !== undefined &&
-      differsFromOwn(status.history) &&
-      (status.isHistoryConfirmed || isEstablished(status.history)),
-  );
-  const history = peers[0]?.status?.history;
-  if (history === undefined) return undefined;
-  const isOutvoted = peers.length >= quorumSize(voters.length) || peers.some(({ mode }) => mode === 'leader');
-  return { peers, history, isOutvoted };
-}
-
-/**
- * Checks whether a member must not start because of a conflict. It may start if its own history has a majority and no
- * server of the other history could win the election. The members of the other history then wait instead.
- */
-export function mustWaitForHistory(input: HistoryInput, conflict: HistoryConflict): boolean {
-  const { history } = input.own;
-  if (conflict.isOutvoted || history === undefined) return true;
-  if (conflict.peers.every(({ status }) => isReplacedByRestore(status?.history, history))) return false;
-  if (!isHeldByMajority(history, input)) return true;
-  const hasLeader = input.peers.some(
-    ({ mode, status }) => mode === 'leader' && status?.history?.id === history.id,
-  );
-  return !hasLeader && conflict.peers.some(({ status }) => status?.waiting === false);
-}
-
-/**
- * Checks whether the supervisor must stop a running server that another history has outvoted. There are two exceptions:
- * - The other history is a later restore. The restore command stops this server itself.
- * - This server was restored, and the others wait with older data. If it stopped, they would start with that data.
- */
-export function mustStopForHistory({ history }: HistoryRecord, conflict: HistoryConflict): boolean {
-  if (!conflict.isOutvoted || isReplacedByRestore(history, conflict.history)) return false;
-  const waitsForRestore = ({ status }: Peer) =>
-    status?.waiting === true && history !== undefined && isReplacedByRestore(status.history, history);
-  return !conflict.peers.every(waitsForRestore);
-}
-
-/**
- * Checks whether an operator has replaced a history by a restore. The restore stops and switches the members itself, and
- * its epoch makes ZooKeeper replace the data of any member that was left out.
+ * Checks whether an operator has replaced a history by the restore `other`. Of two restores, the later one has the higher
+ * epoch. Only the times can show that a history began empty after a restore, so no running server depends on this.
  */
 export function isReplacedByRestore(history: History | undefined, other: History): boolean {
-  return (
-    other.origin === 'restore' &&
-    (history === undefined || Date.parse(history.since) < Date.parse(other.since))
-  );
+  if (other.origin !== 'restore' || history === undefined) return other.origin === 'restore';
+  return history.origin === 'restore'
+    ? getRestoreEpochOf(history) < getRestoreEpochOf(other)
+    : Date.parse(history.since) < Date.parse(other.since);
 }
 
 /** Checks whether data may be newer than data of the history `newest`, although its epoch and zxid are lower. */
@@ -173,14 +106,14 @@ export function isUnrelatedHistory(history: History | undefined, newest: History
 }
 
 /** A server in a quorum has data, although its supervisor may report an empty volume for up to a second longer. */
-function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {
+export function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {
   return peers.filter(
     ({ member, status, mode }) =>
       voters.includes(member.id) && (status?.volume === 'data' || (status !== undefined && isInQuorum(mode))),
   );
 }
 
-function isHeldByMajority({ id }: History, input: HistoryInput): boolean {
+export function isHeldByMajority({ id }: History, input: HistoryInput): boolean {
   const { own, myid, voters } = input;
   const peerCount = listVotersWithData(input).filter(({ status }) => status?.history?.id === id).length;
   const ownCount = voters.includes(myid) && own.history?.id === id ? 1 : 0;

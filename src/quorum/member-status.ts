@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { SECURITY_STEP_FIELDS } from '../config/security-rollout.ts';
 import { HistorySchema } from '../storage/history.ts';
+import { TimelineSchema } from '../storage/timeline.ts';
 import { CountSchema, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 
 /**
@@ -49,6 +50,8 @@ export const MemberStatusSchema = v.object({
   history: v.optional(HistorySchema),
   /** True once a majority of the voters is known to have recorded `history`. Absent in older versions. */
   isHistoryConfirmed: v.optional(v.boolean()),
+  /** How the recent epochs of that data began. Absent without data, and in older versions. */
+  timeline: v.optional(TimelineSchema),
   /**
    * The server ids of the voters at the time this member last served clients, as recorded on its volume.
    * Empty if it has never served.

@@ -15,3 +15,8 @@ export const HistorySchema = v.object({
 });
 
 export type History = Readonly<v.InferOutput<typeof HistorySchema>>;
+
+/** Returns the epoch in which a restored history began. The second half of its id is that epoch. */
+export function getRestoreEpochOf({ id }: History): number {
+  return Number.parseInt(id.slice(8), 16);
+}

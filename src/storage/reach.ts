@@ -5,16 +5,19 @@
 import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
 import { isEpochStart } from '../zookeeper/zxid.ts';
 import type { StateFileData } from './state-file.ts';
+import { EMPTY_TIMELINE, type Timeline } from './timeline.ts';
 
 /** The zxids that were once durable on a volume. Its snapshot and logs must still lead through all of them. */
 export interface Reach {
   /**
    * The last committed transaction of each epoch, and the snapshots that may have come from the leader, oldest first.
-   * A leader never truncates a committed transaction (TRUNC), so these stay valid whatever runs on the volume later.
+   * A leader that continues this data never truncates them (TRUNC), so they stay valid across syncs and restarts.
    */
   readonly zxids: readonly bigint[];
   /** The last logged transaction of a stopped server. It may be uncommitted, so it applies only until the next start. */
   readonly end?: bigint | undefined;
+  /** The last transaction that the server has reported as committed. It is stored in the timeline. */
+  readonly committed?: bigint | undefined;
 }
 
 export const NO_REACH: Reach = { zxids: [] };
@@ -23,23 +26,50 @@ type RecordedReach = Pick<StateFileData, 'reached' | 'begun' | 'consents'>;
 
 /** Reads the reach from the state file. It is void once an operator has consented to a start without the data. */
 export function readReach(stateData: RecordedReach | undefined): Reach {
-  const { reached, begun, consents = [] } = stateData ?? {};
-  // Count the consents instead of deleting the record, because an earlier version accepts a consent but keeps the record.
-  const isWaived = consents.slice(reached?.consents).some(({ kind }) => kind === 'empty-volume');
+  const { begun } = stateData ?? {};
   return {
-    zxids: reached === undefined || isWaived ? [] : compactZxids(reached.zxids.map(parseZxid)),
+    zxids: compactZxids(readValidRecord(stateData)?.zxids.map(parseZxid) ?? []),
     end: begun?.ended === undefined ? undefined : parseZxid(begun.ended),
   };
 }
 
-/** Returns the keys of the state file that store `reach`. */
+function readValidRecord(stateData: RecordedReach | undefined): RecordedReach['reached'] {
+  const { reached, consents = [] } = stateData ?? {};
+  // Count the consents instead of deleting the record, because an earlier version accepts a consent but keeps the record.
+  return consents.slice(reached?.consents).some(({ kind }) => kind === 'empty-volume') ? undefined : reached;
+}
+
+export function readTimeline(stateData: RecordedReach | undefined): Timeline {
+  return readValidRecord(stateData)?.timeline ?? EMPTY_TIMELINE;
+}
+
+/** Returns the keys of the state file that store a changed timeline. */
+export function updateTimeline(
+  stateData: RecordedReach,
+  change: (timeline: Timeline) => Timeline,
+): Pick<StateFileData, 'reached'> {
+  const { zxids = [] } = readValidRecord(stateData) ?? {};
+  return {
+    reached: { zxids, consents: stateData.consents.length, timeline: change(readTimeline(stateData)) },
+  };
+}
+
+/** Returns the keys of the state file that store `reach`, and the last transaction that is known to be committed. */
 export function formatReach(
-  { zxids, end }: Reach,
-  { begun, consents }: RecordedReach,
+  { zxids, end, committed }: Reach,
+  stateData: RecordedReach,
 ): Partial<StateFileData> {
+  const { begun, consents } = stateData;
+  const timeline = committed
+    ? { ...readTimeline(stateData), committed: committed.toString(16) }
+    : readValidRecord(stateData)?.timeline;
   return {
     ...(zxids.length > 0 && {
-      reached: { zxids: zxids.map((zxid) => zxid.toString(16)), consents: consents.length },
+      reached: {
+        zxids: zxids.map((zxid) => zxid.toString(16)),
+        consents: consents.length,
+        ...(timeline && { timeline }),
+      },
     }),
     ...(begun !== undefined && end !== undefined && { begun: { ...begun, ended: end.toString(16) } }),
   };

@@ -7,12 +7,12 @@ import { listOf, ServerIdSchema } from '../util/schema.ts';
 import type { VolumeDataState } from './data-files.ts';
 import { HistorySchema } from './history.ts';
 import { StoredRestoreSchema } from './restore-record.ts';
+import { HexZxidSchema, TimelineSchema } from './timeline.ts';
 
 /** The name of the state file in the data directory. */
 export const STATE_FILE_NAME = 'zk-entrypoint.json';
 
 const IntegerSchema = v.pipe(v.number(), v.safeInteger());
-const ZxidSchema = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,16}$/));
 
 /** The voters and the epoch at the time of a member's last startup. */
 const StartupVotersSchema = v.object({
@@ -25,7 +25,7 @@ const StartupVotersSchema = v.object({
    * The last zxid in the transaction log when that server exited. It is stored here because every version of
    * zk-entrypoint replaces this object at the next start, after which a leader may truncate the log.
    */
-  ended: v.optional(ZxidSchema),
+  ended: v.optional(HexZxidSchema),
 });
 
 /**
@@ -76,8 +76,13 @@ const StateFileSchema = v.object({
    * each clean shutdown also invalidates the earlier tokens.
    */
   lastCleanStop: v.nullable(v.string()),
-  /** How far the volume has reached (see reach.ts), and the length of the list `consents` at that time. */
-  reached: v.optional(v.object({ zxids: listOf(ZxidSchema), consents: IntegerSchema })),
+  /**
+   * How far the volume has reached (see reach.ts), and the length of the list `consents` at that time. The timeline is
+   * part of this object, because earlier versions replace or delete it whenever the timeline could become untrue.
+   */
+  reached: v.optional(
+    v.object({ zxids: listOf(HexZxidSchema), consents: IntegerSchema, timeline: v.optional(TimelineSchema) }),
+  ),
   /**
    * The error with which ZooKeeper last failed to load this data. Removed once the server has served again.
    */

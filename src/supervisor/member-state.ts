@@ -7,8 +7,6 @@ export interface StartupDecision {
   readonly isBootstrapping: boolean;
   /** True if the committed configuration already included this member during the lifetime of this pod. */
   readonly wasMember: boolean;
-  /** When this member last joined a quorum before this startup. */
-  readonly lastJoinedMs?: number | undefined;
   /**
    * When this member can take part in a reconfig (now, soon or later), as reported to its peers in /status. If this
    * field is undefined, member-status.ts derives the value from how the member started.

@@ -10,6 +10,7 @@ import { monotonicMs } from '../platform/clock.ts';
 import { type HistoryRecord, isProposal } from '../quorum/history.ts';
 import type { MemberStatus } from '../quorum/member-status.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
+import { readTimeline } from '../storage/reach.ts';
 import { getOwnRestoreEpoch, getRestoreRecord } from '../storage/restore-record.ts';
 import type { MembershipStatus, ScaleOperation } from './membership-tracker.ts';
 import { getLastServedVoters, hasNoEnsembleData, type Observation } from './startup/observation.ts';
@@ -38,6 +39,7 @@ export function buildMemberStatus(
     voters,
     volume: hasNoEnsembleData(volume) ? 'empty' : 'data',
     ...describeHistory(observation),
+    ...(!hasNoEnsembleData(volume) && { timeline: readTimeline(volume.stateData) }),
     known: getLastServedVoters(observation),
     waiting: isWaiting,
     ...(observation.emptyVote && hasNoEnsembleData(volume) && { emptyVote: observation.emptyVote }),

@@ -27,6 +27,7 @@ import { runStartup } from './startup/run-startup.ts';
 import { WaitReporter } from './startup/waiting.ts';
 import { BackgroundTasks } from './tasks/background-tasks.ts';
 import { FatalErrorMonitor } from './tasks/fatal-errors.ts';
+import { JoinGuard } from './tasks/join-guard.ts';
 import { ReachRecorder } from './tasks/record-reach.ts';
 
 /**
@@ -44,6 +45,7 @@ interface StartedMember {
   readonly tasks: BackgroundTasks;
   readonly fatalErrorMonitor: FatalErrorMonitor;
   readonly reachRecorder: ReachRecorder;
+  readonly joinGuard: JoinGuard;
 }
 
 /**
@@ -170,6 +172,7 @@ class Supervisor {
       tasks,
       fatalErrorMonitor: new FatalErrorMonitor(member, lifecycle),
       reachRecorder: new ReachRecorder(member),
+      joinGuard: new JoinGuard(member, findingStore),
     };
     await handlePendingSignals();
     // A single member has no peers to wait for when it stops.
@@ -189,6 +192,7 @@ class Supervisor {
           resolution.settings.logFormat === 'json' ? new JsonLogConverter(this.#logContext) : undefined,
         fatalErrorMonitor,
         findingStore: resolution.findingStore,
+        questionHandler: startedMember.joinGuard,
       });
       if (jvm.pid !== undefined) {
         this.#requests.handle('confirmRestore', createConfirmationHandler(member));
@@ -203,10 +207,10 @@ class Supervisor {
     }
   }
 
-  async #startTasksOnceResponding({ member, tasks, reachRecorder }: StartedMember): Promise<void> {
+  async #startTasksOnceResponding({ member, tasks, reachRecorder, joinGuard }: StartedMember): Promise<void> {
     if (!(await waitForLocalServer(member.state.member.config.settings, member.signal))) return;
     this.#lifecycle.recordFirstResponse();
-    void tasks.runServerTasks(member, reachRecorder, (cause) => this.#lifecycle.stop(cause));
+    void tasks.runServerTasks(member, { reachRecorder, joinGuard }, (cause) => this.#lifecycle.stop(cause));
     tuneV8ForLowMemory();
   }
 

@@ -137,13 +137,12 @@ export class StateFileWriter {
 
   /** Records that the server has exited. Never rejects. */
   recordExit({ isClean, reach }: { readonly isClean: boolean; readonly reach: Reach }): Promise<void> {
-    const { stateData } = this.#state.volume;
-    return this.update({
-      ...(stateData && formatReach(reach, stateData)),
+    return this.update((stateData) => ({
+      ...formatReach(reach, stateData),
       running: undefined,
       ...(isClean && { lastCleanStop: new Date().toISOString() }),
       ...(this.#loadFailure && { refused: this.#loadFailure }),
-    });
+    }));
   }
 
   #writeSync(stateData: StateFileData): void {

@@ -4,6 +4,7 @@ import { leaderFaults } from './leaders.ts';
 import { membershipFaults } from './membership.ts';
 import { networkFaults } from './network.ts';
 import { newHistoryFault } from './new-history.ts';
+import { olderCopyFaults } from './older-copies.ts';
 import { processFaults } from './processes.ts';
 import { restoreFault } from './restore.ts';
 import { rolloutFaults } from './rollouts.ts';
@@ -18,6 +19,7 @@ export const randomFaults: readonly Fault[] = [
   ...rolloutFaults,
   restoreFault,
   newHistoryFault,
+  ...olderCopyFaults,
 ];
 
 /** All kinds of fault, including those that are used only by runs with a fixed sequence of faults. */

@@ -167,9 +167,9 @@ export const ensembleCodes = {
   'ZK-PEER-016': {
     severity: 'warning',
     strict: 'never',
-    title: 'The data of this member belongs to another history',
+    title: 'The other members do not continue the data of this member',
     cause:
-      'Other voters have data that does not continue the data of this member. Usually they lost their volumes and began again with an empty database, or this volume is left over from an earlier installation. ZooKeeper would overwrite one history with the other, or mix them, so this member waits.',
+      'Other voters have data that does not continue the data of this member. Usually they lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this volume is left over from an earlier installation. ZooKeeper would overwrite one side with the other, or mix them, so this member does not join.',
     fix: 'Decide which data to keep. To keep the data of this member, back it up with `zk-entrypoint backup` and restore that archive into the ensemble. To discard it, run `zk-entrypoint restore --join` in this member, which moves it to the quarantine directory.',
   },
 } satisfies CodeDefinitions;

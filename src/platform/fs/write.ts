@@ -65,7 +65,11 @@ export function replaceFileSync(path: string, content: string, mode: number): vo
  * Replaces a file atomically on a libuv thread, so that a hung volume does not block the supervisor. Rejects
  * with WriteFailure.
  */
-export async function replaceFileAsync(path: string, content: string, mode: number): Promise<void> {
+export async function replaceFileAsync(
+  path: string,
+  content: string | Iterable<Uint8Array>,
+  mode: number,
+): Promise<void> {
   const { chmod, open, rename, rm, writeFile } = promises;
   const temporaryPath = getTemporaryPath(path);
   try {

@@ -29,6 +29,7 @@ import { createOomKillFinding } from '../shutdown/explain-exit.ts';
 import { areAllPeersStatic } from '../startup/static-list.ts';
 import type { BackgroundTasks } from '../tasks/background-tasks.ts';
 import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
+import { ASK_FLAG, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 import { startJvm } from './spawn.ts';
 
@@ -142,6 +143,7 @@ interface LaunchOptions {
   readonly jsonConverter: JsonLogConverter | undefined;
   readonly fatalErrorMonitor: FatalErrorMonitor;
   readonly findingStore: FindingStore;
+  readonly questionHandler: QuestionHandler;
 }
 
 /** Starts the JVM, and begins to watch it for fatal errors. */
@@ -151,8 +153,11 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   context.log.write('info', formatStartMessage(input));
   fatalErrorMonitor.watchErrorLog();
   const lockDescriptors = lock.descriptors;
+  const hasExtension = input.extension?.jar !== undefined;
+  const extensionFlags = hasExtension ? [ASK_FLAG, ...buildTrustedLogFlags(context.state)] : [];
   return startJvm({
-    command: { ...plan.java, args: [...buildTrustedLogFlags(context.state), ...plan.java.args] },
+    questionHandler: hasExtension ? options.questionHandler : undefined,
+    command: { ...plan.java, args: [...extensionFlags, ...plan.java.args] },
     env: buildJvmEnvironment(variables),
     inheritedDescriptors: lockDescriptors,
     outputForwarder,
@@ -165,10 +170,9 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
 }
 
 /** Tells the Java extension which part of the existing transaction logs is known to have no gap. */
-function buildTrustedLogFlags({ member, volume }: MemberState): string[] {
+function buildTrustedLogFlags({ volume }: MemberState): string[] {
   const zxid = findTrustedLogStart(volume.contents, volume.stateData);
-  if (zxid === undefined || member.config.input.extension?.jar === undefined) return [];
-  return [`-Dzkentrypoint.logTrustedFrom=${formatZxid(zxid)}`];
+  return zxid === undefined ? [] : [`-Dzkentrypoint.logTrustedFrom=${formatZxid(zxid)}`];
 }
 
 function reportExtensionFailure(stderr: string, state: MemberState, findingStore: FindingStore): void {

@@ -11,6 +11,7 @@ import { getBaseExecaOptions, inheritDescriptors } from '../../platform/process/
 import { explainSpawnFailure } from '../diagnosis/spawn-failure.ts';
 import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
+import { answerQuestions, type QuestionHandler } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 
 export interface JvmSpawnOptions {
@@ -30,6 +31,8 @@ export interface JvmSpawnOptions {
    * logs to stdout.
    */
   onStderr(text: string): void;
+  /** Answers the questions of the Java extension. Undefined if the server runs without it. */
+  readonly questionHandler?: QuestionHandler | undefined;
 }
 
 /**
@@ -58,7 +61,7 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     buffer: false,
     // Spawning with 'inherit' also puts stdout back into blocking mode, which the JVM relies on (see subprocess.ts).
     stdio: [
-      'inherit',
+      options.questionHandler === undefined ? 'inherit' : 'pipe',
       jsonConverter === undefined ? 'inherit' : 'pipe',
       'pipe',
       ...inheritDescriptors(inheritedDescriptors),
@@ -102,14 +105,20 @@ function toJvmExit(exitCode: number | null, signal: NodeJS.Signals): JvmExit {
 }
 
 function forwardOutput(
-  { stdout, stderr }: ChildProcess,
-  { outputForwarder, jsonConverter, onStderr }: JvmSpawnOptions,
+  { stdin, stdout, stderr }: ChildProcess,
+  { outputForwarder, jsonConverter, onStderr, questionHandler }: JvmSpawnOptions,
 ): void {
   if (stdout !== null && jsonConverter !== undefined)
     outputForwarder.add(stdout, 1, jsonConverter.createTransform('stdout'));
   const convertStderr = jsonConverter?.createTransform('stderr') ?? ((chunk = Buffer.of()) => chunk);
   if (stderr === null) return;
-  outputForwarder.add(stderr, 2, (chunk) => {
+  // The JVM may exit before it has read an answer.
+  stdin?.on('error', () => undefined);
+  outputForwarder.add(stderr, 2, (output) => {
+    const chunk =
+      output && questionHandler
+        ? answerQuestions(output, questionHandler, (line) => stdin?.write(line))
+        : output;
     if (chunk !== undefined) onStderr(chunk.toString());
     return convertStderr(chunk);
   });

@@ -2,7 +2,7 @@ import type { Ensemble } from '../../config/ensemble/member.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { MemberContext } from '../context.ts';
-import { historyGate } from './gates/history.ts';
+import { createHistoryGate } from './gates/history.ts';
 import { createStartModeGate } from './gates/membership.ts';
 import { createHostnameGate } from './gates/own-hostname.ts';
 import { createRepairGate } from './gates/repair.ts';
@@ -42,7 +42,7 @@ export async function listGates(
     createSlowPeersGate(services),
     createJoinRestoreGate(config, resolution, host),
     createRestoreGate(() => stateFile.recordDivergence()),
-    historyGate,
+    createHistoryGate(() => stateFile.recordDivergence()),
   ];
   if (settings.restoreFrom !== undefined && hasNoEnsembleData(state.volume)) {
     const { createArchiveGate } = await import('./gates/restore-from-archive.ts');

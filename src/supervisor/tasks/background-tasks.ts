@@ -6,6 +6,7 @@ import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import type { CertificateExpiry } from '../../util/certificate.ts';
 import type { MemberContext } from '../context.ts';
 import type { SupervisorScope } from '../scope.ts';
+import { describeLocalMember, joinRestoredEnsemble } from '../startup/gates/restore.ts';
 import type { WaitReporter } from '../startup/waiting.ts';
 import { CertificateMonitor } from './certificate-expiry.ts';
 import { DiskMonitor } from './disk-space.ts';
@@ -16,12 +17,12 @@ import {
   trackFirstWrite,
   waitUntilServing,
 } from './record-progress.ts';
-import { REACH_POLL_INTERVAL_MS, type ReachRecorder } from './record-reach.ts';
+import { REACH_POLL_INTERVAL_MS } from './record-reach.ts';
 import { ReplicaMonitor } from './replica-monitor.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
 import type { TlsStoreWriter } from './tls-reload.ts';
-import { trackHistory } from './track-history.ts';
+import { type HistoryServices, trackHistory } from './track-history.ts';
 
 const CERTIFICATE_CHECK_INTERVAL_MS = 10_000;
 /**
@@ -116,15 +117,17 @@ export class BackgroundTasks {
   /** Runs the tasks that need a running server. Call it once the server responds to `ruok`. */
   async runServerTasks(
     member: MemberContext,
-    reachRecorder: ReachRecorder,
-    restart: (cause: 'members' | 'history') => void,
+    { reachRecorder, joinGuard }: Omit<HistoryServices, 'leave'>,
+    restart: (cause: 'members' | 'history' | 'restore') => void,
   ): Promise<void> {
     const runner = this.#runner;
     const { state, stateFile } = member;
     const { settings, input } = state.member.config;
     // The disk is monitored from the beginning, because a full volume may be the reason why the server never serves.
     void this.#monitorDisk(member);
-    void runner.run('history', () => trackHistory(member, () => restart('history')));
+    const leave = async (decision: 'stop' | 'resync') =>
+      restart(decision === 'resync' && (await this.#discardDataAtRestart(member)) ? 'restore' : 'history');
+    void runner.run('history', () => trackHistory(member, { reachRecorder, joinGuard, leave }));
     await runner.run('wait for quorum', () => waitUntilServing(member));
     if (member.signal.aborted) return;
     state.finishResync();
@@ -158,6 +161,15 @@ export class BackgroundTasks {
     } else if (settings.membership === 'dynamic') {
       void runner.run('dynamic membership', () => this.#startReconfigTasks(member));
     }
+  }
+
+  /** Returns false if that fails, as on a full volume. The startup then reports the problem. */
+  #discardDataAtRestart({ state }: MemberContext): Promise<boolean> {
+    const localMember = describeLocalMember(state.observation, state.member.config, this.#resolution);
+    return joinRestoredEnsemble(localMember).then(
+      () => true,
+      () => false,
+    );
   }
 
   #monitorDisk({ state, log, lockedVolume }: MemberContext): Promise<void> {

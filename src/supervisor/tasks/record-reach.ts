@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../../platform/clock.ts';
 import { readTextAsync } from '../../platform/fs/read-async.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
@@ -10,7 +11,7 @@ import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { compactZxids, formatReach, type Reach, readReach } from '../../storage/reach.ts';
 import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
 import { epochOfZxid, interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
-import { isEpochStart } from '../../zookeeper/zxid.ts';
+import { isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import { isSoleMember } from '../startup/observation.ts';
 
@@ -23,7 +24,7 @@ const STOP_QUERY_TIMEOUT_MS = 500;
 
 /**
  * Records in the state file how far the volume has reached (see storage/reach.ts). It only adds to the record, so a file
- * that is removed while the server runs is still missed at the next start.
+ * that is removed while the server runs is still noticed at the next start.
  */
 export class ReachRecorder {
   readonly #context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>;
@@ -51,12 +52,12 @@ export class ReachRecorder {
     if (committedZxid === undefined || signal.aborted) return;
     this.#lastRecord = { ...this.#lastRecord, atMs: monotonicMs() };
     if (hasSameFiles && committedZxid === this.#lastRecord.committedZxid) return;
-    const { zxids } = await this.#measure(committedZxid);
+    const reach = await this.#measure(committedZxid);
     const { stateData } = state.volume;
     // The volume lock may already be released if the supervisor is exiting.
     if (signal.aborted || stateData === undefined) return;
-    if (zxids.join() !== readReach(stateData).zxids.join())
-      await stateFile.update(formatReach({ zxids }, stateData));
+    if (!isDeepStrictEqual(formatReach(reach, stateData).reached ?? stateData.reached, stateData.reached))
+      await stateFile.update((current) => formatReach(reach, current));
     // Measure again next time if the log was behind the server, or if the state file could not be written.
     const isRecorded =
       isEpochStart(committedZxid) || readReach(state.volume.stateData).zxids.includes(committedZxid);
@@ -74,6 +75,29 @@ export class ReachRecorder {
    */
   measureAfterExit(): Promise<Reach> {
     return this.#measure(undefined);
+  }
+
+  /**
+   * Returns the last zxid before an epoch that this server leads. A new leader writes a snapshot unless its log is
+   * complete, so the files have that zxid. Returns undefined if a purge may have removed them.
+   * @throws the error of the failed system call
+   */
+  async findLastZxidBefore(epoch: number): Promise<bigint | undefined> {
+    const start = makeZxid(epoch, 0);
+    const { data, log } = await this.#listVolume();
+    const snapshotZxids = data.snapshots.map(({ zxid }) => zxid).filter((zxid) => zxid < start);
+    if (snapshotZxids.length === 0 && data.snapshots.length > 0) return undefined;
+    const recordedZxids = readReach(this.#context.state.volume.stateData).zxids;
+    const from = maxZxid(0n, ...snapshotZxids, ...recordedZxids.filter((zxid) => zxid < start));
+    const epochEnds = await this.#logFollower.readEpochEnds(log, from, start);
+    return maxZxid(from, ...epochEnds.filter((zxid) => zxid < start));
+  }
+
+  /** @throws the error of the failed system call */
+  async readCurrentEpoch(): Promise<number> {
+    const path = join(this.#context.state.volume.contents.listing.data.path, 'currentEpoch');
+    const currentEpoch = await enqueueVolumeTask('read', () => readTextAsync(path));
+    return parseCurrentEpoch({ currentEpoch: currentEpoch.trim() });
   }
 
   /** Adds what is durable on the volume to the recorded reach. `committedZxid` is undefined if the server has exited. */
@@ -96,6 +120,7 @@ export class ReachRecorder {
     return {
       zxids: compactZxids([...zxids, ...snapshotZxids], data.snapshots.at(-1)?.zxid),
       end: hasExited ? lastLoggedZxid : undefined,
+      committed: appliedZxids.at(-1),
     };
   }
 
@@ -103,10 +128,7 @@ export class ReachRecorder {
   async #findUnloggedSnapshots(data: DataDirListing, zxids: readonly bigint[]): Promise<bigint[]> {
     const { member, volume } = this.#context.state;
     const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
-    const currentEpoch = await enqueueVolumeTask('read', () =>
-      readTextAsync(join(data.path, 'currentEpoch')),
-    );
-    const epoch = parseCurrentEpoch({ currentEpoch: currentEpoch.trim() });
+    const epoch = await this.readCurrentEpoch();
     const snapshotZxids: bigint[] = [];
     for (const file of data.snapshots) {
       const { zxid } = file;

@@ -1,19 +1,21 @@
 import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../../platform/clock.ts';
+import { randomHexDigits } from '../../platform/crypto.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
-import {
-  agreeOnHistory,
-  findHistoryConflict,
-  isReplacedByRestore,
-  mustStopForHistory,
-} from '../../quorum/history.ts';
+import { agreeOnHistory } from '../../quorum/history.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
+import { decideOnRunningServer, findConflict } from '../../quorum/join.ts';
+import type { Peer } from '../../quorum/peer.ts';
 import { createHistory } from '../../storage/io/create-history.ts';
+import { readTimeline, updateTimeline } from '../../storage/reach.ts';
+import { addEpochs, type EpochRecord, findEpoch } from '../../storage/timeline.ts';
 import { epochOfZxid, interpretSrvrResult, isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
-import { describeConflict, getHistoryInput } from '../startup/gates/history.ts';
+import { describeConflict, getJoinInput } from '../startup/gates/history.ts';
 import { hasNoEnsembleData } from '../startup/observation.ts';
+import type { JoinGuard } from './join-guard.ts';
+import type { ReachRecorder } from './record-reach.ts';
 
 const PEER_TIMEOUT_MS = 2_000;
 const FIRST_DELAY_MS = 100;
@@ -22,17 +24,31 @@ const LONGEST_DELAY_MS = 3_000;
 /** A server can leave its quorum and join another between two polls, for example after its container was paused. */
 const RECHECK_INTERVAL_MS = 30_000;
 
+export interface HistoryServices {
+  readonly joinGuard: JoinGuard;
+  readonly reachRecorder: ReachRecorder;
+  /** Restarts the supervisor. With `resync`, it first moves the data to the quarantine directory. */
+  leave(decision: 'stop' | 'resync'): Promise<void>;
+}
+
 /**
- * Agrees with the peers on the identity of the history, and then watches for another history whenever the server has
- * been without a quorum. The other voters may have been emptied in the meantime. In that case the supervisor restarts,
- * and its startup waits for the operator.
+ * Records the identity of the history and the timeline together with the peers. Whenever the server has been without a
+ * quorum, it also applies the join rule, because the other voters may have been emptied or rolled back in the meantime.
  */
-export async function trackHistory(context: MemberContext, restart: () => void): Promise<void> {
+export async function trackHistory(context: MemberContext, services: HistoryServices): Promise<void> {
   const { signal, state, stateFile, log } = context;
   const { settings } = state.member.config;
-  let checkedQuorum: { readonly epoch: bigint; readonly atMs: number } | undefined;
+  let checkedQuorum: { readonly zxid: bigint; readonly atMs: number } | undefined;
+  let previousDecision = 'keep';
   let delayMs = FIRST_DELAY_MS;
-  for (; !signal.aborted; await sleepUnlessAborted(delayMs, signal)) {
+  let wakeUp = new AbortController();
+  services.joinGuard.onElection = () => {
+    checkedQuorum = undefined;
+    delayMs = FIRST_DELAY_MS / 2;
+    wakeUp.abort();
+  };
+  for (; !signal.aborted; await sleepUnlessAborted(delayMs, wakeUp.signal)) {
+    if (wakeUp.signal.aborted) wakeUp = new AbortController();
     // A sole server gets its identity at startup. With dynamic membership, other members can join it later.
     if (state.member.peers.length === 0) {
       delayMs = LONGEST_DELAY_MS;
@@ -40,38 +56,71 @@ export async function trackHistory(context: MemberContext, restart: () => void):
     }
     const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
     const mode = srvr.serving && isInQuorum(srvr.mode) ? srvr.mode : undefined;
-    const epoch = mode === undefined || !srvr.serving ? undefined : epochOfZxid(BigInt(srvr.zxid ?? 0));
-    if (checkedQuorum?.epoch !== epoch || monotonicMs() - (checkedQuorum?.atMs ?? 0) > RECHECK_INTERVAL_MS)
-      checkedQuorum = undefined;
+    const zxid = mode === undefined || !srvr.serving ? undefined : BigInt(srvr.zxid ?? 0);
     delayMs = Math.min(2 * delayMs, mode === undefined ? DELAY_WITHOUT_QUORUM_MS : LONGEST_DELAY_MS);
-    if (checkedQuorum !== undefined || hasNoEnsembleData(state.volume)) continue;
+    const isChecked =
+      checkedQuorum !== undefined &&
+      zxid !== undefined &&
+      epochOfZxid(zxid) === epochOfZxid(checkedQuorum.zxid) &&
+      monotonicMs() - checkedQuorum.atMs < RECHECK_INTERVAL_MS;
+    if (isChecked || hasNoEnsembleData(state.volume)) continue;
+    checkedQuorum = undefined;
+    if (mode === 'leader' && zxid !== undefined)
+      await recordOwnEpoch(context, Number(epochOfZxid(zxid)), services.reachRecorder);
 
     const responses = await queryPeers(state.member.peers, settings, PEER_TIMEOUT_MS);
-    const input = getHistoryInput({ ...state.observation, responses });
+    const input = getJoinInput({ ...state.observation, responses });
     if (signal.aborted) return;
-    const conflict = findHistoryConflict(input, state.decision.lastJoinedMs);
-    if (conflict !== undefined && mustStopForHistory(input.own, conflict)) {
-      log.write('warn', `${describeConflict(input.own, conflict)}, so ZooKeeper is stopped`);
-      return restart();
+    const conflict = findConflict(input);
+    const decision = conflict === undefined ? 'keep' : decideOnRunningServer(input, conflict, mode);
+    // A response can be outdated, so two polls in a row must agree.
+    if (conflict !== undefined && decision !== 'keep' && decision === previousDecision) {
+      log.write('warn', `${describeConflict(input, conflict)}, so ZooKeeper is stopped`);
+      return services.leave(decision);
     }
-    if (epoch === undefined) continue;
+    previousDecision = decision;
+    if (decision !== 'keep') delayMs = DELAY_WITHOUT_QUORUM_MS;
+    if (zxid === undefined || decision !== 'keep') continue;
 
-    // A member that was left out of a restore has received the restored data once it serves in a restored epoch.
-    const hasRestoredData =
-      conflict !== undefined &&
-      isReplacedByRestore(input.own.history, conflict.history) &&
-      conflict.peers.some(({ status }) => epoch >= (status?.restored ?? Number.POSITIVE_INFINITY));
-    const record = hasRestoredData
-      ? { history: conflict.history, isHistoryConfirmed: true }
-      : agreeOnHistory(input, mode === 'leader', createHistory);
+    const peers = input.peers.filter((peer) => !conflict?.peers.includes(peer));
+    const hasTimeline = mode === 'leader' || (await copyLeaderEpochs(context, peers, services.reachRecorder));
+    const record = agreeOnHistory(input, mode === 'leader', createHistory);
     if (!isDeepStrictEqual(record, input.own)) {
       await stateFile.update(record);
       if (state.volume.stateData?.history?.id !== input.own.history?.id) delayMs = FIRST_DELAY_MS;
-      continue;
-    }
-    const hasHeardLeader =
-      mode === 'leader' || input.peers.some((peer) => peer.mode === 'leader' && peer.status);
-    if (record.isHistoryConfirmed && hasHeardLeader && !conflict?.isOutvoted)
-      checkedQuorum = { epoch, atMs: monotonicMs() };
+    } else if (record.isHistoryConfirmed && hasTimeline) checkedQuorum = { zxid, atMs: monotonicMs() };
   }
+}
+
+async function recordOwnEpoch(context: MemberContext, epoch: number, recorder: ReachRecorder): Promise<void> {
+  if (findEpoch(readTimeline(context.state.volume.stateData), epoch) !== undefined) return;
+  const parent = await recorder.findLastZxidBefore(epoch).catch(() => undefined);
+  if (parent !== undefined)
+    await recordEpochs(context, [{ epoch, id: randomHexDigits(8), parent: parent.toString(16) }]);
+}
+
+/** Returns false if the leader has not been heard, or has yet to record its epoch. */
+async function copyLeaderEpochs(
+  context: MemberContext,
+  peers: readonly Peer[],
+  recorder: ReachRecorder,
+): Promise<boolean> {
+  const leader = peers.find(({ mode }) => mode === 'leader');
+  if (leader?.status === undefined) return false;
+  const { timeline } = leader.status;
+  if (timeline === undefined) return true;
+  // Copy only what this member has synced. The leader may have been elected again since this member last answered.
+  const epoch = await recorder.readCurrentEpoch().catch(() => 0);
+  await recordEpochs(
+    context,
+    timeline.epochs.filter((record) => record.epoch <= epoch),
+  );
+  return findEpoch(timeline, epoch) !== undefined;
+}
+
+async function recordEpochs({ signal, state, stateFile }: MemberContext, records: readonly EpochRecord[]) {
+  const timeline = readTimeline(state.volume.stateData);
+  // The volume lock may already be released if the supervisor is exiting.
+  if (!signal.aborted && !isDeepStrictEqual(addEpochs(timeline, records), timeline))
+    await stateFile.update((current) => updateTimeline(current, (it) => addEpochs(it, records)));
 }

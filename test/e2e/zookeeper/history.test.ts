@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
@@ -130,7 +131,7 @@ it('a survivor that kept running is stopped when it finds another history, and i
 });
 
 it.runIf(takesSnapshotAtStart())(
-  'a running member that is left out of a restore gets its identity with its data, and restarts',
+  'a running member that is left out of a restore moves its data aside, and syncs the restored data',
   async () => {
     const members = await startWithOldData();
     const [first, second, absent] = members;
@@ -146,7 +147,8 @@ it.runIf(takesSnapshotAtStart())(
     await waitForServingMembers(first, second);
     await write(first, '/new', 'kept');
     for (const { pid } of absent.processes()) sendSignal(pid, 'SIGCONT');
-    await expect.poll(() => readMemberStateFile(absent).history.origin).toBe('restore');
+    await expect.poll(() => readMemberStateFile(absent).history?.origin).toBe('restore');
+    expect(readdirSync(join(absent.directory, 'datalog/zk-entrypoint.set-aside'))).toHaveLength(1);
     await restartMemberAndWait(absent);
     expect(await read(absent, '/new')).toBe('kept');
   },
@@ -156,11 +158,44 @@ it('a survivor whose volume has no identity waits too', async () => {
   const members = await startWithOldData();
   const [survivor, second, third] = members;
   await stop(second, third, survivor);
-  const { history: _, isHistoryConfirmed: __, ...earlierRecord } = readMemberStateFile(survivor);
+  const {
+    history: _,
+    isHistoryConfirmed: __,
+    reached: ___,
+    ...earlierRecord
+  } = readMemberStateFile(survivor);
   writeFileSync(join(survivor.directory, 'data/zk-entrypoint.json'), JSON.stringify(earlierRecord));
   await beginNewHistory(second, third);
   survivor.start();
   await expectToWaitForOperator(survivor);
+});
+
+it('a host that is reused for another ensemble stops no member, and a wrong clock keeps none out', async () => {
+  const ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
+  onTestFinished(() => ensemble.close());
+  const [first, second, reused, ...others] = ensemble.members;
+  const listOf = (...ids: number[]) => ids.flatMap((id) => ensemble.memberAddresses[id - 1] ?? []);
+  const original = { memberAddresses: listOf(1, 2, 3) };
+  for (const member of [first, second, reused]) member.start(original);
+  await waitForServingMembers(first, second, reused);
+  await write(first, '/old', 'kept');
+  await waitForHistory(first, second, reused);
+  const jvmPid = second.jvmPid();
+  await stop(reused);
+  wipeMemberVolume(reused);
+  for (const [index, member] of [...others, reused].entries())
+    member.start({ memberAddresses: listOf(4, 5, 3), env: { ZK_MYID: String(index + 1) } });
+  await waitForServingMembers(...others, reused);
+  await waitForHistory(...others, reused);
+  await restartMemberAndWait(first, original);
+
+  // Without the state file, only a clock could date the data.
+  await stop(first);
+  rmSync(join(first.directory, 'data/zk-entrypoint.json'));
+  utimesSync(join(first.directory, 'data/version-2/currentEpoch'), 0, 0);
+  first.start(original);
+  await waitForServingMembers(first, second);
+  expect([await read(first, '/old'), second.jvmPid()]).toEqual(['kept', jvmPid]);
 });
 
 it('volumes get an identity during a rolling upgrade, and keep it through a rollback', async () => {

@@ -1,16 +1,13 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { createSeededRandom } from '../../../scripts/torture/plan/random.ts';
 import {
   agreeOnHistory,
-  findHistoryConflict,
-  type HistoryConflict,
   type HistoryFactory,
   type HistoryInput,
   type HistoryRecord,
-  mustStopForHistory,
-  mustWaitForHistory,
   recordEmptyStart,
 } from '../../../src/quorum/history.ts';
+import { findConflict } from '../../../src/quorum/join.ts';
 import { listTimedOutVoters, type Peer } from '../../../src/quorum/peer.ts';
 import type { History } from '../../../src/storage/history.ts';
 
@@ -31,106 +28,6 @@ const asFirstOfThree = (own: HistoryRecord, ...peers: Peer[]): HistoryInput => (
   voters: [1, 2, 3],
   own,
   peers,
-});
-
-function waits(input: HistoryInput, lastJoinedMs?: number): boolean {
-  const conflict = findHistoryConflict(input, lastJoinedMs);
-  return conflict !== undefined && mustWaitForHistory(input, conflict);
-}
-
-describe('whether a member with data waits for another history', () => {
-  const waitingPeer = (id: number, record: HistoryRecord) => peer(id, { ...record, waiting: true });
-  it.each<[string, boolean, HistoryRecord, Peer[]]>([
-    [
-      'the others serve another history',
-      true,
-      confirmed('a'),
-      [peer(2, confirmed('b'), 'leader'), peer(3, confirmed('b'), 'follower')],
-    ],
-    [
-      'they have not confirmed it yet',
-      true,
-      confirmed('a'),
-      [peer(2, proposed('b'), 'leader'), peer(3, proposed('b'), 'follower')],
-    ],
-    [
-      'they serve it, but still report empty volumes',
-      true,
-      confirmed('a'),
-      [
-        peer(2, { ...proposed('b'), volume: 'empty' }, 'leader'),
-        peer(3, { ...proposed('b'), volume: 'empty' }, 'follower'),
-      ],
-    ],
-    ['it could form a quorum with one of them', true, confirmed('a'), [waitingPeer(2, confirmed('b'))]],
-    [
-      'a running survivor could win the election',
-      true,
-      confirmed('b'),
-      [waitingPeer(2, confirmed('b')), peer(3, confirmed('a'))],
-    ],
-    [
-      'the survivor waits',
-      false,
-      confirmed('b'),
-      [waitingPeer(2, confirmed('b')), waitingPeer(3, confirmed('a'))],
-    ],
-    [
-      'its own history has a leader',
-      false,
-      confirmed('b'),
-      [peer(2, confirmed('b'), 'leader'), peer(3, confirmed('a'))],
-    ],
-    [
-      'one peer has an unused proposal',
-      false,
-      confirmed('a'),
-      [peer(2, proposed('b'), 'leader'), peer(3, NONE, 'follower')],
-    ],
-    ['its own identity is provisional', false, proposed('a'), [peer(2, confirmed('b'), 'leader')]],
-    [
-      'the peers run an earlier version',
-      false,
-      confirmed('a'),
-      [peer(2, {}, 'leader'), peer(3, {}, 'follower')],
-    ],
-    ['only an observer differs', false, confirmed('a'), [peer(101, confirmed('b'))]],
-  ])('%s: %s', (_, expected, own, peers) => {
-    expect(waits(asFirstOfThree(own, ...peers))).toBe(expected);
-  });
-
-  it('a restored server keeps running while all members with older data wait, but does not start beside them', () => {
-    const restored = {
-      history: { ...named('r', 'restore'), since: '2026-02-01T00:00:00.000Z' },
-      isHistoryConfirmed: true,
-    };
-    const withThird = (third: Peer) => asFirstOfThree(restored, waitingPeer(2, confirmed('a')), third);
-    const stops = (input: HistoryInput) =>
-      mustStopForHistory(restored, findHistoryConflict(input, 0) as HistoryConflict);
-    const [allWait, oneRuns] = [
-      withThird(waitingPeer(3, confirmed('a'))),
-      withThird(peer(3, confirmed('a'))),
-    ];
-    expect([stops(allWait), stops(oneRuns), waits(allWait)]).toEqual([false, true, true]);
-  });
-
-  it('restored data does not wait for a member that was left out of the restore, but for a later history', () => {
-    const restoredAt = (since: string) => ({
-      history: { ...named('r', 'restore'), since },
-      isHistoryConfirmed: true,
-    });
-    const check = (since: string) => waits(asFirstOfThree(restoredAt(since), peer(2, confirmed('a'))));
-    expect([check('2026-02-01T00:00:00Z'), check('2025-12-01T00:00:00Z')]).toEqual([false, true]);
-  });
-
-  it('data without an identity conflicts only with a history that began empty after the member last joined a quorum', () => {
-    const check = (origin: History['origin'], offsetMs: number) =>
-      waits(
-        asFirstOfThree({}, peer(2, { ...confirmed('b'), history: named('b', origin) }, 'leader')),
-        Date.parse(SINCE) + offsetMs,
-      );
-    expect([check('empty', -1), check('empty', 1), check('existing', -1)]).toEqual([true, false, false]);
-  });
 });
 
 it('a member that starts empty proposes an identity only if its empty database can become the data of the ensemble', () => {
@@ -176,7 +73,7 @@ it.each([
           peer(id, records.get(id) ?? {}, id === leader ? 'leader' : 'follower'),
         );
         const input = { myid, voters, own: records.get(myid) ?? {}, peers };
-        expect(findHistoryConflict(input, undefined)).toBeUndefined();
+        expect(findConflict({ ...input, host: '', epoch: 0, timeline: undefined })).toBeUndefined();
         records.set(myid, agreeOnHistory(input, myid === leader, create));
       }
     };

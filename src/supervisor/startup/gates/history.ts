@@ -1,22 +1,17 @@
-/** Prevents a member with data from joining a quorum of another history, which would overwrite or corrupt that data. */
+/** Applies the join rule (quorum/join.ts) before the server starts. */
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { tryOrUndefined } from '../../../platform/errors.ts';
-import {
-  findHistoryConflict,
-  type HistoryConflict,
-  type HistoryInput,
-  type HistoryRecord,
-  mustWaitForHistory,
-  recordEmptyStart,
-} from '../../../quorum/history.ts';
+import { type HistoryInput, type HistoryRecord, recordEmptyStart } from '../../../quorum/history.ts';
+import { type Conflict, findConflict, type JoinInput, mustWaitToStart } from '../../../quorum/join.ts';
 import { isPeerServing } from '../../../quorum/peer.ts';
 import type { History } from '../../../storage/history.ts';
 import { createHistory } from '../../../storage/io/create-history.ts';
+import { readTimeline } from '../../../storage/reach.ts';
 import { getValidatedPeers, hasNoEnsembleData, type Observation, type VolumeState } from '../observation.ts';
-import { type Gate, RECHECK } from '../run-gates.ts';
+import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 
 const ORIGIN_TEXTS = {
   empty: 'began with an empty database at',
@@ -24,49 +19,73 @@ const ORIGIN_TEXTS = {
   existing: 'was identified at',
 } as const;
 
-export const historyGate: Gate = (observation, refreshCount) => {
-  const finding = checkHistory(observation);
-  if (finding !== undefined) {
-    const { problem: message, remedy } = finding;
-    return {
-      kind: 'wait',
-      wait: { reason: 'history', message, remedy, isReady: false, findings: [finding] },
-    };
-  }
-  // Two members that start together may both have sent their first query before the other opened its health port.
-  const { own, peers } = getHistoryInput(observation);
-  const mayHaveMissedPeer =
-    refreshCount === 0 && !peers.some(isPeerServing) && peers.some(({ status }) => status === undefined);
-  if (own.isHistoryConfirmed && mayHaveMissedPeer) return RECHECK;
-  return { kind: 'pass', decided: { lastJoinedMs: readLastJoinedMs(observation.volume) } };
-};
+/** `onNewerData` is called if the member waits because the others were rolled back. */
+export function createHistoryGate(onNewerData: () => void): Gate {
+  return (observation, refreshCount) => {
+    const { finding, kind } = findReasonToWait(observation) ?? {};
+    if (kind === 'peer-rolled-back') onNewerData();
+    if (finding !== undefined) {
+      const { problem: message, remedy } = finding;
+      return {
+        kind: 'wait',
+        wait: { reason: 'history', message, remedy, isReady: false, findings: [finding] },
+      };
+    }
+    // Two members that start together may both have sent their first query before the other opened its health port.
+    const { own, peers } = getHistoryInput(observation);
+    const mayHaveMissedPeer =
+      refreshCount === 0 && !peers.some(isPeerServing) && peers.some(({ status }) => status === undefined);
+    return own.isHistoryConfirmed && mayHaveMissedPeer ? RECHECK : PASS;
+  };
+}
 
-/** Reports why this member must wait, if its data belongs to another history than that of its peers. */
+/** Reports why this member must wait, if the others do not continue its data. */
 export function checkHistory(observation: Observation): Finding | undefined {
+  return findReasonToWait(observation)?.finding;
+}
+
+function findReasonToWait(observation: Observation) {
   const { member, volume } = observation;
   if (hasNoEnsembleData(volume)) return undefined;
-  const input = getHistoryInput(observation);
-  const conflict = findHistoryConflict(input, readLastJoinedMs(volume));
-  if (conflict === undefined || !mustWaitForHistory(input, conflict)) return undefined;
+  const input = { ...getJoinInput(observation), lastJoinedMs: readLastJoinedMs(volume) };
+  const conflict = findConflict(input);
+  if (conflict === undefined || !mustWaitToStart(input, conflict)) return undefined;
+  const problem = describeConflict(input, conflict);
+  return {
+    kind: conflict.kind,
+    finding: createJoinFinding(member.config.settings.dataDir, problem, 'waiting'),
+  };
+}
+
+export function createJoinFinding(dataDir: string, problem: string, server: 'running' | 'waiting'): Finding {
+  const discard =
+    server === 'running'
+      ? 'zk-entrypoint hold --without-quorum, restore --join and release'
+      : 'zk-entrypoint restore --join';
   return createFinding('ZK-PEER-016', {
-    subject: member.config.settings.dataDir,
-    problem: `${describeConflict(input.own, conflict)}, so this member does not join`,
-    remedy:
-      'to keep the data of this member, back it up with zk-entrypoint backup, and restore that archive into the ensemble; to discard it and sync from the others, run zk-entrypoint restore --join in this member',
+    subject: dataDir,
+    problem: `${problem}, so this member does not join`,
+    remedy: `to keep the data of this member, back it up with zk-entrypoint backup, and restore that archive into the ensemble; to discard it and sync from the others, run ${discard} in this member`,
   });
 }
 
 /** ZooKeeper rewrites currentEpoch each time that the server joins a quorum (QuorumPeer.setCurrentEpoch). */
-function readLastJoinedMs({ epoch, contents }: VolumeState): number | undefined {
-  const path = join(contents.listing.data.path, 'currentEpoch');
-  return epoch > 0 ? tryOrUndefined(() => statSync(path).mtimeMs) : undefined;
+function readLastJoinedMs({ epoch, contents, stateData }: VolumeState): number | undefined {
+  if (epoch === 0 || stateData === undefined || stateData.isHistoryConfirmed !== undefined) return undefined;
+  return tryOrUndefined(() => statSync(join(contents.listing.data.path, 'currentEpoch')).mtimeMs);
 }
 
-export function describeConflict({ history }: HistoryRecord, conflict: HistoryConflict): string {
-  const describe = ({ id, origin, since }: History) => `${id} (${ORIGIN_TEXTS[origin]} ${since})`;
-  const ownHistory = history === undefined ? 'an older history' : `the history ${describe(history)}`;
-  const hosts = conflict.peers.map(({ member }) => member.host).join(', ');
-  return `the data of this member belongs to ${ownHistory}, but the data of ${hosts} belongs to the history ${describe(conflict.history)}`;
+export function describeConflict({ own }: JoinInput, { kind, peers }: Conflict): string {
+  const hosts = peers.map(({ member }) => member.host).join(', ');
+  if (kind === 'peer-rolled-back')
+    return `this member has committed writes that are missing on ${hosts}, because some volumes were rolled back to older copies`;
+  if (kind === 'rolled-back')
+    return `the volume of this member was rolled back to an older copy, and lacks committed writes that are on ${hosts}`;
+  const describe = (history: History | undefined) =>
+    history === undefined
+      ? 'an older history'
+      : `the history ${history.id} (${ORIGIN_TEXTS[history.origin]} ${history.since})`;
+  return `the data of this member belongs to ${describe(own.history)}, but the data of ${hosts} belongs to ${describe(peers[0]?.status?.history)}`;
 }
 
 /** Returns the history that the state file must record before the server starts. */
@@ -81,10 +100,16 @@ export function getHistoryAtStart(observation: Observation, isBootstrapping: boo
   }
   return isEmpty
     ? recordEmptyStart(input, { isBootstrapping, instance: member.instance }, createHistory)
-    : input.own;
+    : { ...input.own, ...(volume.stateData === undefined && { isHistoryConfirmed: false }) };
 }
 
-export function getHistoryInput(observation: Observation): HistoryInput {
+export function getJoinInput(observation: Observation): JoinInput {
+  const { member, volume } = observation;
+  const timeline = readTimeline(volume.stateData);
+  return { ...getHistoryInput(observation), host: member.self.host, epoch: volume.epoch, timeline };
+}
+
+function getHistoryInput(observation: Observation): HistoryInput {
   const { member, volume } = observation;
   const { history, isHistoryConfirmed } = volume.stateData ?? {};
   return {

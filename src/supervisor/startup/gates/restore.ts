@@ -5,12 +5,11 @@
 
 import type { LocalMember } from '../../../backup/local-member.ts';
 import { isOtherEnsemble } from '../../../config/ensemble/ensemble-name.ts';
-import { quorumSize } from '../../../config/ensemble/member.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../../config/resolve.ts';
 import { findLeastTolerantQuorum } from '../../../quorum/count-quorum.ts';
 import type { Peer } from '../../../quorum/peer.ts';
 import { findHighestEpoch } from '../../../storage/epochs.ts';
-import { epochOfZxid, isVotingMode } from '../../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../../zookeeper/four-letter/responses.ts';
 import { getRestoreEpoch, getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupWait } from '../waiting.ts';
@@ -46,14 +45,13 @@ export function createRestoreGate(onDiverged: () => void): Gate {
     const { volume, responses } = observation;
     const restoreEpoch = findRestoreEpoch(observation);
     if (hasNoEnsembleData(volume)) return undefined;
-    if (restoreEpoch === undefined || restoreEpoch === 0) return checkForRolledBackPeers(observation);
+    if (restoreEpoch === undefined || restoreEpoch === 0) return undefined;
     if (getNewestEpoch(observation) < restoreEpoch)
       return createWait(
         'the ensemble was restored from a backup, but this member still has the data from before the restore',
         `${INTERRUPTED_RESTORE_REMEDY}; if another member has the restored data, run zk-entrypoint restore --join in this member; to return to the data of this member instead, run zk-entrypoint backup here and restore that archive`,
       );
-    if (volume.stateData?.restoreId !== undefined)
-      return checkPeersAreRestored(observation, restoreEpoch) ?? checkForRolledBackPeers(observation);
+    if (volume.stateData?.restoreId !== undefined) return checkPeersAreRestored(observation, restoreEpoch);
     // `preRestoreLeader` is the host of a leader that was seen serving the data from before the restore. It is cleared
     // only when every peer has an empty volume. The absence of a leader is not enough, because during an election the
     // peers have no leader but still have the old data.
@@ -61,10 +59,10 @@ export function createRestoreGate(onDiverged: () => void): Gate {
     // Only the leader's zxid shows whether the peers serve the old data. A follower that was restored may still report
     // the last zxid of the archive, which is also from before the restore.
     preRestoreLeader ??= findLeaderBeforeEpoch(restoreEpoch, responses);
-    if (preRestoreLeader === undefined) return checkForRolledBackPeers(observation);
+    if (preRestoreLeader === undefined) return undefined;
     const wait = createWait(
       `this member was restored from a backup, but the others serve the data from before the restore, with ${preRestoreLeader} as leader`,
-      formatDataChoiceAdvice('run zk-entrypoint release in every member'),
+      'to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then restore --join in the others, then run zk-entrypoint release in every member; to keep the data of the others, run zk-entrypoint restore --join in this member',
     );
     return { ...wait, reason: DIVERGED_REASON };
   };
@@ -99,24 +97,6 @@ function checkPeersAreRestored(observation: Observation, restoreEpoch: number): 
     ...createWait(message, INTERRUPTED_RESTORE_REMEDY),
     retryDelayMs: PEER_RESTORE_POLL_INTERVAL_MS,
   };
-}
-
-/**
- * Makes the startup wait if the other members serve in an older epoch than this member's. That happens only if their
- * volumes were rolled back, for example to disk snapshots. If this member started, their leader would reject it forever
- * (Learner.registerWithLeader). The next election would then undo all writes made since the rollback.
- */
-function checkForRolledBackPeers({ member, volume, responses }: Observation): StartupWait | undefined {
-  const leader = findLeaderBeforeEpoch(volume.epoch, responses);
-  const servingCount = responses.filter(({ mode }) => isVotingMode(mode)).length;
-  if (leader === undefined || servingCount < quorumSize(member.voters.length)) return undefined;
-  const wait = createWait(
-    `this member has newer data than the others, because their volumes were rolled back to older copies; their leader is ${leader}`,
-    formatDataChoiceAdvice(
-      'run zk-entrypoint release in every member, and finally run the consent command that one of the other members prints in its log',
-    ),
-  );
-  return { ...wait, reason: DIVERGED_REASON };
 }
 
 /**
@@ -184,14 +164,6 @@ function findLeaderBeforeEpoch(epoch: number, responses: readonly Peer[]): strin
     ({ mode, zxid }) => mode === 'leader' && zxid && epochOfZxid(BigInt(zxid)) < epoch,
   );
   return leader?.member.host;
-}
-
-/**
- * Returns the advice for members whose data has diverged: the commands that keep this member's data, and the command
- * that keeps the data of its peers.
- */
-function formatDataChoiceAdvice(finalSteps: string): string {
-  return `to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then restore --join in the others, then ${finalSteps}; to keep the data of the others, run zk-entrypoint restore --join in this member`;
 }
 
 function createWait(message: string, remedy: string): StartupWait {

@@ -72,18 +72,6 @@ it('a member that was restored from a backup starts without waiting if the leade
   expect(await runGate(observeMember(RESTORE_EPOCH), peers)).toEqual([PASSES]);
 });
 
-it('a member waits instead of joining if the other members are serving older data because their volumes were rolled back', async () => {
-  const volume = { ...observeMember(OLD_EPOCH).volume, stateData: undefined, epoch: OLD_EPOCH };
-  const observation = { volume, member: MEMBER } as unknown as Observation;
-  const leader = createPeerInEpoch('leader', OLD_EPOCH - 1);
-  const follower = createPeerInEpoch('follower', OLD_EPOCH - 1);
-  expect(await runGate(observation, [leader, follower], [leader])).toEqual([
-    expect.stringContaining('has newer data than the others'),
-    PASSES,
-  ]);
-  expect(await runGate(observation, [createPeerInEpoch('leader', OLD_EPOCH), follower])).toEqual([PASSES]);
-});
-
 it('a member ignores a restore that a member of another ensemble reports', async () => {
   const neverRestored = observeMember(OLD_EPOCH, 'served', { restored: undefined, restore: undefined });
   const createRestoredPeer = (ensemble: string) => createPeer(2, { ensemble, restored: RESTORE_EPOCH });

@@ -1,0 +1,89 @@
+package zkentrypoint;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.server.quorum.Election;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.Vote;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the supervisor before a sync can discard data (src/supervisor/jvm/extension-questions.ts). No answer counts as yes, so
+ * with a paused supervisor the server behaves like plain ZooKeeper.
+ */
+final class Supervisor {
+  private static final boolean IS_LISTENING = Boolean.getBoolean("zkentrypoint.asksSupervisor");
+  private static final long ELECTION_TIMEOUT_MS = 4_500;
+  private static final long RETRY_DELAY_MS = 1_000;
+  private static final BlockingQueue<String> ANSWERS = new LinkedBlockingQueue<>();
+  private static long questionCount;
+
+  private Supervisor() {}
+
+  /** Returns an election that is repeated until the supervisor accepts its winner. */
+  static Election guard(Election election, QuorumPeer peer) {
+    return new Election() {
+      @Override
+      public Vote lookForLeader() throws InterruptedException {
+        for (; ; Thread.sleep(RETRY_DELAY_MS)) {
+          Vote vote = election.lookForLeader();
+          if (vote == null || !peer.isRunning()) return vote;
+          // The other servers may ask for this server's vote in the meantime.
+          peer.setCurrentVote(vote);
+          // A leader does not wait for the answer. Its question only makes the supervisor record the new epoch at once.
+          boolean isLeader = peer.getPeerState() == QuorumPeer.ServerState.LEADING;
+          long timeoutMs = isLeader ? 0 : Math.min(ELECTION_TIMEOUT_MS, getTimeLimitMs(peer));
+          if (allows("elected " + vote.getId(), timeoutMs)) return vote;
+          peer.setPeerState(QuorumPeer.ServerState.LOOKING);
+        }
+      }
+
+      @Override
+      public void shutdown() {
+        election.shutdown();
+      }
+    };
+  }
+
+  static boolean allowsTruncation(long zxid, QuorumPeer peer) {
+    return allows("truncate " + Long.toUnsignedString(zxid), getTimeLimitMs(peer));
+  }
+
+  /** Leaves most of initLimit to the sync itself. */
+  private static long getTimeLimitMs(QuorumPeer peer) {
+    return (long) peer.getTickTime() * peer.getInitLimit() / 4;
+  }
+
+  private static synchronized boolean allows(String question, long timeoutMs) {
+    if (!IS_LISTENING) return true;
+    if (questionCount++ == 0) startReading();
+    String prefix = questionCount + " ";
+    System.err.print("zk-entrypoint question " + questionCount + ": " + question + "\n");
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    try {
+      for (String answer; (answer = ANSWERS.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) != null; ) {
+        if (answer.startsWith(prefix)) return !answer.equals(prefix + "no");
+      }
+      if (timeoutMs > 0) LoggerFactory.getLogger(Supervisor.class).warn("Continuing without the supervisor's answer to: {}", question);
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+    }
+    return true;
+  }
+
+  private static void startReading() {
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+    Thread reader = new Thread("SupervisorAnswers") {
+      @Override
+      public void run() {
+        input.lines().forEach(ANSWERS::add);
+      }
+    };
+    reader.setDaemon(true);
+    reader.start();
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * The rule that decides whether a member with data may join: do the others continue its data? ZooKeeper itself compares
+ * only zxids, and would truncate, overwrite or mix the data. The startup, each election and a running server that has no
+ * quorum all apply this rule.
+ */
+
+import { quorumSize } from '../config/ensemble/member.ts';
+import { getRestoreEpochOf, type History } from '../storage/history.ts';
+import { isAbandonedBy, type Timeline } from '../storage/timeline.ts';
+import { epochOfZxid, isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
+import { type HistoryInput, isHeldByMajority, isReplacedByRestore, listVotersWithData } from './history.ts';
+import type { Peer } from './peer.ts';
+
+export interface JoinInput extends HistoryInput {
+  readonly host: string;
+  /** The epoch on this member's volume. */
+  readonly epoch: number;
+  readonly timeline: Timeline | undefined;
+  /**
+   * When the member last joined a quorum. It is set only if a version that knew no identities wrote the state file. Such
+   * data cannot belong to a history that began empty at a later time.
+   */
+  readonly lastJoinedMs?: number | undefined;
+}
+
+/**
+ * How a peer's data differs from this member's:
+ * - `history`: it began with another empty or restored database.
+ * - `peer-rolled-back`: it has taken another path, and lacks writes that this member saw committed. If both sides have
+ *   written since, nothing shows which one came from an older copy.
+ * - `rolled-back`: only the reverse is true.
+ */
+type ConflictKind = 'history' | 'peer-rolled-back' | 'rolled-back';
+
+export interface Conflict {
+  readonly kind: ConflictKind;
+  /** The voters whose data conflicts with this member's. The first one has `kind`. */
+  readonly peers: readonly Peer[];
+}
+
+/** Finds the voters whose data cannot be joined with this member's. */
+export function findConflict(input: JoinInput): Conflict | undefined {
+  const voters = input.peers.filter(({ member }) => input.voters.includes(member.id));
+  const kinds = voters.map((peer) => compareData(peer, input));
+  const kind = (['history', 'peer-rolled-back', 'rolled-back'] as const).find((it) => kinds.includes(it));
+  if (kind === undefined) return undefined;
+  const first = voters.filter((_, index) => kinds[index] === kind);
+  const others = voters.filter((_, index) => kinds[index] !== undefined && kinds[index] !== kind);
+  return { kind, peers: [...first, ...others] };
+}
+
+function compareData(peer: Peer, input: JoinInput): ConflictKind | undefined {
+  const status = listVotersWithData(input).includes(peer) ? peer.status : undefined;
+  if (hasOtherHistory(status, input)) return 'history';
+  if (isAbandonedBy(input.timeline, status?.timeline)) return 'peer-rolled-back';
+  if (isVotingMode(peer.mode) && isServingOlderEpoch(input)) return 'peer-rolled-back';
+  return isAbandonedBy(status?.timeline, input.timeline) ? 'rolled-back' : undefined;
+}
+
+function hasOtherHistory(status: Peer['status'], input: JoinInput): boolean {
+  const history = status?.history;
+  if (history === undefined || !(status?.isHistoryConfirmed || isEstablished(history, input))) return false;
+  if (input.own.isHistoryConfirmed) return history.id !== input.own.history?.id;
+  const { lastJoinedMs = Number.POSITIVE_INFINITY } = input;
+  return history.origin === 'empty' && lastJoinedMs < Date.parse(history.since);
+}
+
+/** Checks whether a leader and a majority hold an identity. They are then about to confirm it. */
+function isEstablished(history: History, input: JoinInput): boolean {
+  return (
+    input.peers.some(({ mode, status }) => mode === 'leader' && status?.history?.id === history.id) &&
+    isHeldByMajority(history, { ...input, own: {} })
+  );
+}
+
+/**
+ * Checks whether a quorum serves in an older epoch than this member's, which shows a rollback even without timelines.
+ * Its leader would reject this member forever (Learner.registerWithLeader), and the next election would undo its writes.
+ */
+function isServingOlderEpoch({ peers, voters, epoch }: JoinInput): boolean {
+  return (
+    peers.some(({ mode, zxid }) => mode === 'leader' && zxid && epochOfZxid(BigInt(zxid)) < epoch) &&
+    peers.filter(({ mode }) => isVotingMode(mode)).length >= quorumSize(voters.length)
+  );
+}
+
+/**
+ * Checks whether a member must not start because of a conflict. It may start if its own data has a majority and no
+ * server with the other data could win the election. The members with the other data then wait instead.
+ */
+export function mustWaitToStart(input: JoinInput, { peers }: Conflict): boolean {
+  const { own, voters, myid, host } = input;
+  if (peers.length >= quorumSize(voters.length)) return true;
+  // A host that has been reused for another ensemble takes no part in this one's elections.
+  const rivals = peers.filter(({ status }) => status?.servers.some((it) => it.includes(`=${host}:`)) ?? true);
+  if (rivals.some(({ mode }) => mode === 'leader')) return true;
+  // A restore stops and switches the members itself, and its epoch wins against any member that was left out.
+  const { history } = own;
+  if (history && peers.every(({ status }) => isReplacedByRestore(status?.history, history))) return false;
+  const allies = listVotersWithData(input).filter(
+    (peer) => !peers.includes(peer) && peer.status?.history?.id === history?.id,
+  );
+  if (allies.length + Number(voters.includes(myid)) < quorumSize(voters.length)) return true;
+  return !allies.some(({ mode }) => mode === 'leader') && rivals.some(({ status }) => !status?.waiting);
+}
+
+/**
+ * Decides what becomes of a running server that has a conflict. `mode` is its role if it is in a quorum.
+ * - `stop`: it restarts, and the startup waits for the operator.
+ * - `resync`: a restore has left it out, so its data is moved to the quarantine directory.
+ *
+ * Both need the word of a majority of the voters, and never that of a single peer.
+ */
+export function decideOnRunningServer(
+  input: JoinInput,
+  { peers }: Conflict,
+  mode: string | undefined,
+): 'keep' | 'stop' | 'resync' {
+  const requiredCount = Math.max(2, quorumSize(input.voters.length));
+  const hasOtherLeader = peers.some((peer) => peer.mode === 'leader');
+  const isInOwnQuorum = mode === 'leader' || (mode !== undefined && !hasOtherLeader);
+  if (isInOwnQuorum || peers.length < requiredCount) return 'keep';
+  const restored = peers.filter(({ status }) => isLaterRestore(status, input));
+  // Until the restored members serve, the restore command may still come to switch this member.
+  if (restored.length > 0)
+    return restored.filter((peer) => isInQuorum(peer.mode)).length >= requiredCount ? 'resync' : 'keep';
+  // The others wait for this member's restored data. If it stopped, they would start with their older data.
+  const waitsForRestore = ({ status }: Peer) =>
+    status?.waiting === true && (status.restored ?? 0) < input.epoch;
+  return input.own.history?.origin === 'restore' && peers.every(waitsForRestore) ? 'keep' : 'stop';
+}
+
+function isLaterRestore(status: Peer['status'], { epoch }: JoinInput): boolean {
+  const history = status?.history;
+  return history?.origin === 'restore' && getRestoreEpochOf(history) > epoch;
+}

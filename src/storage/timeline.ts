@@ -1,0 +1,73 @@
+/**
+ * The timeline says how each recent epoch began, like a timeline history file of PostgreSQL. Copies of a volume share
+ * the identity of their history, and a rolled-back ensemble uses the same epochs and zxids again, so only the timeline
+ * shows whether one member's data continues another's. The state file and /status record it under these key names.
+ */
+import * as v from 'valibot';
+import { CountSchema, listOf, textMatching } from '../util/schema.ts';
+import { isEpochStart, makeZxid, maxZxid } from '../zookeeper/zxid.ts';
+
+const MAX_EPOCHS = 32;
+
+export const HexZxidSchema = textMatching(/^[0-9a-f]{1,16}$/);
+
+/** The leader of an epoch creates this record once it serves, and its followers copy it. */
+const EpochRecordSchema = v.object({
+  epoch: v.pipe(CountSchema, v.maxValue(2 ** 32 - 1)),
+  /** A random id, which tells two uses of the same epoch number apart. */
+  id: textMatching(/^[0-9a-f]{8}$/),
+  /** The leader's last zxid before this epoch. */
+  parent: HexZxidSchema,
+});
+
+export const TimelineSchema = v.object({
+  /** The last transaction that the member has seen committed. */
+  committed: v.optional(HexZxidSchema),
+  /** Oldest first. An epoch is missing if it ended before it was recorded, or if its leader ran an earlier version. */
+  epochs: listOf(EpochRecordSchema, MAX_EPOCHS),
+});
+
+export type EpochRecord = Readonly<v.InferOutput<typeof EpochRecordSchema>>;
+export type Timeline = Readonly<v.InferOutput<typeof TimelineSchema>>;
+
+export const EMPTY_TIMELINE: Timeline = { epochs: [] };
+
+export function findEpoch(timeline: Timeline | undefined, epoch: number): EpochRecord | undefined {
+  return timeline?.epochs.find((record) => record.epoch === epoch);
+}
+
+/** Adds records to a timeline. They replace any earlier records of the same epochs. */
+export function addEpochs(timeline: Timeline, records: readonly EpochRecord[]): Timeline {
+  const byEpoch = new Map([...timeline.epochs, ...records].map((record) => [record.epoch, record]));
+  return { ...timeline, epochs: [...byEpoch.values()].sort((a, b) => a.epoch - b.epoch).slice(-MAX_EPOCHS) };
+}
+
+/** Returns the last transaction that is known to be committed, or 0. A leader commits all that precedes its epoch. */
+export function getLastCommitted(timeline: Timeline | undefined): bigint {
+  return maxZxid(0n, ...listCommitted(timeline));
+}
+
+function listCommitted({ committed = '0', epochs }: Timeline = EMPTY_TIMELINE): bigint[] {
+  const zxids = [committed, ...epochs.map(({ parent }) => parent)].map((digits) => BigInt(`0x${digits}`));
+  return zxids.filter((zxid) => !isEpochStart(zxid));
+}
+
+/**
+ * Checks whether `other` has taken a path that leaves out a committed transaction of `timeline`. Data that is merely
+ * behind has not. Zab never allows this, because every leader has all transactions that were committed before its epoch.
+ */
+export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | undefined): boolean {
+  const committed = getLastCommitted(timeline);
+  // A standalone server continues the epoch of its last transaction, which voids any later epochs that had no writes.
+  const isVoid = (record: EpochRecord) => listCommitted(other).some((zxid) => skips(record, zxid));
+  return (other?.epochs ?? []).some((record) => {
+    const ownId = findEpoch(timeline, record.epoch)?.id;
+    if (ownId === record.id) return false;
+    const isReused = ownId !== undefined && makeZxid(record.epoch, 0) < committed;
+    return (isReused || skips(record, committed)) && !isVoid(record);
+  });
+}
+
+function skips({ epoch, parent }: EpochRecord, zxid: bigint): boolean {
+  return BigInt(`0x${parent}`) < zxid && zxid < makeZxid(epoch, 0);
+}
