@@ -43,15 +43,31 @@ const writeNotices: Plugin = {
   },
 };
 
+/** Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript. Without `--`, Node.js would read --env-file. */
+const PLUGIN_HEADER = `#!/bin/sh
+':' //; command -v node >/dev/null && exec node -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
+'use strict';
+`;
+
+const makePluginExecutable: NonNullable<Options['plugins']>[number] = {
+  name: 'make-plugin-executable',
+  renderChunk(code, chunk) {
+    if (!chunk.path.endsWith('kubectl-zk.cjs')) return undefined;
+    chunk.mode = 0o755;
+    return { code: PLUGIN_HEADER + code };
+  },
+};
+
 /**
- * Builds three self-contained bundles, so that the package has no runtime dependencies: the full CLI, and smaller
- * ones for `start` and for the probes, which save memory in every container.
+ * Builds self-contained bundles, so that the package has no runtime dependencies: the full CLI, smaller ones for
+ * `start` and for the probes, which save memory in every container, and the kubectl plugin.
  */
 export default defineConfig({
   entry: {
     main: 'src/cli/entry/main.ts',
     start: 'src/cli/entry/start.ts',
     probe: 'src/cli/entry/probe.ts',
+    'kubectl-zk': 'src/cli/entry/kubectl-zk.ts',
   },
   outDir: 'dist',
   format: 'cjs',
@@ -63,6 +79,7 @@ export default defineConfig({
   minify: true,
   // The metafile lists the bundled packages, for the license notices, the SBOM and the vulnerability scan.
   metafile: true,
+  plugins: [makePluginExecutable],
   esbuildPlugins: [inlineSeverities, packageVersionOnly, writeNotices],
   // Compile import() to require(), because bin/compiled.js runs the bundles without an ES module loader.
   esbuildOptions(options) {

@@ -140,11 +140,14 @@ jobs:
           node scripts/generate/prepare-release.ts --image "$IMAGE:$VERSION" \
             --runbook-url "$address/blob/$GITHUB_REF_NAME/docs/runbook.md"
           npm pkg set "repository.url=git+$address.git" "homepage=$address#readme" "bugs.url=$address/issues"
-      - name: Pack the chart, the npm package, the alerts and the release notes
+      - name: Pack the chart, the npm package, the kubectl plugin, the alerts and the release notes
         run: |
           mkdir out
           "$(scripts/fetch-tool helm)" package chart --destination out
           npm pack --pack-destination out
+          cp dist/kubectl-zk.cjs out/kubectl-zk
+          cp dist/THIRD-PARTY-NOTICES.txt out/kubectl-zk.THIRD-PARTY-NOTICES.txt
+          (cd out && sha256sum kubectl-zk >kubectl-zk.sha256)
           cp image/monitoring/{zookeeper-rules,prometheus-rule}.yaml out/
           awk -v section="## [$VERSION]" 'index($0, section) == 1 { on = 1; next } on && /^## \[/ { exit } on' CHANGELOG.md >out/notes.md
       - name: Check that the chart has the release's version, and that the npm package installs and runs
@@ -152,6 +155,7 @@ jobs:
           test -f "out/zookeeper-$VERSION.tgz"
           npm install --prefix "$RUNNER_TEMP/installed" "./out/zk-entrypoint-$VERSION.tgz"
           "$RUNNER_TEMP/installed/node_modules/.bin/zk-entrypoint" render
+          "$RUNNER_TEMP/installed/node_modules/.bin/kubectl-zk" version --client
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: package
@@ -182,7 +186,7 @@ jobs:
           gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
             gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes-file notes.md
           gh release upload "$GITHUB_REF_NAME" --clobber \
-            zk-entrypoint-linux-* sbom-*.cdx.json zookeeper-*.tgz {zookeeper-rules,prometheus-rule}.yaml
+            zk-entrypoint-linux-* kubectl-zk* sbom-*.cdx.json zookeeper-*.tgz {zookeeper-rules,prometheus-rule}.yaml
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
@@ -191,6 +195,7 @@ jobs:
           subject-path: |
             zk-entrypoint-linux-amd64
             zk-entrypoint-linux-arm64
+            kubectl-zk
       - name: Push and sign the multi-architecture images, and attest their SBOMs
         run: |
           digest_of() { docker buildx imagetools inspect "$1" --format '{{ .Manifest.Digest }}'; }

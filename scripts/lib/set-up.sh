@@ -36,7 +36,8 @@ link_node() {
 }
 
 build_program() {
-  if [ -f dist/main.cjs ] && [ -f dist/start.cjs ] && [ -f dist/probe.cjs ] && [ -f dist/THIRD-PARTY-NOTICES.txt ]; then
+  if [ -f dist/main.cjs ] && [ -f dist/start.cjs ] && [ -f dist/probe.cjs ] && [ -f dist/kubectl-zk.cjs ] &&
+    [ -f dist/THIRD-PARTY-NOTICES.txt ]; then
     [ -n "$(find src package.json tsup.config.ts -newer dist/main.cjs | head -n 1)" ] || return 0
   fi
   say "building the program"

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import type { LocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
 import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
 
-const KUBECTL_ZK_PATH = join(import.meta.dirname, '../../bin/kubectl-zk');
+export const KUBECTL_ZK_PATH = join(import.meta.dirname, '../../dist/kubectl-zk.cjs');
 const shellQuote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
 
 /**
@@ -13,22 +13,44 @@ const shellQuote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
  * setting FAIL_AT to a shell pattern. An exec fails if "POD ARGUMENTS" matches that pattern.
  */
 const FAKE_KUBECTL_SCRIPT = `
+[ "$1" != --namespace=default ] || shift
+echo "$1" >>"$ROOT/kubectl-calls"
 case "$*" in
+  'config view --output=json') echo '{}' ;;
+  'get pods'*--output=json) echo "$POD_LIST" ;;
   *go-template*) ;;
   'get pods'*) for pod in $PODS; do echo "zk|$pod|True"; done ;;
   'get pod '*jsonpath*) echo zk ;;
   exec*)
     shift; [ "$1" != -i ] || shift
-    pod=$1; shift 3
+    pod=$1; shift 2
+    variables=''
+    while [ "$1" != zk-entrypoint ]; do
+      case $1 in ZK_*) variables="$variables $1" ;; esac
+      shift
+    done
+    shift
     case "$pod $*" in $FAIL_AT) echo 'error: connection lost' >&2; exit 1 ;; esac
     case "$pod $*" in $PAUSE_AT) until [ -e "$PAUSE_UNTIL" ]; do sleep 0.1; done ;; esac
-    case " $RUNNING " in *" $pod "*) exec "$ROOT/exec-$pod" "$@" ;; esac
-    echo "error: container of $pod not found" >&2; exit 1 ;;
+    case " $RUNNING " in *" $pod "*) ;; *) echo "error: container of $pod not found" >&2; exit 1 ;; esac
+    VARIABLES=$variables "$ROOT/exec-$pod" "$@" && exit
+    code=$?
+    echo "command terminated with exit code $code" >&2; exit $code ;;
   *) exit 1 ;;
 esac`;
 
+const describePod = (name: string) => ({
+  kind: 'Pod',
+  metadata: {
+    name,
+    labels: { 'app.kubernetes.io/name': 'zookeeper' },
+    ownerReferences: [{ kind: 'StatefulSet', name: 'zk' }],
+  },
+  status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+});
+
 interface KubectlZkOptions {
-  /** The copy of kubectl-zk to run. The default is the one in this checkout. */
+  /** The copy of kubectl-zk to run. The default is the bundle in this checkout. */
   readonly plugin?: string;
   /** A file that receives standard output, as in `kubectl zk backup > FILE`. */
   readonly stdoutFile?: string;
@@ -52,7 +74,7 @@ export function createKubectlZk(
     const variables = Object.entries(env).map(([name, value]) => shellQuote(`${name}=${value}`));
     writeFileSync(
       join(directory, `exec-${member.name}`),
-      `#!/bin/sh\nexec env -i ${variables.join(' ')} ${shellQuote(file)} "$@"\n`,
+      `#!/bin/sh\nexec env -i ${variables.join(' ')} $VARIABLES ${shellQuote(file)} "$@"\n`,
       { mode: 0o755 },
     );
   }
@@ -61,6 +83,7 @@ export function createKubectlZk(
       PATH: `${directory}/bin:${process.env['PATH']}`,
       ROOT: directory,
       PODS: members.map(({ name }) => name).join(' '),
+      POD_LIST: JSON.stringify({ items: members.map(({ name }) => describePod(name)) }),
       RUNNING: members.flatMap(({ name, pid }) => (pid === undefined ? [] : [name])).join(' '),
       FAIL_AT: failAt,
       PAUSE_AT: pause?.at ?? 'never',

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import { createKubectlZk } from '../../../test/support/local-kubectl.ts';
@@ -88,7 +89,9 @@ export class Pods {
     args: readonly string[],
     { failAt, stdoutFile }: { failAt?: string | undefined; stdoutFile?: string } = {},
   ) {
-    const plugin = join(dirname(this.options.program), 'kubectl-zk');
+    const bin = dirname(this.options.program);
+    // Earlier builds have only the shell script.
+    const plugin = [join(bin, '../dist/kubectl-zk.cjs')].find(existsSync) ?? join(bin, 'kubectl-zk');
     const ensemble = { ...this.ensemble, members: this.members };
     return createKubectlZk(ensemble, this.#launch, { plugin, ...(stdoutFile && { stdoutFile }) })(
       args,

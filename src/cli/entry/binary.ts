@@ -3,9 +3,11 @@ import { ignoreEarlySignals } from '../../supervisor/signals.ts';
 
 /**
  * The entry point of the single-executable build, in which it replaces the bin/zk-entrypoint script. Like
- * that script, it runs `start`, `live` and `ready` without loading the full CLI where possible.
+ * that script, it runs `start`, `live` and `ready` without loading the full CLI where possible. Under the name
+ * kubectl-zk or kubectl_complete-zk, it is the kubectl plugin.
  */
 async function runBinary(args: readonly string[]): Promise<void> {
+  if (/(^|\/)kubectl(_complete)?-zk$/.test(process.argv0)) return void (await import('./kubectl-zk.ts'));
   const [command] = args;
   if (command === 'start') ignoreEarlySignals();
   const exitCode = await runFastPath(args);

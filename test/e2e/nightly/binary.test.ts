@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -36,6 +36,15 @@ describe('zk-entrypoint built as a single executable file', () => {
       expect({ exitCode, stdout, stderr }).toEqual(launched);
     },
   );
+
+  it.each([
+    ['kubectl-zk', ['version', '--client'], /^kubectl-zk \d/],
+    ['kubectl_complete-zk', ['rec'], /^recover\t/],
+  ])('under the name %s, the executable is the kubectl plugin', async (name, args, output) => {
+    const link = join(createTempDirectory(), name);
+    symlinkSync(binary, link);
+    expect((await execa(link, args, { env: { PATH: '/none' } })).stdout).toMatch(output);
+  });
 
   it('the executable reads the file given with --env-file, and names the file in the error if it is missing', async () => {
     const workDir = createTempDirectory();

@@ -86,7 +86,6 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
     for (const [flags, failAt, exitCode, message] of [
       [['--at', '2026-12-25T18.45Z'], 'never', 64, 'not a valid time'],
       [['--at', '2001-01-01T00:00Z'], 'never', 69, 'begins at'],
-      [['--dryrun'], 'never', 64, 'unknown option'],
       [['--without', 'zk-7'], 'never', 78, 'not a member'],
       [['--without', '127.0.0.3'], 'never', 78, 'its ZooKeeper is running'],
       [[], 'zk-2 *', 78, 'add --without'],

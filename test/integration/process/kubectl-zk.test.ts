@@ -24,6 +24,8 @@ const FAKE_KUBECTL = `
 case " $* " in
   *"\${INTERRUPTED-none}"*) kill -INT 0; sleep 1 ;;
   *"\${LOST-none}"*) echo "connection lost" >&2; exit 1 ;;
+  *' config view '*) printf %s "\${CURRENT-}" ;;
+  *' delete '*) [ "$(cat)" = y ] || echo 'deletion is cancelled' >>"$CALLS" ;;
   *go-template*) ;;
   *subdomain*) printf %s "\${ENSEMBLES-}" ;;
   *' get cronjobs '*) printf %s "\${CRONJOBS-}" ;;
@@ -48,7 +50,7 @@ esac
 
 /**
  * Runs the kubectl-zk plugin against the fake kubectl. Returns the exit code, the output, and every kubectl call
- * that the plugin made except `kubectl get`.
+ * that the plugin made except `kubectl get` and `kubectl config`.
  */
 async function runPlugin(
   args: readonly string[],
@@ -70,7 +72,7 @@ async function runPlugin(
   const shell = ['-c', `exec "$@" ${redirection}`, 'sh', plugin, ...args];
   const { exitCode, stdout, stderr } = await execa('sh', shell, options);
   const lines = readFileSync(calls, 'utf8').split('\n').slice(0, -1);
-  return { exitCode, stdout, stderr, calls: lines.filter((line) => !line.includes('<get>')) };
+  return { exitCode, stdout, stderr, calls: lines.filter((line) => !/<get>|<config>/.test(line)) };
 }
 
 const exec = (pod: string, ...args: string[]) =>
@@ -80,7 +82,7 @@ const execWithStdin = (...args: Parameters<typeof exec>) => exec(...args).replac
 
 const replicas = (count: number) => `<scale><statefulset><zk><--replicas=${count}>`;
 
-describe('the kubectl zk plugin', () => {
+describe('the shell version of the kubectl zk plugin', () => {
   it.each([
     ['status', 'in a Ready pod', [exec('zk-1', 'status')]],
     ['status other', 'in a pod of the StatefulSet', [exec('other-0', 'status')]],
@@ -130,7 +132,10 @@ describe('the kubectl zk plugin', () => {
       stderr: 'checking the copy that arrived on this machine\nverified',
       calls: [
         exec('zk-1', 'backup', '--to', '-', ...since),
-        execWithStdin('zk-1', 'backup', '--verify', '-'),
+        execWithStdin('zk-1', 'backup', '--verify', '-').replace(
+          '<-->',
+          '<--><env><ZK_BACKUP_SCHEDULED=false>',
+        ),
       ],
     });
     expect(readdirSync(TMPDIR)).toEqual([]);
@@ -172,6 +177,14 @@ describe('the kubectl zk plugin', () => {
         expect((await runPlugin(args)).calls).toEqual([`${expectedFlags}${exec('zk-2', 'check')}`]);
     },
   );
+
+  it.each([
+    ['db|arn:a|b', '<--context=arn:a|b><--namespace=db>'],
+    ['|prod', '<--context=prod><--namespace=default>'],
+  ])('every call has the context and the namespace from the start (case: %s)', async (CURRENT, flags) => {
+    const { calls } = await runPlugin(['restore', '/dev/null', 'zk'], { CURRENT });
+    expect(new Set(calls.map((call) => call.split('<exec>')[0]))).toEqual(new Set([flags]));
+  });
 
   it('if the command in the pod fails, the plugin returns its exit code and does not go on to scale the StatefulSet down', async () => {
     expect(await runPlugin(['status', 'zk'], { EXEC_STATUS: '69' })).toMatchObject({

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { execa, type Options } from 'execa';
@@ -47,6 +47,8 @@ export class Namespace {
     const { name, directory } = namespace;
     for (const path of ['chart', 'image/kubernetes'])
       cpSync(join(REPOSITORY, path), join(directory, path), { recursive: true });
+    mkdirSync(join(directory, 'bin'));
+    symlinkSync(join(REPOSITORY, 'dist/kubectl-zk.cjs'), join(directory, 'bin/kubectl-zk'));
     const config = await namespace.kubectl('config', 'view', '--flatten', `--kubeconfig=${kubeconfig}`);
     namespace.writeFile('kubeconfig', config, 0o600);
     await namespace.kubectl('config', 'set-context', '--current', `--namespace=${name}`);

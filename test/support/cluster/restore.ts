@@ -1,7 +1,7 @@
 /** Helpers for the tests of `kubectl zk backup` and `kubectl zk restore`. */
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import { eventually, REPOSITORY, STEP_TIMEOUT_MS } from './cluster.ts';
+import { eventually, STEP_TIMEOUT_MS } from './cluster.ts';
 import type { Ensemble } from './ensemble.ts';
 import type { Namespace } from './namespace.ts';
 import type { Writer } from './writer.ts';
@@ -101,7 +101,7 @@ const INTERRUPTIONS_BY_STEP = {
   'switch of a minority': ['*zk-[12]*restore-step?switch*', 'wait_for_switches 1; interrupt'],
   'switch of a majority': ['*zk-2*restore-step?switch*', 'wait_for_switches 2; interrupt'],
   verify: ['*restore-step?verify*', '{ sleep 1; interrupt; } & kubectl "$@"; wait'],
-  finish: ['*zk-0*restore-step?finish*', 'interrupt'],
+  finish: ['*restore-step?finish*', 'interrupt'],
 } as const;
 
 export type RestoreStep = keyof typeof INTERRUPTIONS_BY_STEP;
@@ -133,11 +133,9 @@ esac
     0o755,
   );
   const { cwd, env } = namespace.processOptions;
-  const result = await execa(`${REPOSITORY}/bin/kubectl-zk`, ['restore', ...args], {
+  const result = await execa(`${cwd}/bin/kubectl-zk`, ['restore', ...args], {
     cwd,
-    // Point TMPDIR at the test's directory, because kubectl-zk cannot delete its temporary file after
-    // SIGKILL.
-    env: { ...env, PATH: `${cwd}/interrupt:${env['PATH']}`, TMPDIR: cwd },
+    env: { ...env, PATH: `${cwd}/interrupt:${env['PATH']}` },
     detached: true,
     reject: false,
     stdin: 'ignore',
@@ -148,8 +146,8 @@ esac
 }
 
 /**
- * Runs `kubectl zk restore`, and pauses it to run a shell command once zk-2, the last member, has completed
- * the given step.
+ * Runs `kubectl zk restore`, and pauses it to run a shell command once all three members have completed the
+ * given step.
  */
 export function restoreWithPause(
   namespace: Namespace,
@@ -160,8 +158,12 @@ export function restoreWithPause(
   const script = `#!/bin/sh
 PATH=\${PATH#*:}
 kubectl "$@" || exit
-case "$*" in *zk-2*restore-step?${step}*) ${command} ;; esac
+case "$*" in
+  *zk-2*restore-step?${step}*) until [ "$(wc -l <pause/done)" -ge 2 ]; do sleep 0.1; done; ${command} ;;
+  *restore-step?${step}*) echo >>pause/done ;;
+esac
 `;
+  namespace.writeFile('pause/done', '');
   namespace.writeFile('pause/kubectl', script, 0o755);
   return namespace.tryRun('sh', '-c', 'PATH=$PWD/pause:$PATH exec kubectl-zk restore "$@"', 'sh', ...args);
 }

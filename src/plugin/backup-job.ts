@@ -1,0 +1,150 @@
+/** Only the backup job's pod can reach the stored archives, so the plugin starts an idle copy of it. */
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { diagnosePod, formatPodReport } from './pod-report.ts';
+import { getName, isReady, type JobTemplate } from './resources.ts';
+import { type ExecOptions, type ExecResult, ignoreFailure, type Session } from './session.ts';
+
+const CONTAINER = 'backup';
+const START_TIMEOUT_MS = 300_000;
+const POLL_INTERVAL_MS = 500;
+/** The job's own watchdog gives up much earlier, unless the user has raised its limit. */
+const STORAGE_TIMEOUT_MS = 600_000;
+/** The Job deletes itself after this time if the plugin is killed. */
+const LIFETIME_SECONDS = 3_600;
+
+export interface BackupJob {
+  readonly description: string;
+  readonly template: JobTemplate;
+  /** The pods that the job may exec into. */
+  readonly members: readonly string[];
+}
+
+/** Finds the CronJob that backs up one of the pods. If there are no pods, any backup CronJob matches. */
+export async function findBackupJob(
+  { cluster }: Session,
+  pods: readonly string[],
+  cronJob: string | undefined,
+): Promise<BackupJob> {
+  const matches = (await cluster.get(['cronjobs'])).cronjobs.flatMap(({ metadata: { name }, spec }) => {
+    const template = spec.jobTemplate;
+    const container = template.spec.template.spec.containers.find(
+      (candidate) => candidate.name === CONTAINER,
+    );
+    const members = pods.filter((pod) => container?.args?.includes(pod));
+    const isMatch = pods.length > 0 ? members.length > 0 : JSON.stringify(container ?? '').includes('job.sh');
+    return isMatch && (cronJob ?? name) === name ? [{ name, template, members }] : [];
+  });
+  const [match] = matches;
+  if (match === undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `no CronJob ${cronJob ? `named ${cronJob} ` : ''}backs up ${pods.join(' ') || `an ensemble in the namespace ${cluster.namespace}`}; enable scheduled backups, or use kubectl zk backups --pvc to fetch an archive, and restore that file`,
+    );
+  if (matches.length > 1)
+    throw new CliError(
+      ExitCode.wrongFlags,
+      `there are several backup CronJobs; choose one with --cronjob: ${matches.map(({ name }) => name).join(' ')}`,
+    );
+  return { ...match, description: `cronjob/${match.name}` };
+}
+
+/** Describes a pod that only mounts a backup PVC, for an ensemble that has been uninstalled. */
+export function createClaimReader(claimName: string, image: string): BackupJob {
+  const container = {
+    name: CONTAINER,
+    image,
+    volumeMounts: [{ name: 'backups', mountPath: '/backups' }],
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+  };
+  const spec = {
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    securityContext: { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } },
+    containers: [container],
+    volumes: [{ name: 'backups', persistentVolumeClaim: { claimName, readOnly: true } }],
+  };
+  const template = { metadata: { labels: {}, annotations: {} }, spec: { template: { spec } } };
+  return { description: `pvc/${claimName}`, template, members: [] };
+}
+
+type RunInJob = (
+  command: readonly string[],
+  options?: Pick<ExecOptions, 'output' | 'timeoutMs'>,
+) => Promise<ExecResult>;
+
+/** Starts the pod, calls `action`, and deletes the pod again. */
+export async function withBackupPod<T>(
+  session: Session,
+  { template, description }: BackupJob,
+  action: (run: RunInJob) => Promise<T>,
+): Promise<T> {
+  const { cluster, log } = session;
+  const name = `zk-fetch-${session.now().toString(36)}-${Math.random().toString(36).slice(2, 6)}0`;
+  log(`Starting a pod for ${description}`);
+  try {
+    await cluster.create(createIdleJob(name, template));
+    const pod = await waitForPod(session, name);
+    return await action((command, options) =>
+      cluster.exec(pod, command, {
+        container: CONTAINER,
+        onMessage: log,
+        timeoutMs: STORAGE_TIMEOUT_MS,
+        ...options,
+      }),
+    );
+  } finally {
+    await cluster
+      .forCleanup()
+      .delete('jobs', [name])
+      .catch(() => log(`warning: cannot delete the Job ${name}; if it exists, it ends within an hour`));
+  }
+}
+
+function createIdleJob(name: string, { metadata, spec }: JobTemplate): object {
+  const containers = spec.template.spec.containers.map((container) =>
+    container.name === CONTAINER
+      ? { ...container, command: ['sleep', String(LIFETIME_SECONDS)], args: undefined }
+      : container,
+  );
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { ...metadata, name },
+    spec: {
+      ...spec,
+      backoffLimit: 0,
+      activeDeadlineSeconds: LIFETIME_SECONDS,
+      ttlSecondsAfterFinished: 0,
+      template: {
+        ...spec.template,
+        spec: { ...spec.template.spec, terminationGracePeriodSeconds: 1, containers },
+      },
+    },
+  };
+}
+
+async function waitForPod(session: Session, job: string): Promise<string> {
+  const startMs = session.now();
+  let lastReport = '';
+  for (;;) {
+    const { pods } = await session.cluster.get(['pods'], { selector: `job-name=${job}` });
+    const pod = pods.find(isReady);
+    if (pod !== undefined) return getName(pod);
+    const diagnoses = pods.map((candidate) => diagnosePod(session, candidate));
+    const report = formatPodReport(diagnoses.filter(({ cause }) => cause));
+    if (report !== lastReport && report !== '') session.log(report);
+    lastReport = report;
+    const waitedMs = session.now() - startMs;
+    if (waitedMs >= START_TIMEOUT_MS) {
+      const result = await session.cluster
+        .get(['events'], { fieldSelector: 'type=Warning' })
+        .catch(ignoreFailure);
+      const event = result?.events.findLast(({ involvedObject }) => involvedObject.name.startsWith(job));
+      throw new CliError(
+        ExitCode.noAnswer,
+        `the pod of the Job ${job} did not start${event ? `: ${event.message}` : ''}`,
+      );
+    }
+    await session.sleep(Math.max(POLL_INTERVAL_MS, waitedMs / 10));
+  }
+}

@@ -1,0 +1,105 @@
+import * as v from 'valibot';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { parseJson } from '../../util/json.ts';
+import { type Ensemble, listRunningPods, loadEnsemble } from '../ensemble.ts';
+import { getName } from '../resources.ts';
+import type { DataFile, Session } from '../session.ts';
+import { formatFlags, SCAN_TIMEOUT_MS, selectMember } from './member.ts';
+
+export interface BackupFlags {
+  readonly since?: string;
+  readonly until?: string;
+  readonly envFile?: readonly string[];
+}
+
+/** Writes an archive to standard output, after a member has verified the copy that has arrived on this machine. */
+export async function backup(
+  session: Session,
+  name: string | undefined,
+  flags: BackupFlags,
+): Promise<number> {
+  const ensemble = await loadEnsemble(session, name, { isChange: false });
+  const { pod, archive, remarks } = await downloadArchive(session, ensemble, flags);
+  if (remarks.length > 0) session.log(remarks.join('\n'));
+  // kubectl exec can truncate the output and still exit with 0 (kubernetes/kubernetes#124571). The variable keeps this
+  // verification from counting as a scheduled backup.
+  const command = ['env', 'ZK_BACKUP_SCHEDULED=false', 'zk-entrypoint', 'backup', '--verify', '-'];
+  const { exitCode, stdout } = await session.cluster.exec(pod, command, {
+    input: archive,
+    onMessage: session.log,
+    timeoutMs: SCAN_TIMEOUT_MS,
+  });
+  if (exitCode !== 0)
+    throw new CliError(
+      exitCode,
+      `could not verify the archive received from ${pod}, so it was not written; try again`,
+    );
+  await session.writeOutput(archive);
+  session.log(stdout.trimEnd());
+  return 0;
+}
+
+async function download(session: Session, pod: string, { since, until, envFile }: BackupFlags) {
+  const archive = session.createTemporaryFile();
+  const remarks: string[] = [];
+  const command = ['zk-entrypoint', 'backup', '--to', '-', ...formatFlags({ since, until, envFile })];
+  const { exitCode, isLost } = await session.cluster.exec(pod, command, {
+    output: archive,
+    timeoutMs: SCAN_TIMEOUT_MS,
+    onMessage(line) {
+      if (line.endsWith(' so far')) session.log(line);
+      // The verification of the copy prints the same summary.
+      else if (!line.startsWith('verified')) remarks.push(line);
+    },
+  });
+  return { pod, archive, remarks, exitCode, isRefused: exitCode === ExitCode.noAnswer && !isLost };
+}
+
+/**
+ * For a period, tries each member until one has logs that cover it. If all of them have a gap after --since, returns the
+ * archive that ends last.
+ */
+async function downloadArchive(session: Session, ensemble: Ensemble, flags: BackupFlags) {
+  const first = await download(session, selectMember(session, ensemble), flags);
+  if (first.exitCode === 0) return first;
+  const errors = [...first.remarks];
+  const fail = () =>
+    new CliError(first.exitCode, [...errors, 'the backup failed; no archive was written'].join('\n'));
+  if (!first.isRefused || (flags.since ?? flags.until) === undefined) throw fail();
+
+  const pods = ensemble.namedPod ? [first.pod] : listRunningPods(session, ensemble).map(getName);
+  for (const pod of pods.filter((candidate) => candidate !== first.pod)) {
+    session.log(`trying ${pod}`);
+    const attempt = await download(session, pod, flags);
+    if (attempt.exitCode === 0) return attempt;
+    errors.push(...attempt.remarks.map((line) => `${pod}: ${line}`));
+  }
+  if (flags.until !== undefined) throw fail();
+  session.log('looking for a backup that ends before the gap');
+  let best: { attempt: typeof first; endMs: number } | undefined;
+  for (const pod of pods) {
+    const attempt = await download(session, pod, { ...flags, until: 'gap' });
+    const endMs = attempt.exitCode === 0 ? await readEndTime(attempt.archive) : Number.NaN;
+    const isBest = endMs > (best?.endMs ?? 0);
+    (isBest ? best?.attempt : attempt)?.archive.close();
+    if (isBest) best = { attempt, endMs };
+  }
+  if (best === undefined) throw fail();
+  session.log(
+    `warning: the archive ends before a gap in the transaction logs of ${best.attempt.pod}, at ${new Date(best.endMs).toISOString()}, so it lacks all later writes`,
+  );
+  return best.attempt;
+}
+
+const TAR_BLOCK_BYTES = 512;
+
+/** Reads the time from the manifest, which is the first file in an archive. */
+async function readEndTime(archive: DataFile): Promise<number> {
+  for await (const chunk of archive.read()) {
+    const head = Buffer.from(chunk);
+    const size = Number.parseInt(head.toString('latin1', 124, 135), 8);
+    const manifest = parseJson(head.toString('utf8', TAR_BLOCK_BYTES, TAR_BLOCK_BYTES + size));
+    return v.is(v.object({ takenAt: v.string() }), manifest) ? Date.parse(manifest.takenAt) : Number.NaN;
+  }
+  return Number.NaN;
+}

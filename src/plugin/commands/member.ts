@@ -1,0 +1,130 @@
+/** The commands that run one `zk-entrypoint` command in one member. */
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
+import { type Ensemble, isRunning, listRunningPods, loadEnsemble, selectEnsemble } from '../ensemble.ts';
+import { logPodReport } from '../pod-report.ts';
+import { getName, getOwner } from '../resources.ts';
+import { type ExecResult, ignoreFailure, type Session } from '../session.ts';
+
+/** For commands that read all of a member's data before they print anything. */
+export const SCAN_TIMEOUT_MS = 1_800_000;
+
+/** Converts parsed flags back to a command line: `{ dryRun: true, at: 'x' }` becomes `--dry-run --at=x`. */
+export function formatFlags(
+  flags: Readonly<Record<string, string | boolean | readonly string[] | undefined>>,
+): string[] {
+  return Object.entries(flags).flatMap(([name, value]) => {
+    const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    if (typeof value === 'boolean') return value ? [flag] : [];
+    return [value ?? []].flat().map((item) => `${flag}=${item}`);
+  });
+}
+
+export function formatTimeout(ms: number | undefined): string | undefined {
+  return ms === undefined ? undefined : `${ms}ms`;
+}
+
+/** Returns the pod for a command about one member. No other pod stands in for one that the user has named. */
+export function selectMember(session: Session, ensemble: Ensemble): string {
+  const { pods, namedPod, statefulSet } = ensemble;
+  const candidates = pods.filter((pod) =>
+    namedPod ? getName(pod) === namedPod : getOwner(pod) === statefulSet,
+  );
+  const [pod] = listRunningPods(session, { ...ensemble, pods: candidates });
+  if (pod !== undefined) return getName(pod);
+  logPodReport(session, candidates);
+  throw new CliError(
+    ExitCode.noAnswer,
+    namedPod ? `the container of ${namedPod} is not running` : `no container of ${statefulSet} is running`,
+  );
+}
+
+function run(session: Session, pod: string, args: readonly string[]): Promise<ExecResult> {
+  return session.cluster.exec(pod, ['zk-entrypoint', ...args], {
+    output: 'terminal',
+    onMessage: session.log,
+    timeoutMs: SCAN_TIMEOUT_MS,
+  });
+}
+
+/** Runs a command that changes nothing in the pod NAME, or in the best pod of the StatefulSet NAME. */
+export async function runInMember(
+  session: Session,
+  name: string | undefined,
+  args: readonly string[],
+): Promise<number> {
+  const pod = selectMember(session, await loadEnsemble(session, name, { isChange: false }));
+  const { exitCode, isLost } = await run(session, pod, args);
+  // A container that keeps crashing may have exited in the meantime.
+  if (isLost || exitCode === ExitCode.killed) {
+    const current = await session.cluster.get(['pods'], { names: [pod] }).catch(ignoreFailure);
+    logPodReport(session, current?.pods.filter((candidate) => !isRunning(session, candidate)) ?? []);
+  }
+  return exitCode;
+}
+
+async function selectChangedPod(session: Session, name: string): Promise<string> {
+  const { pods } = await session.cluster.get(['pods'], { names: [name] });
+  if (pods.length === 0)
+    throw new CliError(1, `there is no pod ${name} in the namespace ${session.cluster.namespace}`);
+  const ensemble = selectEnsemble(session, { name, pods, isChange: true });
+  const pod = selectMember(session, ensemble);
+  announceTarget(session, ensemble);
+  return pod;
+}
+
+/** A dry run of a command that has none in the pod still proves that the user may run commands there. */
+async function preview(session: Session, pod: string, action: string): Promise<number> {
+  const { exitCode, stderr } = await session.cluster.exec(pod, ['zk-entrypoint', '--version']);
+  if (exitCode !== 0) throw new CliError(exitCode, stderr);
+  session.print(`Dry run: ${action}. Nothing was changed.`);
+  return 0;
+}
+
+export async function hold(
+  session: Session,
+  name: string,
+  args: readonly string[],
+  { dryRun }: ChangeFlags,
+): Promise<number> {
+  const pod = await selectChangedPod(session, name);
+  if (!dryRun) return (await run(session, pod, ['hold', ...args])).exitCode;
+  const result = await session.cluster.exec(pod, ['zk-entrypoint', 'hold', '--dry-run', ...args]);
+  if (result.stderr.includes("unknown option '--dry-run'"))
+    return preview(
+      session,
+      pod,
+      `${pod} would stop if the others have a quorum, which its image cannot check in advance`,
+    );
+  if (result.exitCode !== 0) throw new CliError(result.exitCode, result.stderr);
+  session.print(result.stdout.trimEnd());
+  return 0;
+}
+
+export async function release(
+  session: Session,
+  name: string,
+  args: readonly string[],
+  { dryRun }: ChangeFlags,
+): Promise<number> {
+  const pod = await selectChangedPod(session, name);
+  if (dryRun) return preview(session, pod, `${pod} would start ZooKeeper if it is on hold`);
+  return (await run(session, pod, ['release', ...args])).exitCode;
+}
+
+export async function consent(
+  session: Session,
+  name: string,
+  args: readonly string[],
+  flags: ChangeFlags & { readonly allowEmptyMajority?: true },
+): Promise<number> {
+  const pod = await selectChangedPod(session, name);
+  if (flags.allowEmptyMajority)
+    await announceLoss(
+      session,
+      'If a majority starts without data, all data of the ensemble is lost.',
+      flags,
+    );
+  if (flags.dryRun) return preview(session, pod, `${pod} would start if it waits for this token`);
+  return (await run(session, pod, ['consent', ...args])).exitCode;
+}

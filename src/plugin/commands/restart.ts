@@ -1,0 +1,96 @@
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { announceTarget, type ChangeFlags } from '../announce.ts';
+import { selectEnsemble } from '../ensemble.ts';
+import { getName, getOwner, isReady, isTerminating } from '../resources.ts';
+import { addOutcome, type Session } from '../session.ts';
+import { runSteps } from '../step-loop.ts';
+import { formatFlags } from './member.ts';
+
+export interface RestartFlags extends ChangeFlags {
+  readonly outdated?: true;
+  readonly without?: readonly string[];
+  readonly withoutQuorum?: true;
+  readonly envFile?: readonly string[];
+  readonly timeout: number;
+}
+
+const TYPES = ['pods', 'statefulsets'] as const;
+const UPGRADE_ADVICE = `To upgrade with updateStrategy OnDelete, replace the first pod yourself:
+  1. Run kubectl zk status. Continue only if every voter is a leader or a follower, and the ensemble survives a failure.
+  2. Delete the pod of one follower, and wait until it is Ready again.
+  3. Run kubectl zk restart --outdated.`;
+
+/** Restarts the pods in the order that `zk-entrypoint plan-restart` chooses. */
+export async function restart(
+  session: Session,
+  name: string | undefined,
+  flags: RestartFlags,
+): Promise<number> {
+  const { cluster, print } = session;
+  const { outdated, without = [], withoutQuorum, envFile, dryRun } = flags;
+  const initial = await cluster.get(TYPES);
+  const ensemble = selectEnsemble(session, { name, pods: initial.pods, isChange: true });
+  const { namedPod, statefulSet } = ensemble;
+  if (statefulSet === '') throw new CliError(ExitCode.noAnswer, `${name} does not belong to a StatefulSet`);
+  const sets = name === undefined ? [...new Set(ensemble.pods.map(getOwner))] : [statefulSet];
+  const args = [
+    'plan-restart',
+    ...formatFlags({ pod: namedPod, statefulset: sets, outdated, without, withoutQuorum, envFile }),
+  ];
+  announceTarget(session, ensemble);
+  const selected = ensemble.pods.filter((pod) => sets.includes(getOwner(pod))).map(getName);
+  const targets = namedPod === undefined ? selected.filter((pod) => !without.includes(pod)) : [namedPod];
+  if (targets.length > 0) await cluster.delete('pods', targets, { isDryRun: true });
+
+  const deleted: string[] = [];
+  let remaining = Number.NaN;
+  const finish = (message: string) => {
+    print(message);
+    return 'done' as const;
+  };
+  await runSteps(session, {
+    ensemble,
+    initial,
+    deleted,
+    types: TYPES,
+    timeoutMs: flags.timeout,
+    blockedReason: 'the next pod is not safe to restart yet',
+    timeoutAdvice: 'See kubectl describe pod and kubectl logs; --without POD skips a pod.',
+    describe: () => ({ args, records: dryRun ? ['dry-run'] : [] }),
+    async perform(step, { pods }, timeoutMs) {
+      const [pod = ''] = step.names;
+      if (step.kind === 'done') return finish(step.message);
+      if (step.kind === 'restart') {
+        if (dryRun)
+          return finish(
+            `Dry run: ${pod} (${step.message}) would be restarted${step.remaining > 0 ? `, and then ${step.remaining} more` : ''}. Nothing was changed.`,
+          );
+        if (deleted.includes(pod))
+          throw new CliError(ExitCode.noAnswer, `kubectl delete succeeded, but the pod ${pod} is unchanged`);
+        print(`restarting ${pod} (${step.message})`);
+        deleted.push(pod);
+        remaining = step.remaining;
+        await cluster.delete('pods', [pod], { timeoutMs });
+        return 'changed';
+      }
+      if (step.kind === 'wait' && dryRun)
+        return finish(`Dry run: the restart would first wait, because ${step.message}. Nothing was changed.`);
+      if (step.kind !== 'unsupported') return 'wait';
+      if (deleted.length === 0) throw new CliError(ExitCode.noAnswer, `${step.message}.\n${UPGRADE_ADVICE}`);
+      // After a downgrade to an image without plan-restart, no pod can confirm that the last one has rejoined.
+      const last = pods.find((candidate) => getName(candidate) === deleted.at(-1));
+      if (remaining !== 0 || last === undefined || !isReady(last) || isTerminating(last)) return 'wait';
+      return finish(
+        `restarted: ${deleted.join(' ')}. The pods are Ready, but their image cannot confirm that they rejoined; run kubectl zk status.`,
+      );
+    },
+  }).catch((error) => {
+    throw addOutcome(
+      error,
+      deleted.length === 0
+        ? 'nothing was changed'
+        : `pods deleted so far: ${deleted.join(' ')}. It is safe to run this command again.`,
+    );
+  });
+  return 0;
+}

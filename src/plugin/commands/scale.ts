@@ -1,0 +1,298 @@
+import * as v from 'valibot';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { parseJson } from '../../util/json.ts';
+import { formatTimeSpan, pluralize } from '../../util/units.ts';
+import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from '../announce.ts';
+import { type Ensemble, findEnsemble, listPods, listRunningPods, selectEnsemble } from '../ensemble.ts';
+import { describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
+import { diagnosePod, logPodReport } from '../pod-report.ts';
+import { getName, getOwner, isReady, isTerminating, listPodNames, type StatefulSet } from '../resources.ts';
+import {
+  addOutcome,
+  awaitAll,
+  ForbiddenError,
+  formatCommand,
+  ignoreFailure,
+  type Session,
+} from '../session.ts';
+import { formatFlags, formatTimeout } from './member.ts';
+
+export interface ScaleFlags extends ChangeFlags {
+  readonly wait: boolean;
+  readonly timeout?: number;
+  readonly envFile?: readonly string[];
+}
+
+const OBSERVERS = 'observers';
+const JOIN_TIMEOUT_MS = 600_000;
+const REMOVAL_TIMEOUT_MS = 60_000;
+const QUERY_TIMEOUT_MS = 30_000;
+const POLL_INTERVAL_MS = 2_000;
+
+const StatusSchema = v.object({
+  quorum: v.object({ exists: v.boolean() }),
+  members: v.array(
+    v.object({
+      name: v.string(),
+      id: v.optional(v.number()),
+      votes: v.boolean(),
+      serves: v.boolean(),
+      removed: v.optional(v.boolean(), false),
+    }),
+  ),
+  membership: v.optional(v.object({ voters: v.array(v.number()), observers: v.array(v.number()) })),
+});
+
+/** The members as one of them sees them. */
+interface Membership {
+  /** The pod that has answered. */
+  readonly pod: string;
+  readonly hasQuorum: boolean;
+  readonly isCommitted: boolean;
+  readonly members: readonly {
+    readonly pod: string;
+    readonly set: string;
+    readonly role: 'voter' | 'observer' | undefined;
+    readonly serves: boolean;
+    readonly removed: boolean;
+  }[];
+}
+
+async function queryMembership(session: Session, ensemble: Ensemble, timeoutMs: number) {
+  for (const pod of listRunningPods(session, ensemble).map(getName)) {
+    const command = ['zk-entrypoint', 'status', '--output=json'];
+    const { stdout } = await session.cluster.exec(pod, command, { timeoutMs });
+    const { success, output } = v.safeParse(StatusSchema, parseJson(stdout));
+    if (!success) continue;
+    const { membership } = output;
+    const members = output.members.map(({ name, id = -1, votes, serves, removed }) => {
+      const [podName = ''] = name.toLowerCase().split('.');
+      const isVoter = membership?.voters.includes(id) ?? votes;
+      const isObserver = membership?.observers.includes(id) ?? !votes;
+      const role = isVoter ? 'voter' : isObserver ? 'observer' : undefined;
+      return { pod: podName, set: podName.replace(/-\d+$/, ''), role, serves, removed } as const;
+    });
+    return {
+      pod,
+      hasQuorum: output.quorum.exists,
+      isCommitted: membership !== undefined,
+      members,
+    } satisfies Membership;
+  }
+  return undefined;
+}
+
+/** Scales a StatefulSet. Members leave the ensemble before their pods are deleted, and join once their pods run. */
+export async function scale(
+  session: Session,
+  replicas: number,
+  name: string | undefined,
+  flags: ScaleFlags,
+): Promise<number> {
+  const { cluster, log, print } = session;
+  const { ensemble, set, group, membership } = await selectTarget(session, name);
+  announceTarget(session, { ...ensemble, statefulSet: group });
+  const wanted = set === undefined ? [] : listPodNames(set, replicas);
+  const current = set?.spec.replicas ?? 0;
+  if (set === undefined && replicas > 0)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `there is no StatefulSet ${group}, so its members can be scaled only to 0`,
+    );
+  const members = membership?.members.filter((member) => member.set === group) ?? [];
+  const hasVoters = members.some(({ role }) => role === 'voter');
+  const leaving = members.filter(({ pod, role }) => role && !wanted.includes(pod)).map(({ pod }) => pod);
+  const joining = wanted.filter((pod) => !members.some((member) => member.pod === pod && member.role));
+  // A removed member joins again only with a new pod.
+  const removed = members
+    .filter((member) => member.removed && wanted.includes(member.pod))
+    .map(({ pod }) => pod);
+  if (replicas === 0 && hasVoters)
+    throw new CliError(ExitCode.wrongFlags, `${group} has voters, and only observers can be scaled to 0`);
+  const isStatic = membership !== undefined && (await isStaticMembership(session, membership));
+  if (isStatic && (replicas <= current || (hasVoters && joining.length > 0)))
+    throw new CliError(
+      ExitCode.refused,
+      'this ensemble has ZK_MEMBERSHIP=static, so nothing was changed; change ZK_REPLICAS as described in docs/operations.md, or switch to dynamic membership',
+    );
+  await awaitAll([
+    ...(set ? [cluster.scale(group, replicas, { isDryRun: true })] : []),
+    ...(removed.length > 0 ? [cluster.delete('pods', removed, { isDryRun: true })] : []),
+  ]);
+
+  const changes = [
+    ...(leaving.length > 0 ? [`${leaving.join(', ')} will leave`] : []),
+    ...(joining.length > 0 && membership ? [`${joining.join(', ')} will join`] : []),
+  ];
+  log(
+    `Plan: scale ${group} from ${current} to ${pluralize(replicas, 'replica')}${changes.map((change) => `; ${change}`).join('')}`,
+  );
+  if (replicas < current && set?.spec.persistentVolumeClaimRetentionPolicy.whenScaled === 'Delete')
+    await announceLoss(
+      session,
+      'Kubernetes will also delete the PVCs of the removed pods (whenScaled: Delete).',
+      flags,
+    );
+  if (flags.dryRun) {
+    if (replicas <= current && !membership?.hasQuorum)
+      throw new CliError(ExitCode.noAnswer, 'members can be removed only while the ensemble has a quorum');
+    print('Dry run: nothing was changed.');
+    return 0;
+  }
+
+  // This also runs for an unchanged number, because a pod that is already gone may still be a member.
+  if (replicas <= current) await removeMembers(session, ensemble, group, replicas, flags);
+  if (set === undefined) return 0;
+  try {
+    await cluster.scale(group, replicas);
+    print(`statefulset.apps/${group} scaled`);
+    if (isHelmManaged(set)) await returnReplicasToHelm(session, group);
+    if (replicas !== current) log(describeFollowUp(set, replicas));
+    if (removed.length > 0) {
+      print(`restarting ${removed.join(', ')}, so that they join again`);
+      await cluster.delete('pods', removed);
+    }
+  } catch (error) {
+    throw addOutcome(error, 'the scaling is not complete; run this command again');
+  }
+  const pending = wanted.filter((pod, index) => joining.includes(pod) || index >= current);
+  if (pending.length === 0) return 0;
+  const status = formatCommand(session, `kubectl zk status ${group}`);
+  if (!flags.wait) print(`Not joined yet: ${pending.join(', ')}. To follow the pods, run:\n  ${status}`);
+  else
+    await waitUntilJoined(session, group, pending, isStatic, flags.timeout ?? JOIN_TIMEOUT_MS).catch(
+      (error) => {
+        throw addOutcome(
+          error,
+          `${group} stays at ${replicas} replicas, and the pods join when they can. To follow them, run:\n  ${status}`,
+        );
+      },
+    );
+  return 0;
+}
+
+/** `group` is the name of the StatefulSet, which may have been deleted before its members were removed. */
+async function selectTarget(session: Session, name: string | undefined) {
+  const { cluster } = session;
+  const [pods, listed] = await Promise.all([
+    listPods(session, name),
+    cluster
+      .get(['statefulsets'])
+      .catch((error) => (error instanceof ForbiddenError ? undefined : Promise.reject(error))),
+  ]);
+  const statefulSets = listed?.statefulsets ?? [];
+  const isKnown = name !== undefined && findEnsemble(name, pods, statefulSets) !== undefined;
+  // Without pods or a StatefulSet of that name, only the members can tell what it means.
+  const isGuess = name !== undefined && !isKnown && findEnsemble(undefined, pods)?.others.length === 0;
+  const selection = { name: isGuess ? undefined : name, pods, statefulSets, isChange: true };
+  const ensemble = selectEnsemble(session, selection);
+  if (ensemble.statefulSet === '')
+    throw new CliError(ExitCode.noAnswer, `${name} does not belong to a StatefulSet`);
+  const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
+  const findSets = (role: string) => [
+    ...new Set(membership?.members.filter((member) => member.role === role).map(({ set }) => set)),
+  ];
+  let groups = [ensemble.statefulSet];
+  if (name === undefined) {
+    const owners = findSets('voter').filter((set) => ensemble.pods.some((pod) => getOwner(pod) === set));
+    if (owners.length > 0) groups = owners;
+  } else if (isGuess) {
+    const observerSets = findSets('observer');
+    groups = name === OBSERVERS ? observerSets : observerSets.filter((set) => set === name);
+  }
+  const [group = name ?? ''] = groups;
+  if (groups.length > 1)
+    throw new CliError(
+      ExitCode.wrongFlags,
+      `add the name of the StatefulSet to scale: ${groups.join(' or ')}`,
+    );
+  const sets = listed ?? (await cluster.get(['statefulsets'], { names: [group] }));
+  const set: StatefulSet | undefined = sets.statefulsets.find((candidate) => getName(candidate) === group);
+  if (set === undefined && groups.length === 0)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `the ensemble ${ensemble.statefulSet} has no StatefulSet or member named ${name}`,
+    );
+  return { ensemble, set, group, membership };
+}
+
+/** Members that have switched to dynamic membership report no committed configuration until it first changes. */
+async function isStaticMembership({ cluster }: Session, { pod, isCommitted }: Membership): Promise<boolean> {
+  if (isCommitted) return false;
+  const { stdout, stderr, isLost } = await cluster.exec(pod, ['printenv', 'ZK_MEMBERSHIP']);
+  if (isLost) throw new CliError(ExitCode.noAnswer, stderr);
+  return stdout.trim().toLowerCase() !== 'dynamic';
+}
+
+async function removeMembers(
+  session: Session,
+  ensemble: Ensemble,
+  group: string,
+  replicas: number,
+  { timeout, envFile }: ScaleFlags,
+): Promise<void> {
+  const [pod] = listRunningPods(session, { ...ensemble, statefulSet: group });
+  if (pod === undefined) {
+    logPodReport(session, ensemble.pods);
+    throw new CliError(ExitCode.noAnswer, 'no member can be reached, so nothing was changed');
+  }
+  // Earlier images take no group.
+  const args = [String(replicas), ...(getOwner(pod) === group ? [] : [group])];
+  const { exitCode } = await session.cluster.exec(
+    getName(pod),
+    ['zk-entrypoint', 'scale', ...args, ...formatFlags({ timeout: formatTimeout(timeout), envFile })],
+    {
+      output: 'terminal',
+      onMessage: session.log,
+      timeoutMs: (timeout ?? REMOVAL_TIMEOUT_MS) + QUERY_TIMEOUT_MS,
+    },
+  );
+  if (exitCode !== 0)
+    throw new CliError(
+      exitCode,
+      `the StatefulSet ${group} was not scaled, but members may have left; run this command again, or scale to the previous number to bring them back`,
+    );
+}
+
+/** Voters with a static server list do not know their observers, so for those the Ready condition has to do. */
+async function waitUntilJoined(
+  session: Session,
+  group: string,
+  names: readonly string[],
+  isStatic: boolean,
+  timeoutMs: number,
+): Promise<void> {
+  const reportWait = createWaitReporter(session);
+  const deadlineMs = session.now() + timeoutMs;
+  const getCallTimeoutMs = () =>
+    Math.min(QUERY_TIMEOUT_MS, Math.max(POLL_INTERVAL_MS, deadlineMs - session.now()));
+  for (;;) {
+    const listing = await session.cluster
+      .get(['pods'], { timeoutMs: getCallTimeoutMs() })
+      .catch(ignoreFailure);
+    const ensemble = findEnsemble(group, listing?.pods ?? []);
+    let reasons = names.flatMap((name) => {
+      const pod = ensemble?.pods.find(
+        (candidate) => getName(candidate) === name && !isTerminating(candidate),
+      );
+      if (pod === undefined)
+        return listing ? `${name} has not been created yet` : 'kubectl cannot list the pods';
+      return isReady(pod) ? [] : (diagnosePod(session, pod).cause?.cause ?? `${name} is not Ready`);
+    });
+    if (ensemble !== undefined && reasons.length === 0 && !isStatic) {
+      const membership = await queryMembership(session, ensemble, getCallTimeoutMs());
+      const hasJoined = (name: string) =>
+        membership?.members.some(({ pod, role, serves }) => pod === name && role && serves);
+      reasons = names.filter((name) => !hasJoined(name)).map((name) => `${name} has not joined yet`);
+    }
+    if (reasons[0] === undefined)
+      return session.print(`${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} joined the ensemble`);
+    if (session.now() >= deadlineMs)
+      throw new CliError(
+        ExitCode.noAnswer,
+        `gave up after ${formatTimeSpan(timeoutMs)}: ${reasons.join('; ')}`,
+      );
+    reportWait(reasons[0]);
+    await session.sleep(POLL_INTERVAL_MS);
+  }
+}

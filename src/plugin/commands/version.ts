@@ -1,0 +1,45 @@
+import packageJson from '../../../package.json' with { type: 'json' };
+import { escapeControlChars, stringifyEscapedJson } from '../../util/escape.ts';
+import { listRunningPods, loadEnsemble } from '../ensemble.ts';
+import { getName } from '../resources.ts';
+import { awaitAll, type Session } from '../session.ts';
+
+export const VERSION: string = packageJson.version;
+
+/** Prints the version of the plugin, even if the cluster cannot be reached, and then that of each member. */
+export async function version(
+  print: (text: string) => void,
+  connect: (() => Promise<Session>) | undefined,
+  name: string | undefined,
+  isJson: boolean,
+): Promise<number> {
+  if (!isJson) print(`kubectl-zk ${VERSION}`);
+  let members: Awaited<ReturnType<typeof queryVersions>> | undefined;
+  try {
+    members = connect && (await queryVersions(await connect(), name));
+  } finally {
+    if (isJson) print(stringifyEscapedJson({ plugin: VERSION, members }));
+  }
+  if (!isJson)
+    for (const member of members ?? [])
+      print(escapeControlChars(`${member.pod}: zk-entrypoint ${member.version} (${member.image})`));
+  return 0;
+}
+
+async function queryVersions(session: Session, name: string | undefined) {
+  const ensemble = await loadEnsemble(session, name, { isChange: false });
+  const running = listRunningPods(session, ensemble);
+  return awaitAll(
+    ensemble.pods.map(async (pod) => {
+      const result = running.includes(pod)
+        ? await session.cluster.exec(getName(pod), ['zk-entrypoint', '--version'], { timeoutMs: 15_000 })
+        : undefined;
+      const { containers } = pod.spec;
+      return {
+        pod: getName(pod),
+        version: result?.exitCode === 0 ? result.stdout.trim() : 'unknown',
+        image: (containers.find((container) => container.name === session.container) ?? containers[0])?.image,
+      };
+    }),
+  );
+}

@@ -1,0 +1,120 @@
+/** kubectl's global flags, and the spellings that kubectl accepts but commander does not. */
+import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+
+/** The flags from `kubectl options` that every call gets. They are accepted, but left out of the help. */
+const FORWARDED_FLAGS = [
+  '--as',
+  '--as-group',
+  '--as-uid',
+  '--as-user-extra',
+  '--cache-dir',
+  '--certificate-authority',
+  '--client-certificate',
+  '--client-key',
+  '--cluster',
+  '--kubeconfig',
+  '--kuberc',
+  '--log-flush-frequency',
+  '--password',
+  '--profile',
+  '--profile-output',
+  '--request-timeout',
+  '-s, --server',
+  '--tls-server-name',
+  '--token',
+  '--user',
+  '--username',
+  '-v, --v',
+  '--vmodule',
+];
+const FORWARDED_SWITCHES = [
+  '--disable-compression',
+  '--insecure-skip-tls-verify',
+  '--match-server-version',
+  '--warnings-as-errors',
+];
+
+export interface Target {
+  readonly context: string | undefined;
+  readonly namespace: string | undefined;
+  readonly container: string | undefined;
+  /** The other flags for kubectl. */
+  readonly flags: readonly string[];
+  /** The flags that select the cluster and the namespace, quoted for a shell. They include no credentials. */
+  readonly targetFlags: string;
+}
+
+export const collect = (value: string, previous: readonly string[] = []): string[] => [...previous, value];
+
+export function addGlobalFlags(command: CommandUnknownOpts): void {
+  command
+    .option('-n, --namespace <name>', 'the namespace of the ensemble')
+    .option('--context <name>', 'the kubeconfig context; all flags in "kubectl options" work too')
+    .option('-c, --container <name>', 'the ZooKeeper container, if it is not the default one');
+  for (const flag of FORWARDED_FLAGS)
+    command.addOption(new Option(`${flag} <value>`).argParser(collect).hideHelp());
+  for (const flag of FORWARDED_SWITCHES) command.addOption(new Option(flag).hideHelp());
+}
+
+export function readTarget(command: CommandUnknownOpts): Target {
+  const read = (flag: string): unknown => {
+    const option = command.options.find(({ long }) => long === flag);
+    return option && command.getOptionValue(option.attributeName());
+  };
+  const readList = (flag: string) => [read(flag) ?? []].flat().map(String);
+  const quote = (text: string) =>
+    /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+  const valueFlags = FORWARDED_FLAGS.map((flag) => flag.replace(/^-\w, /, ''));
+  return {
+    context: readList('--context')[0],
+    namespace: readList('--namespace')[0],
+    container: readList('--container')[0],
+    flags: [
+      ...valueFlags.flatMap((flag) => readList(flag).map((value) => `${flag}=${value}`)),
+      ...FORWARDED_SWITCHES.filter(read),
+    ],
+    targetFlags: ['--namespace', '--context', '--kubeconfig', '--cluster']
+      .flatMap((flag) =>
+        readList(flag).map((value) => `${flag === '--namespace' ? '-n' : flag} ${quote(value)}`),
+      )
+      .join(' '),
+  };
+}
+
+/** Moves the command to the front, and rewrites `-n=db`, `--watch=true` and `--dry-run=client`. */
+export function normalizeArguments(program: CommandUnknownOpts, args: readonly string[]): string[] {
+  const options = program.commands.flatMap((command) => command.options);
+  const findOption = (flag: string) => options.find(({ long, short }) => flag === long || flag === short);
+  const words: string[] = [];
+  let command: string | undefined;
+  for (let index = 0; index < args.length; index += 1) {
+    const arg = args[index] ?? '';
+    const [, flag = arg, value] = /^(--[\w-]+|-\w)=(.*)$/s.exec(arg) ?? [];
+    const option = findOption(flag);
+    if (arg === '--') {
+      words.push(...args.slice(index));
+      break;
+    }
+    if (option?.required) {
+      if (value === undefined) index += 1;
+      const text = value ?? args[index];
+      // An empty value usually comes from an unset shell variable. kubectl takes `--namespace=` for the default.
+      if (value === '' && ['--namespace', '--context', '--container', '--reason'].includes(flag)) continue;
+      if (!text && !(value === '' && option.hidden))
+        throw new CliError(ExitCode.wrongFlags, `${flag} needs a value`);
+      words.push(`${option.long}=${text}`);
+    } else if (option !== undefined && !option.optional && value !== undefined) {
+      const isDryRun = flag === '--dry-run';
+      if (value === 'true' || (isDryRun && ['client', 'server'].includes(value))) words.push(flag);
+      else if (value !== 'false' && !(isDryRun && value === 'none'))
+        throw new CliError(
+          ExitCode.wrongFlags,
+          `${flag} takes ${isDryRun ? 'client, server or none' : 'true or false'}`,
+        );
+      else if (findOption(`--no-${flag.slice(2)}`)) words.push(`--no-${flag.slice(2)}`);
+    } else if (command === undefined && !arg.startsWith('-')) command = arg;
+    else words.push(arg);
+  }
+  return command === undefined ? words : [command, ...words];
+}

@@ -1,0 +1,43 @@
+/** Keeps a Helm release upgradable after `scale` has changed the number of replicas. */
+import { getName, type StatefulSet } from './resources.ts';
+import { ignoreFailure, type Session } from './session.ts';
+
+/**
+ * Scaling makes kubectl an owner of .spec.replicas. Helm 4 uses server-side apply, so it could never change that field
+ * again, even after an upgrade to the same number. The chart refuses an upgrade with an outdated, lower number instead.
+ */
+export async function returnReplicasToHelm(session: Session, name: string): Promise<void> {
+  const { cluster } = session;
+  const release = async () => {
+    const { statefulsets } = await cluster.get(['statefulsets'], { names: [name], withManagedFields: true });
+    const entries = statefulsets[0]?.metadata.managedFields ?? [];
+    if (!entries.some(({ manager, operation }) => manager === 'helm' && operation === 'Apply')) return true;
+    const index = entries.findIndex(
+      ({ manager, subresource }) => manager === 'kubectl' && subresource === 'scale',
+    );
+    const path = `/metadata/managedFields/${index}`;
+    if (index >= 0)
+      await cluster.patch(name, [
+        { op: 'test', path: `${path}/subresource`, value: 'scale' },
+        { op: 'remove', path },
+      ]);
+    return true;
+  };
+  // The entries are sorted by time, so a status update can move them between the two calls.
+  if ((await release().catch(ignoreFailure)) ?? (await release().catch(ignoreFailure))) return;
+  session.log(
+    `warning: Helm cannot change the replicas of ${name} until someone who may patch the StatefulSet repeats this command`,
+  );
+}
+
+export function isHelmManaged({ metadata }: StatefulSet): boolean {
+  return 'meta.helm.sh/release-name' in metadata.annotations;
+}
+
+/** Tells the user where to record the new number, because the next deployment would apply the old one. */
+export function describeFollowUp(set: StatefulSet, replicas: number): string {
+  if (!isHelmManaged(set)) return `Also set replicas to ${replicas} in the manifest of ${getName(set)}.`;
+  const isObserver = set.metadata.labels['app.kubernetes.io/component'] === 'observer';
+  const release = set.metadata.annotations['meta.helm.sh/release-name'];
+  return `Add --set ${isObserver ? 'observers.' : ''}replicaCount=${replicas} to the next helm upgrade of the release ${release}.`;
+}

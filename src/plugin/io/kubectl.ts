@@ -1,0 +1,168 @@
+/** Implements `Cluster` with kubectl, which already handles logins, proxies and every version of the API. */
+import * as v from 'valibot';
+import { tryReadText } from '../../platform/fs/read.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { parseJson } from '../../util/json.ts';
+import { formatTimeSpan } from '../../util/units.ts';
+import { parseResources } from '../resources.ts';
+import { type ChangeOptions, type Cluster, ForbiddenError, KUBECTL_EXIT_CODE } from '../session.ts';
+import { type ProcessOptions, runProcess } from './run-process.ts';
+
+const CALL_TIMEOUT_MS = 60_000;
+const CLEANUP_TIMEOUT_MS = 10_000;
+/** After this time, kubectl's messages are shown at once, because it may be waiting for a login. */
+const PROMPT_DELAY_MS = 2_000;
+const FORBIDDEN = /\(Forbidden\)|is forbidden: User|upgrade connection: Forbidden/;
+const LOG_LINE = /^[IWEF]\d{4} [\d:.]+ /;
+
+export interface KubectlOptions {
+  /** kubectl's global flags, without the context and the namespace. */
+  readonly flags: readonly string[];
+  readonly context: string | undefined;
+  readonly namespace: string | undefined;
+  readonly container: string | undefined;
+  readonly signal: AbortSignal;
+  readonly log: (line: string) => void;
+  readonly maxTimeoutMs?: number;
+}
+
+const KubeconfigSchema = v.object({
+  'current-context': v.nullish(v.string(), ''),
+  contexts: v.nullish(
+    v.array(v.object({ name: v.string(), context: v.object({ namespace: v.optional(v.string()) }) })),
+    [],
+  ),
+});
+
+/** Resolves the context and the namespace once, so that a change of the kubeconfig cannot redirect a running command. */
+export async function connect(options: KubectlOptions): Promise<Cluster> {
+  const output = await callKubectl(options, ['config', 'view', '--output=json']);
+  const kubeconfig = v.safeParse(KubeconfigSchema, parseJson(output));
+  if (!kubeconfig.success) throw new CliError(KUBECTL_EXIT_CODE, 'kubectl config view printed no kubeconfig');
+  const context = options.context ?? kubeconfig.output['current-context'];
+  const namespace =
+    options.namespace ||
+    kubeconfig.output.contexts.find(({ name }) => name === context)?.context.namespace ||
+    readOwnNamespace() ||
+    'default';
+  const pinned = [...(context === '' ? [] : [`--context=${context}`]), `--namespace=${namespace}`];
+  return createCluster({ ...options, flags: [...pinned, ...options.flags] }, context, namespace);
+}
+
+/** In a pod, kubectl defaults to the pod's namespace (inClusterClientConfig in client-go). */
+function readOwnNamespace(): string | undefined {
+  if (!process.env['KUBERNETES_SERVICE_HOST']) return undefined;
+  const namespace = tryReadText('/var/run/secrets/kubernetes.io/serviceaccount/namespace');
+  return namespace && (process.env['POD_NAMESPACE'] || namespace.trim());
+}
+
+function createCluster(options: KubectlOptions, context: string, namespace: string): Cluster {
+  const change = async (args: readonly string[], { isDryRun, timeoutMs }: ChangeOptions, stdin?: string) => {
+    await callKubectl(options, [...args, ...(isDryRun ? ['--dry-run=server'] : [])], { timeoutMs, stdin });
+  };
+  return {
+    context,
+    namespace,
+    async get(types, { names, selector, fieldSelector, withManagedFields, timeoutMs } = {}) {
+      const args = ['get', types.join(','), ...(names ? [...names, '--ignore-not-found'] : [])];
+      if (selector) args.push(`--selector=${selector}`);
+      if (fieldSelector) args.push(`--field-selector=${fieldSelector}`);
+      if (withManagedFields) args.push('--show-managed-fields');
+      const output = await callKubectl(options, [...args, '--output=json'], { timeoutMs });
+      try {
+        return parseResources(names && output === '' ? { items: [] } : JSON.parse(output));
+      } catch (error) {
+        const reason = error instanceof Error ? error.message : error;
+        throw new CliError(KUBECTL_EXIT_CODE, `cannot read the output of kubectl get ${types}: ${reason}`);
+      }
+    },
+    async exec(pod, command, { container = options.container, input, output, onMessage, timeoutMs } = {}) {
+      const hasTty = output === 'terminal' && process.stdin.isTTY && process.stdout.isTTY;
+      const args = ['exec', ...(hasTty ? ['-it'] : input === undefined ? [] : ['-i']), pod];
+      if (container !== undefined) args.push(`--container=${container}`);
+      const chunks: Buffer[] = [];
+      const lines: string[] = [];
+      let hasExited = false;
+      const limitMs = limitTimeout(options, timeoutMs);
+      const exitCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...command], {
+        signal: options.signal,
+        timeoutMs: limitMs,
+        stdin: hasTty ? 'inherit' : typeof input === 'object' ? input.read() : input,
+        onOutput:
+          output === 'terminal' ? undefined : (chunk) => (output ? output.append(chunk) : chunks.push(chunk)),
+        onErrorLine(line) {
+          if (line.startsWith('command terminated with exit code')) hasExited = true;
+          else if (LOG_LINE.test(line)) logIfVerbose(options, line);
+          else if (!line.startsWith('Defaulted container')) {
+            // The URL in kubectl's error has the whole command, which can include a restore plan.
+            const message = line.replaceAll(/\?command=[^" ]*/g, '');
+            lines.push(message);
+            if (!FORBIDDEN.test(message)) onMessage?.(message);
+          }
+        },
+      });
+      if (exitCode === undefined) {
+        lines.push(`no response from ${pod} for ${formatTimeSpan(limitMs)}`);
+        onMessage?.(lines.at(-1) ?? '');
+      }
+      const stderr = lines.join('\n');
+      const isLost = exitCode === undefined || (exitCode === KUBECTL_EXIT_CODE && !hasExited);
+      if (isLost && FORBIDDEN.test(stderr)) throw new ForbiddenError(KUBECTL_EXIT_CODE, stderr);
+      const stdout = Buffer.concat(chunks).toString();
+      return { exitCode: exitCode ?? ExitCode.noAnswer, stdout, stderr, isLost };
+    },
+    // With the kuberc preference `delete --interactive`, kubectl asks first, and exits with 0 unless the answer is y.
+    // Versions before 1.29 have no flag that turns the question off.
+    delete: (type, names, changeOptions = {}) =>
+      change(['delete', type, ...names, '--ignore-not-found', '--wait=false'], changeOptions, 'y\n'),
+    scale: (name, replicas, changeOptions = {}) =>
+      change(['scale', 'statefulset', name, `--replicas=${replicas}`], changeOptions),
+    patch: (name, jsonPatch) =>
+      change(['patch', 'statefulset', name, '--type=json', `--patch=${JSON.stringify(jsonPatch)}`], {}),
+    create: (manifest) => change(['create', '--filename=-'], {}, JSON.stringify(manifest)),
+    forCleanup: () =>
+      createCluster(
+        { ...options, signal: new AbortController().signal, maxTimeoutMs: CLEANUP_TIMEOUT_MS },
+        context,
+        namespace,
+      ),
+  };
+}
+
+function limitTimeout({ maxTimeoutMs }: KubectlOptions, timeoutMs = CALL_TIMEOUT_MS): number {
+  return Math.min(timeoutMs, maxTimeoutMs ?? timeoutMs);
+}
+
+function logIfVerbose({ flags, log }: KubectlOptions, line: string): void {
+  if (flags.some((flag) => flag.startsWith('--v='))) log(line);
+}
+
+/** Runs any kubectl command but `exec`, and returns its output. */
+async function callKubectl(
+  options: KubectlOptions,
+  args: readonly string[],
+  { timeoutMs, stdin }: { timeoutMs?: number | undefined; stdin?: ProcessOptions['stdin'] } = {},
+): Promise<string> {
+  const chunks: Buffer[] = [];
+  const lines: string[] = [];
+  let shownCount = 0;
+  const promptTimer = setInterval(() => {
+    for (const line of lines.slice(shownCount)) options.log(line);
+    shownCount = lines.length;
+  }, PROMPT_DELAY_MS);
+  const limitMs = limitTimeout(options, timeoutMs);
+  const exitCode = await runProcess('kubectl', [...options.flags, ...args], {
+    signal: options.signal,
+    timeoutMs: limitMs,
+    // A credential plugin may ask for a password.
+    stdin: stdin ?? (process.stdin.isTTY ? 'inherit' : undefined),
+    onOutput: (chunk) => chunks.push(chunk),
+    onErrorLine: (line) => (LOG_LINE.test(line) ? logIfVerbose(options, line) : lines.push(line)),
+  }).finally(() => clearInterval(promptTimer));
+  if (exitCode === 0) return Buffer.concat(chunks).toString();
+  const command = `kubectl ${args.slice(0, 2).join(' ')}`;
+  if (exitCode === undefined)
+    throw new CliError(ExitCode.noAnswer, `${command} did not finish within ${formatTimeSpan(limitMs)}`);
+  const message = lines.join('\n') || `${command} exited with code ${exitCode}`;
+  throw new (FORBIDDEN.test(message) ? ForbiddenError : CliError)(exitCode, message);
+}

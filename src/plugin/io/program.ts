@@ -1,0 +1,132 @@
+/** Connects the commands to this process: its arguments, its terminal, its signals and kubectl. */
+import { basename } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { CommanderError } from 'commander';
+import { errorCode, getErrorMessage } from '../../platform/errors.ts';
+import { escapeAndJoinLines } from '../../util/escape.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { VERSION } from '../commands/version.ts';
+import { complete } from '../completion.ts';
+import { createCommands, describePermissions } from '../definitions.ts';
+import { addGlobalFlags, normalizeArguments, readTarget, type Target } from '../flags.ts';
+import { ForbiddenError, InterruptedError, type Session } from '../session.ts';
+import { createTemporaryFile, isReadable, openInput, writeOutput } from './files.ts';
+import { connect } from './kubectl.ts';
+
+const print = (text: string) => void process.stdout.write(`${text}\n`);
+const log = (text: string) => void process.stderr.write(`${escapeAndJoinLines(text.split('\n'))}\n`);
+
+/** Runs the plugin, and returns its exit code once all output is written. It never throws. */
+export async function runPlugin(programPath: string, args: readonly string[]): Promise<number> {
+  // A command runs to completion even if its output cannot be written.
+  let outputError: Error | undefined;
+  process.stdout.on('error', (error) => {
+    outputError = error;
+  });
+  process.stderr.on('error', () => {});
+  const isCompletion = basename(programPath).startsWith('kubectl_complete-');
+  const exitCode = await runCommand(isCompletion ? ['__complete', ...args] : args, watchSignals());
+  const flush = (stream: NodeJS.WriteStream) => new Promise((resolve) => stream.write('', resolve));
+  // After Ctrl-C, a reader that has stopped must not keep the plugin alive.
+  await Promise.all([exitCode === 130 || flush(process.stdout), flush(process.stderr)]);
+  if (exitCode !== 0 || outputError === undefined || errorCode(outputError) === 'EPIPE') return exitCode;
+  log(`kubectl zk: cannot write to standard output (${errorCode(outputError)})`);
+  return ExitCode.cannotWrite;
+}
+
+/** The first signal stops the command, which then cleans up for a few seconds. Another one exits at once. */
+function watchSignals(): AbortSignal {
+  const controller = new AbortController();
+  let firstMs = 0;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.on(signal, () => {
+      // Tools such as timeout(1) signal both the process and its group.
+      if (controller.signal.aborted && performance.now() - firstMs > 500) process.exit(130);
+      firstMs ||= performance.now();
+      controller.abort();
+    });
+  return controller.signal;
+}
+
+async function runCommand(args: readonly string[], signal: AbortSignal): Promise<number> {
+  let exitCode = 0;
+  let current: CommandUnknownOpts | undefined;
+  const program = new Command('kubectl zk')
+    .usage('COMMAND [NAME] [FLAGS]')
+    .description('Operates a ZooKeeper ensemble that runs zk-entrypoint.')
+    .version(VERSION)
+    .enablePositionalOptions()
+    .helpCommand('help [command]', 'show the flags and examples of a command')
+    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .hook('preAction', (_, command) => {
+      current = command;
+    });
+  const commands = createCommands({
+    args,
+    print,
+    isReadable,
+    isOutputTerminal: process.stdout.isTTY === true,
+    async run(action) {
+      exitCode = await action(() => openSession(readTarget(current ?? program), signal));
+    },
+  });
+  for (const command of commands) {
+    addGlobalFlags(command);
+    program.addCommand(command.showHelpAfterError(`(run kubectl zk ${command.name()} --help for usage)`));
+  }
+  program.showHelpAfterError('(run kubectl zk --help for usage)');
+  for (const command of [program, ...commands])
+    command.exitOverride().configureOutput({
+      // The value of a mistyped flag may be a secret.
+      outputError: (text) => log(text.trimEnd().replace(/('-[^'=]*=).*'/s, "$1…'")),
+    });
+  try {
+    if (args[0] === '__complete') {
+      const lines = await complete(program, args.slice(1), (command) =>
+        openSession(readTarget(command), signal),
+      );
+      print(lines.join('\n'));
+    } else await program.parseAsync(normalizeArguments(program, args), { from: 'user' });
+    return exitCode;
+  } catch (error) {
+    return reportError(error, current?.name() ?? '');
+  }
+}
+
+function reportError(error: unknown, command: string): number {
+  if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : ExitCode.wrongFlags;
+  if (!(error instanceof CliError)) {
+    log(
+      `kubectl zk: internal error in version ${VERSION}; please report this bug: ${getErrorMessage(error)}`,
+    );
+    return ExitCode.bug;
+  }
+  if (error.message !== '') log(`kubectl zk: ${error.message}`);
+  if (error instanceof ForbiddenError)
+    log(`kubectl zk ${command} needs these permissions: ${describePermissions(command)}`);
+  return error.exitCode;
+}
+
+async function openSession(target: Target, signal: AbortSignal): Promise<Session> {
+  const { stdout, stderr } = process;
+  return {
+    cluster: await connect({ ...target, signal, log }),
+    container: target.container,
+    targetFlags: target.targetFlags,
+    isInteractive: stderr.isTTY === true,
+    screen: stdout.isTTY ? { columns: stdout.columns, hasColors: stdout.hasColors() } : undefined,
+    print,
+    log,
+    showTransient: (text) => void stderr.write(`\x1b[K${text}\r`),
+    writeOutput: (file) => writeOutput(file, signal),
+    createTemporaryFile,
+    openInput: (path) => openInput(path, signal),
+    // Unlike Date.now(), this clock never jumps.
+    now: () => Math.round(performance.timeOrigin + performance.now()),
+    sleep: (ms) =>
+      sleep(ms, undefined, { signal }).catch(() => {
+        throw new InterruptedError();
+      }),
+  };
+}

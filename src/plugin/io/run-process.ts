@@ -1,0 +1,79 @@
+import { Readable } from 'node:stream';
+import { execa } from 'execa';
+import { errorCode } from '../../platform/errors.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { InterruptedError } from '../session.ts';
+
+export interface ProcessOptions {
+  readonly signal: AbortSignal;
+  /** For how long the process may neither read nor write anything. */
+  readonly timeoutMs: number;
+  readonly stdin?: AsyncIterable<Uint8Array> | string | 'inherit' | undefined;
+  /** Without this callback, the process writes to the plugin's standard output. */
+  readonly onOutput?: ((chunk: Buffer) => void) | undefined;
+  readonly onErrorLine: (line: string) => void;
+}
+
+/**
+ * Runs a program, and returns its exit code, or undefined after a timeout. It does not wait for a program that it has
+ * stopped, because a wrapper script's child can keep the pipes open.
+ */
+export async function runProcess(
+  program: string,
+  args: readonly string[],
+  { signal, timeoutMs, stdin, onOutput, onErrorLine }: ProcessOptions,
+): Promise<number | undefined> {
+  if (signal.aborted) throw new InterruptedError();
+  const subprocess = execa(program, args, {
+    stdin: stdin === undefined ? 'ignore' : stdin === 'inherit' ? 'inherit' : 'pipe',
+    stdout: onOutput === undefined ? 'inherit' : 'pipe',
+    buffer: false,
+    reject: false,
+    // SIGTERM lets kubectl restore the terminal.
+    forceKillAfterDelay: 1_000,
+  });
+  let timer: NodeJS.Timeout | undefined;
+  let interrupt = () => {};
+  let partialLine = '';
+  try {
+    return await new Promise<number | undefined>((resolve, reject) => {
+      interrupt = () => reject(new InterruptedError());
+      signal.addEventListener('abort', interrupt);
+      if (Number.isFinite(timeoutMs)) timer = setTimeout(resolve, timeoutMs, undefined);
+      subprocess.stdout?.on('data', (chunk: Buffer) => {
+        timer?.refresh();
+        try {
+          onOutput?.(chunk);
+        } catch (error) {
+          reject(error);
+        }
+      });
+      subprocess.stderr?.setEncoding('utf8').on('data', (text: string) => {
+        timer?.refresh();
+        const lines = (partialLine + text).split(/\r?\n/);
+        partialLine = lines.pop() ?? '';
+        for (const line of lines) onErrorLine(line);
+      });
+      if (subprocess.stdin && stdin !== undefined) {
+        // A program that exits without reading everything reports its own error.
+        subprocess.stdin.on('error', () => {});
+        const source = Readable.from(stdin, { objectMode: false }).on('error', reject);
+        source.on('data', () => timer?.refresh()).pipe(subprocess.stdin);
+      }
+      subprocess.then((result) => {
+        if (partialLine !== '') onErrorLine(partialLine);
+        // Ctrl-C signals the whole process group, and the child's exit can be seen first.
+        if (result.signal === 'SIGINT') reject(new InterruptedError());
+        else if (errorCode(result) === 'ENOENT')
+          reject(new CliError(ExitCode.notFound, `${program} is not on PATH`));
+        else resolve(result.exitCode ?? 1);
+      }, reject);
+    });
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', interrupt);
+    subprocess.stdout?.removeAllListeners('data');
+    subprocess.stderr?.removeAllListeners('data');
+    subprocess.kill();
+  }
+}

@@ -1,0 +1,175 @@
+/** The fields of Kubernetes objects that the plugin reads. */
+import * as v from 'valibot';
+
+const text = v.nullish(v.string(), '');
+const count = v.nullish(v.number(), 0);
+const textMap = v.nullish(v.record(v.string(), v.string()), {});
+const list = <Item extends v.GenericSchema>(item: Item) => v.nullish(v.array(item), []);
+
+const metadata = v.object({
+  name: v.string(),
+  namespace: text,
+  uid: text,
+  generation: count,
+  creationTimestamp: text,
+  deletionTimestamp: text,
+  labels: textMap,
+  annotations: textMap,
+  ownerReferences: list(v.object({ kind: text, name: text })),
+  managedFields: list(v.object({ manager: text, operation: text, subresource: text })),
+});
+
+const conditions = list(
+  v.object({ type: text, status: text, reason: text, message: text, lastTransitionTime: text }),
+);
+
+const containerState = v.nullish(
+  v.object({
+    running: v.optional(v.object({ startedAt: text })),
+    waiting: v.optional(v.object({ reason: text, message: text })),
+    terminated: v.optional(v.object({ exitCode: count, reason: text, message: text, finishedAt: text })),
+  }),
+  {},
+);
+
+const containerStatuses = list(
+  v.object({ name: text, restartCount: count, state: containerState, lastState: containerState }),
+);
+
+const podSpec = v.nullish(
+  v.object({
+    subdomain: text,
+    nodeName: text,
+    readinessGates: list(v.unknown()),
+    containers: list(
+      v.object({
+        name: text,
+        image: text,
+        env: list(v.object({ name: text })),
+        volumeMounts: list(v.object({ name: text, mountPath: text })),
+      }),
+    ),
+    volumes: list(v.object({ persistentVolumeClaim: v.optional(v.object({ claimName: text })) })),
+  }),
+  {},
+);
+
+const PodSchema = v.object({
+  kind: v.literal('Pod'),
+  metadata,
+  spec: podSpec,
+  status: v.nullish(
+    v.object({
+      phase: text,
+      message: text,
+      podIP: text,
+      conditions,
+      initContainerStatuses: containerStatuses,
+      containerStatuses,
+    }),
+    {},
+  ),
+});
+
+const claimSpec = v.nullish(v.object({ storageClassName: text }), {});
+
+const StatefulSetSchema = v.object({
+  kind: v.literal('StatefulSet'),
+  metadata,
+  spec: v.object({
+    serviceName: text,
+    replicas: count,
+    minReadySeconds: count,
+    ordinals: v.nullish(v.object({ start: count }), {}),
+    updateStrategy: v.nullish(
+      v.object({ type: text, rollingUpdate: v.nullish(v.object({ partition: count }), {}) }),
+      {},
+    ),
+    persistentVolumeClaimRetentionPolicy: v.nullish(v.object({ whenScaled: text }), {}),
+    template: v.nullish(v.object({ spec: podSpec }), {}),
+    volumeClaimTemplates: list(v.object({ metadata: v.object({ name: text }), spec: claimSpec })),
+  }),
+  status: v.nullish(v.object({ updateRevision: text, observedGeneration: count }), {}),
+});
+
+/** Unknown fields are kept, because the plugin creates a Job from the template. */
+const JobTemplateSchema = v.looseObject({
+  metadata: v.nullish(v.object({ labels: textMap, annotations: textMap }), {}),
+  spec: v.looseObject({
+    template: v.looseObject({
+      spec: v.looseObject({
+        containers: v.array(v.looseObject({ name: text, args: v.optional(v.array(v.string())) })),
+      }),
+    }),
+  }),
+});
+
+const ResourceSchema = v.variant('kind', [
+  PodSchema,
+  StatefulSetSchema,
+  v.object({ kind: v.literal('PersistentVolumeClaim'), metadata, spec: claimSpec }),
+  v.object({ kind: v.literal('StorageClass'), metadata }),
+  v.object({ kind: v.literal('CronJob'), metadata, spec: v.object({ jobTemplate: JobTemplateSchema }) }),
+  v.object({ kind: v.literal('Node'), metadata, status: v.nullish(v.object({ conditions }), {}) }),
+  v.object({
+    kind: v.literal('Event'),
+    metadata,
+    involvedObject: v.object({ name: text }),
+    type: text,
+    reason: text,
+    message: text,
+    lastTimestamp: text,
+  }),
+]);
+
+type Resource = v.InferOutput<typeof ResourceSchema>;
+export type Pod = v.InferOutput<typeof PodSchema>;
+export type StatefulSet = v.InferOutput<typeof StatefulSetSchema>;
+export type JobTemplate = v.InferOutput<typeof JobTemplateSchema>;
+export type Resources = ReturnType<typeof parseResources>;
+export type ResourceType = keyof Resources;
+
+/**
+ * Groups the objects of a `kubectl get` by their type.
+ * @throws ValiError if an object does not have the expected form
+ */
+export function parseResources(output: unknown) {
+  const items = v.is(v.object({ items: v.array(v.unknown()) }), output) ? output.items : [output];
+  const resources = v.parse(v.array(ResourceSchema), items);
+  const select = <Kind extends Resource['kind']>(kind: Kind) =>
+    resources.filter((item): item is Extract<Resource, { kind: Kind }> => item.kind === kind);
+  return {
+    pods: select('Pod'),
+    statefulsets: select('StatefulSet'),
+    persistentvolumeclaims: select('PersistentVolumeClaim'),
+    storageclasses: select('StorageClass'),
+    cronjobs: select('CronJob'),
+    nodes: select('Node'),
+    events: select('Event'),
+  };
+}
+
+export function getName({ metadata }: { readonly metadata: { readonly name: string } }): string {
+  return metadata.name;
+}
+
+/** Returns the name of the pod's StatefulSet, or an empty string if it has none. */
+export function getOwner({ metadata }: Pod): string {
+  return metadata.ownerReferences.find(({ kind }) => kind === 'StatefulSet')?.name ?? '';
+}
+
+export function findCondition({ status }: { status: Pick<Pod['status'], 'conditions'> }, type: string) {
+  return status.conditions.find((condition) => condition.type === type);
+}
+
+export function isReady(pod: Pod): boolean {
+  return findCondition(pod, 'Ready')?.status === 'True';
+}
+
+export function isTerminating({ metadata }: Pod): boolean {
+  return metadata.deletionTimestamp !== '';
+}
+
+export function listPodNames({ metadata, spec }: StatefulSet, replicas = spec.replicas): string[] {
+  return Array.from({ length: replicas }, (_, index) => `${metadata.name}-${spec.ordinals.start + index}`);
+}

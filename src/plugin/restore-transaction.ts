@@ -1,0 +1,131 @@
+/** The part that `restore`, `restore --undo` and `recover` share: plan, stage, switch and verify. */
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { announceLoss, type ChangeFlags, withProgress } from './announce.ts';
+import {
+  logFailures,
+  type Reports,
+  readValues,
+  requireSuccess,
+  runStep,
+  type StepFlags,
+} from './restore-steps.ts';
+import { addOutcome, awaitAll, type DataFile, type ExecOptions, type Session } from './session.ts';
+
+export interface RestoreInput {
+  readonly reports: Reports;
+  readonly data: DataFile;
+  /** Further flags for the plan step. */
+  readonly planArgs?: readonly string[];
+  /** The quarantine that an undo restores. */
+  readonly source?: string;
+  /** The stored archive that "latest" has selected. */
+  readonly from?: string;
+}
+
+interface Progress {
+  /** `unfinished` means that an earlier restore has begun, and this one has replaced nothing. */
+  state: 'unchanged' | 'unfinished' | 'switched';
+  /** Removes the staged data. It is set only before the point of no return. */
+  abort?: (() => Promise<unknown>) | undefined;
+}
+
+const DEFAULT_OUTCOME =
+  'Restore complete. The old data is in quarantine: kubectl zk restore --undo brings it back, and --delete-quarantine deletes it.';
+
+/** Restores the data that `prepare` provides. Every failure ends by saying in what state it leaves the ensemble. */
+export async function runRestore(
+  session: Session,
+  flags: StepFlags & ChangeFlags,
+  prepare: () => Promise<RestoreInput>,
+): Promise<number> {
+  const progress: Progress = { state: 'unchanged' };
+  let input: RestoreInput | undefined;
+  try {
+    input = await prepare();
+    await replaceData(session, { ...flags, ...(input.source && { source: input.source }) }, input, progress);
+    return 0;
+  } catch (error) {
+    await progress.abort?.();
+    const outcomes = {
+      unchanged: 'nothing was changed',
+      unfinished:
+        'this run replaced no data, but an earlier restore is unfinished; complete it, or run restore --undo',
+      switched: `the restore has begun but is not confirmed; run the same command again${input?.from ? ` with --from ${input.from}` : ''} to complete it, with --without POD if a pod stays down`,
+    };
+    throw addOutcome(error, outcomes[progress.state]);
+  }
+}
+
+async function replaceData(
+  session: Session,
+  flags: StepFlags & ChangeFlags,
+  { reports, data, planArgs = [] }: RestoreInput,
+  progress: Progress,
+): Promise<void> {
+  const { log } = session;
+  const [planner] = reports.pods;
+  log(`[1/4] Checking the data and the members in ${planner}`);
+  const planned = await runStep(session, planner, ['plan', ...reports.flags, ...planArgs], flags, {
+    input: data,
+    onMessage: log,
+  });
+  const read = (key: string) => readValues(planned, key);
+  if (read('unfinished').length > 0) progress.state = 'unfinished';
+  if (planned.exitCode !== 0) logFailures(session, reports);
+  requireSuccess(planned);
+  const pods = read('pod');
+  if (pods.length === 0) throw new CliError(ExitCode.noAnswer, `${planner} returned no plan`);
+  if (flags.dryRun) return log('Dry run: the restore would succeed, and nothing was changed.');
+  if (read('resumed').length > 0) progress.state = 'switched';
+
+  const planFlag = `--plan=${read('plan')[0]}`;
+  const run = (pod: string, step: string, options: ExecOptions = {}) =>
+    runStep(session, pod, [step, planFlag], flags, {
+      onMessage: (line) => log(`${pod}: ${line}`),
+      ...options,
+    });
+  const runInAll = async (targets: readonly string[], step: string, input?: DataFile) => {
+    const calls = targets.map((pod) =>
+      run(pod, step, input && { input: withProgress(session, input, `Sent to ${pod}`) }),
+    );
+    for (const result of await awaitAll(calls)) requireSuccess(result);
+  };
+
+  const staged = read('stage');
+  if (staged.length > 0) {
+    await announceLoss(
+      session,
+      read('loss')[0] ?? 'The current data of every member will be replaced.',
+      flags,
+    );
+    log(`[2/4] Staging the data on ${staged.join(', ')}`);
+    const cluster = session.cluster.forCleanup();
+    progress.abort = () =>
+      Promise.allSettled(staged.map((pod) => runStep({ cluster }, pod, ['abort', planFlag], flags)));
+    await runInAll(staged, 'stage', data);
+    // Staging can take minutes, and a member discards its staged data if it restarts.
+    await runInAll(staged, 'confirm');
+  } else log('[2/4] No member has to stage data');
+
+  progress.state = 'switched';
+  progress.abort = undefined;
+  log(`[3/4] ${read('switching')[0] ?? 'Switching: the ensemble stops serving now'}`);
+  await runInAll(pods, 'switch');
+
+  log('[4/4] Waiting for a quorum');
+  for (const pod of pods) {
+    const result = await run(pod, 'verify', { onMessage: log });
+    // Any other result means that the connection was lost, so the next pod is asked.
+    const isVerdict = !result.isLost && (result.exitCode === 0 || result.exitCode === ExitCode.noAnswer);
+    if (!isVerdict && pod !== pods.at(-1)) continue;
+    requireSuccess(result);
+    break;
+  }
+  // The restore is complete once one member has recorded that. Until then, the same command would resume it.
+  const results = await Promise.allSettled(pods.map((pod) => run(pod, 'finish')));
+  if (!results.some((result) => result.status === 'fulfilled' && result.value.exitCode === 0))
+    throw (
+      results.find((result) => result.status === 'rejected')?.reason ?? new CliError(ExitCode.noAnswer, '')
+    );
+  log(read('outcome')[0] ?? DEFAULT_OUTCOME);
+}

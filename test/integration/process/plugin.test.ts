@@ -1,0 +1,255 @@
+/** Runs the bundled plugin as a process. test/unit/plugin/ has the tests of its procedures. */
+import { spawnSync } from 'node:child_process';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer } from 'node:http';
+import { dirname, join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { KUBECTL_ZK_PATH } from '../../support/local-kubectl.ts';
+import { createTempDirectory, writeShellScript } from '../../support/run-program.ts';
+import { listenForTest } from '../../support/tcp-servers.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const kubectl = spawnSync(join(root, 'scripts/fetch-tool'), ['kubectl'], { encoding: 'utf8' }).stdout.trim();
+
+const POD = {
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: {
+    name: 'zk-0',
+    labels: { 'app.kubernetes.io/name': 'zookeeper' },
+    ownerReferences: [{ kind: 'StatefulSet', name: 'zk' }],
+  },
+  spec: { containers: [{ name: 'zookeeper' }] },
+  status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+};
+
+/** Answers `exec` itself, and passes other commands to a real kubectl if there is one. */
+const KUBECTL = `
+cd "$HOME" || exit
+echo "$*" >>calls
+case "$*" in
+  *\${HANG-none}*) trap '' INT TERM; touch hanging; while [ -e hanging ]; do sleep 0.1; done ;;
+  *\${FORBIDDEN-none}*) echo 'Error from server (Forbidden): no' >&2; exit 1 ;;
+  *'restore-step report'*) [ ! -e other ] || mv other kubeconfig; printf 'report R\\nid 1\\n' ;;
+  *'restore-step plan'*) cat >input; printf 'plan P\\npod zk-0\\nstage zk-0\\n' ;;
+  *plan-restart*) if grep -q 'deleted|zk-0'; then echo 'step|done|||600|restarted'; else echo 'step|restart|zk-0|0|600|leader'; fi ;;
+  *'backup --to -'*) printf archive ;;
+  *' exec '*) cat >/dev/null; echo 'Defaulted container "zookeeper"' >&2
+    [ -z "\${EXIT_CODE-}" ] || { echo "command terminated with exit code $EXIT_CODE" >&2; exit "$EXIT_CODE"; } ;;
+  *) [ -z "\${REAL_KUBECTL-}" ] || exec "$REAL_KUBECTL" "$@"
+    case "$*" in *'config view'*) echo '{}' ;; *) echo '${JSON.stringify({ items: [POD] })}' ;; esac ;;
+esac
+`;
+
+/** Installs a copy of the plugin without anything next to it, as users do. */
+function install(variables: Readonly<Record<string, string>> = {}) {
+  const HOME = createTempDirectory();
+  const TMPDIR = join(HOME, 'tmp');
+  mkdirSync(TMPDIR);
+  copyFileSync(KUBECTL_ZK_PATH, join(HOME, 'kubectl-zk'));
+  writeShellScript(join(HOME, 'kubectl'), KUBECTL);
+  writeFileSync(join(HOME, 'calls'), '');
+  const env = { PATH: `${HOME}:${dirname(process.execPath)}:/usr/bin:/bin`, HOME, TMPDIR, ...variables };
+  return {
+    HOME,
+    TMPDIR,
+    readCalls: () => readFileSync(join(HOME, 'calls'), 'utf8').split('\n').slice(0, -1),
+    run: (script: string) =>
+      execa('sh', ['-c', script], { cwd: HOME, env, extendEnv: false, reject: false, stdin: 'ignore' }),
+  };
+}
+
+describe('the kubectl zk plugin', () => {
+  it.each([
+    ['', 'Usage'],
+    ['stauts', 'Did you mean status?'],
+    ['status --namepsace a', 'Did you mean --namespace?'],
+    ['status -l app=x', "unknown option '-l'"],
+    ['status --tokn=secret', "'--tokn=…'"],
+    ['status -o yaml', 'Allowed choices'],
+    ['status a b', 'too many arguments'],
+    ['check zk-1 -n', '-n needs a value'],
+    ['hold zk-1 --reason ""', '--reason needs a value'],
+    ['scale 03', 'needs the new number of replicas'],
+    ['backup zk.tar', 'backup > zk.tar'],
+    ['restore missing.tar', 'cannot be read'],
+    ['restore calls zk --from latest', 'either a file or --from'],
+    ['restore --undo --dry-run=maybe', 'client, server or none'],
+    ['recover --from latest', "unknown option '--from'"],
+  ])('exits with 64 before any call to kubectl (arguments: %s)', async (args, message) => {
+    const { run, readCalls } = install();
+    expect(await run(`kubectl-zk ${args}`)).toMatchObject({
+      exitCode: 64,
+      stderr: expect.stringContaining(message),
+    });
+    expect(readCalls()).toEqual([]);
+  });
+
+  it("gives kubectl's flags to kubectl, and the others to the pod", async () => {
+    const { run, readCalls } = install({ EXIT_CODE: '78' });
+    const flags =
+      '-n=db --as a --as-group=b --as-group c -v=6 --insecure-skip-tls-verify=true --tls-server-name=x';
+    expect(await run(`kubectl-zk ${flags} check -c=main pod/zk-0 -ojson --env-file=/missing`)).toMatchObject({
+      exitCode: 78,
+      stderr: '',
+    });
+    expect(readCalls().at(-1)).toBe(
+      '--namespace=db --as=a --as-group=b --as-group=c --tls-server-name=x --v=6 --insecure-skip-tls-verify ' +
+        'exec zk-0 --container=main -- zk-entrypoint check --output=json --env-file=/missing',
+    );
+  });
+
+  it('has help with examples for each command, and runs without the features of Node.js 22', async () => {
+    const { run, HOME } = install({ NODE_OPTIONS: '--require ./node20.cjs' });
+    writeFileSync(
+      join(HOME, 'node20.cjs'),
+      'delete Set.prototype.union; delete Promise.withResolvers; delete Object.groupBy;',
+    );
+    expect((await run('kubectl-zk help restore')).stdout).toMatch(
+      /--source.*Examples:\n {2}kubectl zk restore/s,
+    );
+    expect(await run('kubectl-zk restore calls')).toMatchObject({ exitCode: 0 });
+  });
+
+  it.each([
+    ['kubectl-zk restore data', 'myid'],
+    ['echo piped | kubectl-zk restore -', 'piped'],
+    ['echo piped | kubectl-zk restore /dev/stdin', 'piped'],
+  ])('sends the data of "%s" to the pod, and leaves no file behind', async (script, content) => {
+    const { run, HOME, TMPDIR } = install();
+    expect(await run(`mkdir data && touch data/myid && ${script}`)).toMatchObject({ exitCode: 0 });
+    expect([readFileSync(join(HOME, 'input'), 'latin1'), readdirSync(TMPDIR)]).toEqual([
+      expect.stringContaining(content),
+      [],
+    ]);
+  });
+
+  it.each([
+    ['kubectl-zk backup', 0, 'archive'],
+    ['kubectl-zk backup >zk.tar && cat zk.tar', 0, 'archive'],
+    ['kubectl-zk backup >/dev/full', 73, ''],
+    ['TMPDIR=/nonexistent kubectl-zk backup', 73, ''],
+  ])('"%s" exits with %d', async (script, exitCode, stdout) => {
+    expect(await install().run(script)).toMatchObject({ exitCode, stdout });
+  });
+
+  it('names the permissions that a command needs', async () => {
+    const { exitCode, stderr } = await install({ FORBIDDEN: 'exec' }).run('kubectl-zk status');
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringMatching(/Forbidden.*\n.*needs these permissions.*pods\/exec$/),
+    ]);
+  });
+
+  it('Ctrl-C ends a restore although the pod hangs, and ignores signals and the abort', async () => {
+    const { run, HOME, readCalls } = install({ HANG: 'restore-step?[sa][tb]' });
+    const subprocess = run('exec kubectl-zk restore calls');
+    await expect.poll(() => existsSync(join(HOME, 'hanging'))).toBe(true);
+    subprocess.kill('SIGINT');
+    expect(await subprocess).toMatchObject({
+      exitCode: 130,
+      stderr: expect.stringContaining('nothing was changed'),
+    });
+    expect(readCalls().at(-1)).toContain('restore-step abort');
+  });
+});
+
+describe.skipIf(kubectl === '')('the kubectl zk plugin with a real kubectl', () => {
+  async function startApiServer() {
+    const requests: string[] = [];
+    const resource = (name: string, kind: string) => ({
+      name,
+      singularName: kind.toLowerCase(),
+      kind,
+      namespaced: true,
+      verbs: ['list'],
+    });
+    const version = { groupVersion: 'apps/v1', version: 'v1' };
+    const responses: Readonly<Record<string, object>> = {
+      '/api': { kind: 'APIVersions', versions: ['v1'] },
+      '/apis': {
+        kind: 'APIGroupList',
+        groups: [{ name: 'apps', versions: [version], preferredVersion: version }],
+      },
+      '/api/v1': { kind: 'APIResourceList', groupVersion: 'v1', resources: [resource('pods', 'Pod')] },
+      '/apis/apps/v1': {
+        kind: 'APIResourceList',
+        groupVersion: 'apps/v1',
+        resources: [resource('statefulsets', 'StatefulSet')],
+      },
+      '/api/v1/namespaces/db/pods': { kind: 'PodList', apiVersion: 'v1', items: [POD] },
+      '/api/v1/namespaces/db/pods/zk-0': POD,
+      '/apis/apps/v1/namespaces/db/statefulsets': {
+        kind: 'StatefulSetList',
+        apiVersion: 'apps/v1',
+        items: [],
+      },
+    };
+    const server = await listenForTest(
+      createServer(({ method, url = '' }, response) => {
+        const [path = ''] = url.split('?');
+        requests.push(`${method} ${path}`);
+        response.writeHead(path in responses ? 200 : 404, { 'content-type': 'application/json' });
+        response.end(JSON.stringify(responses[path] ?? {}));
+      }),
+    );
+    const installation = install({ REAL_KUBECTL: kubectl, KUBECONFIG: 'kubeconfig' });
+    const clusters = [{ name: 'local', cluster: { server: `http://127.0.0.1:${server.port}` } }];
+    const contexts = ['db', 'other'].map((name) => ({
+      name,
+      context: { cluster: 'local', namespace: name },
+    }));
+    const writeKubeconfig = (file: string, context: string) =>
+      writeFileSync(
+        join(installation.HOME, file),
+        JSON.stringify({ 'current-context': context, clusters, contexts }),
+      );
+    writeKubeconfig('kubeconfig', 'db');
+    return {
+      ...installation,
+      requests,
+      writeKubeconfig,
+      [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
+    };
+  }
+
+  it('keeps its context and namespace if the kubeconfig changes during a restore', async () => {
+    await using api = await startApiServer();
+    api.writeKubeconfig('other', 'other');
+    expect(await api.run('kubectl-zk restore calls')).toMatchObject({ exitCode: 0 });
+    const targets = api.readCalls().map((call) => call.split(' ', 2).join(' '));
+    expect(new Set(targets)).toEqual(new Set(['config view', '--context=db --namespace=db']));
+  });
+
+  it('deletes a pod although the user prefers delete --interactive', async () => {
+    await using api = await startApiServer();
+    const defaults = [{ command: 'delete', options: [{ name: 'interactive', default: 'true' }] }];
+    writeFileSync(
+      join(api.HOME, 'kuberc'),
+      JSON.stringify({ apiVersion: 'kubectl.config.k8s.io/v1beta1', kind: 'Preference', defaults }),
+    );
+    expect(await api.run('KUBERC=kuberc kubectl-zk restart')).toMatchObject({ exitCode: 0 });
+    // The first request is the dry run that checks the permission.
+    expect(api.requests.filter((request) => request.startsWith('DELETE'))).toHaveLength(2);
+  });
+
+  it.each([
+    ['rest', /^restart\t.*\nrestore\t.*\n:4$/],
+    ['status -o ""', /^text\nwide\njson\n:4$/],
+    ['restore --dry', /^--dry-run\t/],
+    ['hold -n db ""', /^zk-0\n:4$/],
+  ])('kubectl completes "kubectl zk %s"', async (words, expected) => {
+    await using api = await startApiServer();
+    symlinkSync(join(root, 'bin/kubectl_complete-zk'), join(api.HOME, 'kubectl_complete-zk'));
+    expect((await api.run(`"$REAL_KUBECTL" __complete zk ${words}`)).stdout).toMatch(expected);
+  });
+});

@@ -1,0 +1,293 @@
+import { describe, expect, it } from 'vitest';
+import { failWith, MemoryCluster } from './memory-cluster.ts';
+
+const print = (stdout: string) => ({ ...failWith(0, ''), stdout });
+const containing = (text: string) => expect.stringContaining(text);
+
+describe('the choice of the ensemble', () => {
+  it.each([
+    'restore zk.tar',
+    'restore --undo',
+    'restore --delete-quarantine',
+    'recover',
+    'scale 1',
+    'restart',
+  ])('%s needs a name if the namespace has two ensembles', async (line) => {
+    const cluster = new MemoryCluster({ other: 1, zk: 3 });
+    expect(await cluster.run(line)).toMatchObject({ exitCode: 64, output: containing('other or zk') });
+    expect(cluster.calls.filter((call) => !call.startsWith('get'))).toEqual([]);
+    expect((await cluster.run(`${line} sts/zk --dry-run`)).exitCode).toBe(0);
+  });
+
+  it.each(['status', 'check', 'backup'])('%s says which of two ensembles it uses', async (line) => {
+    const { exitCode, output } = await new MemoryCluster({ other: 1, zk: 3 }).run(line);
+    expect([exitCode, output]).toEqual([0, expect.stringMatching(/using other.*another ensemble.*zk/)]);
+  });
+
+  it('an unknown name is answered with the namespace and the names that exist', async () => {
+    expect(await new MemoryCluster().run('status web')).toMatchObject({
+      exitCode: 69,
+      output: 'no pod of web is running in the namespace db; it has the StatefulSet zk',
+    });
+  });
+
+  it('a user who may not list pods can name one', async () => {
+    const cluster = new MemoryCluster();
+    cluster.inject = (_, index) => (index === 0 ? 'forbidden' : undefined);
+    expect(await cluster.run('status zk-1')).toMatchObject({ exitCode: 0, output: 'Healthy' });
+    expect((await cluster.run('status zk')).exitCode).toBe(1);
+  });
+});
+
+describe('the countdown', () => {
+  const DESTRUCTIVE = [
+    'restore zk.tar',
+    'restore --undo',
+    'recover',
+    'restore --delete-quarantine',
+    'replace-volume zk-1',
+  ];
+
+  it.each(DESTRUCTIVE)('%s can be canceled in a terminal before it changes anything', async (line) => {
+    const cluster = Object.assign(new MemoryCluster(), { isInteractive: true });
+    cluster.inject = (call) => (call === 'sleep' ? 'Ctrl-C' : undefined);
+    const { exitCode, output } = await cluster.run(line);
+    expect([exitCode, cluster.changes]).toEqual([130, []]);
+    expect(output).toMatch(/context prod.*(lost|deleted).*Starting in 10 seconds.*nothing was changed/s);
+  });
+
+  it.each(DESTRUCTIVE)('%s waits ten seconds, unless it has --yes or no terminal', async (line) => {
+    const measure = async (isInteractive: boolean, flags = '') =>
+      (await Object.assign(new MemoryCluster(), { isInteractive }).run(line + flags)).elapsedMs;
+    const scripted = await measure(false);
+    expect([await measure(true), await measure(true, ' --yes')]).toEqual([scripted + 10_000, scripted]);
+  });
+
+  it('replace-volume checks the quorum again after the countdown', async () => {
+    const cluster = Object.assign(new MemoryCluster(), { isInteractive: true });
+    const startMs = cluster.nowMs;
+    cluster.answer = () => (cluster.nowMs > startMs ? print('step|blocked|||600|no quorum\n') : undefined);
+    expect(await cluster.run('replace-volume zk-1')).toMatchObject({
+      exitCode: 69,
+      output: containing('no quorum'),
+    });
+    expect(cluster.changes).toEqual([]);
+  });
+});
+
+describe('scale', () => {
+  it.each([
+    ['scale 5', ['scale zk 5']],
+    ['scale 3', ['exec zk-0 zk-entrypoint scale 3', 'scale zk 3']],
+    ['scale 1 observers', ['exec observers-0 zk-entrypoint scale 1', 'scale observers 1']],
+  ])('%s chooses the StatefulSet by the roles of its members', async (line, changes) => {
+    const cluster = new MemoryCluster({ observers: 2, zk: 3 });
+    expect([(await cluster.run(line)).exitCode, cluster.changes]).toEqual([0, changes]);
+  });
+
+  it.each(['observers', 'zk-observer'])(
+    'removes observers whose StatefulSet is gone (name: %s)',
+    async (name) => {
+      const cluster = new MemoryCluster({ zk: 3, 'zk-observer': 1 });
+      cluster.sets.delete('zk-observer');
+      cluster.pods.delete('zk-observer-0');
+      expect((await cluster.run(`scale 0 ${name}`)).exitCode).toBe(0);
+      expect(cluster.changes).toEqual(['exec zk-0 zk-entrypoint scale 0 zk-observer']);
+    },
+  );
+
+  it('scales observers up from 0', async () => {
+    const { output } = await new MemoryCluster({ zk: 3, 'zk-observer': 0 }).run('scale 1 zk-observer');
+    expect(output).toContain('zk-observer-0 has joined');
+  });
+
+  it.each([
+    ['scale 5', true, 78],
+    ['scale 1 --dry-run', true, 78],
+    ['scale 0', false, 64],
+    ['scale 1 kz', false, 69],
+  ])('%s is refused (static membership: %s)', async (line, isStatic, exitCode) => {
+    const cluster = Object.assign(new MemoryCluster(), { isStatic });
+    expect([(await cluster.run(line)).exitCode, cluster.changes]).toEqual([exitCode, []]);
+  });
+
+  it('with static membership, brings back the pods of configured voters', async () => {
+    const cluster = Object.assign(new MemoryCluster({ zk: 1 }), { isStatic: true });
+    cluster.members.add('zk-1').add('zk-2');
+    expect([(await cluster.run('scale 3')).exitCode, cluster.changes]).toEqual([0, ['scale zk 3']]);
+  });
+
+  it('restarts removed members that are still running, so that they join again', async () => {
+    const cluster = new MemoryCluster();
+    cluster.members.delete('zk-2');
+    cluster.removed.add('zk-2');
+    expect([(await cluster.run('scale 3')).exitCode, cluster.members.size]).toEqual([0, 3]);
+  });
+
+  it('does not claim that a member has joined while it has not', async () => {
+    expect(await new MemoryCluster().run('scale 4 --wait=false')).toMatchObject({
+      exitCode: 0,
+      output: containing('Not joined yet: zk-3'),
+    });
+    expect(await new MemoryCluster().run('scale 4 --timeout 1s')).toMatchObject({
+      exitCode: 69,
+      output: containing('zk-3 is not Ready'),
+    });
+  });
+
+  it.each([
+    ['Apply', 1],
+    ['Update', 0],
+  ])(
+    'gives the replicas back to Helm only if it uses server-side apply (%s)',
+    async (operation, patchCount) => {
+      const cluster = new MemoryCluster();
+      const managedFields = [
+        { manager: 'helm', operation },
+        { manager: 'kubectl', subresource: 'scale' },
+      ];
+      const metadata = { annotations: { 'meta.helm.sh/release-name': 'shop' }, managedFields };
+      cluster.sets.set('zk', { replicas: 3, service: 'zk', metadata });
+      expect((await cluster.run('scale 4')).output).toMatch(/--set replicaCount=4 .* release shop/);
+      expect(
+        cluster.changes.filter((call) => call.includes('"remove","path":"/metadata/managedFields/1"')),
+      ).toHaveLength(patchCount);
+    },
+  );
+});
+
+describe('restart and replace-volume', () => {
+  it.each(['restart', 'replace-volume zk-1'])('%s fails if a deletion has no effect', async (line) => {
+    const cluster = Object.assign(new MemoryCluster(), { ignoresDeletions: true });
+    expect(await cluster.run(line)).toMatchObject({ exitCode: 69, output: containing('is unchanged') });
+    expect(cluster.changes).toHaveLength(1);
+  });
+
+  it.each(['restart', 'replace-volume zk-1'])('%s does not wait out a pod that hangs', async (line) => {
+    const cluster = new MemoryCluster();
+    cluster.inject = (call) => (call.startsWith('exec') ? 'hang' : undefined);
+    expect(await cluster.run(`${line} --timeout 5s`)).toMatchObject({ exitCode: 69, elapsedMs: 5_000 });
+  });
+
+  it.each([
+    [print('step|refuse|||600|zk-0 is on hold\n'), 69, 'zk-0 is on hold\nnothing was changed'],
+    [print('step|blocked|||600|no quorum\n'), 69, 'no quorum\nnothing was changed'],
+    [print('step|restart|zk-'), 69, 'no member can confirm'],
+    [failWith(64, "error: unknown command 'plan-restart'"), 69, 'Run kubectl zk restart --outdated'],
+    [
+      failWith(64, "error: unknown option '--x'\n(run zk-entrypoint --help)"),
+      64,
+      "'--x'\nnothing was changed",
+    ],
+  ])('restart deletes nothing after the answer %j', async (result, exitCode, message) => {
+    const cluster = Object.assign(new MemoryCluster(), { answer: () => result });
+    expect(await cluster.run('restart')).toMatchObject({ exitCode, output: containing(message) });
+    expect(cluster.changes).toEqual([]);
+  });
+
+  it('restart finishes a downgrade to an image that cannot plan, once the last pod is Ready', async () => {
+    const cluster = new MemoryCluster();
+    cluster.answer = () => (cluster.changes.length === 3 ? failWith(64, 'unknown command') : undefined);
+    expect(await cluster.run('restart')).toMatchObject({ exitCode: 0, output: containing('cannot confirm') });
+  });
+
+  it('restart passes its flags to the planner, and refuses an ambiguous --without', async () => {
+    const cluster = new MemoryCluster();
+    await cluster.run('restart --without zk-1 zk --outdated --without=zk-2 --dry-run');
+    expect(cluster.calls.at(-1)).toMatch(
+      /plan-restart --statefulset=zk --outdated --without=zk-1 --without=zk-2$/,
+    );
+    expect((await cluster.run('restart --without zk-1 zk-2')).exitCode).toBe(64);
+  });
+
+  it('replace-volume names the failed node that keeps the pod from being replaced', async () => {
+    const cluster = new MemoryCluster();
+    cluster.pods.set('zk-1', { uid: 'old', readyAtMs: cluster.nowMs + 3_600_000 });
+    cluster.objects.push({ kind: 'Node', metadata: { name: 'node-zk-1' } });
+    const { exitCode, output } = await cluster.run('replace-volume zk-1 --timeout 20s');
+    expect([exitCode, output]).toEqual([
+      69,
+      expect.stringMatching(/gave up.*powered off.*^ +kubectl delete node node-zk-1 -n db$/ms),
+    ]);
+  });
+});
+
+describe('restore', () => {
+  it.each(['--without zk-1', '--without=zk-1', '--without zk-5,zk-1'])(
+    'does not contact a pod after %s',
+    async (flag) => {
+      const cluster = new MemoryCluster();
+      await cluster.run(`restore zk.tar ${flag} --dry-run`);
+      expect(cluster.calls.map((call) => call.split(' ')[1])).toEqual(['pods', 'zk-0', 'zk-2', 'zk-0']);
+    },
+  );
+
+  it('includes observers, and passes the source of an undo on', async () => {
+    const cluster = new MemoryCluster({ zk: 3, 'zk-observer': 1 });
+    expect((await cluster.run('restore --undo --source zk-1/before-restore')).exitCode).toBe(0);
+    expect(cluster.restore.switched.size).toBe(4);
+    expect(cluster.calls).toContain(
+      'exec zk-1 zk-entrypoint restore-step export --undo --source=zk-1/before-restore',
+    );
+  });
+
+  it.each([
+    ['has restored data that has never served', print('id 1\nunserved zk-1\n')],
+    ['cannot be reached', failWith(1, 'container not found')],
+  ])('deletes no quarantine while a member %s', async (_, result) => {
+    const cluster = new MemoryCluster();
+    cluster.answer = (pod) => (pod === 'zk-1' ? result : undefined);
+    expect([(await cluster.run('restore --delete-quarantine')).exitCode, cluster.changes]).toEqual([69, []]);
+  });
+
+  it('explains that the pods run an earlier version', async () => {
+    const cluster = Object.assign(new MemoryCluster(), {
+      answer: () => failWith(64, 'error: unknown command'),
+    });
+    expect(await cluster.run('restore zk.tar')).toMatchObject({
+      exitCode: 69,
+      output: containing('zk-0 runs an earlier version'),
+    });
+  });
+});
+
+describe('backup', () => {
+  const createArchive = (takenAt: string) => {
+    const manifest = JSON.stringify({ takenAt });
+    return `${' '.repeat(124)}${manifest.length.toString(8).padStart(11, '0')}`.padEnd(512) + manifest;
+  };
+
+  it('writes nothing if the copy cannot be verified', async () => {
+    const cluster = new MemoryCluster();
+    cluster.answer = (_, command) =>
+      command.includes('--verify') ? failWith(69, 'truncated') : print('arc');
+    expect(await cluster.run('backup')).toMatchObject({ exitCode: 69, written: '' });
+    expect(cluster.calls.at(-1)).toContain('env ZK_BACKUP_SCHEDULED=false zk-entrypoint backup --verify -');
+  });
+
+  it('takes the archive that ends last if every member has a gap, and prints no error', async () => {
+    const cluster = new MemoryCluster();
+    const archiveOf = (pod: string) => createArchive(`2026-01-31T0${pod === 'zk-1' ? 2 : 1}:00:00Z`);
+    cluster.answer = (pod, command) =>
+      /--verify|--until=gap/.test(command) ? print(archiveOf(pod)) : failWith(69, 'error: gap');
+    const { exitCode, output, written } = await cluster.run('backup --since 2026-01-31');
+    expect([exitCode, written]).toEqual([0, archiveOf('zk-1')]);
+    expect(output).toContain('ends before a gap');
+    expect(output).not.toContain('error');
+  });
+
+  it('backups lists the archives, fetches one only if it arrives completely, and deletes its Job', async () => {
+    const cluster = new MemoryCluster();
+    const [older, newer] = ['zk-2026-01-30T031700Z.tar', 'zk-2026-01-31T031700Z-0123abcd.tar'];
+    const listing = `2048 ${newer}\n   3 ${older}\n9 zk-2026-01-31T031700Z-1.tar.partial\nend /backups\n`;
+    cluster.answer = (_, command) => print(command.includes('lsf') ? listing : 'abc');
+    expect((await cluster.run('backups')).output.split('\n').slice(1)).toEqual([
+      'NAME                                TIME                  SIZE',
+      `${older}           2026-01-30T03:17:00Z  3 bytes`,
+      `${newer}  2026-01-31T03:17:00Z  2 KiB`,
+    ]);
+    expect(await cluster.run(`backups --get ${older}`)).toMatchObject({ exitCode: 0, written: 'abc' });
+    expect(await cluster.run(`backups --get ${newer}`)).toMatchObject({ exitCode: 69, written: '' });
+    expect(cluster.jobs.size).toBe(0);
+  });
+});
