@@ -1,5 +1,6 @@
 {{- /* The StatefulSet of the voters or the observers. Arguments: root, component, name, replicas, firstOrdinal, resources. */}}
 {{- define "zk-entrypoint.statefulSet" -}}
+{{- include "zk-entrypoint.checkScaledReplicas" . }}
 {{- $root := .root }}
 {{- $values := $root.Values }}
 {{- $selector := include "zk-entrypoint.selectorLabels" (dict "root" $root "component" .component) }}

@@ -17,19 +17,23 @@ export interface Ensemble {
 
 export const APP_LABEL = 'app.kubernetes.io/name';
 
+export function hasZooKeeperLabel({ metadata }: Pod): boolean {
+  return metadata.labels[APP_LABEL] === 'zookeeper';
+}
+
 export function getService(pod: Pod): string {
   return pod.spec.subdomain || getOwner(pod) || getName(pod);
 }
 
 /** Lists the pods of the namespace. A user who may not do that can still name a pod. */
-export async function listPods({ cluster }: Session, name: string | undefined): Promise<readonly Pod[]> {
+export async function listPods({ cluster }: Session, name: string | undefined) {
   try {
-    return (await cluster.get(['pods'])).pods;
+    return { pods: (await cluster.get(['pods'])).pods, isComplete: true };
   } catch (error) {
     if (!(error instanceof ForbiddenError) || name === undefined) throw error;
     const named = await cluster.get(['pods'], { names: [name] }).catch(ignoreFailure);
     if (!named?.pods.length) throw error;
-    return named.pods;
+    return { pods: named.pods, isComplete: false };
   }
 }
 
@@ -40,7 +44,7 @@ export function findEnsemble(
   statefulSets: readonly StatefulSet[] = [],
 ): Ensemble | undefined {
   const labeled = pods
-    .filter((pod) => getOwner(pod) !== '' && pod.metadata.labels[APP_LABEL] === 'zookeeper')
+    .filter((pod) => getOwner(pod) !== '' && hasZooKeeperLabel(pod))
     .toSorted((a, b) => +isObserver(a) - +isObserver(b) || +isReady(b) - +isReady(a));
   const describe = (service: string, statefulSet: string, namedPod?: string): Ensemble => {
     const others = labeled.filter((pod) => getService(pod) !== service);
@@ -54,7 +58,12 @@ export function findEnsemble(
         .map(getOwner),
     };
   };
-  if (name === undefined) return labeled[0] && describe(getService(labeled[0]), getOwner(labeled[0]));
+  if (name === undefined) {
+    if (labeled[0] !== undefined) return describe(getService(labeled[0]), getOwner(labeled[0]));
+    // A single server can also run without a StatefulSet.
+    const single = pods.find((pod) => hasZooKeeperLabel(pod) && pod.status.phase === 'Running');
+    return single && findEnsemble(getName(single), pods);
+  }
   const findService = (set: string) => {
     const pod = pods.find((candidate) => getOwner(candidate) === set);
     const spec = statefulSets.find((candidate) => getName(candidate) === set)?.spec;
@@ -90,7 +99,8 @@ interface Selection {
 export function selectEnsemble(session: Session, selection: Selection): Ensemble {
   const { name, pods, statefulSets, isChange, allowsMissingPod } = selection;
   const ensemble = findEnsemble(name, pods, statefulSets);
-  const isPodMissing = ensemble?.namedPod !== undefined && !pods.some((pod) => getName(pod) === name);
+  const isPodMissing =
+    ensemble?.namedPod !== undefined && !pods.some((pod) => getName(pod) === ensemble.namedPod);
   if (ensemble === undefined || (isPodMissing && !allowsMissingPod)) {
     const existing = findEnsemble(undefined, pods);
     const advice = existing
@@ -118,8 +128,9 @@ export async function loadEnsemble(
   session: Session,
   name: string | undefined,
   options: Pick<Selection, 'isChange' | 'allowsMissingPod'>,
-): Promise<Ensemble> {
-  return selectEnsemble(session, { name, pods: await listPods(session, name), ...options });
+): Promise<Ensemble & { readonly isComplete: boolean }> {
+  const { pods, isComplete } = await listPods(session, name);
+  return { ...selectEnsemble(session, { name, pods, ...options }), isComplete };
 }
 
 function findContainerState({ container }: Session, { metadata, spec, status }: Pod) {

@@ -11,7 +11,7 @@ export interface DataFile {
   close(): void;
 }
 
-export interface Query {
+interface Query {
   /** Selects objects by name. Those that do not exist are left out. */
   readonly names?: readonly string[];
   readonly selector?: string;

@@ -4,7 +4,7 @@
  */
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { createWaitReporter } from './announce.ts';
-import { APP_LABEL, type Ensemble, getService, listRunningPods } from './ensemble.ts';
+import { type Ensemble, getService, hasZooKeeperLabel, listRunningPods } from './ensemble.ts';
 import { formatPodRecord, formatRecord, formatSetRecord } from './pod-listing.ts';
 import { describeFailedNode, findFailedNodes } from './pod-report.ts';
 import { getName, getOwner, isReady, isTerminating, type Resources, type ResourceType } from './resources.ts';
@@ -18,7 +18,7 @@ const FIRST_ANSWER_TIMEOUT_MS = 15_000;
 const MIN_CALL_TIMEOUT_MS = 3_000;
 const MAX_CALL_TIMEOUT_MS = 30_000;
 
-export interface Step {
+interface Step {
   /** A step of the planner, `unanswered`, or `unsupported` if no image has the planner. */
   readonly kind: string;
   /** The pod or the PVCs to delete. */
@@ -129,9 +129,7 @@ async function askPlanners(
   const { ensemble, initial, deleted } = procedure;
   // Observers can have a headless Service of their own.
   const pods = resources.pods.filter(
-    (pod) =>
-      getOwner(pod) !== '' &&
-      (getService(pod) === ensemble.service || pod.metadata.labels[APP_LABEL] === 'zookeeper'),
+    (pod) => getOwner(pod) !== '' && (getService(pod) === ensemble.service || hasZooKeeperLabel(pod)),
   );
   const { args, records } = procedure.describe(resources);
   const initialUids = [...initial.pods, ...initial.persistentvolumeclaims].map(

@@ -75,7 +75,7 @@ export async function backups(
 async function selectJob(session: Session, name: string | undefined, { cronjob, pvc, image }: BackupsFlags) {
   if (pvc !== undefined && image !== undefined) return createClaimReader(pvc, image);
   if (cronjob !== undefined && name === undefined) return findBackupJob(session, [], cronjob);
-  const pods = await listPods(session, name);
+  const { pods } = await listPods(session, name);
   if (name === undefined && findEnsemble(name, pods) === undefined)
     return findBackupJob(session, [], cronjob);
   const ensemble = selectEnsemble(session, { name, pods, isChange: false });

@@ -1,6 +1,6 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceTarget, type ChangeFlags } from '../announce.ts';
-import { selectEnsemble } from '../ensemble.ts';
+import { hasZooKeeperLabel, selectEnsemble } from '../ensemble.ts';
 import { getName, getOwner, isReady, isTerminating } from '../resources.ts';
 import { addOutcome, type Session } from '../session.ts';
 import { runSteps } from '../step-loop.ts';
@@ -31,8 +31,10 @@ export async function restart(
   const initial = await cluster.get(TYPES);
   const ensemble = selectEnsemble(session, { name, pods: initial.pods, isChange: true });
   const { namedPod, statefulSet } = ensemble;
-  if (statefulSet === '') throw new CliError(ExitCode.noAnswer, `${name} does not belong to a StatefulSet`);
-  const sets = name === undefined ? [...new Set(ensemble.pods.map(getOwner))] : [statefulSet];
+  if (statefulSet === '')
+    throw new CliError(ExitCode.noAnswer, `${namedPod} does not belong to a StatefulSet`);
+  const sets =
+    name === undefined ? [...new Set(ensemble.pods.filter(hasZooKeeperLabel).map(getOwner))] : [statefulSet];
   const args = [
     'plan-restart',
     ...formatFlags({ pod: namedPod, statefulset: sets, outdated, without, withoutQuorum, envFile }),

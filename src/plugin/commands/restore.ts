@@ -22,7 +22,7 @@ type Flags = StepFlags & ChangeFlags;
 async function loadTarget(session: Session, name: string | undefined): Promise<Ensemble> {
   const ensemble = await loadEnsemble(session, name, { isChange: true });
   if (ensemble.statefulSet === '')
-    throw new CliError(ExitCode.noAnswer, `${name} does not belong to a StatefulSet`);
+    throw new CliError(ExitCode.noAnswer, `${ensemble.namedPod} does not belong to a StatefulSet`);
   announceTarget(session, ensemble);
   return ensemble;
 }

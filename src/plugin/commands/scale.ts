@@ -174,7 +174,7 @@ export async function scale(
 /** `group` is the name of the StatefulSet, which may have been deleted before its members were removed. */
 async function selectTarget(session: Session, name: string | undefined) {
   const { cluster } = session;
-  const [pods, listed] = await Promise.all([
+  const [{ pods }, listed] = await Promise.all([
     listPods(session, name),
     cluster
       .get(['statefulsets'])
@@ -187,7 +187,7 @@ async function selectTarget(session: Session, name: string | undefined) {
   const selection = { name: isGuess ? undefined : name, pods, statefulSets, isChange: true };
   const ensemble = selectEnsemble(session, selection);
   if (ensemble.statefulSet === '')
-    throw new CliError(ExitCode.noAnswer, `${name} does not belong to a StatefulSet`);
+    throw new CliError(ExitCode.noAnswer, `${ensemble.namedPod} does not belong to a StatefulSet`);
   const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
   const findSets = (role: string) => [
     ...new Set(membership?.members.filter((member) => member.role === role).map(({ set }) => set)),

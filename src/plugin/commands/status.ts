@@ -86,7 +86,7 @@ export async function status(
 /** Earlier images would reject a flag, but they ignore a variable (src/health/ensemble/pod-states.ts). */
 function formatVariables(
   { targetFlags, screen }: Session,
-  { statefulSet, others }: Ensemble,
+  { statefulSet, others, isComplete }: Ensemble & { readonly isComplete: boolean },
   diagnoses: readonly PodDiagnosis[],
 ): string[] {
   const context = {
@@ -95,7 +95,8 @@ function formatVariables(
     causes: diagnoses.flatMap(({ cause }) => cause ?? []),
   };
   return [
-    `KUBECTL_ZK_PODS=${diagnoses.map(({ name, state }) => `${name}=${state}`).join(' ')}`,
+    // The member concludes that a pod which is not in this list does not exist.
+    `KUBECTL_ZK_PODS=${isComplete ? diagnoses.map(({ name, state }) => `${name}=${state}`).join(' ') : ''}`,
     `KUBECTL_ZK_CONTEXT=${JSON.stringify(context)}`,
     ...(screen ? [`COLUMNS=${screen.columns}`] : []),
     ...(screen?.hasColors ? ['FORCE_COLOR=1'] : []),

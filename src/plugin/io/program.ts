@@ -79,7 +79,7 @@ async function runCommand(args: readonly string[], signal: AbortSignal): Promise
   for (const command of [program, ...commands])
     command.exitOverride().configureOutput({
       // The value of a mistyped flag may be a secret.
-      outputError: (text) => log(text.trimEnd().replace(/('-[^'=]*=).*'/s, "$1…'")),
+      outputError: (text) => log(text.trimEnd().replace(/('-[^'=]*)=.*'/s, "$1'")),
     });
   try {
     if (args[0] === '__complete') {

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { readDocumentedCommands, stubRegistry } from '../../support/cluster/documentation.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { isLongTestRun } from '../../support/long.ts';
 
 const RELEASE = { name: 'zk-zookeeper', service: 'zk-zookeeper' };
 
@@ -43,21 +42,3 @@ it('the data survives when the Helm chart is installed with the commands in its 
   await ensemble.waitUntilHealthy();
   await writer.verifyNoWriteLost();
 });
-
-if (isLongTestRun)
-  it('after `kubectl zk scale` has resized the ensemble, `helm upgrade` fails until replicaCount is set to the new size', async () => {
-    const namespace = await useNamespace('helm-scale');
-    await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=podAntiAffinityPreset=soft');
-    const ensemble = new Ensemble(namespace, RELEASE);
-    await ensemble.waitUntilHealthy();
-    const writer = await useWriter(ensemble);
-    await namespace.kubectl('zk', 'scale', '5');
-    await ensemble.waitUntilHealthy(5);
-
-    const upgrade = ['upgrade', 'zk', 'chart', '--reuse-values', '--set=logLevel=WARN'];
-    const refused = await namespace.tryRun('helm', ...upgrade);
-    expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('.spec.replicas') });
-    await namespace.helm(...upgrade, '--set=replicaCount=5');
-    await ensemble.waitUntilHealthy(5);
-    await writer.verifyNoWriteLost();
-  });

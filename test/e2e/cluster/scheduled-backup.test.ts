@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { runBackupJob, runDocumented } from '../../support/cluster/backup-job.ts';
+import { fetchNewestArchive, runBackupJob, runDocumented } from '../../support/cluster/backup-job.ts';
 import { eventually, IMAGE_NAME } from '../../support/cluster/cluster.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
@@ -17,11 +17,8 @@ import { isLongTestRun } from '../../support/long.ts';
 /** The directory with the files of the previous zk-entrypoint version. scripts/lib/cluster/suite.sh prepares it. */
 const PREVIOUS_FILES = process.env['ZK_ENTRYPOINT_TEST_PREVIOUS'] ?? 'ZK_ENTRYPOINT_TEST_PREVIOUS is not set';
 const CHART_FLAGS = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', '--wait'];
+const CLAIM_FLAGS = `--pvc zk-backup --image ${IMAGE_NAME}-backup`;
 const PVC_FLAGS = [...CHART_FLAGS, '--set=backup.enabled=true'];
-
-function fetchArchive(namespace: Namespace, claim: string): Promise<string> {
-  return runDocumented(namespace, 'List and fetch the archives on the PVC', `CLAIM=${claim}`);
-}
 
 function readJobLogs(namespace: Namespace): Promise<string> {
   return namespace.kubectl('logs', '--selector=app.kubernetes.io/name=zookeeper-backup', '--tail=-1');
@@ -45,6 +42,7 @@ it('after all volumes are lost and the members have restarted empty, the backup 
   expect(log).toContain(`does not continue the history in ${archive}`);
   expect(await namespace.shell(log.trimEnd().split('\n').at(-1) ?? '')).toContain('confirmed');
 
+  expect(await fetchNewestArchive(namespace)).toEqual([archive]);
   const mistyped = await namespace.tryRun('kubectl', 'zk', 'restore', '--from', 'zk-missing.tar');
   expect([mistyped.exitCode, mistyped.stderr.match(/^zk-\S+\.tar\S*$/gm)]).toEqual([69, [archive]]);
   expect(await runDocumented(namespace, 'Restore after losing all volumes')).toContain(
@@ -65,7 +63,7 @@ if (isLongTestRun) {
 
     await corruptMembers(ensemble, 'zk-0', 'zk-1', 'zk-2');
     await runDocumented(namespace, 'Restore when every member is in CrashLoopBackOff');
-    expect(await fetchArchive(namespace, 'zk-backup')).toMatch(/ zk-\S+Z\.tar$/m);
+    expect(await fetchNewestArchive(namespace, CLAIM_FLAGS)).toHaveLength(1);
     await namespace.helm('install', 'zk', 'chart', ...PVC_FLAGS, '--set=restore.from=latest');
     await ensemble.waitUntilHealthy();
     await expectRestoredState(writer, backup);
@@ -161,6 +159,6 @@ if (isLongTestRun) {
     await ensemble.waitUntilHealthy(1);
     await runBackupJob(namespace);
     await namespace.helm('rollback', 'zk', '1', '--wait');
-    expect((await fetchArchive(namespace, 'zk-backup')).match(/ zk-\S+Z\.tar$/gm)).toHaveLength(2);
+    expect(await fetchNewestArchive(namespace, CLAIM_FLAGS)).toHaveLength(2);
   });
 }

@@ -74,7 +74,7 @@ describe('the kubectl zk plugin', () => {
     ['stauts', 'Did you mean status?'],
     ['status --namepsace a', 'Did you mean --namespace?'],
     ['status -l app=x', "unknown option '-l'"],
-    ['status --tokn=secret', "'--tokn=…'"],
+    ['status --tokn=secret', "unknown option '--tokn'"],
     ['status -o yaml', 'Allowed choices'],
     ['status a b', 'too many arguments'],
     ['check zk-1 -n', '-n needs a value'],

@@ -8,3 +8,10 @@ export function runDocumented(namespace: Namespace, heading: string, variables =
 }
 
 export const runBackupJob = (namespace: Namespace) => runDocumented(namespace, '4. Take the first backup');
+
+/** Lists the stored archives with `kubectl zk backups`, and saves the newest one as zk.tar. Returns their names. */
+export async function fetchNewestArchive(namespace: Namespace, flags = ''): Promise<string[]> {
+  const names = (await namespace.shell(`kubectl zk backups ${flags}`)).match(/^zk-\S+\.tar/gm) ?? [];
+  await namespace.shell(`kubectl zk backups ${flags} --get ${names.at(-1)} > zk.tar`);
+  return names;
+}

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { execa, type Options } from 'execa';
 import { stringify } from 'yaml';
 import { eventually, getSelectedCluster, IMAGE, REPOSITORY, STEP_TIMEOUT_MS } from './cluster.ts';
+import { grantRole, PLUGIN_RULES, PLUGIN_USER } from './plugin-role.ts';
 
 export interface CommandResult {
   readonly exitCode: number | undefined;
@@ -30,7 +31,7 @@ export interface Overlay {
 /**
  * A Kubernetes namespace for one test, with a working directory in which commands from the documentation run
  * unchanged. The directory has copies of `chart` and `image/kubernetes`. The kubeconfig defaults to the
- * namespace, and the `kubectl zk` plugin is on PATH.
+ * namespace, and the `kubectl zk` plugin is on PATH, with a restricted role.
  */
 export class Namespace {
   readonly name: string;
@@ -47,13 +48,16 @@ export class Namespace {
     const { name, directory } = namespace;
     for (const path of ['chart', 'image/kubernetes'])
       cpSync(join(REPOSITORY, path), join(directory, path), { recursive: true });
-    mkdirSync(join(directory, 'bin'));
-    symlinkSync(join(REPOSITORY, 'dist/kubectl-zk.cjs'), join(directory, 'bin/kubectl-zk'));
+    const plugin = join(REPOSITORY, 'dist/kubectl-zk.cjs');
+    namespace.writeFile('bin/kubectl-zk', `#!/bin/sh\nexec '${plugin}' --as=${PLUGIN_USER} "$@"\n`, 0o755);
     const config = await namespace.kubectl('config', 'view', '--flatten', `--kubeconfig=${kubeconfig}`);
     namespace.writeFile('kubeconfig', config, 0o600);
     await namespace.kubectl('config', 'set-context', '--current', `--namespace=${name}`);
     const labels = { 'pod-security.kubernetes.io/enforce': podSecurity };
-    await namespace.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
+    await namespace.apply(
+      { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } },
+      ...grantRole(PLUGIN_USER, PLUGIN_RULES),
+    );
     // The API server rejects pods until the controller manager has created the namespace's default
     // ServiceAccount.
     await eventually(() => namespace.kubectl('get', 'serviceaccount', 'default'), 200);

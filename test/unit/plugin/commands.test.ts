@@ -35,7 +35,18 @@ describe('the choice of the ensemble', () => {
     const cluster = new MemoryCluster();
     cluster.inject = (_, index) => (index === 0 ? 'forbidden' : undefined);
     expect(await cluster.run('status zk-1')).toMatchObject({ exitCode: 0, output: 'Healthy' });
+    expect(cluster.calls.join()).toContain('KUBECTL_ZK_PODS= ');
     expect((await cluster.run('status zk')).exitCode).toBe(1);
+  });
+
+  it('a single server without a StatefulSet is found by its label', async () => {
+    const cluster = new MemoryCluster({});
+    const metadata = { name: 'alone', labels: { 'app.kubernetes.io/name': 'zookeeper' } };
+    cluster.objects.push({ kind: 'Pod', metadata, status: { phase: 'Running' } });
+    expect([(await cluster.run('check')).exitCode, cluster.calls.at(-1)]).toEqual([
+      0,
+      'exec alone zk-entrypoint check',
+    ]);
   });
 });
 

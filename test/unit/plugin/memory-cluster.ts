@@ -31,7 +31,7 @@ interface MemoryPod {
   status?: object;
 }
 
-export function createDataFile(text = ''): DataFile & { text: string } {
+function createDataFile(text = ''): DataFile & { text: string } {
   return {
     text,
     get size() {

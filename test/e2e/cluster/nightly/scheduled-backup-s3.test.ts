@@ -1,15 +1,11 @@
 import { expect, it } from 'vitest';
-import { runBackupJob, runDocumented } from '../../../support/cluster/backup-job.ts';
+import { fetchNewestArchive, runBackupJob, runDocumented } from '../../../support/cluster/backup-job.ts';
 import { eventually } from '../../../support/cluster/cluster.ts';
 import { Ensemble } from '../../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import type { Namespace } from '../../../support/cluster/namespace.ts';
 import { expectRestoredState, recordWritesAroundBackup, restore } from '../../../support/cluster/restore.ts';
 import { useS3Server } from '../../../support/cluster/s3.ts';
-
-function fetchS3Archive(namespace: Namespace): Promise<string> {
-  return runDocumented(namespace, 'List and fetch the archives in S3', 'REMOTE=store:zk-backups/zk');
-}
 
 async function readBackupMetrics(namespace: Namespace, pod: string): Promise<string[]> {
   const metrics = await namespace.kubectl(
@@ -67,7 +63,7 @@ it.each(TOOLS)(
     expect(await restore(namespace, '--from', 'latest', '--dry-run', '--of', 'zk')).toContain(
       'would succeed',
     );
-    expect(await fetchS3Archive(namespace)).toMatch(/ zk-2020-01-03T031700Z\.tar$/m);
+    expect(await fetchNewestArchive(namespace)).toContain('zk-2020-01-03T031700Z.tar');
     expect(await restore(namespace, 'zk.tar', '--dry-run', '--of', 'zk')).toContain('would succeed');
 
     // The manifest still says to restore from S3. A member that loses its volume must nevertheless recover after the
