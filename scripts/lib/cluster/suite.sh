@@ -2,7 +2,7 @@
 # Prepares a cluster for test/e2e/cluster. Sourced, with the repository as working directory.
 
 # The version that the upgrade test starts from and goes back to.
-previous_commit=9e4596ff
+previous_commit=$(tail -n 1 "$(dirname "${BASH_SOURCE[0]}")/../released-commits.txt")
 
 # Loads the image under the names that the documentation and the manifests use. The Helm test reinstalls the
 # chart with the last name, which refers to the variant without the compatibility scripts for other images. That

@@ -39,6 +39,17 @@ it('an ensemble can be upgraded from the image and manifests of the previous ver
   await waitForImage(ensemble, IMAGE_NAME);
   await writer.waitForWrites();
 
+  // A Helm release may join the namespace only once the Services select nothing but this ensemble.
+  const installBeside = () => namespace.helm('install', 'other', 'chart', '--dry-run=server');
+  await expect(installBeside()).rejects.toThrow('also selects the pods of this release');
+  const pods = await ensemble.pods();
+  await namespace.kubectl('apply', '-k', namespace.writeOverlay({ components: ['own-pods'] }));
+  await installBeside();
+  expect(await namespace.kubectl('get', 'pods', '--selector=zk-ensemble=zk', '--output=name')).toBe(
+    'pod/zk-0\npod/zk-1\npod/zk-2',
+  );
+  expect(await ensemble.pods()).toEqual(pods);
+
   await namespace.kubectl('apply', '-k', 'previous');
   await waitForImage(ensemble, PREVIOUS_IMAGE);
   await writer.verifyNoWriteLost();

@@ -17,6 +17,7 @@ import {
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { LATEST_RELEASE, listReleasesSince } from '../../support/releases.ts';
 import { writeShellScript } from '../../support/run-program.ts';
 import { findFreePortString } from '../../support/supervised-process.ts';
 
@@ -44,9 +45,9 @@ async function runJob(day: number, variables: Readonly<Record<string, string>> =
   return [exitCode, ...files];
 }
 
-function writeEarlierScript(): string {
+function writeEarlierScript(commit = EARLIER_COMMIT): string {
   const path = join(ensemble.directory, 'earlier-job.sh');
-  writeFileSync(path, execFileSync('git', ['show', `${EARLIER_COMMIT}:chart/files/job.sh`]));
+  writeFileSync(path, execFileSync('git', ['show', `${commit}:chart/files/job.sh`]));
   return path;
 }
 
@@ -140,10 +141,22 @@ it('two ensembles that share a directory and a schedule keep their own archives,
   expect(await read(member, '/other')).toBe('data');
 });
 
-it('the earlier version of the job still updates the metric', async () => {
+it.each(listReleasesSince(EARLIER_COMMIT))('the job of %s still updates the metric', async (commit) => {
   const before = (await readBackupTime(ensemble)) || 0;
-  expect(await job.backUp(1, {}, writeEarlierScript())).toMatchObject({ exitCode: 0 });
+  expect(await job.backUp(1, {}, writeEarlierScript(commit))).toMatchObject({ exitCode: 0 });
   expect(await readBackupTime(ensemble)).toBeGreaterThan(before);
+});
+
+it('the job backs up a member of the latest release', async () => {
+  const releaseLaunch = createEarlierEntrypointLaunch(LATEST_RELEASE, SCHEDULED);
+  const released = await startMembers({ size: 1, launch: releaseLaunch });
+  onTestFinished(() => released.close());
+  const releaseJob = createBackupJob(released, releaseLaunch);
+  for (const day of [1, 2])
+    expect(await releaseJob.backUp(day, { KEEP: '1' })).toMatchObject({
+      exitCode: 0,
+      files: [archiveName(day)],
+    });
 });
 
 it('archives and members of an earlier version are protected too', async () => {

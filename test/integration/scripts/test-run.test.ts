@@ -50,6 +50,7 @@ async function runInCheckout(command: string, programs: Record<string, string | 
     'lib/engine.sh',
     'lib/count-tests.ts',
     'lib/cluster/suite.sh',
+    'lib/released-commits.txt',
   ];
   for (const path of ['.ci/run', ...scripts.map((name) => `scripts/${name}`)])
     cpSync(join(root, path), join(cwd, path));
