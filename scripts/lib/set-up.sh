@@ -12,10 +12,16 @@ set_up() { # [RELEASE]
   install_packages
   export PATH=$repo/node_modules/.bin:$PATH
   build_program
-  JAVA_HOME=$(scripts/fetch-java)
+  local java can_compile=1
+  java=$(scripts/fetch-java --compiler) || { can_compile='' && java=$(scripts/fetch-java); }
+  JAVA_HOME=$java
   ZK_HOME=$(scripts/fetch-zookeeper --release "${1:-$default_release}")
   export JAVA_HOME ZK_HOME
-  scripts/build-extension "$ZK_HOME"
+  if [ -n "$can_compile" ]; then
+    scripts/build-extension "$ZK_HOME"
+  else
+    say "note: $JAVA_HOME has no compiler, so the Java extension is not built"
+  fi
 }
 
 install_packages() {
