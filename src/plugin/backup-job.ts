@@ -4,7 +4,7 @@ import { diagnosePod, formatPodReport } from './pod-report.ts';
 import { getName, isReady, type JobTemplate } from './resources.ts';
 import { type ExecOptions, type ExecResult, ignoreFailure, type Session } from './session.ts';
 
-const CONTAINER = 'backup';
+export const CONTAINER = 'backup';
 const START_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 500;
 /** The job's own watchdog gives up much earlier, unless the user has raised its limit. */

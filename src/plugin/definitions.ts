@@ -1,9 +1,11 @@
 /** The commands of the plugin, with their flags and help. */
 import { Argument, Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { duration } from '../config/settings/types/numbers.ts';
+import type { ValueType } from '../config/settings/setting.ts';
+import { duration, integerInRange } from '../config/settings/types/numbers.ts';
 import { CliError, ExitCode, invalidFlagError } from '../util/exit-codes.ts';
 import { backup } from './commands/backup.ts';
 import { backups } from './commands/backups.ts';
+import { inspect } from './commands/inspect.ts';
 import { consent, formatFlags, formatTimeout, hold, release, runInMember } from './commands/member.ts';
 import { replaceVolume } from './commands/replace-volume.ts';
 import { restart } from './commands/restart.ts';
@@ -16,6 +18,7 @@ import {
 } from './commands/restore.ts';
 import { scale } from './commands/scale.ts';
 import { status } from './commands/status.ts';
+import { top } from './commands/top.ts';
 import { version } from './commands/version.ts';
 import { collect } from './flags.ts';
 import type { Session } from './session.ts';
@@ -39,6 +42,7 @@ export function describePermissions(command: string): string {
     scale: 'get statefulsets, patch statefulsets/scale',
     restart: 'list statefulsets, delete pods',
     'replace-volume': 'list statefulsets, delete pods, list and delete persistentvolumeclaims',
+    inspect: 'and if the container is not running: create and delete jobs',
     backups: JOBS,
     restore: `and with --from: ${JOBS}`,
   };
@@ -81,11 +85,18 @@ const withoutOption = (description: string) =>
     (text, previous: string[] = []) => [...previous, ...text.split(',').map(parseName)],
   );
 const timeoutOption = (description: string) =>
-  new Option('--timeout <duration>', description).argParser((text) => {
-    const parsed = duration.parse(text);
-    if (!parsed.ok) throw invalidFlagError('--timeout', text, parsed);
+  new Option('--timeout <duration>', description).argParser(parseWith('--timeout', duration));
+const parseWith =
+  (flag: string, type: ValueType<number>) =>
+  (text: string): number => {
+    const parsed = type.parse(text);
+    if (!parsed.ok) throw invalidFlagError(flag, text, parsed);
     return parsed.value;
-  });
+  };
+const limitOption = (description: string) =>
+  new Option('--limit <count>', description).argParser(
+    parseWith('--limit', integerInRange({ min: 1, max: 10_000 })),
+  );
 /** A rarely used flag of the command in the pod. Its value refers to that pod. */
 const podOption = <const Usage extends string>(usage: Usage) =>
   new Option(usage).argParser(collect).hideHelp();
@@ -116,6 +127,54 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
         const args = formatFlags({ output, watch, connect, envFile, timeout: formatTimeout(flags.timeout) });
         return run((session) => status(session, name, args, flags));
       }),
+
+    createCommand(
+      'inspect',
+      'show what fills the data, or how a znode has changed',
+      'Also works while the members keep crashing. Exits with 1 if the result is partial. For an archive, run zk-entrypoint inspect --from.',
+      ['inspect', 'inspect zk-1 /app', 'inspect /app/config --history --values'],
+    )
+      .argument('[name]', 'a StatefulSet or one of its pods (default: the only ensemble)')
+      .argument('[path]', 'look only at this znode and its descendants')
+      .option(
+        '--history',
+        'list the changes that the transaction logs still have, with a time for restore --at',
+      )
+      .option('--values', 'with --history: also show the data that was written')
+      .addOption(limitOption('the number of rows in each list (default: 5), or of changes'))
+      .addOption(outputOption('json'))
+      .action((first, second, { history, values, limit, output }) => {
+        const [name, path = '/'] =
+          first?.startsWith('/') && second === undefined
+            ? [undefined, first]
+            : [parseOptionalName(first), second];
+        if (!path.startsWith('/'))
+          throw usageError(`"${path}" is not a znode path, which starts with a slash`);
+        const args = formatFlags({
+          history,
+          values,
+          limit: limit?.toString(),
+          output: output === 'text' ? undefined : output,
+        });
+        return run((session) => inspect(session, name, [path, ...args]));
+      }),
+
+    createCommand(
+      'top',
+      'show which clients, sessions and paths cause the load',
+      'Adds up all members, unless you name a pod. Exits with 1 if a member is missing.',
+      ['top', 'top -w', 'top zk-1 --interval 10s -o json'],
+    )
+      .addArgument(nameArgument())
+      .option('-w, --watch', 'measure again and again until Ctrl-C')
+      .addOption(
+        new Option('--interval <duration>', 'how long to measure')
+          .argParser(parseWith('--interval', duration))
+          .default(3_000, '3s'),
+      )
+      .addOption(limitOption('the number of rows in each list').default(5))
+      .addOption(outputOption('json'))
+      .action((name, flags) => run((session) => top(session, name, flags))),
 
     createCommand(
       'check',

@@ -36,20 +36,31 @@ const containerStatuses = list(
   v.object({ name: text, restartCount: count, state: containerState, lastState: containerState }),
 );
 
+/** `kubectl zk inspect` copies some of the unknown fields to its own pod. */
 const podSpec = v.nullish(
   v.object({
     subdomain: text,
     nodeName: text,
+    hostNetwork: v.optional(v.boolean()),
+    securityContext: v.optional(v.unknown()),
+    tolerations: v.optional(v.unknown()),
+    imagePullSecrets: v.optional(v.unknown()),
     readinessGates: list(v.unknown()),
     containers: list(
       v.object({
         name: text,
         image: text,
-        env: list(v.object({ name: text })),
-        volumeMounts: list(v.object({ name: text, mountPath: text })),
+        imagePullPolicy: v.optional(v.string()),
+        securityContext: v.optional(v.unknown()),
+        resources: v.nullish(v.object({ limits: v.optional(v.unknown()) }), {}),
+        envFrom: v.optional(v.unknown()),
+        env: list(v.looseObject({ name: text })),
+        volumeMounts: list(v.looseObject({ name: text, mountPath: text })),
       }),
     ),
-    volumes: list(v.object({ persistentVolumeClaim: v.optional(v.object({ claimName: text })) })),
+    volumes: list(
+      v.looseObject({ name: text, persistentVolumeClaim: v.optional(v.object({ claimName: text })) }),
+    ),
   }),
   {},
 );
@@ -63,6 +74,7 @@ const PodSchema = v.object({
       phase: text,
       message: text,
       podIP: text,
+      podIPs: list(v.object({ ip: text })),
       conditions,
       initContainerStatuses: containerStatuses,
       containerStatuses,

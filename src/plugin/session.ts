@@ -16,6 +16,7 @@ interface Query {
   readonly names?: readonly string[];
   readonly selector?: string;
   readonly fieldSelector?: string;
+  readonly allNamespaces?: boolean;
   readonly withManagedFields?: boolean;
   readonly timeoutMs?: number;
 }

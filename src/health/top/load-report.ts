@@ -32,7 +32,7 @@ const WriteLoadSchema = v.object({
 });
 
 /** What `top` measures. The plugin reads it from the JSON output of each member. */
-const MeasurementSchema = v.object({
+export const MeasurementSchema = v.object({
   time: v.string(),
   intervalMs: v.number(),
   members: v.array(MemberLoadSchema),

@@ -63,10 +63,11 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
   return {
     context,
     namespace,
-    async get(types, { names, selector, fieldSelector, withManagedFields, timeoutMs } = {}) {
+    async get(types, { names, selector, fieldSelector, allNamespaces, withManagedFields, timeoutMs } = {}) {
       const args = ['get', types.join(','), ...(names ? [...names, '--ignore-not-found'] : [])];
       if (selector) args.push(`--selector=${selector}`);
       if (fieldSelector) args.push(`--field-selector=${fieldSelector}`);
+      if (allNamespaces) args.push('--all-namespaces');
       if (withManagedFields) args.push('--show-managed-fields');
       const output = await callKubectl(options, [...args, '--output=json'], { timeoutMs });
       try {

@@ -205,6 +205,7 @@ export class MemoryCluster {
         subdomain: this.sets.get(setOf(name))?.service,
         nodeName: `node-${name}`,
         containers: [{ name: 'zookeeper' }],
+        volumes: [{ name: 'data', persistentVolumeClaim: { claimName: `data-${name}` } }],
       },
       status: { ...ready(this.#isReady(name)), ...status },
     }));

@@ -1,0 +1,91 @@
+/** Runs `zk-entrypoint inspect` in a member, or in a temporary pod if the member's container keeps exiting. */
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { type BackupJob, CONTAINER, withBackupPod } from '../backup-job.ts';
+import { isRunning, listRunningPods, loadEnsemble } from '../ensemble.ts';
+import { getName, getOwner, type Pod } from '../resources.ts';
+import { addOutcome, type ExecResult, InterruptedError, type Session } from '../session.ts';
+import { SCAN_TIMEOUT_MS } from './member.ts';
+
+export async function inspect(
+  session: Session,
+  name: string | undefined,
+  args: readonly string[],
+): Promise<number> {
+  const ensemble = await loadEnsemble(session, name, { isChange: false });
+  const { namedPod, statefulSet } = ensemble;
+  const pods = ensemble.pods.filter((pod) =>
+    namedPod ? getName(pod) === namedPod : getOwner(pod) === statefulSet,
+  );
+  const pod =
+    listRunningPods(session, { ...ensemble, pods })[0] ?? pods.find(({ spec }) => spec.nodeName !== '');
+  if (pod === undefined)
+    throw new CliError(ExitCode.noAnswer, `no pod of ${name ?? statefulSet} has a node yet`);
+  const command = ['zk-entrypoint', 'inspect', ...args];
+  const print = ({ stdout, stderr, exitCode }: ExecResult) => {
+    if (stdout !== '') session.print(stdout.trimEnd());
+    if (stderr.includes("unknown command 'inspect'"))
+      throw new CliError(
+        ExitCode.noAnswer,
+        `the image of ${getName(pod)} is too old; take a backup, and run zk-entrypoint inspect --from with it`,
+      );
+    return exitCode;
+  };
+  if (isRunning(session, pod)) {
+    const result = await session.cluster.exec(getName(pod), command, { timeoutMs: SCAN_TIMEOUT_MS });
+    if (result.stderr !== '') session.log(result.stderr);
+    const needsOwnPod =
+      result.isLost || result.exitCode === ExitCode.killed || result.stderr.includes('of memory left');
+    if (!needsOwnPod) return print(result);
+  }
+  let hasStarted = false;
+  return withBackupPod(session, createVolumeReader(session, pod), async (run) => {
+    hasStarted = true;
+    return print(await run(command, { timeoutMs: SCAN_TIMEOUT_MS }));
+  }).catch((error) => {
+    if (hasStarted || error instanceof InterruptedError) throw error;
+    throw addOutcome(
+      error,
+      `Alternatively, put ${getName(pod)} on hold as docs/operations.md describes, and try again.`,
+    );
+  });
+}
+
+/**
+ * Describes a pod with the settings and volumes of a member. It runs on the same node, where it can share a
+ * ReadWriteOnce volume. It has none of the member's labels, so that no Service or disruption budget selects it.
+ */
+function createVolumeReader({ container: containerName }: Session, pod: Pod): BackupJob {
+  const { nodeName, containers, volumes, securityContext, tolerations, imagePullSecrets } = pod.spec;
+  const selectedName = containerName ?? pod.metadata.annotations['kubectl.kubernetes.io/default-container'];
+  const member = containers.find(({ name }) => name === selectedName) ?? containers[0];
+  if (member === undefined || !volumes.some((volume) => volume.persistentVolumeClaim))
+    throw new CliError(
+      ExitCode.noAnswer,
+      `the command cannot run in ${getName(pod)}, which has no PVC for another pod to read`,
+    );
+  const mounts = member.volumeMounts.filter(({ name }) => !name.startsWith('kube-api-access-'));
+  const container = {
+    name: CONTAINER,
+    image: member.image,
+    imagePullPolicy: member.imagePullPolicy,
+    // A resourceFieldRef can name the member's container.
+    env: member.env.filter((variable) => !JSON.stringify(variable).includes('"resourceFieldRef"')),
+    envFrom: member.envFrom,
+    securityContext: member.securityContext,
+    resources: { requests: { cpu: '10m', memory: '128Mi' }, limits: member.resources.limits },
+    volumeMounts: mounts.map((mount) => ({ ...mount, readOnly: true })),
+  };
+  const spec = {
+    nodeName,
+    securityContext,
+    tolerations,
+    imagePullSecrets,
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    containers: [container],
+    volumes: volumes.filter((volume) => mounts.some(({ name }) => name === volume.name)),
+  };
+  const template = { metadata: { labels: {}, annotations: {} }, spec: { template: { spec } } };
+  return { description: `reading the volume of ${getName(pod)}`, template, members: [] };
+}
