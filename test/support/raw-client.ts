@@ -1,8 +1,8 @@
 /** A client for every type of request, including those that node-zookeeper-client lacks. */
 import type jute from 'node-zookeeper-client/lib/jute/index.js';
 import { onTestFinished } from 'vitest';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import { Session } from '../../src/zookeeper/io/session.ts';
+import type { ClientAddress } from '../../src/zookeeper/client-types.ts';
+import { type ClientCredentials, Session } from '../../src/zookeeper/io/session.ts';
 import { int, long, OPEN_ACL, type Operation, text } from './transactions.ts';
 
 const build = (type: number, ...fields: Buffer[]): Operation => ({ type, body: Buffer.concat(fields) });
@@ -28,8 +28,8 @@ export const request = {
 export type RawClient = Awaited<ReturnType<typeof connectRawClient>>;
 
 /** Opens a session, which is closed when the test ends. */
-export async function connectRawClient({ host, port }: LocalMember) {
-  const session = await Session.open({ host, port, timeoutMs: 120_000 });
+export async function connectRawClient({ host, port }: ClientAddress, credentials?: ClientCredentials) {
+  const session = await Session.open({ host, port, credentials, timeoutMs: 120_000 });
   if ('kind' in session) throw new Error(session.message);
   onTestFinished(() => session.close());
   return {

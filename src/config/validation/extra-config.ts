@@ -51,7 +51,14 @@ export function* checkExtraConfig({ settings, entries, distribution }: Validatio
         remedy: `remove the key, and set JVMFLAGS=-Dzookeeper.${key}=… instead`,
       });
     else if (ignoredReason !== undefined) yield createIgnoredKeyFinding(key, value, ignoredReason);
-    if (expectedValue !== undefined)
+    // The obvious correction, skipACL=yes, would turn all ACLs off.
+    if (key === 'skipACL' && expectedValue !== undefined)
+      yield createFinding('ZK-SETTING-009', {
+        subject: EXTRA_CONFIG_VARIABLE,
+        problem: `skipACL=${truncateForMessage(maskUrlCredentials(value))} has no effect, so ACLs are enforced`,
+        remedy: 'remove the line',
+      });
+    else if (expectedValue !== undefined)
       yield createFinding('ZK-CONFIG-001', {
         subject: EXTRA_CONFIG_VARIABLE,
         problem: `${key} is "${truncateForMessage(maskUrlCredentials(value))}", which ZooKeeper would misread or reject`,

@@ -54,7 +54,7 @@ export const configurationCodes = {
     title: 'ACL checks are disabled',
     cause:
       'With `skipACL=yes`, anyone who can reach the client port can read, change and delete every znode.',
-    fix: 'Remove `skipACL=yes` from `ZK_EXTRA_CONFIG`, or `-Dzookeeper.skipACL=yes` from `JVMFLAGS`. If you need `skipACL` to repair ACLs, enable it on only one server, and remove it after the repair.',
+    fix: 'Remove `skipACL=yes` from `ZK_EXTRA_CONFIG`, or `-Dzookeeper.skipACL=yes` from `JVMFLAGS`. To repair an ACL, use a superuser instead (`ZK_SUPER_USER`). `skipACL` on one server does not help, because the leader checks writes.',
   },
   'ZK-CONFIG-005': {
     severity: 'error',

@@ -39,7 +39,7 @@ const riskyValueWarnings = {
   'ZK-CONFIG-004': {
     riskyValues: { skipACL: (value) => value === 'yes' },
     consequence: 'anyone who can reach the client port can read, change and delete all data',
-    remedy: 'remove skipACL, or set it only on one server for the duration of a manual repair',
+    remedy: 'remove skipACL; to repair an ACL, set ZK_SUPER_USER instead',
   },
   'ZK-PURGE-001': {
     riskyValues: { ZK_PURGE_INTERVAL: isBelow(1) },

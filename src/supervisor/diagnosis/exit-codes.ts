@@ -146,7 +146,7 @@ function explainOutOfMemory(context: JvmExitContext): ExitExplanation {
     };
   return {
     explanation: `the JVM's heap${heapSizeText} is exhausted (java.lang.OutOfMemoryError)`,
-    remedy: `${adviseAfterHeapExhaustion(context)}, or find out what has grown (znodes, watches or large requests)`,
+    remedy: `${adviseAfterHeapExhaustion(context)}, or find out what has grown: inspect shows the znodes, and top the watches (commands of kubectl zk and zk-entrypoint)`,
   };
 }
 

@@ -4,10 +4,14 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { supportsPemTls } from '../../../src/config/settings/tls.ts';
 import { isListening } from '../../../src/platform/network/is-listening.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { runMemberCommand } from '../../support/member-commands.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
+import { connectRawClient, request } from '../../support/raw-client.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,
+  startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 import { sendRuokOverTls } from '../../support/secure-members.ts';
@@ -81,6 +85,28 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('a server that is conf
         answer: 'imok',
       });
       expect(await isListening(OTHER_ADDRESS, member.port)).toBe(false);
+    },
+  );
+
+  it.runIf(hasFeature(getTestZooKeeperVersion(), 'fitsExtension'))(
+    'top shows the clients of the TLS port',
+    async () => {
+      const port = await findClosedPort();
+      const launch = createEntrypointLaunch({
+        ZK_CLIENT_TLS: 'tls',
+        ZK_EXTRA_CONFIG: buildTlsConfigLines(port).join('\n'),
+        ZK_MIN_SESSION_TIMEOUT: '40000',
+        ZK_MAX_SESSION_TIMEOUT: '40000',
+      });
+      const ensemble = await startMembers({ size: 1, launch });
+      onTestFinished(() => ensemble.close());
+      const tls = { key: keyPair['tls.key'], cert: keyPair['tls.crt'], ca: authority.certificate };
+      const client = await connectRawClient({ host: '127.0.0.1', port }, { tls });
+      await client.send(request.exists('/absent', true));
+      const output = await runMemberCommand(ensemble.members[0], 'top', '--interval=100ms', '--output=json');
+      expect(JSON.parse(output).clients).toMatchObject([
+        { address: '127.0.0.1', connections: 1, watches: 1 },
+      ]);
     },
   );
 });

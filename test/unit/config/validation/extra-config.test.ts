@@ -12,6 +12,7 @@ const CONFIG_BY_FINDING: Readonly<Record<string, readonly string[]>> = {
     'snapcount=5',
     'jute.maxbuffer=4194304',
     'zookeeper.snapCount=5',
+    'skipACL=true',
     // The keys below look like security settings, but no version of ZooKeeper reads them from zoo.cfg.
     'ssl.client.enable=true',
     'ssl.sessionTimeout=10',
