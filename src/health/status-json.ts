@@ -52,6 +52,15 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
     },
     /** What is needed to compare this member's data with the others'. Present only with `?verbose`. */
     ...(replica && { replica }),
+    /** What the server holds in memory. Present only with `?verbose`, while it is serving. */
+    ...(mntr.has('zk_znode_count') && {
+      contents: {
+        znodes: Number(mntr.get('zk_znode_count')),
+        dataBytes: Number(mntr.get('zk_approximate_data_size')),
+        watches: Number(mntr.get('zk_watch_count')),
+        ...supervisor.heapUsage?.(),
+      },
+    }),
     /** Disk and memory usage. Null until the first measurement. */
     resources: supervisor.resources?.() ?? null,
     probes: {

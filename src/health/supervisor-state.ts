@@ -7,6 +7,7 @@ import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
 import type { RuokResult, SrvrResult } from '../zookeeper/four-letter/responses.ts';
 import type { MetricFamily } from './metrics/exposition.ts';
+import type { HeapUsage } from './metrics/jvm.ts';
 import type { DataVerdict } from './replicas/compare.ts';
 import type { SyncActivity } from './sync-progress.ts';
 
@@ -64,6 +65,8 @@ export interface SupervisorSnapshot {
   readonly configuredVoters?: number | undefined;
   readonly clientPort?: number | undefined;
   readonly zone?: string | undefined;
+  /** Reads the figures of the heap from the JVM's counter file. */
+  readonly heapUsage?: (() => HeapUsage) | undefined;
   /** Reads the JVM, CPU and backup metrics from files. Only the /metrics route calls this function. */
   readonly runtimeMetrics?: (() => readonly MetricFamily[]) | undefined;
   /** The result of the latest comparison of this member's data with the other members'. */

@@ -62,12 +62,13 @@ function selectServerState({ zookeeper, survey }: Status) {
   };
 }
 
-function selectDetails({ probes, findings = [], resources, zookeeper, survey, member }: Status) {
+function selectDetails({ probes, findings = [], resources, contents, zookeeper, survey, member }: Status) {
   return {
     alive: probes?.live?.ok,
     ready: probes?.ready?.ok,
     findings,
     resources,
+    ...(contents && { contents }),
     activity: zookeeper?.activity,
     rejectedConnections: survey?.rejectedConnections,
     /** The ids of the voters that this member knows to have stored the ensemble's data, now or in the past. */

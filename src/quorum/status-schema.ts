@@ -125,6 +125,16 @@ export const StatusSchema = v.object({
   replica: lenient(ReplicaSampleSchema),
   probes: lenient(v.object({ live: ProbeSchema, ready: ProbeSchema })),
   findings: lenient(FindingsSchema),
+  contents: lenient(
+    v.object({
+      znodes: AmountSchema,
+      dataBytes: AmountSchema,
+      watches: AmountSchema,
+      heapUsedBytes: v.optional(AmountSchema),
+      heapMaxBytes: v.optional(AmountSchema),
+      heapAfterFullGcBytes: v.optional(AmountSchema),
+    }),
+  ),
   resources: lenient(unchanged(ResourcesSchema)),
 });
 

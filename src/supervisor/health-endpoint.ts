@@ -9,7 +9,8 @@ import { buildMaskedPlan } from '../config/render/masked-plan.ts';
 import type { ConfigResolution } from '../config/resolve.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { type HealthServerOptions, startHealthServer } from '../health/io/http-server.ts';
-import { collectRuntimeMetrics } from '../health/io/runtime-metrics.ts';
+import { collectRuntimeMetrics, readJvmStats } from '../health/io/runtime-metrics.ts';
+import { readHeapUsage } from '../health/metrics/jvm.ts';
 import { cacheWithTtl, createHealthHandler, restrictToMetrics } from '../health/request-handler.ts';
 import type { HealthResponse } from '../health/routes.ts';
 import { incrementCounter, RequestCounters, type SupervisorSnapshot } from '../health/supervisor-state.ts';
@@ -287,6 +288,7 @@ export class HealthEndpoint {
       timeToImokMs: startedInMs,
       withoutQuorumSinceMs: this.#noQuorumSinceMs,
       activity: pid === undefined ? undefined : monitors.syncActivity,
+      heapUsage: pid === undefined ? undefined : () => readHeapUsage(readJvmStats(pid).counters),
       runtimeMetrics: pid === undefined ? undefined : () => collectRuntimeMetrics(pid, settings),
       waiting,
       pendingStop: () => this.#getPendingStop(),

@@ -25,10 +25,7 @@ export function buildJvmMetrics({ counters = new Map(), ...processStats }: JvmSt
   const unloadedClassCount =
     readCounter('java.cls.unloadedClasses') + readCounter('java.cls.sharedUnloadedClasses');
   const labels = { area: 'heap' };
-  const readMaxCapacity = (part: string) => readCounter(`sun.gc.generation.${part}.maxCapacity`);
-  const collector = detectGarbageCollector(counters);
-  const maxHeapBytes =
-    collector && (collector.computeMaxHeapBytes?.(readMaxCapacity) ?? readMaxCapacity('1'));
+  const maxHeapBytes = readMaxHeap(counters);
   // Use the moment when the JVM finished initializing as its start time, as Java's RuntimeMXBean does.
   const startTimeSeconds = readCounter('sun.rt.vmInitDoneTime') / 1_000;
   return defineMetrics({
@@ -53,6 +50,30 @@ export function buildJvmMetrics({ counters = new Map(), ...processStats }: JvmSt
     process_max_fds: [processStats.maxFiles, 'Maximum number of open file descriptors of the JVM.'],
     jvm_gc_collection_seconds: [buildGcSamples(counters), 'Number and duration of garbage collections.'],
   });
+}
+
+/** Returns the figures of the heap for /status. One that the counters lack is undefined. */
+export function readHeapUsage(counters: JvmCounters = new Map()) {
+  const readCounter = (name: string) => readNumber(counters, `sun.gc.${name}`);
+  const toKnown = (bytes: number | undefined) => (Number.isFinite(bytes) ? bytes : undefined);
+  // Collector 1 does the full collections of Serial, Parallel and G1. The old generation then has no garbage, until
+  // a young collection promotes some.
+  const isAfterFullGc =
+    /^(Copy|Serial|PSScavenge|Parallel|G1)/.test(String(counters.get('sun.gc.collector.0.name'))) &&
+    readCounter('collector.1.lastExitTime') > readCounter('collector.0.lastExitTime');
+  return {
+    heapUsedBytes: toKnown(sumUsedHeap(counters)),
+    heapMaxBytes: toKnown(readMaxHeap(counters)),
+    heapAfterFullGcBytes: isAfterFullGc ? toKnown(readCounter('generation.1.space.0.used')) : undefined,
+  };
+}
+
+export type HeapUsage = ReturnType<typeof readHeapUsage>;
+
+function readMaxHeap(counters: JvmCounters): number | undefined {
+  const readMaxCapacity = (part: string) => readNumber(counters, `sun.gc.generation.${part}.maxCapacity`);
+  const collector = detectGarbageCollector(counters);
+  return collector && (collector.computeMaxHeapBytes?.(readMaxCapacity) ?? readMaxCapacity('1'));
 }
 
 /**

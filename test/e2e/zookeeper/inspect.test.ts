@@ -167,6 +167,10 @@ it('inspect names the parent that has grown, and its history has a time before t
   expect(output).toMatch(/10,001 .* \/shop\/tables\/t7\/log\n/);
   expect(output).toMatch(/jute\.maxbuffer.*\n.*\n +95% .* value +\/shop\/large/);
 
+  const { members } = JSON.parse(await runMemberCommand(member, 'status', '--output=json'));
+  expect(members[0].details.contents).toMatchObject({ watches: 0, heapUsedBytes: expect.any(Number) });
+  expect(members[0].details.contents.znodes).toBeGreaterThan(10_000);
+
   await client.send(request.delete('/shop/large'));
   const { changes, lastDeletion } = JSON.parse(
     await runMemberCommand(member, 'inspect', '/shop/large', '--history', '--output=json'),
