@@ -51,7 +51,9 @@ public final class ExtendedServer extends QuorumPeerMain {
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    return new Peer();
+    Peer peer = new Peer();
+    StepDown.watch(peer);
+    return peer;
   }
 
   private static final class Peer extends QuorumPeer {

@@ -18,6 +18,7 @@ public final class QuorumPeerMain {
     "ExtendedServer$LeaderServer",
     "ExtendedServer$Peer",
     "LogDiff",
+    "StepDown",
     "Supervisor",
     "Supervisor$1",
     "TolerantTree",

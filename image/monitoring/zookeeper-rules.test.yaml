@@ -375,8 +375,8 @@ tests:
           - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: warning }
             exp_annotations:
               summary: 'zk-0 is rejecting client connections because maxCnxns or maxClientCnxns is reached'
-              description: 'Find the client that opens too many connections. The four-letter command cons lists them by address.'
-              action: 'Find the client that opens too many connections. The four-letter command cons lists them by address.'
+              description: 'Find the client that opens too many connections. kubectl zk top lists them by address.'
+              action: 'Find the client that opens too many connections. kubectl zk top lists them by address.'
               runbook_url: docs/runbook.md#zookeeperconnectionsrefused
   - name: ZooKeeperConnectionsRefused does not fire
     interval: 1m
@@ -590,4 +590,84 @@ tests:
     alert_rule_test:
       - eval_time: 20m
         alertname: ZooKeeperFindings
+        exp_alerts: []
+  - name: ZooKeeperWritesBlocked fires
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_writes_blocked_seconds{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x10 60' }
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ZooKeeperWritesBlocked
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, severity: critical }
+            exp_annotations:
+              summary: 'shop/zookeeper: no write has committed for 1m 0s'
+              description: 'Run zk-entrypoint status to see which voters are stalled or down.'
+              action: 'Run zk-entrypoint status to see which voters are stalled or down.'
+              runbook_url: docs/runbook.md#zookeeperwritesblocked
+  - name: ZooKeeperWritesBlocked does not fire for a short pause
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_writes_blocked_seconds{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0x10 12' }
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ZooKeeperWritesBlocked
+        exp_alerts: []
+  - name: ZooKeeperVolumeStalled fires
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_volume_stalled_seconds{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090",volume="log"}', values: '0x10 60' }
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ZooKeeperVolumeStalled
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, volume: log, severity: critical }
+            exp_annotations:
+              summary: 'The log volume of zk-0 has completed no write for 1m 0s'
+              description: 'Check the storage and the kernel log of the node, and stop no other member until the volume has recovered.'
+              action: 'Check the storage and the kernel log of the node, and stop no other member until the volume has recovered.'
+              runbook_url: docs/runbook.md#zookeepervolumestalled
+  - name: ZooKeeperVolumeStalled does not fire for a short freeze
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_volume_stalled_seconds{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090",volume="log"}', values: '0x10 14' }
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ZooKeeperVolumeStalled
+        exp_alerts: []
+  - name: ZooKeeperZxidRollover fires
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_zxid_used_ratio{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0.84+0.0001x100' }
+    alert_rule_test:
+      - eval_time: 100m
+        alertname: ZooKeeperZxidRollover
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: warning }
+            exp_annotations:
+              summary: 'The leader zk-0 has used 85% of the zxids of its epoch'
+              description: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
+              action: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
+              runbook_url: docs/runbook.md#zookeeperzxidrollover
+  - name: ZooKeeperZxidRollover fires just before the end, whatever the rate
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_zxid_used_ratio{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0.999x30' }
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: ZooKeeperZxidRollover
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, pod: zk-0, instance: zk-0:8090, severity: warning }
+            exp_annotations:
+              summary: 'The leader zk-0 has used 99.9% of the zxids of its epoch'
+              description: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
+              action: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
+              runbook_url: docs/runbook.md#zookeeperzxidrollover
+  - name: ZooKeeperZxidRollover does not fire while the end is weeks away
+    interval: 1m
+    input_series:
+      - { series: 'zk_entrypoint_zxid_used_ratio{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '0.84+0.000001x100' }
+    alert_rule_test:
+      - eval_time: 100m
+        alertname: ZooKeeperZxidRollover
         exp_alerts: []

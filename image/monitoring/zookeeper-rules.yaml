@@ -27,6 +27,22 @@ groups:
           description: 'If there is no leader, check that the pods are running and look for election errors in their logs. If there are several leaders, compare the server lists of the members.'
           action: 'If there is no leader, check that the pods are running and look for election errors in their logs. If there are several leaders, compare the server lists of the members.'
           runbook_url: docs/runbook.md#zookeepernotoneleader
+      - alert: ZooKeeperWritesBlocked
+        expr: 'max by (namespace, job) (zk_entrypoint_writes_blocked_seconds{}) > 30'
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.namespace }}/{{ $labels.job }}: no write has committed for {{ $value | humanizeDuration }}'
+          description: 'Run zk-entrypoint status to see which voters are stalled or down.'
+          action: 'Run zk-entrypoint status to see which voters are stalled or down.'
+          runbook_url: docs/runbook.md#zookeeperwritesblocked
+      - alert: ZooKeeperVolumeStalled
+        expr: 'zk_entrypoint_volume_stalled_seconds{} > 30'
+        labels: { severity: critical }
+        annotations:
+          summary: 'The {{ $labels.volume }} volume of {{ or $labels.pod $labels.instance }} has completed no write for {{ $value | humanizeDuration }}'
+          description: 'Check the storage and the kernel log of the node, and stop no other member until the volume has recovered.'
+          action: 'Check the storage and the kernel log of the node, and stop no other member until the volume has recovered.'
+          runbook_url: docs/runbook.md#zookeepervolumestalled
       - alert: ZooKeeperDataDiffers
         # last_over_time bridges comparisons without a result. ZooKeeper's own counter also rises after a snapshot sync,
         # so it is used only for members whose zk-entrypoint is too old to compare the data.
@@ -132,8 +148,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ or $labels.pod $labels.instance }} is rejecting client connections because maxCnxns or maxClientCnxns is reached'
-          description: 'Find the client that opens too many connections. The four-letter command cons lists them by address.'
-          action: 'Find the client that opens too many connections. The four-letter command cons lists them by address.'
+          description: 'Find the client that opens too many connections. kubectl zk top lists them by address.'
+          action: 'Find the client that opens too many connections. kubectl zk top lists them by address.'
           runbook_url: docs/runbook.md#zookeeperconnectionsrefused
       - alert: ZooKeeperFileDescriptorsRunOut
         expr: 'open_file_descriptor_count{} / max_file_descriptor_count{} > 0.85'
@@ -180,6 +196,15 @@ groups:
           description: 'Raise or remove the CPU limit. ZooKeeper needs only a CPU request.'
           action: 'Raise or remove the CPU limit. ZooKeeper needs only a CPU request.'
           runbook_url: docs/runbook.md#zookeepercputhrottled
+      - alert: ZooKeeperZxidRollover
+        expr: 'zk_entrypoint_zxid_used_ratio{} > 0.8 and (predict_linear(zk_entrypoint_zxid_used_ratio{}[6h], 3 * 86400) > 1 or zk_entrypoint_zxid_used_ratio{} > 0.99)'
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The leader {{ or $labels.pod $labels.instance }} has used {{ $value | humanizePercentage }} of the zxids of its epoch'
+          description: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
+          action: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
+          runbook_url: docs/runbook.md#zookeeperzxidrollover
       - alert: ZooKeeperCertificateEnds
         expr: 'zk_entrypoint_certificate_expiry_timestamp_seconds{} - time() < 14 * 86400'
         labels: { severity: warning }

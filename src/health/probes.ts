@@ -1,3 +1,4 @@
+import { describeStalledVolumes, isLogStalled } from '../quorum/stall-report.ts';
 import type { RuokResult, SrvrResult } from '../zookeeper/four-letter/responses.ts';
 import type { ProbeInput } from './supervisor-state.ts';
 
@@ -70,6 +71,11 @@ export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   const checks = [{ name: 'not-stopping', problem: stoppingProblem }, checkJvm(input)];
   if (listFailedChecks(checks).length === 0)
     checks.push(requiresQuorum ? { name: 'serving', problem: explainUnready(input) } : checkRuok(input));
+  if (input.turnsClientsAway)
+    checks.push({
+      name: 'data',
+      problem: "this member's data differs from the majority's; run zk-entrypoint status",
+    });
   return toProbeResult(checks, listNotes(input));
 }
 
@@ -115,6 +121,7 @@ export function explainNotServing(srvr: SrvrResult | undefined): string | undefi
  * the reason describes that activity.
  */
 function explainUnready(input: ProbeInput): string | undefined {
+  if (isLogStalled(input.stall)) return describeStalledVolumes(input.stall);
   const reason = explainNotServing(input.srvr);
   return reason && (input.activity?.description ?? reason);
 }
@@ -125,13 +132,16 @@ function* listNotes({
   ruok,
   srvr,
   activity,
+  stall,
   withoutQuorumSinceMs,
   nowMs,
 }: ProbeInput): Generator<string> {
   const advice = 'this member is not serving clients; check the other members';
   const isWithoutQuorum = srvr?.serving === true ? srvr.mode === 'read-only' : srvr?.cause === 'no-quorum';
   const isServing = srvr?.serving === true && !isWithoutQuorum;
-  if (activity !== undefined && !isServing) yield activity.description;
+  const stallProblem = describeStalledVolumes(stall);
+  if (stallProblem !== undefined) yield stallProblem;
+  else if (activity !== undefined && !isServing) yield activity.description;
   else if (withoutQuorumSinceMs !== undefined) {
     const seconds = Math.max(0, Math.floor((nowMs - withoutQuorumSinceMs) / 1_000));
     yield `without a quorum for ${seconds} s: ${advice}`;

@@ -23,6 +23,8 @@ export interface HealthHandlerDeps {
   queryZooKeeper(command: FourLetterCommand): Promise<RequestResult>;
   /** Samples the local server's data. This function applies its own cache and timeout, and never rejects. */
   sampleReplica?(): Promise<ReplicaSample | undefined>;
+  /** Refreshes the metrics that come from the volume. This function applies its own timeout, and never rejects. */
+  refreshMetrics?(): Promise<void>;
   readonly counters: RequestCounters;
   /**
    * Renders the status web page from the body of this member's /status response. Undefined if the page is disabled.
@@ -63,6 +65,7 @@ export function createHealthHandler(
     );
     const needsSample = request.url === '/status?verbose' && pendingQueries.length > 0;
     const replica = needsSample ? await sampleReplica?.() : undefined;
+    if (matchRoute(request.url) === '/metrics') await deps.refreshMetrics?.();
     const commandResults = Object.fromEntries(await Promise.all(pendingQueries));
     // Read the supervisor's state again, because a shutdown may have begun while ZooKeeper was being queried.
     return respondToRequest(request, {

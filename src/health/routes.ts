@@ -107,7 +107,9 @@ function evaluateCombinedProbe(state: RouteInput): ProbeEvaluation {
   const usesLivenessRules =
     waiting?.kind === 'held' || (isStartingUp && (isBootstrapping === true || hasPassedBefore));
   const input = toProbeInput(state);
-  return usesLivenessRules ? evaluateLiveness(input) : evaluateReadiness({ ...input, readiness: 'ruok' });
+  return usesLivenessRules
+    ? evaluateLiveness(input)
+    : evaluateReadiness({ ...input, readiness: 'ruok', turnsClientsAway: false });
 }
 
 const PROMETHEUS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';

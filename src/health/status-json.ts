@@ -61,6 +61,10 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
         ...supervisor.heapUsage?.(),
       },
     }),
+    /** Present while this member's data is known to differ from the majority's. */
+    ...(supervisor.dataMark && { dataMark: supervisor.dataMark }),
+    /** What keeps the server from committing writes. Absent while nothing does. */
+    ...(supervisor.stall && { stall: supervisor.stall }),
     /** Disk and memory usage. Null until the first measurement. */
     resources: supervisor.resources?.() ?? null,
     probes: {

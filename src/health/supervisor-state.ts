@@ -1,6 +1,8 @@
 import type { Finding } from '../findings/finding.ts';
 import type { MemberStatus, PendingStop } from '../quorum/member-status.ts';
 import type { ReplicaSample } from '../quorum/replica-sample.ts';
+import type { StallReport } from '../quorum/stall-report.ts';
+import type { DataMark } from '../storage/data-mark.ts';
 import type { HeldData } from '../storage/held-data.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
 import type { RequestResult } from '../util/request-result.ts';
@@ -40,6 +42,7 @@ export interface SupervisorSnapshot {
    * serving.
    */
   readonly activity?: SyncActivity | undefined;
+  readonly stall?: StallReport | undefined;
   readonly entrypointVersion: string;
   /** This member's server id, or undefined if the settings do not determine it. */
   readonly myid?: number | undefined;
@@ -71,6 +74,10 @@ export interface SupervisorSnapshot {
   readonly runtimeMetrics?: (() => readonly MetricFamily[]) | undefined;
   /** The result of the latest comparison of this member's data with the other members'. */
   readonly dataVerdict?: DataVerdict | undefined;
+  /** Set while this member's data is known to differ from the majority's. */
+  readonly dataMark?: DataMark | undefined;
+  /** True if the readiness probe must fail for that reason. */
+  readonly turnsClientsAway?: boolean;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -154,6 +161,8 @@ export interface ProbeInput
     | 'waiting'
     | 'withoutQuorumSinceMs'
     | 'activity'
+    | 'stall'
+    | 'turnsClientsAway'
     | 'nowMs'
   > {
   readonly ruok?: RuokResult | undefined;

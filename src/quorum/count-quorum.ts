@@ -2,10 +2,13 @@ import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { isVotingMode } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus } from './member-status.ts';
 import type { Peer } from './peer.ts';
+import { formatStalledPaths } from './stall-report.ts';
 
 /** The part of a peer's status that decides whether it counts toward the quorum. */
 export interface QuorumPeer
-  extends Partial<Pick<Peer, 'mode' | 'isStopping' | 'isOnHold' | 'isElecting' | 'noStatusReason'>> {
+  extends Partial<
+    Pick<Peer, 'mode' | 'isStopping' | 'isOnHold' | 'isElecting' | 'stall' | 'noStatusReason'>
+  > {
   readonly member: Pick<Member, 'id' | 'host'>;
   readonly status?: Pick<MemberStatus, 'id' | 'voters' | 'isRemoved'> | undefined;
 }
@@ -34,6 +37,8 @@ export function explainMissingVote(peer: QuorumPeer): string | undefined {
   if (status !== undefined && status.id !== member.id) return `answers as member ${status.id}`;
   if (peer.isOnHold) return 'is on hold';
   if (peer.isStopping) return 'is stopping';
+  if (peer.stall?.volumes.length)
+    return `has a stalled volume (no write to ${formatStalledPaths(peer.stall)} completes)`;
   if (peer.isElecting) return 'is waiting for a leader election';
   if (mode === undefined) return peer.noStatusReason || 'is not serving';
   if (mode === 'observer') return 'runs as an observer';

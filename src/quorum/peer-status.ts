@@ -17,6 +17,8 @@ export interface PeerStatus {
   readonly server?: ReturnType<typeof selectServerState>;
   readonly details?: MemberDetails;
   readonly replica?: Status['replica'];
+  readonly dataMark?: Status['dataMark'];
+  readonly stall?: Status['stall'];
 }
 
 /** The parts of /status that are only displayed. The field names are part of `status --output json`. */
@@ -38,6 +40,8 @@ export function parsePeerStatus(body: string): PeerStatus | undefined {
     server: selectServerState(status),
     details: selectDetails(status),
     ...(status.replica && { replica: status.replica }),
+    ...(status.dataMark && { dataMark: status.dataMark }),
+    ...(status.stall && { stall: status.stall }),
   };
 }
 

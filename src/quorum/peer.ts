@@ -4,6 +4,7 @@ import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus, PendingStop } from './member-status.ts';
+import type { StallReport } from './stall-report.ts';
 
 /**
  * The result of querying another member. The decisions whether this member may start or stop are based on a
@@ -37,6 +38,8 @@ export interface Peer {
   readonly isElecting?: boolean | undefined;
   /** True while the peer waits to move its corrupt data aside and sync from the leader (ZK_REPAIR). */
   readonly isRepairing?: boolean;
+  /** What keeps the peer from committing writes, if anything. */
+  readonly stall?: StallReport | undefined;
   readonly zxid?: string | undefined;
   /**
    * True if there is no status because a query timed out. The peer's state is unknown: its host may be down, or either

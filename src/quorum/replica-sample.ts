@@ -17,6 +17,8 @@ export const ReplicaSampleSchema = v.object({
    * watched since the zxid `from`, and were last seen to fail at `failedAt`.
    */
   checks: v.optional(v.object({ from: ZxidSchema, failedAt: v.optional(ZxidSchema) })),
+  /** ZooKeeper has counted a digest mismatch that no snapshot sync explains, at this zxid or before it. */
+  mismatchUpTo: v.optional(ZxidSchema),
   /** The approximate size of the data at `zxid`, and whether ZooKeeper found a mismatch that no sync explains. */
   size: v.optional(v.object({ bytes: CountSchema, hasMismatch: v.boolean() })),
   /** On a leader, how many followers and observers are in sync with it. */

@@ -5,10 +5,12 @@
  */
 
 import * as v from 'valibot';
+import { DataMarkSchema } from '../storage/data-mark.ts';
 import { hasControlChars } from '../util/escape.ts';
 import { CountSchema, lenient, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 import { MemberStatusSchema } from './member-status.ts';
 import { ReplicaSampleSchema } from './replica-sample.ts';
+import { StallReportSchema } from './stall-report.ts';
 
 const MAX_FINDINGS = 50;
 
@@ -123,6 +125,8 @@ export const StatusSchema = v.object({
   ),
   /** Present only in the verbose status of a member that is part of a quorum. Older versions do not send it. */
   replica: lenient(ReplicaSampleSchema),
+  dataMark: lenient(DataMarkSchema),
+  stall: lenient(StallReportSchema),
   probes: lenient(v.object({ live: ProbeSchema, ready: ProbeSchema })),
   findings: lenient(FindingsSchema),
   contents: lenient(

@@ -10,7 +10,8 @@ import type { ConfigResolution } from '../config/resolve.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { type HealthServerOptions, startHealthServer } from '../health/io/http-server.ts';
 import { collectRuntimeMetrics, readJvmStats } from '../health/io/runtime-metrics.ts';
-import { readHeapUsage } from '../health/metrics/jvm.ts';
+import type { MetricFamily } from '../health/metrics/exposition.ts';
+import { buildBackupMetrics, readHeapUsage } from '../health/metrics/jvm.ts';
 import { cacheWithTtl, createHealthHandler, restrictToMetrics } from '../health/request-handler.ts';
 import type { HealthResponse } from '../health/routes.ts';
 import { incrementCounter, RequestCounters, type SupervisorSnapshot } from '../health/supervisor-state.ts';
@@ -25,7 +26,9 @@ import { queryLocalServer } from '../quorum/io/local-server.ts';
 import { isReconfigRequest, signWithPeerKeys } from '../quorum/io/supervisor-client.ts';
 import type { PendingStop } from '../quorum/member-status.ts';
 import { findReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
+import { readLastBackupTimeAsync } from '../storage/io/backup-timestamp.ts';
 import type { VolumeLock } from '../storage/io/volume-lock.ts';
+import { createVolumeReader } from '../storage/io/volume-queue.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
 import { interpretSrvrResult, type SrvrResult } from '../zookeeper/four-letter/responses.ts';
@@ -88,6 +91,7 @@ export class HealthEndpoint {
   #memberContext: MemberContext | undefined;
   #noQuorumSinceMs: number | undefined;
   #configFingerprint: string | undefined;
+  #lastBackupMs: number | undefined;
   /** The temporary listener that answers on the client port until the JVM starts. */
   #standIn: ClientPortStandIn | undefined;
   #mayStartStandIn = true;
@@ -197,10 +201,14 @@ export class HealthEndpoint {
       CACHE_TTL_MS,
       monotonicMs,
     );
+    const readLastBackupTime = createVolumeReader(() => readLastBackupTimeAsync(settings));
     const routeRequest = createHealthHandler({
       getSupervisorState: () => this.#getSupervisorStatus(),
       queryZooKeeper,
       sampleReplica: () => sampleReplica(undefined),
+      refreshMetrics: async () => {
+        this.#lastBackupMs = await readLastBackupTime();
+      },
       counters: this.#counters,
       clock: monotonicMs,
       renderPage: settings.healthPage
@@ -251,6 +259,14 @@ export class HealthEndpoint {
     return result;
   }
 
+  #collectRuntimeMetrics(pid: number): MetricFamily[] {
+    // Scheduled backups should have been running since the first start on this volume.
+    const firstStart = this.#memberContext?.state.volume.stateData?.firstStart;
+    const expectedSinceMs =
+      this.#resolution.settings.isBackupScheduled && firstStart ? Date.parse(firstStart) : undefined;
+    return [...collectRuntimeMetrics(pid), ...buildBackupMetrics(this.#lastBackupMs, expectedSinceMs)];
+  }
+
   #getPendingStop(): PendingStop | undefined {
     if (this.#sources.isWaitingToStop()) return 'shutdown';
     const { phase } = this.#sources.lifecycle;
@@ -289,7 +305,8 @@ export class HealthEndpoint {
       withoutQuorumSinceMs: this.#noQuorumSinceMs,
       activity: pid === undefined ? undefined : monitors.syncActivity,
       heapUsage: pid === undefined ? undefined : () => readHeapUsage(readJvmStats(pid).counters),
-      runtimeMetrics: pid === undefined ? undefined : () => collectRuntimeMetrics(pid, settings),
+      runtimeMetrics: pid === undefined ? undefined : () => this.#collectRuntimeMetrics(pid),
+      stall: pid === undefined ? undefined : member?.state.stall,
       waiting,
       pendingStop: () => this.#getPendingStop(),
       isBootstrapping: member?.state.decision.isBootstrapping === true,
@@ -298,6 +315,8 @@ export class HealthEndpoint {
         (() => buildMemberStatus(member.state.observation, member.membership, waiting !== undefined)),
       certificates: monitors.certificates,
       dataVerdict: monitors.replicaMonitor.verdict,
+      dataMark: monitors.replicaMonitor.mark,
+      turnsClientsAway: monitors.replicaMonitor.turnsClientsAway,
       findings: this.#resolution.findingStore.findings,
       configFingerprint: this.#configFingerprint,
       entrypointVersion: packageJson.version,

@@ -1,4 +1,5 @@
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
+import type { StallReport } from '../quorum/stall-report.ts';
 import type { MemberDescription, Observation, VolumeState } from './startup/observation.ts';
 
 /** How the server is to be started, as decided by the checks that run before the JVM starts (the startup gates). */
@@ -20,6 +21,8 @@ export interface StartupDecision {
  * already read never changes.
  */
 export class MemberState {
+  /** What currently keeps the running server from committing writes, if anything. */
+  stall: StallReport | undefined;
   #observation: Observation;
   #decision: StartupDecision = { isBootstrapping: false, wasMember: false, reconfigAvailability: undefined };
   #isResyncing = false;

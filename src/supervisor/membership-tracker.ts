@@ -3,6 +3,7 @@ import { monotonicMs, withTimeout } from '../platform/clock.ts';
 import type { Log } from '../platform/logging/logger.ts';
 import { readStoredDynamicConfigAsync } from '../quorum/io/dynamic-config-files.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
+import { awaitsPromotion } from '../quorum/reconfig/next-change.ts';
 import type { ReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
 import type { ScaleTarget } from '../quorum/reconfig/scaling.ts';
 import type { MemberState } from './member-state.ts';
@@ -146,7 +147,8 @@ export class MembershipTracker implements MembershipStatus {
     // Mark this member as joined as soon as the configuration on the volume includes it. The background task that joins
     // the ensemble may miss the join. The response to its reconfig request can be lost, and the member can be removed
     // again before the task retries.
-    if (includesMember(committed, ensemble.myid)) this.markAsMember();
+    if (includesMember(committed, ensemble.myid) && !awaitsPromotion(committed, ensemble))
+      this.markAsMember();
     state.updateObservation({ member: resolveMember(getStartModeFromVolume(state.volume, ensemble.myid)) });
   }
 }

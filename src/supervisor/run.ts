@@ -184,6 +184,7 @@ class Supervisor {
     try {
       const startedMember = this.#requireStartedMember();
       const { member, resolution, fatalErrorMonitor } = startedMember;
+      startedMember.tasks.startJoinMonitor(member);
       const jvm = launchJvm(member, {
         variables: resolution.validationInput.jvm.variables,
         lock: this.#volumeLock,

@@ -6,6 +6,11 @@ export function isEpochStart(zxid: bigint): boolean {
   return BigInt.asUintN(32, zxid) === 0n;
 }
 
+/** Returns the lower 32 bits of a zxid, which count the transactions of its epoch (ZxidUtils). */
+export function counterOfZxid(zxid: bigint): number {
+  return Number(BigInt.asUintN(32, zxid));
+}
+
 export function makeZxid(epoch: number | bigint, counter: number | bigint): bigint {
   return (BigInt(epoch) << 32n) | BigInt(counter);
 }

@@ -43,6 +43,21 @@ export const volumeFaults: readonly Fault[] = [
     },
   },
   {
+    name: "leader's disk hung",
+    requiredCapabilities: ['frozen volume'],
+    mayExit: false,
+    scope: 'one',
+    canOverlap: false,
+    // This is long enough for `status` to be checked, and for the leader to give way.
+    durationsMs: [26_000],
+    extraTimeMs: 30_000,
+    chooseTargets: async (cluster) => [await cluster.leader()],
+    inject: (_, [target]) => {
+      target?.volume.freeze();
+      return () => target?.volume.thaw();
+    },
+  },
+  {
     name: 'volume hung while scraped',
     requiredCapabilities: ['hanging volume'],
     mayExit: true,

@@ -17,6 +17,8 @@ export class Volume {
   readonly isMounted: boolean;
   /** True once the volume has been filled. ZooKeeper may then have left a partial record in its transaction log. */
   hasBeenFull = false;
+  /** When the volume was frozen, while it is. */
+  frozenSinceMs: number | undefined;
   #imagePath: string;
 
   constructor({ directory, name, isMounted }: { directory: string; name: string; isMounted: boolean }) {
@@ -51,9 +53,11 @@ export class Volume {
 
   freeze(): void {
     runSystemCommand('fsfreeze', '-f', this.path);
+    this.frozenSinceMs = Date.now();
   }
 
   thaw(): void {
+    this.frozenSinceMs = undefined;
     tryRunSystemCommand('fsfreeze', '-u', this.path);
   }
 

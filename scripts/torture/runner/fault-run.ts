@@ -18,7 +18,7 @@ import type { TestCluster } from './cluster.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { runRound } from './round.ts';
 import { verifyMembers } from './verify-members.ts';
-import { verifyNoDifferenceReported } from './verify-status.ts';
+import { verifyNoDifferenceReported, watchForUnreportedStalls } from './verify-status.ts';
 
 interface FaultRunOptions {
   readonly cluster: TestCluster;
@@ -94,11 +94,15 @@ export class FaultRun {
   async #runAndCheckRound(round: FaultRound): Promise<void> {
     const { cluster, history, isHealthy, print } = this.#options;
     const acknowledgedCountBefore = history.acknowledgedCount;
+    const roundEnd = new AbortController();
+    const statusWatch = watchForUnreportedStalls(cluster, history, roundEnd.signal);
     const injectedFaults = await runRound(cluster, round);
     this.#injectedFaults.push(...injectedFaults);
     this.#faultCountInPhase += injectedFaults.length;
     if (isHealthy) await cluster.expectServing();
     await cluster.expectProgress(history);
+    roundEnd.abort();
+    await statusWatch;
     this.#violations.push(...checkExits(cluster.exits, this.#injectedFaults).slice(0, 10));
     if (isHealthy) this.#violations.push(...checkNoRefusals(cluster.exits));
     if (this.#violations.length === 0) this.#violations.push(...(await verifyNoDifferenceReported(cluster)));

@@ -44,6 +44,9 @@ const RESYNC_SEVERE_LOG_OPTIONS = {
   names: [...FATAL_ERROR_LOGGERS, ...qualifyServerLoggers('quorum.Learner', 'quorum.Observer')],
 };
 
+/** The loggers whose warnings say why the server cannot join its peers. They are written to quorum.log too. */
+const QUORUM_LOGGERS = qualifyServerLoggers('quorum.QuorumCnxManager', 'quorum.Learner', 'quorum.Observer');
+
 /**
  * Renders the configuration file for logback, log4j 1.x or reload4j, which sends the log to stdout.
  *
@@ -70,7 +73,10 @@ function resolveLoggingOptions(input: PlanInput) {
   const severeLogPath = getSevereLogPath(settings);
   const severeLogOptions =
     input.isResyncing === true ? RESYNC_SEVERE_LOG_OPTIONS : DEFAULT_SEVERE_LOG_OPTIONS;
-  const severeLog = severeLogPath === undefined ? undefined : { path: severeLogPath, ...severeLogOptions };
+  const files = [
+    { appender: 'SEVERE', path: severeLogPath, ...severeLogOptions },
+    { appender: 'QUORUM', path: getQuorumLogPath(settings), level: 'WARN', names: QUORUM_LOGGERS },
+  ].flatMap(({ path, ...file }) => (path === undefined ? [] : [{ path, ...file }]));
   return {
     level,
     /** The lowest level that reaches standard output. */
@@ -80,10 +86,10 @@ function resolveLoggingOptions(input: PlanInput) {
       ? buildDelimitedLogPattern(logging)
       : `%d{ISO8601} [myid:${ensemble.myid}] - %-5p [%t:%C{1}@%L] - %m%n`,
     loggers: new Map([
-      // Make sure that the errors for severe.log are logged even if ZK_LOG_LEVEL would suppress them. Standard output
+      // Make sure that the entries for these files are logged even if ZK_LOG_LEVEL would suppress them. Standard output
       // is not affected, because the console appender has its own threshold.
-      ...(severeLog?.names ?? []).map(
-        (name) => [name, chooseLoggerLevel(level, severeLogOptions.level)] as const,
+      ...files.flatMap((file) =>
+        file.names.map((name) => [name, chooseLoggerLevel(level, file.level)] as const),
       ),
       // At INFO, the connection loggers write a line for every probe, which would flood the log. Older ZooKeeper
       // versions also log every accepted connection.
@@ -92,8 +98,8 @@ function resolveLoggingOptions(input: PlanInput) {
       ...(hasFeature(version, 'omitsConnectionLog') ? [] : [[CONNECTION_ACCEPT_LOGGER, 'WARN'] as const]),
       ...(isAuditEnabled ? [[AUDIT_LOGGER, 'INFO'] as const] : []),
     ]),
-    /** The path, level and loggers of severe.log. Undefined if that file is not written. */
-    severeLog,
+    /** The files that the supervisor follows, each with its level and its loggers. */
+    files,
   };
 }
 
@@ -111,8 +117,16 @@ export function getSevereLogPath({ confDir }: Pick<PlanInput['settings'], 'confD
   return /^[\w/.,:=+@ -]+$/.test(path) ? path : undefined;
 }
 
+export function getQuorumLogPath(settings: Pick<PlanInput['settings'], 'confDir'>): string | undefined {
+  return getSevereLogPath(settings) && `${settings.confDir}/quorum.log`;
+}
+
+function listAppenders(files: LoggingOptions['files'], logger: string): string[] {
+  return files.filter(({ names }) => names.includes(logger)).map(({ appender }) => appender);
+}
+
 /** Renders log4j.properties, in the java.util.Properties format that log4j 1.x reads. */
-function renderLog4j({ level, threshold, isJson, pattern, loggers, severeLog }: LoggingOptions): string {
+function renderLog4j({ level, threshold, isJson, pattern, loggers, files }: LoggingOptions): string {
   const layoutKey = 'log4j.appender.CONSOLE.layout';
   const consoleLayoutLines = isJson
     ? `${layoutKey}=org.apache.log4j.EnhancedPatternLayout
@@ -121,43 +135,42 @@ ${layoutKey}.ConversionPattern=${pattern}`
     : `${layoutKey}=org.apache.log4j.PatternLayout
 ${formatPropertyLine(`${layoutKey}.ConversionPattern`, pattern)}`;
   const loggerLines = [...loggers].map(([name, loggerLevel]) =>
-    formatPropertyLine(
-      `log4j.logger.${name}`,
-      severeLog?.names.includes(name) ? `${loggerLevel}, SEVERE` : loggerLevel,
-    ),
+    formatPropertyLine(`log4j.logger.${name}`, [loggerLevel, ...listAppenders(files, name)].join(', ')),
   );
-  const severeAppender =
-    severeLog &&
-    `log4j.appender.SEVERE=org.apache.log4j.FileAppender
-log4j.appender.SEVERE.Threshold=${severeLog.level}
-${formatPropertyLine('log4j.appender.SEVERE.File', severeLog.path)}
-log4j.appender.SEVERE.layout=org.apache.log4j.PatternLayout
-log4j.appender.SEVERE.layout.ConversionPattern=%m%n`;
+  const fileAppenders = files.map((file) => {
+    const key = `log4j.appender.${file.appender}`;
+    return `${key}=org.apache.log4j.FileAppender
+${key}.Threshold=${file.level}
+${formatPropertyLine(`${key}.File`, file.path)}
+${key}.layout=org.apache.log4j.PatternLayout
+${key}.layout.ConversionPattern=%m%n`;
+  });
   return `zookeeper.root.logger=${level}, CONSOLE
 zookeeper.console.threshold=${threshold}
 log4j.rootLogger=\${zookeeper.root.logger}
 log4j.appender.CONSOLE=org.apache.log4j.ConsoleAppender
 log4j.appender.CONSOLE.Threshold=\${zookeeper.console.threshold}
-${[consoleLayoutLines, ...loggerLines, ...(severeAppender ? [severeAppender] : [])].join('\n')}`;
+${[consoleLayoutLines, ...loggerLines, ...fileAppenders].join('\n')}`;
 }
 
-function renderLogback({ level, threshold, pattern, loggers, severeLog }: LoggingOptions): string {
-  const loggerLines = [...loggers].map(([name, loggerLevel]) =>
-    severeLog?.names.includes(name)
-      ? `  <logger name="${name}" level="${loggerLevel}"><appender-ref ref="SEVERE"/></logger>`
-      : `  <logger name="${name}" level="${loggerLevel}"/>`,
-  );
-  const severeAppender =
-    severeLog &&
-    `  <appender name="SEVERE" class="ch.qos.logback.core.FileAppender">
+function renderLogback({ level, threshold, pattern, loggers, files }: LoggingOptions): string {
+  const loggerLines = [...loggers].map(([name, loggerLevel]) => {
+    const references = listAppenders(files, name).map((appender) => `<appender-ref ref="${appender}"/>`);
+    const start = `  <logger name="${name}" level="${loggerLevel}"`;
+    return references.length === 0 ? `${start}/>` : `${start}>${references.join('')}</logger>`;
+  });
+  const fileAppenders = files.map(
+    (file) =>
+      `  <appender name="${file.appender}" class="ch.qos.logback.core.FileAppender">
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
-      <level>${severeLog.level}</level>
+      <level>${file.level}</level>
     </filter>
-    <file>${severeLog.path}</file>
+    <file>${file.path}</file>
     <encoder>
       <pattern>%msg%n</pattern>
     </encoder>
-  </appender>`;
+  </appender>`,
+  );
   return `<?xml version="1.0" encoding="UTF-8"?>
 <configuration>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
@@ -169,7 +182,7 @@ function renderLogback({ level, threshold, pattern, loggers, severeLog }: Loggin
       <pattern>${pattern}</pattern>
     </encoder>
   </appender>
-${[...(severeAppender ? [severeAppender] : []), ...loggerLines].join('\n')}
+${[...fileAppenders, ...loggerLines].join('\n')}
   <root level="${level}">
     <appender-ref ref="CONSOLE"/>
   </root>

@@ -172,4 +172,12 @@ export const ensembleCodes = {
       'Other voters have data that does not continue the data of this member. Usually they lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this volume is left over from an earlier installation. ZooKeeper would overwrite one side with the other, or mix them, so this member does not join.',
     fix: 'Decide which data to keep. To keep the data of this member, back it up with `zk-entrypoint backup` and restore that archive into the ensemble. To discard it, run `zk-entrypoint restore --join` in this member, which moves it to the quarantine directory.',
   },
+  'ZK-PEER-017': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'The sync from the leader keeps failing',
+    cause:
+      'This member finds a leader, but each attempt to fetch its data ends in an error. ZooKeeper keeps trying. Usually the connection is reset, or the sync takes longer than `initLimit` allows.',
+    fix: 'Look for the cause in the logs of this member and of the leader. Raise `ZK_INIT_LIMIT` on all members if the sync takes too long.',
+  },
 } satisfies CodeDefinitions;

@@ -44,6 +44,22 @@ export const securityCodes = {
       'The `Server` section of the JAAS file names a class from `org.apache.kafka`, such as `PlainLoginModule`. The image does not contain Kafka, so ZooKeeper would exit at startup.',
     fix: 'Replace the class with `org.apache.zookeeper.server.auth.DigestLoginModule`, which reads the same `user_` options.',
   },
+  'ZK-LOGIN-008': {
+    severity: 'warning',
+    strict: 'never',
+    title: "The other members reject this member's SASL credentials",
+    cause:
+      'This member has no quorum, and its peers refuse its login. Usually the password was changed in the Secret, and this member has restarted while the others still use the previous one.',
+    fix: 'Put the previous password back, and restart this member. To change the password, follow the rotation in docs/security.md.',
+  },
+  'ZK-LOGIN-009': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A password file has changed while the server runs',
+    cause:
+      'ZooKeeper reads SASL passwords only at startup. A member that restarts with a changed quorum password is rejected by the members that still use the previous one.',
+    fix: 'Restart the members one at a time. If the quorum password was changed without the rotation in docs/security.md, put the previous one back instead.',
+  },
   'ZK-TLS-002': {
     severity: 'error',
     title: 'A key store or trust store cannot be used',
@@ -137,5 +153,13 @@ export const securityCodes = {
     cause:
       '`ZK_CLIENT_ADDRESS` is a loopback address, and it applies to the TLS client port as well as the plaintext one. Clients outside the pod therefore cannot reach the TLS port.',
     fix: 'Remove `ZK_CLIENT_ADDRESS`. To bind only the plaintext port to loopback, set `ZK_CLIENT_TLS=tls`.',
+  },
+  'ZK-TLS-023': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'The members reject a certificate',
+    cause:
+      'This member has no quorum, and the TLS handshake with a peer fails. A certificate has expired, does not name its host, or comes from a CA that the other side does not trust.',
+    fix: 'Correct the certificate or the CA bundle of the member that has changed. To change the CA, follow the rotation in docs/security.md.',
   },
 } satisfies CodeDefinitions;

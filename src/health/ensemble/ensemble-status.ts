@@ -10,7 +10,7 @@ import {
 } from './member-summary.ts';
 import { isCommittedMember, type MemberTargets } from './members.ts';
 import { type Scaling, summarizeMembership } from './membership.ts';
-import { describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
+import { areWritesBlocked, describeQuorum, type QuorumCounts } from './quorum-verdict.ts';
 
 /** The state of all members at one moment. `status --output json` prints this object, so its field names are public. */
 export interface EnsembleStatus {
@@ -42,6 +42,7 @@ export async function collectEnsembleStatus(
   const queriedMembers = await compareMembers(
     await Promise.all(members.map(query)),
     waitForFreshStatus && ((member) => waitForFreshStatus().then(() => query(member))),
+    platform,
   );
   // The local settings may still list members that were removed from the ensemble and whose pods are gone. Omit a
   // member that neither responds nor appears in the committed configuration.
@@ -93,12 +94,14 @@ export function summarizeQuorum(
 function countVoters(members: readonly MemberSummary[]): QuorumCounts {
   const { voters, available, needed, margin } = countLeastTolerantQuorum(members);
   const isStandalone = members.some(({ serves, mode }) => serves && mode === 'standalone');
+  const isBlocked = areWritesBlocked(members, voters.length - needed);
   return {
     // A member serves only while its leader has quorum, so one serving member proves that a quorum exists, even if
     // most voters are unreachable from here.
-    exists: members.some(({ serves }) => serves),
+    exists: !isBlocked && members.some(({ serves }) => serves),
+    ...(isBlocked && { isBlocked }),
     voters: voters.length,
-    serving: isStandalone ? 1 : available.length,
+    serving: isStandalone ? Number(!isBlocked) : available.length,
     needed,
     survives: Math.max(0, margin),
   };

@@ -3,6 +3,7 @@ import { explainMissingVote, type QuorumPeer } from '../../quorum/count-quorum.t
 import type { MemberStatus } from '../../quorum/member-status.ts';
 import { explainWrongIdentity } from '../../quorum/peer.ts';
 import type { MemberDetails, PeerStatus } from '../../quorum/peer-status.ts';
+import { describeStalledVolumes, type StallReport } from '../../quorum/stall-report.ts';
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { RequestResult } from '../../util/request-result.ts';
@@ -101,7 +102,11 @@ export interface MemberSummary extends MemberTarget, ObservedState {
   readonly lag?: number | undefined;
   /** How the member's data compares with the others'. Undefined if it is the only member or is not serving. */
   readonly data?: DataVerdict | undefined;
+  /** Set while the member remembers that its data was confirmed to differ from the majority's. */
+  readonly dataMark?: PeerStatus['dataMark'];
   readonly details: MemberDetails | undefined;
+  /** What keeps the member from committing writes, if anything. */
+  readonly stall?: StallReport | undefined;
   /** Whether the server runs with the Java extension, if its supervisor reports that. */
   readonly extension?: boolean;
 }
@@ -151,7 +156,9 @@ export function summarizeMember(
       ...(memberStatus.joinsAs && { joinsAs: memberStatus.joinsAs }),
     },
     configuration: memberStatus?.committed?.version,
+    ...(report?.dataMark && { dataMark: report.dataMark }),
     details: report?.details,
+    ...(report?.stall && { stall: report.stall }),
     ...(memberStatus?.extension !== undefined && { extension: memberStatus.extension }),
     withoutQuorumSeconds: report?.server?.withoutQuorumSeconds,
     ...DEFAULT_OBSERVED_STATE,
@@ -160,9 +167,22 @@ export function summarizeMember(
   // While a server loads or syncs its data, it reports no quorum or its queries time out. Those are only symptoms, so
   // replace them with a description of the loading or syncing.
   const activity = memberState.mode === undefined ? memberState.details?.activity : undefined;
-  return addMissingVoteProblem(
-    activity === undefined ? memberState : { ...memberState, problems: [activity.description] },
-  );
+  const problems = activity === undefined ? memberState.problems : [activity.description];
+  const state = addMissingVoteProblem({ ...memberState, problems });
+  // A stalled member also drops out of the quorum, or stops in the middle of a sync. Those are symptoms too.
+  return { ...state, problems: listStallProblems(state.stall) ?? state.problems };
+}
+
+function listStallProblems(stall: StallReport | undefined): string[] | undefined {
+  const volumeProblem = describeStalledVolumes(stall);
+  if (volumeProblem !== undefined)
+    return [
+      `${volumeProblem}, so the member does not count toward the quorum`,
+      'check the storage and the kernel log of its node; the member recovers by itself when the volume does',
+    ];
+  return stall?.commitSeconds === undefined
+    ? undefined
+    : [`the leader has pending writes, and has committed none for ${stall.commitSeconds} s`];
 }
 
 /** Adds a problem if a serving member is listed as a voter but does not actually vote. */
@@ -172,7 +192,9 @@ function addMissingVoteProblem(state: MemberSummary): MemberSummary {
   // For a member that was specified with --connect, the settings do not say whether it is a voter. Such a member
   // counts as a voter if it currently votes.
   const votes =
-    state.id === undefined ? explainMissingVote({ ...peer, isStopping: false }) === undefined : state.votes;
+    state.id === undefined
+      ? explainMissingVote({ ...peer, isStopping: false, stall: undefined }) === undefined
+      : state.votes;
   const missingVoteReason = votes ? explainMissingVote(peer) : undefined;
   const problems =
     missingVoteReason === undefined
@@ -182,10 +204,10 @@ function addMissingVoteProblem(state: MemberSummary): MemberSummary {
 }
 
 export function toQuorumPeer(
-  { name, mode, stops: isStopping, reported }: MemberSummary,
+  { name, mode, stops: isStopping, reported, stall }: MemberSummary,
   id: number,
 ): QuorumPeer {
-  return { member: { id, host: name }, mode, isStopping, status: reported };
+  return { member: { id, host: name }, mode, isStopping, stall, status: reported };
 }
 
 /**

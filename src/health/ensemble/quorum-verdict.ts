@@ -1,11 +1,18 @@
+import { formatProblem } from '../../findings/finding.ts';
+import { isLogStalled } from '../../quorum/stall-report.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { MemberSummary } from './member-summary.ts';
 import type { Scaling } from './membership.ts';
 
+/** The findings with which a member says why it cannot join: its login, a certificate, or a failing sync. */
+const JOIN_FAILURE_CODES = ['ZK-LOGIN-008', 'ZK-TLS-023', 'ZK-PEER-017'];
+
 /** The state of the quorum in numbers. These fields are part of `status --output json`. */
 export interface QuorumCounts {
-  /** True if at least one member serves clients. */
+  /** True if at least one member serves clients, and writes are not known to be blocked. */
   readonly exists: boolean;
+  /** Set if no write can commit although the servers run. */
+  readonly isBlocked?: true;
   readonly voters: number;
   /** The number of voters that serve clients and count toward the quorum. */
   readonly serving: number;
@@ -28,12 +35,26 @@ export function areAllMembersHealthy(members: readonly MemberSummary[]): boolean
   return leaderCount <= 1 && members.every(({ problems }) => problems.length === 0);
 }
 
+/** Checks whether no write can commit although the servers run. `tolerated` is how many voters may be missing. */
+export function areWritesBlocked(members: readonly MemberSummary[], tolerated: number): boolean {
+  const leaders = members.filter(({ mode }) => mode === 'leader');
+  if (leaders.length > 0 && leaders.every(({ stall }) => stall?.commitSeconds !== undefined)) return true;
+  // Followers keep serving until syncLimit has passed without a word from their leader.
+  if (leaders.length === 0 && members.some(({ stall }) => stall?.waitingSeconds !== undefined)) return true;
+  // An idle ensemble has no pending write. A voter that is unreachable or silent may still vote, so it is not counted.
+  const voters = members.filter(({ votes }) => votes);
+  const stalled = voters.filter(({ stall }) => isLogStalled(stall));
+  const down = voters.filter(({ serves, elects, waiting }) => !serves && (elects || waiting !== undefined));
+  return stalled.length > 0 && new Set([...stalled, ...down]).size > tolerated;
+}
+
 /** Describes the state of the quorum, and what the operator should do about it. */
 export function describeQuorum(
   members: readonly MemberSummary[],
   counts: QuorumCounts,
   scaling?: Scaling,
 ): QuorumVerdict {
+  if (counts.isBlocked) return describeBlockedWrites(members, counts);
   if (members.length === 1) return { headline: describeSingleMember(members, counts), advice: [] };
   const verdict = counts.exists
     ? describeServingEnsemble(members, counts, scaling)
@@ -42,6 +63,37 @@ export function describeQuorum(
   if (counts.voters === queriedVoterCount) return verdict;
   const voterCountNote = `the voter count comes from a member whose server list has ${pluralize(counts.voters, 'voter')}, while this command queried ${queriedVoterCount}`;
   return { ...verdict, advice: [...verdict.advice, voterCountNote] };
+}
+
+function describeBlockedWrites(members: readonly MemberSummary[], counts: QuorumCounts): QuorumVerdict {
+  const stalled = listStalledMembers(members);
+  const down = members.filter((member) => member.votes && !member.serves && !stalled.includes(member));
+  const advice = [
+    ...(stalled.length > 0
+      ? [`repair the storage of ${joinMemberNames(stalled)}, after which writes resume by themselves`]
+      : []),
+    ...(down.length > 0 ? [`bring ${joinMemberNames(down)} back up`] : []),
+  ];
+  const hasLeader = members.some(({ mode }) => mode === 'leader');
+  const otherCause = hasLeader ? 'the leader gets too few acknowledgements' : 'no leader responds';
+  const cause = stalled.length > 0 ? formatStalledCount(stalled) : otherCause;
+  return {
+    headline: `no write can commit: ${cause}${stalled.length > 0 ? `; ${formatServingVoters(counts)}` : ''}`,
+    advice:
+      advice.length > 0
+        ? advice
+        : [
+            "check the members' logs and the network between them, and restart the leader if they show no cause",
+          ],
+  };
+}
+
+function listStalledMembers(members: readonly MemberSummary[]): MemberSummary[] {
+  return members.filter(({ stall }) => stall?.volumes.length);
+}
+
+function formatStalledCount({ length }: readonly MemberSummary[]): string {
+  return length === 1 ? 'a volume is stalled' : `${length} volumes are stalled`;
 }
 
 function describeSingleMember(members: readonly MemberSummary[], { exists }: QuorumCounts): string {
@@ -73,6 +125,12 @@ function describeServingEnsemble(
       ],
     };
   }
+  const stalled = listStalledMembers(members);
+  if (stalled.length > 0)
+    return {
+      headline: `degraded: ${formatStalledCount(stalled)}; ${formatServingVoters(counts)}`,
+      advice: survives === 0 ? [`stop no other voter until ${joinMemberNames(stalled)} can write again`] : [],
+    };
   if (serving < needed) {
     return {
       headline: `quorum uncertain: ${formatServingVoters(counts)}, quorum needs ${needed}`,
@@ -134,6 +192,12 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
     return [
       `wait for ${joinMemberNames(syncingVoters)} to load or sync the data, because a restart would discard the progress`,
     ];
+  const joinFailures = electingVoters.flatMap(({ name, details }) =>
+    (details?.findings ?? [])
+      .filter(({ code }) => JOIN_FAILURE_CODES.includes(code))
+      .map((finding) => `${name} cannot join (${formatProblem(finding)})`),
+  );
+  if (joinFailures.length > 0 && electingVoters.length >= quorumSize) return joinFailures;
   // Enough voters for a quorum are already in the leader election, so starting another member would not help. Suggest
   // checking the network between them instead.
   if (electingVoters.length >= quorumSize) {

@@ -2,22 +2,13 @@ import { join } from 'node:path';
 import { readCpuStats } from '../../platform/cgroup.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { listDirectory, parseNamedNumber, readBytes, tryReadText } from '../../platform/fs/read.ts';
-import {
-  type BackupSettings,
-  readBackupExpectedSince,
-  readLastBackupTime,
-} from '../../storage/io/backup-timestamp.ts';
 import type { MetricFamily } from '../metrics/exposition.ts';
-import { buildBackupMetrics, buildCpuMetrics, buildJvmMetrics, type JvmStats } from '../metrics/jvm.ts';
+import { buildCpuMetrics, buildJvmMetrics, type JvmStats } from '../metrics/jvm.ts';
 import { parsePerfData } from '../metrics/perf-data.ts';
 
-/** Collects the CPU, JVM and backup metrics from files. `pid` is the process id of the JVM. */
-export function collectRuntimeMetrics(pid: number, settings: BackupSettings): readonly MetricFamily[] {
-  return [
-    ...buildCpuMetrics(readCpuStats()),
-    ...buildJvmMetrics(readJvmStats(pid)),
-    ...buildBackupMetrics(readLastBackupTime(settings), readBackupExpectedSince(settings)),
-  ];
+/** Collects the CPU and JVM metrics from files, none of which is on a data volume. `pid` is the process id of the JVM. */
+export function collectRuntimeMetrics(pid: number): readonly MetricFamily[] {
+  return [...buildCpuMetrics(readCpuStats()), ...buildJvmMetrics(readJvmStats(pid))];
 }
 
 /** The unit of the CPU times in /proc/<pid>/stat (USER_HZ in proc(5)). It is 100 on every Linux that Node runs on. */

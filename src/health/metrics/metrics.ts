@@ -1,4 +1,7 @@
+import type { RequestResult } from '../../util/request-result.ts';
 import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { counterOfZxid } from '../../zookeeper/zxid.ts';
 import type {
   LabeledCounter,
   ResourceUsageReport,
@@ -20,13 +23,14 @@ import { buildConventionalMetrics, buildExporterMetrics, buildProviderMetrics } 
 /** Formats the /metrics response: the supervisor's metrics, followed by ZooKeeper's if it responded to `mntr`. */
 export function formatMetricsResponse({
   supervisor,
-  commandResults: { mntr },
+  commandResults: { mntr, srvr },
   counters,
 }: RouteInput): string {
   const hasResponded = mntr?.kind === 'answer';
   const mntrValues = parseMntr(hasResponded ? mntr.text : '');
   return formatExposition([
     ...buildSupervisorMetrics(supervisor),
+    ...buildProgressMetrics(supervisor, srvr),
     ...(supervisor.runtimeMetrics?.() ?? []),
     ...buildResourceMetrics(supervisor.resources?.()),
     ...defineMetrics({
@@ -78,7 +82,7 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
   // With dynamic membership, the desired number of voters comes from the committed configuration. The settings that the
   // pod was started with apply only until a configuration is committed.
   const desiredVoterCount = member?.committed ? voterCount : state.configuredVoters;
-  const dataResult = state.dataVerdict?.result;
+  const dataResult = state.dataMark ? 'different' : state.dataVerdict?.result;
   const isDataCompared = dataResult === 'same' || dataResult === 'different';
   return defineMetrics({
     zk_entrypoint_info: [
@@ -139,6 +143,35 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
     zk_entrypoint_certificate_expiry_timestamp_seconds: [
       certificateExpirySamples,
       'Expiry time of a certificate, in Unix time.',
+    ],
+  });
+}
+
+function buildProgressMetrics(
+  { stall, jvmRunning }: SupervisorSnapshot,
+  srvrResult: RequestResult | undefined,
+): MetricFamily[] {
+  const srvr = srvrResult && interpretSrvrResult(srvrResult);
+  const { mode, zxid } = srvr?.serving ? srvr : {};
+  const stalledSamples = ['data', 'log'].map((volume) => ({
+    labels: { volume },
+    value: stall?.volumes.find(({ name }) => name === volume)?.seconds ?? 0,
+  }));
+  const stalledLog = stall?.volumes.find(({ hasLog }) => hasLog);
+  const blockedSeconds = mode === 'standalone' ? stalledLog?.seconds : stall?.commitSeconds;
+  return defineMetrics({
+    zk_entrypoint_volume_stalled_seconds: [
+      jvmRunning ? stalledSamples : undefined,
+      'How long a volume has completed no write, or 0 if it is not stalled.',
+    ],
+    zk_entrypoint_writes_blocked_seconds: [
+      jvmRunning ? (blockedSeconds ?? 0) : undefined,
+      'How long this leader or standalone server has been unable to commit a write, or 0.',
+    ],
+    // A standalone server carries over into the next epoch without an interruption.
+    zk_entrypoint_zxid_used_ratio: [
+      mode === 'leader' && zxid !== undefined ? counterOfZxid(BigInt(zxid)) / 2 ** 32 : undefined,
+      "The fraction of this epoch's zxids that the leader has used. At 1, it starts an election.",
     ],
   });
 }

@@ -1,6 +1,8 @@
 /** Compares the data of the members that `status` has queried, and queries them again while the result is open. */
 
 import type { ReplicaSample } from '../../quorum/replica-sample.ts';
+import type { Platform } from '../../util/mounts.ts';
+import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { MemberResponses, MemberSummary, MemberTarget } from '../ensemble/member-summary.ts';
 import { compareReplicas, type DataVerdict, type RoundResult } from './compare.ts';
 import type { Replica } from './evidence.ts';
@@ -29,6 +31,7 @@ export interface DataSummary {
 export async function compareMembers(
   members: readonly QueriedMember[],
   queryAgain: ((member: MemberTarget) => Promise<QueriedMember>) | undefined,
+  platform?: Platform,
 ): Promise<MemberSummary[]> {
   const states = members.map(({ state }) => state);
   if (members.length < 2) return states;
@@ -42,7 +45,9 @@ export async function compareMembers(
     if (!state.serves) return [];
     if (responses.reading !== undefined) tracked.set(key, trackReplica(tracked.get(key), responses.reading));
     const sample = responses.reading ? tracked.get(key)?.sample : getReportedSample(responses);
-    return sample ? [{ key, votes: state.votes, mode: state.mode, version: state.version, sample }] : [];
+    return sample
+      ? [{ key, votes: state.votes, mode: state.mode, version: state.version, sample, mark: state.dataMark }]
+      : [];
   };
   let result = compareReplicas(members.flatMap(toReplicas), voterCount);
   for (let round = 1; round < MAX_ROUNDS && !result.isFinal && queryAgain !== undefined; round += 1) {
@@ -51,14 +56,14 @@ export async function compareMembers(
     );
     result = keepDifferences(result, compareReplicas(again.flatMap(toReplicas), voterCount, result.suspects));
   }
-  return states.map((state, key) => {
-    if (!state.serves) return state;
-    const data = result.verdicts.get(key) ?? {
-      result: 'unknown',
-      reason: 'no zxid and znode count were reported',
-    };
-    return { ...state, data, problems: [...state.problems, ...listDataProblems(data)] };
-  });
+  return addDataProblems(
+    states.map((state, key): MemberSummary => {
+      if (!state.serves) return state;
+      const unknown = { result: 'unknown', reason: 'no zxid and znode count were reported' } as const;
+      return { ...state, data: result.verdicts.get(key) ?? unknown };
+    }),
+    platform,
+  );
 }
 
 /** A later round that finds the members at different zxids does not take back a confirmed difference. */
@@ -75,17 +80,45 @@ function getReportedSample({ report }: MemberResponses): ReplicaSample | undefin
   return { zxid, nodeCount, digests: [] };
 }
 
-function listDataProblems(data: DataVerdict): string[] {
-  if (data.result !== 'different') return [];
-  return data.isOdd
-    ? [
-        `the member's data differs from the majority's (${data.detail})`,
-        'to replace it with the data of the majority, run `zk-entrypoint hold` on each such member, rename version-2 in its data directory and its transaction log directory, and run `zk-entrypoint release`; in Kubernetes, `kubectl zk replace-volume POD` replaces the whole volume instead',
-      ]
-    : [
-        `the member's data differs from another member's (${data.detail}), and no majority is known to agree`,
-        'start any member that is down and check again; if no member is named then, run `zk-entrypoint backup` on each member and restore the archive with the right data',
-      ];
+function addDataProblems(members: readonly MemberSummary[], platform: Platform | undefined): MemberSummary[] {
+  // A member that could not be compared this time keeps its mark.
+  const judged = members.map((member): MemberSummary => {
+    const { data, dataMark } = member;
+    if (dataMark === undefined || (data !== undefined && data.result !== 'unknown')) return member;
+    return {
+      ...member,
+      data: { result: 'different', basis: dataMark.basis, detail: dataMark.detail, isOdd: true },
+    };
+  });
+  const remedy = suggestReplacement(judged, platform);
+  return judged.map((member) => {
+    const { data, problems } = member;
+    if (data?.result !== 'different') return member;
+    const dataProblems = data.isOdd
+      ? [`the member's data differs from the majority's (${data.detail})`, remedy]
+      : [
+          `the member's data differs from another member's (${data.detail}), and no majority is known to agree`,
+          'start any member that is down and check again; if no member is named then, run `zk-entrypoint backup` on each member and restore the archive with the right data',
+        ];
+    return { ...member, problems: [...problems, ...dataProblems] };
+  });
+}
+
+/** An empty member gets the leader's data, so a replacement helps only if a member with the right data will lead. */
+function suggestReplacement(members: readonly MemberSummary[], platform: Platform | undefined): string {
+  const voters = members.filter(({ votes }) => votes);
+  const oddVoters = voters.filter(({ data }) => data?.result === 'different' && data.isOdd);
+  if (oddVoters.length > voters.length / 2)
+    return 'most voters have the wrong data by now, so run `zk-entrypoint backup` on a member that is not named, and restore that archive';
+  const manualSteps =
+    'run `zk-entrypoint hold` on the member, rename version-2 in its data directory and its transaction log directory, and run `zk-entrypoint release`';
+  const steps = selectPlatformAdvice(platform, {
+    kubernetes: 'run `kubectl zk replace-volume POD`',
+    docker: manualSteps,
+    machine: manualSteps,
+  });
+  const isLeaderOneOfSeveral = oddVoters.length > 1 && oddVoters.some(({ mode }) => mode === 'leader');
+  return `to replace it with the data of the majority, ${steps}${isLeaderOneOfSeveral ? ', starting with the leader' : ''}`;
 }
 
 /** Returns undefined if there is nothing to compare, because there is only one member or none is serving. */

@@ -1,7 +1,14 @@
 /** Decides which members hold the same data, and which member is the odd one if they do not. */
 
 import { UNCONFIRMED_DIFFERENCE } from '../../quorum/replica-sample.ts';
-import { type Basis, COMPARISONS, type Evidence, type Replica } from './evidence.ts';
+import {
+  type Basis,
+  COMPARISONS,
+  type Evidence,
+  hasUncoveredMismatch,
+  matchesMarkedData,
+  type Replica,
+} from './evidence.ts';
 
 /** How a member's data compares with the others'. The field names are part of `status --output json`. */
 export type DataVerdict =
@@ -51,18 +58,34 @@ export function compareReplicas(
   const agreeing = pairs.filter(
     (pair) => !differing.includes(pair) && !hasResult(pair, 'doubtful') && findAgreement(pair) !== undefined,
   );
-  const oddPairs = findOddMembers(pairs, confirmed, voterCount);
-  const isOdd = (replica: Replica) => oddPairs.some(({ own }) => own === replica);
+  const { marked, copies } = findMarkedData(replicas, pairs, voterCount);
+  const isTainted = (replica: Replica) => marked.includes(replica) || copies.includes(replica);
+  const oddPairs = [
+    ...findOddMembers(
+      pairs.filter(({ own, other }) => !isTainted(own) && !isTainted(other)),
+      confirmed.filter(({ own, other }) => !isTainted(own) && !isTainted(other)),
+      voterCount,
+    ),
+    ...confirmed.filter(({ own, other }) => copies.includes(own) && !isTainted(other)),
+  ];
+  const isOdd = (replica: Replica) => marked.includes(replica) || oddPairs.some(({ own }) => own === replica);
 
   const judge = (replica: Replica): DataVerdict => {
     const isOwn = ({ own }: Pair) => own === replica;
+    if (replica.mark !== undefined && marked.includes(replica))
+      return { result: 'different', basis: replica.mark.basis, detail: replica.mark.detail, isOdd: true };
     const difference = oddPairs.find(isOwn) ?? confirmed.find((pair) => isOwn(pair) && !isOdd(pair.other));
     if (difference !== undefined) return describeDifference(difference, isOdd(replica));
     if (differing.some((pair) => isOwn(pair) && !isOdd(pair.other)))
       return { result: 'unknown', reason: UNCONFIRMED_DIFFERENCE };
-    const bases = agreeing.filter(isOwn).map(findAgreement);
+    const matches = agreeing.filter((pair) => isOwn(pair) && !isOdd(pair.other));
+    const bases = matches.filter(({ own, other }) => !hasUncoveredMismatch(own, other)).map(findAgreement);
     if (bases.length > 0)
       return { result: 'same', basis: bases.includes('digest') ? 'digest' : 'znode-count' };
+    if (matches.length > 0)
+      return { result: 'unknown', reason: 'ZooKeeper found a digest mismatch after the last common digest' };
+    if (replicas.length > 1 && replicas.every((other) => other === replica || isOdd(other)))
+      return { result: 'unknown', reason: 'the data of every other member is known to be wrong' };
     if (pairs.some((pair) => isOwn(pair) && hasResult(pair, 'doubtful')))
       return {
         result: 'unknown',
@@ -92,6 +115,28 @@ function hasResult({ evidence }: Pair, result: Evidence['result']): boolean {
 /** The other comparisons can pass without having checked anything, so they do not show that the data is the same. */
 function findAgreement({ evidence }: Pair): 'digest' | 'znode-count' | undefined {
   return (['digest', 'znode-count'] as const).find((basis) => evidence[basis]?.result === 'same');
+}
+
+/**
+ * Returns the members whose mark still holds, and the unmarked ones that have the same data, as after a sync from a
+ * marked leader. Neither counts toward a majority. A mark no longer holds if a majority of the voters, all unmarked,
+ * has that member's data, and no unmarked member has other data.
+ */
+function findMarkedData(replicas: readonly Replica[], pairs: readonly Pair[], voterCount: number) {
+  const findMatches = (replica: Replica) => {
+    const others = pairs.filter(({ own, other }) => own === replica && other.mark === undefined);
+    const differing = others.filter((pair) => hasResult(pair, 'different'));
+    const matching = others.filter(
+      (pair) => !differing.includes(pair) && matchesMarkedData(pair.other, replica, replicas),
+    );
+    return { matches: matching.map(({ other }) => other), isUndisputed: differing.length === 0 };
+  };
+  const marked = replicas.filter((replica) => {
+    const { matches, isUndisputed } = findMatches(replica);
+    const isRefuted = isUndisputed && matches.filter(({ votes }) => votes).length > voterCount / 2;
+    return replica.mark !== undefined && !isRefuted;
+  });
+  return { marked, copies: marked.flatMap((replica) => findMatches(replica).matches) };
 }
 
 /**

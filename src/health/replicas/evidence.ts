@@ -1,6 +1,7 @@
 /** The ways in which the samples of two members can show that their data is the same, or is not. */
 
 import type { ReplicaSample } from '../../quorum/replica-sample.ts';
+import type { DataMark } from '../../storage/data-mark.ts';
 import { pluralize } from '../../util/units.ts';
 import { isEpochStart } from '../../zookeeper/zxid.ts';
 
@@ -12,6 +13,8 @@ export interface Replica {
   readonly mode: string | undefined;
   readonly version: string | undefined;
   readonly sample: ReplicaSample;
+  /** Set if an earlier comparison has confirmed that the member's data differs from the majority's. */
+  readonly mark?: DataMark | undefined;
 }
 
 /** `doubtful` is a mismatch that healthy members can show too. It is a reason to look again, and nothing more. */
@@ -90,6 +93,24 @@ function compareSizes(own: Replica, other: Replica, all: readonly Replica[]): Ev
   if (!(size.hasMismatch || otherSize.hasMismatch) || haveSameDigestSince(own, other, '0')) return undefined;
   const detail = `${size.bytes} bytes against ${otherSize.bytes} at zxid ${own.sample.zxid}`;
   return { result: 'different', detail };
+}
+
+/** Checks whether either member has counted a digest mismatch that their newest common digest does not cover. */
+export function hasUncoveredMismatch(own: Replica, other: Replica): boolean {
+  return [own, other].some(
+    ({ sample: { mismatchUpTo } }) =>
+      mismatchUpTo !== undefined && !haveSameDigestSince(own, other, mismatchUpTo),
+  );
+}
+
+/** Checks whether a member has the same data as a marked one, in a respect that would show what it was marked for. */
+export function matchesMarkedData(own: Replica, marked: Replica, all: readonly Replica[]): boolean {
+  const { mark } = marked;
+  if (mark === undefined) return false;
+  const isCountDecisive = mark.basis === 'znode-count' && findNewestCommonZxid(own, marked) === undefined;
+  return isCountDecisive
+    ? compareNodeCounts(own, marked, all)?.result === 'same'
+    : haveSameDigestSince(own, marked, mark.zxid);
 }
 
 function areAtSameZxid(own: Replica, other: Replica, all: readonly Replica[]): boolean {

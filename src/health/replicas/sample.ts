@@ -121,12 +121,14 @@ export function trackReplica(previous: TrackedReplica | undefined, reading: Repl
     (reading.uptimeMs === undefined ? isSameTree : reading.uptimeMs >= CATCH_UP_MS);
   // The `mntr` response may be cached, so its size belongs to this zxid only if the server has been idle for a while.
   const isIdle = previous === undefined || previous.reading.zxid === zxid;
+  const hasNewMismatch = (mismatchCount ?? 0) > (previous?.reading.mismatchCount ?? 0);
   const sample: ReplicaSample = {
     zxid,
     nodeCount,
     digests: selectDigests(digests),
     doubtfulUpTo: mayHaveSynced ? doubtfulUpTo : undefined,
     checks: hasCaughtUp ? trackChecks(isSameQuorum ? previous : undefined, reading) : undefined,
+    mismatchUpTo: hasNewMismatch && (!mayHaveSynced || keepsTrust) ? zxid : previous?.sample.mismatchUpTo,
     size:
       isIdle && dataBytes !== undefined && mismatchCount !== undefined
         ? { bytes: dataBytes, hasMismatch: !mayHaveSynced && mismatchCount > 0 }

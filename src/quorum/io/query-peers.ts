@@ -108,7 +108,7 @@ async function queryPeer(
  * version, or if it has refused to start ZooKeeper.
  */
 function toPeer(member: Member, report: PeerStatus): Peer {
-  const { member: status, waiting, isStopping, pendingStop, server } = report;
+  const { member: status, waiting, isStopping, pendingStop, server, stall } = report;
   const reason =
     waiting === undefined
       ? 'runs an older zk-entrypoint version that does not report the data on its volume'
@@ -122,6 +122,7 @@ function toPeer(member: Member, report: PeerStatus): Peer {
     committed: committed && committed.version !== '0' ? parseReportedConfig(committed) : undefined,
     isStopping,
     ...(pendingStop && { pendingStop }),
+    ...(stall && { stall }),
     isOnHold: waiting?.kind === 'held',
     isRepairing: waiting?.kind === 'repair',
     zxid: server?.zxid,

@@ -4,7 +4,7 @@ import {
   includesMember,
   listConfigVoterIds,
 } from '../../config/ensemble/dynamic-config.ts';
-import type { Member } from '../../config/ensemble/member.ts';
+import type { Ensemble, Member } from '../../config/ensemble/member.ts';
 import { countQuorum, formatQuorum, type QuorumPeer } from '../count-quorum.ts';
 
 /**
@@ -57,19 +57,36 @@ export function planPromotion(committed: CommittedConfiguration, self: Member): 
 }
 
 /**
- * Checks whether a new voter must become a non-voting follower before it is added. `mode` is that of its server.
+ * Returns the reconfig that makes a future voter a non-voting follower, or undefined if it needs none. `mode` is that
+ * of its server. A committed observer is removed by it, and then joins like a new member.
  *
- * A joining member starts as an observer, which does not acknowledge proposals. The reconfig that adds it needs a
+ * A joining member runs as an observer, which does not acknowledge proposals. The reconfig that adds it needs a
  * majority of the new voters, so one failure among the others could block it, and every write after it. The leader
  * would not step down, because it counts the observer as connected (Leader.lead). Committing any configuration without
  * the member makes it a non-voting follower (QuorumPeer.updateLearnerType), which does acknowledge.
  */
-export function mustFollowBeforeJoining(
+export function planFollowing(
   committed: CommittedConfiguration,
   self: Member,
   mode: string | undefined,
+): ReconfigRequest | undefined {
+  if (self.role !== 'participant' || listConfigVoterIds(committed).includes(self.id)) return undefined;
+  if (mode === 'follower' && !includesMember(committed, self.id)) return undefined;
+  return buildReconfig(
+    committed.members.filter(({ id }) => id !== self.id),
+    committed,
+  );
+}
+
+/**
+ * Checks whether an observer is to become a voter. It does not count as having joined yet, because it would then take
+ * its own removal (see `planFollowing`) for an operator's.
+ */
+export function awaitsPromotion(
+  { members }: CommittedConfiguration,
+  { myid, targetRole }: Pick<Ensemble, 'myid' | 'targetRole'>,
 ): boolean {
-  return self.role === 'participant' && !includesMember(committed, self.id) && mode !== 'follower';
+  return targetRole === 'participant' && members.some(({ id, role }) => id === myid && role === 'observer');
 }
 
 /** Returns a reconfig that does not change the membership, but gives it a new version, which every server applies. */

@@ -1,8 +1,7 @@
 /** Stores and reads the timestamps that the ZooKeeperBackupOld alert is based on. */
-import { closeSync, openSync, statSync, utimesSync } from 'node:fs';
+import { closeSync, openSync, promises, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOrUndefined } from '../../platform/errors.ts';
-import { readStateFile } from './marker-files.ts';
 
 export interface BackupSettings {
   readonly confDir: string;
@@ -21,7 +20,7 @@ function getTimestampFilePath({ confDir, dataDir, isBackupScheduled }: BackupSet
   return join(isBackupScheduled ? dataDir : confDir, 'zk-entrypoint.backup');
 }
 
-export function readLastBackupTime(settings: BackupSettings): number | undefined {
+function readLastBackupTime(settings: BackupSettings): number | undefined {
   return tryOrUndefined(() => statSync(getTimestampFilePath(settings)))?.mtimeMs;
 }
 
@@ -34,12 +33,7 @@ export function recordBackupTime(settings: BackupSettings, takenAt: Date): void 
   });
 }
 
-/**
- * Returns the time since which scheduled backups should have been running, which is the first startup on this
- * volume. Returns undefined if no backups are scheduled.
- */
-export function readBackupExpectedSince({ dataDir, isBackupScheduled }: BackupSettings): number | undefined {
-  if (!isBackupScheduled) return undefined;
-  const { stateFileResult } = readStateFile(dataDir);
-  return stateFileResult.kind === 'valid' ? Date.parse(stateFileResult.stateData.firstStart) : undefined;
+/** Reads the time of the newest verified backup on a libuv thread, for use while the server runs. */
+export async function readLastBackupTimeAsync(settings: BackupSettings): Promise<number | undefined> {
+  return (await promises.stat(getTimestampFilePath(settings)).catch(() => undefined))?.mtimeMs;
 }

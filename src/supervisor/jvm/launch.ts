@@ -1,6 +1,11 @@
 import { isOtherImageSecret } from '../../config/compat/detect.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
-import { createExtensionFinding, EXTENSION_FAILURE_PATTERN } from '../../config/extension.ts';
+import {
+  createExtensionFinding,
+  EXTENSION_FAILURE_PATTERN,
+  getStepDownPath,
+  STEP_DOWN_VARIABLE,
+} from '../../config/extension.ts';
 import { applyPlan } from '../../config/io/write-files.ts';
 import { makePlan } from '../../config/render/plan.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
@@ -158,7 +163,10 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   return startJvm({
     questionHandler: hasExtension ? options.questionHandler : undefined,
     command: { ...plan.java, args: [...extensionFlags, ...plan.java.args] },
-    env: buildJvmEnvironment(variables),
+    env: {
+      ...buildJvmEnvironment(variables),
+      ...(input.extension?.jar && { [STEP_DOWN_VARIABLE]: getStepDownPath(input.settings) }),
+    },
     inheritedDescriptors: lockDescriptors,
     outputForwarder,
     jsonConverter,

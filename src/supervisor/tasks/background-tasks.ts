@@ -1,6 +1,10 @@
 import type { ConfigResolution } from '../../config/resolve.ts';
+import { checkChangedPasswords } from '../../config/validation/auth/changed-passwords.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { STALL_CHECK_INTERVAL_MS } from '../../health/stall-detector.ts';
 import type { ResourceUsageReport } from '../../health/supervisor-state.ts';
 import type { SyncActivity } from '../../health/sync-progress.ts';
+import { readTextWithReason } from '../../platform/fs/read.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import type { CertificateExpiry } from '../../util/certificate.ts';
@@ -10,6 +14,7 @@ import { describeLocalMember, joinRestoredEnsemble } from '../startup/gates/rest
 import type { WaitReporter } from '../startup/waiting.ts';
 import { CertificateMonitor } from './certificate-expiry.ts';
 import { DiskMonitor } from './disk-space.ts';
+import { JOIN_CHECK_INTERVAL_MS, JoinMonitor } from './join-monitor.ts';
 import { recheckFindings } from './recheck-findings.ts';
 import {
   recordServedRestore,
@@ -19,6 +24,7 @@ import {
 } from './record-progress.ts';
 import { REACH_POLL_INTERVAL_MS } from './record-reach.ts';
 import { ReplicaMonitor } from './replica-monitor.ts';
+import { StallMonitor } from './stall-monitor.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
 import type { TlsStoreWriter } from './tls-reload.ts';
@@ -30,6 +36,7 @@ const CERTIFICATE_CHECK_INTERVAL_MS = 10_000;
  * events. A shorter interval would gain little, because the kubelet takes a minute to update a mounted Secret.
  */
 const TLS_RELOAD_INTERVAL_MS = 10_000;
+const PASSWORD_CHECK_INTERVAL_MS = 10_000;
 const CONFIG_SAVE_INTERVAL_MS = 30_000;
 const SCALE_DOWN_CHECK_INTERVAL_MS = 30_000;
 
@@ -67,8 +74,18 @@ export class BackgroundTasks {
     return this.#syncMonitor?.activity;
   }
 
+  /** Starts watching for the reasons why the server cannot join its peers. Call it just before the JVM is launched. */
+  startJoinMonitor(member: MemberContext): void {
+    let monitor: JoinMonitor | undefined;
+    void this.#runner.runPeriodically('join check', JOIN_CHECK_INTERVAL_MS, () => {
+      monitor ??= new JoinMonitor(member, this.#resolution.findingStore);
+      return monitor.check();
+    });
+  }
+
   /** Starts watching how a JVM that was just launched loads and syncs its data. */
   startSyncMonitor(member: MemberContext, pid: number): void {
+    void this.#runner.run('mark of the data', () => this.replicaMonitor.loadMark(member));
     void this.#runner.run('sync monitor', () => {
       this.#syncMonitor ??= new SyncMonitor(member, pid, this.#resolution.findingStore);
       return this.#syncMonitor.watch();
@@ -125,6 +142,9 @@ export class BackgroundTasks {
     const { settings, input } = state.member.config;
     // The disk is monitored from the beginning, because a full volume may be the reason why the server never serves.
     void this.#monitorDisk(member);
+    this.#watchPasswordFiles();
+    const stallMonitor = new StallMonitor(member);
+    void runner.runPeriodically('stall check', STALL_CHECK_INTERVAL_MS, () => stallMonitor.check());
     const leave = async (decision: 'stop' | 'resync') =>
       restart(decision === 'resync' && (await this.#discardDataAtRestart(member)) ? 'restore' : 'history');
     void runner.run('history', () => trackHistory(member, { reachRecorder, joinGuard, leave }));
@@ -170,6 +190,15 @@ export class BackgroundTasks {
       () => true,
       () => false,
     );
+  }
+
+  #watchPasswordFiles(): void {
+    let previous: readonly Finding[] = [];
+    void this.#runner.runPeriodically('password file check', PASSWORD_CHECK_INTERVAL_MS, () => {
+      const findings = checkChangedPasswords(this.#resolution, readTextWithReason);
+      this.#resolution.findingStore.replace(previous, findings);
+      previous = findings;
+    });
   }
 
   #monitorDisk({ state, log, lockedVolume }: MemberContext): Promise<void> {

@@ -1,23 +1,44 @@
 import type { Settings } from '../../config/settings/table.ts';
+import type { MemberSummary } from '../../health/ensemble/member-summary.ts';
 import type { DataVerdict } from '../../health/replicas/compare.ts';
+import { mayTurnClientsAway } from '../../health/replicas/readiness.ts';
 import { readReplica, type TrackedReplica, trackReplica } from '../../health/replicas/sample.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import type { ReplicaSample } from '../../quorum/replica-sample.ts';
+import type { DataMark } from '../../storage/data-mark.ts';
+import { readDataMark, saveDataMark } from '../../storage/io/data-mark.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import type { MemberContext } from '../context.ts';
 
 /** A comparison slows writes for about 0.4 s on busy cores. At this interval, that affects under 1% of the writes. */
 const INTERVAL_MS = 60_000;
+/** A member with wrong data compares more often, so that it is soon ready again if the others fail. */
+const MARKED_INTERVAL_MS = 10_000;
 /** `mntr` is expensive with thousands of top-level znodes, and on 3.4 with a large tree. It is then sent less often. */
 const SLOW_MNTR = { thresholdMs: 250, intervalMs: 300_000 } as const;
 
-/** Samples the local server's data for /status, and compares it with the other members' for the metrics and the log. */
+/**
+ * Samples the local server's data for /status, and compares it with the other members' for the metrics and the log. It
+ * marks data that is confirmed to differ from the majority's.
+ */
 export class ReplicaMonitor {
   #tracked: TrackedReplica | undefined;
   #verdict: DataVerdict | undefined;
   #isDifferenceLogged = false;
   #slowMntrCount = 0;
+  #mark: DataMark | undefined;
+  #isMarkSaved = true;
+  #hasAlternative = false;
+
+  get mark(): DataMark | undefined {
+    return this.#mark;
+  }
+
+  /** True if the readiness probe must fail because the data is marked. */
+  get turnsClientsAway(): boolean {
+    return this.#mark !== undefined && this.#hasAlternative;
+  }
 
   /** The result of the latest comparison. */
   get verdict(): DataVerdict | undefined {
@@ -26,6 +47,7 @@ export class ReplicaMonitor {
 
   /** All members compare at the same time of day, so that each can answer its peers from one cached sample. */
   getDelayMs(): number {
+    if (this.#mark !== undefined) return MARKED_INTERVAL_MS;
     // One slow response may be due to a pause of the JVM.
     const intervalMs = this.#slowMntrCount > 1 ? SLOW_MNTR.intervalMs : INTERVAL_MS;
     return intervalMs - (Date.now() % intervalMs);
@@ -43,16 +65,55 @@ export class ReplicaMonitor {
     return this.#tracked.sample;
   }
 
+  /** Reads the mark from the volume, before the server serves. A mark without data is left over from deleted data. */
+  async loadMark({ state }: MemberContext): Promise<void> {
+    const { dataDir, readiness } = state.member.config.settings;
+    const mark = await readDataMark(dataDir);
+    if (mark !== undefined && state.volume.data === 'empty') return saveDataMark(dataDir, undefined);
+    this.#mark = mark;
+    this.#hasAlternative = readiness === 'serving';
+  }
+
   async compare(member: MemberContext): Promise<void> {
+    const { settings, ensemble } = member.state.member.config;
     const { compareWithPeers } = await import('./compare-replicas.ts');
-    const verdict = await compareWithPeers(member);
+    // An operator can accept the data by deleting the file.
+    if (this.#mark && this.#isMarkSaved) this.#mark = await readDataMark(settings.dataDir);
+    const members = await compareWithPeers(member);
+    const self = members.find(({ id }) => id === ensemble.myid);
+    const verdict = self?.data;
     this.#verdict = verdict;
-    if (verdict?.result === 'same') this.#isDifferenceLogged = false;
-    if (verdict?.result !== 'different' || this.#isDifferenceLogged) return;
-    this.#isDifferenceLogged = true;
-    member.log.write(
-      'warn',
-      `this member's data differs from ${verdict.isOdd ? "the majority's" : "another member's"} (${verdict.detail}); run \`zk-entrypoint status\` to see what to do`,
+    this.#hasAlternative = mayTurnClientsAway(
+      members.filter((other) => other !== self),
+      settings.readiness,
     );
+    if (verdict?.result === 'same') this.#isDifferenceLogged = false;
+    if (verdict?.result === 'different' && !this.#isDifferenceLogged) {
+      this.#isDifferenceLogged = true;
+      member.log.write(
+        'warn',
+        `this member's data differs from ${verdict.isOdd ? "the majority's" : "another member's"} (${verdict.detail}); run \`zk-entrypoint status\` to see what to do`,
+      );
+    }
+    if (self !== undefined) await this.#updateMark(member, self);
+  }
+
+  async #updateMark(
+    { state, log, signal }: MemberContext,
+    { data, zxid, dataMark }: MemberSummary,
+  ): Promise<void> {
+    // Without `dataMark`, the comparison has not seen the mark, so its result cannot refute it.
+    if (this.#mark !== undefined && dataMark !== undefined && data?.result === 'same') {
+      log.write('info', "this member's data matches the majority's again");
+      this.#mark = undefined;
+      this.#isMarkSaved = false;
+    } else if (!this.#mark && !dataMark && data?.result === 'different' && data.isOdd && zxid !== undefined) {
+      this.#mark = { zxid, basis: data.basis, detail: data.detail };
+      this.#isMarkSaved = false;
+    }
+    // The volume lock may already be released if the supervisor is exiting.
+    if (this.#isMarkSaved || signal.aborted) return;
+    await saveDataMark(state.member.config.settings.dataDir, this.#mark);
+    this.#isMarkSaved = true;
   }
 }

@@ -1,11 +1,18 @@
-import { cpSync, readdirSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { openMemberSession, read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import {
+  forgetReach,
+  openMemberSession,
+  read,
+  stop,
+  write,
+} from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
 import type { EnsembleStatus } from '../../../src/health/ensemble/ensemble-status.ts';
+import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
 import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
@@ -112,15 +119,36 @@ describe('the comparison of the replicas', () => {
     await writer.end();
     await expect.poll(() => fetchStatus(second)).toMatchObject({ exitCode: 0 });
     expect(await read(odd, '/n39')).toBe('right');
+    expect(await fetchText(odd, '/readyz')).toMatch(/^ok/);
   });
 
-  it.runIf(hasDigests)('finds other values in an idle ensemble by the digest', async () => {
-    const [odd, second] = (await startWithOddMember(130, createZnode('wrong'))).members;
+  it.runIf(hasDigests)('finds other values by the digest, and remembers that when they spread', async () => {
+    const ensemble = await startWithOddMember(130, createZnode('wrong'));
+    const [odd, second, third] = ensemble.members;
     expect(await fetchStatus(second)).toMatchObject({
       exitCode: 1,
       data: { odd: [odd.host] },
       members: [{ data: { basis: 'digest' } }, {}, {}],
     });
+    await expect.poll(() => fetchText(odd, '/readyz')).toMatch(/^data: this member's data differs/);
+    expect(await fetchText(odd, '/ruok')).toMatch(/^ok/);
+
+    // The second member gets a copy of the odd member's files, as if it had synced from it.
+    await expect.poll(() => existsSync(join(odd.directory, 'data', DATA_MARK_FILE))).toBe(true);
+    await stop(odd, second);
+    for (const name of ['data/version-2', 'datalog/version-2']) {
+      rmSync(join(second.directory, name), { recursive: true });
+      cpSync(join(odd.directory, name), join(second.directory, name), { recursive: true });
+    }
+    rmSync(join(second.directory, 'data', DATA_MARK_FILE));
+    forgetReach(second);
+    for (const member of [odd, second]) member.start();
+    await waitForServingMembers(...ensemble.members);
+    const { data, members } = await fetchStatus(third);
+    expect(members[0]?.dataMark).toBeDefined();
+    expect(data?.odd).toContain(odd.host);
+    expect(data?.odd).not.toContain(third.host);
+    expect(await fetchText(third, '/readyz')).toMatch(/^ok/);
   });
 
   it.runIf(hasDigests)('finds other values at the next write if there is no digest yet', async () => {

@@ -188,6 +188,18 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     await waitForVoters([1, 2, 3], one, two, three, four);
   });
 
+  it('an observer that is configured as a voter follows without a vote before it is added', async () => {
+    const [one, two, three, four] = ensemble.members;
+    await stop(four);
+    await expectNoLostWritesDuring([one, two, three], async () => {
+      start(4, [four], 'promoted');
+      await waitForVoters([1, 2, 3, 4], one, four);
+    });
+    const log = four.readLog().split('started the JVM').at(-1);
+    expect(log).toContain('Becoming a non-voting participant');
+    expect(log).not.toMatch(/Becoming a voting|was removed/);
+  });
+
   it('one rolling restart switches the ensemble back to static membership without losing writes', async () => {
     const [one, two, three, four] = ensemble.members;
     expect(await one.run(['scale', '3'])).toMatchObject({ exitCode: 0 });

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { queryMemberProbe, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import type { SaslUser } from '../../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
+import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
 import {
   fetchMemberFindingCodes,
   getTestZooKeeperHome,
@@ -95,14 +96,30 @@ describe.skipIf(getTestZooKeeperHome().includes('3.4'))(
 
     it('a member with the wrong quorum SASL password cannot join, and the other members keep serving', async () => {
       const [first, , third] = secure.ensemble.members;
+      secure.mount('quorum-password', 'another-one-1', [third]);
+      await expect.poll(() => fetchMemberFindingCodes(third)).toContain('ZK-LOGIN-009');
+      expect(await fetchMemberFindingCodes(first)).not.toContain('ZK-LOGIN-009');
       await stop(third);
       const logOffset = third.readLog().length;
-      secure.mount('quorum-password', 'another-one-1', [third]);
       third.start();
       await expect.poll(() => third.readLog().slice(logOffset)).toMatch(/SaslException|authentication fail/i);
       expect((await third.querySrvr()).serving).toBe(false);
       await expect.poll(() => queryMemberProbe(first, '/readyz')).toMatch(/^200 /);
+      await expect.poll(() => fetchMemberFindingCodes(third)).toContain('ZK-LOGIN-008');
+      expect((await first.run(['status'])).stdout).toMatch(/SASL\s+password/);
       secure.mount('quorum-password', buildPassword('quorum'), [third]);
+      await restartMemberAndWait(third);
+    });
+
+    it('a member whose certificate the others do not trust says so', async () => {
+      const [, , third] = secure.ensemble.members;
+      await stop(third);
+      const issuer = new TestCertificateAuthority('other');
+      onTestFinished(() => rmSync(issuer.directory, { recursive: true }));
+      secure.certify(third, { issuer, trusted: [issuer, secure.authority] });
+      third.start();
+      await expect.poll(() => third.readLog()).toMatch(/ZK-TLS-023 .*certificate is rejected by/);
+      secure.certify(third);
       await restartMemberAndWait(third);
     });
 

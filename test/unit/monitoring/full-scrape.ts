@@ -48,6 +48,7 @@ export function renderFullScrape(metricNames: SupervisorSnapshot['metricNames'] 
     }),
   };
   const { supervisor, commandResults } = createRouteInput(overrides, {
+    srvr: readRecordedResponse('3.9.6-leader-srvr'),
     mntr: readRecordedResponse('3.9.6-leader-mntr'),
   });
   const counters: RequestCounters = {

@@ -1,3 +1,4 @@
+import { includesMember } from '../../../config/ensemble/dynamic-config.ts';
 import { type Ensemble, listVotingMembers } from '../../../config/ensemble/member.ts';
 import type { StartMode } from '../../../config/ensemble/start-mode.ts';
 import type { Peer } from '../../../quorum/peer.ts';
@@ -9,6 +10,7 @@ import {
   type StartModeDecision,
 } from '../../../quorum/reconfig/decide-start-mode.ts';
 import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-list.ts';
+import { awaitsPromotion } from '../../../quorum/reconfig/next-change.ts';
 import { formatMemberIds, type MemberResolver } from '../initial-observation.ts';
 import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
@@ -50,8 +52,14 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
     services.waiting.info(describeStartMode(startMode));
     const observed = { desiredEnsemble: undefined, member: resolveMember(startMode) };
     const updatedObservation = { ...observation, ...observed };
+    const { ensemble } = observed.member.config;
+    // A server can pass on a joining member's startup file, in which it is an observer, as the committed configuration.
+    const hasYetToJoin =
+      startMode.kind === 'resume' &&
+      (awaitsPromotion(startMode.configuration, ensemble) ||
+        !includesMember(startMode.configuration, ensemble.myid));
     const wasMember =
-      isMembershipConfirmed(startMode, getValidatedPeers(updatedObservation)) ||
+      (!hasYetToJoin && isMembershipConfirmed(startMode, getValidatedPeers(updatedObservation))) ||
       wasMemberInThisPod(updatedObservation);
     const reconfigAvailability = startMode.kind === 'bootstrap' ? 'now' : undefined;
     return { kind: 'pass', observed, decided: { wasMember, reconfigAvailability } };

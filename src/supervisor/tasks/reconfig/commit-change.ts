@@ -208,7 +208,7 @@ async function planRemovalStep(
       reason: `must wait for the members that still use a static server list: ${staticMemberIds}`,
     };
   const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
-  const self = { member: state.member.self, mode: srvr.serving ? srvr.mode : undefined };
+  const self = { member: state.member.self, mode: srvr.serving ? srvr.mode : undefined, stall: state.stall };
   // When this member leaves during its shutdown, peers that are also shutting down still count toward the quorum. A
   // scale-down stops several pods together. If those pods did not count, none of them could leave, and all would remain
   // voters.

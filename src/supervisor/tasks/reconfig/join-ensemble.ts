@@ -5,12 +5,7 @@ import { queryLocalServer } from '../../../quorum/io/local-server.ts';
 import type { ReconfigResult } from '../../../quorum/io/reconfig-client.ts';
 import { getReportedHost } from '../../../quorum/peer.ts';
 import { formatStaticMemberIds } from '../../../quorum/reconfig/leave-static-list.ts';
-import {
-  buildNoOpReconfig,
-  mustFollowBeforeJoining,
-  planPromotion,
-  type ReconfigRequest,
-} from '../../../quorum/reconfig/next-change.ts';
+import { planFollowing, planPromotion, type ReconfigRequest } from '../../../quorum/reconfig/next-change.ts';
 import { decideJoinAfterScaling } from '../../../quorum/reconfig/scaling.ts';
 import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
@@ -104,9 +99,9 @@ async function commitJoin(
 ): Promise<ReconfigResult> {
   const srvr = interpretSrvrResult(await queryLocalServer(context.state.member.config.settings, 'srvr'));
   if (context.membership.areJoinsStopped) return DEFERRED_JOIN_RESULT;
-  if (!mustFollowBeforeJoining(committed, self, srvr.serving ? srvr.mode : undefined))
-    return commitReconfig(context, change);
-  const result = await commitReconfig(context, buildNoOpReconfig(committed));
+  const preparation = planFollowing(committed, self, srvr.serving ? srvr.mode : undefined);
+  if (preparation === undefined) return commitReconfig(context, change);
+  const result = await commitReconfig(context, preparation);
   return result.kind === 'done' ? DEFERRED_JOIN_RESULT : result;
 }
 

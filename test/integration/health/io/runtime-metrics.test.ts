@@ -54,10 +54,7 @@ it('the CPU time and memory of the JVM are read from /proc, even if the process 
 });
 
 it('process metrics are exported for a running process, and omitted for a pid that does not exist', () => {
-  const renderMetrics = (pid: number) =>
-    formatExposition(
-      collectRuntimeMetrics(pid, { confDir: '/nowhere', dataDir: '/nowhere', isBackupScheduled: false }),
-    );
+  const renderMetrics = (pid: number) => formatExposition(collectRuntimeMetrics(pid));
   expect(renderMetrics(process.pid)).toMatch(/^process_cpu_seconds_total [\d.]+$/m);
   expect(renderMetrics(process.pid)).toMatch(/^process_resident_memory_bytes \d{7,}$/m);
   // No process can have this pid, because it is above the Linux maximum.

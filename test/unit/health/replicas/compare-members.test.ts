@@ -45,7 +45,7 @@ describe('the comparison of the data in the status', () => {
     expect(status.data).toEqual({ result: 'different', odd: ['zk-2'] });
     expect(text).toMatch(/^Degraded: the members hold different data; 3 of 3 voters are serving/);
     expect(text).toMatch(
-      /zk-2\n.*differs from the majority's \(5 znodes against 9 at zxid 0x100000005\)\n.*hold/,
+      /zk-2\n.*differs from the majority's \(5 znodes against 9 at zxid 0x100000005\)\n.*replace-volume/,
     );
   });
 

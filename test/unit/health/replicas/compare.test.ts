@@ -3,12 +3,17 @@ import { compareReplicas } from '../../../../src/health/replicas/compare.ts';
 import type { Replica } from '../../../../src/health/replicas/evidence.ts';
 import type { ReplicaSample } from '../../../../src/quorum/replica-sample.ts';
 
-type Member = Partial<ReplicaSample> & { readonly mode?: string; readonly version?: string };
+type Member = Partial<ReplicaSample> & {
+  readonly mode?: string;
+  readonly version?: string;
+  readonly mark?: Replica['mark'];
+};
 
 /** The first member is the leader. */
 function toReplicas(members: readonly Member[]): Replica[] {
-  return members.map(({ mode, version = '3.9.6', ...sample }, key) => ({
+  return members.map(({ mode, version = '3.9.6', mark, ...sample }, key) => ({
     key,
+    mark,
     votes: mode !== 'observer',
     mode: mode ?? (key === 0 ? 'leader' : 'follower'),
     version,
@@ -108,4 +113,54 @@ describe('compareReplicas', () => {
     const second = compareReplicas(toReplicas([count(9), count(9)]), 3, first.suspects);
     expect([second.isFinal, second.suspects.size]).toEqual([true, 0]);
   });
+});
+
+describe('a member whose data was confirmed to differ', () => {
+  const mark = { zxid: '0x100000090', basis: 'digest', detail: 'another digest' } as const;
+  const [right, wrong] = [digest('1'), digest('2')];
+  const marked = digest('2', { mark });
+
+  it.each<[string, Member[], string, number?]>([
+    ['stays odd', [marked, right, right], 'odd same same'],
+    ['stays odd without evidence', [count(9, { mark }), count(9), count(9)], 'odd same same'],
+    [
+      'stays odd if the equal digests are older than its mark',
+      [digest('1', { mark: { ...mark, zxid: '0x100000101' } }), right, right],
+      'odd same same',
+    ],
+    ['stays odd while another member is down', [marked, right], 'odd unknown'],
+    ['passes its mark on to a member that has synced from it', [marked, wrong, right], 'odd odd unknown'],
+    ['is not cleared by its own copy', [marked, wrong], 'odd unknown'],
+    [
+      'is not cleared by a majority of copies',
+      [marked, wrong, wrong, wrong, right],
+      'odd odd odd odd unknown',
+      5,
+    ],
+    [
+      'does not outvote the member whose checks fail under it',
+      [{ ...passed, mark }, passed, failed],
+      'odd different different',
+    ],
+    [
+      'does not taint a member that only has as many znodes',
+      [count(9, { mark }), count(9), count(8)],
+      'odd different different',
+    ],
+    ['is cleared by a newer digest of the majority', [digest('1', { mark }), right, right], 'same same same'],
+    [
+      'is cleared by the count if there are no digests',
+      [count(9, { mark: { ...mark, basis: 'znode-count' } }), count(9), count(9)],
+      'same same same',
+    ],
+  ])('%s', (_name, members, expected, voterCount = 3) => {
+    expect(compareTwice(members, voterCount)).toBe(expected);
+  });
+});
+
+it.each([
+  ['0x100000105', 'same unknown same'],
+  ['0x100000100', 'same same same'],
+])('a digest mismatch up to %s counts only if no common digest follows it', (mismatchUpTo, expected) => {
+  expect(compareTwice([digest('1'), digest('1', { mismatchUpTo }), digest('1')])).toBe(expected);
 });

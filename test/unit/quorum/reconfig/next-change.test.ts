@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import {
+  awaitsPromotion,
   describeReconfigRejection,
-  mustFollowBeforeJoining,
+  planFollowing,
   planNextRemoval,
   planPromotion,
 } from '../../../../src/quorum/reconfig/next-change.ts';
@@ -29,9 +30,17 @@ describe('the reconfig that adds a joining member', () => {
   ] as const)(
     'only a new voter must become a non-voting follower first (%s)',
     (_name, member, mode, expected) => {
-      expect(mustFollowBeforeJoining(three, member, mode)).toBe(expected);
+      expect(planFollowing(three, member, mode) !== undefined).toBe(expected);
     },
   );
+
+  it('an observer is removed before it is added as a voter', () => {
+    const committed = { ...three, members: [...three.members, { ...self, role: 'observer' } as const] };
+    expect(planFollowing(committed, self, 'observer')?.members).toEqual([1, 2, 3].map(serverLine));
+    expect(awaitsPromotion(committed, { myid: 4, targetRole: 'participant' })).toBe(true);
+    expect(awaitsPromotion(committed, { myid: 4, targetRole: 'observer' })).toBe(false);
+    expect(awaitsPromotion(committed, { myid: 3, targetRole: 'participant' })).toBe(false);
+  });
 
   it('the reconfig promotes an observer that is now configured as a voter, but never demotes a voter to an observer', () => {
     const [voter, observer] = [{ ...self, id: 1 }, { ...self, id: 1, role: 'observer' } as const];

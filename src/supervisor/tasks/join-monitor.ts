@@ -1,0 +1,57 @@
+import { watch } from 'node:fs';
+import { getQuorumLogPath } from '../../config/render/logging.ts';
+import type { Finding } from '../../findings/finding.ts';
+import type { FindingStore } from '../../findings/store.ts';
+import { monotonicMs } from '../../platform/clock.ts';
+import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { interpretSrvrResult, isInQuorum } from '../../zookeeper/four-letter/responses.ts';
+import type { MemberContext } from '../context.ts';
+import { addJoinFailures, describeJoinFailures, NO_JOIN_FAILURES } from '../diagnosis/join-failures.ts';
+import { ErrorLog } from '../jvm/error-log.ts';
+
+export const JOIN_CHECK_INTERVAL_MS = 3_000;
+/** A finding is logged whenever its text changes, so a rising count is updated only this often. */
+const UPDATE_INTERVAL_MS = 15_000;
+
+/** Reports why the server cannot join its peers, for as long as it is without a quorum. */
+export class JoinMonitor {
+  readonly #context: MemberContext;
+  readonly #findingStore: FindingStore;
+  readonly #log: ErrorLog | undefined;
+  #hasNewEntries = false;
+  #failures = NO_JOIN_FAILURES;
+  #findings: readonly Finding[] = [];
+  #updatedAtMs = 0;
+
+  /**
+   * Empties quorum.log, so create the monitor before the JVM opens that file.
+   * @throws the error of the failed system call
+   */
+  constructor(context: MemberContext, findingStore: FindingStore) {
+    this.#context = context;
+    this.#findingStore = findingStore;
+    const path = getQuorumLogPath(context.state.member.config.settings);
+    if (path === undefined) return;
+    this.#log = new ErrorLog(path);
+    const noteChange = () => {
+      this.#hasNewEntries = true;
+    };
+    watch(path, { persistent: false, signal: context.signal }, noteChange).on('error', noteChange);
+  }
+
+  async check(): Promise<void> {
+    if (!this.#hasNewEntries && this.#failures === NO_JOIN_FAILURES) return;
+    const { config, peers } = this.#context.state.member;
+    this.#hasNewEntries = false;
+    const failures = addJoinFailures(this.#failures, this.#log?.read().added ?? '', monotonicMs());
+    const srvr = interpretSrvrResult(await queryLocalServer(config.settings, 'srvr'));
+    const hasJoined = srvr.serving && (isInQuorum(srvr.mode) || srvr.mode === 'standalone');
+    this.#failures = hasJoined ? NO_JOIN_FAILURES : failures;
+    const findings = describeJoinFailures(this.#failures, peers);
+    if (findings.length === this.#findings.length && monotonicMs() - this.#updatedAtMs < UPDATE_INTERVAL_MS)
+      return;
+    this.#findingStore.replace(this.#findings, findings);
+    this.#findings = findings;
+    this.#updatedAtMs = monotonicMs();
+  }
+}

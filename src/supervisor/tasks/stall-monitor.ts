@@ -1,0 +1,110 @@
+import { getStepDownPath } from '../../config/extension.ts';
+import { StallDetector } from '../../health/stall-detector.ts';
+import { monotonicMs } from '../../platform/clock.ts';
+import { getErrorMessage } from '../../platform/errors.ts';
+import { replaceFileAsync } from '../../platform/fs/write.ts';
+import { countQuorumWithout } from '../../quorum/count-quorum.ts';
+import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
+import { describeStalledVolumes, type StallReport } from '../../quorum/stall-report.ts';
+import { readLogVersion, VolumeProbe } from '../../storage/io/volume-probe.ts';
+import { createVolumeReader } from '../../storage/io/volume-queue.ts';
+import { hasFeature } from '../../zookeeper/features.ts';
+import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
+import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import type { MemberContext } from '../context.ts';
+
+const PEER_TIMEOUT_MS = 1_000;
+/** The response to `mntr` grows with the number of top-level znodes. A large one is requested less often. */
+const LARGE_MNTR = { length: 100_000, intervalMs: 30_000 } as const;
+const STEP_DOWN_RETRY_MS = 30_000;
+
+/** Watches whether the volumes complete writes and the server commits them, and makes a stalled leader give way. */
+export class StallMonitor {
+  readonly #context: MemberContext;
+  readonly #detector: StallDetector;
+  readonly #probes: readonly VolumeProbe[];
+  readonly #readLogVersion: () => Promise<string | undefined>;
+  #nextMntrMs = 0;
+  #nextStepDownMs = 0;
+
+  constructor(context: MemberContext) {
+    const { dataDir, dataLogDir } = context.lockedVolume;
+    this.#context = context;
+    this.#detector = new StallDetector({ dataDir, dataLogDir });
+    this.#probes = [...new Set([dataDir, dataLogDir])].map((directory) => new VolumeProbe(directory));
+    this.#readLogVersion = createVolumeReader(() => readLogVersion(dataLogDir));
+    context.signal.addEventListener('abort', () => {
+      for (const probe of this.#probes) void probe.close();
+    });
+  }
+
+  async check(): Promise<void> {
+    const { state, signal } = this.#context;
+    const { settings } = state.member.config;
+    const detector = this.#detector;
+    const pendingChecks = new Map(this.#probes.map((probe) => [probe.directory, probe.check()]));
+    const [logVersion, srvr] = await Promise.all([
+      this.#readLogVersion(),
+      queryLocalServer(settings, 'srvr'),
+    ]);
+    detector.observe({ pendingChecks, logVersion, srvr: interpretSrvrResult(srvr) });
+    if (detector.needsMntr) await this.#sampleMntr();
+    if (signal.aborted) return;
+    const { report } = detector;
+    this.#logChanges(state.stall, report);
+    state.stall = report;
+    if (detector.isBypassedLeader) await this.#stepDownIfSafe();
+  }
+
+  async #sampleMntr(): Promise<void> {
+    const { settings, distribution } = this.#context.state.member.config;
+    // The counters came with ZooKeeper 3.6, like the digests.
+    if (!hasFeature(distribution.version, 'digestsInFiles') || monotonicMs() < this.#nextMntrMs) return;
+    const result = await queryLocalServer(settings, 'mntr');
+    if (result.kind !== 'answer') return;
+    const mntr = parseMntr(result.text);
+    if (mntr.size > 0) this.#detector.observeMntr(mntr);
+    const isLarge = result.shortened === true || result.text.length > LARGE_MNTR.length;
+    if (isLarge && !this.#detector.needsMntr) this.#nextMntrMs = monotonicMs() + LARGE_MNTR.intervalMs;
+  }
+
+  #logChanges(previous: StallReport | undefined, current: StallReport | undefined): void {
+    const { log } = this.#context;
+    const [oldProblem, problem] = [previous, current].map(describeStalledVolumes);
+    if (problem !== undefined && oldProblem === undefined)
+      log.write('warn', `${problem}; this member does not count toward the quorum until it recovers`);
+    if (problem === undefined && oldProblem !== undefined)
+      log.write('info', 'the volume completes writes again');
+    if (current?.commitSeconds !== undefined && previous?.commitSeconds === undefined)
+      log.write(
+        'warn',
+        `writes are pending, and none has committed for ${current.commitSeconds} s; run \`zk-entrypoint status\` to see which voters are missing`,
+      );
+  }
+
+  /**
+   * Killing the JVM would not do: a thread that hangs in the kernel keeps the sockets of the process open, so the
+   * followers would wait for syncLimit, without a write.
+   */
+  async #stepDownIfSafe(): Promise<void> {
+    const { state, log } = this.#context;
+    const { member, hasExtensionFailed } = state.observation;
+    const { settings, ensemble, input } = member.config;
+    if (input.extension?.jar === undefined || hasExtensionFailed || monotonicMs() < this.#nextStepDownMs)
+      return;
+    const peers = await queryEnsembleMembers(member, member.peers, settings, PEER_TIMEOUT_MS);
+    if (countQuorumWithout(ensemble.myid, member.voters, peers).margin < 0) return;
+    log.write(
+      'warn',
+      'this leader gives way, because the writes that it cannot log would fill its heap; the other voters elect a new leader, and this member rejoins when its volume recovers',
+    );
+    // The write is not awaited, because ZK_CONF_DIR may be on the hung volume. It is then not repeated either.
+    this.#nextStepDownMs = Number.POSITIVE_INFINITY;
+    void replaceFileAsync(getStepDownPath(settings), '', 0o644)
+      .catch((error) => log.write('warn', `this leader cannot give way: ${getErrorMessage(error)}`))
+      .then(() => {
+        this.#nextStepDownMs = monotonicMs() + STEP_DOWN_RETRY_MS;
+      });
+  }
+}

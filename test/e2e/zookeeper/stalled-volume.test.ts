@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { findMissingWrites } from '../../../scripts/lib/local-ensemble/writer.ts';
+import { buildTestExtension, waitForMemberLog, waitForServingMembers } from '../../support/real-members.ts';
+import {
+  fetchEnsembleStatus,
+  fetchHealthText,
+  hangVolume,
+  startHangableMembers,
+  startWriter,
+} from '../../support/stalled-members.ts';
+
+it('a leader with a hung volume is named, does not count for a hold, and gives way to writes', async () => {
+  buildTestExtension();
+  const ensemble = await startHangableMembers(3, {
+    env: { ZK_BACKUP_SCHEDULED: 'true', ZK_READINESS: 'serving' },
+  });
+  const leader = await ensemble.leader();
+  const followers = ensemble.members.filter((member) => member !== leader);
+  const follower = followers[0] as LocalMember;
+  const pids = ensemble.members.map((member) => member.jvmPid());
+  await expect.poll(() => fetchEnsembleStatus(follower)).toMatchObject({ exitCode: 0 });
+
+  const recover = hangVolume(leader);
+  await expect
+    .poll(() => fetchHealthText(leader, '/metrics'))
+    .toMatch(/volume_stalled_seconds\{volume="log"\} [1-9]/);
+  const { exitCode, quorum, members } = await fetchEnsembleStatus(follower);
+  expect({ exitCode, ...quorum }).toMatchObject({ exitCode: 1, serving: 2, survives: 0 });
+  expect(members[leader.id - 1]?.problems[0]).toContain(`${leader.directory}/datalog has completed`);
+  expect(await follower.run(['hold'])).toMatchObject({
+    exitCode: 69,
+    stderr: expect.stringContaining(`${leader.host} has a stalled volume`),
+  });
+  expect(await fetchHealthText(leader, '/livez')).toMatch(/^ok\n/);
+  expect(await fetchHealthText(leader, '/readyz')).toMatch(/^serving: the volume is stalled/);
+
+  const writer = await startWriter(followers);
+  if (members[leader.id - 1]?.extension) {
+    await waitForMemberLog(leader, 'this leader gives way');
+    await expect.poll(() => ensemble.leader().catch(() => leader)).not.toBe(leader);
+  }
+  const count = writer.acknowledgedCount;
+  await expect.poll(() => writer.acknowledgedCount).toBeGreaterThan(count);
+
+  recover();
+  await waitForServingMembers(leader);
+  const { acknowledged } = await writer.end();
+  await expect.poll(() => fetchEnsembleStatus(follower)).toMatchObject({ exitCode: 0 });
+  expect(await findMissingWrites(leader, '/written', acknowledged)).toEqual([]);
+  expect(ensemble.members.map((member) => member.jvmPid())).toEqual(pids);
+});
