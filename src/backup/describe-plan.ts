@@ -1,15 +1,14 @@
 /** The text with which `kubectl zk restore` announces what it will do, and reports what it has done. */
+
 import { formatSize, pluralize } from '../util/units.ts';
-import {
-  getMemberPodName,
-  type MemberReport,
-  type RestorePlan,
-  type RestorePlanInput,
-  type RestorePlanResult,
-} from './restore-plan.ts';
+import { getMemberPodName, type RestorePlanInput, type RestorePlanResult } from './restore-plan.ts';
+import type { MemberReport, RestorePlan } from './restore-protocol.ts';
+import { explainStaleCopy } from './undo-plan.ts';
 
 export interface PlanDescription {
   readonly lines: readonly string[];
+  /** The writes that the restore discards, if any. */
+  readonly loss?: string | undefined;
   /** Printed before the members switch. */
   readonly switching: string;
   /** Printed after a success. */
@@ -28,10 +27,25 @@ export function describeRestore(
 ): PlanDescription {
   const size = formatSize(manifest.files.reduce((sum, { bytes }) => sum + bytes, 0));
   const pods = plan.pods.map(({ pod }) => pod);
+  const participants = reports.filter(({ pod }) => pods.includes(pod));
+  const hasOldData = participants.some(
+    ({ pod, hasData, quarantines }) => (hasData && pending.includes(pod)) || quarantines.length > 0,
+  );
+  const isRecovery = plan.recoveredZxid !== undefined;
+  const staleReason = plan.source === undefined ? undefined : explainStaleCopy(participants, plan.source);
+  const staleWarning =
+    staleReason && `acknowledged writes after ${manifest.last.time}, because ${staleReason}`;
+  const loss = hasServed ? undefined : describeLoss(plan, manifest, staleWarning);
+  const source =
+    plan.source === undefined
+      ? `${isRecovery ? 'data' : 'backup'} of ${manifest.member}`
+      : `quarantined data ${plan.source}`;
   const lines = [
     isResumed ? 'Plan: complete an interrupted restore' : 'Plan: replace all data of the ensemble',
-    `  Source:    ${plan.source === undefined ? `backup of ${manifest.member}` : `quarantined data ${plan.source}`}, ${size}`,
+    `  Source:    ${source}, ${size}${manifest.isPartial ? ', which ends before the data of that member did' : ''}`,
     `  State:     ${restorePoint}${hasServed ? ', and the writes since the interrupted restore' : ''}`,
+    // The plan of a recovery has already said what may be lost.
+    ...(loss === undefined || isRecovery ? [] : [`  Lost:      ${loss}`]),
     `  Members:   ${pods.join(', ')}`,
     ...formatPods(
       'Switched:  ',
@@ -41,18 +55,41 @@ export function describeRestore(
     hasServed
       ? '  Sessions:  stay open, because the restored data has already served'
       : `  Sessions:  all expire (${pluralize(contents.sessions.size, 'session')} in the source)`,
-    '  Old data:  stays in quarantine on each volume',
+    ...(hasOldData ? ['  Old data:  stays in quarantine on each volume'] : []),
+  ];
+  const outcome = [
+    hasServed
+      ? 'The interrupted restore had already taken effect, so nothing was replaced, and the writes since then are kept.'
+      : 'Restore complete.',
+    hasServed && plan.source === undefined && !isRecovery && 'To discard them, run this command again.',
+    staleWarning && `The data may lack ${staleWarning}.`,
+    // Undoing a recovery would restore the same data again, and only discard the writes since then.
+    isRecovery
+      ? `The ensemble has the data of ${manifest.member}. To free the space of the old copies, run kubectl zk restore --delete-quarantine`
+      : hasOldData && UNDO_HINT,
   ];
   const remainingSwitch =
     pending.length === 0 ? 'Every member has already switched' : `Switching ${pending.join(', ')}`;
   return {
     lines,
+    loss,
     switching:
-      hasServed || pending.length === 0 ? remainingSwitch : 'Switching: the ensemble stops serving now',
-    outcome: hasServed
-      ? `The interrupted restore had already taken effect, so nothing was replaced, and the writes since then are kept. ${plan.source === undefined ? 'To discard them, run this command again. ' : ''}${UNDO_HINT}`
-      : `Restore complete. ${UNDO_HINT}`,
+      hasServed || pending.length === 0
+        ? remainingSwitch
+        : 'Switching: every member restarts with the restored data',
+    outcome: outcome.filter(Boolean).join(' '),
   };
+}
+
+function describeLoss(
+  { source, recoveredZxid, atMs }: RestorePlan,
+  { member, last }: RestorePlanInput['archive']['manifest'],
+  staleWarning: string | undefined,
+): string {
+  if (recoveredZxid !== undefined) return `any write after ${last.time} that ${member} had not received`;
+  if (source === undefined || atMs !== undefined)
+    return `every write after ${atMs === undefined ? last.time : new Date(atMs).toISOString()}`;
+  return `every write since the restore that is undone${staleWarning ? `, and possibly ${staleWarning}` : ''}`;
 }
 
 /** `pending` are the pods that return to their previous data. */

@@ -7,7 +7,7 @@ import type { HistoryRecord } from '../quorum/history.ts';
 import type { VolumeContents } from '../storage/snapshot-findings.ts';
 import type { StateFileData } from '../storage/state-file.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
-import type { RestorePlan } from './restore-plan.ts';
+import type { RestorePlan } from './restore-protocol.ts';
 
 /** The configuration and the volume of the member in this container, which is about to be restored. */
 export interface LocalMember {

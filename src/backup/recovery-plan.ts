@@ -3,9 +3,11 @@
  * recovery is a restore of that data. Its new epoch keeps a member that returns later from mixing in writes that the
  * others never had, and lets clients that have seen such writes connect again.
  */
+
 import { quorumSize } from '../config/ensemble/member.ts';
 import { isUnrelatedHistory } from '../quorum/history.ts';
-import { findMembership, getMemberPodName, listVoterIds, type MemberReport } from './restore-plan.ts';
+import { findMembership, getMemberPodName, listVoterIds, overlapsEveryQuorum } from './restore-plan.ts';
+import type { MemberReport, SurvivingData } from './restore-protocol.ts';
 
 export type RecoveryDecision =
   | { readonly kind: 'refuse'; readonly problem: string }
@@ -45,8 +47,7 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
       `${intactVoters.length} of ${voterIds.length} voters still have their data, which is enough for a quorum; kubectl zk status shows what they wait for`,
     );
 
-  // Every acknowledged write is on a majority of the voters, so any set that overlaps every majority has all of them.
-  const hasAllWrites = voterIds.length - votersWithData.length < quorumSize(voterIds.length);
+  const hasAllWrites = overlapsEveryQuorum(voterIds, survivors);
   const absentPods = members
     .filter(({ id }) => !reports.some((report) => report.id === id))
     .map(getMemberPodName);
@@ -61,6 +62,17 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
       : `  May be lost: writes after ${newest.last.time} that ${newest.pod} had not received.`,
   ];
   return { kind: 'recover', source: newest.pod, lines };
+}
+
+/** Explains why a member's present state forbids a recovery that was planned with the data up to `recoveredZxid`. */
+export function explainOutdatedRecovery(
+  { isServing, last }: SurvivingData,
+  recoveredZxid: string,
+): string | undefined {
+  if (isServing) return 'a quorum has formed since the recovery was planned, and its writes would be lost';
+  return last !== undefined && BigInt(`0x${last.zxid}`) > BigInt(`0x${recoveredZxid}`)
+    ? `this member has received writes since the recovery was planned (up to zxid ${last.zxid}), which would be lost`
+    : undefined;
 }
 
 function describeData({ pod, surviving }: MemberReport): string {

@@ -1,100 +1,19 @@
 /**
  * Plans the restore of a whole ensemble. `kubectl zk restore` collects a report from each member, has one member make the plan, and
- * passes the plan to every member. Reports and plans travel as command-line arguments.
+ * passes the plan to every member.
  */
 
-import type { SerializedDynamicConfig } from '../config/ensemble/dynamic-config.ts';
-import { type EnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
+import { isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { formatVoterIds, sameVoters } from '../quorum/voter-sets.ts';
-import type { History } from '../storage/history.ts';
 import type { RestoreRecord } from '../storage/restore-record.ts';
 import type { VerifiedArchive } from './io/verify.ts';
+import type { MemberReport, RestorePlan } from './restore-protocol.ts';
 import {
   checkArchiveEnsemble,
   checkMemberCanLoadArchive,
   chooseRestoreEpoch,
-  type MemberCapacity,
 } from './restore-requirements.ts';
-
-/**
- * What one member reports about itself so that a restore can be planned. It is sent as JSON, so the key names
- * must not change.
- */
-export interface MemberReport extends MemberCapacity {
-  readonly id: number;
-  readonly ensemble: EnsembleName;
-  /** The voters and observers, as this member knows them. */
-  readonly members: readonly Member[];
-  /** The dynamic configuration that is stored on the member's volume, if any. */
-  readonly configuration?: SerializedDynamicConfig | undefined;
-  readonly hasData: boolean;
-  /** The highest epoch on the member's volume. */
-  readonly epoch: number;
-  /** True if the `hold` command has stopped the member's ZooKeeper server for maintenance. */
-  readonly isOnHold: boolean;
-  readonly hasHealthPort: boolean;
-  /** The restore from which the member's data descends, if any. */
-  readonly restore?: RestoreRecord | undefined;
-  /** The data that restores have replaced on this member, oldest first. */
-  readonly quarantines: readonly QuarantineReport[];
-  /** Reported only for `kubectl zk recover`. */
-  readonly surviving?: SurvivingData;
-}
-
-/** The newest data on a member's volume that clients have seen. It is sent as JSON, so the key names must not change. */
-export interface SurvivingData {
-  readonly isServing: boolean;
-  /** The last transaction. Absent if the member has no usable data. */
-  readonly last?: { readonly zxid: string; readonly time: string };
-  /** Why the member's data cannot be used. */
-  readonly problem?: string;
-  /** True if an interrupted restore or recovery has moved the data to a quarantine directory. */
-  readonly isInQuarantine?: boolean | undefined;
-  readonly history?: History | undefined;
-}
-
-/** Describes the old data that one restore moved to a member's quarantine directory. */
-export interface QuarantineReport {
-  readonly name: string;
-  readonly epoch: number;
-  /** False if it is restored data that was replaced before any client could see it. */
-  readonly hasServed: boolean;
-  /** False if an earlier version made the quarantine. */
-  readonly hasStateFile: boolean;
-  readonly history?: History;
-  /** The last zxid of the old data, in hexadecimal. It is read only for `restore --undo`. */
-  readonly zxid?: string;
-  /** Why the old data cannot be restored. Absent if it can. */
-  readonly problem?: string;
-}
-
-/**
- * The parameters of a restore, which are the same for all members. They are sent as JSON, so the key names
- * must not change.
- */
-export interface RestorePlan {
-  /** Identifies the restored data (see `VerifiedArchive.id`). */
-  readonly id: string;
-  readonly epoch: number;
-  /** The time to restore to (`restore --at`), or undefined to restore all transactions in the archive. */
-  readonly atMs?: number | undefined;
-  /**
-   * Set if the plan cancels the restore with this epoch instead, and has no data. It lists the server ids of the
-   * members that return to their previous data.
-   */
-  readonly canceledIds?: readonly number[];
-  /** The members of the ensemble. A restore does not change them or the dynamic configuration. */
-  readonly members: readonly Member[];
-  readonly configuration?: SerializedDynamicConfig | undefined;
-  /** The pod name and the server id of each member that takes part in the restore. */
-  readonly pods: readonly { readonly pod: string; readonly id: number }[];
-  /**
-   * Set only for `restore --undo`. It locates the old data to bring back as POD/NAME, where NAME is a
-   * subdirectory of that pod's quarantine directory.
-   */
-  readonly source?: string | undefined;
-}
 
 export interface RestorePlanInput {
   readonly archive: VerifiedArchive;
@@ -108,6 +27,8 @@ export interface RestorePlanInput {
   readonly of: string | undefined;
   readonly atMs: number | undefined;
   readonly source: string | undefined;
+  /** True for `kubectl zk recover`. Saved shell plugins do not say so, but the archive that they export does. */
+  readonly isRecovery?: boolean | undefined;
   readonly nowMs: number;
 }
 
@@ -133,7 +54,6 @@ export function getMemberPodName({ host }: Pick<Member, 'host'>): string {
 export function planRestore(input: RestorePlanInput): RestorePlanResult {
   const { archive, atMs, source, nowMs } = input;
   const reports = selectParticipants(input.reports, input.without);
-  const { members, configuration } = findMembership(reports);
   const latest = findLatestRestore(reports);
   const resumed = latest?.id === archive.id && !latest.isConfirmed ? latest : undefined;
   // Quarantines count too, so that the epoch of a canceled restore is not used again.
@@ -142,9 +62,10 @@ export function planRestore(input: RestorePlanInput): RestorePlanResult {
     .map(({ epoch }) => epoch);
   const epoch = resumed?.epoch ?? chooseRestoreEpoch(Math.max(archive.manifest.epoch, ...knownEpochs), nowMs);
   const pendingReports = reports.filter((report) => report.epoch < epoch);
-  const pods = reports.map(({ pod, id }) => ({ pod, id }));
+  const recoveredZxid =
+    input.isRecovery || archive.manifest.isRecovery ? archive.manifest.last.zxid : undefined;
   return {
-    plan: { id: archive.id, epoch, atMs, members, configuration, pods, source },
+    plan: { id: archive.id, epoch, atMs, ...identifyParticipants(reports), source, recoveredZxid },
     pending: pendingReports.map(({ pod }) => pod),
     isResumed: resumed !== undefined,
     hasServed: resumed?.hasServed === true,
@@ -164,9 +85,33 @@ export function planCancellation(
   participants: readonly MemberReport[],
   { epoch, pods: switchedPods }: { readonly epoch: number; readonly pods: readonly string[] },
 ): RestorePlan {
-  const pods = participants.map(({ pod, id }) => ({ pod, id }));
-  const canceledIds = pods.filter(({ pod }) => switchedPods.includes(pod)).map(({ id }) => id);
-  return { id: '', epoch, canceledIds, ...findMembership(participants), pods };
+  const canceledIds = participants.filter(({ pod }) => switchedPods.includes(pod)).map(({ id }) => id);
+  return { id: '', epoch, canceledIds, ...identifyParticipants(participants) };
+}
+
+/** Returns the part of a plan that says for whom it is made. */
+export function identifyParticipants(
+  participants: readonly MemberReport[],
+): Pick<RestorePlan, 'ensemble' | 'members' | 'configuration' | 'pods'> {
+  return {
+    ensemble: participants[0]?.ensemble,
+    ...findMembership(participants),
+    pods: participants.map(({ pod, id, fingerprint }) => ({ pod, id, fingerprint })),
+  };
+}
+
+/**
+ * Checks that a plan was made for this member. Each step is a separate `kubectl exec`, which reaches the pod of the
+ * same name in another cluster if the current context has changed. Earlier versions report no fingerprint.
+ */
+export function isPlanForMember(
+  plan: Pick<RestorePlan, 'ensemble' | 'pods'>,
+  member: Pick<MemberReport, 'id' | 'ensemble' | 'fingerprint'>,
+): boolean {
+  const planned = plan.pods.find(({ id }) => id === member.id);
+  if (planned === undefined || isOtherEnsemble(plan.ensemble ?? member.ensemble, member.ensemble))
+    return false;
+  return planned.fingerprint === undefined || planned.fingerprint === member.fingerprint;
 }
 
 /** Returns every reason why these members cannot be restored together, regardless of the archive. */
@@ -190,9 +135,10 @@ export function checkParticipants(
   const missingMembers = members.filter(({ id }) => !reports.some((report) => report.id === id));
   const voterIds = listVoterIds(members);
   const presentVoterIds = voterIds.filter((id) => !missingMembers.some((member) => member.id === id));
-  for (const pod of missingMembers.filter((member) => !isExcluded(member)).map(getMemberPodName))
+  const missingPods = missingMembers.filter((member) => !isExcluded(member)).map(getMemberPodName);
+  if (missingPods.length > 0)
     problems.push(
-      `${pod} cannot be reached, or runs an earlier version of zk-entrypoint; wait for any rollout to finish (kubectl rollout status), repair that pod, or add --without ${pod} to exclude it`,
+      `${missingPods.join(', ')} did not report; repair ${missingPods.length === 1 ? 'that pod' : 'those pods'}, wait for any rollout to finish, or add ${missingPods.map((pod) => `--without ${pod}`).join(' ')}`,
     );
   if (presentVoterIds.length < quorumSize(voterIds.length))
     problems.push(
@@ -274,4 +220,13 @@ export function findServedEpoch(reports: readonly MemberReport[]): number {
 
 export function listVoterIds(members: readonly Member[]): number[] {
   return members.filter(({ role }) => role === 'participant').map(({ id }) => id);
+}
+
+/** Every acknowledged write is on a majority of the voters, so members that overlap every majority have all of them. */
+export function overlapsEveryQuorum(
+  voterIds: readonly number[],
+  members: readonly { readonly id: number }[],
+): boolean {
+  const otherVoters = voterIds.filter((id) => !members.some((member) => member.id === id));
+  return otherVoters.length < quorumSize(voterIds.length);
 }

@@ -6,9 +6,9 @@ import {
   findMembership,
   findServedEpoch,
   listVoterIds,
-  type MemberReport,
-  type QuarantineReport,
+  overlapsEveryQuorum,
 } from './restore-plan.ts';
+import type { MemberReport, QuarantineReport } from './restore-protocol.ts';
 
 export type UndoDecision =
   /** Restore the data in a quarantine, which `source` locates as POD/NAME, on every member. */
@@ -81,19 +81,18 @@ function canCancel(reports: readonly MemberReport[], switched: readonly MemberRe
 
 /**
  * Chooses among the data that each member served last before the restore. As in a leader election, the highest epoch
- * wins, and then the highest zxid, so the chosen data has every write that was acknowledged before the restore.
+ * wins, and then the highest zxid. See `explainStaleCopy` for whether it has every acknowledged write.
  */
 function chooseQuarantine(
   reports: readonly MemberReport[],
   restoreEpoch = Number.POSITIVE_INFINITY,
 ): UndoDecision {
-  const parseZxid = ({ zxid }: QuarantineReport) => BigInt(`0x${zxid ?? 0}`);
   const [newest, ...others] = reports
     .flatMap(({ pod, quarantines }) => {
       const quarantine = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch < restoreEpoch);
       return quarantine === undefined ? [] : [{ pod, ...quarantine }];
     })
-    .toSorted((a, b) => b.epoch - a.epoch || Number(parseZxid(b) - parseZxid(a)));
+    .toSorted((a, b) => compareCopies(b, a));
   if (newest === undefined)
     return {
       kind: 'refuse',
@@ -111,6 +110,34 @@ function chooseQuarantine(
       problem: `the newest copy of the data from before the restore, in ${newest.pod}, cannot be used: ${newest.problem}`,
     };
   return { kind: 'restore', source: `${newest.pod}/${newest.name}` };
+}
+
+function compareCopies(first: QuarantineReport, second: QuarantineReport): number {
+  const parseZxid = ({ zxid }: QuarantineReport) => BigInt(`0x${zxid ?? 0}`);
+  return first.epoch - second.epoch || Number(parseZxid(first) - parseZxid(second));
+}
+
+/**
+ * Explains why the quarantine `source` (POD/NAME) may lack writes that were acknowledged before it was replaced. It
+ * has all of them if it is the newest among readable copies from enough of the voters of that time.
+ */
+export function explainStaleCopy(reports: readonly MemberReport[], source: string): string | undefined {
+  const copies = reports.flatMap(({ pod, id, quarantines }) =>
+    quarantines.filter(({ hasServed }) => hasServed).map((quarantine) => ({ pod, id, ...quarantine })),
+  );
+  const chosen = copies.find(({ pod, name }) => source === `${pod}/${name}`);
+  if (chosen === undefined) return 'the copy cannot be compared with those of the other members';
+  const comparable = copies.filter(
+    ({ history, epoch, zxid }) =>
+      zxid !== undefined &&
+      (history && chosen.history ? history.id === chosen.history.id : epoch === chosen.epoch),
+  );
+  const newer = chosen.zxid && comparable.find((copy) => compareCopies(copy, chosen) > 0);
+  if (newer) return `${newer.pod}/${newer.name} is a newer copy`;
+  const voterIds = chosen.voters ?? listVoterIds(findMembership(reports).members);
+  if (overlapsEveryQuorum(voterIds, comparable)) return undefined;
+  const count = voterIds.filter((id) => comparable.some((copy) => copy.id === id)).length;
+  return `the copies of only ${count} of ${voterIds.length} voters could be compared`;
 }
 
 function checkRequestedSource(reports: readonly MemberReport[], source: string): UndoDecision {

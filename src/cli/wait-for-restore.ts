@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createServedBeforeCancellationError } from '../backup/io/switch-member.ts';
 import type { LocalMember } from '../backup/local-member.ts';
-import { getMemberPodName, listVoterIds, type RestorePlan } from '../backup/restore-plan.ts';
+import { getMemberPodName, listVoterIds } from '../backup/restore-plan.ts';
+import type { RestorePlan } from '../backup/restore-protocol.ts';
 import type { Settings } from '../config/settings/table.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { countQuorum, formatQuorum } from '../quorum/count-quorum.ts';
@@ -69,13 +71,6 @@ export async function waitUntilRestored(
     }
     await sleep(POLL_INTERVAL_MS);
   }
-}
-
-export function createServedBeforeCancellationError(): CliError {
-  return new CliError(
-    ExitCode.noAnswer,
-    'the restored data began to serve before the restore could be canceled; to replace it, run kubectl zk restore --undo again',
-  );
 }
 
 async function queryProgress(settings: Settings, plan: RestorePlan): Promise<RestoreProgress> {

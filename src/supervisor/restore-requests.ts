@@ -1,7 +1,7 @@
 /** Carries out the requests of the restore commands, which never change the data or the state file themselves. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReplacementRequest } from '../backup/io/replace-data.ts';
 import { getErrorMessage } from '../platform/errors.ts';
 import type { Log } from '../platform/logging/logger.ts';
 import type { RequestHandler } from '../quorum/io/control-socket.ts';
@@ -9,6 +9,7 @@ import { UNFINISHED_RESTORE_FILE } from '../storage/io/marker-files.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
 import { updateRestoreRecord } from '../storage/restore-record.ts';
 import { ExitCode } from '../util/exit-codes.ts';
+import { isObject } from '../util/json.ts';
 import type { MemberContext } from './context.ts';
 
 /**
@@ -29,11 +30,10 @@ export function createReplacementHandler(volume: LockedVolume, host: Replacement
   return async (message, reply) => {
     const { acceptReplacement, recoverReplacement } = await import('../backup/io/replace-data.ts');
     // Nothing below is asynchronous, so the phase cannot change.
-    const { replace: request } = message as { readonly replace: ReplacementRequest };
     const phase = host.getPhase();
     if (phase === 'stopping') return reply({ say: 'the supervisor is stopping', isUnavailable: true });
     try {
-      acceptReplacement(volume, request, phase === 'running');
+      acceptReplacement(volume, isObject(message) && message['replace'], phase === 'running');
       if (phase === 'held') logQuarantinedPaths(recoverReplacement(volume), host.log);
     } catch (error) {
       return reply({ say: getErrorMessage(error), status: ExitCode.noAnswer });

@@ -61,7 +61,15 @@ export interface BackupSourceOptions {
 export interface BackupSource {
   readonly contents: Pick<
     Manifest,
-    'epoch' | 'epochEnds' | 'first' | 'last' | 'takenAt' | 'isCommitted' | 'isPartial' | 'files'
+    | 'epoch'
+    | 'epochEnds'
+    | 'first'
+    | 'last'
+    | 'takenAt'
+    | 'isCommitted'
+    | 'isPartial'
+    | 'isRecovery'
+    | 'files'
   >;
   /** Reads one of the files in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
   read(name: string): Iterable<Uint8Array>;

@@ -1,24 +1,28 @@
 /** Reads what a restore needs to know about the local member. */
+
 import { statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import { formatServerLines } from '../../config/ensemble/dynamic-config.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { getMaxRecordBytes } from '../../config/max-record-size.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { getEffectiveValue, isKeyEnabled } from '../../config/validation/effective-values.ts';
 import type { ValidationInput } from '../../config/validation/input.ts';
+import { computeShortDigest } from '../../platform/crypto.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { nearestExistingPath, toFileSystemSpace } from '../../platform/fs/paths.ts';
 import { listDirectory, tryReadText } from '../../platform/fs/read.ts';
 import { findHighestEpoch, parseCurrentEpoch } from '../../storage/epochs.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
-import { readHoldFile, UNFINISHED_RESTORE_FILE } from '../../storage/io/marker-files.ts';
+import { readHoldFile, readVolumeId, UNFINISHED_RESTORE_FILE } from '../../storage/io/marker-files.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
-import { getRestoreRecord } from '../../storage/restore-record.ts';
+import { getRestoreRecord, StoredRestoreSchema } from '../../storage/restore-record.ts';
 import { parseJson } from '../../util/json.ts';
+import { lenient } from '../../util/schema.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { LocalMember } from '../local-member.ts';
-import type { MemberReport, RestorePlan } from '../restore-plan.ts';
+import type { MemberReport } from '../restore-protocol.ts';
 import type { MemberCapacity, VolumeSpace } from '../restore-requirements.ts';
 import { listQuarantines } from './quarantine.ts';
 import { getStagingPath } from './replace-data.ts';
@@ -26,18 +30,33 @@ import { getStagingPath } from './replace-data.ts';
 /** The default and the minimum of commitLogCount (ZKDatabase). */
 const MIN_COMMIT_LOG_COUNT = 500;
 
+const LegacyPlanSchema = lenient(v.pick(StoredRestoreSchema, ['epoch', 'source']));
+
+export function identifyMember({
+  config,
+}: LocalMember): Pick<MemberReport, 'id' | 'ensemble' | 'fingerprint'> {
+  const { settings, ensemble } = config;
+  // A clone of a volume can have the same id, but it is not mounted in the same pod.
+  const volumeId = readVolumeId(nearestExistingPath(settings.dataDir));
+  return {
+    id: ensemble.myid,
+    ensemble: deriveEnsembleName(settings, ensemble),
+    fingerprint: computeShortDigest(`${volumeId} ${settings.podUid}`, 16),
+  };
+}
+
 export function readMemberReport(localMember: LocalMember): MemberReport {
   const { config, members, committed } = localMember;
-  const { settings, ensemble } = config;
-  const legacyPlan = parseJson(tryReadText(join(settings.dataDir, UNFINISHED_RESTORE_FILE)) ?? '') as
-    | RestorePlan
-    | undefined;
+  const { settings } = config;
+  const legacyPlan = v.parse(
+    LegacyPlanSchema,
+    parseJson(tryReadText(join(settings.dataDir, UNFINISHED_RESTORE_FILE)) ?? ''),
+  );
   const listing = listVolume(settings, config.distribution.version);
   const epochFiles = readEpochs(listing.data.path);
   return {
     ...readCapacity(config, localMember.validationInput),
-    id: ensemble.myid,
-    ensemble: deriveEnsembleName(settings, ensemble),
+    ...identifyMember(localMember),
     members,
     configuration: committed && {
       version: committed.version.toString(16),

@@ -15,7 +15,7 @@ import { readReach } from '../../storage/reach.ts';
 import { getRestoreRecord } from '../../storage/restore-record.ts';
 import { makeZxid } from '../../zookeeper/zxid.ts';
 import { isRestoreLogTail, RESTORE_LOG_TAIL_BYTES } from '../restore-log.ts';
-import type { QuarantineReport } from '../restore-plan.ts';
+import type { QuarantineReport } from '../restore-protocol.ts';
 import { BackupRefusedError, type BackupSource } from './backup-source.ts';
 import { openDirectorySource } from './foreign-data.ts';
 import { listDistinctDataDirs } from './replace-data.ts';
@@ -60,7 +60,8 @@ export function listQuarantines(
         ? isSoleMember || !isRestoreEpoch(join(dataLogDir, QUARANTINE_DIR, name), epoch)
         : getRestoreRecord(stateData, epoch)?.hasServed !== false;
     const history = stateData?.isHistoryConfirmed ? stateData.history : undefined;
-    return { name, epoch, hasServed, hasStateFile: stateData !== undefined, ...(history && { history }) };
+    const voters = stateData?.members.length ? stateData.members : undefined;
+    return { name, epoch, hasServed, hasStateFile: stateData !== undefined, history, voters };
   });
 }
 

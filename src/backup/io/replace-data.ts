@@ -6,6 +6,7 @@
 
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import { listDirectory, readText, tryReadText } from '../../platform/fs/read.ts';
 import { fsyncDirectory, replaceFileSync, wrapWriteErrors } from '../../platform/fs/write.ts';
 import { deleteDynamicConfigFiles } from '../../quorum/io/dynamic-config-files.ts';
@@ -23,23 +24,33 @@ import {
 import { readEpochs } from '../../storage/io/read-data-files.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 import { getRestoreRecord, type RestoreRecord, updateRestoreRecord } from '../../storage/restore-record.ts';
-import { formatStateFile, STATE_FILE_NAME, type StateFileData } from '../../storage/state-file.ts';
+import {
+  formatStateFile,
+  parseStateFile,
+  STATE_FILE_NAME,
+  type StateFileData,
+} from '../../storage/state-file.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { parseJson } from '../../util/json.ts';
+import { CountSchema } from '../../util/schema.ts';
+import { QuarantineNameSchema } from '../restore-protocol.ts';
 
 /** The JSON content of the commit file. The key names are stored on the volume and must not change. */
-export interface ReplacementRequest {
+const ReplacementRequestSchema = v.object({
   /** The name of the subdirectory, in the quarantine directory, to which the member's old data is moved. */
-  readonly aside: string;
+  aside: QuarantineNameSchema,
   /** The content to write to the state file (zk-entrypoint.json) once the restored data is in place. */
-  readonly record: StateFileData;
+  record: v.custom<StateFileData>((record) => parseStateFile(JSON.stringify(record) ?? '').kind === 'valid'),
   /**
    * True to keep the dynamic configuration files. A manual restore deletes them, so its members start with a
    * static server list. It also replaces the data only while ZooKeeper is stopped.
    */
-  readonly keepsMembership?: boolean;
+  keepsMembership: v.optional(v.boolean()),
   /** Set to cancel the restore with this epoch. The member then returns to the data in the quarantine `previous`. */
-  readonly cancels?: { readonly epoch: number; readonly previous: string };
-}
+  cancels: v.optional(v.object({ epoch: CountSchema, previous: QuarantineNameSchema })),
+});
+
+export type ReplacementRequest = Readonly<v.InferOutput<typeof ReplacementRequestSchema>>;
 
 export function listDistinctDataDirs({ dataDir, dataLogDir }: DataDirs): string[] {
   return [...new Set([dataLogDir, dataDir])];
@@ -53,11 +64,12 @@ export function getStagingPath(directory: string): string {
  * Commits the replacement that a command has requested, unless it has become impossible.
  * @throws CliError, WriteFailure
  */
-export function acceptReplacement(
-  volume: LockedVolume,
-  request: ReplacementRequest,
-  isServerRunning: boolean,
-): void {
+export function acceptReplacement(volume: LockedVolume, request: unknown, isServerRunning: boolean): void {
+  if (!v.is(ReplacementRequestSchema, request))
+    throw new CliError(
+      ExitCode.noAnswer,
+      'the request to replace the data is invalid, so nothing was changed',
+    );
   if (isServerRunning && !request.keepsMembership)
     throw new CliError(
       ExitCode.noAnswer,
@@ -118,16 +130,24 @@ export function createStagedDataGoneError(): CliError {
  * @throws WriteFailure
  */
 export function recoverReplacement(volume: LockedVolume): string[] {
-  const commitFile = join(volume.dataDir, RESTORE_COMMIT_FILE);
-  const replacement: ReplacementRequest | undefined = existsSync(commitFile)
-    ? JSON.parse(readText(commitFile))
-    : undefined;
+  const replacement = readCommitFile(volume);
   if (replacement !== undefined && !isOutdated(volume, replacement)) {
     if (replacement.cancels !== undefined) stageQuarantine(volume, replacement.cancels.previous);
     swapInStagedData(volume, replacement);
   }
   deleteStagingDirectories(volume);
   return replacement === undefined ? [] : findQuarantinePaths(volume, replacement.aside);
+}
+
+function readCommitFile({ dataDir }: DataDirs): ReplacementRequest | undefined {
+  const path = join(dataDir, RESTORE_COMMIT_FILE);
+  if (!existsSync(path)) return undefined;
+  const request = parseJson(readText(path));
+  if (v.is(ReplacementRequestSchema, request)) return request;
+  throw new CliError(
+    ExitCode.refused,
+    `${path} is corrupt, so an interrupted restore cannot be completed; replace the volume of this member (docs/recovery.md)`,
+  );
 }
 
 /**

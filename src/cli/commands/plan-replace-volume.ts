@@ -1,6 +1,7 @@
 import { collectEnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import { listConfiguredMembers } from '../../health/ensemble/members.ts';
 import { queryMemberStatus, waitForFreshStatus } from '../../health/io/query-member.ts';
+import { QUERY_TIMEOUT_MS, queryMembers } from '../../quorum/io/query-pods.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import type { PodListing } from '../../quorum/restart/pod-listing.ts';
 import { planVolumeReplacement } from '../../quorum/restart/replace-volume.ts';
@@ -9,7 +10,7 @@ import type { MemberDescription } from '../../supervisor/startup/observation.ts'
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { printLines } from '../output.ts';
-import { QUERY_TIMEOUT_MS, queryMembers, readPlanInput } from './plan-restart.ts';
+import { readPlanInput } from '../plan-input.ts';
 
 /**
  * Runs `zk-entrypoint plan-replace-volume`, which chooses the next step of `kubectl zk replace-volume`. Its input and

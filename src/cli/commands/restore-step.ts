@@ -4,58 +4,54 @@
  * operator.
  */
 import { setPriority } from 'node:os';
-import { join } from 'node:path';
 import { describeCancellation, describeRestore, type PlanDescription } from '../../backup/describe-plan.ts';
+import { openBackupSource } from '../../backup/io/backup-source.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { inspectQuarantines, openQuarantine } from '../../backup/io/quarantine.ts';
-import { assertNoReplacementPending, createStagedDataGoneError } from '../../backup/io/replace-data.ts';
-import { requestReplacement } from '../../backup/io/request-replacement.ts';
-import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
+import { assertNoReplacementPending } from '../../backup/io/replace-data.ts';
 import { assertNoRestoreProblems, lockStaging, stageMember } from '../../backup/io/stage-member.ts';
+import { inspectSurvivingData, locateServedData, type OpenData } from '../../backup/io/surviving-data.ts';
+import {
+  abortRestore,
+  assertExcludedAreDown,
+  assertPlanIsForMember,
+  confirmStaged,
+  finishRestore,
+  markStaged,
+  switchToStagedData,
+} from '../../backup/io/switch-member.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
-import { createRestoredStateFile, type LocalMember } from '../../backup/local-member.ts';
+import type { LocalMember } from '../../backup/local-member.ts';
+import { decideRecovery } from '../../backup/recovery-plan.ts';
 import {
   checkParticipants,
   findLatestRestore,
-  findMembership,
   getMemberPodName,
-  listVoterIds,
-  type MemberReport,
+  identifyParticipants,
   planCancellation,
   planRestore,
-  type RestorePlan,
   selectParticipants,
 } from '../../backup/restore-plan.ts';
-import { decideUndo } from '../../backup/undo-plan.ts';
-import { parseReportedConfig } from '../../config/ensemble/dynamic-config.ts';
-import { applyPlan } from '../../config/io/write-files.ts';
-import { renderCommittedConfig } from '../../config/render/zoo-cfg.ts';
-import { tryReadText } from '../../platform/fs/read.ts';
-import { replaceFileSync } from '../../platform/fs/write.ts';
-import { askSupervisor } from '../../quorum/io/control-socket.ts';
-import { queryPeers } from '../../quorum/io/query-peers.ts';
 import {
-  deleteHoldFile,
-  QUARANTINE_DIR,
-  readStateData,
-  STAGED_PLAN_FILE,
-} from '../../storage/io/marker-files.ts';
+  decodePlan,
+  decodeReport,
+  encodeStepData,
+  type MemberReport,
+  type RestorePlan,
+} from '../../backup/restore-protocol.ts';
+import { decideUndo } from '../../backup/undo-plan.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { parseJson } from '../../util/json.ts';
 import { describeRestorePoint, formatCaveats, loadLocalMember, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { print, printToStderr } from '../output.ts';
+import { assertUploadWanted, upload } from '../restore-upload.ts';
 import { readTimeFlag } from '../time-flag.ts';
-import { createServedBeforeCancellationError, waitUntilRestored } from '../wait-for-restore.ts';
-import { writeArchive } from './backup.ts';
-import { exportSurvivingData, inspectSurvivingData, printSurvivor } from './restore-recover.ts';
-import { assertUploadWanted, upload } from './restore-upload.ts';
+import { waitUntilRestored } from '../wait-for-restore.ts';
+import { describeVolume, writeArchive } from './backup.ts';
 
 type StepFlags = FlagsOf<'restore-step'>;
 type StepHandler = (localMember: LocalMember, flags: StepFlags) => Promise<void>;
 
-const PEER_TIMEOUT_MS = 3_000;
-const CONFIRMATION_TIMEOUT_MS = 60_000;
 /**
  * The quarantine name with which `choose-undo` announces a cancellation. A cancellation needs no data, but it goes
  * through the same steps as any undo, so that it also works with saved copies of the plugin.
@@ -65,16 +61,17 @@ const NO_QUARANTINE = 'none';
 const STEPS = {
   report: printReport,
   'choose-undo': printUndoSource,
-  'choose-survivor': async (_local, flags) => printSurvivor(readReports(flags), flags),
+  'choose-survivor': printSurvivor,
   'export-survivor': exportSurvivingData,
   export: exportQuarantine,
   plan: printPlan,
   stage: stageArchive,
-  confirm: confirmStaged,
-  abort: abortRestore,
-  switch: switchToStagedData,
-  verify: (localMember, flags) => waitUntilRestored(localMember, readPlan(flags), flags.timeout),
-  finish: finishRestore,
+  confirm: (local, flags) => confirmStaged(local, readPlan(local, flags), createDataOpener(local)),
+  abort: (local, flags) => abortRestore(local, decodePlan(flags.plan)),
+  switch: (local, flags) => switchToStagedData(local, readPlan(local, flags), createDataOpener(local)),
+  verify: (local, flags) => waitUntilRestored(local, readPlan(local, flags), flags.timeout),
+  // Saved copies of the plugin pass no plan.
+  finish: (local, { plan }) => finishRestore(local, plan === undefined ? undefined : decodePlan(plan)),
   'wants-upload': assertUploadWanted,
   upload,
 } satisfies Record<string, StepHandler>;
@@ -100,7 +97,7 @@ async function printReport(
       report.quarantines,
       localMember.members.length === 1,
     );
-  if (recover) report.surviving = await inspectSurvivingData(localMember);
+  if (recover) report.surviving = await inspectSurvivingData(localMember, createDataOpener(localMember));
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
   if (report.restore?.hasServed === false) print(`unserved ${pod}`);
@@ -112,6 +109,30 @@ async function printUndoSource(_local: LocalMember, flags: StepFlags): Promise<v
   const decision = decideUndo(reports, flags.source);
   if (decision.kind === 'refuse') throw new CliError(ExitCode.noAnswer, decision.problem);
   print(`source ${decision.kind === 'cancel' ? `${reports[0]?.pod}/${NO_QUARANTINE}` : decision.source}`);
+}
+
+/** Prints the plan of a recovery for the operator, and the pod with the newest data for the plugin. */
+async function printSurvivor(_local: LocalMember, flags: StepFlags): Promise<void> {
+  const otherFlag = (['at', 'of', 'undo', 'source'] as const).find((name) => flags[name] !== undefined);
+  if (otherFlag !== undefined)
+    throw new CliError(ExitCode.wrongFlags, `recover takes no --${otherFlag}; use kubectl zk restore`);
+  const reports = readReports(flags);
+  const excludedPods = readExcludedPods(flags);
+  const decision = decideRecovery(selectParticipants(reports, excludedPods));
+  if (decision.kind === 'refuse') throw new CliError(ExitCode.noAnswer, decision.problem);
+  assertNoRestoreProblems(checkParticipants(reports, excludedPods));
+  for (const line of decision.lines) printToStderr(line);
+  print(`source ${decision.source}`);
+}
+
+/** Writes the data that the report for a recovery has described to standard output, as an archive. */
+async function exportSurvivingData(localMember: LocalMember): Promise<void> {
+  const data = locateServedData(localMember, createDataOpener(localMember));
+  if (data === undefined) throw new CliError(ExitCode.noAnswer, 'this member no longer has data; try again');
+  await writeArchive(localMember.config, '-', async () => {
+    const source = await data.open();
+    return { ...source, contents: { ...source.contents, isRecovery: true } };
+  });
 }
 
 /**
@@ -134,6 +155,7 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
   const excludedPods = readExcludedPods(flags);
   const reports = readReports(flags);
   const participants = selectParticipants(reports, excludedPods);
+  assertPlanIsForMember(localMember, identifyParticipants(reports));
   if (findLatestRestore(reports)?.isConfirmed === false) print('unfinished true');
   assertNoRestoreProblems(checkParticipants(reports, excludedPods));
   if (flags.source !== undefined && !flags.undo)
@@ -148,7 +170,7 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
     const plan = planCancellation(participants, undo);
     return printPlanResult(plan, describeCancellation(plan, undo.pods, reports));
   }
-  await assertExcludedAreDown(localMember, { ...findMembership(participants), pods: participants });
+  await assertExcludedAreDown(localMember, identifyParticipants(participants));
   await lockStaging(localMember.config.settings);
   setPriority(19);
   await readRestoreInput({ path: '-', atMs }, localMember, async ({ chunks, caveats }) => {
@@ -160,6 +182,7 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
       of: flags.of,
       atMs,
       source: flags.source,
+      isRecovery: flags.recover,
       nowMs: Date.now(),
     });
     assertNoRestoreProblems(planResult.problems);
@@ -173,37 +196,18 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
   });
 }
 
-function printPlanResult(plan: RestorePlan, { lines, switching, outcome }: PlanDescription): void {
+function printPlanResult(plan: RestorePlan, { lines, loss, switching, outcome }: PlanDescription): void {
   for (const line of lines) printToStderr(line);
   print(`plan ${encodeStepData(plan)}`);
+  if (loss !== undefined) print(`loss ${loss}`);
   print(`switching ${switching}`);
   print(`outcome ${outcome}`);
   for (const { pod } of plan.pods) print(`pod ${pod}`);
 }
 
-/**
- * Checks that the members that --without excludes from the restore are down. A running member would sync from
- * the new leader, and would lose its old data without a copy being kept.
- */
-async function assertExcludedAreDown(
-  { config }: LocalMember,
-  { members, pods }: Pick<RestorePlan, 'members' | 'pods'>,
-): Promise<void> {
-  const excluded = members.filter(({ id }) => !pods.some((pod) => pod.id === id));
-  const peers = await queryPeers(excluded, config.settings, PEER_TIMEOUT_MS);
-  assertNoRestoreProblems(
-    peers
-      .filter(({ mode, isElecting }) => mode !== undefined || isElecting)
-      .map(
-        ({ member }) =>
-          `${getMemberPodName(member)} is excluded, but its ZooKeeper is running; remove it from --without, or stop it with kubectl zk hold`,
-      ),
-  );
-}
-
 /** Unpacks the archive on this member's volume without replacing the current data yet. */
 async function stageArchive(localMember: LocalMember, flags: StepFlags): Promise<void> {
-  const plan = readPlan(flags);
+  const plan = readPlan(localMember, flags);
   const { settings } = localMember.config;
   await lockStaging(settings);
   assertNoReplacementPending(settings);
@@ -211,104 +215,7 @@ async function stageArchive(localMember: LocalMember, flags: StepFlags): Promise
   await readRestoreInput({ path: '-', atMs: plan.atMs }, localMember, ({ chunks }) =>
     stageMember(chunks, localMember, { atMs: plan.atMs, members: plan.members, expected: plan }),
   );
-  replaceFileSync(join(settings.dataDir, STAGED_PLAN_FILE), formatPlanId(plan), 0o600);
-}
-
-/** Repeats the checks whose result can change during the minutes that staging may take. */
-async function confirmStaged(localMember: LocalMember, flags: StepFlags): Promise<void> {
-  const plan = readPlan(flags);
-  assertStaged(localMember.config.settings.dataDir, plan);
-  await assertExcludedAreDown(localMember, plan);
-}
-
-/** Deletes the data that the `stage` step has unpacked for this restore. */
-async function abortRestore({ config: { settings } }: LocalMember, flags: StepFlags): Promise<void> {
-  if (isStaged(settings.dataDir, readPlan(flags))) discardStagedData(settings);
-}
-
-/**
- * Tells the supervisor to replace this member's data with the data that the `stage` step has unpacked. After
- * this step, the restore cannot be aborted. The supervisor stops the server and swaps the directories. If it
- * is interrupted, it completes the swap at its next startup.
- */
-async function switchToStagedData(localMember: LocalMember, flags: StepFlags): Promise<void> {
-  const plan = readPlan(flags);
-  const { settings } = localMember.config;
-  const report = readMemberReport(localMember);
-  if (plan.canceledIds !== undefined) await returnToPreviousData(localMember, report, plan);
-  else if (report.epoch < plan.epoch) {
-    await lockStaging(settings);
-    assertStaged(settings.dataDir, plan);
-    keepNewestConfiguration(localMember, plan);
-    const { epoch, members, id: restoreId } = plan;
-    const votersWithData = listVoterIds(members);
-    const record = createRestoredStateFile(localMember, { epoch, members, restoreId, votersWithData, plan });
-    await requestReplacement(settings, { record, keepsMembership: true });
-  }
-  deleteHoldFile(settings.dataDir);
-}
-
-/** Cancels a restore on this member, if it has switched. It gets back its own data and state file, as if it had only been down. */
-async function returnToPreviousData(
-  localMember: LocalMember,
-  { id, restore }: MemberReport,
-  { members, canceledIds }: RestorePlan,
-): Promise<void> {
-  const { settings } = localMember.config;
-  if (restore?.previous === undefined || !canceledIds?.includes(id)) return;
-  const { epoch, previous, hasServed } = restore;
-  if (hasServed) throw createServedBeforeCancellationError();
-  await lockStaging(settings);
-  stageEmptyData(settings);
-  const record =
-    readStateData(join(settings.dataDir, QUARANTINE_DIR, previous)) ??
-    createRestoredStateFile(localMember, { epoch: 0, members, votersWithData: [] });
-  await requestReplacement(settings, { record, keepsMembership: true, cancels: { epoch, previous } });
-}
-
-/** Has the supervisor record that the restore is complete, so that the same command begins a new one. */
-async function finishRestore({ config, stateData }: LocalMember, flags: StepFlags): Promise<void> {
-  // Saved copies of the plugin pass no plan.
-  const plan = flags.plan === undefined ? undefined : readPlan(flags);
-  if (plan?.canceledIds !== undefined) return;
-  const hasRecord =
-    plan === undefined || (stateData?.restoreId === plan.id && stateData.restored === plan.epoch);
-  if (
-    !hasRecord ||
-    !(await askSupervisor(config.settings.confDir, { confirmRestore: true }, CONFIRMATION_TIMEOUT_MS))
-  )
-    throw new CliError(
-      ExitCode.noAnswer,
-      'this member is not running with its own copy of the restored data',
-    );
-}
-
-/**
- * Writes the newest dynamic configuration of the ensemble to this member's volume. Otherwise a member that lost its
- * volume or missed a reconfig would start with a different server list than the others.
- */
-function keepNewestConfiguration({ config: { settings }, committed }: LocalMember, plan: RestorePlan): void {
-  const newestConfig = plan.configuration && parseReportedConfig(plan.configuration);
-  if (
-    settings.membership !== 'dynamic' ||
-    newestConfig === undefined ||
-    newestConfig.version <= (committed?.version ?? 0n)
-  )
-    return;
-  const file = renderCommittedConfig(settings, newestConfig);
-  applyPlan({ directories: [join(file.path, '..')], files: [file] });
-}
-
-function assertStaged(dataDir: string, plan: RestorePlan): void {
-  if (!isStaged(dataDir, plan)) throw createStagedDataGoneError();
-}
-
-function isStaged(dataDir: string, plan: RestorePlan): boolean {
-  return tryReadText(join(dataDir, STAGED_PLAN_FILE)) === formatPlanId(plan);
-}
-
-function formatPlanId({ id, epoch }: RestorePlan): string {
-  return JSON.stringify({ id, epoch });
+  markStaged(settings.dataDir, plan);
 }
 
 function readExcludedPods({ without = [] }: StepFlags): string[] {
@@ -316,32 +223,16 @@ function readExcludedPods({ without = [] }: StepFlags): string[] {
 }
 
 function readReports({ report = [] }: StepFlags): MemberReport[] {
-  return report.map((token) => decodeStepData<MemberReport>('--report', token));
+  return report.map(decodeReport);
 }
 
-function readPlan({ plan }: StepFlags): RestorePlan {
-  return decodeStepData<RestorePlan>('--plan', plan);
+/** Reads the plan, and refuses one that was made for another pod. */
+function readPlan(localMember: LocalMember, flags: StepFlags): RestorePlan {
+  const plan = decodePlan(flags.plan);
+  assertPlanIsForMember(localMember, plan);
+  return plan;
 }
 
-/**
- * The version of the format in which the restore steps exchange reports and plans. Increase it with every incompatible
- * change, so that members with different versions of zk-entrypoint do not misread each other.
- */
-const PROTOCOL_VERSION = 2;
-
-function encodeStepData(value: MemberReport | RestorePlan): string {
-  return Buffer.from(JSON.stringify({ protocol: PROTOCOL_VERSION, value })).toString('base64url');
-}
-
-function decodeStepData<T>(flag: string, token = ''): T {
-  const { protocol, value } = (parseJson(Buffer.from(token, 'base64url').toString()) ?? {}) as {
-    protocol?: number;
-    value?: T;
-  };
-  if (protocol !== PROTOCOL_VERSION || value === undefined)
-    throw new CliError(
-      ExitCode.wrongFlags,
-      `${flag} is missing or was written by another version of zk-entrypoint; wait for any rollout to finish, so that every member runs the same image`,
-    );
-  return value;
+function createDataOpener({ config }: LocalMember): OpenData {
+  return async () => openBackupSource(describeVolume(config));
 }

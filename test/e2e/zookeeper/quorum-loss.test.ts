@@ -1,3 +1,5 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
@@ -45,6 +47,37 @@ it('of two consents at the same moment, the one that would make an empty majorit
 
   expect(await member.run([...args, '--allow-empty-majority'])).toMatchObject({ exitCode: 0 });
   await waitForServingMembers(two, three);
+});
+
+it('`kubectl zk recover` keeps the writes of a quorum that forms while it stages the data', async () => {
+  const launch = createEntrypointLaunch();
+  const ensemble = await startMembers({ size: 3, launch });
+  onTestFinished(() => ensemble.close());
+  const [survivor, two, three] = ensemble.members;
+  await write(survivor, '/before', 'kept');
+  await stop(two, three);
+  for (const member of [two, three]) {
+    wipeMemberVolume(member);
+    member.start();
+  }
+  const token = await waitForToken(two);
+  await waitForToken(three);
+
+  const gate = join(ensemble.directory, 'continue');
+  const pause = { at: 'zk-1 restore-step stage*', until: gate };
+  const recovery = createKubectlZk(ensemble, launch, { pause })(['recover']);
+  await expect
+    .poll(() => existsSync(join(survivor.directory, 'data/zk-entrypoint.restore/plan.json')))
+    .toBe(true);
+  expect(await two.run(['consent', token])).toMatchObject({ exitCode: 0 });
+  await waitForServingMembers(...ensemble.members);
+  await write(survivor, '/during', 'kept');
+  writeFileSync(gate, '');
+  expect(await recovery).toEqual({
+    exitCode: 69,
+    output: expect.stringMatching(/a quorum has formed.*nothing was changed/s),
+  });
+  expect(await read(three, '/during')).toBe('kept');
 });
 
 describe.skipIf(isZooKeeper34)('quorum loss after scaling', () => {
@@ -112,6 +145,7 @@ describe.skipIf(isZooKeeper34)('quorum loss after scaling', () => {
     const { exitCode, output } = await kubectlZk(args);
     expect(exitCode, output).toBe(0);
     expect(output).toMatch(/from zk-3.*May be lost/s);
+    expect(output).not.toContain('--undo');
     three.start();
     await waitForServingMembers(...ensemble.members);
     for (const member of ensemble.members) expect(await read(member, '/kept')).toBe('yes');

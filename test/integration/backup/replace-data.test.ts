@@ -184,3 +184,15 @@ it('a request that no supervisor answers does not take effect later', async () =
   expect(recoverReplacement(volume)).toEqual([]);
   expect(readFileSync(join(settings.dataDir, 'version-2/file'), 'utf8')).toBe('old');
 });
+
+it.each([
+  ['is truncated', '{"aside": "o'],
+  ['has no state file', '{"aside": "old"}'],
+  ['names a path outside the quarantine', JSON.stringify({ aside: '../x', record: createRecord('now') })],
+])('a commit file that %s replaces nothing', async (_, text) => {
+  const settings = getSettings(createVolumes());
+  writeFileSync(join(settings.dataDir, RESTORE_STAGING_DIR, 'decided.json'), text);
+  const volume = await lockVolume(settings);
+  expect(() => recoverReplacement(volume)).toThrow('decided.json is corrupt');
+  expect(readFileSync(join(settings.dataDir, 'version-2/file'), 'utf8')).toBe('old');
+});

@@ -98,6 +98,24 @@ it('a report describes the restored data if the supervisor finishes the replacem
   expect(stdout).toMatch(/^unserved /m);
 });
 
+it('the steps of a restore refuse a plan that was made for the member of the same name in another cluster', async () => {
+  const files = { 'snapshot.0': encodeSnapshot([]) };
+  const [planned, other] = [await createStoppedMember(files), await createStoppedMember(files)];
+  await planned.run('backup', '--to', planned.archive);
+  const readValue = (key: string, { stdout }: { stdout: string }) =>
+    new RegExp(`^${key} (.*)`, 'm').exec(stdout)?.[1];
+  const report = `--report=${readValue('report', await planned.run('restore-step', 'report'))}`;
+  const runStep = (member: typeof other, args: string) =>
+    member.shell(`$ZK restore-step ${args} < ${planned.archive}`);
+  const plan = `--plan=${readValue('plan', await runStep(planned, `plan ${report}`))}`;
+  for (const args of [`plan ${report}`, `stage ${plan}`, `switch ${plan}`, `verify ${plan} --timeout 1s`])
+    expect(await runStep(other, args)).toMatchObject({
+      exitCode: 78,
+      stderr: expect.stringContaining('planned for another pod or volume'),
+    });
+  expect(await runStep(planned, `stage ${plan}`)).toMatchObject({ exitCode: 0 });
+});
+
 const history = (id: string) => ({ id: id.repeat(16), origin: 'empty', since: '2026-01-02T03:04:05.678Z' });
 
 it.each([

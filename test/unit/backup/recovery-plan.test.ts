@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { decideRecovery } from '../../../src/backup/recovery-plan.ts';
-import type { MemberReport, SurvivingData } from '../../../src/backup/restore-plan.ts';
+import { decideRecovery, explainOutdatedRecovery } from '../../../src/backup/recovery-plan.ts';
+import type { MemberReport, SurvivingData } from '../../../src/backup/restore-protocol.ts';
 import type { History } from '../../../src/storage/history.ts';
 
 const EMPTY: SurvivingData = { isServing: false };
@@ -63,4 +63,13 @@ it.each<[string, number, (SurvivingData | undefined)[], RegExp]>([
   ],
 ])('the recovery plan (case: %s)', (_case, voterCount, data, expected) => {
   expect(decide(voterCount, data)).toMatch(expected);
+});
+
+it.each<[string, SurvivingData, string | undefined]>([
+  ['is still empty', EMPTY, undefined],
+  ['has the chosen data', upTo('100000009'), undefined],
+  ['serves', { isServing: true }, 'a quorum has formed'],
+  ['was in a quorum that has ended again', upTo('200000001'), 'has received writes'],
+])('a recovery goes on only while its data is the newest (a member %s)', (_, data, problem) => {
+  expect(explainOutdatedRecovery(data, '100000009')).toEqual(problem && expect.stringContaining(problem));
 });

@@ -1,13 +1,21 @@
 import { describe, expect, it } from 'vitest';
+import { describeRestore } from '../../../src/backup/describe-plan.ts';
 import { verifyArchive } from '../../../src/backup/io/verify.ts';
 import {
   checkParticipants,
-  type MemberReport,
+  isPlanForMember,
   planRestore,
-  type QuarantineReport,
+  type RestorePlanInput,
 } from '../../../src/backup/restore-plan.ts';
+import {
+  decodePlan,
+  decodeReport,
+  encodeStepData,
+  type MemberReport,
+  type QuarantineReport,
+} from '../../../src/backup/restore-protocol.ts';
 import { chooseRestoreEpoch } from '../../../src/backup/restore-requirements.ts';
-import { decideUndo } from '../../../src/backup/undo-plan.ts';
+import { decideUndo, explainStaleCopy } from '../../../src/backup/undo-plan.ts';
 import type { Member } from '../../../src/config/ensemble/member.ts';
 import { buildArchive, toManifestPoint } from '../../support/archives.ts';
 import { buildTxns, encodeSnapshot, START_MS } from '../../support/data-files.ts';
@@ -54,6 +62,70 @@ const archive = await verifyArchive([
 ]);
 const plan = (reports: MemberReport[], nowMs = START_MS) =>
   planRestore({ archive, reports, without: [], of: undefined, atMs: undefined, source: undefined, nowMs });
+
+function describePlan(reports: MemberReport[], overrides: Partial<RestorePlanInput> = {}) {
+  const input = {
+    archive,
+    reports,
+    without: [],
+    of: undefined,
+    atMs: undefined,
+    source: undefined,
+    nowMs: START_MS,
+  };
+  return describeRestore(planRestore({ ...input, ...overrides }), archive, 'T', reports);
+}
+
+describe('the description of a restore', () => {
+  const reports = [1, 2, 3].map((id) => reportOf(id));
+
+  it('says which writes are lost', () => {
+    expect(describePlan(reports).lines).toContain(`  Lost:      every write after ${point.time}`);
+    expect(describePlan(reports, { atMs: 0 }).loss).toBe('every write after 1970-01-01T00:00:00.000Z');
+  });
+
+  it('offers --undo only if that would bring other data back', () => {
+    expect(describePlan(reports).outcome).toContain('--undo');
+    expect(describePlan(reports, { isRecovery: true }).outcome).not.toContain('--undo');
+    const { lines, outcome } = describePlan(
+      reports.map((report) => ({ ...report, hasData: false, epoch: 0 })),
+    );
+    expect(lines.join() + outcome).not.toContain('quarantine');
+  });
+});
+
+describe('passing reports and plans between pods', () => {
+  const reports = [1, 2, 3].map((id) => reportOf(id, { fingerprint: `volume-${id}` }));
+  const [report] = reports as [MemberReport];
+
+  it.each<[string, Partial<MemberReport>, boolean]>([
+    ['the member that reported', {}, true],
+    ['the pod of the same name in another cluster', { fingerprint: 'other' }, false],
+    ['a clone in another namespace', { ensemble: { name: 'zk', domain: 'other' } }, false],
+    ['a member that takes no part', { id: 4 }, false],
+  ])('a plan is only for the pods that reported (%s)', (_, member, isAccepted) => {
+    expect(isPlanForMember(decodePlan(encodeStepData(plan(reports).plan)), { ...report, ...member })).toBe(
+      isAccepted,
+    );
+  });
+
+  it('the plan of an earlier version, which has no fingerprints, is accepted', () => {
+    expect(isPlanForMember({ pods: [{ pod: 'zk-0', id: 1 }] }, report)).toBe(true);
+  });
+
+  it('a report with keys of a later version is accepted', () => {
+    expect(decodeReport(encodeStepData({ ...report, later: true } as MemberReport))).toEqual(report);
+  });
+
+  it.each([
+    ['"epoch"', encodeStepData({ ...report, epoch: '7' } as unknown as MemberReport)],
+    ['"quarantines.0.name"', encodeStepData({ ...report, quarantines: [quarantine('../version-2', 1)] })],
+    ['truncated', encodeStepData(report).slice(0, -9)],
+    ['another version', Buffer.from(JSON.stringify({ protocol: 1, value: report })).toString('base64url')],
+  ])('an invalid report is refused (%s)', (message, token) => {
+    expect(() => decodeReport(token)).toThrow(message);
+  });
+});
 
 describe('checking which members take part in a restore', () => {
   const withObserver = {
@@ -245,6 +317,47 @@ describe('undoing a restore', () => {
   ])('--undo returns to the data that served last (case: %s)', (_, reports, decision) => {
     expect(decideUndo(reports)).toEqual(decision);
   });
+
+  const copy = (zxid: string, more: object = {}) => ({ ...old, zxid, ...more });
+  const inHistory = (id: string) => ({ history: { id, origin: 'empty', since: '2026-01-01' } });
+
+  it.each<[string, QuarantineReport[][], string | undefined]>([
+    ['every voter has a copy', [[copy('9')], [copy('9')], [copy('8')]], undefined],
+    ['two of three voters have one', [[copy('9')], [copy('8')], []], undefined],
+    [
+      'a copy is from an earlier epoch',
+      [[copy('9', inHistory('a'))], [copy('1', { epoch: 6, ...inHistory('a') })], []],
+      undefined,
+    ],
+    ['there was only one voter then', [[copy('9', { voters: [1] })], [], []], undefined],
+    ['the other copies were deleted', [[copy('9')], [], []], 'only 1 of 3 voters'],
+    [
+      'the other copies are corrupt',
+      [[copy('9')], [{ ...old, problem: 'corrupt' }], []],
+      'only 1 of 3 voters',
+    ],
+    [
+      'the other copy is from an earlier restore',
+      [[copy('9', inHistory('a'))], [copy('1', inHistory('b'))], []],
+      'only 1 of 3',
+    ],
+    [
+      'there were five voters then',
+      [[copy('9', { voters: [1, 2, 3, 4, 5] })], [copy('9')], []],
+      'only 2 of 5',
+    ],
+    ['the other copy is on an observer', [[copy('9')], [], [], [copy('9')]], 'only 1 of 3 voters'],
+    ['--source names an older copy', [[copy('8')], [copy('9')], [copy('8')]], 'zk-1/old is a newer copy'],
+  ])(
+    'an undo announces that it may lose acknowledged writes, unless enough copies exist (%s)',
+    (_, copies, reason) => {
+      const reports = copies.map((quarantines, index) => serving(index + 1, A, ...quarantines));
+      expect(explainStaleCopy(reports, 'zk-0/old')).toEqual(reason && expect.stringContaining(reason));
+      const { lines, outcome } = describePlan(reports, { source: 'zk-0/old' });
+      for (const text of [lines.join(), outcome])
+        expect(text.includes('acknowledged writes')).toBe(reason !== undefined);
+    },
+  );
 
   it('--source chooses a quarantine, but never one that has not served', () => {
     const reports = [serving(1, A, old, quarantine('b', B, false))];

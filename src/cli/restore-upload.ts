@@ -3,10 +3,10 @@
  * ZK_RESTORE_FROM=upload.
  */
 import type { Socket } from 'node:net';
-import { connectForUpload, sendUpload } from '../../backup/io/upload.ts';
-import type { LocalMember } from '../../backup/local-member.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { printToStderr } from '../output.ts';
+import { connectForUpload, sendUpload } from '../backup/io/upload.ts';
+import type { LocalMember } from '../backup/local-member.ts';
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { printToStderr } from './output.ts';
 
 /**
  * Checks that this member is waiting for an archive, so that the restore job downloads one only when it is needed.

@@ -1,0 +1,97 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Member } from '../../config/ensemble/member.ts';
+import { findSupervisor } from '../../quorum/io/find-supervisor.ts';
+import type { PeerStatus } from '../../quorum/peer-status.ts';
+import { parseCurrentEpoch } from '../../storage/epochs.ts';
+import { describeHeldData, isHeldWithSameData } from '../../storage/held-data.ts';
+import { readHoldFile } from '../../storage/io/marker-files.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import type { LocalMember } from '../local-member.ts';
+import { getMemberPodName } from '../restore-plan.ts';
+
+const PEER_TIMEOUT_MS = 3_000;
+const STALE_STATUS_MS = 5_000;
+
+function listPeers({ members, config }: LocalMember): Member[] {
+  return members.filter(({ id }) => id !== config.ensemble.myid);
+}
+
+async function queryPeer(
+  { config: { settings } }: LocalMember,
+  peer: Member,
+): Promise<PeerStatus | undefined> {
+  const options = { port: settings.healthPort, timeoutMs: PEER_TIMEOUT_MS, verbose: true };
+  return (await findSupervisor(peer, options, settings)).report;
+}
+
+/**
+ * Checks that every peer has been stopped with the `hold` command or has an empty volume. Otherwise a
+ * majority with the old data could form a quorum and serve that data again.
+ */
+export async function assertPeersOnHold(localMember: LocalMember, without: readonly string[]): Promise<void> {
+  const peers = listPeers(localMember).filter((peer) => !without.includes(getMemberPodName(peer)));
+  const reports = await Promise.all(peers.map((peer) => queryPeer(localMember, peer)));
+  const problems = peers.flatMap((peer, index) => {
+    const report = reports[index];
+    if (report === undefined) return [`${getMemberPodName(peer)} is unreachable`];
+    return report.waiting?.kind === 'held' || report.member?.volume === 'empty'
+      ? []
+      : [`${getMemberPodName(peer)} is not on hold`];
+  });
+  if (problems.length > 0)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `the other members could bring the old data back, because ${problems.join(', ')}: run zk-entrypoint hold --without-quorum in every member, and list members that are down with --without`,
+    );
+}
+
+/**
+ * Checks that another member has data. `restore --join` moves the data of this member aside, so this member
+ * needs a peer to sync from.
+ */
+export async function assertPeerHasData(localMember: LocalMember): Promise<void> {
+  const { settings, ensemble } = localMember.config;
+  const peers = listPeers(localMember);
+  const { members = [] } = localMember.stateData ?? {};
+  const isOnlyCopy = members.length === 1 && members[0] === ensemble.myid;
+  if (peers.length === 0 || (isOnlyCopy && readHoldFile(settings.dataDir) !== undefined))
+    throw new CliError(
+      ExitCode.refused,
+      'only this member has the data of the ensemble: run restore --join in the other members instead',
+    );
+  // If the health port is disabled, the peers cannot be queried and the check is skipped. That is safe, because a
+  // member that has run `restore --join` waits for data and never bootstraps an empty ensemble.
+  if (settings.healthPort === 0) return;
+  const epoch = parseCurrentEpoch(localMember.contents.epochs);
+  const ownData = { ...describeHeldData(localMember.stateData, epoch), epoch };
+  const hasSameData = (report: PeerStatus | undefined) => isHeldWithSameData(report?.waiting?.data, ownData);
+  const queryPeersWithData = async () =>
+    (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(mayHaveData);
+  let peersWithData = await queryPeersWithData();
+  // A member on hold reads its volume once a second, so it may not report a restore that has just finished.
+  const deadlineMs = Date.now() + STALE_STATUS_MS;
+  while (
+    peersWithData.every((report) => localMember.hasData && hasSameData(report)) &&
+    Date.now() < deadlineMs
+  ) {
+    await sleep(STALE_STATUS_MS / 20);
+    peersWithData = await queryPeersWithData();
+  }
+  if (peersWithData.length === 0)
+    throw new CliError(
+      ExitCode.refused,
+      'no other reachable member has data, so the data of this member was not removed: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
+    );
+  if (localMember.hasData && peersWithData.every(hasSameData))
+    throw new CliError(
+      ExitCode.refused,
+      'no member has been restored, so the data of this member was not removed: it may have writes that the members on hold lack; restore an archive in one member first, or release the other members and wait until they serve',
+    );
+}
+
+function mayHaveData(report: PeerStatus | undefined): boolean {
+  // Older versions of zk-entrypoint do not report `hasData` for a member that the `hold` command has stopped.
+  // If the field is missing, assume that the member has data.
+  if (report?.waiting?.kind === 'held') return report.waiting.hasData !== false;
+  return report?.mode !== undefined || report?.member?.volume === 'data';
+}
