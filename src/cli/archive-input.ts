@@ -6,20 +6,15 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { InvalidArchiveError } from '../backup/archive.ts';
 import type { RestoreInput } from '../backup/io/foreign-data.ts';
-import { waitForReplacement } from '../backup/io/request-replacement.ts';
 import { readFileChunks, withRestoreInput } from '../backup/io/restore-input.ts';
 import { formatTime, type VerifiedArchive } from '../backup/io/verify.ts';
 import type { LocalMember } from '../backup/local-member.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { randomHexDigits } from '../platform/crypto.ts';
 import { IMPORT_DIR } from '../storage/io/marker-files.ts';
-import { DROP_PRIVILEGES } from '../supervisor/startup/drop-privileges.ts';
-import { describeLocalMember } from '../supervisor/startup/gates/restore.ts';
-import { readInitialObservation } from '../supervisor/startup/initial-observation.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatSize } from '../util/units.ts';
 import { formatZxid } from '../zookeeper/zxid.ts';
-import { type ConfigFlags, loadLocalConfig, requireValidConfig } from './load-config.ts';
 import { printToStderr } from './output.ts';
 
 const PROGRESS_INTERVAL_MS = 5_000;
@@ -99,20 +94,6 @@ export async function* showProgress(
     printToStderr(`${formatSize(totalBytes)} ${pastTenseVerb} so far`);
     nextReportMs = monotonicMs() + PROGRESS_INTERVAL_MS;
   }
-}
-
-/**
- * Loads the configuration and the stored state of the member in this container. If the command runs as root,
- * it switches to ZooKeeper's user, because the restored files must belong to that user.
- */
-export async function loadLocalMember(
-  flags: ConfigFlags,
-  { waitsForReplacement = false } = {},
-): Promise<LocalMember> {
-  const { resolution } = await loadLocalConfig(flags, DROP_PRIVILEGES);
-  const config = requireValidConfig(resolution, 'valid');
-  if (waitsForReplacement) await waitForReplacement(config.settings);
-  return describeLocalMember(readInitialObservation(config, '').observation, config, resolution);
 }
 
 /** Formats the point in time that a restore returns to, such as `2026-01-31T03:00:00.000Z (zxid 0x100000003)`. */

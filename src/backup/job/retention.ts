@@ -6,7 +6,7 @@ import { isSameOwner, type Lineage, type Owner, traceLineage } from './lineage.t
 
 const toNames = (files: readonly { readonly name: string }[]) => files.map(({ name }) => name);
 
-function listOwnArchives({ archives }: Catalog, owner: Owner): StoredArchive[] {
+export function listOwnArchives({ archives }: Catalog, owner: Owner): StoredArchive[] {
   return selectIdentified(archives).filter(({ manifest }) => isSameOwner(manifest, owner));
 }
 

@@ -2,36 +2,32 @@
  * The steps that the backup and restore jobs (job.sh) run in a member. The job moves the files, and these steps decide.
  * A step prints one instruction per line, and then "end", because `kubectl exec` can truncate the output.
  */
+
 import { text } from 'node:stream/consumers';
 import type { Manifest } from '../../backup/archive.ts';
-import { BackupRefusedError, findZxidAt, openBackupSource } from '../../backup/io/backup-source.ts';
-import { hasRecordedLoss, isConfirmed, requestConfirmation } from '../../backup/io/confirmation.ts';
+import { BackupRefusedError, openBackupSource } from '../../backup/io/backup-source.ts';
+import { judgeArchive } from '../../backup/io/judge-archive.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
-import {
-  type Catalog,
-  parseCatalog,
-  type StoredArchive,
-  selectIdentified,
-} from '../../backup/job/catalog.ts';
-import { findDiscontinuityOnMember, isRestoredSince, provesLoss } from '../../backup/job/lineage.ts';
+import { type Catalog, parseCatalog, selectIdentified } from '../../backup/job/catalog.ts';
 import {
   chooseFinalName,
   listAbandonedUploads,
   listExpired,
+  listOwnArchives,
   listOwnUploads,
   parseStartTime,
   selectLatest,
-  traceCurrentArchives,
 } from '../../backup/job/retention.ts';
+import { explainStaleSelection } from '../../backup/job/stale-selection.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
-import { computeShortDigest } from '../../platform/crypto.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
+import { formatArchiveSummary } from '../describe-archive.ts';
 import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { printLines, printToStderr } from '../output.ts';
-import { buildManifest, describeOrigin, describeVolume, formatArchiveSummary } from './backup.ts';
+import { buildManifest, describeOrigin, describeVolume } from '../write-archive.ts';
 
 type Flags = FlagsOf<'backup-step'>;
 
@@ -55,7 +51,9 @@ const STEPS = {
     recordBackupTime((await loadConfig()).settings, takenAt);
     return [];
   },
-  async latest() {
+  /** With --upload, it checks that choice instead. Earlier versions ignore the flag, and so never refuse. */
+  async latest({ upload }: Flags) {
+    if (upload !== undefined) return checkSelection(upload);
     const { name, skipped } = selectLatest(await readCatalog(), describeOrigin(await loadConfig()));
     if (skipped.length > 0)
       printToStderr(
@@ -118,47 +116,18 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
   ];
 }
 
-type Verdict =
-  | { readonly refusal: string[] }
-  | {
-      readonly isConfirmed: boolean;
-      /** True if this member's logs are purged or have a gap, so that they would not reveal a rollback. */
-      readonly isUnproven?: boolean;
-      /** The archives that the new one continues, which may expire. */
-      readonly line: readonly StoredArchive[];
-      /** The archives that it does not continue, which must stay. */
-      readonly kept: readonly StoredArchive[];
-    };
+function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig) {
+  return judgeArchive(catalog, manifest, config.settings.dataDir, () => describeVolume(config));
+}
 
-async function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig): Promise<Verdict> {
-  const { line, strays, hasEnded } = traceCurrentArchives(catalog, manifest);
-  const previous = line.at(-1);
-  const accepted = { isConfirmed: false, line, kept: strays };
-  if (previous === undefined) return accepted;
-  // The token changes with the next stored archive, so a confirmation does not cover a later loss.
-  const token = computeShortDigest(`${previous.name} ${previous.manifest.takenAt}`);
-  const { dataDir } = config.settings;
-  // A loss stays known after the zxid has caught up and the logs that showed it have been purged.
-  const isLossKnown =
-    (hasEnded || hasRecordedLoss(dataDir, token)) && !isRestoredSince(previous.manifest, manifest);
-  let isUnproven = false;
-  const discontinuity =
-    (await findDiscontinuityOnMember(previous.manifest, manifest, async (timeMs, beforeZxid) => {
-      const zxid = await findZxidAt(describeVolume(config), timeMs, beforeZxid);
-      isUnproven = zxid === undefined;
-      return zxid;
-    })) ??
-    (isLossKnown
-      ? { mayBeLagging: false, reason: 'an earlier run found that the ensemble had lost data since then' }
-      : undefined);
-  if (discontinuity === undefined) return { ...accepted, isUnproven };
-  if (isConfirmed(dataDir, token)) return { isConfirmed: true, line: [], kept: [...line, ...strays] };
-  requestConfirmation(dataDir, token, isLossKnown || provesLoss(previous.manifest, manifest, discontinuity));
-  return {
-    refusal: [
-      `refuse the data does not continue the history in ${previous.name}: ${discontinuity.reason}`,
-      `token ${token}`,
-      ...(discontinuity.mayBeLagging ? ['retry on another member'] : []),
-    ],
-  };
+/** Checks the archive that the restore job is about to upload, together with this member's ZK_RESTORE_AT. */
+async function checkSelection(name: string): Promise<string[]> {
+  const catalog = await readCatalog();
+  const config = await loadConfig();
+  const problem = explainStaleSelection(
+    listOwnArchives(catalog, describeOrigin(config)),
+    selectIdentified(catalog.archives).find((archive) => archive.name === name),
+    config.settings.restoreAtMs,
+  );
+  return problem === undefined ? [] : [`refuse ${problem}`];
 }

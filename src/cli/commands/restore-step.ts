@@ -41,13 +41,14 @@ import {
 } from '../../backup/restore-protocol.ts';
 import { decideUndo } from '../../backup/undo-plan.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { describeRestorePoint, formatCaveats, loadLocalMember, readRestoreInput } from '../archive-input.ts';
+import { describeRestorePoint, formatCaveats, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
+import { loadLocalMember } from '../load-local-member.ts';
 import { print, printToStderr } from '../output.ts';
 import { assertUploadWanted, upload } from '../restore-upload.ts';
 import { readTimeFlag } from '../time-flag.ts';
 import { waitUntilRestored } from '../wait-for-restore.ts';
-import { describeVolume, writeArchive } from './backup.ts';
+import { describeVolume, writeArchive } from '../write-archive.ts';
 
 type StepFlags = FlagsOf<'restore-step'>;
 type StepHandler = (localMember: LocalMember, flags: StepFlags) => Promise<void>;

@@ -14,6 +14,7 @@ const FAKE_KUBECTL = `
 cd "$DIRECTORY"
 case "$*" in
   get*) [ ! -e zk-0 ] || [ ! -e zk-1 ] || [ ! -e zk-2 ] || printf True ;;
+  *' latest --upload=zk.tar') [ -z "$REFUSAL" ] || echo "refuse $REFUSAL"; echo end ;;
   *' wants-upload') [ ! -e "$5" ] ;;
   *" $FAILING "*' upload') [ -z "$STOPS_WAITING" ] || touch "$5"; exit 69 ;;
   *' upload') touch "$5" ;;
@@ -48,5 +49,12 @@ it.each([
   expect(await runRestoreJob(variables)).toEqual({
     exitCode: 1,
     lastLine: `error: ${variables.FAILING} did not restore zk.tar`,
+  });
+});
+
+it('the restore job uploads nothing if the member finds its selection outdated', async () => {
+  expect(await runRestoreJob({ REFUSAL: 'it is left over' })).toEqual({
+    exitCode: 1,
+    lastLine: 'error: it is left over',
   });
 });

@@ -443,6 +443,14 @@ fetch_archive() { # POD
   load "$FILE" || fail_storage "read $FILE"
 }
 
+# Refuses an archive name or a time that is left over from an earlier restore. Storage that cannot be listed is no obstacle.
+check_selection() {
+  [ -z "${LOAD-}" ] || return 0
+  [ -e "$work/catalog" ] || (read_catalog) 2>/dev/null || return 0
+  ask latest "--upload=$FILE" <"$work/catalog" 2>/dev/null || return 0
+  [ -z "$(answer refuse)" ] || fail "$(answer refuse)"
+}
+
 wants_upload() { in_pod "$1" zk-entrypoint restore-step wants-upload </dev/null 2>/dev/null; } # POD
 
 # Uploads the archive to the members of a new ensemble that ask for it. Members of an existing ensemble never ask, so
@@ -461,7 +469,7 @@ restore() { # POD...
         return
       fi
       wants_upload "$pod" || continue
-      [ -n "$FILE" ] || select_archive
+      [ -n "$FILE" ] || { select_archive; check_selection; }
       echo "uploading $FILE to $pod"
       if { load "$FILE" | in_pod "$pod" zk-entrypoint restore-step upload; } 2>"$work/messages"; then
         cat "$work/messages"
