@@ -1,10 +1,12 @@
 import type { ResolvedConfig } from '../config/resolve.ts';
+import type { MemberTarget } from '../health/ensemble/member-summary.ts';
 import {
   findNewestConfiguration,
   findUnlistedMembers,
   listConfiguredMembers,
   listMemberTargets,
 } from '../health/ensemble/members.ts';
+import { findStartingPods, type PodStates } from '../health/ensemble/pod-states.ts';
 import { discoverMemberPorts } from '../health/io/locate-members.ts';
 import { discoverPeersByDns } from '../quorum/io/query-peers.ts';
 import { fetchVerboseStatus } from '../quorum/io/supervisor-client.ts';
@@ -16,9 +18,37 @@ import { fetchVerboseStatus } from '../quorum/io/supervisor-client.ts';
  * - the members in the settings
  * - running pods that are in neither list, because they are joining or have been removed
  */
-export async function listCurrentMembers(config: ResolvedConfig, timeoutMs: number) {
+export async function listCurrentMembers(
+  config: ResolvedConfig,
+  timeoutMs: number,
+  pods: PodStates = new Map(),
+) {
   const membership = await listMembers(config, timeoutMs);
-  return { ...membership, members: await discoverMemberPorts(membership.members, config, timeoutMs) };
+  const [members, newPods] = await Promise.all([
+    discoverMemberPorts(membership.members, config, timeoutMs),
+    membership.committed === undefined ? [] : identifyNewPods(config, membership.members, pods, timeoutMs),
+  ]);
+  return { ...membership, members: [...members, ...newPods] };
+}
+
+/**
+ * Asks the unready pods that are in no server list for their ids. One that is on hold reports no server list either, so
+ * only the plugin's list of pods shows that it belongs to this ensemble.
+ */
+async function identifyNewPods(
+  { settings, ensemble }: ResolvedConfig,
+  known: readonly MemberTarget[],
+  pods: PodStates,
+  timeoutMs: number,
+): Promise<MemberTarget[]> {
+  const { healthPort: port } = settings;
+  const identify = async (pod: string) => {
+    const host = ensemble.self.host.replace(/^[^.]*/, pod);
+    const id = (await fetchVerboseStatus({ host, port, timeoutMs }, settings))?.myid;
+    if (id === undefined || known.some((member) => member.id === id)) return [];
+    return [{ name: host, id, host, port: settings.clientPort, votes: false, healthPort: port }];
+  };
+  return port === 0 ? [] : (await Promise.all(findStartingPods(known, pods).map(identify))).flat();
 }
 
 async function listMembers(config: ResolvedConfig, timeoutMs: number) {

@@ -77,5 +77,8 @@ function selectDetails({ probes, findings = [], resources, contents, zookeeper, 
     rejectedConnections: survey?.rejectedConnections,
     /** The ids of the voters that this member knows to have stored the ensemble's data, now or in the past. */
     known: member?.known,
+    volume: member?.volume,
+    restored: member?.restored,
+    history: member?.history,
   };
 }

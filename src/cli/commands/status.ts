@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters, styleText } from 'node:util';
+import type { StatusContext } from '../../health/ensemble/diagnosis.ts';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
-import { type PodStates, parsePodStates } from '../../health/ensemble/pod-states.ts';
+import { type PodStates, parsePluginContext, parsePodStates } from '../../health/ensemble/pod-states.ts';
 import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
 import { type Colorize, formatCompactStatus, formatWideStatus } from '../../health/ensemble/status-text.ts';
 import { buildStatusView } from '../../health/ensemble/status-view.ts';
@@ -31,34 +32,43 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
   const { connect, timeout: timeoutMs, output, watch: shouldWatch, ...configFlags } = flags;
   const platform = detectPlatform();
   const config = connect === undefined ? await loadClientConfig(configFlags) : undefined;
-  const pods = readPodStates(shouldWatch === true);
+  const context = {
+    ...readPluginContext(shouldWatch === true),
+    platform,
+    isBackupScheduled: config?.settings.isBackupScheduled,
+  };
+  const { pods } = context;
   const fetchStatus = async () => {
     // The member list is read on every refresh, because members can join or leave during --watch.
     const members =
       config === undefined
         ? { members: toQueryTargets(connect) }
-        : await listCurrentMembers(config, timeoutMs);
+        : await listCurrentMembers(config, timeoutMs, pods);
     return collectEnsembleStatus(
-      { ...members, pods, platform },
+      { ...members, pods, platform, nowMs: Date.now() },
       (member) => queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
       waitForFreshStatus,
     );
   };
-  if (shouldWatch) return watchStatus(fetchStatus, output);
+  if (shouldWatch) return watchStatus(fetchStatus, output, context);
   const ensembleStatus = await fetchStatus();
   if (output === 'json') printJson(ensembleStatus);
-  else print(formatStatus(ensembleStatus, output));
+  else print(formatStatus(ensembleStatus, output, context));
   if (!ensembleStatus.quorum.exists) return ExitCode.noAnswer;
-  return areAllMembersHealthy(ensembleStatus.members) ? 0 : 1;
+  return areAllMembersHealthy(ensembleStatus.members) && !context.causes?.length ? 0 : 1;
 }
 
 /**
- * Reads the pods that `kubectl zk status` has listed. The plugin uses a variable, because earlier images would reject a
- * flag. During --watch the list gets outdated, so no pod counts as starting.
+ * Reads what `kubectl zk status` knows about the pods. The plugin uses variables, because earlier images would reject a
+ * flag. During --watch that knowledge gets outdated, so no pod counts as starting or failing.
  */
-function readPodStates(isWatching: boolean): PodStates {
-  const pods = parsePodStates(process.env['KUBECTL_ZK_PODS']);
-  return isWatching ? new Map([...pods.keys()].map((name) => [name, 'ready'])) : pods;
+function readPluginContext(isWatching: boolean): StatusContext & { readonly pods: PodStates } {
+  const pods = new Map(parsePodStates(process.env['KUBECTL_ZK_PODS']));
+  const context = parsePluginContext(process.env['KUBECTL_ZK_CONTEXT']);
+  if (isWatching)
+    return { ...context, causes: [], pods: new Map([...pods.keys()].map((name) => [name, 'ready'])) };
+  for (const { pod } of context.causes ?? []) pods.set(pod, 'failing');
+  return { ...context, pods };
 }
 
 /**
@@ -97,6 +107,7 @@ const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 async function watchStatus(
   fetchStatus: () => Promise<EnsembleStatus>,
   output: OutputFormat,
+  context: StatusContext,
 ): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(0));
   let isStdoutOpen = true;
@@ -107,7 +118,7 @@ async function watchStatus(
   let lastPrintMs = 0;
   while (isStdoutOpen) {
     const ensembleStatus = await fetchStatus();
-    const text = `${new Date().toISOString()}\n${formatStatus(ensembleStatus, output)}`;
+    const text = `${new Date().toISOString()}\n${formatStatus(ensembleStatus, output, context)}`;
     const summary = `${ensembleStatus.quorum.serving} ${ensembleStatus.data?.result === 'different'}`;
     if (output === 'json') printJson(ensembleStatus, 0);
     else if (process.stdout.isTTY) print(CLEAR_SCREEN + truncateToScreen(text));
@@ -138,12 +149,12 @@ function truncateToScreen(text: string): string {
   return text.split('\n').filter(fitsOnScreen).join('\n');
 }
 
-function formatStatus(ensembleStatus: EnsembleStatus, output: OutputFormat): string {
-  const view = buildStatusView(ensembleStatus, Date.now());
+function formatStatus(ensembleStatus: EnsembleStatus, output: OutputFormat, context: StatusContext): string {
+  const view = buildStatusView(ensembleStatus, Date.now(), context);
   if (output === 'wide') return formatWideStatus(view, colorize);
   // Wrap the messages even if stdout is a pipe. With `kubectl exec` without -t, stdout is a pipe although the
   // user reads it in a terminal. The table keeps one line per member unless it is known not to fit.
-  const columns = process.stdout.columns || Number.POSITIVE_INFINITY;
+  const columns = process.stdout.columns || Number(process.env['COLUMNS']) || Number.POSITIVE_INFINITY;
   return formatCompactStatus(view, colorize, Math.min(columns, DEFAULT_COLUMNS), columns);
 }
 

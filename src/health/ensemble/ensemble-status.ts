@@ -31,7 +31,7 @@ export interface EnsembleStatus {
  * and never reject. If the members' data seems to differ, they are queried again after `waitForFreshStatus`.
  */
 export async function collectEnsembleStatus(
-  { members, name, committed, configuredIds, pods, platform }: MemberTargets,
+  { members, name, committed, configuredIds, pods, platform, nowMs }: MemberTargets,
   queryMember: (member: MemberTarget) => Promise<MemberResponses>,
   waitForFreshStatus?: () => Promise<void>,
 ): Promise<EnsembleStatus> {
@@ -55,7 +55,8 @@ export async function collectEnsembleStatus(
     lag: countTransactionsBehind(leaderZxid, member.zxid),
   }));
   const membership =
-    committed && summarizeMembership(committed, membersWithLag, configuredIds?.observers, pods, platform);
+    committed &&
+    summarizeMembership(committed, membersWithLag, configuredIds?.observers, pods, platform, nowMs);
   return {
     quorum: summarizeQuorum(membersWithLag, membership),
     members: membersWithLag,

@@ -38,6 +38,7 @@ export interface MemberTargets {
   /** The server ids in the local settings. Undefined if the members were specified with --connect. */
   readonly configuredIds?: ReturnType<typeof groupIdsByRole> | undefined;
   readonly pods?: PodStates;
+  readonly nowMs?: number;
 }
 
 export type LocalEnsembleConfig = Pick<PlanInput, 'settings' | 'ensemble'>;

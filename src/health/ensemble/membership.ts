@@ -7,6 +7,9 @@ import type { MemberSummary } from './member-summary.ts';
 import { type CommittedMembers, isCommittedMember } from './members.ts';
 import { findStartingPods, hasPod, type PodStates } from './pod-states.ts';
 
+/** A new member that waits for longer than this is not going to join by itself. */
+const MAX_JOIN_WAIT_MS = 120_000;
+
 /** How the running members differ from the committed configuration. The field names are part of `status --output json`. */
 interface MembershipComparison extends CommittedMembers {
   /** Members that are running but are not in the configuration yet. */
@@ -33,9 +36,10 @@ export function summarizeMembership(
   configuredObservers: readonly number[] = [],
   pods: PodStates = new Map(),
   platform?: Platform,
+  nowMs = 0,
 ): MembershipComparison & { readonly sentences: readonly string[] } {
   const comparison = {
-    ...compareMembers(committed, members, configuredObservers),
+    ...compareMembers(committed, members, configuredObservers, nowMs),
     starting: findStartingPods(members, pods),
   };
   const hasQuorum = members.some(({ serves }) => serves);
@@ -90,12 +94,16 @@ function compareMembers(
   committed: CommittedMembers,
   members: readonly MemberSummary[],
   configuredObservers: readonly number[],
+  nowMs: number,
 ): Omit<MembershipComparison, 'starting'> {
   const { voters } = committed;
   const membersOutsideConfiguration = members.filter(
     (member) => !isCommittedMember(committed, member) && member.hasAnswered,
   );
-  const joiningMembers = membersOutsideConfiguration.filter(({ removed }) => !removed);
+  const isStuck = ({ waiting }: MemberSummary) =>
+    waiting !== undefined &&
+    (waiting.kind === 'held' || nowMs - Date.parse(waiting.since) > MAX_JOIN_WAIT_MS);
+  const joiningMembers = membersOutsideConfiguration.filter((member) => !member.removed && !isStuck(member));
   const willJoinAsVoter = ({ id = 0, reported }: MemberSummary) => {
     if (reported?.joinsAs !== undefined) return reported.joinsAs === 'participant';
     // An older zk-entrypoint does not report whether it joins as a voter or an observer, so infer the role from the

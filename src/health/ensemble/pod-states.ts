@@ -1,3 +1,6 @@
+import * as v from 'valibot';
+import { parseJson } from '../../util/json.ts';
+import { lenient, listOf } from '../../util/schema.ts';
 import type { MemberSummary } from './member-summary.ts';
 
 /** The pods of the ensemble by name, as `kubectl zk status` has listed them. */
@@ -9,7 +12,23 @@ export function parsePodStates(text = ''): PodStates {
   return new Map([...entries].map(([, name, state]) => [name, state])) as PodStates;
 }
 
-function getPodName({ name }: Pick<MemberSummary, 'name'>): string {
+const PluginContextSchema = v.object({
+  /** The kubectl flags that select the cluster and the namespace, quoted for a shell. */
+  flags: lenient(v.string()),
+  /** The name of the StatefulSet, if the namespace has several ensembles. */
+  name: lenient(v.string()),
+  /** Why pods are down, as only Kubernetes knows it, worst first. `next` is a command. */
+  causes: lenient(listOf(v.object({ pod: v.string(), cause: v.string(), next: lenient(v.string()) }))),
+});
+
+export type PluginContext = Readonly<v.InferOutput<typeof PluginContextSchema>>;
+
+/** Parses the JSON with which `kubectl zk status` adds what it knows. Invalid parts are ignored. */
+export function parsePluginContext(text = ''): Partial<PluginContext> {
+  return v.parse(lenient(PluginContextSchema), parseJson(text)) ?? {};
+}
+
+export function getPodName({ name }: Pick<MemberSummary, 'name'>): string {
   return name.split('.', 1)[0]?.toLowerCase() ?? name;
 }
 
@@ -23,7 +42,7 @@ export function hasPod(member: MemberSummary, pods: PodStates): boolean {
 }
 
 /** Returns the pods that a scale-up has added, and that are still starting: no member runs in them, and none has failed. */
-export function findStartingPods(members: readonly MemberSummary[], pods: PodStates): string[] {
+export function findStartingPods(members: readonly Pick<MemberSummary, 'name'>[], pods: PodStates): string[] {
   const memberPods = members.map(getPodName);
   // If the server list does not use the names of the pods, no pod can be told from a member.
   if (!memberPods.some((name) => pods.has(name))) return [];

@@ -1,6 +1,7 @@
 import { escapeControlChars, formatColumns } from '../../util/escape.ts';
 import { pluralize } from '../../util/units.ts';
 import { wrapWords } from '../../util/wrap-words.ts';
+import { splitAtCommands } from './commands.ts';
 import {
   listFieldLabels,
   type StatusEntry,
@@ -20,8 +21,8 @@ const LEADER_ROW_PREFIX = '* ';
 const INDENT = '  ';
 
 /**
- * Formats the default output of the `status` command: a one-line summary of the quorum, a compact member table, and
- * the problems that need attention. Text is wrapped at `width`, and the table at `tableWidth`.
+ * Formats the default output of the `status` command: the state of the quorum, the cause of any problem, a compact member
+ * table, and the next step. Text is wrapped at `width`, and the table at `tableWidth`.
  */
 export function formatCompactStatus(
   view: StatusView,
@@ -30,34 +31,67 @@ export function formatCompactStatus(
   tableWidth = width,
 ): string {
   const noteCount = view.notes.entries.length;
-  const notesHint = `Use --output wide to see ${pluralize(noteCount, 'note')}.`;
+  const hiddenText = view.isExplained
+    ? 'what each member reports'
+    : noteCount > 0 && pluralize(noteCount, 'note');
+  const attention = view.isExplained ? [] : formatMessages(view.attention, view, colorize, width);
   return joinBlocks([
     formatSummary(view, colorize, width),
-    formatTable(view.members, COMPACT_COLUMN_LABELS, colorize, tableWidth),
-    view.uncompared === undefined ? [] : formatWrappedText(view.uncompared, 'plain', colorize, width),
-    formatMessages(view.attention, colorize, width),
-    noteCount === 0 ? [] : formatWrappedText(notesHint, 'faint', colorize, width),
+    ...formatMembers(
+      view,
+      attention,
+      formatTable(view.members, COMPACT_COLUMN_LABELS, colorize, tableWidth),
+      width,
+    ),
+    hiddenText ? formatWrappedText(`Use --output wide to see ${hiddenText}.`, 'faint', colorize, width) : [],
+    formatNextStep(view, width),
   ]);
 }
 
 /** Formats the output of `status --output wide`: every section and every field, without line wrapping. */
 export function formatWideStatus(view: StatusView, colorize: Colorize): string {
   const width = Number.POSITIVE_INFINITY;
+  const table = formatTable(view.members, listFieldLabels(view.members.entries), colorize, width);
   return joinBlocks([
     formatSummary(view, colorize, width),
-    formatTable(view.members, listFieldLabels(view.members.entries), colorize, width),
-    view.uncompared === undefined ? [] : formatWrappedText(view.uncompared, 'plain', colorize, width),
-    formatMessages(view.attention, colorize, width),
-    formatMessages(view.notes, colorize, width),
+    ...formatMembers(view, formatMessages(view.attention, view, colorize, width), table, width),
+    formatMessages(view.notes, view, colorize, width),
     formatTable(view.resources, listFieldLabels(view.resources.entries), colorize, width),
-    formatMessages(view.membership, colorize, width),
+    formatMessages(view.membership, view, colorize, width),
+    formatNextStep(view, width),
   ]);
 }
 
-function formatSummary({ verdict, scaling }: StatusView, colorize: Colorize, width: number): string[] {
+function formatSummary(
+  { verdict, causes, scaling }: StatusView,
+  colorize: Colorize,
+  width: number,
+): string[] {
   return [
     ...formatWrappedText(verdict.text, verdict.tone, colorize, width),
-    ...(scaling === undefined ? [] : formatWrappedText(scaling, 'plain', colorize, width)),
+    ...[...causes, ...(scaling === undefined ? [] : [scaling])].flatMap((text) =>
+      formatWrappedText(text, 'plain', colorize, width),
+    ),
+  ];
+}
+
+/** Puts the problems above the table, unless they are only warnings about a healthy ensemble. */
+function formatMembers(
+  { verdict, uncompared }: StatusView,
+  attention: string[],
+  table: string[],
+  width: number,
+): string[][] {
+  const members = [table, uncompared === undefined ? [] : wrapWords(escapeControlChars(uncompared), width)];
+  return verdict.tone === 'good' ? [...members, attention] : [attention, ...members];
+}
+
+/** The plugin inserts its own section before the line that starts with "Next step", so that line has no color. */
+function formatNextStep({ next, completeCommand }: StatusView, width: number): string[] {
+  if (next === undefined) return [];
+  return [
+    ...wrapWords(next.text === undefined ? 'Next step' : `Next step: ${next.text}`, width),
+    ...next.commands.map((command) => INDENT + escapeControlChars(completeCommand(command))),
   ];
 }
 
@@ -72,13 +106,23 @@ function formatWrappedText(text: string, tone: Tone, colorize: Colorize, width: 
   return wrapWords(escapeControlChars(text), width).map((line) => colorize(line, tone));
 }
 
-/** Formats each entry as its title, followed by its indented messages. */
-function formatMessages({ title, entries }: StatusSection, colorize: Colorize, width: number): string[] {
+/** Formats each entry as its title, followed by its indented messages. Each command gets its own line, unwrapped. */
+function formatMessages(
+  { title, entries }: StatusSection,
+  { completeCommand }: StatusView,
+  colorize: Colorize,
+  width: number,
+): string[] {
   if (entries.length === 0) return [];
   const formatEntry = (entry: StatusEntry) => [
     ...formatWrappedText(entry.title, entry.tone ?? 'plain', colorize, width),
     ...(entry.messages ?? [])
-      .flatMap((message) => wrapWords(escapeControlChars(message), width - INDENT.length))
+      .flatMap((message) => splitAtCommands(escapeControlChars(message)))
+      .flatMap(({ text, isCommand }) =>
+        isCommand
+          ? INDENT + escapeControlChars(completeCommand(text))
+          : wrapWords(text, width - INDENT.length),
+      )
       .map((line) => INDENT + line),
   ];
   return [...formatWrappedText(title, 'faint', colorize, width), ...entries.flatMap(formatEntry)];

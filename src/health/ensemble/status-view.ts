@@ -3,9 +3,12 @@ import { formatProblem } from '../../findings/finding.ts';
 import type { MemberDetails } from '../../quorum/peer-status.ts';
 import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { ReportedFinding } from '../supervisor-state.ts';
+import { addPodToCommands, addTarget } from './commands.ts';
+import { diagnose, type NextStep, type StatusContext } from './diagnosis.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import type { MemberSummary } from './member-summary.ts';
 import { describeScaling } from './membership.ts';
+import { getPodName } from './pod-states.ts';
 import { areAllMembersHealthy, describeQuorum } from './quorum-verdict.ts';
 
 type Resources = NonNullable<MemberDetails['resources']>;
@@ -19,6 +22,13 @@ export type Tone = 'plain' | 'good' | 'warn' | 'bad' | 'faint';
 export interface StatusView {
   /** The one-line summary of the quorum state. */
   readonly verdict: { readonly text: string; readonly tone: Tone };
+  /** The main causes of the problem, if they are known. */
+  readonly causes: readonly string[];
+  /** True if everything under `attention` follows from the causes, so that the default output can omit it. */
+  readonly isExplained: boolean;
+  readonly next: NextStep | undefined;
+  /** Adds what selects this ensemble to a command. */
+  completeCommand(command: string): string;
   /** Names the members that are being added or removed, if there are any. */
   readonly scaling: string | undefined;
   readonly members: StatusSection;
@@ -49,7 +59,11 @@ export interface StatusEntry {
 }
 
 /** Prepares the ensemble status for display. `nowMs` is used to show how long ago an event happened. */
-export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusView {
+export function buildStatusView(
+  status: EnsembleStatus,
+  nowMs: number,
+  context: StatusContext = {},
+): StatusView {
   const { quorum, membership } = status;
   const domain = findCommonDomain(status.members);
   const stripDomain = (text: string) => text.replaceAll(domain, '');
@@ -57,6 +71,7 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     ...member,
     name: stripDomain(member.name),
     host: stripDomain(member.host),
+    problems: member.problems.map((problem) => stripDomain(addPodToCommands(problem, member.name))),
   }));
   const scaling = membership && {
     starting: membership.starting,
@@ -64,18 +79,37 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
     removed: membership.removed.map(stripDomain),
   };
   const { headline, advice } = describeQuorum(members, quorum, scaling);
-  const toneWithQuorum = areAllMembersHealthy(members) ? 'good' : 'warn';
+  const podCauses = context.causes ?? [];
+  const { cause, next, explainsAll = false } = diagnose({ ...status, members }, context, nowMs);
+  const capitalize = (text: string) =>
+    members.some(({ name }) => text.startsWith(name)) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  // Kubernetes knows better why a pod does not respond than a failed connection does.
+  const hasPodCause = (member: MemberSummary) =>
+    !member.hasAnswered && podCauses.some(({ pod }) => pod === getPodName(member));
+  const toneWithQuorum = areAllMembersHealthy(members) && podCauses.length === 0 ? 'good' : 'warn';
   const tone = quorum.exists ? toneWithQuorum : 'bad';
   const [configurationSummary, ...membershipChanges] = membership?.sentences.map(stripDomain) ?? [];
   const attention: StatusEntry[] = [
+    { title: 'Pods', tone: 'bad', messages: podCauses.slice(1).map((other) => other.cause) },
     { title: 'Quorum', tone, messages: advice.map(capitalize) },
-    ...members.map(buildMemberProblemsEntry),
+    ...listMemberProblems(
+      members.filter((member) => !hasPodCause(member)),
+      capitalize,
+    ),
     { title: 'Membership', tone: 'warn', messages: membershipChanges },
     ...listFindings(members, 'error'),
     ...listFindings(members, 'warning'),
   ];
   return {
-    verdict: { text: capitalize(headline), tone },
+    verdict: {
+      // A pod that has not joined yet is no member, so the verdict on the members does not include it.
+      text: capitalize(podCauses.length === 0 ? headline : headline.replace(/^healthy/, 'degraded')),
+      tone,
+    },
+    causes: [podCauses[0]?.cause, cause].filter((text) => text !== undefined),
+    isExplained: explainsAll,
+    next,
+    completeCommand: (command) => addTarget(command, context),
     scaling: scaling && quorum.exists ? describeScaling(scaling) : undefined,
     members: {
       title: domain === '' ? 'Members' : `Members of ${domain.slice(1)}`,
@@ -108,10 +142,6 @@ export function buildStatusView(status: EnsembleStatus, nowMs: number): StatusVi
 export function listFieldLabels(entries: readonly StatusEntry[]): string[] {
   const labels = new Set(entries.flatMap(({ fields = {} }) => Object.keys(fields)));
   return [...labels].filter((label) => entries.some(({ fields }) => fields?.[label] !== undefined));
-}
-
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /**
@@ -195,7 +225,22 @@ function describeUncompared(members: readonly MemberSummary[]): string | undefin
   return sentences.length === 0 ? undefined : sentences.join(' ');
 }
 
-function buildMemberProblemsEntry({ name, problems, details }: MemberSummary): StatusEntry {
+/** Members with the same problems share an entry. */
+function listMemberProblems(
+  members: readonly MemberSummary[],
+  capitalize: (text: string) => string,
+): StatusEntry[] {
+  const entries = new Map<string, StatusEntry>();
+  for (const member of members) {
+    const messages = describeProblems(member).map(capitalize);
+    const key = messages.join('\n');
+    const title = [entries.get(key)?.title, member.name].filter(Boolean).join(', ');
+    entries.set(key, { title, tone: member.problems.length > 0 ? 'bad' : 'warn', messages });
+  }
+  return [...entries.values()];
+}
+
+function describeProblems({ problems, details }: MemberSummary): string[] {
   const messages = [...problems];
   // Show rejected connections as a warning that does not make the member unhealthy. The count covers the whole time
   // since the server started, so the problem may have ended long ago.
@@ -204,7 +249,7 @@ function buildMemberProblemsEntry({ name, problems, details }: MemberSummary): S
       `the member has rejected ${pluralize(details.rejectedConnections, 'connection')} since it started; the usual cause is ZK_MAX_CLIENT_CNXNS (maxClientCnxns), the limit per client address, or maxCnxns, the total limit, if it is set`,
     );
   }
-  return { title: name, tone: problems.length > 0 ? 'bad' : 'warn', messages: messages.map(capitalize) };
+  return messages;
 }
 
 const SEVERITY_TONES = { error: 'bad', warning: 'warn', note: 'plain' } as const;

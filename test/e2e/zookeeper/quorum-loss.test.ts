@@ -62,6 +62,9 @@ it('`kubectl zk recover` keeps the writes of a quorum that forms while it stages
   }
   const token = await waitForToken(two);
   await waitForToken(three);
+  await expect
+    .poll(async () => (await two.run(['status'])).stdout)
+    .toMatch(/^No quorum.*\n2 of 3 voters have lost their data/);
 
   const gate = join(ensemble.directory, 'continue');
   const pause = { at: 'zk-1 restore-step stage*', until: gate };

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import type { MemberSummary } from '../../../../src/health/ensemble/member-summary.ts';
 import { describeScaling, summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { parsePodStates } from '../../../../src/health/ensemble/pod-states.ts';
-import { wrapWords } from '../../../../src/util/wrap-words.ts';
 
 /** Summarizes an ensemble of three voters in which zk-2 does not respond. */
 function summarize(pods: string, third: Partial<MemberSummary> = {}) {
@@ -50,6 +49,5 @@ it.each([
 
 it('the advice to scale is a complete command, with the namespace and a serving pod', () => {
   const advice = summarize('').sentences.at(-1) ?? '';
-  expect(wrapWords(advice, 30).at(-1)).toBe('kubectl exec -n db zk-0 -- zk-entrypoint scale 2 zk');
-  expect(wrapWords(advice, 1_000)).toEqual([advice]);
+  expect(advice).toMatch(/ kubectl exec -n db zk-0 -- zk-entrypoint scale 2 zk$/);
 });

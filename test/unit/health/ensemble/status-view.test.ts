@@ -105,18 +105,9 @@ describe('the default output of the status command', () => {
     ]);
   });
 
-  it('the output lists member problems, errors and warnings below the table, and only counts the notes', async () => {
+  it('the output lists member problems, errors and warnings above the table, and only counts the notes', async () => {
     expect(renderCompact(await createDegradedStatus())).toEqual([
       'Degraded: 2 of 3 voters are serving; one more failure loses quorum',
-      '',
-      'Members',
-      '  NAME  ID  ROLE      STATE        SYNC           CONNECTIONS  VERSION',
-      '* zk-0  1   leader    serving      -              1            3.9.6',
-      '  zk-1  2   follower  serving      6 txns behind  1            3.9.6',
-      '  zk-2  3   -         unreachable  -              -            -',
-      '',
-      'The data of zk-0, zk-1 was not compared: no other member was at the same zxid,',
-      'and there are no digests to compare.',
       '',
       'Needs attention',
       'zk-2',
@@ -128,6 +119,15 @@ describe('the default output of the status command', () => {
       'warning ZK-TIME-2 (zk-0, zk-1)',
       '  B: the value is low',
       '  Fix: raise it',
+      '',
+      'Members',
+      '  NAME  ID  ROLE      STATE        SYNC           CONNECTIONS  VERSION',
+      '* zk-0  1   leader    serving      -              1            3.9.6',
+      '  zk-1  2   follower  serving      6 txns behind  1            3.9.6',
+      '  zk-2  3   -         unreachable  -              -            -',
+      '',
+      'The data of zk-0, zk-1 was not compared: no other member was at the same zxid,',
+      'and there are no digests to compare.',
       '',
       'Use --output wide to see 1 note.',
     ]);
@@ -170,14 +170,18 @@ describe('the default output of the status command', () => {
     ]);
     const renderWithNames = (...names: readonly string[]) =>
       renderCompact(updateMembers(status, (_, index) => ({ name: names[index] ?? '' })));
-    expect(renderWithNames(`zk-0.${DOMAIN}`, `zk-1.${DOMAIN}`, `zk-2.${DOMAIN}`)[5]).toMatch(/^ {2}zk-1 /);
+    expect(renderWithNames(`zk-0.${DOMAIN}`, `zk-1.${DOMAIN}`, `zk-2.${DOMAIN}`)).toContainEqual(
+      expect.stringMatching(/^ {2}zk-1 /),
+    );
     expect(renderWithNames(`zk-0.${DOMAIN}`, 'zk-1.elsewhere', '10.0.0.3')).toContain('  zk-1.elsewhere');
-    expect(renderWithNames('10.0.0.1', '11.0.0.1', '12.0.0.1')[5]).toMatch(/^ {2}11\.0\.0\.1 /);
+    expect(renderWithNames('10.0.0.1', '11.0.0.1', '12.0.0.1')).toContainEqual(
+      expect.stringMatching(/^ {2}11\.0\.0\.1 /),
+    );
   });
 
   it('the output shows why a member is waiting to start, and keeps the suggested ZK_CONSENT override on one line for copying', async () => {
     const status = await collectFakeStatus([createWaitingMember(1), forBothCommands(connectionRefused)]);
-    expect(renderCompact(status)[4]).toMatch(/^ {2}zk-0 +1 +- +waiting /);
+    expect(renderCompact(status).at(-2)).toMatch(/^ {2}zk-0 +1 +- +waiting /);
     expect(renderCompact(status).join('\n')).toContain(`zk-0\n  Waiting since ${SINCE}: without data`);
     expect(renderCompact(status, 30)).toContain('  ZK_CONSENT=empty-volume:zk-0:1f0c9a3e');
   });
@@ -190,7 +194,7 @@ describe('the default output of the status command', () => {
       forBothCommands(connectionRefused),
     ]);
     const lines = renderCompact(updateMembers(status, () => ({ details })));
-    expect(lines[4]).toMatch(/^ {2}zk-0 +1 +- +no quorum /);
+    expect(lines.at(-3)).toMatch(/^ {2}zk-0 +1 +- +no quorum /);
     expect(lines.join('\n')).not.toContain('ready');
     expect(lines).toContain('  Bring zk-1, zk-2 back up');
   });
@@ -264,7 +268,8 @@ describe('the wide output of the status command (--output wide)', () => {
     const lines = renderWide(await createDegradedStatus()).map((line) =>
       line.trim().replaceAll(/ {2,}/g, ' | '),
     );
-    expect(lines.slice(3, 7)).toEqual([
+    const tableStart = lines.indexOf('Members') + 1;
+    expect(lines.slice(tableStart, tableStart + 4)).toEqual([
       'NAME | ID | ROLE | STATE | SYNC | CONNECTIONS | VERSION | DATA | PROBES | LAST ZXID | AVG LATENCY | MAX LATENCY | IN QUORUM FOR | ADDRESS',
       '* zk-0 | 1 | leader | serving | - | 1 | 3.9.6 | not compared | not ready | 0x100000007 | 0.4 ms | 21 ms | 1 s | 10.0.0.1:2181',
       'zk-1 | 2 | follower | serving | 6 txns behind | 1 | 3.9.6 | not compared | not ready | 0x100000001 | 13 ms | 90 ms | 1 s | 10.0.0.2:2181',

@@ -1,0 +1,125 @@
+/** Names the main cause of an ensemble's problem, and the one step to take next. */
+import type { Platform } from '../../util/mounts.ts';
+import { pluralize } from '../../util/units.ts';
+import type { EnsembleStatus } from './ensemble-status.ts';
+import type { MemberSummary } from './member-summary.ts';
+import { getPodName, type PluginContext, type PodStates } from './pod-states.ts';
+
+/** What the `status` command knows besides the responses of the members. */
+export interface StatusContext extends Partial<PluginContext> {
+  readonly pods?: PodStates;
+  readonly platform?: Platform;
+  readonly isBackupScheduled?: boolean | undefined;
+}
+
+export interface NextStep {
+  /** A condition or an alternative, to read before the commands. */
+  readonly text?: string;
+  readonly commands: readonly string[];
+}
+
+export interface Diagnosis {
+  readonly cause?: string;
+  readonly next?: NextStep;
+  /** True if everything that the members report follows from the cause. */
+  readonly explainsAll?: boolean;
+}
+
+/** How long the start of an empty ensemble is pointed out. After that, the failing backup job raises an alert. */
+const EMPTY_START_NOTICE_MS = 86_400_000;
+
+export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: number): Diagnosis {
+  const hasKubectl = context.platform !== 'container';
+  const podCause = context.causes?.[0];
+  return (
+    diagnoseLostVolumes(status, hasKubectl) ??
+    diagnoseMissingReplicas(status, context.pods) ??
+    (podCause && { next: { commands: [podCause.next ?? `kubectl describe pod ${podCause.pod}`] } }) ??
+    diagnoseMember(status, context.pods) ??
+    (context.isBackupScheduled && hasKubectl ? diagnoseEmptyStart(status, nowMs) : undefined) ??
+    {}
+  );
+}
+
+function diagnoseLostVolumes(
+  { quorum, members }: EnsembleStatus,
+  hasKubectl: boolean,
+): Diagnosis | undefined {
+  if (members.some(({ serves }) => serves)) return undefined;
+  const survivors = members.filter(({ details, waiting }) => details?.volume === 'data' || waiting?.hasData);
+  // A new voter is empty too, but no survivor has served with it. A manual restore empties members on purpose.
+  const hasLostData = ({ id = -1, votes, waiting, details }: MemberSummary) =>
+    votes &&
+    waiting !== undefined &&
+    details?.volume === 'empty' &&
+    details.restored === undefined &&
+    survivors.some((survivor) => survivor.details?.known?.includes(id) ?? true);
+  const lostCount = members.filter(hasLostData).length;
+  if (lostCount === 0 || quorum.voters - lostCount >= quorum.needed) return undefined;
+  const names = survivors.map(({ name }) => name).join(', ');
+  return {
+    cause: `${lostCount} of ${quorum.voters} voters ${lostCount === 1 ? 'has lost its' : 'have lost their'} data; ${names} still ${survivors.length === 1 ? 'has' : 'have'} data.`,
+    next: hasKubectl
+      ? {
+          text: 'reattach the lost volumes if you can, or preview a recovery',
+          commands: ['kubectl zk recover --dry-run'],
+        }
+      : {
+          text: 'reattach the lost volumes, or see "Recover from quorum loss" in docs/recovery.md',
+          commands: [],
+        },
+    explainsAll: true,
+  };
+}
+
+/** Recognizes a StatefulSet that is too small for a quorum of its data's voters, as after a reinstall over old PVCs. */
+function diagnoseMissingReplicas(
+  { quorum, members }: EnsembleStatus,
+  pods: PodStates = new Map(),
+): Diagnosis | undefined {
+  const voterPods = members.filter(({ votes }) => votes).map(getPodName);
+  const podCount = voterPods.filter((name) => pods.has(name)).length;
+  const statefulSets = new Set(voterPods.map((name) => /^(.+)-\d+$/.exec(name)?.[1]));
+  const [statefulSet] = statefulSets;
+  const lacksOnlyLastPods = voterPods.slice(0, podCount).every((name) => pods.has(name));
+  if (members.some(({ serves }) => serves) || podCount === 0 || podCount >= quorum.needed) return undefined;
+  if (statefulSet === undefined || statefulSets.size > 1 || !lacksOnlyLastPods) return undefined;
+  return {
+    cause: `The StatefulSet ${statefulSet} has ${pluralize(podCount, 'pod')}, but its data has ${voterPods.length} voters.`,
+    next: {
+      text: `with Helm, set replicaCount=${voterPods.length}; otherwise run`,
+      commands: [`kubectl scale statefulset ${statefulSet} --replicas=${voterPods.length}`],
+    },
+    explainsAll: true,
+  };
+}
+
+/** Suggests a step for a member that runs no server. The other problems of a member come with their own advice. */
+function diagnoseMember({ members }: EnsembleStatus, pods: PodStates = new Map()): Diagnosis | undefined {
+  const inPods = members.filter((member) => pods.has(getPodName(member)));
+  const silent = inPods.find(({ hasAnswered }) => !hasAnswered);
+  if (silent !== undefined) return { next: { commands: [`kubectl describe pod ${getPodName(silent)}`] } };
+  const held = inPods.find(({ waiting }) => waiting?.kind === 'held');
+  return (
+    held && {
+      next: {
+        text: 'when the reason for the hold is resolved, run',
+        commands: [`kubectl zk release ${getPodName(held)}`],
+      },
+    }
+  );
+}
+
+/** After the loss of all volumes, the members form a healthy ensemble that no member can tell from a new one. */
+function diagnoseEmptyStart({ members }: EnsembleStatus, nowMs: number): Diagnosis | undefined {
+  const history = members.find(({ serves, details }) => serves && details?.history)?.details?.history;
+  if (history?.origin !== 'empty' || nowMs - Date.parse(history.since) > EMPTY_START_NOTICE_MS)
+    return undefined;
+  return {
+    cause: `The ensemble started without data at ${history.since}.`,
+    next: {
+      text: 'none for a new ensemble; if it has lost its volumes, run',
+      commands: ['kubectl zk restore --from latest --dry-run'],
+    },
+  };
+}

@@ -1,0 +1,178 @@
+import { describe, expect, it } from 'vitest';
+import { addPodToCommands, addTarget, splitAtCommands } from '../../../../src/health/ensemble/commands.ts';
+import type { StatusContext } from '../../../../src/health/ensemble/diagnosis.ts';
+import type { MemberResponses } from '../../../../src/health/ensemble/member-summary.ts';
+import type { CommittedMembers } from '../../../../src/health/ensemble/members.ts';
+import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
+import { parsePluginContext, parsePodStates } from '../../../../src/health/ensemble/pod-states.ts';
+import { formatCompactStatus } from '../../../../src/health/ensemble/status-text.ts';
+import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
+import { parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
+import {
+  collectFakeStatus,
+  connectionRefused,
+  createElectingMember,
+  createSupervisedMember,
+  follower,
+  forBothCommands,
+  leader,
+  SINCE,
+} from './members.ts';
+
+type Responses = Omit<MemberResponses, 'address'>;
+
+const down = forBothCommands(connectionRefused);
+
+function report(id: number, member: object | null, waiting?: object): Responses {
+  const identity = { id, instance: 'x', ensemble: null, domain: null, servers: [], voters: [1, 2, 3] };
+  const status = {
+    entrypoint: {
+      myid: id,
+      waiting: waiting && { for: 'a reason', since: SINCE, remedy: 'a remedy', ...waiting },
+    },
+    member: member && { ...identity, known: [], waiting: waiting !== undefined, ...member },
+    zookeeper: waiting ? {} : { withoutQuorumSeconds: 5 },
+  };
+  return { report: parsePeerStatus(JSON.stringify(status)) };
+}
+const survivor = (id: number, known = [1, 2, 3]) => report(id, { volume: 'data', known });
+const empty = (id: number, more: object = {}) =>
+  report(id, { volume: 'empty', ...more }, { remedy: 'run zk-entrypoint consent 1f0c9a3e' });
+const held = (id: number) => report(id, null, { kind: 'held', hasData: true });
+
+async function render(responses: Responses[], context: StatusContext = {}, committed?: CommittedMembers) {
+  const observers = committed ? responses.map((_, index) => index).slice(committed.voters.length) : [];
+  const status = await collectFakeStatus(responses, observers, committed);
+  return formatCompactStatus(buildStatusView(status, Date.parse(SINCE), context), (text) => text, 80).split(
+    '\n',
+  );
+}
+
+describe('the cause and the next step', () => {
+  const five = [1, 2, 3, 4, 5];
+
+  it.each([
+    ['2 of 3', [empty(1), empty(2), survivor(3)]],
+    ['2 of 3', [empty(1), empty(2), held(3)]],
+    ['3 of 5', [empty(1), empty(2), empty(3), down, survivor(5, five)]],
+  ])(
+    'after the loss of %s volumes, the output is short and ends with a dry run of the recovery',
+    async (count, responses) => {
+      const lines = await render(responses);
+      expect(lines[1]).toContain(`${count} voters have lost their data`);
+      expect(lines.at(-1)).toBe('  kubectl zk recover --dry-run');
+      expect(lines.length).toBeLessThanOrEqual(17);
+      expect(lines.join()).not.toContain('consent');
+    },
+  );
+
+  it.each([
+    ['a new ensemble', [empty(1), empty(2), down]],
+    ['one lost volume and a member that is down', [empty(1), down, survivor(3)]],
+    ['new voters', [survivor(1, [1]), empty(2), empty(3)]],
+    ['a manual restore', [survivor(1), empty(2, { restored: 0 }), empty(3, { restored: 0 })]],
+  ])('no recovery is suggested for %s', async (_, responses) => {
+    expect((await render(responses)).join()).not.toContain('recover --dry-run');
+  });
+
+  it('a StatefulSet with too few replicas is named, instead of pods that do not exist', async () => {
+    const responses = [survivor(1), down, down];
+    const lines = await render(responses, { pods: parsePodStates('zk-0=unready') });
+    expect(lines[1]).toBe('The StatefulSet zk has 1 pod, but its data has 3 voters.');
+    expect(lines.at(-1)).toBe('  kubectl scale statefulset zk --replicas=3');
+    expect(lines.join()).not.toMatch(/describe pod|back up/);
+    const withPods = await render(responses, {
+      pods: parsePodStates('zk-0=ready zk-1=unready zk-2=unready'),
+    });
+    expect(withPods.at(-1)).toBe('  kubectl describe pod zk-1');
+  });
+
+  it('the cause that Kubernetes knows comes first, and replaces the failed connection', async () => {
+    const causes = [
+      { pod: 'zk-2', cause: 'zk-2 is on the NotReady node n1.', next: 'kubectl describe node n1' },
+    ];
+    const lines = await render(
+      [leader, follower, down],
+      parsePluginContext(JSON.stringify({ causes, flags: '--context a' })),
+    );
+    expect([lines[1], ...lines.slice(-2)]).toEqual([
+      causes[0]?.cause,
+      'Next step',
+      '  kubectl describe node n1 --context a',
+    ]);
+    expect(lines.join()).not.toContain('Nothing listens');
+  });
+
+  it('a new pod that is on hold, or has waited for minutes, is not being added', async () => {
+    const committed = { version: '1', voters: [1, 2, 3], observers: [] };
+    const lines = await render(
+      [leader, follower, follower, held(4)],
+      { pods: parsePodStates('zk-3=unready') },
+      committed,
+    );
+    expect([lines[0]?.split(':')[0], lines.at(-1)]).toEqual(['Degraded', '  kubectl zk release zk-3']);
+    expect(lines.join()).not.toMatch(/being added|joining/);
+    const { members } = await collectFakeStatus([leader, follower, follower, empty(4)], [3], committed);
+    const listJoining = (waitedMs: number) =>
+      summarizeMembership(committed, members, [], new Map(), undefined, Date.parse(SINCE) + waitedMs).joining;
+    expect([listJoining(30_000), listJoining(600_000)]).toEqual([['zk-3'], []]);
+  });
+
+  it.each([
+    ['empty', SINCE, true, true],
+    ['empty', SINCE, false, false],
+    ['empty', '2025-01-01T00:00:00Z', true, false],
+    ['restore', SINCE, true, false],
+  ] as const)(
+    'a recent empty start is pointed out if backups are scheduled (%s, %s, %s)',
+    async (origin, since, isBackupScheduled, isShown) => {
+      const history = { id: 'a'.repeat(16), origin, since };
+      const responses = ['leader', 'follower', 'follower'].map((mode, index) =>
+        createSupervisedMember(index + 1, mode, { history }),
+      );
+      const lines = await render(responses, { isBackupScheduled });
+      expect(lines.at(-1) === '  kubectl zk restore --from latest --dry-run').toBe(isShown);
+    },
+  );
+
+  it('a sentence that starts with a host name keeps its case', async () => {
+    const lines = await render([createElectingMember(1, 5), createElectingMember(2, 5), down]);
+    expect(lines.join('\n')).toContain('  zk-0, zk-1 are electing');
+  });
+});
+
+describe('commands in the output', () => {
+  const exec = 'kubectl exec -n db zk-1 -- zk-entrypoint';
+  const listCommands = (message: string) =>
+    splitAtCommands(addPodToCommands(message, 'zk-1.zk.db.svc.cluster.local')).map(({ text, isCommand }) =>
+      isCommand ? text : '…',
+    );
+
+  it.each([
+    [
+      `run ${exec} scale 3 zk and ${exec} scale 0 zk-observer`,
+      ['…', `${exec} scale 3 zk`, `${exec} scale 0 zk-observer`],
+    ],
+    ['run zk-entrypoint scale 2 in zk1', ['…', 'zk-entrypoint scale 2', '…']],
+    [
+      'run in this container: zk-entrypoint consent abcdefab --allow-empty-majority',
+      ['…', `${exec} consent abcdefab --allow-empty-majority`],
+    ],
+    ['run zk-entrypoint restore --join in this member', ['…', `${exec} restore --join`, '…']],
+    ['run zk-entrypoint release in every member', ['…', 'zk-entrypoint release', '…']],
+    ['run kubectl zk replace-volume zk-12; otherwise wait', ['…', 'kubectl zk replace-volume zk-12', '…']],
+    ['check the container with kubectl describe pod', ['…', 'kubectl describe pod zk-1']],
+    ['zk-entrypoint holds the lock', ['…']],
+  ])('each command is separated from the text, and names its pod (%s)', (message, parts) => {
+    expect(listCommands(message)).toEqual(parts);
+  });
+
+  it.each([
+    ['kubectl zk recover --dry-run', 'kubectl zk recover --dry-run zk -n db --context a'],
+    ['kubectl zk restart zk-1', 'kubectl zk restart zk-1 -n db --context a'],
+    [`${exec} release`, 'kubectl exec zk-1 -n db --context a -- zk-entrypoint release'],
+    ['zk-entrypoint release', 'zk-entrypoint release'],
+  ])('a command reaches the ensemble that the user has selected (%s)', (command, expected) => {
+    expect(addTarget(command, { flags: '-n db --context a', name: 'zk' })).toBe(expected);
+  });
+});
