@@ -10,7 +10,6 @@ name: zookeeper
 
 x-member: &member
   image: ${ZOOKEEPER_IMAGE:-zk-entrypoint:3.9}
-  # `zk-entrypoint hold` stops the container and relies on this policy to restart it.
   restart: unless-stopped
   # The heap is half of this limit.
   mem_limit: 512m

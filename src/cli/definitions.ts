@@ -281,6 +281,7 @@ export const commandDefinitions = {
       example: 'kubectl exec zk-1 -- zk-entrypoint hold --reason "new disk"',
     })
       .option('--reason <text>', 'a note to show in the status and in the log', '')
+      .option('--dry-run', 'check the quorum, and change nothing')
       .option('--without-quorum', 'stop this member even if the ensemble loses its quorum'),
 
   release: () =>
@@ -291,7 +292,7 @@ export const commandDefinitions = {
 
   'plan-restart': () =>
     createMemberCommand('plan-restart', {
-      summary: 'choose the next step of kubectl zk restart; changes nothing',
+      summary: 'choose the next step of kubectl zk restart',
       description:
         'Reads the pods that kubectl zk restart lists on standard input, queries every member, and prints the next step: ' +
         'a pod that is safe to delete, or a reason to wait or stop. Run kubectl zk restart instead of this command.',
@@ -306,7 +307,7 @@ export const commandDefinitions = {
 
   'plan-replace-volume': () =>
     createMemberCommand('plan-replace-volume', {
-      summary: 'choose the next step of kubectl zk replace-volume; changes nothing',
+      summary: 'choose the next step of kubectl zk replace-volume',
       example: 'kubectl zk replace-volume zk-1',
     })
       .argument('<pod>', 'the pod whose volume is replaced')

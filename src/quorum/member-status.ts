@@ -3,6 +3,7 @@ import { SECURITY_STEP_FIELDS } from '../config/security-rollout.ts';
 import { HistorySchema } from '../storage/history.ts';
 import { TimelineSchema } from '../storage/timeline.ts';
 import { CountSchema, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
+import { ApprovedStopSchema } from './announced-stops.ts';
 
 /**
  * Why a member wants to stop: for maintenance (the `hold` command), or because its container is shutting
@@ -102,6 +103,8 @@ export const MemberStatusSchema = v.object({
       endedMsAgo: v.nullable(CountSchema),
     }),
   ),
+  /** The members whose pods `kubectl zk` is about to delete, with the approval of this member. */
+  approvedStops: v.optional(listOf(ApprovedStopSchema, MAX_LIST_LENGTH)),
   ...SECURITY_STEP_FIELDS,
 });
 

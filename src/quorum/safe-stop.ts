@@ -85,3 +85,16 @@ export function decideHold(input: StopInput & { readonly isServing: boolean }): 
   );
   return { kind: expectedQuorum.margin >= 0 ? 'wait' : 'refuse', quorum };
 }
+
+/**
+ * Marks the members as stopping whose deletion any of `peers` has approved (see announced-stops.ts), except for the one
+ * that the caller itself wants to stop.
+ */
+export function markApprovedStops(peers: readonly Peer[], exceptId: number): Peer[] {
+  const stops = peers
+    .flatMap(({ status }) => status?.approvedStops ?? [])
+    .filter(({ id }) => id !== exceptId);
+  const isApproved = ({ status }: Peer) =>
+    stops.some(({ id, instance }) => id === status?.id && instance === status.instance);
+  return peers.map((peer): Peer => (isApproved(peer) ? { ...peer, isStopping: true } : peer));
+}

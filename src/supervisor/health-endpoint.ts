@@ -21,7 +21,7 @@ import { errorCode, getErrorMessage, tryOrUndefined } from '../platform/errors.t
 import { replaceFileSync } from '../platform/fs/write.ts';
 import type { Log } from '../platform/logging/logger.ts';
 import { throttleLog } from '../platform/logging/throttle.ts';
-import { isHoldAnnounced } from '../quorum/io/hold-request.ts';
+import { AnnouncedStops } from '../quorum/announced-stops.ts';
 import { queryLocalServer } from '../quorum/io/local-server.ts';
 import { isReconfigRequest, signWithPeerKeys } from '../quorum/io/supervisor-client.ts';
 import type { PendingStop } from '../quorum/member-status.ts';
@@ -83,6 +83,7 @@ interface StatusSources {
  * During startup, its responses contain only the state that is known so far.
  */
 export class HealthEndpoint {
+  readonly announcedStops = new AnnouncedStops(monotonicMs);
   readonly #resolution: ConfigResolution;
   readonly #sources: StatusSources;
   readonly #counters = new RequestCounters();
@@ -271,7 +272,7 @@ export class HealthEndpoint {
     if (this.#sources.isWaitingToStop()) return 'shutdown';
     const { phase } = this.#sources.lifecycle;
     const isRunning = phase === 'starting' || phase === 'serving';
-    return isRunning && isHoldAnnounced(this.#resolution.settings.confDir) ? 'hold' : undefined;
+    return isRunning && this.announcedStops.isHoldPending ? 'hold' : undefined;
   }
 
   #getSupervisorStatus(): SupervisorSnapshot {
@@ -312,7 +313,10 @@ export class HealthEndpoint {
       isBootstrapping: member?.state.decision.isBootstrapping === true,
       member:
         member &&
-        (() => buildMemberStatus(member.state.observation, member.membership, waiting !== undefined)),
+        (() => ({
+          ...buildMemberStatus(member.state.observation, member.membership, waiting !== undefined),
+          approvedStops: this.announcedStops.approved,
+        })),
       certificates: monitors.certificates,
       dataVerdict: monitors.replicaMonitor.verdict,
       dataMark: monitors.replicaMonitor.mark,

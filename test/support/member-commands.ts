@@ -9,15 +9,8 @@ export async function runMemberCommand(member: LocalMember, ...args: readonly st
   return stdout + stderr;
 }
 
-/**
- * Runs the `hold` command on each member and restarts its container, which then waits without starting
- * ZooKeeper. An operator does the same before a manual restore.
- */
+/** Runs the `hold` command on each member, and waits until its ZooKeeper has stopped, as before a manual restore. */
 export async function putMembersOnHold(...members: readonly LocalMember[]): Promise<void> {
-  for (const member of members) {
-    await runMemberCommand(member, 'hold', '--without-quorum');
-    await member.waitForExit();
-    member.start();
-  }
+  for (const member of members) await runMemberCommand(member, 'hold', '--without-quorum');
   for (const member of members) await expect.poll(() => queryMemberProbe(member, '/livez')).toMatch(/held/);
 }

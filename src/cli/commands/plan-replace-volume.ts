@@ -1,6 +1,7 @@
 import { collectEnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import { listConfiguredMembers } from '../../health/ensemble/members.ts';
 import { queryMemberStatus, waitForFreshStatus } from '../../health/io/query-member.ts';
+import { approveStop } from '../../quorum/io/announce-stop.ts';
 import { QUERY_TIMEOUT_MS, queryMembers } from '../../quorum/io/query-pods.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import type { PodListing } from '../../quorum/restart/pod-listing.ts';
@@ -14,7 +15,7 @@ import { readPlanInput } from '../plan-input.ts';
 
 /**
  * Runs `zk-entrypoint plan-replace-volume`, which chooses the next step of `kubectl zk replace-volume`. Its input and
- * output are like those of `plan-restart`. It changes nothing.
+ * output are like those of `plan-restart`.
  */
 export async function printReplacementStep(
   pod: string,
@@ -23,7 +24,7 @@ export async function printReplacementStep(
   const { text, listing, member } = await readPlanInput(flags);
   const { settings, ensemble } = member.config;
   const { peers, foreignPods } = await queryMembers(member, listing);
-  const step = planVolumeReplacement({
+  const input = {
     pod,
     listing,
     volumes: parseVolumeListing(text),
@@ -35,7 +36,16 @@ export async function printReplacementStep(
     memberData: await compareData(member, listing, peers),
     isDryRun: flags.dryRun === true,
     nowMs: Date.now(),
-  });
+  };
+  let step = planVolumeReplacement(input);
+  if ((step.kind === 'delete-claims' || step.kind === 'delete-pod') && !listing.isDryRun) {
+    const { kind } = step;
+    const queryPeers = async () => (await queryMembers(member, listing)).peers;
+    const isStillSafe = (now: readonly Peer[]) =>
+      planVolumeReplacement({ ...input, peers: now }).kind === kind;
+    const message = await approveStop(settings.confDir, pod, peers, queryPeers, isStillSafe);
+    if (message !== undefined) step = { kind: 'wait', message };
+  }
   if (step.kind === 'foreign') throw new CliError(ExitCode.noAnswer, step.message);
   const claims = step.kind === 'delete-claims' ? step.claims.join(' ') : '';
   printLines([['step', step.kind, claims, '', Math.ceil(flags.timeout / 1_000), step.message].join('|')]);

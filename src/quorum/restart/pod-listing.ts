@@ -45,6 +45,8 @@ export interface PodListing {
   readonly initialUids: ReadonlySet<string>;
   /** The names of the pods that this restart has deleted so far. */
   readonly deletedPodNames: readonly string[];
+  /** True if the plugin will not carry out the step, so that no stop must be announced. */
+  readonly isDryRun?: boolean;
 }
 
 /**
@@ -64,6 +66,7 @@ export function parsePodListing(text: string): PodListing | undefined {
     pods: recordsOfKind('pod').map(parsePod),
     initialUids: new Set(valuesOfKind('initial')),
     deletedPodNames: valuesOfKind('deleted'),
+    ...(recordsOfKind('dry-run').length > 0 && { isDryRun: true }),
   };
 }
 

@@ -38,7 +38,7 @@ export type StopCause = StopSignal | 'hold' | 'members' | 'restore' | 'history';
  * container exited, the restart back-off of the kubelet could add up to five minutes of downtime.
  */
 export function restartsInPlace(cause: StopCause): boolean {
-  return cause === 'members' || cause === 'restore' || cause === 'history';
+  return cause === 'hold' || cause === 'members' || cause === 'restore' || cause === 'history';
 }
 
 /** A shutdown in progress. There is at most one per run of the supervisor. */
@@ -98,7 +98,6 @@ function classifyRequestedExit(
       summary: `ZooKeeper ${describeExit(signal)} during the shutdown requested by ${causeDescription}`,
       exitCode,
     };
-  if (cause === 'hold') return createOnHoldExitReason('ZooKeeper stopped because this member is on hold');
   const reason = {
     summary: `ZooKeeper stopped as requested by ${causeDescription}`,
     exitCode: ExitCode.stopped,
@@ -116,19 +115,6 @@ export function describeStopCause(cause: StopCause): string {
   if (cause === 'restore') return 'a restore';
   if (cause === 'history') return 'a conflict with another history';
   return cause === 'members' ? 'the switch to dynamic membership' : cause;
-}
-
-/**
- * Returns the exit reason after `zk-entrypoint hold`, which stops a member for maintenance. The container exits. After
- * its restart, it waits for `zk-entrypoint release` before it starts ZooKeeper.
- */
-export function createOnHoldExitReason(summary: string): ExitReason {
-  return {
-    summary,
-    exitCode: ExitCode.stopped,
-    remedy:
-      'wait for the container to restart (without a kubelet or a restart policy, use docker start), and run zk-entrypoint release when ZooKeeper should start again',
-  };
 }
 
 /** Returns the exit reason for an uncaught error in zk-entrypoint during startup. */

@@ -4,7 +4,6 @@ import { formatTimeSpan } from '../../util/units.ts';
 import {
   classifyJvmExit,
   createInternalErrorExitReason,
-  createOnHoldExitReason,
   describeStopCause,
   type ExitReason,
   type JvmExit,
@@ -138,20 +137,19 @@ export class Lifecycle {
       // The switch to dynamic membership only applies to a running server.
       if (cause === 'members') return;
       this.#deps.log('info', `${causeDescription}: aborting startup`);
-      const onHoldReason = createOnHoldExitReason('startup was aborted because this member is on hold');
       // A requested stop is not a failure, so the exit code is 0.
       const stoppedReason = {
         summary: `stopped by ${causeDescription} before the JVM was started`,
         exitCode: ExitCode.stopped,
       };
-      if (cause === 'restore') this.#abortStartup({ ...stoppedReason, startsAgain: true });
-      else this.#abortStartup(cause === 'hold' ? onHoldReason : stoppedReason);
+      const startsAgain = cause === 'restore' || cause === 'hold';
+      this.#abortStartup(startsAgain ? { ...stoppedReason, startsAgain } : stoppedReason);
     } else if (this.#stop === undefined) {
       this.#enterPhase('stopping');
       this.#deps.log('info', `stopping: ${causeDescription}`);
       this.#stop = { cause, progress: 'SIGTERM not sent yet' };
       void this.#stopJvm(this.jvm, this.#stop);
-    } else if (cause !== 'hold' && !restartsInPlace(cause)) {
+    } else if (!restartsInPlace(cause)) {
       // A stop signal has arrived during a shutdown. If that shutdown was going to restart the supervisor in the same
       // process, cancel the restart, so that the container exits.
       if (restartsInPlace(this.#stop.cause)) this.#stop.cause = cause;

@@ -92,6 +92,11 @@ export async function reportExitReason(
     context.resolution?.config?.settings.terminationLog ??
     process.env[settingDefinitions.terminationLog.variable]?.trim();
   const terminationLogPath = configuredPath || '/dev/termination-log';
+  if (lifecycleResult.reason.startsAgain) {
+    // The container keeps running. If it were killed later, the kubelet would report this message as the cause.
+    log.write('info', `${lifecycleResult.reason.summary}; the supervisor restarts`);
+    return lifecycleResult.reason;
+  }
   // Write the basic exit reason first, because finding the detailed cause can be slow or may never finish.
   writeTerminationLog(terminationLogPath, formatTerminationMessage(lifecycleResult.reason));
   const reason = await withTimeout(

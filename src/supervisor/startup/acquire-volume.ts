@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import type { ConfigResolution } from '../../config/resolve.ts';
 import { hasErrors } from '../../findings/finding.ts';
 import type { Log } from '../../platform/logging/logger.ts';
+import { StopRequestSchema } from '../../quorum/announced-stops.ts';
 import {
   RESTORE_COMMIT_FILE,
   RESTORE_STAGING_DIR,
@@ -62,6 +64,7 @@ export async function acquireVolume(resolution: ConfigResolution, host: StartupH
   if (signal.aborted) return false;
   let isReleased = false;
   acceptReplacements(lockedVolume, host, () => isReleased);
+  acceptStopAnnouncements(host);
   host.requests.listen(settings.confDir, host);
   if (isOnHold && !(await waitForRelease(resolution, host))) return false;
   isReleased = true;
@@ -82,6 +85,14 @@ function acceptReplacements(volume: LockedVolume, host: StartupHost, isReleased:
   host.requests.handle('replace', createReplacementHandler(volume, { log, getPhase, restart }));
 }
 
+function acceptStopAnnouncements({ requests, endpoint }: StartupHost): void {
+  requests.handle('announceStop', async (request, reply) => {
+    const { command, stop } = v.parse(StopRequestSchema, request).announceStop;
+    endpoint.announcedStops.set(command, stop);
+    reply({ say: 'announced', status: 0 });
+  });
+}
+
 async function waitForRelease(
   { settings, findingStore }: ConfigResolution,
   { endpoint, waiting }: StartupHost,
@@ -96,7 +107,7 @@ async function waitForRelease(
   return isReleased;
 }
 
-/** A hold makes the container exit. The restarted container waits for the `release` command. */
+/** A hold stops the server and restarts the supervisor in place, which then waits for the `release` command. */
 function watchForHold(dataDir: string, { requests, lifecycle, signal }: StartupHost): void {
   requests.handle('hold', async (_request, reply) => {
     // A command for another member, which has the same ZK_CONF_DIR but its own volume, must not stop this one.

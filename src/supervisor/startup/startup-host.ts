@@ -13,6 +13,6 @@ export interface StartupHost extends SupervisorScope {
   readonly lock: VolumeLock;
   readonly requests: ControlRequests;
   readonly lifecycle: Pick<Lifecycle, 'stop' | 'phase' | 'jvm'>;
-  readonly endpoint: Pick<HealthEndpoint, 'open' | 'publishMember' | 'releaseClientPort'>;
+  readonly endpoint: Pick<HealthEndpoint, 'open' | 'publishMember' | 'releaseClientPort' | 'announcedStops'>;
   readonly tasks: Pick<BackgroundTasks, 'startFindingRechecks' | 'startTlsReload'>;
 }

@@ -1,7 +1,6 @@
 /** Users keep a copy of kubectl-zk on their PATH, so the released plugin must work with newer images. */
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { queryMemberProbe, read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { createKubectlZk } from '../../support/local-kubectl.ts';
 import {
@@ -12,15 +11,6 @@ import {
 } from '../../support/real-members.ts';
 
 const PLUGIN_COMMIT = '9e4596ff';
-
-/**
- * Starts a member again after its next exit. This simulates the kubelet, which restarts a container that the `hold`
- * command has stopped.
- */
-async function restartAfterExit(member: LocalMember): Promise<void> {
-  await member.exited;
-  member.start();
-}
 
 it.each(['static', 'dynamic'])(
   `the kubectl-zk of ${PLUGIN_COMMIT} runs status, check, hold, release, backup and restore against the current build (%s membership)`,
@@ -41,7 +31,7 @@ it.each(['static', 'dynamic'])(
     expect(await runPlugin(['status'])).toContain('3 of 3 voters');
     await runPlugin(['check']);
 
-    await Promise.all([runPlugin(['hold', third.name, '--reason', 'maintenance']), restartAfterExit(third)]);
+    await runPlugin(['hold', third.name, '--reason', 'maintenance']);
     await expect.poll(() => queryMemberProbe(third, '/livez')).toContain('held (maintenance)');
     await runPlugin(['release', third.name]);
     await waitForServingMembers(...members);
@@ -51,17 +41,12 @@ it.each(['static', 'dynamic'])(
     await runPlugin(['backup'], archive);
     await write(first, '/after-backup', 'undone');
     // The earlier plugin does not know --dry-run, and must not take it for a restore.
-    const [dryRun] = await Promise.all([
-      createKubectlZk(ensemble, launch, { plugin })(['restore', archive, '--dry-run']),
-      ...members.map(restartAfterExit),
-    ]);
+    const dryRun = await createKubectlZk(ensemble, launch, { plugin })(['restore', archive, '--dry-run']);
     expect(dryRun).toEqual({ exitCode: 64, output: expect.stringContaining('nothing is restored') });
     await waitForServingMembers(...members);
     for (const member of members) expect(await read(member, '/after-backup')).toBe('undone');
 
-    // The earlier plugin stops every member with the `hold` command during a restore, so the test must restart each
-    // member.
-    await Promise.all([runPlugin(['restore', archive]), ...members.map(restartAfterExit)]);
+    await runPlugin(['restore', archive]);
     await waitForServingMembers(...members);
 
     await write(first, '/after-restore', 'written');

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { queryMemberProbe, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 
@@ -14,21 +14,18 @@ beforeAll(async () => {
 afterAll(() => ensemble?.close());
 
 /**
- * Waits until the member that the `hold` command stopped has exited, and asserts that the other members still accept a
+ * Waits until the member that the `hold` command stopped is on hold, and asserts that the other members still accept a
  * write.
  */
 async function expectQuorumWithout(memberOnHold: LocalMember): Promise<void> {
-  await memberOnHold.waitForExit();
+  await expect.poll(() => queryMemberProbe(memberOnHold, '/livez')).toMatch(/held/);
   const others = ensemble.members.filter((member) => member !== memberOnHold);
   await waitForServingMembers(...others);
   await write(others[0] as LocalMember, `/${randomUUID()}`, '');
 }
 
 afterEach(async () => {
-  for (const member of ensemble.members) {
-    const wasHeld = (await runMemberCommand(member, 'release')).includes('released');
-    if (wasHeld) await member.restart();
-  }
+  for (const member of ensemble.members) await runMemberCommand(member, 'release');
   await waitForServingMembers(...ensemble.members);
   await expect.poll(async () => (await ensemble.members[0].run(['status'])).exitCode).toBe(0);
 });

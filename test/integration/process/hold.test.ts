@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runImageScript } from '../../support/run-program.ts';
@@ -17,15 +17,14 @@ import {
 const HELD = /held/;
 
 describe('a member on hold (kept stopped for maintenance by the hold command)', () => {
-  it('the supervisor stops ZooKeeper, and after a container restart it does not start ZooKeeper until the `release` command is run', async () => {
+  it('the supervisor stops ZooKeeper without exiting, and even after a container restart it does not start ZooKeeper until the `release` command is run', async () => {
     const volume = createEmptyVolume();
     const first = startContainer({ mode: 'standalone' }, volume);
     await first.waitUntilResponding();
     expect(await first.run('hold', '--reason', 'new disk')).toMatchObject({ exitCode: 0, stderr: '' });
-    expect(await first.waitForExit()).toMatchObject({
-      exitCode: 0,
-      reason: expect.stringMatching(/on hold/),
-    });
+    await first.waitUntilBlockedOn(/new disk/);
+    // A kill, such as by the OOM killer, must not be reported with the reason for the restart in place.
+    expect(await first.stop('SIGKILL')).toMatchObject({ signal: 'SIGKILL', reason: '' });
 
     const second = startContainer({ mode: 'standalone' }, volume);
     await second.waitUntilBlockedOn(/new disk/);
@@ -74,10 +73,8 @@ describe('a member on hold (kept stopped for maintenance by the hold command)', 
     const waitingMember = startContainer({}, buildMemberEnv(ensemble));
     await waitingMember.waitUntilBlockedOn(/empty-volume:/);
     expect((await waitingMember.run('hold')).exitCode).toBe(0);
-    expect(await waitingMember.waitForExit()).toMatchObject({
-      exitCode: 0,
-      reason: expect.stringMatching(/on hold/),
-    });
+    await waitingMember.waitUntilBlockedOn(HELD);
+    expect((await waitingMember.stop()).exitCode).toBe(0);
 
     const servingMember = startContainer({ mode: 'follower' }, buildMemberEnv(ensemble));
     const { token } = extractConsent(await servingMember.waitUntilBlockedOn(/ZK_CONSENT/));
@@ -87,8 +84,11 @@ describe('a member on hold (kept stopped for maintenance by the hold command)', 
       exitCode: 69,
       stderr: expect.stringContaining('--without-quorum'),
     });
+    expect((await servingMember.run('hold', '--dry-run')).exitCode).toBe(69);
+    expect((await servingMember.run('hold', '--dry-run', '--without-quorum')).exitCode).toBe(0);
+    expect((await servingMember.run('release')).stdout).toContain('not on hold');
     expect((await servingMember.run('hold', '--without-quorum')).exitCode).toBe(0);
-    expect((await servingMember.waitForExit()).exitCode).toBe(0);
+    await servingMember.waitUntilBlockedOn(HELD);
   });
 });
 
@@ -111,9 +111,9 @@ describe('the hold command, which stops a member for maintenance', () => {
         exitCode: 69,
         stderr: expect.stringContaining(reason),
       });
-      expect(existsSync(join(member.variables['ZK_CONF_DIR'] ?? '', 'zk-entrypoint.hold-request'))).toBe(
-        false,
-      );
+      await expect
+        .poll(async () => JSON.parse((await member.get('/status')).body).entrypoint.pendingStop)
+        .toBeNull();
     },
   );
 
@@ -125,17 +125,5 @@ describe('the hold command, which stops a member for maintenance', () => {
     );
     await expect.poll(() => member.output()).toMatch(FAKE_JVM_STARTED);
     expect((await member.run('hold')).exitCode).toBe(69);
-  });
-
-  it('the supervisor discards a stop request that a killed `hold` command left behind', async () => {
-    const member = startContainer({ mode: 'standalone' }, createEmptyVolume());
-    await member.waitUntilResponding();
-    const pendingStop = async () => JSON.parse((await member.get('/status')).body).entrypoint.pendingStop;
-    const request = join(member.variables['ZK_CONF_DIR'] ?? '', 'zk-entrypoint.hold-request');
-    writeFileSync(request, '');
-    await expect.poll(pendingStop).toBe('hold');
-    const minuteAgo = new Date(Date.now() - 60_000);
-    utimesSync(request, minuteAgo, minuteAgo);
-    await expect.poll(pendingStop).toBeNull();
   });
 });

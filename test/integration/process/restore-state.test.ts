@@ -52,7 +52,7 @@ it.each(['the command', 'a file that is created by hand'])(
     if (method === 'the command') expect(await member.run('hold')).toMatchObject({ exitCode: 0 });
     else putOnHold(volume);
     await expect.poll(() => member.output()).toContain('stopping');
-    expect((await member.waitForExit()).reason).toMatch(/on hold/);
+    await member.waitUntilBlockedOn(/held/);
   },
 );
 
@@ -150,15 +150,14 @@ it('members whose volumes were rolled back can join the member with the newer da
   const waiting = startContainer({}, { ...buildMemberEnv(ensemble), ...newerVolume });
   await waiting.waitUntilBlockedOn(/rolled back/);
   await waiting.run('hold', '--without-quorum');
-  await waiting.waitForExit();
+  await waiting.waitUntilBlockedOn(/held/);
   for (const peer of fakePeers) await peer.close();
 
   // The holds can cause elections, so the epoch no longer shows which data is newer.
   const olderVolume = createVolumeWithData(buildStateFile({ id: 2 }), { epoch: 2 });
   putOnHold(olderVolume);
-  const newer = startContainer({}, { ...buildMemberEnv(ensemble), ...newerVolume });
   const older = startContainer({}, { ...buildMemberEnv(ensemble, {}, 2), ...olderVolume });
-  for (const container of [newer, older]) await container.waitUntilBlockedOn(/held/);
+  await older.waitUntilBlockedOn(/held/);
   expect(await older.run('restore', '--join')).toMatchObject({ exitCode: 0 });
   expect(existsSync(join(olderVolume.ZK_DATA_DIR, 'version-2/currentEpoch'))).toBe(false);
 });

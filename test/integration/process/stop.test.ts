@@ -208,7 +208,8 @@ describe('stopping an ensemble member in Kubernetes', () => {
   it('the `hold` command, which stops ZooKeeper for maintenance, skips the shutdown delay that applies when a pod is deleted', async () => {
     const container = await startServingInCluster({});
     expect((await container.run('hold', '--without-quorum')).exitCode).toBe(0);
-    const { output } = await container.waitForExit();
+    await container.waitUntilBlockedOn(/held/);
+    const output = container.output();
     expect([output.includes('got SIGTERM'), KEEPS_SERVING.test(output)]).toEqual([true, false]);
   });
 });

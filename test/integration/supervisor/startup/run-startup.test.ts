@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { resolveConfig } from '../../../../src/config/resolve.ts';
 import type { Log } from '../../../../src/platform/logging/logger.ts';
+import { AnnouncedStops } from '../../../../src/quorum/announced-stops.ts';
 import { deleteHoldFile, quarantineData, writeHoldFile } from '../../../../src/storage/io/marker-files.ts';
 import { type LockedVolume, VolumeLock } from '../../../../src/storage/io/volume-lock.ts';
 import { STATE_FILE_NAME } from '../../../../src/storage/state-file.ts';
@@ -65,6 +66,7 @@ async function beginStartup(overrides: Variables = {}) {
     requests: new ControlRequests(),
     lifecycle: { stop: (cause) => void steps.push(`stop for ${cause}`), phase: 'preparing', jvm: undefined },
     endpoint: {
+      announcedStops: new AnnouncedStops(Date.now),
       open: async () => {
         steps.push('open endpoint');
         return [];
