@@ -184,9 +184,11 @@ function buildMemberEntry(member: MemberSummary): StatusEntry {
  * Describes what the server is doing, in a word or two. The result of the readiness probe is not used for this, because
  * by default that probe passes even without quorum.
  */
-function describeState({ waiting, stops, serves, elects, hasAnswered, details }: MemberSummary): string {
+function describeState(member: MemberSummary): string {
+  const { waiting, stops, serves, elects, hasAnswered, details, stall } = member;
   if (waiting !== undefined) return waiting.kind === 'held' ? 'on hold' : 'waiting';
   if (stops) return 'stopping';
+  if (stall?.volumes.length) return 'stalled';
   if (serves) return 'serving';
   if (details?.activity !== undefined) return details.activity.phase === 'loading' ? 'loading' : 'syncing';
   if (elects) return 'no quorum';
