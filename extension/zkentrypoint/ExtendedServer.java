@@ -57,7 +57,26 @@ public final class ExtendedServer extends QuorumPeerMain {
   }
 
   private static final class Peer extends QuorumPeer {
+    private final DeadNodeWatch deadNodeWatch = new DeadNodeWatch(this);
+
     Peer() throws SaslException {}
+
+    @Override
+    public void run() {
+      for (Runnable watch : new Runnable[] {deadNodeWatch, new ElectionWatch(this)}) {
+        Thread thread = new Thread(watch, watch.getClass().getSimpleName());
+        thread.setDaemon(true);
+        thread.start();
+      }
+      super.run();
+    }
+
+    /** A learner calls this between any two packets from the leader (Follower.followLeader, Observer.observeLeader). */
+    @Override
+    public boolean isRunning() {
+      deadNodeWatch.recordPacket();
+      return super.isRunning();
+    }
 
     /** Replaces the new, empty database that QuorumPeerMain.runFromConfig passes. */
     @Override
@@ -78,17 +97,28 @@ public final class ExtendedServer extends QuorumPeerMain {
 
   private static final class ExtendedLeader extends Leader {
     private final TrackedDatabase database;
+    private final DeadNodeWatch deadNodeWatch;
 
     ExtendedLeader(Peer peer, LeaderServer server) throws IOException {
       super(peer, server);
       database = server.database;
+      deadNodeWatch = peer.deadNodeWatch;
     }
 
     /** The last step of a LearnerHandler before it syncs its learner, and the first in which the learner's zxid is known. */
     @Override
     public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {
       super.waitForEpochAck(id, learner);
-      if (Thread.currentThread() instanceof LearnerHandler) database.prepareDiff(learner.getLastZxid());
+      if (!(Thread.currentThread() instanceof LearnerHandler)) return;
+      deadNodeWatch.addFollower(id, (LearnerHandler) Thread.currentThread());
+      database.prepareDiff(learner.getLastZxid());
+    }
+
+    /** A LearnerHandler calls this for each packet from a learner that has synced. */
+    @Override
+    public int getTickOfNextAckDeadline() {
+      deadNodeWatch.recordPacket();
+      return super.getTickOfNextAckDeadline();
     }
   }
 

@@ -13,10 +13,13 @@ import java.util.Arrays;
 public final class QuorumPeerMain {
   private static final String[] CLASSES = {
     "ContinuousLog",
+    "DeadNodeWatch",
+    "ElectionWatch",
     "ExtendedServer",
     "ExtendedServer$ExtendedLeader",
     "ExtendedServer$LeaderServer",
     "ExtendedServer$Peer",
+    "Link",
     "LogDiff",
     "StepDown",
     "Supervisor",

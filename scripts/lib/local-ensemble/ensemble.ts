@@ -73,16 +73,18 @@ export async function startEnsemble<Size extends number>(options: {
 export async function createLocalEnsemble<Size extends number>({
   size,
   launch,
+  getHost = (id) => `127.0.0.${id}`,
 }: {
   size: Size;
   launch: Launcher;
+  getHost?: (id: number) => string;
 }): Promise<LocalEnsemble<MemberTuple<Size>>> {
   const { ports, release } = await reservePortBlock(PORTS_PER_MEMBER);
   const directory = mkdtempSync(join(tmpdir(), 'zk-ensemble-'));
   const stopWatchdog = startWatchdog(directory);
   const memberAddresses = Array.from({ length: size }, (_, index) => {
     const [clientPort = 0, serverPort = 0, electionPort = 0, healthPort = 0] = ports;
-    return { id: index + 1, host: `127.0.0.${index + 1}`, clientPort, serverPort, electionPort, healthPort };
+    return { id: index + 1, host: getHost(index + 1), clientPort, serverPort, electionPort, healthPort };
   });
   const members = memberAddresses.map(
     (memberPorts) =>

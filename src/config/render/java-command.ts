@@ -50,6 +50,9 @@ export function buildJavaCommand(
       ...chooseGarbageCollectorFlags(input),
       ...(input.requestsHugePages === true ? ['-XX:+UseTransparentHugePages'] : []),
       ...(extensionJar === undefined || liftsSizeFactor ? [] : ['-Dzkentrypoint.keepSizeFactor=true']),
+      ...(extensionJar !== undefined && settings.deadNodeDetection
+        ? [`-Dzkentrypoint.deadNodeProbePort=${settings.healthPort}`]
+        : []),
       '-cp',
       // The extension comes last, because a class data sharing archive is valid only if its class path is a prefix.
       [...distribution.jars, ...(extensionJar === undefined ? [] : [extensionJar])].join(':'),

@@ -61,6 +61,7 @@ const KEY_ORDER = [
   'leaderConnectDelayDuringRetryMs',
   'leader.maxTimeToWaitForEpoch',
   'fastleader.maxNotificationInterval',
+  'tcpKeepAlive',
   'admin.enableServer',
   'admin.serverPort',
   'snapshot.trust.empty',
@@ -153,6 +154,8 @@ function buildQuorumDefaults(input: ZooCfgInput): ZooCfgEntry[] {
     // Resend unanswered election notifications at least every 3 seconds. By default, the interval grows to one minute
     // (FastLeaderElection).
     'fastleader.maxNotificationInterval': 3_000,
+    // Election connections are idle between elections, so a firewall may forget them (QuorumCnxManager).
+    tcpKeepAlive: true,
     // This key is the timeout for connecting to the leader, and defaults to initLimit (Learner.LeaderConnector). When
     // initLimit is raised for a large snapshot, keep this timeout at the original value. Connecting does not take
     // longer with more data.

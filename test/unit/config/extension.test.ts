@@ -54,6 +54,15 @@ describe('the Java extension', () => {
     expect(args.includes('-Dzkentrypoint.keepSizeFactor=true')).toBe(isKept);
   });
 
+  it.each<[Variables, string | undefined]>([
+    [{}, '8090'],
+    [{ ZK_HEALTH_PORT: '0' }, '0'],
+    [{ ZK_DEAD_NODE_DETECTION: 'false' }, undefined],
+  ])('watches for dead nodes unless that is turned off: %j', async (variables, port) => {
+    const { args } = await resolve(variables, {});
+    expect(/deadNodeProbePort=(\d+)/.exec(args.join(' '))?.[1]).toBe(port);
+  });
+
   it.each([
     ['3.8.4', false],
     ['3.8.7', false],

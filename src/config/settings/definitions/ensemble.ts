@@ -107,7 +107,7 @@ export const timingSettings = {
   }),
   syncLimitTicks: defineSetting('ZK_SYNC_LIMIT', tickCountType, 5, {
     description:
-      "How many ticks the leader and a follower wait for each other's messages. A failed leader is detected after this time.",
+      "How many ticks the leader and a follower wait for each other's messages. A leader that hangs is detected after this time, and one on a dead node sooner (ZK_DEAD_NODE_DETECTION).",
     zooCfg: { syncLimit: writeUnchanged },
   }),
   minSessionTimeoutMs: defineOptionalSetting('ZK_MIN_SESSION_TIMEOUT', millisecondsType, {

@@ -55,6 +55,11 @@ export const jvmSettings = {
       'Whether members of an ensemble run ZooKeeper 3.8 or 3.9 with the Java extension, which shortens leader changes and restarts. With `false`, a new leader writes a snapshot before it serves, and a follower that is far behind always receives a full snapshot.',
     goesTo: 'java command',
   }),
+  deadNodeDetection: defineSetting('ZK_DEAD_NODE_DETECTION', booleanType, true, {
+    description:
+      'Whether the extension leaves a leader within about 2 s if its host stops answering. With `false`, members wait for ZK_SYNC_LIMIT, which suits networks or virtual machines that freeze for seconds.',
+    goesTo: 'java command',
+  }),
   home: defineSetting('ZK_HOME', absolutePath, '/opt/zookeeper', {
     description:
       'The ZooKeeper installation directory, which contains lib/ and bin/. If the default directory does not exist, zk-entrypoint finds the installation by searching PATH for zkServer.sh.',

@@ -61,6 +61,8 @@ it('the ensemble keeps serving while the node of the leader is powered off, and 
   await eventually(async () => {
     expect((await ensemble.status(survivor)).quorum).toMatchObject({ exists: true, voters: 3, serving: 2 });
   });
+  // The extension has left the dead leader, without waiting for syncLimit.
+  expect(await namespace.kubectl('logs', survivor ?? '')).toContain('because it is silent and its host');
 
   await setNodePower(leader.node, 'on');
   await ensemble.waitUntilHealthy();
