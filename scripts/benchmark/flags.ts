@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { DIFFERENCES, type DifferenceName } from './differences.ts';
 
 const BENCHMARK_NAMES = [
   'start',
@@ -12,6 +13,8 @@ const BENCHMARK_NAMES = [
   'inspect',
   'image',
   'size',
+  'steady',
+  'dead-node',
 ] as const;
 
 export type BenchmarkName = (typeof BENCHMARK_NAMES)[number];
@@ -37,7 +40,17 @@ const BENCHMARKS_BY_NUMBER: readonly (BenchmarkName | { readonly removed: string
   'start',
 ];
 
+/** These take longer than all others together, or need root, so they run only on request. */
+const ON_REQUEST: readonly BenchmarkName[] = ['size', 'steady', 'dead-node'];
+const BENCHMARKS_BY_FLAG = {
+  znodes: ['size', 'steady', 'inspect'],
+  rounds: ['size', 'steady', 'dead-node', 'inspect'],
+  set: ['size', 'steady', 'dead-node'],
+  without: ['steady'],
+} as const;
+
 const DEFAULT_ZNODE_COUNTS = ['300000', '3000000'];
+const STEADY_ZNODE_COUNTS = ['700000'];
 
 export interface BenchFlags {
   readonly names: readonly BenchmarkName[];
@@ -48,6 +61,8 @@ export interface BenchFlags {
   readonly znodeCounts: readonly number[];
   readonly rounds: number | undefined;
   readonly variables: Readonly<Record<string, string>>;
+  /** The differences from zkServer.sh to remove, one per run. */
+  readonly without: readonly DifferenceName[];
 }
 
 /** Parses the arguments of scripts/bench. @throws if an argument is invalid */
@@ -62,29 +77,27 @@ export function parseBenchFlags(args: string[]): BenchFlags {
       znodes: { type: 'string', multiple: true },
       rounds: { type: 'string' },
       set: { type: 'string', multiple: true },
+      without: { type: 'string', multiple: true },
     },
   });
   if (values.output !== 'text' && values.output !== 'json')
     throw new Error(`invalid value "${values.output}" for --output: expected text or json`);
   const selected = [...positionals.map(parseName), ...(values.only?.split(',').map(parseNumber) ?? [])];
-  const sizeFlags = selected.includes('inspect')
-    ? values.set
-    : (values.znodes ?? values.rounds ?? values.set);
-  if (sizeFlags !== undefined && !selected.includes('size'))
-    throw new Error(
-      '--znodes, --rounds and --set apply only to the size benchmark, and the first two to inspect',
-    );
+  for (const [flag, names] of Object.entries(BENCHMARKS_BY_FLAG))
+    if (Object.hasOwn(values, flag) && !names.some((name) => selected.includes(name)))
+      throw new Error(`--${flag} applies only to these benchmarks: ${names.join(', ')}`);
+  const defaultZnodeCounts = selected.includes('steady') ? STEADY_ZNODE_COUNTS : DEFAULT_ZNODE_COUNTS;
   return {
-    // The size benchmark takes longer than all others together, so it runs only on request.
     names: BENCHMARK_NAMES.filter((name) =>
-      selected.length === 0 ? name !== 'size' : selected.includes(name),
+      selected.length === 0 ? !ON_REQUEST.includes(name) : selected.includes(name),
     ),
     removed: selected.filter((entry) => typeof entry !== 'string').map(({ removed }) => removed),
     quick: values.quick,
     json: values.output === 'json',
-    znodeCounts: (values.znodes ?? DEFAULT_ZNODE_COUNTS).map(parseZnodeCount),
+    znodeCounts: (values.znodes ?? defaultZnodeCounts).map(parseZnodeCount),
     rounds: values.rounds === undefined ? undefined : parseRounds(values.rounds),
     variables: Object.fromEntries((values.set ?? []).map(parseVariable)),
+    without: (values.without ?? []).flatMap(parseDifferences),
   };
 }
 
@@ -93,6 +106,14 @@ function parseName(text: string): BenchmarkName {
   if (name === undefined)
     throw new Error(`unknown name ${text}: expected one of ${BENCHMARK_NAMES.join(', ')}`);
   return name;
+}
+
+function parseDifferences(text: string): DifferenceName[] {
+  const names = Object.keys(DIFFERENCES) as DifferenceName[];
+  const selected = names.filter((name) => text === 'each' || text === name);
+  if (selected.length === 0)
+    throw new Error(`invalid value "${text}" for --without: expected each, or one of ${names.join(', ')}`);
+  return selected;
 }
 
 function parseNumber(text: string): (typeof BENCHMARKS_BY_NUMBER)[number] {

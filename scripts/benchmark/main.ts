@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { measureDeadNode } from './dead-node.ts';
 import { type BenchFlags, type BenchmarkName, parseBenchFlags } from './flags.ts';
 import { measureImageSize } from './image-size.ts';
 import { measureInspect } from './inspect.ts';
@@ -8,6 +9,7 @@ import { describeMachine, formatJson, formatTable, type Row } from './report.ts'
 import { measureRestore } from './restore.ts';
 import { measureAtSize } from './size.ts';
 import { measureExitDelay, measureTimeToExec, measureTimeToFirstResponse } from './startup.ts';
+import { measureSteadyState } from './steady.ts';
 import { measureRestartGaps, measureScalingGaps } from './write-gaps.ts';
 
 const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlags) => Promise<Row[]>>> = {
@@ -22,6 +24,8 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   inspect: measureInspect,
   image: measureImageSize,
   size: measureAtSize,
+  steady: measureSteadyState,
+  'dead-node': measureDeadNode,
 };
 
 const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error));

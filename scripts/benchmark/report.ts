@@ -5,6 +5,7 @@ import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { Installation } from '../lib/local-ensemble/launch.ts';
 import { formatMarkdownTable } from '../lib/markdown-table.ts';
+import { median, percentile } from './statistics.ts';
 
 /** A limit on the value itself, or on its ratio to the reference. */
 export interface Target {
@@ -13,13 +14,17 @@ export interface Target {
   readonly limit: number;
 }
 
+/** The lower and the upper quartile of the samples. */
+type Spread = readonly [number, number];
+
 /** One result. The value is a median unless `what` says otherwise. */
 export interface Measurement {
   readonly what: string;
   readonly unit: 'ms' | 'MiB' | 'MB' | '%' | 'per s' | 'in all';
   readonly value: number;
+  readonly spread?: Spread;
   /** The baseline, which was measured in alternation with the value. */
-  readonly reference?: { readonly what: string; readonly value: number };
+  readonly reference?: { readonly what: string; readonly value: number; readonly spread?: Spread };
   readonly target?: Target | undefined;
   /** The number of samples behind the value. */
   readonly runs: number;
@@ -31,6 +36,18 @@ export type Row = Measurement | { readonly what: string; readonly why: string };
 export const ratioAtMost = (limit: number): Target => ({ of: 'ratio', word: 'at most', limit });
 export const ratioAtLeast = (limit: number): Target => ({ of: 'ratio', word: 'at least', limit });
 export const valueAtMost = (limit: number): Target => ({ of: 'value', word: 'at most', limit });
+
+/** Summarizes the samples of zk-entrypoint and of zkServer.sh. */
+export function compareSamples(
+  ours: readonly number[],
+  plain: readonly number[],
+): Pick<Measurement, 'value' | 'spread' | 'reference' | 'runs'> {
+  const summarize = (samples: readonly number[]) => ({
+    value: median(samples),
+    spread: [percentile(samples, 25), percentile(samples, 75)] as const,
+  });
+  return { ...summarize(ours), reference: { what: 'zkServer.sh', ...summarize(plain) }, runs: ours.length };
+}
 
 interface Machine {
   readonly cores: number;
@@ -71,13 +88,16 @@ export function formatTable(machine: Machine, rows: readonly Row[]): string {
 }
 
 function formatCells(row: Measurement): string[] {
-  const { what, unit, value, reference, target, runs } = row;
-  const formatAmount = (amount: number) =>
-    unit === 'in all' ? String(amount) : `${Number(amount.toPrecision(3))} ${unit}`;
+  const { what, unit, value, spread, reference, target, runs } = row;
+  const round = (amount: number) => Number(amount.toPrecision(3));
+  const formatAmount = (amount: number, quartiles?: Spread) =>
+    unit === 'in all'
+      ? String(amount)
+      : `${round(amount)} ${unit}${quartiles ? ` (${quartiles.map(round).join(' to ')})` : ''}`;
   return [
     what,
-    formatAmount(value),
-    reference ? `${reference.what}: ${formatAmount(reference.value)}` : '',
+    formatAmount(value, spread),
+    reference ? `${reference.what}: ${formatAmount(reference.value, reference.spread)}` : '',
     computeRatio(row)?.toFixed(2) ?? '',
     target ? `${target.word} ${target.limit}: ${meetsTarget(row) ? 'met' : 'MISSED'}` : '',
     String(runs),

@@ -1,16 +1,24 @@
 /** Compares zk-entrypoint with zkServer.sh on data of production size. docs/performance.md describes the method. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { buildMinimalEnv, createEntrypointLauncher, type Launcher } from '../lib/local-ensemble/launch.ts';
+import { createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import { startWatchdog } from '../lib/local-ensemble/start-watchdog.ts';
 import type { BenchFlags } from './flags.ts';
 import { chooseHeapMib, generateDataSet } from './large-data.ts';
 import { PRODUCTION_SETTINGS, type Setup } from './measure.ts';
-import { type Measurement, type Row, ratioAtLeast, ratioAtMost, type Target, valueAtMost } from './report.ts';
+import { launchPlainServer } from './plain-server.ts';
+import {
+  compareSamples,
+  type Measurement,
+  type Row,
+  ratioAtLeast,
+  ratioAtMost,
+  type Target,
+  valueAtMost,
+} from './report.ts';
 import { type Figure, runScenario, type Scenario, type Variant } from './size-scenario.ts';
-import { median } from './statistics.ts';
 
 const ROUNDS = 3;
 /**
@@ -128,42 +136,7 @@ async function compareVariants(
       samples.filter((each) => each.variant === variant && each.figure === figure).map(({ value }) => value),
     );
     if (values.length === 0 || baseline.length === 0) return { what, why: 'a variant never got this far' };
-    const reference = { what: plain.name, value: median(baseline) };
-    return { what, unit, value: median(values), reference, target, runs: values.length };
+    return { what, unit, target, ...compareSamples(values, baseline) };
   });
   return [...rows, ...failures];
-}
-
-/** Launches zkServer.sh with the timeouts of ZooKeeper's conf/zoo_sample.cfg and no tuning except for the maximum heap. */
-function launchPlainServer({ zkHome, javaHome }: Setup, heapMib: number): Launcher {
-  return ({ id, directory, memberAddresses }) => {
-    const self = memberAddresses[id - 1];
-    const lines = [
-      'tickTime=2000',
-      'initLimit=10',
-      'syncLimit=5',
-      `dataDir=${join(directory, 'data')}`,
-      `dataLogDir=${join(directory, 'datalog')}`,
-      `clientPort=${self?.clientPort}`,
-      `clientPortAddress=${self?.host}`,
-      // Disable the AdminServer, because the three members would compete for its port 8080.
-      'admin.enableServer=false',
-      ...memberAddresses.map(
-        (each) => `server.${each.id}=${each.host}:${each.serverPort}:${each.electionPort}`,
-      ),
-    ];
-    const config = join(directory, 'zoo.cfg');
-    writeFileSync(config, `${lines.join('\n')}\n`);
-    mkdirSync(join(directory, 'data'), { recursive: true });
-    writeFileSync(join(directory, 'data/myid'), `${id}\n`);
-    return {
-      file: join(zkHome, 'bin/zkServer.sh'),
-      args: ['start-foreground', config],
-      env: {
-        ...buildMinimalEnv(javaHome),
-        ZK_SERVER_HEAP: String(heapMib),
-        ZOO_LOG_DIR: join(directory, 'log'),
-      },
-    };
-  };
 }

@@ -23,10 +23,12 @@ describe('the arguments of scripts/bench', () => {
     ['--only 0', '--only'],
     ['--only 1,15', '--only'],
     ['--output yaml', '--output'],
+    ['steady --without gc', '--without'],
+    ['size --without xms', 'only to these benchmarks: steady'],
     ['sizes', 'unknown name'],
     ['size --znodes 3m', '--znodes'],
     ['size --set JVMFLAGS', '--set'],
-    ['start --znodes 5000', 'only to the size benchmark'],
+    ['start --znodes 5000', 'only to these benchmarks: size'],
   ])(
     'invalid arguments are rejected with a message that names the mistake (arguments: "%s")',
     (args, message) => {
