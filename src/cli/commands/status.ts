@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stripVTControlCharacters, styleText } from 'node:util';
+import { styleText } from 'node:util';
 import type { StatusContext } from '../../health/ensemble/diagnosis.ts';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
@@ -14,12 +14,12 @@ import { listCurrentMembers } from '../current-members.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadClientConfig } from '../load-config.ts';
 import { print, printJson } from '../output.ts';
+import { redrawScreen, startWatching } from '../watch.ts';
 
 type OutputFormat = FlagsOf<'status'>['output'];
 
 const DEFAULT_HEALTH_PORT = 8090;
 const DEFAULT_COLUMNS = 80;
-const DEFAULT_ROWS = 24;
 
 /**
  * Runs `zk-entrypoint status`. Returns exit code 0 if all members are healthy, 1 if there is a quorum but a member is
@@ -97,7 +97,6 @@ const WATCH_INTERVAL_MS = 2_000;
  * only a failed write tells it that the reader has exited.
  */
 const PIPE_REPRINT_INTERVAL_MS = 60_000;
-const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 /**
  * Refreshes the status until the command is interrupted. On a terminal, every refresh redraws the screen. In
@@ -109,19 +108,15 @@ async function watchStatus(
   output: OutputFormat,
   context: StatusContext,
 ): Promise<number> {
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(0));
-  let isStdoutOpen = true;
-  process.stdout.once('error', () => {
-    isStdoutOpen = false;
-  });
+  const isStdoutOpen = startWatching();
   let lastSummary = '';
   let lastPrintMs = 0;
-  while (isStdoutOpen) {
+  while (isStdoutOpen()) {
     const ensembleStatus = await fetchStatus();
     const text = `${new Date().toISOString()}\n${formatStatus(ensembleStatus, output, context)}`;
     const summary = `${ensembleStatus.quorum.serving} ${ensembleStatus.data?.result === 'different'}`;
     if (output === 'json') printJson(ensembleStatus, 0);
-    else if (process.stdout.isTTY) print(CLEAR_SCREEN + truncateToScreen(text));
+    else if (process.stdout.isTTY) redrawScreen(text);
     else if (summary !== lastSummary || performance.now() - lastPrintMs >= PIPE_REPRINT_INTERVAL_MS) {
       lastSummary = summary;
       lastPrintMs = performance.now();
@@ -130,23 +125,6 @@ async function watchStatus(
     await sleep(WATCH_INTERVAL_MS);
   }
   return 0;
-}
-
-/**
- * Truncates the text to the height of the terminal, so that the quorum summary at the top does not scroll
- * away.
- */
-function truncateToScreen(text: string): string {
-  const { columns, rows } = process.stdout;
-  let remainingRows = (rows || DEFAULT_ROWS) - 1;
-  const fitsOnScreen = (line: string) => {
-    remainingRows -= Math.max(
-      1,
-      Math.ceil(stripVTControlCharacters(line).length / (columns || DEFAULT_COLUMNS)),
-    );
-    return remainingRows >= 0;
-  };
-  return text.split('\n').filter(fitsOnScreen).join('\n');
 }
 
 function formatStatus(ensembleStatus: EnsembleStatus, output: OutputFormat, context: StatusContext): string {

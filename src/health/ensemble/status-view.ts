@@ -1,11 +1,13 @@
 import { bracketIPv6 } from '../../config/settings/types/server-list.ts';
 import { formatProblem } from '../../findings/finding.ts';
 import type { MemberDetails } from '../../quorum/peer-status.ts';
+import { formatCount } from '../../util/text-table.ts';
 import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { ReportedFinding } from '../supervisor-state.ts';
 import { addPodToCommands, addTarget } from './commands.ts';
 import { diagnose, type NextStep, type StatusContext } from './diagnosis.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
+import { describeHeapPressure } from './heap-warning.ts';
 import type { MemberSummary } from './member-summary.ts';
 import { describeScaling } from './membership.ts';
 import { getPodName } from './pod-states.ts';
@@ -96,6 +98,7 @@ export function buildStatusView(
       members.filter((member) => !hasPodCause(member)),
       capitalize,
     ),
+    { title: 'Heap', tone: 'warn', messages: describeHeapPressure(members) },
     { title: 'Membership', tone: 'warn', messages: membershipChanges },
     ...listFindings(members, 'error'),
     ...listFindings(members, 'warning'),
@@ -122,7 +125,14 @@ export function buildStatusView(
       title: 'Disk and memory',
       // A member has no resources to show if its supervisor did not respond or has not measured them yet.
       entries: members.flatMap(({ name, details }) =>
-        details?.resources ? [{ title: name, fields: describeResources(details.resources, nowMs) }] : [],
+        details?.resources
+          ? [
+              {
+                title: name,
+                fields: { ...describeResources(details.resources, nowMs), ...describeContents(details) },
+              },
+            ]
+          : [],
       ),
     },
     membership: {
@@ -304,6 +314,17 @@ function describeResources(resources: Resources, nowMs: number): NonNullable<Sta
     'Data quarantined': setAside ? pluralize(setAside, 'time') : undefined,
     Memory: formatMemory(memory),
     'Max heap': formatSize(memory.heapLimitBytes),
+  };
+}
+
+function describeContents({ contents }: MemberDetails): StatusEntry['fields'] {
+  if (contents === undefined) return {};
+  const { heapUsedBytes, znodes, dataBytes, watches } = contents;
+  return {
+    'Heap in use': heapUsedBytes === undefined ? undefined : formatSize(heapUsedBytes),
+    Znodes: formatCount(znodes),
+    'Data size': formatSize(dataBytes),
+    Watches: formatCount(watches),
   };
 }
 

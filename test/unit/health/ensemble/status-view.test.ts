@@ -335,3 +335,14 @@ describe('the content of the status web page', () => {
     expect(rowsPerCard).toEqual([13, 13, 13]);
   });
 });
+
+it('the wide output and the page show what the members hold, and every output warns before the heap is full', async () => {
+  const contents = { znodes: 600_000, dataBytes: GIB / 16, watches: 1_400, heapUsedBytes: GIB / 5 };
+  const details = parseDetails({ resources: RESOURCES, contents });
+  const status = updateMembers(await collectFakeStatus([leader, follower, follower]), () => ({ details }));
+  for (const text of [renderWide(status).join('\n'), renderPage(status)])
+    expect(text).toMatch(/Heap in use.*205 MiB.*600,000.*64 MiB.*1,400/is);
+  expect(renderCompact(status).join(' ').replaceAll(/ +/g, ' ')).toMatch(
+    /Live data fills at least 92%.*kubectl zk inspect/,
+  );
+});

@@ -1,0 +1,46 @@
+import type { MemberDetails } from '../../quorum/peer-status.ts';
+import { estimateHeapBytes } from '../../storage/contents/tree-summary.ts';
+import { formatCount } from '../../util/text-table.ts';
+import { formatSize } from '../../util/units.ts';
+
+/**
+ * The serial collector, which small heaps use, runs only full collections once the live data exceeds its old generation
+ * of two thirds of the heap. The sizes in docs/performance.md stay below half of the heap.
+ */
+const WARNING_SHARE = 0.6;
+/** A watch has its own copy of the path, and at least two map entries (WatchManager). */
+const WATCH_BYTES = 200;
+
+/**
+ * Warns if the live data nears the heap size. The heap in use cannot tell that, because it includes garbage. The counts
+ * give a lower bound, and a recent full collection also reveals what they omit, such as the commit log.
+ */
+export function describeHeapPressure(
+  members: readonly {
+    readonly name: string;
+    readonly details: Pick<MemberDetails, 'contents' | 'resources'> | undefined;
+  }[],
+): string[] {
+  const [fullest] = members
+    .flatMap(({ name, details }) => {
+      if (!details?.contents || !details.resources) return [];
+      const { znodes, dataBytes, watches, heapAfterFullGcBytes = 0, heapMaxBytes } = details.contents;
+      const heapBytes = heapMaxBytes ?? details.resources.memory.heapLimitBytes;
+      const estimatedBytes = estimateHeapBytes({ znodes, dataBytes, pathBytes: 0 }) + WATCH_BYTES * watches;
+      return {
+        name,
+        znodes,
+        dataBytes,
+        watches,
+        heapBytes,
+        share: Math.max(estimatedBytes, heapAfterFullGcBytes) / heapBytes,
+      };
+    })
+    .sort((a, b) => b.share - a.share);
+  if (fullest === undefined || fullest.share < WARNING_SHARE) return [];
+  const { name, znodes, dataBytes, watches, heapBytes, share } = fullest;
+  return [
+    `Live data fills at least ${Math.min(99, Math.floor(100 * share))}% of the heap of ${name} (${formatSize(heapBytes)}): ${formatCount(znodes)} znodes with ${formatSize(dataBytes)}, and ${formatCount(watches)} watches. ZooKeeper exits when its heap is full.`,
+    'Fix: run kubectl zk inspect to see which znodes have grown, or kubectl zk top for the watches (zk-entrypoint has both commands too), and delete what is not needed or raise the heap.',
+  ];
+}
