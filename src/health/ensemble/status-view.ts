@@ -73,7 +73,7 @@ export function buildStatusView(
     ...member,
     name: stripDomain(member.name),
     host: stripDomain(member.host),
-    problems: member.problems.map((problem) => stripDomain(addPodToCommands(problem, member.name))),
+    problems: member.problems.map((problem) => addPodToCommands(problem, member.name)),
   }));
   const scaling = membership && {
     starting: membership.starting,
