@@ -22,6 +22,9 @@ const LONG_TIMEOUTS = {
   expect: { poll: { timeout: 120_000 } },
 } as const;
 
+/** The slowest unit test takes about 3 s on an idle machine. */
+const UNIT_TEST_TIMEOUT_MS = 30_000;
+
 /** A cluster test has several rolling updates, and each waits for the DNS cache once per pod. */
 const CLUSTER_TEST_TIMEOUT_MS = 1_200_000;
 
@@ -33,7 +36,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          ...LONG_TIMEOUTS,
+          testTimeout: UNIT_TEST_TIMEOUT_MS,
           ...ALL_CORES,
           ...SEEDED,
           // Unit tests share no mutable state, and loading the modules once per worker halves their run time.
@@ -62,6 +65,7 @@ export default defineConfig({
           testTimeout: 3_600_000,
         },
       },
+      { test: { name: 'smoke', include: ['test/e2e/smoke.test.ts'], ...LONG_TIMEOUTS, ...ALL_CORES } },
       {
         test: {
           name: 'process',

@@ -4,9 +4,9 @@ import { parseArgs } from 'node:util';
 
 /**
  * Sums up vitest JSON reports. Prints the ten slowest files, every skipped or failed test, and the total on the
- * last line.
+ * last line. `--brief` omits the slowest files, and the note comes just before the total.
  *
- * Usage: count-tests.ts [--forbid-skips] [--failed-step DESCRIPTION]... REPORT...
+ * Usage: count-tests.ts [--brief] [--note TEXT] [--forbid-skips] [--failed-step DESCRIPTION]... REPORT...
  */
 interface TestFileResult {
   readonly name: string;
@@ -25,6 +25,8 @@ interface TestResult {
 const { values: flags, positionals: reportPaths } = parseArgs({
   allowPositionals: true,
   options: {
+    brief: { type: 'boolean', default: false },
+    note: { type: 'string' },
     'forbid-skips': { type: 'boolean', default: false },
     'failed-step': { type: 'string', multiple: true, default: [] },
   },
@@ -47,7 +49,8 @@ if (flags['forbid-skips'] && skippedTests.length > 0) failedSteps.push('no test 
 
 const getDurationSeconds = ({ startTime, endTime }: TestFileResult) =>
   Math.round((endTime - startTime) / 1000);
-for (const file of testFiles.toSorted((a, b) => getDurationSeconds(b) - getDurationSeconds(a)).slice(0, 10))
+const slowestFiles = testFiles.toSorted((a, b) => getDurationSeconds(b) - getDurationSeconds(a));
+for (const file of slowestFiles.slice(0, flags.brief ? 0 : 10))
   console.log(`${String(getDurationSeconds(file)).padStart(4)} s  ${relative(process.cwd(), file.name)}`);
 for (const { fullName } of skippedTests) console.log(`SKIPPED ${fullName}`);
 for (const { name, assertionResults } of testFiles) {
@@ -59,6 +62,7 @@ for (const { name, assertionResults } of testFiles) {
 for (const { name } of filesThatFailedSetup)
   console.log(`FAILED ${relative(process.cwd(), name)}: outside a test`);
 for (const step of failedSteps) console.log(`FAILED ${step}`);
+if (flags.note !== undefined) console.log(flags.note);
 const failureCount = failedTests.length + filesThatFailedSetup.length + failedSteps.length;
 console.log(`${passedTests.length} passed, ${failureCount} failed, ${skippedTests.length} skipped`);
 process.exitCode = failureCount === 0 ? 0 : 1;

@@ -66,8 +66,30 @@ async function runInCheckout(command: string, programs: Record<string, string | 
 }
 
 describe('scripts/test', () => {
+  it('without a flag, the script needs no container engine, and ends by naming the suites that it did not run', async () => {
+    const run = await runInCheckout('scripts/test', {
+      'scripts/container-engine': 'echo ENGINE >&2; exit 69',
+    });
+    expect(run.passed).toBe(true);
+    expect(run.output).toMatch(/^Not run: .*--all.*\n1 passed, 0 failed, 0 skipped$/m);
+    expect(run.output).not.toContain('ENGINE');
+  });
+
+  it('the quick run and --remaining together run the suites of --all, each once', async () => {
+    const vitest = `${stubVitest('passed')}; echo "$*" | grep -o -e '--project [a-z]*'`;
+    const listProjects = async (command: string) =>
+      (await runInCheckout(command, { 'node_modules/.bin/vitest': vitest })).output.match(/--project \w+/g) ??
+      [];
+    const parts = [
+      ...(await listProjects('scripts/test')),
+      ...(await listProjects('scripts/test --remaining')),
+    ];
+    expect(parts).toHaveLength(8);
+    expect(parts.toSorted()).toEqual((await listProjects('scripts/test --all')).toSorted());
+  });
+
   it('the script succeeds when every step and every test passes', async () => {
-    const run = await runInCheckout('scripts/test', {});
+    const run = await runInCheckout('scripts/test --all', {});
     expect(run).toMatchObject({ passed: true, lastLine: '4 passed, 0 failed, 0 skipped' });
   });
 
@@ -79,18 +101,20 @@ describe('scripts/test', () => {
   ])(
     'the script fails and still prints the test totals if a step fails (case: %s)',
     async (_when, programs, lastLine) => {
-      expect(await runInCheckout('scripts/test', programs)).toMatchObject({ passed: false, lastLine });
+      expect(await runInCheckout('scripts/test --all', programs)).toMatchObject({ passed: false, lastLine });
     },
   );
 
   it('outside CI, the script succeeds even if a test is skipped', async () => {
     const programs = { 'node_modules/.bin/vitest': stubVitest('skipped') };
-    expect(await runInCheckout('scripts/test', programs, {})).toMatchObject({ passed: true });
+    expect(await runInCheckout('scripts/test --all', programs, {})).toMatchObject({ passed: true });
   });
 
   it('in CI, the script fails if a test is skipped', async () => {
     const programs = { 'node_modules/.bin/vitest': stubVitest('skipped') };
-    expect(await runInCheckout('scripts/test', programs, { CI: 'true' })).toMatchObject({ passed: false });
+    expect(await runInCheckout('scripts/test --all', programs, { CI: 'true' })).toMatchObject({
+      passed: false,
+    });
   });
 
   it.each([['every step succeeds', {}, '1 passed, 0 failed, 0 skipped']])(
@@ -127,32 +151,18 @@ describe('scripts/test', () => {
   );
 
   it('the script skips the container tests if there is no container engine', async () => {
-    const run = await runInCheckout('scripts/test', { 'scripts/container-engine': 'exit 69' });
+    const run = await runInCheckout('scripts/test --all', { 'scripts/container-engine': 'exit 69' });
     expect(run).toMatchObject({ passed: true, output: expect.stringContaining('no container engine') });
   });
 });
 
 describe('.ci/run', () => {
-  it('the CI script sets CI=true, installs a C compiler, and prints the combined totals of all its test runs', async () => {
+  it('the CI script sets CI=true, and fails if any of its test runs fails', async () => {
     const run = await runInCheckout('.ci/run', {
-      'path/dpkg-query': 'exit 1',
-      'path/apt-get': 'echo "apt-get $*"',
-      'scripts/test': 'echo "CI=$CI"; echo "7 passed, 0 failed, 0 skipped"',
+      'scripts/test': `[ "$CI$1" != true--remaining ] || { echo "6 passed, 1 failed, 0 skipped"; exit 1; }
+        echo "2 passed, 0 failed, 0 skipped"`,
     });
-    expect(run).toMatchObject({ passed: true, lastLine: '14 passed, 0 failed, 0 skipped' });
-    expect(run.output).toMatch(/^CI=true$/m);
-    expect(run.output).toMatch(/^apt-get .*install .*\bgcc\b/m);
-  });
-
-  it('the CI script repeats the failures of an earlier test run directly before the totals', async () => {
-    const run = await runInCheckout('.ci/run', {
-      'scripts/test': `if [ "$1" = --cluster ]; then echo "2 passed, 0 failed, 0 skipped"; exit; fi
-        echo "FAILED a.test.ts: a test"; echo "6 passed, 1 failed, 0 skipped"; exit 1`,
-    });
-    expect(run.output.split('\n').slice(-2)).toEqual([
-      'FAILED a.test.ts: a test',
-      '8 passed, 1 failed, 0 skipped',
-    ]);
+    expect(run).toMatchObject({ passed: false, lastLine: '10 passed, 1 failed, 0 skipped' });
   });
 
   it.for([

@@ -141,6 +141,24 @@ describe('volumes that were rolled back', () => {
     ],
     ['an epoch was not recorded', undefined, at('200000003'), at('300000001', epoch(3, 'z', '200000003'))],
     [
+      'a server went on standalone',
+      undefined,
+      at('100000500', epoch(2, 'y', '100000007')),
+      at('100000007', epoch(2, 'y', '100000007')),
+    ],
+    [
+      'this member has just synced from it',
+      undefined,
+      at('100000500'),
+      at('100000500', epoch(2, 'y', '100000007')),
+    ],
+    [
+      'it uses an earlier epoch again',
+      'peer-rolled-back',
+      at('300000001', epoch(2, 'y', '100000007'), epoch(3, 'w', '100000007')),
+      at('200000009', epoch(2, 'z', '100000007')),
+    ],
+    [
       'its epoch ends earlier',
       'peer-rolled-back',
       at('100000908'),
