@@ -51,7 +51,7 @@ const STEPS = {
     recordBackupTime((await loadConfig()).settings, takenAt);
     return [];
   },
-  /** With --upload, it checks that choice instead. Earlier versions ignore the flag, and so never refuse. */
+  /** With --upload, it checks that choice instead. Earlier versions ignore the flag. */
   async latest({ upload }: Flags) {
     if (upload !== undefined) return checkSelection(upload);
     const { name, skipped } = selectLatest(await readCatalog(), describeOrigin(await loadConfig()));

@@ -8,13 +8,17 @@ const JOB = join(import.meta.dirname, '../../../image/kubernetes/components/back
 
 /**
  * A fake kubectl for new members that wait for an archive. The upload to the pod in $FAILING fails, and that pod then
- * stops waiting if $STOPS_WAITING is set. The pods are Ready once every one of them has stopped waiting.
+ * stops waiting if $STOPS_WAITING is set. The pods are Ready once every one of them has stopped waiting. The check of
+ * the selection exits with $EMPTY_CHECK_CODE for an empty catalog, and with $CHECK_CODE for any other.
  */
 const FAKE_KUBECTL = `
 cd "$DIRECTORY"
 case "$*" in
   get*) [ ! -e zk-0 ] || [ ! -e zk-1 ] || [ ! -e zk-2 ] || printf True ;;
-  *' latest --upload=zk.tar') [ -z "$REFUSAL" ] || echo "refuse $REFUSAL"; echo end ;;
+  *' latest --upload=zk.tar')
+    if [ "$(cat)" = end ]; then code=$EMPTY_CHECK_CODE; else code=$CHECK_CODE; fi
+    [ -z "$code" ] || exit "$code"
+    [ -z "$REFUSAL" ] || echo "refuse $REFUSAL"; echo end ;;
   *' wants-upload') [ ! -e "$5" ] ;;
   *" $FAILING "*' upload') [ -z "$STOPS_WAITING" ] || touch "$5"; exit 69 ;;
   *' upload') touch "$5" ;;
@@ -23,7 +27,8 @@ esac`;
 async function runRestoreJob(variables: Readonly<Record<string, string>>) {
   const directory = createTempDirectory();
   writeShellScript(join(directory, 'kubectl'), FAKE_KUBECTL);
-  writeFileSync(join(directory, 'zk.tar'), '');
+  for (const name of ['zk.tar', 'zk-2026-01-01T031700Z.tar']) writeFileSync(join(directory, name), '');
+  if (variables['LISTING_FAILS']) writeShellScript(join(directory, 'ls'), 'exit 1');
   const env = {
     PATH: `${directory}:/usr/bin:/bin`,
     DIRECTORY: directory,
@@ -58,3 +63,18 @@ it('the restore job uploads nothing if the member finds its selection outdated',
     lastLine: 'error: it is left over',
   });
 });
+
+it.each([
+  [{ EMPTY_CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated'],
+  [{ CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated'],
+  [{ LISTING_FAILS: '1' }, 'cannot list the files'],
+])('the restore job fails if it cannot check its selection (%j)', async (variables, message) => {
+  expect(await runRestoreJob(variables)).toEqual({ exitCode: 1, lastLine: expect.stringContaining(message) });
+});
+
+it.each(['64', '78'])(
+  'the restore job skips the check for members of an earlier version (exit code %s)',
+  async (code) => {
+    expect(await runRestoreJob({ EMPTY_CHECK_CODE: code, CHECK_CODE: code })).toMatchObject({ exitCode: 0 });
+  },
+);

@@ -443,11 +443,16 @@ fetch_archive() { # POD
   load "$FILE" || fail_storage "read $FILE"
 }
 
-# Refuses an archive name or a time that is left over from an earlier restore. Storage that cannot be listed is no obstacle.
+# Refuses an archive name or a time that is left over from an earlier restore.
 check_selection() {
   [ -z "${LOAD-}" ] || return 0
-  [ -e "$work/catalog" ] || (read_catalog) 2>/dev/null || return 0
-  ask latest "--upload=$FILE" <"$work/catalog" 2>/dev/null || return 0
+  # An earlier version cannot check: it lacks the step (64), or tries to select from the empty catalog (78).
+  echo end | ask latest "--upload=$FILE" 2>/dev/null || case $? in
+    64 | 78) return 0 ;;
+    *) fail "$pod did not answer whether $FILE is outdated" ;;
+  esac
+  [ -e "$work/catalog" ] || read_catalog
+  ask latest "--upload=$FILE" <"$work/catalog" || fail "$pod did not answer whether $FILE is outdated"
   [ -z "$(answer refuse)" ] || fail "$(answer refuse)"
 }
 
