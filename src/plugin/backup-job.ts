@@ -1,5 +1,6 @@
 /** Only the backup job's pod can reach the stored archives, so the plugin starts an idle copy of it. */
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { formatTimeSpan } from '../util/units.ts';
 import { diagnosePod, formatPodReport } from './pod-report.ts';
 import { getName, isReady, type JobTemplate } from './resources.ts';
 import { type ExecOptions, type ExecResult, ignoreFailure, type Session } from './session.ts';
@@ -9,14 +10,16 @@ const START_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 500;
 /** The job's own watchdog gives up much earlier, unless the user has raised its limit. */
 const STORAGE_TIMEOUT_MS = 600_000;
-/** The Job deletes itself after this time if the plugin is killed. */
-const LIFETIME_SECONDS = 3_600;
+/** Fetching an archive may take as long as the backup job has for storing it. */
+const LIFETIME_MS = 6 * 3_600_000;
 
 export interface BackupJob {
   readonly description: string;
   readonly template: JobTemplate;
   /** The pods that the job may exec into. */
   readonly members: readonly string[];
+  /** The Job ends after this time, even if the plugin has been killed. */
+  readonly lifetimeMs: number;
 }
 
 /** Finds the CronJob that backs up one of the pods. If there are no pods, any backup CronJob matches. */
@@ -45,7 +48,7 @@ export async function findBackupJob(
       ExitCode.wrongFlags,
       `there are several backup CronJobs; choose one with --cronjob: ${matches.map(({ name }) => name).join(' ')}`,
     );
-  return { ...match, description: `cronjob/${match.name}` };
+  return { ...match, description: `cronjob/${match.name}`, lifetimeMs: LIFETIME_MS };
 }
 
 /** Describes a pod that only mounts a backup PVC, for an ensemble that has been uninstalled. */
@@ -64,25 +67,25 @@ export function createClaimReader(claimName: string, image: string): BackupJob {
     volumes: [{ name: 'backups', persistentVolumeClaim: { claimName, readOnly: true } }],
   };
   const template = { metadata: { labels: {}, annotations: {} }, spec: { template: { spec } } };
-  return { description: `pvc/${claimName}`, template, members: [] };
+  return { description: `pvc/${claimName}`, template, members: [], lifetimeMs: LIFETIME_MS };
 }
 
 type RunInJob = (
   command: readonly string[],
-  options?: Pick<ExecOptions, 'output' | 'timeoutMs'>,
+  options?: Pick<ExecOptions, 'output' | 'timeoutMs' | 'busyTimeoutMs'>,
 ) => Promise<ExecResult>;
 
 /** Starts the pod, calls `action`, and deletes the pod again. */
 export async function withBackupPod<T>(
   session: Session,
-  { template, description }: BackupJob,
+  { template, description, lifetimeMs }: BackupJob,
   action: (run: RunInJob) => Promise<T>,
 ): Promise<T> {
   const { cluster, log } = session;
   const name = `zk-fetch-${session.now().toString(36)}-${Math.random().toString(36).slice(2, 6)}0`;
   log(`Starting a pod for ${description}`);
   try {
-    await cluster.create(createIdleJob(name, template));
+    await cluster.create(createIdleJob(name, template, Math.ceil(lifetimeMs / 1_000)));
     const pod = await waitForPod(session, name);
     return await action((command, options) =>
       cluster.exec(pod, command, {
@@ -96,14 +99,18 @@ export async function withBackupPod<T>(
     await cluster
       .forCleanup()
       .delete('jobs', [name])
-      .catch(() => log(`warning: cannot delete the Job ${name}; if it exists, it ends within an hour`));
+      .catch(() =>
+        log(
+          `warning: cannot delete the Job ${name}; if it exists, it ends within ${formatTimeSpan(lifetimeMs)}`,
+        ),
+      );
   }
 }
 
-function createIdleJob(name: string, { metadata, spec }: JobTemplate): object {
+function createIdleJob(name: string, { metadata, spec }: JobTemplate, lifetimeSeconds: number): object {
   const containers = spec.template.spec.containers.map((container) =>
     container.name === CONTAINER
-      ? { ...container, command: ['sleep', String(LIFETIME_SECONDS)], args: undefined }
+      ? { ...container, command: ['sleep', String(lifetimeSeconds)], args: undefined }
       : container,
   );
   return {
@@ -113,7 +120,7 @@ function createIdleJob(name: string, { metadata, spec }: JobTemplate): object {
     spec: {
       ...spec,
       backoffLimit: 0,
-      activeDeadlineSeconds: LIFETIME_SECONDS,
+      activeDeadlineSeconds: lifetimeSeconds,
       ttlSecondsAfterFinished: 0,
       template: {
         ...spec.template,

@@ -21,7 +21,7 @@ const DEFAULT_TIMEOUT_MS = 1_800_000;
 const MIN_SILENCE_MS = 30_000;
 /** The limit for steps whose duration does not depend on the size of the data. */
 const SHORT_SILENCE_MS = 180_000;
-const SHORT_STEPS = ['report', 'choose-undo', 'choose-survivor', 'confirm', 'finish'];
+const SHORT_STEPS = ['report', 'choose-undo', 'choose-survivor', 'verify', 'finish'];
 const NEW_VOLUMES_ADVICE =
   'If every member is in CrashLoopBackOff, restore into new volumes with ZK_RESTORE_FROM.';
 
@@ -29,9 +29,12 @@ export function readValues({ stdout }: Pick<ExecResult, 'stdout'>, key: string):
   return stdout.split('\n').flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
 }
 
-/** For how long a pod may neither read nor write anything. A short --timeout must not break a healthy step. */
-export function getSilenceLimitMs(timeoutMs = DEFAULT_TIMEOUT_MS): number {
-  return Math.max(MIN_SILENCE_MS, timeoutMs);
+/** A command that reads data can be silent for long, so a short --timeout ends it only if its pod stops responding. */
+export function getSilenceLimits(timeoutMs = DEFAULT_TIMEOUT_MS) {
+  return {
+    timeoutMs: Math.max(MIN_SILENCE_MS, timeoutMs),
+    busyTimeoutMs: Math.max(DEFAULT_TIMEOUT_MS, timeoutMs),
+  };
 }
 
 export function runStep(
@@ -43,15 +46,12 @@ export function runStep(
 ): Promise<ExecResult> {
   const flags = formatFlags({ at, of, without, undo, source, dryRun, timeout: formatTimeout(timeout) });
   const readsData = step === 'report' && (undo || args.includes('--recover'));
-  const limitMs = getSilenceLimitMs(timeout);
-  const isShort = step === 'verify' || (SHORT_STEPS.includes(step) && !readsData);
+  const limits = getSilenceLimits(timeout);
+  const isShort = SHORT_STEPS.includes(step) && !readsData;
   // `verify` prints its progress, but can be silent until its own timeout.
-  const timeoutMs = Math.min(
-    step === 'verify' ? limitMs + MIN_SILENCE_MS : limitMs,
-    isShort ? SHORT_SILENCE_MS : limitMs,
-  );
+  const shortMs = Math.min(limits.timeoutMs + (step === 'verify' ? MIN_SILENCE_MS : 0), SHORT_SILENCE_MS);
   return cluster.exec(pod, ['zk-entrypoint', 'restore-step', step, ...args, ...flags], {
-    timeoutMs,
+    ...(isShort ? { timeoutMs: shortMs } : limits),
     ...options,
   });
 }
@@ -72,6 +72,8 @@ export interface Reports {
   readonly failures: readonly string[];
   /** The pods whose restored data has never served. */
   readonly unserved: readonly string[];
+  /** The pods that are not serving now. */
+  readonly notServing: readonly string[];
 }
 
 /** Asks the pods of the ensemble for their reports, and then any other member that they name. */
@@ -131,6 +133,7 @@ export async function collectReports(
     flags: readAll('report').map((report) => `--report=${report}`),
     failures,
     unserved: readAll('unserved'),
+    notServing: readAll('not-serving'),
   };
 }
 

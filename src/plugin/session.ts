@@ -31,6 +31,8 @@ export interface ExecOptions {
   readonly onMessage?: (line: string) => void;
   /** For how long the command may neither read nor write anything. */
   readonly timeoutMs?: number;
+  /** A longer limit, which applies as long as the pod answers another command after each `timeoutMs`. */
+  readonly busyTimeoutMs?: number;
 }
 
 export interface ExecResult {

@@ -40,6 +40,7 @@ import {
   type RestorePlan,
 } from '../../backup/restore-protocol.ts';
 import { decideUndo } from '../../backup/undo-plan.ts';
+import { isLocalServerWritable } from '../../quorum/io/local-server.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { describeRestorePoint, formatCaveats, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
@@ -102,6 +103,7 @@ async function printReport(
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
   if (report.restore?.hasServed === false) print(`unserved ${pod}`);
+  if (!(await isLocalServerWritable(localMember.config.settings))) print(`not-serving ${pod}`);
   for (const member of localMember.members) print(`member ${member.id}:${getMemberPodName(member)}`);
 }
 

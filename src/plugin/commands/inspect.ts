@@ -87,5 +87,10 @@ function createVolumeReader({ container: containerName }: Session, pod: Pod): Ba
     volumes: volumes.filter((volume) => mounts.some(({ name }) => name === volume.name)),
   };
   const template = { metadata: { labels: {}, annotations: {} }, spec: { template: { spec } } };
-  return { description: `reading the volume of ${getName(pod)}`, template, members: [] };
+  return {
+    description: `reading the volume of ${getName(pod)}`,
+    template,
+    members: [],
+    lifetimeMs: 3_600_000,
+  };
 }

@@ -5,7 +5,7 @@ import { findBackupJob, withBackupPod } from '../backup-job.ts';
 import { type Ensemble, loadEnsemble } from '../ensemble.ts';
 import {
   collectReports,
-  getSilenceLimitMs,
+  getSilenceLimits,
   logFailures,
   type Reports,
   readValues,
@@ -50,8 +50,9 @@ export function restoreStoredArchive(
     const reports = await collectReports(session, await loadTarget(session, name), flags);
     const job = await findBackupJob(session, reports.pods, flags.cronjob);
     const data = session.createTemporaryFile();
-    const timeoutMs = getSilenceLimitMs(flags.timeout);
-    const from = await withBackupPod(session, job, async (run) => {
+    const limits = getSilenceLimits(flags.timeout);
+    const lifetimeMs = Math.max(job.lifetimeMs, flags.timeout ?? 0);
+    const from = await withBackupPod(session, { ...job, lifetimeMs }, async (run) => {
       const command = (action: string, file: string) => [
         'env',
         `RESTORE_FROM=${file}`,
@@ -60,7 +61,7 @@ export function restoreStoredArchive(
         action,
         ...job.members.slice(0, 1),
       ];
-      const selection = await run(command('select', archive), { timeoutMs });
+      const selection = await run(command('select', archive), limits);
       const selected = selection.stdout.trim();
       if (selection.exitCode !== 0 || selected === '')
         throw new CliError(
@@ -69,7 +70,7 @@ export function restoreStoredArchive(
         );
       if (selected !== archive) session.log(`${archive} is ${selected}`);
       const { exitCode } = await run(command('fetch', selected), {
-        timeoutMs,
+        ...limits,
         output: withProgress(session, data, 'Fetched'),
       });
       if (exitCode !== 0) throw new CliError(ExitCode.noAnswer, `cannot fetch ${selected}`);
@@ -127,9 +128,13 @@ export async function deleteQuarantine(
   name: string | undefined,
   flags: Flags,
 ): Promise<number> {
-  const { pods, failures, unserved } = await collectReports(session, await loadTarget(session, name), {
-    without: flags.without ?? [],
-  });
+  const { pods, failures, unserved, notServing } = await collectReports(
+    session,
+    await loadTarget(session, name),
+    {
+      without: flags.without ?? [],
+    },
+  );
   if (unserved[0] !== undefined)
     throw new CliError(
       ExitCode.noAnswer,
@@ -144,6 +149,11 @@ export async function deleteQuarantine(
         ...failures,
         'Wait for them, or add --without POD.',
       ].join('\n'),
+    );
+  if (notServing.length > 0)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `nothing was deleted, because these pods are not serving: ${notServing.join(', ')}; kubectl zk status shows why`,
     );
   const loss = `The data that restores have replaced will be deleted on ${pods.join(', ')}, so --undo cannot bring it back.`;
   await announceLoss(session, loss, flags).catch((error) => {

@@ -101,7 +101,6 @@ export async function scale(
     );
   const members = membership?.members.filter((member) => member.set === group) ?? [];
   const hasVoters = members.some(({ role }) => role === 'voter');
-  const leaving = members.filter(({ pod, role }) => role && !wanted.includes(pod)).map(({ pod }) => pod);
   const joining = wanted.filter((pod) => !members.some((member) => member.pod === pod && member.role));
   // A removed member joins again only with a new pod.
   const removed = members
@@ -110,6 +109,9 @@ export async function scale(
   if (replicas === 0 && hasVoters)
     throw new CliError(ExitCode.wrongFlags, `${group} has voters, and only observers can be scaled to 0`);
   const isStatic = membership !== undefined && (await isStaticMembership(session, membership));
+  const leaving = isStatic
+    ? []
+    : members.filter(({ pod, role }) => role && !wanted.includes(pod)).map(({ pod }) => pod);
   if (isStatic && (replicas <= current || (hasVoters && joining.length > 0)))
     throw new CliError(
       ExitCode.refused,
@@ -141,7 +143,15 @@ export async function scale(
   }
 
   // This also runs for an unchanged number, because a pod that is already gone may still be a member.
-  if (replicas <= current) await removeMembers(session, ensemble, group, replicas, flags);
+  if (replicas <= current)
+    await removeMembers(
+      session,
+      ensemble,
+      group,
+      replicas,
+      flags,
+      `the StatefulSet ${group} was not scaled, but members may have left; run this command again, or scale to the previous number to bring them back`,
+    );
   if (set === undefined) return 0;
   try {
     await cluster.scale(group, replicas);
@@ -158,15 +168,32 @@ export async function scale(
   const pending = wanted.filter((pod, index) => joining.includes(pod) || index >= current);
   if (pending.length === 0) return 0;
   const status = formatCommand(session, `kubectl zk status ${group}`);
-  if (!flags.wait) print(`Not joined yet: ${pending.join(', ')}. To follow the pods, run:\n  ${status}`);
-  else
-    await waitUntilJoined(session, group, pending, isStatic, flags.timeout ?? JOIN_TIMEOUT_MS).catch(
-      (error) => {
-        throw addOutcome(
-          error,
-          `${group} stays at ${replicas} replicas, and the pods join when they can. To follow them, run:\n  ${status}`,
-        );
-      },
+  // When the number grows, members without a pod leave last, because the quorum for that may need the new pods.
+  const remaining = replicas > current ? leaving : [];
+  const reminder =
+    remaining.length > 0
+      ? `Still in the ensemble: ${remaining.join(', ')}. To remove them, run this command again.\n`
+      : '';
+  if (!flags.wait) {
+    print(`${reminder}Not joined yet: ${pending.join(', ')}. To follow the pods, run:\n  ${status}`);
+    return 0;
+  }
+  await waitUntilJoined(session, group, pending, isStatic, flags.timeout ?? JOIN_TIMEOUT_MS).catch(
+    (error) => {
+      throw addOutcome(
+        error,
+        `${reminder}${group} stays at ${replicas} replicas, and the pods join when they can. To follow them, run:\n  ${status}`,
+      );
+    },
+  );
+  if (remaining.length > 0)
+    await removeMembers(
+      session,
+      ensemble,
+      group,
+      replicas,
+      flags,
+      `${group} stays at ${replicas} replicas, but ${remaining.join(', ')} may not have left; run this command again`,
     );
   return 0;
 }
@@ -230,6 +257,7 @@ async function removeMembers(
   group: string,
   replicas: number,
   { timeout, envFile }: ScaleFlags,
+  failureMessage: string,
 ): Promise<void> {
   const [pod] = listRunningPods(session, { ...ensemble, statefulSet: group });
   if (pod === undefined) {
@@ -247,11 +275,7 @@ async function removeMembers(
       timeoutMs: (timeout ?? REMOVAL_TIMEOUT_MS) + QUERY_TIMEOUT_MS,
     },
   );
-  if (exitCode !== 0)
-    throw new CliError(
-      exitCode,
-      `the StatefulSet ${group} was not scaled, but members may have left; run this command again, or scale to the previous number to bring them back`,
-    );
+  if (exitCode !== 0) throw new CliError(exitCode, failureMessage);
 }
 
 /** Voters with a static server list do not know their observers, so for those the Ready condition has to do. */

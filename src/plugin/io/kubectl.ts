@@ -9,6 +9,7 @@ import { type ChangeOptions, type Cluster, ForbiddenError, KUBECTL_EXIT_CODE } f
 import { type ProcessOptions, runProcess } from './run-process.ts';
 
 const CALL_TIMEOUT_MS = 60_000;
+const PROBE_TIMEOUT_MS = 30_000;
 const CLEANUP_TIMEOUT_MS = 10_000;
 /** After this time, kubectl's messages are shown at once, because it may be waiting for a login. */
 const PROMPT_DELAY_MS = 2_000;
@@ -60,7 +61,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
   const change = async (args: readonly string[], { isDryRun, timeoutMs }: ChangeOptions, stdin?: string) => {
     await callKubectl(options, [...args, ...(isDryRun ? ['--dry-run=server'] : [])], { timeoutMs, stdin });
   };
-  return {
+  const cluster: Cluster = {
     context,
     namespace,
     async get(types, { names, selector, fieldSelector, allNamespaces, withManagedFields, timeoutMs } = {}) {
@@ -77,7 +78,15 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         throw new CliError(KUBECTL_EXIT_CODE, `cannot read the output of kubectl get ${types}: ${reason}`);
       }
     },
-    async exec(pod, command, { container = options.container, input, output, onMessage, timeoutMs } = {}) {
+    async exec(pod, command, execOptions = {}) {
+      const {
+        container = options.container,
+        input,
+        output,
+        onMessage,
+        timeoutMs,
+        busyTimeoutMs = 0,
+      } = execOptions;
       const hasTty = output === 'terminal' && process.stdin.isTTY && process.stdout.isTTY;
       const args = ['exec', ...(hasTty ? ['-it'] : input === undefined ? [] : ['-i']), pod];
       if (container !== undefined) args.push(`--container=${container}`);
@@ -85,9 +94,16 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       const lines: string[] = [];
       let hasExited = false;
       const limitMs = limitTimeout(options, timeoutMs);
+      let waitedMs = limitMs;
       const exitCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...command], {
         signal: options.signal,
         timeoutMs: limitMs,
+        async keepsWaiting(silentMs) {
+          waitedMs = silentMs;
+          if (silentMs >= limitTimeout(options, busyTimeoutMs)) return false;
+          const probe = { ...(container && { container }), timeoutMs: Math.min(limitMs, PROBE_TIMEOUT_MS) };
+          return !(await cluster.exec(pod, ['true'], probe)).isLost;
+        },
         stdin: hasTty ? 'inherit' : typeof input === 'object' ? input.read() : input,
         onOutput:
           output === 'terminal' ? undefined : (chunk) => (output ? output.append(chunk) : chunks.push(chunk)),
@@ -103,7 +119,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         },
       });
       if (exitCode === undefined) {
-        lines.push(`no response from ${pod} for ${formatTimeSpan(limitMs)}`);
+        lines.push(`no response from ${pod} for ${formatTimeSpan(waitedMs)}`);
         onMessage?.(lines.at(-1) ?? '');
       }
       const stderr = lines.join('\n');
@@ -128,6 +144,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         namespace,
       ),
   };
+  return cluster;
 }
 
 function limitTimeout({ maxTimeoutMs }: KubectlOptions, timeoutMs = CALL_TIMEOUT_MS): number {

@@ -8,6 +8,8 @@ export interface ProcessOptions {
   readonly signal: AbortSignal;
   /** For how long the process may neither read nor write anything. */
   readonly timeoutMs: number;
+  /** Decides after each `timeoutMs` of silence whether to wait once more. */
+  readonly keepsWaiting?: ((silentMs: number) => Promise<boolean>) | undefined;
   readonly stdin?: AsyncIterable<Uint8Array> | string | 'inherit' | undefined;
   /** Without this callback, the process writes to the plugin's standard output. */
   readonly onOutput?: ((chunk: Buffer) => void) | undefined;
@@ -21,7 +23,7 @@ export interface ProcessOptions {
 export async function runProcess(
   program: string,
   args: readonly string[],
-  { signal, timeoutMs, stdin, onOutput, onErrorLine }: ProcessOptions,
+  { signal, timeoutMs, keepsWaiting, stdin, onOutput, onErrorLine }: ProcessOptions,
 ): Promise<number | undefined> {
   if (signal.aborted) throw new InterruptedError();
   const subprocess = execa(program, args, {
@@ -33,15 +35,26 @@ export async function runProcess(
     forceKillAfterDelay: 1_000,
   });
   let timer: NodeJS.Timeout | undefined;
+  let silentMs = 0;
+  const noteActivity = () => {
+    silentMs = 0;
+    timer?.refresh();
+  };
   let interrupt = () => {};
   let partialLine = '';
   try {
     return await new Promise<number | undefined>((resolve, reject) => {
       interrupt = () => reject(new InterruptedError());
       signal.addEventListener('abort', interrupt);
-      if (Number.isFinite(timeoutMs)) timer = setTimeout(resolve, timeoutMs, undefined);
+      const onSilence = async () => {
+        silentMs += timeoutMs;
+        // There may be activity while `keepsWaiting` runs.
+        if ((await keepsWaiting?.(silentMs)) || silentMs === 0) timer?.refresh();
+        else resolve(undefined);
+      };
+      if (Number.isFinite(timeoutMs)) timer = setTimeout(() => onSilence().catch(reject), timeoutMs);
       subprocess.stdout?.on('data', (chunk: Buffer) => {
-        timer?.refresh();
+        noteActivity();
         try {
           onOutput?.(chunk);
         } catch (error) {
@@ -49,7 +62,7 @@ export async function runProcess(
         }
       });
       subprocess.stderr?.setEncoding('utf8').on('data', (text: string) => {
-        timer?.refresh();
+        noteActivity();
         const lines = (partialLine + text).split(/\r?\n/);
         partialLine = lines.pop() ?? '';
         for (const line of lines) onErrorLine(line);
@@ -58,7 +71,7 @@ export async function runProcess(
         // A program that exits without reading everything reports its own error.
         subprocess.stdin.on('error', () => {});
         const source = Readable.from(stdin, { objectMode: false }).on('error', reject);
-        source.on('data', () => timer?.refresh()).pipe(subprocess.stdin);
+        source.on('data', noteActivity).pipe(subprocess.stdin);
       }
       subprocess.then((result) => {
         if (partialLine !== '') onErrorLine(partialLine);
@@ -71,6 +84,7 @@ export async function runProcess(
     });
   } finally {
     clearTimeout(timer);
+    timer = undefined;
     signal.removeEventListener('abort', interrupt);
     subprocess.stdout?.removeAllListeners('data');
     subprocess.stderr?.removeAllListeners('data');

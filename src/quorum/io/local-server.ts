@@ -34,6 +34,14 @@ export function queryLocalServer(
     : sendFourLetterCommand({ ...requestOptions, command, waitForClose: command === 'hash' });
 }
 
+/** Tells whether the local server serves clients, and is not in read-only mode. */
+export async function isLocalServerWritable(
+  settings: Parameters<typeof queryLocalServer>[0],
+): Promise<boolean> {
+  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
+  return srvr.serving && srvr.mode !== 'read-only';
+}
+
 /**
  * Sends `srvr` until the result shows whether the local server is serving. A timeout or a dropped connection shows
  * nothing, because a serving server causes them too when it is overloaded. Returns undefined after `patienceMs`.

@@ -98,6 +98,11 @@ it('a report describes the restored data if the supervisor finishes the replacem
   expect(stdout).toMatch(/^unserved /m);
 });
 
+it('a report says that a stopped member is not serving', async () => {
+  const member = await createStoppedMember({ 'snapshot.0': encodeSnapshot([]) });
+  expect((await member.run('restore-step', 'report')).stdout).toMatch(/^not-serving /m);
+});
+
 it('the steps of a restore refuse a plan that was made for the member of the same name in another cluster', async () => {
   const files = { 'snapshot.0': encodeSnapshot([]) };
   const [planned, other] = [await createStoppedMember(files), await createStoppedMember(files)];

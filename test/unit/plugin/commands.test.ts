@@ -128,6 +128,29 @@ describe('scale', () => {
     expect([(await cluster.run('scale 3')).exitCode, cluster.changes]).toEqual([0, ['scale zk 3']]);
   });
 
+  it.each([
+    ['scale 3', 0, 3, 'zk-3, zk-4 will leave'],
+    ['scale 3 --no-wait', 0, 5, 'Still in the ensemble: zk-3, zk-4'],
+    ['scale 3 --timeout 1s', 69, 5, 'Still in the ensemble: zk-3, zk-4'],
+  ])(
+    '%s accounts for the voters that plain kubectl has scaled away',
+    async (line, exitCode, count, message) => {
+      const cluster = new MemoryCluster({ zk: 2 });
+      cluster.members.add('zk-2').add('zk-3').add('zk-4');
+      expect(await cluster.run(line)).toMatchObject({ exitCode, output: containing(message) });
+      expect(cluster.members.size).toBe(count);
+    },
+  );
+
+  it('with static membership, announces no removal', async () => {
+    const cluster = Object.assign(new MemoryCluster({ zk: 1 }), { isStatic: true });
+    cluster.members.add('zk-1').add('zk-2');
+    expect(await cluster.run('scale 2')).toMatchObject({
+      exitCode: 0,
+      output: expect.not.stringContaining('leave'),
+    });
+  });
+
   it('restarts removed members that are still running, so that they join again', async () => {
     const cluster = new MemoryCluster();
     cluster.members.delete('zk-2');
@@ -244,11 +267,37 @@ describe('restore', () => {
 
   it.each([
     ['has restored data that has never served', print('id 1\nunserved zk-1\n')],
+    ['is not serving', print('id 1\nnot-serving zk-1\n')],
     ['cannot be reached', failWith(1, 'container not found')],
   ])('deletes no quarantine while a member %s', async (_, result) => {
     const cluster = new MemoryCluster();
     cluster.answer = (pod) => (pod === 'zk-1' ? result : undefined);
     expect([(await cluster.run('restore --delete-quarantine')).exitCode, cluster.changes]).toEqual([69, []]);
+  });
+
+  it.each([
+    'recover',
+    'recover --timeout 1m',
+    'restore --undo --timeout 1m',
+    'restore --from latest --timeout 1m',
+  ])('%s lets the steps that read data be silent for 20 minutes', async (line) => {
+    const cluster = new MemoryCluster();
+    cluster.answer = (_, command, { timeoutMs = 0, busyTimeoutMs = 0 }) =>
+      /job.sh|restore-step (plan|export|stage|confirm|switch)/.test(command) &&
+      Math.max(timeoutMs, busyTimeoutMs) < 1_200_000
+        ? failWith(69, 'no response')
+        : undefined;
+    expect((await cluster.run(line)).exitCode).toBe(0);
+  });
+
+  it.each([
+    ['1m', 21_600],
+    ['600m', 36_000],
+  ])('with --timeout %s, the pod that fetches the archive may run for %i s', async (timeout, seconds) => {
+    const cluster = new MemoryCluster();
+    await cluster.run(`restore --from latest --timeout ${timeout}`);
+    const template = { spec: { containers: [{ command: ['sleep', String(seconds)] }] } };
+    expect(cluster.createdManifests).toMatchObject([{ spec: { activeDeadlineSeconds: seconds, template } }]);
   });
 
   it('explains that the pods run an earlier version', async () => {

@@ -65,6 +65,7 @@ export class MemoryCluster {
   readonly pods = new Map<string, MemoryPod>();
   readonly claims = new Map<string, { uid: string; isDeleted: boolean }>();
   readonly jobs = new Set<string>();
+  readonly createdManifests: object[] = [];
   /** Further objects, such as nodes and events. */
   readonly objects: { kind: string; [field: string]: unknown }[] = [];
   readonly members = new Set<string>();
@@ -284,11 +285,10 @@ export class MemoryCluster {
         }),
       patch: (name, jsonPatch) => call(`patch ${name} ${JSON.stringify(jsonPatch)}`, undefined, () => {}),
       create: (manifest) =>
-        call(
-          'create job',
-          undefined,
-          () => void this.jobs.add((manifest as { metadata: { name: string } }).metadata.name),
-        ),
+        call('create job', undefined, () => {
+          this.createdManifests.push(manifest);
+          this.jobs.add((manifest as { metadata: { name: string } }).metadata.name);
+        }),
       forCleanup: () => this.#connect(true),
     };
   }
