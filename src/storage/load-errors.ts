@@ -131,7 +131,7 @@ function explainIntactData(message: string, volume: LoadErrorContext): Finding |
     problem:
       'the newest snapshot is intact, but ZooKeeper cannot read it, which usually means that it was written with another value of digest.enabled',
     remedy:
-      'start with digest.enabled=false, and without serializeLastProcessedZxid.enabled=true, in ZK_EXTRA_CONFIG until the server has written a new snapshot; if that fails too, see "problem reading snap file" in the log',
+      'start with digest.enabled=false and serializeLastProcessedZxid.enabled=false in ZK_EXTRA_CONFIG until the server has written a new snapshot; if that fails too, see "problem reading snap file" in the log',
   });
 }
 

@@ -167,12 +167,15 @@ function buildQuorumDefaults(input: ZooCfgInput): ZooCfgEntry[] {
 /**
  * Leaves the last zxid out of snapshots if digests are off. ZooKeeper 3.9 would otherwise mistake the digest of an
  * existing snapshot for that zxid, and reject the file (FileSnap.deserialize). Without either, it loads every snapshot,
- * and writes snapshots that load with any setting.
+ * and writes snapshots that load with any setting. The AdminServer's `snapshot` and `restore` commands need the
+ * zxid (Commands), so it stays if the user has asked for either.
  */
 function buildSnapshotFormatEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const key = 'serializeLastProcessedZxid.enabled';
-  const hasDigests = /^true$/i.test(getUserValue('digest.enabled', input) ?? 'true');
-  if (hasDigests || getUserValue(key, input) !== undefined) return [];
+  const isTrue = (name: string, fallback: boolean) =>
+    /^true$/i.test(getUserValue(name, input) ?? `${fallback}`);
+  const needsZxid = isTrue('admin.snapshot.enabled', false) || isTrue('admin.restore.enabled', false);
+  if (isTrue('digest.enabled', true) || needsZxid || getUserValue(key, input) !== undefined) return [];
   return createEntries(settingDefinitions.dataDir.variable, { [key]: false });
 }
 

@@ -244,6 +244,6 @@ export const storageCodes = {
     title: 'ZooKeeper cannot read an intact snapshot',
     cause:
       'The newest snapshot has a correct checksum, but ZooKeeper rejects it. Without the extension, ZooKeeper 3.9 does that if the snapshot was written with another value of `digest.enabled`. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
-    fix: 'Add `digest.enabled=false` to `ZK_EXTRA_CONFIG`, and remove `serializeLastProcessedZxid.enabled=true` if you have set it. Once the server has written a new snapshot, you can change both again. For any other cause, see "problem reading snap file" in the log.',
+    fix: 'Add `digest.enabled=false` and `serializeLastProcessedZxid.enabled=false` to `ZK_EXTRA_CONFIG`. Once the server has written a new snapshot, you can change both again. For any other cause, see "problem reading snap file" in the log.',
   },
 } satisfies CodeDefinitions;

@@ -138,3 +138,15 @@ describe('the transaction log size limit', () => {
       });
   });
 });
+
+it.each([
+  ['', true],
+  ['admin.snapshot.enabled=false', true],
+  ['admin.snapshot.enabled=true', false],
+  ['admin.restore.enabled=true', false],
+])('whether snapshots without digests omit the last zxid with %j', (extra, expected) => {
+  const variables = { ZK_EXTRA_CONFIG: `digest.enabled=false\n${extra}` };
+  const { settings } = readSettings({ variables, files: new Map() });
+  const keys = buildZooCfgEntries({ settings }).map(({ key }) => key);
+  expect(keys.includes('serializeLastProcessedZxid.enabled')).toBe(expected);
+});
