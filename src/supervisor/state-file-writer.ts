@@ -177,7 +177,7 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     ...((volume.data === 'empty' || volume.contents.gap !== undefined) && { reached: undefined }),
     ...getHistoryAtStart(observation, decision.isBootstrapping),
     running: readOomKillBaseline(),
-    ...(decision.wasMember ? { memberIn: settings.podUid } : {}),
+    memberIn: decision.wasMember ? settings.podUid : undefined,
     ...describeRestoreAtStart(observation, decision),
     hasDiverged: undefined,
     zookeeper: formatZooKeeperVersion(distribution.version),

@@ -55,12 +55,22 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
     const { ensemble } = observed.member.config;
     // A server can pass on a joining member's startup file, in which it is an observer, as the committed configuration.
     const hasYetToJoin =
-      startMode.kind === 'resume' &&
-      (awaitsPromotion(startMode.configuration, ensemble) ||
-        !includesMember(startMode.configuration, ensemble.myid));
+      startMode.kind === 'resume' && !includesMember(startMode.configuration, ensemble.myid);
+    // The role can change between two containers of one pod, so having joined as an observer does not count either.
+    // A removed member's startup file lists it as an observer too, but the peers' configuration does not.
+    const isToBePromoted =
+      'configuration' in startMode &&
+      awaitsPromotion(startMode.configuration, ensemble) &&
+      !getValidatedPeers(updatedObservation).some(
+        ({ committed }) =>
+          committed !== undefined &&
+          committed.version >= startMode.configuration.version &&
+          !includesMember(committed, ensemble.myid),
+      );
     const wasMember =
-      (!hasYetToJoin && isMembershipConfirmed(startMode, getValidatedPeers(updatedObservation))) ||
-      wasMemberInThisPod(updatedObservation);
+      !isToBePromoted &&
+      ((!hasYetToJoin && isMembershipConfirmed(startMode, getValidatedPeers(updatedObservation))) ||
+        wasMemberInThisPod(updatedObservation));
     const reconfigAvailability = startMode.kind === 'bootstrap' ? 'now' : undefined;
     return { kind: 'pass', observed, decided: { wasMember, reconfigAvailability } };
   };

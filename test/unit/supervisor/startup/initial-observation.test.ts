@@ -247,3 +247,28 @@ describe('a member with dynamic membership', () => {
     ]).toMatchObject([{ code: 'ZK-MEMBERSHIP-006', severity: 'error', subject: '/data/conf/x' }]);
   });
 });
+
+it.each([
+  ['observer', false, true],
+  ['participant', true, true],
+  ['participant', false, false],
+] as const)(
+  'whether an observer of this pod counts as having joined if its role is now %s (removed: %s)',
+  async (targetRole, isRemoved, wasMember) => {
+    const base = await createMember({ ZK_MEMBERSHIP: 'dynamic', POD_UID: 'pod' });
+    const member = { ...base, config: { ...base.config, ensemble: { ...base.config.ensemble, targetRole } } };
+    const members = three.members.map((entry) =>
+      entry.id === 1 ? { ...entry, role: 'observer' as const } : entry,
+    );
+    const committed = { ...three, members };
+    const reported = isRemoved ? { ...three, members: members.slice(1) } : committed;
+    const observation = observe(member, committed, [reported, reported]);
+    const volume = {
+      ...observation.volume,
+      stateData: { ...observation.volume.stateData, memberIn: 'pod' } as never,
+    };
+    const gate = createStartModeGate(() => member, { waiting: { info: () => {} } } as never);
+    const result = await gate({ ...observation, volume, desiredEnsemble: member.config.ensemble }, 0);
+    expect(result).toMatchObject({ kind: 'pass', decided: { wasMember } });
+  },
+);
