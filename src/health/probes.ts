@@ -121,7 +121,8 @@ export function explainNotServing(srvr: SrvrResult | undefined): string | undefi
  * the reason describes that activity.
  */
 function explainUnready(input: ProbeInput): string | undefined {
-  if (isLogStalled(input.stall)) return describeStalledVolumes(input.stall);
+  // A stalled member still serves reads, which is better than a Service without endpoints.
+  if (isLogStalled(input.stall) && input.hasSoundPeer) return describeStalledVolumes(input.stall);
   const reason = explainNotServing(input.srvr);
   return reason && (input.activity?.description ?? reason);
 }

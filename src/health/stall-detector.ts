@@ -58,6 +58,8 @@ export class StallDetector {
   #lastServing: Extract<SrvrResult, { serving: true }> | undefined;
   /** True if the log or the zxid has changed since the last `mntr`. */
   #isUnexplained = false;
+  #hasLoggedDuringProbe = false;
+  #checksWithoutLogging = 0;
   #waitingChecks = 0;
   #bypassedChecks = 0;
   #hasCommitted = false;
@@ -74,12 +76,18 @@ export class StallDetector {
     this.#reading = reading;
     this.#hasCommitted = srvr.serving && previous !== undefined && srvr.zxid !== previous.zxid;
     if (hasLogged) this.#logQueue.reset();
+    // With forceSync=no, the log advances while the supervisor's fsync is pending. One change does not show that,
+    // because a write can reach the page cache before its own fsync hangs.
+    const isProbePending = (reading.pendingChecks.get(this.#directories.dataLogDir) ?? 0) > 0;
+    this.#checksWithoutLogging = hasLogged && this.#hasLoggedDuringProbe ? 0 : this.#checksWithoutLogging + 1;
+    this.#hasLoggedDuringProbe = isProbePending && (hasLogged || this.#hasLoggedDuringProbe);
     if (!srvr.serving) {
       this.#isUnexplained ||= hasLogged;
       // A server that does not respond may be paused, which says nothing about its queues.
       if (srvr.cause !== 'no-quorum') return;
       // The leader drops a follower that does not acknowledge. Its queue is then still there, but `mntr` is not.
-      if (this.#logQueue.checks > 0) this.#logQueue.checks += 1;
+      // A single sample may just have fallen into an fsync.
+      if (this.#logQueue.checks >= 2) this.#logQueue.checks += 1;
       this.#proposals.reset();
       this.#waitingChecks = 0;
       this.#bypassedChecks = 0;
@@ -106,24 +114,27 @@ export class StallDetector {
   }
 
   observeMntr(mntr: Mntr): void {
-    const { mode, zxid = '0' } = this.#lastServing ?? {};
+    const { mode, zxid = '0', outstanding = 0 } = this.#lastServing ?? {};
     const read = (name: string) => Number(mntr.get(`zk_${name}`) ?? 0);
     this.#isUnexplained = false;
     const elections = read('cnt_election_time');
+    if (mode === 'leader') {
+      // `commit_count` omits reconfigs (Leader.commitAndActivate), but the zxid counts every commit of this epoch.
+      const isFirstTerm = elections - read('cnt_follower_sync_time') <= 1;
+      const proposals = read('proposal_count');
+      this.#proposals.update(
+        proposals,
+        read('commit_count'),
+        isFirstTerm && proposals > counterOfZxid(BigInt(zxid)),
+      );
+    }
+    // `srst` and dropped samples leave the totals of the log apart for good, so alone they do not prove a backlog.
+    const isWriteWaiting = mode === 'standalone' ? outstanding > 0 : this.#proposals.checks > 0;
     // SyncRequestProcessor counts a request when it queues and takes it, and a batch before and after its fsync.
     this.#logQueue.update(
       read('sync_processor_request_queued') + read('cnt_sync_processor_batch_size'),
       read('cnt_sync_processor_queue_time_ms') + read('cnt_sync_processor_queue_flush_time_ms'),
-      mode !== 'observer' && elections <= 1,
-    );
-    if (mode !== 'leader') return;
-    // `commit_count` omits reconfigs (Leader.commitAndActivate), but the zxid counts every commit of this epoch.
-    const isFirstTerm = elections - read('cnt_follower_sync_time') <= 1;
-    const proposals = read('proposal_count');
-    this.#proposals.update(
-      proposals,
-      read('commit_count'),
-      isFirstTerm && proposals > counterOfZxid(BigInt(zxid)),
+      isWriteWaiting && elections <= 1,
     );
   }
 
@@ -153,8 +164,11 @@ export class StallDetector {
 
   /** Returns 0 unless the directory has been without progress for long enough to count as stalled. */
   #countStalledChecks(path: string): number {
-    const queueChecks = path === this.#directories.dataLogDir ? this.#logQueue.checks : 0;
-    const checks = Math.max(this.#reading?.pendingChecks.get(path) ?? 0, queueChecks);
+    const pendingChecks = this.#reading?.pendingChecks.get(path) ?? 0;
+    const checks =
+      path === this.#directories.dataLogDir
+        ? Math.max(Math.min(pendingChecks, this.#checksWithoutLogging), this.#logQueue.checks)
+        : pendingChecks;
     return checks >= CHECKS_UNTIL_STALLED ? checks : 0;
   }
 }

@@ -43,6 +43,8 @@ export interface SupervisorSnapshot {
    */
   readonly activity?: SyncActivity | undefined;
   readonly stall?: StallReport | undefined;
+  /** While the log is stalled, whether clients have another member to go to. */
+  readonly hasSoundPeer?: boolean | undefined;
   readonly entrypointVersion: string;
   /** This member's server id, or undefined if the settings do not determine it. */
   readonly myid?: number | undefined;
@@ -162,6 +164,7 @@ export interface ProbeInput
     | 'withoutQuorumSinceMs'
     | 'activity'
     | 'stall'
+    | 'hasSoundPeer'
     | 'turnsClientsAway'
     | 'nowMs'
   > {

@@ -1,6 +1,7 @@
 import type { CommittedConfiguration } from '../config/ensemble/dynamic-config.ts';
 import { type EnsembleName, formatEnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
+import type { DataMark } from '../storage/data-mark.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus, PendingStop } from './member-status.ts';
@@ -40,6 +41,8 @@ export interface Peer {
   readonly isRepairing?: boolean;
   /** What keeps the peer from committing writes, if anything. */
   readonly stall?: StallReport | undefined;
+  /** Set while the peer's data is known to differ from the majority's. */
+  readonly dataMark?: DataMark | undefined;
   readonly zxid?: string | undefined;
   /**
    * True if there is no status because a query timed out. The peer's state is unknown: its host may be down, or either

@@ -308,6 +308,7 @@ export class HealthEndpoint {
       heapUsage: pid === undefined ? undefined : () => readHeapUsage(readJvmStats(pid).counters),
       runtimeMetrics: pid === undefined ? undefined : () => this.#collectRuntimeMetrics(pid),
       stall: pid === undefined ? undefined : member?.state.stall,
+      hasSoundPeer: member?.state.hasSoundPeer,
       waiting,
       pendingStop: () => this.#getPendingStop(),
       isBootstrapping: member?.state.decision.isBootstrapping === true,

@@ -23,6 +23,8 @@ export interface StartupDecision {
 export class MemberState {
   /** What currently keeps the running server from committing writes, if anything. */
   stall: StallReport | undefined;
+  /** While the log is stalled, whether clients have another member to go to. */
+  hasSoundPeer = false;
   #observation: Observation;
   #decision: StartupDecision = { isBootstrapping: false, wasMember: false, reconfigAvailability: undefined };
   #isResyncing = false;

@@ -19,6 +19,8 @@ export type DataVerdict =
       readonly detail: string;
       /** True if a majority of the voters agree on other data. Otherwise it is unknown which member is right. */
       readonly isOdd: boolean;
+      /** Set if the member is odd only because it has the data of a marked member. */
+      readonly isCopy?: true;
     }
   | { readonly result: 'unknown'; readonly reason: string };
 
@@ -75,7 +77,11 @@ export function compareReplicas(
     if (replica.mark !== undefined && marked.includes(replica))
       return { result: 'different', basis: replica.mark.basis, detail: replica.mark.detail, isOdd: true };
     const difference = oddPairs.find(isOwn) ?? confirmed.find((pair) => isOwn(pair) && !isOdd(pair.other));
-    if (difference !== undefined) return describeDifference(difference, isOdd(replica));
+    if (difference !== undefined)
+      return {
+        ...describeDifference(difference, isOdd(replica)),
+        ...(copies.includes(replica) && { isCopy: true }),
+      };
     if (differing.some((pair) => isOwn(pair) && !isOdd(pair.other)))
       return { result: 'unknown', reason: UNCONFIRMED_DIFFERENCE };
     const matches = agreeing.filter((pair) => isOwn(pair) && !isOdd(pair.other));
@@ -120,7 +126,7 @@ function findAgreement({ evidence }: Pair): 'digest' | 'znode-count' | undefined
 /**
  * Returns the members whose mark still holds, and the unmarked ones that have the same data, as after a sync from a
  * marked leader. Neither counts toward a majority. A mark no longer holds if a majority of the voters, all unmarked,
- * has that member's data, and no unmarked member has other data.
+ * has that member's data, and no unmarked voter has other data.
  */
 function findMarkedData(replicas: readonly Replica[], pairs: readonly Pair[], voterCount: number) {
   const findMatches = (replica: Replica) => {
@@ -129,7 +135,10 @@ function findMarkedData(replicas: readonly Replica[], pairs: readonly Pair[], vo
     const matching = others.filter(
       (pair) => !differing.includes(pair) && matchesMarkedData(pair.other, replica, replicas),
     );
-    return { matches: matching.map(({ other }) => other), isUndisputed: differing.length === 0 };
+    return {
+      matches: matching.map(({ other }) => other),
+      isUndisputed: !differing.some(({ other }) => other.votes),
+    };
   };
   const marked = replicas.filter((replica) => {
     const { matches, isUndisputed } = findMatches(replica);

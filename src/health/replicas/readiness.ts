@@ -1,5 +1,8 @@
+import { isPeerServing, type Peer } from '../../quorum/peer.ts';
 import { isLogStalled } from '../../quorum/stall-report.ts';
 import type { MemberSummary } from '../ensemble/member-summary.ts';
+
+type Condition = Pick<MemberSummary, 'serves' | 'data' | 'dataMark' | 'stall' | 'stops'>;
 
 /**
  * Decides whether a member with wrong data fails its readiness probe, given the state of the other members. It stays
@@ -7,12 +10,22 @@ import type { MemberSummary } from '../ensemble/member-summary.ts';
  * because a StatefulSet with the OrderedReady policy would not create that voter's pod.
  */
 export function mayTurnClientsAway(
-  others: readonly Pick<MemberSummary, 'serves' | 'votes' | 'data' | 'dataMark' | 'stall' | 'stops'>[],
+  others: readonly (Condition & Pick<MemberSummary, 'votes'>)[],
   readiness: 'ruok' | 'serving',
 ): boolean {
-  const hasAlternative = others.some(
-    ({ serves, stops, stall, dataMark, data }) =>
-      serves && !stops && !isLogStalled(stall) && !dataMark && !(data?.result === 'different' && data.isOdd),
-  );
+  const hasAlternative = others.some(isSound);
   return hasAlternative && (readiness === 'serving' || others.every(({ votes, serves }) => serves || !votes));
+}
+
+/** Checks whether the clients of a stalled member have another one to go to. */
+export function hasSoundPeer(peers: readonly Peer[]): boolean {
+  return peers.some((peer) =>
+    isSound({ ...peer, serves: isPeerServing(peer), stops: peer.isStopping === true }),
+  );
+}
+
+function isSound({ serves, stops, stall, dataMark, data }: Condition): boolean {
+  return (
+    serves && !stops && !isLogStalled(stall) && !dataMark && !(data?.result === 'different' && data.isOdd)
+  );
 }

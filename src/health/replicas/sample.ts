@@ -138,6 +138,18 @@ export function trackReplica(previous: TrackedReplica | undefined, reading: Repl
   return { sample, reading, hasCaughtUp };
 }
 
+/** Checks whether a snapshot sync may have replaced the data since `previous`. Before 3.6, ZooKeeper does not show that. */
+export function mayBeReplaced(
+  previous: TrackedReplica | undefined,
+  { sample, reading }: TrackedReplica,
+): boolean {
+  return (
+    reading.snapshotCount !== undefined &&
+    sample.doubtfulUpTo !== undefined &&
+    sample.doubtfulUpTo !== previous?.sample.doubtfulUpTo
+  );
+}
+
 function isInSameQuorum(earlier: ReplicaReading, later: ReplicaReading): boolean {
   if (earlier.uptimeMs === undefined || later.uptimeMs === undefined) return false;
   const elapsedMs = later.atMs - earlier.atMs;

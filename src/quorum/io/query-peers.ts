@@ -108,7 +108,7 @@ async function queryPeer(
  * version, or if it has refused to start ZooKeeper.
  */
 function toPeer(member: Member, report: PeerStatus): Peer {
-  const { member: status, waiting, isStopping, pendingStop, server, stall } = report;
+  const { member: status, waiting, isStopping, pendingStop, server, stall, dataMark } = report;
   const reason =
     waiting === undefined
       ? 'runs an older zk-entrypoint version that does not report the data on its volume'
@@ -123,6 +123,7 @@ function toPeer(member: Member, report: PeerStatus): Peer {
     isStopping,
     ...(pendingStop && { pendingStop }),
     ...(stall && { stall }),
+    ...(dataMark && { dataMark }),
     isOnHold: waiting?.kind === 'held',
     isRepairing: waiting?.kind === 'repair',
     zxid: server?.zxid,

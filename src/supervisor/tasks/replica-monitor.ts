@@ -2,7 +2,12 @@ import type { Settings } from '../../config/settings/table.ts';
 import type { MemberSummary } from '../../health/ensemble/member-summary.ts';
 import type { DataVerdict } from '../../health/replicas/compare.ts';
 import { mayTurnClientsAway } from '../../health/replicas/readiness.ts';
-import { readReplica, type TrackedReplica, trackReplica } from '../../health/replicas/sample.ts';
+import {
+  mayBeReplaced,
+  readReplica,
+  type TrackedReplica,
+  trackReplica,
+} from '../../health/replicas/sample.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import type { ReplicaSample } from '../../quorum/replica-sample.ts';
@@ -61,7 +66,10 @@ export class ReplicaMonitor {
     );
     if (reading === undefined) return undefined;
     this.#slowMntrCount = (await pendingMntr).tookMs > SLOW_MNTR.thresholdMs ? this.#slowMntrCount + 1 : 0;
-    this.#tracked = trackReplica(this.#tracked, reading);
+    const previous = this.#tracked;
+    this.#tracked = trackReplica(previous, reading);
+    // A mark on data that has been replaced would condemn every member with the new data.
+    if (this.#mark !== undefined && mayBeReplaced(previous, this.#tracked)) this.#setMark(undefined);
     return this.#tracked.sample;
   }
 
@@ -78,7 +86,7 @@ export class ReplicaMonitor {
     const { settings, ensemble } = member.state.member.config;
     const { compareWithPeers } = await import('./compare-replicas.ts');
     // An operator can accept the data by deleting the file.
-    if (this.#mark && this.#isMarkSaved) this.#mark = await readDataMark(settings.dataDir);
+    if (this.#mark && this.#isMarkSaved && !(await readDataMark(settings.dataDir))) this.#mark = undefined;
     const members = await compareWithPeers(member);
     const self = members.find(({ id }) => id === ensemble.myid);
     const verdict = self?.data;
@@ -98,6 +106,11 @@ export class ReplicaMonitor {
     if (self !== undefined) await this.#updateMark(member, self);
   }
 
+  #setMark(mark: DataMark | undefined): void {
+    this.#mark = mark;
+    this.#isMarkSaved = false;
+  }
+
   async #updateMark(
     { state, log, signal }: MemberContext,
     { data, zxid, dataMark }: MemberSummary,
@@ -105,15 +118,15 @@ export class ReplicaMonitor {
     // Without `dataMark`, the comparison has not seen the mark, so its result cannot refute it.
     if (this.#mark !== undefined && dataMark !== undefined && data?.result === 'same') {
       log.write('info', "this member's data matches the majority's again");
-      this.#mark = undefined;
-      this.#isMarkSaved = false;
+      this.#setMark(undefined);
     } else if (!this.#mark && !dataMark && data?.result === 'different' && data.isOdd && zxid !== undefined) {
-      this.#mark = { zxid, basis: data.basis, detail: data.detail };
-      this.#isMarkSaved = false;
+      // Only a majority justifies a mark. One that came from another mark would outlast it, even if that was outdated.
+      if (!data.isCopy) this.#setMark({ zxid, basis: data.basis, detail: data.detail });
     }
     // The volume lock may already be released if the supervisor is exiting.
     if (this.#isMarkSaved || signal.aborted) return;
-    await saveDataMark(state.member.config.settings.dataDir, this.#mark);
-    this.#isMarkSaved = true;
+    const mark = this.#mark;
+    await saveDataMark(state.member.config.settings.dataDir, mark);
+    this.#isMarkSaved = this.#mark === mark;
   }
 }

@@ -1,4 +1,5 @@
 import { getStepDownPath } from '../../config/extension.ts';
+import { hasSoundPeer } from '../../health/replicas/readiness.ts';
 import { StallDetector } from '../../health/stall-detector.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { getErrorMessage } from '../../platform/errors.ts';
@@ -6,7 +7,8 @@ import { replaceFileAsync } from '../../platform/fs/write.ts';
 import { countQuorumWithout } from '../../quorum/count-quorum.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import { describeStalledVolumes, type StallReport } from '../../quorum/stall-report.ts';
+import type { Peer } from '../../quorum/peer.ts';
+import { describeStalledVolumes, isLogStalled, type StallReport } from '../../quorum/stall-report.ts';
 import { readLogVersion, VolumeProbe } from '../../storage/io/volume-probe.ts';
 import { createVolumeReader } from '../../storage/io/volume-queue.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
@@ -54,7 +56,12 @@ export class StallMonitor {
     const { report } = detector;
     this.#logChanges(state.stall, report);
     state.stall = report;
-    if (detector.isBypassedLeader) await this.#stepDownIfSafe();
+    const { member } = state;
+    const peers = isLogStalled(report)
+      ? await queryEnsembleMembers(member, member.peers, settings, PEER_TIMEOUT_MS)
+      : [];
+    state.hasSoundPeer = hasSoundPeer(peers);
+    if (detector.isBypassedLeader) this.#stepDownIfSafe(peers);
   }
 
   async #sampleMntr(): Promise<void> {
@@ -87,13 +94,12 @@ export class StallMonitor {
    * Killing the JVM would not do: a thread that hangs in the kernel keeps the sockets of the process open, so the
    * followers would wait for syncLimit, without a write.
    */
-  async #stepDownIfSafe(): Promise<void> {
+  #stepDownIfSafe(peers: readonly Peer[]): void {
     const { state, log } = this.#context;
     const { member, hasExtensionFailed } = state.observation;
     const { settings, ensemble, input } = member.config;
     if (input.extension?.jar === undefined || hasExtensionFailed || monotonicMs() < this.#nextStepDownMs)
       return;
-    const peers = await queryEnsembleMembers(member, member.peers, settings, PEER_TIMEOUT_MS);
     if (countQuorumWithout(ensemble.myid, member.voters, peers).margin < 0) return;
     log.write(
       'warn',

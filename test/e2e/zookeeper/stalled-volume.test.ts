@@ -33,7 +33,7 @@ it('a leader with a hung volume is named, does not count for a hold, and gives w
     stderr: expect.stringContaining(`${leader.host} has a stalled volume`),
   });
   expect(await fetchHealthText(leader, '/livez')).toMatch(/^ok\n/);
-  expect(await fetchHealthText(leader, '/readyz')).toMatch(/^serving: the volume is stalled/);
+  await expect.poll(() => fetchHealthText(leader, '/readyz')).toMatch(/^serving: the volume is stalled/);
 
   const writer = await startWriter(followers);
   if (members[leader.id - 1]?.extension) {

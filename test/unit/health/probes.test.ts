@@ -172,3 +172,10 @@ describe('probing a ZooKeeper server that is syncing with the leader', () => {
     });
   });
 });
+
+it('a stalled member is unready only if a sound member serves', () => {
+  const stall: ProbeInput['stall'] = { volumes: [{ name: 'log', path: '/log', hasLog: true, seconds: 10 }] };
+  const isReady = (hasSoundPeer: boolean) =>
+    evaluateReadiness({ ...healthy, readiness: 'serving', stall, hasSoundPeer }).ok;
+  expect([isReady(true), isReady(false)]).toEqual([false, true]);
+});

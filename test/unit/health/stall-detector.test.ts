@@ -11,6 +11,8 @@ interface Server {
   readonly outstanding?: number;
   /** Proposals and log entries that were lost in earlier terms of this JVM. */
   readonly lost?: number;
+  /** How far `srst` or dropped samples have left the totals of the log apart. */
+  readonly offset?: number;
   readonly isInFsync?: boolean;
   readonly reconfigs?: number;
   readonly cause?: 'no-quorum' | 'no-answer';
@@ -33,7 +35,7 @@ function runChecks(count: number, getServer: (check: number) => Server) {
     });
     const counters = {
       cnt_election_time: lost === 0 ? 1 : 2,
-      sync_processor_request_queued: writes + lost,
+      sync_processor_request_queued: writes + lost + (server.offset ?? 0),
       cnt_sync_processor_queue_time_ms: logged,
       cnt_sync_processor_batch_size: logged,
       cnt_sync_processor_queue_flush_time_ms: logged - Number(server.isInFsync ?? 0),
@@ -67,11 +69,26 @@ describe('a stall is reported', () => {
       { volumes: [{ name: 'data', hasLog: false }] },
     ],
     ["only the server's fsync hangs", (check) => ({ writes: 9 + check, logged: 9 }), STALLED_LOG],
-    ['a single fsync hangs', () => ({ mode: 'standalone', writes: 9, isInFsync: true }), STALLED_LOG],
+    [
+      'a single fsync hangs',
+      () => ({ mode: 'standalone', writes: 9, isInFsync: true, outstanding: 1 }),
+      STALLED_LOG,
+    ],
+    ["a leader's fsync holds up a commit", () => ({ writes: 9, committed: 8, isInFsync: true }), STALLED_LOG],
+    [
+      'one write reaches the page cache of a hung volume',
+      (check) => ({ writes: Number(check > 5), pendingChecks: { '/log': check } }),
+      STALLED_LOG,
+    ],
     ['the fsync hangs in a later term', (check) => ({ writes: 9 + check, logged: 9, lost: 3 }), STALLED_LOG],
     [
       'a follower with a backlog was dropped',
-      (check) => ({ mode: 'follower', writes: 20, logged: 9, ...(check > 1 && { cause: 'no-quorum' }) }),
+      (check) => ({
+        mode: 'follower',
+        writes: 20 + check,
+        logged: 9,
+        ...(check > 2 && { cause: 'no-quorum' }),
+      }),
       STALLED_LOG,
     ],
     [
@@ -111,6 +128,14 @@ it.each<[string, (check: number) => Server]>([
   [
     'a JVM that is paused with a backlog',
     (check) => ({ writes: 20, logged: 9, committed: 9, ...(check > 1 && { cause: 'no-answer' }) }),
+  ],
+  ['a slow disk with forceSync=no', (check) => ({ writes: check, pendingChecks: { '/log': check } })],
+  ['an idle leader after srst', () => ({ writes: 5, offset: 2 })],
+  ['an idle single server after srst', () => ({ mode: 'standalone', writes: 5, offset: 2 })],
+  ['an idle follower after srst', () => ({ mode: 'follower', writes: 5, offset: 2 })],
+  [
+    'a quorum that is lost after one sample during an fsync',
+    (check) => ({ writes: 9, committed: 8, isInFsync: true, ...(check > 0 && { cause: 'no-quorum' }) }),
   ],
   ['a long sync', () => ({ cause: 'no-quorum' })],
   ['a follower that serves reads', (check) => ({ mode: 'follower', outstanding: 1 + (check % 3) })],

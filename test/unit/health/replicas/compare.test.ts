@@ -129,7 +129,7 @@ describe('a member whose data was confirmed to differ', () => {
       'odd same same',
     ],
     ['stays odd while another member is down', [marked, right], 'odd unknown'],
-    ['passes its mark on to a member that has synced from it', [marked, wrong, right], 'odd odd unknown'],
+    ['makes a member odd that has synced from it', [marked, wrong, right], 'odd odd unknown'],
     ['is not cleared by its own copy', [marked, wrong], 'odd unknown'],
     [
       'is not cleared by a majority of copies',
@@ -147,6 +147,11 @@ describe('a member whose data was confirmed to differ', () => {
       [count(9, { mark }), count(9), count(8)],
       'odd different different',
     ],
+    [
+      'is cleared although an observer differs',
+      [digest('1', { mark }), right, right, digest('2', { mode: 'observer' })],
+      'same same same odd',
+    ],
     ['is cleared by a newer digest of the majority', [digest('1', { mark }), right, right], 'same same same'],
     [
       'is cleared by the count if there are no digests',
@@ -155,6 +160,12 @@ describe('a member whose data was confirmed to differ', () => {
     ],
   ])('%s', (_name, members, expected, voterCount = 3) => {
     expect(compareTwice(members, voterCount)).toBe(expected);
+  });
+
+  it('is told apart from its copies', () => {
+    const replicas = toReplicas([marked, wrong, right]);
+    const { verdicts } = compareReplicas(replicas, 3, compareReplicas(replicas, 3).suspects);
+    expect([...verdicts.values()].map((verdict) => 'isCopy' in verdict)).toEqual([false, true, false]);
   });
 });
 

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { mayTurnClientsAway } from '../../../../src/health/replicas/readiness.ts';
+import { hasSoundPeer, mayTurnClientsAway } from '../../../../src/health/replicas/readiness.ts';
+import type { Peer } from '../../../../src/quorum/peer.ts';
+import { createPeer } from '../../quorum/peer.ts';
 
 const sound = { serves: true, votes: true, stops: false };
 const down = { ...sound, serves: false };
@@ -15,4 +17,17 @@ it.each([
 ])('whether a marked member fails readiness if %s', (_name, others, withServing, withRuok) => {
   expect(mayTurnClientsAway(others, 'serving')).toBe(withServing);
   expect(mayTurnClientsAway(others, 'ruok')).toBe(withRuok);
+});
+
+it.each<[string, Partial<Peer>, boolean]>([
+  ['serves', {}, true],
+  ['is down', { mode: undefined }, false],
+  ['is marked', { dataMark: marked.dataMark }, false],
+  [
+    'is stalled too',
+    { stall: { volumes: [{ name: 'log', path: '/log', hasLog: true, seconds: 10 }] } },
+    false,
+  ],
+])('whether the clients of a stalled member can go to a peer that %s', (_name, peer, expected) => {
+  expect(hasSoundPeer([{ ...createPeer(2), mode: 'follower', ...peer }])).toBe(expected);
 });
