@@ -51,7 +51,7 @@ export const SIGNATURES_HEADER = 'Zk-Entrypoint-Marks';
  * How long the /metrics and /status responses are cached, so that a flood of requests does not keep the supervisor
  * busy.
  */
-export const RESPONSE_CACHE_MS = 100;
+const RESPONSE_CACHE_MS = 100;
 
 /** Creates the request handler of the health port. */
 export function createHealthHandler(

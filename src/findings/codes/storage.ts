@@ -93,7 +93,7 @@ export const storageCodes = {
     title: 'The volume belongs to another ensemble',
     cause:
       'The volume was last used by an ensemble with a different name or DNS domain. zk-entrypoint reads these from the state file (zk-entrypoint.json) or the dynamic configuration file on the volume. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
-    fix: 'Attach the right volume, or set `ZK_CLUSTER_NAME` to the ensemble name that is recorded on the volume. To copy data between ensembles, use `zk-entrypoint backup` and restore the archive on empty volumes (docs/recovery.md).',
+    fix: 'Attach the right volume. If only the name has changed and the members keep their host names, set `ZK_CLUSTER_NAME` to the name that is recorded on the volume. To take the data to another namespace or ensemble, see docs/recovery.md#move-to-another-namespace.',
   },
   'ZK-VOLUME-023': {
     severity: 'error',
