@@ -67,9 +67,12 @@ it('the restore job uploads nothing if the member finds its selection outdated',
 it.each([
   [{ EMPTY_CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated'],
   [{ CHECK_CODE: '1' }, 'zk-0 did not answer whether zk.tar is outdated'],
-  [{ LISTING_FAILS: '1' }, 'cannot list the files'],
 ])('the restore job fails if it cannot check its selection (%j)', async (variables, message) => {
   expect(await runRestoreJob(variables)).toEqual({ exitCode: 1, lastLine: expect.stringContaining(message) });
+});
+
+it('the restore job restores a named archive from storage that it may not list', async () => {
+  expect(await runRestoreJob({ LISTING_FAILS: '1' })).toMatchObject({ exitCode: 0 });
 });
 
 it.each(['64', '78'])(

@@ -451,7 +451,11 @@ check_selection() {
     64 | 78) return 0 ;;
     *) fail "$pod did not answer whether $FILE is outdated" ;;
   esac
-  [ -e "$work/catalog" ] || read_catalog
+  # Credentials for a named archive need not allow a listing.
+  if ! [ -e "$work/catalog" ] && ! (read_catalog) 2>/dev/null; then
+    echo "warning: the storage cannot be listed, so it is not known whether $FILE is left over from an earlier restore" >&2
+    return
+  fi
   ask latest "--upload=$FILE" <"$work/catalog" || fail "$pod did not answer whether $FILE is outdated"
   [ -z "$(answer refuse)" ] || fail "$(answer refuse)"
 }
