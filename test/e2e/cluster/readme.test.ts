@@ -6,7 +6,7 @@ import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 it('the commands in the README start a three-member ensemble that loses no write during a rolling restart', async () => {
   const namespace = await useNamespace('readme');
   stubRegistry(namespace);
-  const output = await namespace.shell(readDocumentedCommands('README.md', 'Three members on Kubernetes'));
+  const output = await namespace.shell(readDocumentedCommands('README.md', 'Three members with kustomize'));
   expect(output).toContain('3 of 3 voters');
 
   const ensemble = new Ensemble(namespace);
