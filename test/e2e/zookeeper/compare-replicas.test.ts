@@ -107,8 +107,7 @@ describe('the comparison of the replicas', () => {
 
     // Follow the advice. The member gets a snapshot while the client keeps writing.
     await runMemberCommand(odd, 'hold');
-    await odd.restart();
-    await waitForMemberLog(odd, /on hold/);
+    await waitForMemberLog(odd, /this member is held/);
     for (const name of ['data', 'datalog'])
       renameSync(join(odd.directory, name, 'version-2'), join(odd.directory, name, 'version-2.differs'));
     await runMemberCommand(odd, 'release');

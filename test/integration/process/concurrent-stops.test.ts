@@ -52,5 +52,6 @@ it('once the restart of a member is approved, no other voter may stop until that
 it('of two restarts at the same moment, at most one is approved', async () => {
   const { members, planRestart } = await startEnsemble();
   const steps = await Promise.all([planRestart(members[0], 'zk-1'), planRestart(members[1], 'zk-2')]);
-  expect(steps).toContain('wait');
+  // If each sees the other's announcement, both are blocked for now, and the plugin asks again.
+  expect(steps.toSorted().join()).toMatch(/^(blocked|restart|wait),(blocked|wait)$|^blocked,restart$/);
 });

@@ -208,7 +208,8 @@ describe('searching for leaks of secret settings', () => {
         container,
         source === 'files' ? sourceCommands : listCommandVariants(container.directory),
       );
-      const { output, reason } = await container.waitForExit();
+      await container.waitUntilBlockedOn(/held/);
+      const { output, reason } = await container.stop();
       expect(findCanaries([...outputs, output, reason].join('\n'))).toEqual([]);
       expect(findLeakingFiles(container.directory)).toEqual([]);
       // The only secrets allowed on the JVM's command line are those that the user put into JVM flags.
