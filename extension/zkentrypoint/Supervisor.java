@@ -21,6 +21,8 @@ final class Supervisor {
   private static final long RETRY_DELAY_MS = 1_000;
   private static final BlockingQueue<String> ANSWERS = new LinkedBlockingQueue<>();
   private static long questionCount;
+  /** The last transaction that this server has applied while it was in a quorum. */
+  static volatile long committed;
 
   private Supervisor() {}
 
@@ -29,6 +31,7 @@ final class Supervisor {
     return new Election() {
       @Override
       public Vote lookForLeader() throws InterruptedException {
+        reportCommitted();
         for (; ; Thread.sleep(RETRY_DELAY_MS)) {
           Vote vote = election.lookForLeader();
           if (vote == null || !peer.isRunning()) return vote;
@@ -49,6 +52,11 @@ final class Supervisor {
     };
   }
 
+  /** A server without a quorum does not answer srvr, so the supervisor cannot ask for this. */
+  private static void reportCommitted() {
+    if (IS_LISTENING && committed != 0) System.err.print("zk-entrypoint question 0: committed " + Long.toUnsignedString(committed) + "\n");
+  }
+
   static boolean allowsTruncation(long zxid, QuorumPeer peer) {
     return allows("truncate " + Long.toUnsignedString(zxid), getTimeLimitMs(peer));
   }
@@ -60,7 +68,7 @@ final class Supervisor {
 
   private static synchronized boolean allows(String question, long timeoutMs) {
     if (!IS_LISTENING) return true;
-    if (questionCount++ == 0) startReading();
+    if (questionCount++ == 0) start();
     String prefix = questionCount + " ";
     System.err.print("zk-entrypoint question " + questionCount + ": " + question + "\n");
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -75,7 +83,8 @@ final class Supervisor {
     return true;
   }
 
-  private static void startReading() {
+  private static void start() {
+    Runtime.getRuntime().addShutdownHook(new Thread(Supervisor::reportCommitted));
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
     Thread reader = new Thread("SupervisorAnswers") {
       @Override

@@ -119,6 +119,7 @@ final class TrackedDatabase extends ZKDatabase {
   @Override
   public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
     recordApplied(header.getZxid());
+    if (peer.getZabState() == QuorumPeer.ZabState.BROADCAST) Supervisor.committed = header.getZxid();
     return super.processTxn(header, txn, digest);
   }
 

@@ -166,13 +166,14 @@ class Supervisor {
       tasks,
     });
     if (member === undefined) return describeRefusal(findingStore.findings);
+    const reachRecorder = new ReachRecorder(member);
     this.#startedMember = {
       member,
       resolution,
       tasks,
       fatalErrorMonitor: new FatalErrorMonitor(member, lifecycle),
-      reachRecorder: new ReachRecorder(member),
-      joinGuard: new JoinGuard(member, findingStore),
+      reachRecorder,
+      joinGuard: new JoinGuard(member, findingStore, reachRecorder),
     };
     await handlePendingSignals();
     // A single member has no peers to wait for when it stops.

@@ -2,6 +2,7 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PeerStatus } from '../../../src/quorum/peer-status.ts';
+import { getLastCommitted } from '../../../src/storage/timeline.ts';
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';
@@ -43,6 +44,9 @@ export const olderCopyFaults: readonly Fault[] = [
 
 const getCopyPath = ({ directory }: ClusterMember): string => join(directory, 'volume-copy');
 const getZxid = ({ server }: PeerStatus): bigint => BigInt(server?.zxid ?? 0);
+/** Without the extension, a server that loses its quorum cannot tell its supervisor what it has committed last. */
+const getKnownZxid = (status: PeerStatus): bigint =>
+  status.member?.extension ? getZxid(status) : getLastCommitted(status.member?.timeline);
 
 /** Copies the volume while its pod is stopped, and waits until all members have committed later writes. */
 async function copyVolume(cluster: TestCluster, member: ClusterMember): Promise<void> {
@@ -51,7 +55,7 @@ async function copyVolume(cluster: TestCluster, member: ClusterMember): Promise<
   cpSync(member.volume.path, getCopyPath(member), { recursive: true, preserveTimestamps: true });
   member.pod.create();
   const joinedAt = getZxid(await waitForStatus(member, ({ mode }) => mode !== undefined));
-  for (const peer of cluster.members) await waitForStatus(peer, (status) => getZxid(status) > joinedAt);
+  for (const peer of cluster.members) await waitForStatus(peer, (status) => getKnownZxid(status) > joinedAt);
 }
 
 function putCopyBack(member: ClusterMember): void {

@@ -6,13 +6,15 @@
 /** The flag that makes the extension ask. */
 export const ASK_FLAG = '-Dzkentrypoint.asksSupervisor=true';
 
-const QUESTION_PATTERN = /zk-entrypoint question (\d+): (elected|truncate) (\d+)\n/g;
+const QUESTION_PATTERN = /zk-entrypoint question (\d+): (elected|truncate|committed) (\d+)\n/g;
 
 export interface QuestionHandler {
   /** `leaderId` is this member's own id if it has won the election. Never rejects. */
   mayFollow(leaderId: number): Promise<boolean>;
   /** `zxid` is the last transaction that would remain. Never rejects. */
   mayTruncate(zxid: bigint): Promise<boolean>;
+  /** Called when the server leaves its quorum or exits. It expects no answer. */
+  noteCommitted(zxid: bigint): void;
 }
 
 /** Answers the questions in a chunk of the JVM's stderr, and returns the rest of the chunk. */
@@ -22,6 +24,10 @@ export function answerQuestions(
   reply: (line: string) => void,
 ): Buffer {
   const rest = chunk.toString('latin1').replaceAll(QUESTION_PATTERN, (_, id, topic, value) => {
+    if (topic === 'committed') {
+      handler.noteCommitted(BigInt(value));
+      return '';
+    }
     const answer =
       topic === 'elected' ? handler.mayFollow(Number(value)) : handler.mayTruncate(BigInt(value));
     void answer.then((isAllowed) => reply(`${id} ${isAllowed ? 'yes' : 'no'}\n`));

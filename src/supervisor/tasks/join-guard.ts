@@ -8,7 +8,7 @@ import { findConflict, type JoinInput } from '../../quorum/join.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { saveLogTail } from '../../storage/io/save-log-tail.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
-import { readTimeline } from '../../storage/reach.ts';
+import { readTimeline, updateTimeline } from '../../storage/reach.ts';
 import { getLastCommitted } from '../../storage/timeline.ts';
 import { interpretSrvrResult, isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { formatZxid } from '../../zookeeper/zxid.ts';
@@ -16,6 +16,7 @@ import type { MemberContext } from '../context.ts';
 import type { QuestionHandler } from '../jvm/extension-questions.ts';
 import { createJoinFinding, describeConflict, getJoinInput } from '../startup/gates/history.ts';
 import { hasNoEnsembleData } from '../startup/observation.ts';
+import type { ReachRecorder } from './record-reach.ts';
 
 const PEER_TIMEOUT_MS = 2_000;
 /** A leader whose supervisor did not answer last time is probably behind a firewall, and must not delay each election. */
@@ -23,19 +24,31 @@ const SILENT_PEER_TIMEOUT_MS = 200;
 
 /** Applies the join rule after each election, before ZooKeeper follows the winner. A refusal leaves the server running. */
 export class JoinGuard implements QuestionHandler {
-  readonly #context: Pick<MemberContext, 'log' | 'state'>;
+  readonly #context: MemberContext;
   readonly #findingStore: FindingStore;
+  readonly #reachRecorder: ReachRecorder;
   readonly #silentIds: Set<number>;
   /** Why a truncation was refused, until the member has found a leader that has its data. */
   #refusedTruncation: string | undefined;
   /** Called after each election. */
   onElection = (): void => undefined;
 
-  constructor(context: Pick<MemberContext, 'log' | 'state'>, findingStore: FindingStore) {
+  constructor(context: MemberContext, findingStore: FindingStore, reachRecorder: ReachRecorder) {
+    this.#reachRecorder = reachRecorder;
     this.#context = context;
     this.#findingStore = findingStore;
     const blockedPeers = context.state.observation.responses.filter((peer) => peer.isHealthPortBlocked);
     this.#silentIds = new Set(blockedPeers.map(({ member }) => member.id));
+  }
+
+  noteCommitted(zxid: bigint): void {
+    const { signal, state, stateFile } = this.#context;
+    this.#reachRecorder.noteCommitted(zxid);
+    // The record at the exit includes it anyway.
+    if (signal.aborted || zxid <= getLastCommitted(readTimeline(state.volume.stateData))) return;
+    void stateFile.update((current) =>
+      updateTimeline(current, (timeline) => ({ ...timeline, committed: zxid.toString(16) })),
+    );
   }
 
   async mayFollow(leaderId: number): Promise<boolean> {

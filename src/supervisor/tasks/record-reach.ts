@@ -31,6 +31,8 @@ export class ReachRecorder {
   readonly #logFollower = new LogFollower();
   /** The zxids that the server has reported as committed. A member of a quorum can apply one before it logs it. */
   #appliedZxids: readonly bigint[] = [];
+  /** The last of them, or a later one that was reported in another way. */
+  #committedZxid: bigint | undefined;
   #isStandalone = false;
   #lastRecord = { fileNames: '', committedZxid: -1n, atMs: 0 };
 
@@ -62,6 +64,11 @@ export class ReachRecorder {
     const isRecorded =
       isEpochStart(committedZxid) || readReach(state.volume.stateData).zxids.includes(committedZxid);
     this.#lastRecord = { fileNames, committedZxid: isRecorded ? committedZxid : -1n, atMs: monotonicMs() };
+  }
+
+  /** Remembers a zxid that the server has seen committed, for the next record. */
+  noteCommitted(zxid: bigint): void {
+    if (!isEpochStart(zxid)) this.#committedZxid = maxZxid(zxid, this.#committedZxid ?? 0n);
   }
 
   /** Asks the server for its last zxid before it is stopped, in case it is writing to a log that has been removed. */
@@ -120,7 +127,7 @@ export class ReachRecorder {
     return {
       zxids: compactZxids([...zxids, ...snapshotZxids], data.snapshots.at(-1)?.zxid),
       end: hasExited ? lastLoggedZxid : undefined,
-      committed: appliedZxids.at(-1),
+      committed: this.#committedZxid,
     };
   }
 
@@ -147,6 +154,7 @@ export class ReachRecorder {
     if (!srvr.serving || srvr.mode === 'read-only' || srvr.zxid === undefined) return undefined;
     const zxid = BigInt.asIntN(64, BigInt(srvr.zxid));
     this.#isStandalone = srvr.mode === 'standalone';
+    this.noteCommitted(zxid);
     if (!isEpochStart(zxid)) this.#appliedZxids = compactZxids([...this.#appliedZxids, zxid]);
     return zxid;
   }

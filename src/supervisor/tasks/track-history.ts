@@ -58,6 +58,7 @@ export async function trackHistory(context: MemberContext, services: HistoryServ
     const mode = srvr.serving && isInQuorum(srvr.mode) ? srvr.mode : undefined;
     const zxid = mode === undefined || !srvr.serving ? undefined : BigInt(srvr.zxid ?? 0);
     delayMs = Math.min(2 * delayMs, mode === undefined ? DELAY_WITHOUT_QUORUM_MS : LONGEST_DELAY_MS);
+    if (zxid !== undefined) services.reachRecorder.noteCommitted(zxid);
     const isChecked =
       checkedQuorum !== undefined &&
       zxid !== undefined &&

@@ -84,8 +84,11 @@ const hasLogged = (directory: string, text: string) =>
 it('the only newer copy waits instead of being truncated, and can then be discarded', async () => {
   const { members, copied, newer, startFromCopies } = await startAndCopy();
   await write(newer, '/newer', 'acknowledged');
-  await stop(newer);
+  // With the extension, the member also knows what was committed if it loses its quorum before it stops.
+  if (!hasExtension) await stop(newer);
   await cutPower(...copied);
+  await expect.poll(async () => (await newer.querySrvr()).serving).toBe(false);
+  await stop(newer);
   await startFromCopies();
   await waitForTimeline(...copied);
   expect(await newer.run(['check'])).toMatchObject({ exitCode: 78 });
