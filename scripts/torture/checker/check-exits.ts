@@ -100,7 +100,7 @@ function checkContainerProcesses(exit: ContainerExit): Violation[] {
       text: `${describeContainer(exit)} leaked the processes ${exit.leakedProcesses.join(', ')}`,
     });
   }
-  if (exit.jvmCount > 1) {
+  if (exit.jvmCount > 1 + exit.holdCount) {
     violations.push({
       guarantee: 'restart in place',
       text: `${describeContainer(exit)} started ${exit.jvmCount} JVMs in one container`,

@@ -21,4 +21,6 @@ export interface ContainerExit {
   readonly leakedProcesses: readonly string[];
   /** The number of JVMs that ran in the container. More than one means that the JVM was restarted in place. */
   readonly jvmCount: number;
+  /** How many of them the `hold` command stopped, after which the container keeps running. */
+  readonly holdCount: number;
 }

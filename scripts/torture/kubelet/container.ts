@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sendSignal } from '../../lib/local-ensemble/processes.ts';
@@ -19,6 +19,7 @@ export class Container {
   readonly #member: PipedMember;
   readonly #startedAtMs = Date.now();
   readonly #jvmPids = new Set<number>();
+  readonly #earlierHoldCount: number;
   #stopReason: string | undefined;
   #wasKilledByKubelet = false;
   #hasExited = false;
@@ -26,6 +27,7 @@ export class Container {
   constructor(member: PipedMember) {
     this.#member = member;
     writeFileSync(join(member.directory, 'termination-log'), '');
+    this.#earlierHoldCount = countHolds(member);
     member.start();
   }
 
@@ -74,6 +76,7 @@ export class Container {
       killedByKubelet: this.#wasKilledByKubelet,
       leakedProcesses,
       jvmCount: this.#jvmPids.size,
+      holdCount: countHolds(this.#member) - this.#earlierHoldCount,
     };
   }
 
@@ -92,6 +95,14 @@ export class Container {
   #killAll(): void {
     for (const { pid } of this.#member.processes()) sendSignal(pid, 'SIGKILL');
   }
+}
+
+function countHolds({ logFile }: PipedMember): number {
+  return (
+    (existsSync(logFile) ? readFileSync(logFile, 'latin1') : '').split(
+      'ZooKeeper stopped as requested by zk-entrypoint hold',
+    ).length - 1
+  );
 }
 
 /**

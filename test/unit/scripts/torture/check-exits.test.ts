@@ -14,6 +14,7 @@ const exit: ContainerExit = {
   killedByKubelet: false,
   leakedProcesses: [],
   jvmCount: 1,
+  holdCount: 0,
 };
 const fault: InjectedFault = {
   kind: 'jvm KILL',
@@ -76,6 +77,7 @@ describe('how the fault-injection test judges container exits', () => {
       ['missing termination message'],
     ],
     ['that leaks a process', { leakedProcesses: ['java (7)'] }, {}, ['resource leak']],
+    ['of a container that started a second JVM after a hold', { jvmCount: 2, holdCount: 1 }, {}, []],
     ['of a container that started a second JVM', { jvmCount: 2 }, {}, ['restart in place']],
   ])(
     'an unexpected or unclean container exit is reported as a failure (case: an exit %s)',
