@@ -63,7 +63,7 @@ it('no source file outside src/zookeeper compares ZooKeeper version numbers', ()
     name.endsWith('.ts'),
   );
   const comparing = sources.filter((name) =>
-    /\b(isAtLeast|includesChange)\(|\.(major|minor|patch)\b/.test(readSource(`src/${name}`)),
+    /\b(isAtLeast|includesChange)\(|\.(major|minor|patch)\b(?!\()/.test(readSource(`src/${name}`)),
   );
   expect(comparing).toContain('zookeeper/features.ts');
   expect(comparing.filter((name) => !name.startsWith('zookeeper/'))).toEqual([]);

@@ -22,6 +22,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'backup/io/stage.ts': ['openSync'],
   // This module writes the backup archive to the path that the user passed on the command line.
   'cli/archive-output.ts': ['writeFile'],
+  // The plugin runs on the operator's machine, and keeps an archive in a temporary file.
+  'plugin/io/files.ts': ['appendFileSync', 'openSync', 'createReadStream', 'writeFileSync'],
   // This module touches a file after each backup. A metric reports that file's timestamp as the time of the last
   // backup.
   'storage/io/backup-timestamp.ts': ['openSync'],

@@ -77,7 +77,7 @@ it.each([
   ['/livez', 'serving', LOG, 200],
 ] as const)('%s names the stalled volume with ZK_READINESS=%s (%#)', (url, readiness, stall, status) => {
   const srvr = readRecordedResponse('3.9.6-leader-srvr');
-  const input = createRouteInput({ readiness, stall }, { ruok: 'imok', srvr });
+  const input = createRouteInput({ readiness, stall, hasSoundPeer: true }, { ruok: 'imok', srvr });
   expect(respondToRequest({ method: 'GET', url }, input)).toMatchObject({
     status,
     body: expect.stringContaining(`no write to ${stall.volumes[0]?.path} has completed for 12 s`),

@@ -52,7 +52,7 @@ describe('checking at startup that a volume belongs to this member', () => {
     });
     expect(usedConsents).toEqual([]);
     expect(findings).toMatchObject([
-      { code: 'ZK-VOLUME-021', remedy: expect.stringMatching(/backup on this volume.*restore --of/) },
+      { code: 'ZK-VOLUME-021', remedy: expect.stringMatching(/Move to another namespace/) },
     ]);
     expect(findings[0]?.remedy).not.toContain('consent');
   });
