@@ -124,13 +124,14 @@ export function measureIdleCost(setup: Setup): Promise<Row[]> {
         unit: 'MiB',
         value: readAnonymousMemoryMib(pid),
         reference,
-        target: valueAtMost(30),
+        target: valueAtMost(25),
         runs: 1,
       },
       {
         what: 'CPU of the idle supervisor (100% is one core)',
         unit: '%',
         value: percent,
+        target: valueAtMost(0.5),
         runs: 1,
       },
       {

@@ -1,9 +1,9 @@
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { Ensemble } from '../../test/support/cluster/ensemble.ts';
-import { measureGaps, type WriteGaps } from '../../test/support/cluster/gaps.ts';
-import { Namespace } from '../../test/support/cluster/namespace.ts';
-import { Writer } from '../../test/support/cluster/writer.ts';
+import { Ensemble } from '../lib/cluster-ensemble/ensemble.ts';
+import { measureGaps, type WriteGaps } from '../lib/cluster-ensemble/gaps.ts';
+import { Namespace } from '../lib/cluster-ensemble/namespace.ts';
+import { Writer } from '../lib/cluster-ensemble/writer.ts';
 import { formatMarkdownTable } from '../lib/markdown-table.ts';
 import { median } from './statistics.ts';
 

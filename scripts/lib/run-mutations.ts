@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { listMutationNames, readMutation } from '../../test/support/mutation.ts';
+import { listMutationNames, readMutation } from './mutation.ts';
 
 /** The fields of vitest's JSON report that this script reads. */
 interface VitestReport {

@@ -6,6 +6,7 @@
 
 import { quorumSize } from '../config/ensemble/member.ts';
 import { isUnrelatedHistory } from '../quorum/history.ts';
+import { parseZxid } from '../zookeeper/zxid.ts';
 import { findMembership, getMemberPodName, listVoterIds, overlapsEveryQuorum } from './restore-plan.ts';
 import type { MemberReport, SurvivingData } from './restore-protocol.ts';
 
@@ -25,7 +26,7 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
     .flatMap(({ pod, id, surviving }) =>
       surviving?.last ? [{ pod, id, ...surviving, last: surviving.last }] : [],
     )
-    .toSorted((a, b) => Number(BigInt(`0x${b.last.zxid}`) - BigInt(`0x${a.last.zxid}`)));
+    .toSorted((a, b) => Number(parseZxid(b.last.zxid) - parseZxid(a.last.zxid)));
   const [newest] = survivors;
   if (newest === undefined)
     return refuse(
@@ -70,7 +71,7 @@ export function explainOutdatedRecovery(
   recoveredZxid: string,
 ): string | undefined {
   if (isServing) return 'a quorum has formed since the recovery was planned, and its writes would be lost';
-  return last !== undefined && BigInt(`0x${last.zxid}`) > BigInt(`0x${recoveredZxid}`)
+  return last !== undefined && parseZxid(last.zxid) > parseZxid(recoveredZxid)
     ? `this member has received writes since the recovery was planned (up to zxid ${last.zxid}), which would be lost`
     : undefined;
 }

@@ -7,6 +7,7 @@ import { isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { formatVoterIds, sameVoters } from '../quorum/voter-sets.ts';
 import type { RestoreRecord } from '../storage/restore-record.ts';
+import { parseZxid } from '../zookeeper/zxid.ts';
 import type { VerifiedArchive } from './io/verify.ts';
 import type { MemberReport, RestorePlan } from './restore-protocol.ts';
 import {
@@ -189,7 +190,7 @@ export function findMembership(
   reports: readonly MemberReport[],
 ): Pick<RestorePlan, 'members' | 'configuration'> {
   const rankReport = ({ configuration, hasData }: MemberReport) =>
-    2n * BigInt(`0x${configuration?.version ?? 0}`) + (hasData ? 1n : 0n);
+    2n * parseZxid(configuration?.version ?? '0') + (hasData ? 1n : 0n);
   const [bestReport] = reports.toSorted((a, b) => Number(rankReport(b) - rankReport(a)));
   return { members: bestReport?.members ?? [], configuration: bestReport?.configuration };
 }

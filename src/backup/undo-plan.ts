@@ -1,6 +1,7 @@
 /** Decides what `kubectl zk restore --undo` does. */
 import { quorumSize } from '../config/ensemble/member.ts';
 import { isUnrelatedHistory } from '../quorum/history.ts';
+import { parseZxid } from '../zookeeper/zxid.ts';
 import {
   findLatestRestore,
   findMembership,
@@ -113,8 +114,8 @@ function chooseQuarantine(
 }
 
 function compareCopies(first: QuarantineReport, second: QuarantineReport): number {
-  const parseZxid = ({ zxid }: QuarantineReport) => BigInt(`0x${zxid ?? 0}`);
-  return first.epoch - second.epoch || Number(parseZxid(first) - parseZxid(second));
+  const getZxid = ({ zxid }: QuarantineReport) => parseZxid(zxid ?? '0');
+  return first.epoch - second.epoch || Number(getZxid(first) - getZxid(second));
 }
 
 /**

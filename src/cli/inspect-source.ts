@@ -10,10 +10,11 @@ import { tryOrUndefined } from '../platform/errors.ts';
 import { readBytes } from '../platform/fs/read.ts';
 import { isVolumeEmpty, parseDataDirListing } from '../storage/data-files.ts';
 import { listDataDir } from '../storage/io/list-data-files.ts';
-import { readStateFile } from '../storage/io/marker-files.ts';
 import type { DataSource } from '../storage/io/read-contents.ts';
+import { readStateFile } from '../storage/io/read-state-file.ts';
 import { NO_REACH, readReach } from '../storage/reach.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { parseZxid } from '../zookeeper/zxid.ts';
 import { withStopHandler } from './stop-signals.ts';
 
 export type FoundFiles = Omit<DataSource, 'onChunk'>;
@@ -83,8 +84,7 @@ function findCopiedFiles(directory: string, knownProblems: readonly string[]): F
     throw new InvalidArchiveError('contains no ZooKeeper snapshot or transaction log');
   const manifest = tryOrUndefined(() => parseManifest(readBytes(join(directory, MANIFEST_FILE))));
   const lacksLogs = manifest === undefined && listing.log.logs.length === 0;
-  const zxids =
-    manifest && [...(manifest.epochEnds ?? []), manifest.last.zxid].map((zxid) => BigInt(`0x${zxid}`));
+  const zxids = manifest && [...(manifest.epochEnds ?? []), manifest.last.zxid].map(parseZxid);
   return {
     listing,
     reach: zxids === undefined ? NO_REACH : { zxids },

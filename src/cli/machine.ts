@@ -28,7 +28,7 @@ import { isRoot } from '../platform/process/accounts.ts';
 import { getJavaVersionOutput } from '../platform/process/probe-java.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { findSeparateLogDirs, listDataDir } from '../storage/io/list-data-files.ts';
-import { readStateFile } from '../storage/io/marker-files.ts';
+import { readStateFile } from '../storage/io/read-state-file.ts';
 import { estimateSnapshotBytes } from '../storage/io/snapshot-sizes.ts';
 import { isUserMount } from '../storage/mounts.ts';
 import type { Variables } from '../util/input.ts';

@@ -6,12 +6,12 @@ import type { RestorePlan } from '../backup/restore-protocol.ts';
 import type { Settings } from '../config/settings/table.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { countQuorum, formatQuorum } from '../quorum/count-quorum.ts';
-import { queryLocalServer } from '../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../quorum/io/local-server.ts';
 import { queryPeers } from '../quorum/io/query-peers.ts';
 import type { Peer } from '../quorum/peer.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatTimeSpan } from '../util/units.ts';
-import { epochOfZxid, interpretSrvrResult } from '../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
 import { printToStderr } from './output.ts';
 
 const POLL_INTERVAL_MS = 500;
@@ -84,7 +84,7 @@ async function queryProgress(settings: Settings, plan: RestorePlan): Promise<Res
   if (plan.members.length === 1) {
     // A single server is queried directly on its client port, because it may have neither a health port nor a
     // resolvable name.
-    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
+    const srvr = await queryLocalSrvr(settings);
     const hasQuorum = srvr.serving && isRestored(srvr.zxid);
     return {
       hasQuorum,

@@ -13,7 +13,7 @@ import type { ResolvedConfig } from '../config/resolve.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { queryLocalSrvrPatiently } from '../quorum/io/local-server.ts';
 import { listVolume } from '../storage/io/list-data-files.ts';
-import { readStateData, readStateFile } from '../storage/io/marker-files.ts';
+import { readStateData, readStateFile } from '../storage/io/read-state-file.ts';
 import { readReach } from '../storage/reach.ts';
 import { getRecordedLoadFailure } from '../supervisor/startup/load-failure.ts';
 import { describeConfiguredMember, isSoleMember } from '../supervisor/startup/observation.ts';

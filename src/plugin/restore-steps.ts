@@ -22,6 +22,12 @@ const MIN_SILENCE_MS = 30_000;
 /** The limit for steps whose duration does not depend on the size of the data. */
 const SHORT_SILENCE_MS = 180_000;
 const SHORT_STEPS = ['report', 'choose-undo', 'choose-survivor', 'verify', 'finish'];
+/** Prints the CPU time of the running steps, which stands still while a volume hangs (utime and stime in proc_pid_stat(5)). */
+const STEP_PROGRESS_PROBE = [
+  'sh',
+  '-c',
+  'for p in /proc/[0-9]*; do grep -qs "restore-ste[p]" $p/cmdline && cut -d" " -f1,14,15 $p/stat; done',
+];
 const NEW_VOLUMES_ADVICE =
   'If every member is in CrashLoopBackOff, restore into new volumes with ZK_RESTORE_FROM.';
 
@@ -29,7 +35,7 @@ export function readValues({ stdout }: Pick<ExecResult, 'stdout'>, key: string):
   return stdout.split('\n').flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
 }
 
-/** A command that reads data can be silent for long, so a short --timeout ends it only if its pod stops responding. */
+/** A command that reads data can be silent for long, so a short --timeout ends it only if it has stopped working. */
 export function getSilenceLimits(timeoutMs = DEFAULT_TIMEOUT_MS) {
   return {
     timeoutMs: Math.max(MIN_SILENCE_MS, timeoutMs),
@@ -51,7 +57,7 @@ export function runStep(
   // `verify` prints its progress, but can be silent until its own timeout.
   const shortMs = Math.min(limits.timeoutMs + (step === 'verify' ? MIN_SILENCE_MS : 0), SHORT_SILENCE_MS);
   return cluster.exec(pod, ['zk-entrypoint', 'restore-step', step, ...args, ...flags], {
-    ...(isShort ? { timeoutMs: shortMs } : limits),
+    ...(isShort ? { timeoutMs: shortMs } : { ...limits, progressProbe: STEP_PROGRESS_PROBE }),
     ...options,
   });
 }

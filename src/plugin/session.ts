@@ -33,6 +33,8 @@ export interface ExecOptions {
   readonly timeoutMs?: number;
   /** A longer limit, which applies as long as the pod answers another command after each `timeoutMs`. */
   readonly busyTimeoutMs?: number;
+  /** That other command. If it prints the same twice in a row, the silent one is hung. */
+  readonly progressProbe?: readonly string[];
 }
 
 export interface ExecResult {

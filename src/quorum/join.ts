@@ -7,7 +7,8 @@
 import { quorumSize } from '../config/ensemble/member.ts';
 import { getRestoreEpochOf, type History } from '../storage/history.ts';
 import { isAbandonedBy, type Timeline } from '../storage/timeline.ts';
-import { epochOfZxid, isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
+import { isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
 import { type HistoryInput, isHeldByMajority, isReplacedByRestore, listVotersWithData } from './history.ts';
 import type { Peer } from './peer.ts';
 

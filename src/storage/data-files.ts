@@ -1,6 +1,7 @@
 import type { Settings } from '../config/settings/table.ts';
 import { hasFeature } from '../zookeeper/features.ts';
 import type { ZooKeeperVersion } from '../zookeeper/version.ts';
+import { parseZxid } from '../zookeeper/zxid.ts';
 
 /** A snapshot or a transaction log, as described by its file name. */
 export interface DataFile {
@@ -104,7 +105,7 @@ function parseFileName(name: string): { kind: string; file: DataFile; suffix: st
   // Remove trailing dots first, to match Java's String.split, which drops empty parts at the end.
   const [kind = '', hexZxid = '', ...suffixParts] = name.replace(/\.+$/, '').split('.');
   if ((kind !== 'snapshot' && kind !== 'log') || !HEX_ZXID.test(hexZxid)) return undefined;
-  const zxid = BigInt(`0x${hexZxid.replace('+', '')}`);
+  const zxid = parseZxid(hexZxid.replace('+', ''));
   if (zxid >= FIRST_INVALID_ZXID) return undefined;
   // The last file extension determines a snapshot's compression (SnapStream.getStreamMode). Transaction logs
   // are never compressed.

@@ -1,4 +1,4 @@
-import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
 import type { DataFile, VolumeListing } from './data-files.ts';
 
 /** The first line of each epoch file, or undefined if the file does not exist. */

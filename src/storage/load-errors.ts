@@ -2,7 +2,7 @@ import type { FindingCode } from '../findings/catalog.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { MIB } from '../util/units.ts';
-import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
 
 /** Describes the data that ZooKeeper failed to load, so that its error can be diagnosed. */
 export interface LoadErrorContext {

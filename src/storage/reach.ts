@@ -2,8 +2,7 @@
  * The state file records how far the volume has reached. The data files cannot show that themselves: a volume that has
  * lost its newest log, or the log of a whole epoch, looks like one that never had it.
  */
-import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
-import { isEpochStart } from '../zookeeper/zxid.ts';
+import { epochOfZxid, isEpochStart, parseZxid } from '../zookeeper/zxid.ts';
 import type { StateFileData } from './state-file.ts';
 import { EMPTY_TIMELINE, type Timeline } from './timeline.ts';
 
@@ -89,8 +88,4 @@ export function compactZxids(zxids: readonly bigint[], oldestSnapshotZxid = 0n):
     if (next === undefined) return true;
     return zxid >= oldestSnapshotZxid && (isEpochStart(zxid) || epochOfZxid(next) > epochOfZxid(zxid));
   });
-}
-
-function parseZxid(hexDigits: string): bigint {
-  return BigInt(`0x${hexDigits}`);
 }

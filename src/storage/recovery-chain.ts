@@ -6,8 +6,14 @@
  * sync leaves a gap in a member's logs. The member gets the transactions that it missed only as part of the
  * leader's snapshot, and never logs them (Learner.syncWithLeader).
  */
-import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
-import { EPOCH_SAFETY_MARGIN, formatZxid, isEpochStart, makeZxid, maxZxid } from '../zookeeper/zxid.ts';
+import {
+  EPOCH_SAFETY_MARGIN,
+  epochOfZxid,
+  formatZxid,
+  isEpochStart,
+  makeZxid,
+  maxZxid,
+} from '../zookeeper/zxid.ts';
 import type { DataFile } from './data-files.ts';
 import { NO_REACH, type Reach } from './reach.ts';
 import { FILE_HEADER_BYTES } from './snapshot-header.ts';

@@ -1,8 +1,8 @@
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { pluralize } from '../util/units.ts';
 import { hasFeature } from '../zookeeper/features.ts';
-import { epochOfZxid } from '../zookeeper/four-letter/responses.ts';
 import { formatZooKeeperVersion, type ZooKeeperVersion } from '../zookeeper/version.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
 import type { VolumeListing } from './data-files.ts';
 import type { EpochFiles } from './epochs.ts';
 import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';

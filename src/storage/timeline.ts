@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot';
 import { CountSchema, listOf, textMatching } from '../util/schema.ts';
-import { isEpochStart, makeZxid, maxZxid } from '../zookeeper/zxid.ts';
+import { isEpochStart, makeZxid, maxZxid, parseZxid } from '../zookeeper/zxid.ts';
 
 const MAX_EPOCHS = 32;
 
@@ -48,7 +48,7 @@ export function getLastCommitted(timeline: Timeline | undefined): bigint {
 }
 
 function listCommitted({ committed = '0', epochs }: Timeline = EMPTY_TIMELINE): bigint[] {
-  const zxids = [committed, ...epochs.map(({ parent }) => parent)].map((digits) => BigInt(`0x${digits}`));
+  const zxids = [committed, ...epochs.map(({ parent }) => parent)].map(parseZxid);
   return zxids.filter((zxid) => !isEpochStart(zxid));
 }
 
@@ -69,5 +69,5 @@ export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | 
 }
 
 function skips({ epoch, parent }: EpochRecord, zxid: bigint): boolean {
-  return BigInt(`0x${parent}`) < zxid && zxid < makeZxid(epoch, 0);
+  return parseZxid(parent) < zxid && zxid < makeZxid(epoch, 0);
 }

@@ -1,7 +1,7 @@
 /** Answers the commands that reach a running supervisor through the control socket. */
 import { tryOrUndefined } from '../platform/errors.ts';
 import { makeDirectory } from '../platform/fs/write.ts';
-import { listenOnControlSocket, type RequestHandler } from '../quorum/io/control-socket.ts';
+import { listenOnControlSocket, type RequestHandler } from '../platform/process/control-socket.ts';
 import { isObject } from '../util/json.ts';
 import type { SupervisorScope } from './scope.ts';
 

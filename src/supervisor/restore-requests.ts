@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { getErrorMessage } from '../platform/errors.ts';
 import type { Log } from '../platform/logging/logger.ts';
-import type { RequestHandler } from '../quorum/io/control-socket.ts';
+import type { RequestHandler } from '../platform/process/control-socket.ts';
 import { UNFINISHED_RESTORE_FILE } from '../storage/io/marker-files.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
 import { updateRestoreRecord } from '../storage/restore-record.ts';

@@ -6,6 +6,11 @@ export function isEpochStart(zxid: bigint): boolean {
   return BigInt.asUintN(32, zxid) === 0n;
 }
 
+/** Returns the upper 32 bits of a zxid (ZxidUtils). */
+export function epochOfZxid(zxid: bigint): bigint {
+  return zxid >> 32n;
+}
+
 /** Returns the lower 32 bits of a zxid, which count the transactions of its epoch (ZxidUtils). */
 export function counterOfZxid(zxid: bigint): number {
   return Number(BigInt.asUintN(32, zxid));
@@ -13,6 +18,11 @@ export function counterOfZxid(zxid: bigint): number {
 
 export function makeZxid(epoch: number | bigint, counter: number | bigint): bigint {
   return (BigInt(epoch) << 32n) | BigInt(counter);
+}
+
+/** Parses the hexadecimal digits, without `0x`, with which file names, state files and manifests give a zxid. */
+export function parseZxid(hexDigits: string): bigint {
+  return BigInt(`0x${hexDigits}`);
 }
 
 export function formatZxid(zxid: bigint): string {

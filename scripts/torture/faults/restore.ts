@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { QUARANTINE_DIR } from '../../../src/storage/io/marker-files.ts';
+import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
 import { pickRandom } from '../plan/random.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { QUARANTINE_DIR } from '../../../src/storage/io/marker-files.ts';
+import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
 import { pickRandom, type RandomGenerator } from '../plan/random.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import type { Fault } from './fault.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
-import { createKubectlZk } from '../../../test/support/local-kubectl.ts';
 import { createLocalEnsemble, type LocalEnsemble } from '../../lib/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../lib/local-ensemble/kubectl.ts';
 import { createEntrypointLauncher, type Launcher } from '../../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../lib/local-ensemble/member.ts';
 import { stop } from '../../lib/local-ensemble/member-actions.ts';

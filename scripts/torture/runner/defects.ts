@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
-import { epochOfZxid } from '../../../src/zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../../src/zookeeper/zxid.ts';
 import type { ContainerExit } from '../kubelet/container-exit.ts';
 import type { ClusterMember } from './cluster-member.ts';
 

@@ -20,8 +20,7 @@ import {
 import { FILE_HEADER_BYTES } from '../../storage/snapshot-header.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import { parseLog } from '../../storage/txn-log.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
-import { formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
+import { epochOfZxid, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
 import { explainReplacedTime, formatPeriods, listRestorablePeriods } from '../periods.ts';
 import { findEarliestTime, formatTime } from './verify.ts';

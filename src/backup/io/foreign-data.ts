@@ -24,8 +24,7 @@ import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import { SnapshotScanner } from '../../storage/snapshot-scanner.ts';
 import { CliError } from '../../util/exit-codes.ts';
 import { MIB } from '../../util/units.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
-import { maxZxid } from '../../zookeeper/zxid.ts';
+import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import {
   type ArchiveBytes,
   CHECKSUMS_FILE,

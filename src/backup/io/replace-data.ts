@@ -13,15 +13,14 @@ import { deleteDynamicConfigFiles } from '../../quorum/io/dynamic-config-files.t
 import type { DataDirs } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import {
-  formatRestoreQuarantineName,
-  QUARANTINE_DIR,
   RESTORE_COMMIT_FILE,
   RESTORE_STAGING_DIR,
-  readStateData,
   STAGED_PLAN_FILE,
   UNFINISHED_RESTORE_FILE,
 } from '../../storage/io/marker-files.ts';
+import { formatRestoreQuarantineName, QUARANTINE_DIR } from '../../storage/io/quarantine.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
+import { readStateData } from '../../storage/io/read-state-file.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 import { getRestoreRecord, type RestoreRecord, updateRestoreRecord } from '../../storage/restore-record.ts';
 import {

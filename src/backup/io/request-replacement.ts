@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../../platform/clock.ts';
-import { askSupervisor } from '../../quorum/io/control-socket.ts';
+import { askSupervisor } from '../../platform/process/control-socket.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
-import { RESTORE_COMMIT_FILE, readStateData } from '../../storage/io/marker-files.ts';
+import { RESTORE_COMMIT_FILE } from '../../storage/io/marker-files.ts';
+import { readStateData } from '../../storage/io/read-state-file.ts';
 import { runIfUnlocked } from '../../storage/io/volume-lock.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import {

@@ -1,7 +1,7 @@
 /** Finds the data with which a member can contribute to `kubectl zk recover`. */
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import type { LocalMember } from '../local-member.ts';
 import { explainOutdatedRecovery } from '../recovery-plan.ts';
 import type { RestorePlan, SurvivingData } from '../restore-protocol.ts';
@@ -18,10 +18,8 @@ export async function inspectSurvivingData(
   localMember: LocalMember,
   openData: OpenData,
 ): Promise<SurvivingData> {
-  const srvr = interpretSrvrResult(
-    await queryLocalServer(localMember.config.settings, 'srvr', QUERY_TIMEOUT_MS),
-  );
-  const isServing = srvr.serving && srvr.mode !== 'read-only';
+  const srvr = await queryLocalSrvr(localMember.config.settings, QUERY_TIMEOUT_MS);
+  const isServing = isWritable(srvr);
   const data = locateServedData(localMember, openData);
   if (isServing || data === undefined) return { isServing };
   try {

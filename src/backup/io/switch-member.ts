@@ -4,14 +4,11 @@ import { applyPlan } from '../../config/io/write-files.ts';
 import { renderCommittedConfig } from '../../config/render/zoo-cfg.ts';
 import { tryReadText } from '../../platform/fs/read.ts';
 import { replaceFileSync } from '../../platform/fs/write.ts';
-import { askSupervisor } from '../../quorum/io/control-socket.ts';
+import { askSupervisor } from '../../platform/process/control-socket.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
-import {
-  deleteHoldFile,
-  QUARANTINE_DIR,
-  readStateData,
-  STAGED_PLAN_FILE,
-} from '../../storage/io/marker-files.ts';
+import { deleteHoldFile, STAGED_PLAN_FILE } from '../../storage/io/marker-files.ts';
+import { QUARANTINE_DIR } from '../../storage/io/quarantine.ts';
+import { readStateData } from '../../storage/io/read-state-file.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { createRestoredStateFile, type LocalMember } from '../local-member.ts';
 import { getMemberPodName, isPlanForMember, listVoterIds } from '../restore-plan.ts';

@@ -8,6 +8,7 @@ import {
   RecoveryChainBuilder,
 } from '../../storage/recovery-chain.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
+import { parseZxid } from '../../zookeeper/zxid.ts';
 import {
   type ArchiveBytes,
   type ArchiveVisitor,
@@ -91,10 +92,6 @@ export function findEarliestTime(chain: RecoveryChain, summary: SnapshotSummary,
   return Math.max(Math.ceil(timeMs), summary.latestZnodeTimeMs);
 }
 
-function parseManifestZxid(hexZxid: string): bigint {
-  return BigInt(`0x${hexZxid}`);
-}
-
 class DataFileVerifier {
   readonly #manifest: Manifest;
   readonly #atMs: number | undefined;
@@ -127,14 +124,14 @@ class DataFileVerifier {
   #startLogVerification(summary: SnapshotSummary | undefined): void {
     if (summary === undefined) return;
     const snapshotZxid = this.#snapshot.zxid;
-    const endZxid = parseManifestZxid(this.#manifest.last.zxid);
+    const endZxid = parseZxid(this.#manifest.last.zxid);
     const contents = new ArchiveContents(snapshotZxid, summary);
     this.#snapshotSummary = summary;
     this.#contents = contents;
     this.#chainBuilder = new RecoveryChainBuilder({
       base: snapshotZxid,
       consistentFrom: findConsistentZxid(snapshotZxid, summary, endZxid),
-      reach: { zxids: (this.#manifest.epochEnds ?? []).map(parseManifestZxid) },
+      reach: { zxids: (this.#manifest.epochEnds ?? []).map(parseZxid) },
       endZxid,
       endTimeMs: this.#atMs,
       checkContents: true,
@@ -159,7 +156,7 @@ class DataFileVerifier {
     const takenAtMs = Date.parse(takenAt);
     // Trust the manifest's `first.time` only if `first.zxid` equals the earliest restorable zxid that the
     // files show. Earlier versions of zk-entrypoint could record an older transaction as `first`.
-    const writtenMs = parseManifestZxid(first.zxid) === chain.firstZxid ? Date.parse(first.time) : takenAtMs;
+    const writtenMs = parseZxid(first.zxid) === chain.firstZxid ? Date.parse(first.time) : takenAtMs;
     const earliestMs = findEarliestTime(chain, this.#snapshotSummary, writtenMs);
     if (chain.gap !== undefined) {
       const canRestoreBeforeGap = chain.lastZxid >= chain.firstZxid && chain.latestTimeMs > earliestMs;

@@ -1,6 +1,13 @@
 /** Decides which ensemble an archive belongs to, and whether it continues the history of an earlier archive. */
 import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
-import { EPOCH_SAFETY_MARGIN, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
+import {
+  EPOCH_SAFETY_MARGIN,
+  epochOfZxid,
+  formatZxid,
+  isEpochStart,
+  makeZxid,
+  parseZxid,
+} from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
 import type { StoredArchive } from './catalog.ts';
 
@@ -28,7 +35,6 @@ export interface Discontinuity {
 /** Returns the last zxid on the member's volume at a time. It is undefined if the logs do not show it. */
 export type FindZxidAt = (timeMs: number, beforeZxid: bigint) => Promise<bigint | undefined>;
 
-const parseZxid = ({ zxid }: Manifest['last']) => BigInt(`0x${zxid}`);
 const isAfter = (time: string, other: string) => Date.parse(time) > Date.parse(other);
 /** No transaction in the archive is later than this, even if the leader's clock was ahead of the member's. */
 const getEndTime = ({ takenAt, last }: Manifest) => (isAfter(last.time, takenAt) ? last.time : takenAt);
@@ -45,7 +51,7 @@ export function isRestoredSince(previous: Manifest, { history, epoch }: Manifest
 
 /** Explains why `next` does not continue `previous`, as far as their manifests show. A restore continues it. */
 export function findDiscontinuity(previous: Manifest, next: Manifest): Discontinuity | undefined {
-  const previousZxid = parseZxid(previous.last);
+  const previousZxid = parseZxid(previous.last.zxid);
   if (previousZxid === 0n || isRestoredSince(previous, next)) return undefined;
   const { history } = next;
   // The origin `existing` proves nothing, because data that a rollback has stripped of its identity gets a new one.
@@ -58,9 +64,9 @@ export function findDiscontinuity(previous: Manifest, next: Manifest): Discontin
         reason: `the ensemble has other data, whose history began at ${history.since}`,
       };
   }
-  const nextZxid = parseZxid(next.last);
+  const nextZxid = parseZxid(next.last.zxid);
   // The start of an epoch is no transaction. Another member names the same state after its last transaction.
-  if (isEpochStart(previousZxid) ? next.epoch < Number(previousZxid >> 32n) : nextZxid < previousZxid)
+  if (isEpochStart(previousZxid) ? next.epoch < Number(epochOfZxid(previousZxid)) : nextZxid < previousZxid)
     return {
       mayBeLagging: true,
       reason: `the zxid went back from ${formatZxid(previousZxid)} to ${formatZxid(nextZxid)}`,
@@ -68,7 +74,7 @@ export function findDiscontinuity(previous: Manifest, next: Manifest): Discontin
   const endTime = getEndTime(previous);
   const hasLogs = next.files.length > 1;
   const wasRewritten =
-    (parseZxid(next.first) < previousZxid && isAfter(next.first.time, endTime)) ||
+    (parseZxid(next.first.zxid) < previousZxid && isAfter(next.first.time, endTime)) ||
     (nextZxid === previousZxid && hasLogs && isAfter(next.last.time, endTime));
   return wasRewritten && !isEpochStart(previousZxid) ? describeLostWrites(previousZxid) : undefined;
 }
@@ -83,7 +89,7 @@ export async function findDiscontinuityOnMember(
   findZxidAt: FindZxidAt,
 ): Promise<Discontinuity | undefined> {
   const discontinuity = findDiscontinuity(previous, next);
-  const previousZxid = parseZxid(previous.last);
+  const previousZxid = parseZxid(previous.last.zxid);
   if (discontinuity !== undefined || isRestoredSince(previous, next) || isEpochStart(previousZxid))
     return discontinuity;
   const reachedZxid = await findZxidAt(Date.parse(getEndTime(previous)), previousZxid);
@@ -97,7 +103,7 @@ export async function findDiscontinuityOnMember(
  * an emptied or rolled-back ensemble has none, or newer ones with lower zxids.
  */
 export function provesLoss(previous: Manifest, next: Manifest, { mayBeLagging }: Discontinuity): boolean {
-  if (!mayBeLagging || parseZxid(next.last) <= makeZxid(1, 0)) return true;
+  if (!mayBeLagging || parseZxid(next.last.zxid) <= makeZxid(1, 0)) return true;
   return next.files.length > 1 && isAfter(next.last.time, getEndTime(previous));
 }
 

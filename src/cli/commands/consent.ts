@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CONTROL_SOCKET, sendControlRequest } from '../../quorum/io/control-socket.ts';
+import { CONTROL_SOCKET, sendControlRequest } from '../../platform/process/control-socket.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { monotonicMs } from '../../platform/clock.ts';
+import { askSupervisor } from '../../platform/process/control-socket.ts';
 import { HOLD_ANNOUNCEMENT_MS } from '../../quorum/announced-stops.ts';
 import { formatQuorum } from '../../quorum/count-quorum.ts';
 import { announceStop, withdrawStop } from '../../quorum/io/announce-stop.ts';
-import { askSupervisor } from '../../quorum/io/control-socket.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
 import { decideHold, markApprovedStops } from '../../quorum/safe-stop.ts';

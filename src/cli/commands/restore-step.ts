@@ -40,8 +40,9 @@ import {
   type RestorePlan,
 } from '../../backup/restore-protocol.ts';
 import { decideUndo } from '../../backup/undo-plan.ts';
-import { isLocalServerWritable } from '../../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import { describeRestorePoint, formatCaveats, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalMember } from '../load-local-member.ts';
@@ -103,7 +104,7 @@ async function printReport(
   print(`report ${encodeStepData(report)}`);
   print(`id ${report.id}`);
   if (report.restore?.hasServed === false) print(`unserved ${pod}`);
-  if (!(await isLocalServerWritable(localMember.config.settings))) print(`not-serving ${pod}`);
+  if (!isWritable(await queryLocalSrvr(localMember.config.settings))) print(`not-serving ${pod}`);
   for (const member of localMember.members) print(`member ${member.id}:${getMemberPodName(member)}`);
 }
 

@@ -26,11 +26,12 @@ import { createRestoredStateFile, type LocalMember } from '../../backup/local-me
 import { checkArchiveEnsemble, checkMemberCanLoadArchive } from '../../backup/restore-requirements.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { monotonicMs } from '../../platform/clock.ts';
-import { isLocalServerWritable, queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalServer, queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { readHoldFile } from '../../storage/io/marker-files.ts';
 import { runIfUnlocked } from '../../storage/io/volume-lock.ts';
 import type { StateFileData } from '../../storage/state-file.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import { describeRestorePoint, formatCaveats, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalMember } from '../load-local-member.ts';
@@ -158,7 +159,7 @@ async function joinRestoredMember(localMember: LocalMember): Promise<void> {
 
 /** Deletes the old data that earlier restores moved aside. It refuses unless this member is serving. */
 async function deleteQuarantinedData({ config: { settings } }: LocalMember): Promise<void> {
-  if (!(await isLocalServerWritable(settings)))
+  if (!isWritable(await queryLocalSrvr(settings)))
     throw new CliError(
       ExitCode.noAnswer,
       'this member is not serving, so its quarantined data may still be needed; nothing was deleted',

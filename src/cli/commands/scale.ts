@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../../platform/clock.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
-import { CONTROL_SOCKET, sendControlRequest } from '../../quorum/io/control-socket.ts';
+import { CONTROL_SOCKET, sendControlRequest } from '../../platform/process/control-socket.ts';
 import { formatScaleCommand, SCALE_GROUP_PATTERN } from '../../quorum/reconfig/scaling.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { escapeControlChars } from '../../util/escape.ts';

@@ -1,4 +1,5 @@
 import type { RequestResult } from '../../util/request-result.ts';
+import { parseZxid } from '../../zookeeper/zxid.ts';
 import type { Role } from '../settings/types/server-list.ts';
 import { formatQuorumAddress, type Member } from './member.ts';
 
@@ -49,7 +50,7 @@ export function parseDynamicConfig(text: string, fileVersion?: bigint): DynamicC
   for (const line of lines) {
     const versionText = VERSION_LINE_PATTERN.exec(line)?.[1];
     const member = parseServerLine(line);
-    if (versionText !== undefined) version = BigInt(`0x${versionText}`);
+    if (versionText !== undefined) version = parseZxid(versionText);
     else if (member !== undefined && !members.has(member.id)) members.set(member.id, member);
     else return { kind: 'invalid', line };
   }
@@ -64,7 +65,7 @@ export function parseReportedConfig({
   version,
   servers,
 }: SerializedDynamicConfig): CommittedConfiguration | undefined {
-  return parseDynamicConfig(servers.join('\n'), BigInt(`0x${version}`)).configuration;
+  return parseDynamicConfig(servers.join('\n'), parseZxid(version)).configuration;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { findLeastTolerantQuorum } from '../../quorum/count-quorum.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { compareMembers, type DataSummary, summarizeData } from '../replicas/compare-members.ts';
 import {
   type MemberResponses,

@@ -86,6 +86,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         onMessage,
         timeoutMs,
         busyTimeoutMs = 0,
+        progressProbe,
       } = execOptions;
       const hasTty = output === 'terminal' && process.stdin.isTTY && process.stdout.isTTY;
       const args = ['exec', ...(hasTty ? ['-it'] : input === undefined ? [] : ['-i']), pod];
@@ -95,6 +96,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       let hasExited = false;
       const limitMs = limitTimeout(options, timeoutMs);
       let waitedMs = limitMs;
+      let progress: string | undefined;
       const exitCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...command], {
         signal: options.signal,
         timeoutMs: limitMs,
@@ -102,7 +104,10 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           waitedMs = silentMs;
           if (silentMs >= limitTimeout(options, busyTimeoutMs)) return false;
           const probe = { ...(container && { container }), timeoutMs: Math.min(limitMs, PROBE_TIMEOUT_MS) };
-          return !(await cluster.exec(pod, ['true'], probe)).isLost;
+          const { isLost, stdout } = await cluster.exec(pod, progressProbe ?? ['true'], probe);
+          const isHung = progressProbe !== undefined && stdout === progress;
+          progress = stdout;
+          return !isLost && !isHung;
         },
         stdin: hasTty ? 'inherit' : typeof input === 'object' ? input.read() : input,
         onOutput:

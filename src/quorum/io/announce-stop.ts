@@ -1,10 +1,10 @@
 /** The side of announced-stops.ts that runs in the commands. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomHexDigits } from '../../platform/crypto.ts';
+import { askSupervisor } from '../../platform/process/control-socket.ts';
 import type { Stop } from '../announced-stops.ts';
 import type { Peer } from '../peer.ts';
 import { markApprovedStops } from '../safe-stop.ts';
-import { askSupervisor } from './control-socket.ts';
 
 const TIMEOUT_MS = 3_000;
 /** Longer than a supervisor caches its /status response. */

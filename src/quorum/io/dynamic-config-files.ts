@@ -10,6 +10,7 @@ import type { DataDirs } from '../../storage/data-files.ts';
 import { createAccessFinding } from '../../storage/io/inspect-volume.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
+import { parseZxid } from '../../zookeeper/zxid.ts';
 
 /** The result of reading the committed dynamic configuration from the volume. */
 export type StoredDynamicConfig =
@@ -87,7 +88,7 @@ function listVersionedFiles(
 ) {
   return names
     .map((name) => {
-      const version = BigInt(`0x${VERSIONED_FILE_PATTERN.exec(name)?.[1] ?? 0}`);
+      const version = parseZxid(VERSIONED_FILE_PATTERN.exec(name)?.[1] ?? '0');
       return { name, path: join(dynamicConfigDir, name), version, isOnVolume: name.startsWith('zoo.cfg') };
     })
     .filter(({ version }) => version > 0n)

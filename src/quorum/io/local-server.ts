@@ -34,12 +34,12 @@ export function queryLocalServer(
     : sendFourLetterCommand({ ...requestOptions, command, waitForClose: command === 'hash' });
 }
 
-/** Tells whether the local server serves clients, and is not in read-only mode. */
-export async function isLocalServerWritable(
+/** Asks the local server whether it is serving. The result is never cached, so safety checks can rely on it. */
+export async function queryLocalSrvr(
   settings: Parameters<typeof queryLocalServer>[0],
-): Promise<boolean> {
-  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
-  return srvr.serving && srvr.mode !== 'read-only';
+  timeoutMs?: number,
+): Promise<SrvrResult> {
+  return interpretSrvrResult(await queryLocalServer(settings, 'srvr', timeoutMs));
 }
 
 /**

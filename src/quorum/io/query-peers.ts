@@ -13,6 +13,9 @@ import type { PeerStatus } from '../peer-status.ts';
 import { describeSignatureProblem } from '../startup/peer-findings.ts';
 import { type MemberObservation, observeMember, requiresSignature } from './observe-member.ts';
 
+/** How long a background task waits for a peer. */
+export const PEER_TIMEOUT_MS = 2_000;
+
 /**
  * The settings for querying peers and verifying their responses. A health port of 0 means that the health
  * endpoint is disabled.

@@ -11,6 +11,7 @@ import { type Ensemble, type Member, quorumSize } from '../../config/ensemble/me
 import type { StartMode } from '../../config/ensemble/start-mode.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { describeMissingStatus, type Peer } from '../peer.ts';
 
 /**
@@ -137,7 +138,8 @@ function adoptNewerVersion(
     .flatMap(({ committed }) => committed ?? [])
     .filter(
       (reported) =>
-        formatServerLines(reported).join() === localServerLines && reported.version >> 32n <= BigInt(epoch),
+        formatServerLines(reported).join() === localServerLines &&
+        epochOfZxid(reported.version) <= BigInt(epoch),
     )
     .reduce((a, b) => (b.version > a.version ? b : a), localConfig);
 }

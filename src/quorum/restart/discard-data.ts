@@ -1,6 +1,6 @@
 /** Decides whether the other members have every acknowledged write, so that one member's data may be deleted. */
 
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { countQuorumWithout, formatQuorum } from '../count-quorum.ts';
 import { isPeerServing, type Peer } from '../peer.ts';
 import type { PeerStatus } from '../peer-status.ts';

@@ -1,52 +1,12 @@
-import { existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { describeErrno, errorCode, isNotFoundError, tryOrUndefined } from '../../platform/errors.ts';
-import { listDirectory, readText } from '../../platform/fs/read.ts';
+import { rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeErrno, tryOrUndefined } from '../../platform/errors.ts';
+import { readText } from '../../platform/fs/read.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
-import {
-  fsyncDirectory,
-  makeDirectory,
-  replaceFileSync,
-  WriteFailure,
-  wrapWriteErrors,
-} from '../../platform/fs/write.ts';
+import { makeDirectory, replaceFileSync, WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
-import {
-  parseStateFile,
-  STATE_FILE_NAME,
-  type StateFileData,
-  type StateFileReadResult,
-} from '../state-file.ts';
 import { RESERVE_FILE } from './free-space.ts';
-import { createAccessFinding } from './inspect-volume.ts';
-import type { LockedVolume } from './volume-lock.ts';
 import { enqueueVolumeTask } from './volume-queue.ts';
-
-/** Reads the state file, and returns both the parsed result and the raw text. */
-export function readStateFile(dataDir: string): {
-  readonly stateFileResult: StateFileReadResult;
-  readonly text: string;
-} {
-  const path = join(dataDir, STATE_FILE_NAME);
-  try {
-    const text = readText(path);
-    return { stateFileResult: parseStateFile(text), text };
-  } catch (error) {
-    const code = errorCode(error);
-    if (isNotFoundError(error)) return { stateFileResult: { kind: 'absent' }, text: '' };
-    const reason =
-      code === 'EACCES'
-        ? createAccessFinding(path, code)
-        : { problem: `the state file ${describeErrno(error)}` };
-    return { stateFileResult: { ...reason, kind: 'unreadable' }, text: '' };
-  }
-}
-
-/** Returns the content of the state file in a directory, or undefined if it is absent or invalid. */
-export function readStateData(directory: string): StateFileData | undefined {
-  const { stateFileResult } = readStateFile(directory);
-  return stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined;
-}
 
 /**
  * Returns an id for the volume that contains a directory, made of the directory's inode number and creation
@@ -141,98 +101,3 @@ export const UNFINISHED_RESTORE_FILE = 'zk-entrypoint.unfinished-restore.json';
  * The temporary directory in which a restore unpacks a tar file or a single snapshot before converting it.
  */
 export const IMPORT_DIR = 'zk-entrypoint.import';
-
-/**
- * The quarantine directory, next to `version-2`. Corrupt data and data that a restore has replaced are moved
- * here instead of being deleted.
- */
-export const QUARANTINE_DIR = 'zk-entrypoint.set-aside';
-/** How many quarantined copies of corrupt data are kept. Older ones are deleted. */
-const MAX_QUARANTINED_COPIES = 2;
-const RESTORE_QUARANTINE_PREFIX = 'before-restore-';
-const TIMESTAMP_NAME_PATTERN = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z$/;
-
-function listQuarantinedCopies(directory: string): string[] {
-  return listDirectory(join(directory, QUARANTINE_DIR), (name) => TIMESTAMP_NAME_PATTERN.test(name))
-    .map(({ name }) => name)
-    .toSorted();
-}
-
-/**
- * Returns the times at which corrupt data was quarantined, oldest first, in milliseconds since the Unix
- * epoch.
- */
-export function listQuarantineTimes(dataDir: string): readonly number[] {
-  return listQuarantinedCopies(dataDir).map((name) =>
-    Date.parse(name.replace(TIMESTAMP_NAME_PATTERN, '$1T$2:$3:$4Z')),
-  );
-}
-
-export async function countQuarantinedCopies(dataDir: string): Promise<number> {
-  return (await listNamesAsync(join(dataDir, QUARANTINE_DIR))).filter((name) =>
-    TIMESTAMP_NAME_PATTERN.test(name),
-  ).length;
-}
-
-function formatTimestampName(now: Date): string {
-  return `${now.toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
-}
-
-/**
- * Returns the name of the quarantine subdirectory for data that a restore replaces. Such data is never
- * deleted automatically.
- */
-export function formatRestoreQuarantineName(now: Date): string {
-  return `${RESTORE_QUARANTINE_PREFIX}${formatTimestampName(now)}`;
-}
-
-export function isRestoreQuarantine(name: string): boolean {
-  return name.startsWith(RESTORE_QUARANTINE_PREFIX);
-}
-
-/**
- * Moves the `version-2` directories of dataDir and dataLogDir into the quarantine directory, and returns
- * their new paths. Each move is an atomic rename within one volume.
- *
- * The snapshots are moved first, because that order is safe if the process is interrupted. A member that is
- * left with only logs refuses to start. A member that is left with only snapshots would vote without writes
- * that it has acknowledged.
- * @throws WriteFailure
- */
-export function quarantineData({ dataDir, dataLogDir }: LockedVolume, now: Date): string[] {
-  const quarantineName = formatTimestampName(now);
-  const directories = [...new Set([dataDir, dataLogDir])];
-  return directories.flatMap((directory) => {
-    const sourcePath = join(directory, 'version-2');
-    const quarantineDir = join(directory, QUARANTINE_DIR);
-    const targetPath = join(quarantineDir, quarantineName);
-    if (!existsSync(sourcePath)) return [];
-    wrapWriteErrors(targetPath, () => {
-      mkdirSync(quarantineDir, { recursive: true, mode: 0o700 });
-      renameSync(sourcePath, targetPath);
-      for (const oldCopyName of listQuarantinedCopies(directory).slice(0, -MAX_QUARANTINED_COPIES))
-        rmSync(join(quarantineDir, oldCopyName), { recursive: true, force: true });
-      fsyncDirectory(quarantineDir);
-      fsyncDirectory(directory);
-    });
-    return [targetPath];
-  });
-}
-
-/**
- * Renames unusable snapshots to `snapshot.unusable.ZXID`, and returns the new paths. ZooKeeper does not load
- * a file with such a name (Util.getZxidFromName), but its purge still deletes it
- * (PurgeTxnLog.purgeOlderSnapshots).
- * @throws WriteFailure
- */
-export function quarantineSnapshots({ dataDir }: LockedVolume, names: readonly string[]): string[] {
-  return names.map((name) => {
-    const sourcePath = join(dataDir, 'version-2', name);
-    const targetPath = sourcePath.replace(/snapshot\.([^/]*)$/, 'snapshot.unusable.$1');
-    wrapWriteErrors(targetPath, () => {
-      renameSync(sourcePath, targetPath);
-      fsyncDirectory(dirname(targetPath));
-    });
-    return targetPath;
-  });
-}

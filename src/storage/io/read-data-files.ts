@@ -9,7 +9,7 @@ import {
   withChunkedFile,
 } from '../../platform/fs/read.ts';
 import { readHeadAndTailAsync } from '../../platform/fs/read-async.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
 import {
   type EpochFiles,

@@ -6,7 +6,7 @@ import { replaceFileAsync } from '../../platform/fs/write.ts';
 import type { DataDirListing } from '../data-files.ts';
 import { selectLogsAfterSnapshot } from '../recovery-chain.ts';
 import { FILE_HEADER_BYTES } from '../snapshot-header.ts';
-import { QUARANTINE_DIR } from './marker-files.ts';
+import { QUARANTINE_DIR } from './quarantine.ts';
 import { readTxnLog } from './read-data-files.ts';
 
 const NAME_PREFIX = 'truncated-';

@@ -2,8 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOrUndefined } from '../../platform/errors.ts';
 import { readChunks, readHeadAndTail } from '../../platform/fs/read.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
-import { maxZxid } from '../../zookeeper/zxid.ts';
+import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
 import { NO_REACH, type Reach } from '../reach.ts';
 import {

@@ -19,7 +19,7 @@ import { readOomKillBaseline, wasOomKilled } from '../../platform/cgroup.ts';
 import { replaceFileSync, wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { OutputForwarder } from '../../platform/logging/output-forwarder.ts';
 import { deleteDynamicConfigFiles, pruneDynamicConfigFiles } from '../../quorum/io/dynamic-config-files.ts';
-import { quarantineSnapshots } from '../../storage/io/marker-files.ts';
+import { quarantineSnapshots } from '../../storage/io/quarantine.ts';
 import { deleteHeaderlessLog } from '../../storage/io/read-data-files.ts';
 import { refreshSnapshotBytes } from '../../storage/io/snapshot-sizes.ts';
 import type { VolumeLock } from '../../storage/io/volume-lock.ts';

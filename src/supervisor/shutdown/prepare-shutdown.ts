@@ -1,10 +1,10 @@
 import { readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
 import { getStatefulSetName, isScaledAway } from '../../quorum/reconfig/scaling.ts';
 import { mayStop } from '../../quorum/safe-stop.ts';
-import { interpretSrvrResult, isVotingMode } from '../../zookeeper/four-letter/responses.ts';
+import { isVotingMode } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 import { removeMembers } from '../tasks/reconfig/commit-change.ts';
 
@@ -102,7 +102,7 @@ async function waitForQuorumOfPeers({ state, log }: MemberContext, signal: Abort
   const { voters, peers } = member;
   const { settings, ensemble } = member.config;
   if (settings.healthPort === 0) return;
-  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
+  const srvr = await queryLocalSrvr(settings);
   // A server that is not part of a quorum can stop at once.
   if (!srvr.serving || !isVotingMode(srvr.mode)) return;
   const isLeader = srvr.mode === 'leader';

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import type { ConsentKind } from '../../config/settings/types/consent-list.ts';
 import { withTimeout } from '../../platform/clock.ts';
-import type { ControlResponseLine, RequestHandler } from '../../quorum/io/control-socket.ts';
+import type { ControlResponseLine, RequestHandler } from '../../platform/process/control-socket.ts';
 import { type ConsentState, deriveConsent } from '../../storage/consent-token.ts';
 import { RESTART_CLIENTS_REMEDY } from '../../storage/overridable-errors.ts';
 import { ExitCode } from '../../util/exit-codes.ts';

@@ -18,9 +18,8 @@ import { createGapFinding } from '../../storage/snapshot-findings.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts';
 import { hasValidChecksum } from '../../storage/txn-log.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
-import { formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
+import { epochOfZxid, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
 import { isSoleMember, type Observation } from './observation.ts';
 
 /**

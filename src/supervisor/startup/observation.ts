@@ -14,7 +14,7 @@ import { isVoterSetUnchanged, type VoterChangeInput } from '../../quorum/startup
 import { classifyVolumeData } from '../../storage/data-files.ts';
 import { findHighestEpoch, parseCurrentEpoch } from '../../storage/epochs.ts';
 import { readVolumeContents } from '../../storage/io/inspect-volume.ts';
-import { readStateFile } from '../../storage/io/marker-files.ts';
+import { readStateFile } from '../../storage/io/read-state-file.ts';
 import { readReach } from '../../storage/reach.ts';
 import { getOwnRestoreEpoch } from '../../storage/restore-record.ts';
 import { hasOnlyDiscardableSnapshots, type VolumeContents } from '../../storage/snapshot-findings.ts';
@@ -25,7 +25,7 @@ import {
   type StateFileReadResult,
   type VolumeHistory,
 } from '../../storage/state-file.ts';
-import { epochOfZxid } from '../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../zookeeper/zxid.ts';
 
 /** The identity of the local member, and the server list that it starts with. */
 export interface MemberDescription {

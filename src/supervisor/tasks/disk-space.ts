@@ -22,7 +22,7 @@ import {
   purgeOldDataFiles,
   readReserveBytes,
 } from '../../storage/io/free-space.ts';
-import { countQuarantinedCopies } from '../../storage/io/marker-files.ts';
+import { countQuarantinedCopies } from '../../storage/io/quarantine.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 import { MIB } from '../../util/units.ts';
 

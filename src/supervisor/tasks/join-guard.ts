@@ -2,15 +2,15 @@ import type { Member } from '../../config/ensemble/member.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
 import { getErrorMessage } from '../../platform/errors.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
-import { queryPeers } from '../../quorum/io/query-peers.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
+import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { findConflict, type JoinInput } from '../../quorum/join.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { saveLogTail } from '../../storage/io/save-log-tail.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { readTimeline, updateTimeline } from '../../storage/reach.ts';
 import { getLastCommitted } from '../../storage/timeline.ts';
-import { interpretSrvrResult, isInQuorum } from '../../zookeeper/four-letter/responses.ts';
+import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { formatZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import type { QuestionHandler } from '../jvm/extension-questions.ts';
@@ -18,7 +18,6 @@ import { createJoinFinding, describeConflict, getJoinInput } from '../startup/ga
 import { hasNoEnsembleData } from '../startup/observation.ts';
 import type { ReachRecorder } from './record-reach.ts';
 
-const PEER_TIMEOUT_MS = 2_000;
 /** A leader whose supervisor did not answer last time is probably behind a firewall, and must not delay each election. */
 const SILENT_PEER_TIMEOUT_MS = 200;
 
@@ -105,7 +104,7 @@ export class JoinGuard implements QuestionHandler {
     const committed = getLastCommitted(readTimeline(state.volume.stateData));
     if (zxid < committed) {
       // If this process was paused, the server has stopped waiting and may have committed more since.
-      const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr', SILENT_PEER_TIMEOUT_MS));
+      const srvr = await queryLocalSrvr(settings, SILENT_PEER_TIMEOUT_MS);
       if (srvr.serving && isInQuorum(srvr.mode)) return true;
       this.#refusedTruncation = `the leader would discard the committed transactions from ${formatZxid(zxid + 1n)} to ${formatZxid(committed)}, because its volume was rolled back to an older copy or has another history`;
       this.#report(this.#refusedTruncation);

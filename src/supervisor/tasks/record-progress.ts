@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { readTextAsync } from '../../platform/fs/read-async.ts';
 import { pollWithBackoff } from '../../platform/poll.ts';
 import { readStoredDynamicConfigAsync } from '../../quorum/io/dynamic-config-files.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
-import { queryPeers } from '../../quorum/io/query-peers.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
+import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { sameVoters } from '../../quorum/voter-sets.ts';
 import { isVolumeEmpty } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
@@ -16,7 +16,7 @@ import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { updateRestoreRecord } from '../../storage/restore-record.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
-import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 import { getRestoreEpoch } from '../startup/observation.ts';
 
@@ -27,7 +27,6 @@ import { getRestoreEpoch } from '../startup/observation.ts';
  */
 const SERVER_POLL_BACKOFF = { firstMs: 50, longestMs: 1_000 } as const;
 const LEADER_QUERY_BACKOFF = { firstMs: 1_000, longestMs: 5_000 } as const;
-const PEER_TIMEOUT_MS = 2_000;
 /**
  * How many times to try to read the leader's set of voters before giving up. The leader may never report it, because it
  * may run without zk-entrypoint or have an unreachable health port.
@@ -45,8 +44,8 @@ export async function waitUntilServing({ signal, state }: ProgressContext): Prom
   const { settings } = state.member.config;
   const epochFilePath = join(state.volume.contents.listing.data.path, 'currentEpoch');
   await pollWithBackoff(signal, SERVER_POLL_BACKOFF, async (delayMs) => {
-    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
-    const isServing = srvr.serving && srvr.mode !== 'read-only';
+    const srvr = await queryLocalSrvr(settings);
+    const isServing = isWritable(srvr);
     if (!isServing && delayMs < SERVER_POLL_BACKOFF.longestMs) return false;
     const epoch = parseCurrentEpoch({
       currentEpoch: (await enqueueVolumeTask('read', () => readTextAsync(epochFilePath))).trim(),
@@ -106,11 +105,10 @@ export async function recordServedVoters({ signal, state, stateFile }: ProgressC
   let queryCount = 0;
   const leaderHasSameVoters = async () => {
     if (settings.membership === 'dynamic' || peers.length === 0) return true;
-    const [localSrvrResult, responses] = await Promise.all([
-      queryLocalServer(settings, 'srvr'),
+    const [srvr, responses] = await Promise.all([
+      queryLocalSrvr(settings),
       queryPeers(peers, settings, PEER_TIMEOUT_MS),
     ]);
-    const srvr = interpretSrvrResult(localSrvrResult);
     if (srvr.serving && srvr.mode === 'leader') return true;
     const leaderVoters = responses.find(({ mode }) => mode === 'leader')?.status?.voters;
     queryCount += 1;

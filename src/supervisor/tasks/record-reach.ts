@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../../platform/clock.ts';
 import { readTextAsync } from '../../platform/fs/read-async.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import type { DataDirListing, VolumeListing } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { flushSnapshot, LogFollower } from '../../storage/io/durable-zxids.ts';
@@ -10,8 +10,7 @@ import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { compactZxids, formatReach, type Reach, readReach } from '../../storage/reach.ts';
 import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
-import { epochOfZxid, interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
-import { isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
+import { epochOfZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import { isSoleMember } from '../startup/observation.ts';
 
@@ -149,7 +148,7 @@ export class ReachRecorder {
 
   async #queryCommittedZxid(timeoutMs?: number): Promise<bigint | undefined> {
     const { settings } = this.#context.state.member.config;
-    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr', timeoutMs));
+    const srvr = await queryLocalSrvr(settings, timeoutMs);
     // A server in read-only mode may have applied proposals that were never committed.
     if (!srvr.serving || srvr.mode === 'read-only' || srvr.zxid === undefined) return undefined;
     const zxid = BigInt.asIntN(64, BigInt(srvr.zxid));

@@ -5,7 +5,7 @@ import { monotonicMs } from '../../platform/clock.ts';
 import { getErrorMessage } from '../../platform/errors.ts';
 import { replaceFileAsync } from '../../platform/fs/write.ts';
 import { countQuorumWithout } from '../../quorum/count-quorum.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalServer, queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import { describeStalledVolumes, isLogStalled, type StallReport } from '../../quorum/stall-report.ts';
@@ -13,7 +13,6 @@ import { readLogVersion, VolumeProbe } from '../../storage/io/volume-probe.ts';
 import { createVolumeReader } from '../../storage/io/volume-queue.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
-import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 
 const PEER_TIMEOUT_MS = 1_000;
@@ -46,11 +45,8 @@ export class StallMonitor {
     const { settings } = state.member.config;
     const detector = this.#detector;
     const pendingChecks = new Map(this.#probes.map((probe) => [probe.directory, probe.check()]));
-    const [logVersion, srvr] = await Promise.all([
-      this.#readLogVersion(),
-      queryLocalServer(settings, 'srvr'),
-    ]);
-    detector.observe({ pendingChecks, logVersion, srvr: interpretSrvrResult(srvr) });
+    const [logVersion, srvr] = await Promise.all([this.#readLogVersion(), queryLocalSrvr(settings)]);
+    detector.observe({ pendingChecks, logVersion, srvr });
     if (detector.needsMntr) await this.#sampleMntr();
     if (signal.aborted) return;
     const { report } = detector;

@@ -5,9 +5,9 @@ import { sampleJvm } from '../../health/io/sample-jvm.ts';
 import { type SyncActivity, SyncProgress } from '../../health/sync-progress.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { listSnapshotSizes, refreshSnapshotBytes } from '../../storage/io/snapshot-sizes.ts';
-import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
+import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 
 const SAMPLE_INTERVAL_MS = 1_000;
@@ -67,8 +67,8 @@ export class SyncMonitor {
     // Do not send `srvr` while the JVM is only reading a data file, because ZooKeeper accepts no connections while it
     // loads its data at startup. In all other cases, only the `srvr` response can tell a sync from normal operation.
     if (sample.socket !== undefined || sample.file === undefined) {
-      const srvr = interpretSrvrResult(await queryLocalServer(config.settings, 'srvr'));
-      if (srvr.serving && srvr.mode !== 'read-only') return 'serving';
+      const srvr = await queryLocalSrvr(config.settings);
+      if (isWritable(srvr)) return 'serving';
       const isWithoutQuorum = srvr.serving || srvr.cause === 'no-quorum';
       if (sample.socket !== undefined && !isWithoutQuorum) return 'not serving';
     }

@@ -3,21 +3,21 @@ import { monotonicMs } from '../../platform/clock.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import { agreeOnHistory } from '../../quorum/history.ts';
-import { queryLocalServer } from '../../quorum/io/local-server.ts';
-import { queryPeers } from '../../quorum/io/query-peers.ts';
+import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
+import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { decideOnRunningServer, findConflict } from '../../quorum/join.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import { createHistory } from '../../storage/io/create-history.ts';
 import { readTimeline, updateTimeline } from '../../storage/reach.ts';
 import { addEpochs, type EpochRecord, findEpoch } from '../../storage/timeline.ts';
-import { epochOfZxid, interpretSrvrResult, isInQuorum } from '../../zookeeper/four-letter/responses.ts';
+import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
+import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import { describeConflict, getJoinInput } from '../startup/gates/history.ts';
 import { hasNoEnsembleData } from '../startup/observation.ts';
 import type { JoinGuard } from './join-guard.ts';
 import type { ReachRecorder } from './record-reach.ts';
 
-const PEER_TIMEOUT_MS = 2_000;
 const FIRST_DELAY_MS = 100;
 const DELAY_WITHOUT_QUORUM_MS = 500;
 const LONGEST_DELAY_MS = 3_000;
@@ -54,7 +54,7 @@ export async function trackHistory(context: MemberContext, services: HistoryServ
       delayMs = LONGEST_DELAY_MS;
       continue;
     }
-    const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
+    const srvr = await queryLocalSrvr(settings);
     const mode = srvr.serving && isInQuorum(srvr.mode) ? srvr.mode : undefined;
     const zxid = mode === undefined || !srvr.serving ? undefined : BigInt(srvr.zxid ?? 0);
     delayMs = Math.min(2 * delayMs, mode === undefined ? DELAY_WITHOUT_QUORUM_MS : LONGEST_DELAY_MS);

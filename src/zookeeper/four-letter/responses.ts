@@ -104,6 +104,11 @@ export function isVotingMode(mode: string | undefined): boolean {
   return mode === 'leader' || mode === 'follower';
 }
 
+/** Checks whether a server serves clients, and is not in read-only mode. */
+export function isWritable(srvr: SrvrResult): boolean {
+  return srvr.serving && srvr.mode !== 'read-only';
+}
+
 /**
  * Checks whether a server in this mode is connected to a working quorum. The result is false for a standalone server.
  */
@@ -137,12 +142,4 @@ function parseSrvrFields(text: string) {
     zxid: /^Zxid: (0x[0-9a-f]{1,16})\s*$/m.exec(text)?.[1],
     nodeCount: readCount('Node count'),
   };
-}
-
-/**
- * Returns the epoch of a zxid, its upper 32 bits. The lower 32 bits count the transactions in that epoch
- * (ZxidUtils).
- */
-export function epochOfZxid(zxid: bigint): bigint {
-  return zxid >> 32n;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Ensemble } from '../../support/cluster/ensemble.ts';
+import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 
 it('by the time a replacement pod is ready, another member already resolves its DNS name to the new IP address', async () => {

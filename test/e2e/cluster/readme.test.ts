@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { readDocumentedCommands, stubRegistry } from '../../support/cluster/documentation.ts';
-import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 
 it('the commands in the README start a three-member ensemble that loses no write during a rolling restart', async () => {

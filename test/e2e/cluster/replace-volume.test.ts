@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../support/cluster/cluster.ts';
+import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { readDocumentedBlocks, readDocumentedCommands } from '../../support/cluster/documentation.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { corruptMembers } from '../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../support/long.ts';

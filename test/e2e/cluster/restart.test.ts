@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { eventually, IMAGE, IMAGE_NAME } from '../../support/cluster/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
+import { eventually, IMAGE, IMAGE_NAME } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import type { Namespace } from '../../support/cluster/namespace.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 const PREVIOUS_IMAGE = `${IMAGE.registry}/${IMAGE.repository}:previous`;

@@ -1,7 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { eventually } from '../../support/cluster/cluster.ts';
-import { Ensemble } from '../../support/cluster/ensemble.ts';
-import { Namespace } from '../../support/cluster/namespace.ts';
+import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { Writer } from '../../../scripts/lib/cluster-ensemble/writer.ts';
 import {
   type Checkpoint,
   collectWrites,
@@ -14,7 +15,6 @@ import {
   restoreWithPause,
   takeBackup,
 } from '../../support/cluster/restore.ts';
-import { Writer } from '../../support/cluster/writer.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 const STEPS_BEFORE_SWITCH = ['report', 'plan', 'stage'] as const;

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { eventually, IMAGE_NAME } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { fetchNewestArchive, runBackupJob, runDocumented } from '../../support/cluster/backup-job.ts';
-import { eventually, IMAGE_NAME } from '../../support/cluster/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import type { Namespace } from '../../support/cluster/namespace.ts';
 import {
   collectWrites,
   corruptMembers,

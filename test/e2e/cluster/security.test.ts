@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { issueCertificate } from '../../support/cluster/certificates.ts';
 import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
-import { Ensemble } from '../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { isLongTestRun } from '../../support/long.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import { read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { createKubectlZk } from '../../support/local-kubectl.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEarlierEntrypointLaunch,

@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statfsSync, statSync, writ
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { createKubectlZk } from '../../support/local-kubectl.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { createKubectlZk } from '../../support/local-kubectl.ts';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,

@@ -1,8 +1,8 @@
 /** Users keep a copy of kubectl-zk on their PATH, so the released plugin must work with newer images. */
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import { queryMemberProbe, read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { createKubectlZk } from '../../support/local-kubectl.ts';
 import {
   createEntrypointLaunch,
   runProjectScript,

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import { read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
-import { createKubectlZk } from '../../support/local-kubectl.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 
 it('a time before a rolling restart under load can be restored, but not after a restore has replaced it', async () => {

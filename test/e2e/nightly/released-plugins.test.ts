@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { createKubectlZk, KUBECTL_ZK_PATH } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { createKubectlZk, KUBECTL_ZK_PATH } from '../../support/local-kubectl.ts';
 import {
   createEarlierEntrypointLaunch,
   createEntrypointLaunch,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import { createEntrypointLauncher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
@@ -66,7 +67,7 @@ it.each([
     },
   ],
 ])(
-  'the installed npm package starts a standalone server that accepts writes (installed from %s)',
+  'the installed npm package starts a standalone server that accepts writes, and has the plugin (installed from %s)',
   async (name, getSpecifier) => {
     const projectDir = join(tempDir, name.replace(' ', '-'));
     mkdirSync(projectDir);
@@ -74,14 +75,17 @@ it.each([
     const program = join(projectDir, 'node_modules/.bin/zk-entrypoint');
     const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome(), program };
     const standaloneEnv = { ZK_REPLICAS: '1', ZK_ENSEMBLE: '', ZK_MYID: '' };
-    const ensemble = await startMembers({
-      size: 1,
-      launch: createEntrypointLauncher(installation, standaloneEnv),
-    });
+    const launch = createEntrypointLauncher(installation, standaloneEnv);
+    const ensemble = await startMembers({ size: 1, launch });
     try {
       const [member] = ensemble.members as [LocalMember];
       await write(member, '/first', 'hour');
       expect(await read(member, '/first')).toBe('hour');
+      const plugin = join(projectDir, 'node_modules/.bin/kubectl-zk');
+      expect(await createKubectlZk(ensemble, launch, { plugin })(['status'])).toMatchObject({
+        exitCode: 0,
+        output: expect.stringContaining('Healthy'),
+      });
       await stop(member);
       expect(await member.waitForExit()).toEqual({ status: 0, signal: null });
     } finally {

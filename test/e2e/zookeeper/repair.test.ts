@@ -19,7 +19,7 @@ import {
   stop,
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { QUARANTINE_DIR } from '../../../src/storage/io/marker-files.ts';
+import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import {
   createEntrypointLaunch,

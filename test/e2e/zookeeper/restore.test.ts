@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   listMemberSnapshots,
@@ -12,7 +13,6 @@ import {
   wipeMemberVolume,
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { createKubectlZk } from '../../support/local-kubectl.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {

@@ -5,11 +5,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { acceptReplacement, recoverReplacement } from '../../../src/backup/io/replace-data.ts';
 import { requestReplacement } from '../../../src/backup/io/request-replacement.ts';
 import { stageEmptyData } from '../../../src/backup/io/stage.ts';
-import {
-  QUARANTINE_DIR,
-  RESTORE_STAGING_DIR,
-  STAGED_PLAN_FILE,
-} from '../../../src/storage/io/marker-files.ts';
+import { RESTORE_STAGING_DIR, STAGED_PLAN_FILE } from '../../../src/storage/io/marker-files.ts';
+import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
 import type { StateFileData } from '../../../src/storage/state-file.ts';
 import { lockVolume } from '../../support/locked-volume.ts';
 import { createTempDirectory } from '../../support/run-program.ts';

@@ -13,7 +13,7 @@ import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { KUBECTL_ZK_PATH } from '../../support/local-kubectl.ts';
+import { KUBECTL_ZK_PATH } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import { createTempDirectory, writeShellScript } from '../../support/run-program.ts';
 import { listenForTest } from '../../support/tcp-servers.ts';
 

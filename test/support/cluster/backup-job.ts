@@ -1,5 +1,5 @@
+import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { readDocumentedCommands } from './documentation.ts';
-import type { Namespace } from './namespace.ts';
 
 /** Runs the commands under a heading of the backup or recovery page. */
 export function runDocumented(namespace: Namespace, heading: string, variables = ''): Promise<string> {

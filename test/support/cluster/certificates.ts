@@ -1,5 +1,5 @@
+import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../openssl.ts';
-import type { Namespace } from './namespace.ts';
 
 const openssl = createOpensslWorkspace();
 

@@ -1,7 +1,8 @@
 import { onTestFinished } from 'vitest';
-import type { Ensemble } from './ensemble.ts';
-import { Namespace, type NamespaceOptions } from './namespace.ts';
-import { Writer, type WriterOptions } from './writer.ts';
+import type { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import { Namespace, type NamespaceOptions } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { Writer, type WriterOptions } from '../../../scripts/lib/cluster-ensemble/writer.ts';
+import { isLongTestRun } from '../long.ts';
 
 /**
  * Creates a namespace that is deleted after the current test. If the test failed, the namespace's pods,
@@ -21,7 +22,7 @@ export async function useNamespace(prefix: string, options?: NamespaceOptions): 
  * writer.verifyNoWriteLost()`.
  */
 export async function useWriter(ensemble: Ensemble, options?: WriterOptions): Promise<Writer> {
-  const writer = await Writer.start(ensemble, options);
+  const writer = await Writer.start(ensemble, { ...(isLongTestRun && { writesOften: true }), ...options });
   onTestFinished(() => writer.close());
   return writer;
 }

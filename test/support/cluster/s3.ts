@@ -1,8 +1,8 @@
 import { execaSync } from 'execa';
-import { eventually, IMAGE_NAME, REPOSITORY } from './cluster.ts';
+import { eventually, IMAGE_NAME, REPOSITORY } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { readDocumentedCommands } from './documentation.ts';
 import { useNamespace } from './fixtures.ts';
-import type { Namespace } from './namespace.ts';
 
 const [KEY_ID, SECRET_KEY] = ['test-key', 'test-secret'];
 const ARCHIVE_DIRECTORY = '/data/buckets/zk-backups/zk';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { connect } from '../../../src/plugin/io/kubectl.ts';
 
-const pod = vi.hoisted(() => ({ isHung: false }));
+const pod = vi.hoisted(() => ({ isHung: false, isWorking: true }));
 
 // The command `work` is silent for ten minutes.
 vi.mock('execa', async () => {
@@ -11,7 +11,10 @@ vi.mock('execa', async () => {
       const stdout = new PassThrough();
       const result = new Promise((resolve) => {
         const exit = () => {
-          stdout.emit('data', Buffer.from('{}'));
+          stdout.emit(
+            'data',
+            Buffer.from(args.includes('cpu-time') && pod.isWorking ? `${Date.now()}` : '{}'),
+          );
           resolve({ exitCode: 0 });
         };
         if (!args.includes('exec')) queueMicrotask(exit);
@@ -28,11 +31,25 @@ beforeEach(() => {
 });
 
 it.each([
-  ['continues while its pod responds', false, 1_800_000, 600_000, ''],
-  ['ends soon after the timeout if its pod hangs', true, 1_800_000, 90_000, 'no response from zk-0'],
-  ['ends at the longer limit although its pod responds', false, 120_000, 121_000, 'no response from zk-0'],
-])('a silent command %s', async (_, isHung, busyTimeoutMs, endMs, message) => {
-  pod.isHung = isHung;
+  ['continues while its pod responds', {}, {}, 600_000, ''],
+  ['continues while it uses CPU time', {}, { progressProbe: ['cpu-time'] }, 600_000, ''],
+  ['ends soon after the timeout if its pod hangs', { isHung: true }, {}, 90_000, 'no response from zk-0'],
+  [
+    'ends after two timeouts if it hangs in a pod that responds',
+    { isWorking: false },
+    { progressProbe: ['cpu-time'] },
+    121_000,
+    'no response from zk-0',
+  ],
+  [
+    'ends at the longer limit although its pod responds',
+    {},
+    { busyTimeoutMs: 120_000 },
+    121_000,
+    'no response from zk-0',
+  ],
+])('a silent command %s', async (_, state, options, endMs, message) => {
+  Object.assign(pod, { isHung: false, isWorking: true }, state);
   const { signal } = new AbortController();
   const cluster = await connect({
     flags: [],
@@ -43,7 +60,9 @@ it.each([
     log() {},
   });
   const onEnd = vi.fn();
-  void cluster.exec('zk-0', ['work'], { timeoutMs: 60_000, busyTimeoutMs }).then(onEnd);
+  void cluster
+    .exec('zk-0', ['work'], { timeoutMs: 60_000, busyTimeoutMs: 1_800_000, ...options })
+    .then(onEnd);
   await vi.advanceTimersByTimeAsync(endMs);
   expect(onEnd).toHaveBeenCalledWith(
     expect.objectContaining({ isLost: message !== '', stderr: expect.stringContaining(message) }),

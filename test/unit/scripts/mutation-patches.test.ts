@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { listMutationNames, readMutation } from '../../support/mutation.ts';
+import { listMutationNames, readMutation } from '../../../scripts/lib/mutation.ts';
 
 it.each(listMutationNames())(
   'each mutation-testing patch still applies to the source, and the test files that it names exist (patch: %s)',

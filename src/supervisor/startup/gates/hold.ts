@@ -3,8 +3,9 @@ import { classifyVolumeData } from '../../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../../storage/epochs.ts';
 import { describeHeldData } from '../../../storage/held-data.ts';
 import { listDataDir } from '../../../storage/io/list-data-files.ts';
-import { HOLD_FILE, readHoldFile, readStateData } from '../../../storage/io/marker-files.ts';
+import { HOLD_FILE, readHoldFile } from '../../../storage/io/marker-files.ts';
 import { readEpochs } from '../../../storage/io/read-data-files.ts';
+import { readStateData } from '../../../storage/io/read-state-file.ts';
 import { escapeControlChars } from '../../../util/escape.ts';
 import { type GateOutcome, PASS } from '../run-gates.ts';
 

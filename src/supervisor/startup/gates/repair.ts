@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import type { Settings } from '../../../config/settings/table.ts';
 import { createFinding, type Finding, formatProblem } from '../../../findings/finding.ts';
 import { decideRepair, type RepairDecision } from '../../../quorum/startup/repair.ts';
-import { listQuarantineTimes, quarantineData } from '../../../storage/io/marker-files.ts';
+import { listQuarantineTimes, quarantineData } from '../../../storage/io/quarantine.ts';
 import type { LockedVolume } from '../../../storage/io/volume-lock.ts';
 import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import { formatFeatureVersions, hasFeature } from '../../../zookeeper/features.ts';

@@ -12,8 +12,13 @@ import { getPlaintextAddress } from '../../../config/settings/tls.ts';
 import { formatProblem } from '../../../findings/finding.ts';
 import { sleepUnlessAborted } from '../../../platform/poll.ts';
 import { loadClientCredentials } from '../../../quorum/io/client-credentials.ts';
-import { queryLocalServer } from '../../../quorum/io/local-server.ts';
-import { discoverPeersByDns, queryEnsembleMembers, queryPeers } from '../../../quorum/io/query-peers.ts';
+import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
+import {
+  discoverPeersByDns,
+  PEER_TIMEOUT_MS,
+  queryEnsembleMembers,
+  queryPeers,
+} from '../../../quorum/io/query-peers.ts';
 import {
   fetchCommittedConfig,
   type ReconfigResult,
@@ -28,12 +33,10 @@ import {
 } from '../../../quorum/reconfig/next-change.ts';
 import { clearStoppingFlags } from '../../../quorum/safe-stop.ts';
 import { getLocalConnectAddress } from '../../../util/loopback.ts';
-import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
 import type { SessionOptions } from '../../../zookeeper/io/session.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../startup/observation.ts';
 
-const PEER_TIMEOUT_MS = 2_000;
 const SESSION_TIMEOUT_MS = 10_000;
 const RETRY_DELAY_MS = 300;
 
@@ -207,7 +210,7 @@ async function planRemovalStep(
       kind: 'wait',
       reason: `must wait for the members that still use a static server list: ${staticMemberIds}`,
     };
-  const srvr = interpretSrvrResult(await queryLocalServer(settings, 'srvr'));
+  const srvr = await queryLocalSrvr(settings);
   const self = { member: state.member.self, mode: srvr.serving ? srvr.mode : undefined, stall: state.stall };
   // When this member leaves during its shutdown, peers that are also shutting down still count toward the quorum. A
   // scale-down stops several pods together. If those pods did not count, none of them could leave, and all would remain

@@ -1,13 +1,12 @@
 import { type CommittedConfiguration, includesMember } from '../../../config/ensemble/dynamic-config.ts';
 import { getFirstOrdinal, type Member } from '../../../config/ensemble/member.ts';
 import { sleepUnlessAborted } from '../../../platform/poll.ts';
-import { queryLocalServer } from '../../../quorum/io/local-server.ts';
+import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
 import type { ReconfigResult } from '../../../quorum/io/reconfig-client.ts';
 import { getReportedHost } from '../../../quorum/peer.ts';
 import { formatStaticMemberIds } from '../../../quorum/reconfig/leave-static-list.ts';
 import { planFollowing, planPromotion, type ReconfigRequest } from '../../../quorum/reconfig/next-change.ts';
 import { decideJoinAfterScaling } from '../../../quorum/reconfig/scaling.ts';
-import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 import { commitReconfig, queryMembersAndService, readEnsembleConfig } from './commit-change.ts';
 
@@ -97,7 +96,7 @@ async function commitJoin(
   committed: CommittedConfiguration,
   change: ReconfigRequest,
 ): Promise<ReconfigResult> {
-  const srvr = interpretSrvrResult(await queryLocalServer(context.state.member.config.settings, 'srvr'));
+  const srvr = await queryLocalSrvr(context.state.member.config.settings);
   if (context.membership.areJoinsStopped) return DEFERRED_JOIN_RESULT;
   const preparation = planFollowing(committed, self, srvr.serving ? srvr.mode : undefined);
   if (preparation === undefined) return commitReconfig(context, change);

@@ -1,16 +1,15 @@
 import { monotonicMs } from '../../../platform/clock.ts';
 import { sleepUnlessAborted } from '../../../platform/poll.ts';
-import { queryLocalServer } from '../../../quorum/io/local-server.ts';
-import { discoverPeersByDns, queryEnsembleMembers } from '../../../quorum/io/query-peers.ts';
+import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
+import { discoverPeersByDns, PEER_TIMEOUT_MS, queryEnsembleMembers } from '../../../quorum/io/query-peers.ts';
 import { isPeerServing, verifyPeerIdentity } from '../../../quorum/peer.ts';
 import { maySwitchToDynamicConfig } from '../../../quorum/reconfig/leave-static-list.ts';
 import { isWaitingToJoin, type ReconfigRequester } from '../../../quorum/reconfig/reconfig-request.ts';
-import { interpretSrvrResult, isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
+import { isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../startup/observation.ts';
 import { serveScaleRequests } from './scale-requests.ts';
 
-const PEER_TIMEOUT_MS = 2_000;
 /** How often the peers are polled once a reconfig has been requested. */
 const ACTIVE_POLL_INTERVAL_MS = 500;
 const IDLE_POLL_INTERVAL_MS = 10_000;
@@ -48,12 +47,11 @@ export async function leaveStaticListOnRequest(
         membership.requestReconfig();
     }
     lastPollMs = monotonicMs();
-    const [localSrvrResult, responses] = await Promise.all([
-      queryLocalServer(settings, 'srvr'),
+    const [srvr, responses] = await Promise.all([
+      queryLocalSrvr(settings),
       // If a membership change was requested, this query also asks the peers to switch to dynamic configuration.
       queryEnsembleMembers(state.member, peers, settings, PEER_TIMEOUT_MS, membership.isReconfigRequested),
     ]);
-    const srvr = interpretSrvrResult(localSrvrResult);
     const nowMs = monotonicMs();
     for (const peer of responses) {
       if (peer.status !== undefined || isPeerServing(peer)) lastResponseMsById.set(peer.member.id, nowMs);

@@ -1,14 +1,12 @@
 import type { Member } from '../../../config/ensemble/member.ts';
 import { probeName } from '../../../platform/network/cluster-dns.ts';
 import { readStatefulSetSize } from '../../../platform/network/kubernetes-api.ts';
-import { queryLocalServer } from '../../../quorum/io/local-server.ts';
-import { queryPeers } from '../../../quorum/io/query-peers.ts';
+import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
+import { PEER_TIMEOUT_MS, queryPeers } from '../../../quorum/io/query-peers.ts';
 import { getStatefulSetName, isLocal, isScaledAway } from '../../../quorum/reconfig/scaling.ts';
-import { interpretSrvrResult } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 import { removeMembers } from './commit-change.ts';
 
-const PEER_TIMEOUT_MS = 2_000;
 const API_TIMEOUT_MS = 3_000;
 /** Short, because the StatefulSet may be scaled up again in the meantime. */
 const REMOVAL_TIMEOUT_MS = 5_000;
@@ -20,7 +18,7 @@ const REMOVAL_TIMEOUT_MS = 5_000;
 export async function removeScaledAwayMembers(context: MemberContext): Promise<void> {
   const { log, state } = context;
   const { self, peers, config } = state.member;
-  const srvr = interpretSrvrResult(await queryLocalServer(config.settings, 'srvr'));
+  const srvr = await queryLocalSrvr(config.settings);
   if (!srvr.serving || srvr.mode !== 'leader') return;
   const localPeers = peers.filter((peer) => isLocal(peer, self));
   const gone: Member[] = [];

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { getFirstOrdinal, type Member } from '../../../config/ensemble/member.ts';
-import type { ControlResponseLine } from '../../../quorum/io/control-socket.ts';
+import type { ControlResponseLine } from '../../../platform/process/control-socket.ts';
 import {
   createRemainingMemberFilter,
   formatScaleCommand,

@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually, setNodePower } from '../../../support/cluster/cluster.ts';
-import { Ensemble } from '../../../support/cluster/ensemble.ts';
+import { eventually, setNodePower } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
-import type { Namespace } from '../../../support/cluster/namespace.ts';
 import { expectRestoredState, restore, takeBackup } from '../../../support/cluster/restore.ts';
 import { isLongTestRun } from '../../../support/long.ts';
 

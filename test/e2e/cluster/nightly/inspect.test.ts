@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Ensemble } from '../../../support/cluster/ensemble.ts';
+import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 
 /** Creates 100 znodes of 900 kB. The last request closes the session, after which the server closes the connection. */

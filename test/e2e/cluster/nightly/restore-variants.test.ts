@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { issueCertificate } from '../../../support/cluster/certificates.ts';
-import { eventually } from '../../../support/cluster/cluster.ts';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { collectWrites, expectRestoredState, restore, takeBackup } from '../../../support/cluster/restore.ts';
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { fetchNewestArchive, runBackupJob, runDocumented } from '../../../support/cluster/backup-job.ts';
-import { eventually } from '../../../support/cluster/cluster.ts';
-import { Ensemble } from '../../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
-import type { Namespace } from '../../../support/cluster/namespace.ts';
 import { expectRestoredState, recordWritesAroundBackup, restore } from '../../../support/cluster/restore.ts';
 import { useS3Server } from '../../../support/cluster/s3.ts';
 

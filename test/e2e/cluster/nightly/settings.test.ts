@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../../support/cluster/cluster.ts';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import type { Writer } from '../../../../scripts/lib/cluster-ensemble/writer.ts';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster/ensemble.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
-import type { Writer } from '../../../support/cluster/writer.ts';
 
 const BAD_SETTINGS = { ZK_EXTRA_CONFIG: 'snapCount=many' };
 

@@ -7,6 +7,7 @@ import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../../../scripts/lib/local-ensemble/kubectl.ts';
 import { buildPlainServerCommand, type Launcher } from '../../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.ts';
 import {
@@ -18,7 +19,6 @@ import {
 } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites } from '../../../../scripts/lib/local-ensemble/writer.ts';
 import { formatZooKeeperVersion, isAtLeast } from '../../../../src/zookeeper/version.ts';
-import { createKubectlZk } from '../../../support/local-kubectl.ts';
 import { runMemberCommand } from '../../../support/member-commands.ts';
 import {
   buildTestExtension,

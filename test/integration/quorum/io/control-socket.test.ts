@@ -5,7 +5,7 @@ import {
   CONTROL_SOCKET,
   listenOnControlSocket,
   sendControlRequest,
-} from '../../../../src/quorum/io/control-socket.ts';
+} from '../../../../src/platform/process/control-socket.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
 let dir = '';

@@ -11,7 +11,7 @@ import {
   QUARANTINE_DIR,
   quarantineData,
   quarantineSnapshots,
-} from '../../../../src/storage/io/marker-files.ts';
+} from '../../../../src/storage/io/quarantine.ts';
 import { deleteHeaderlessLog } from '../../../../src/storage/io/read-data-files.ts';
 import { type VolumeValidationOptions, validateVolume } from '../../../../src/storage/validate-volume.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../../src/zookeeper/version.ts';

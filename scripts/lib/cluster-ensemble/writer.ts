@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { isLongTestRun } from '../long.ts';
 import { eventually } from './cluster.ts';
 import type { Ensemble } from './ensemble.ts';
 import { createWriterPod, WRITER_COMMAND } from './writer-pod.ts';
@@ -13,6 +12,8 @@ export interface WriterOptions extends Partial<Omit<ConnectionOptions, 'service'
    * measure the time without quorum.
    */
   readonly measureQuorum?: boolean;
+  /** Frequent writes keep the JIT compilers busy, which slows down all tests on a small machine. */
+  readonly writesOften?: boolean;
 }
 
 const SERVICE_CLIENT_COUNT = 3;
@@ -41,12 +42,12 @@ export class Writer {
     return writer;
   }
 
-  private constructor(ensemble: Ensemble, { measureQuorum = false, port = 2181, tls, user }: WriterOptions) {
+  private constructor(ensemble: Ensemble, options: WriterOptions) {
+    const { measureQuorum = false, writesOften = measureQuorum, port = 2181, tls, user } = options;
     this.#ensemble = ensemble;
     this.#program = this.#spawnKubectl(WRITER_COMMAND, (line) => this.#receive(JSON.parse(line)));
     const connection = { service: ensemble.service, port, tls, user };
-    // Frequent writes keep the JIT compilers busy, which slows down all tests on a small machine.
-    const pauseMs = measureQuorum || isLongTestRun ? 50 : 300;
+    const pauseMs = writesOften ? 50 : 300;
     this.#send({ type: 'start', connection, serviceClients: SERVICE_CLIENT_COUNT, pauseMs });
     if (measureQuorum) this.#followMemberAddresses();
   }

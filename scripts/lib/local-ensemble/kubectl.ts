@@ -2,10 +2,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import type { LocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
+import type { LocalEnsemble } from './ensemble.ts';
+import type { Launcher } from './launch.ts';
 
-export const KUBECTL_ZK_PATH = join(import.meta.dirname, '../../dist/kubectl-zk.cjs');
+export const KUBECTL_ZK_PATH = join(import.meta.dirname, '../../../dist/kubectl-zk.cjs');
 const shellQuote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`;
 
 /**

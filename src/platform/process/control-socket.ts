@@ -3,11 +3,11 @@ import { rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { withTimeout } from '../../platform/clock.ts';
-import { errorCode } from '../../platform/errors.ts';
-import type { Log } from '../../platform/logging/logger.ts';
 import { CliError } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
+import { withTimeout } from '../clock.ts';
+import { errorCode } from '../errors.ts';
+import type { Log } from '../logging/logger.ts';
 
 /**
  * The file name of the Unix socket in ZK_CONF_DIR. CLI commands use this socket to send requests to the

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-const PATCH_DIR = new URL('../fixtures/mutations/', import.meta.url);
+const PATCH_DIR = new URL('../../test/fixtures/mutations/', import.meta.url);
 
 /**
  * A mutation test: a small bug that is added to the source on purpose, and the fastest tests that must detect
