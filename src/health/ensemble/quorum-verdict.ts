@@ -209,6 +209,7 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
     return [
       `${joinMemberNames(electingVoters)} are electing a leader${durationText}`,
       'if the election takes more than a minute, check that the members can reach each other on the quorum and election ports',
+      'if they can, restart one of them, because a firewall may have dropped their idle election connections',
       'if the members run behind a proxy or a service mesh, set ZK_QUORUM_LISTEN_ON_ALL_IPS=true',
     ];
   }

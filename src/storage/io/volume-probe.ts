@@ -1,8 +1,12 @@
 import { constants, promises } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '../../platform/errors.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
 import { parseDataDirListing } from '../data-files.ts';
 import { LOCK_FILE } from './lock-file.ts';
+
+/** How a hang ends when the storage has not come back. Other errors, such as ENOSPC, come from a volume that responds. */
+const STORAGE_ERRORS = ['EIO', 'EROFS'];
 
 /**
  * Finds out whether a volume completes writes, by rewriting the first byte of its lock file. That needs no free space,
@@ -12,24 +16,28 @@ export class VolumeProbe {
   readonly directory: string;
   #isPending = false;
   #pendingChecks = 0;
+  #hasFailed = false;
   #target: { readonly file: promises.FileHandle; readonly content: Buffer } | undefined;
 
   constructor(directory: string) {
     this.directory = directory;
   }
 
-  /** Starts a write unless one is pending. Returns how many calls have found the same system call pending. */
+  /** Starts a write unless one is pending. Returns how many calls have found that the volume makes no progress. */
   check(): number {
     if (this.#isPending) return ++this.#pendingChecks;
     this.#isPending = true;
-    this.#pendingChecks = 0;
-    // An error is a response too. ZooKeeper reports it as soon as it writes.
+    this.#pendingChecks = this.#hasFailed ? this.#pendingChecks + 1 : 0;
     void this.#write()
-      .catch(() => undefined)
-      .then(() => {
+      .then(
+        () => false,
+        (error) => STORAGE_ERRORS.includes(errorCode(error) ?? ''),
+      )
+      .then((hasFailed) => {
+        this.#hasFailed = hasFailed;
         this.#isPending = false;
       });
-    return 0;
+    return this.#pendingChecks;
   }
 
   /** Closes the file once its pending call has returned. */
@@ -40,9 +48,9 @@ export class VolumeProbe {
   async #write(): Promise<void> {
     this.#target ??= await this.#open();
     const { file, content } = this.#target;
-    this.#pendingChecks = 0;
     await file.write(content, 0, content.length, 0);
-    this.#pendingChecks = 0;
+    // The write can succeed in the page cache while every fsync fails.
+    if (!this.#hasFailed) this.#pendingChecks = 0;
     await file.datasync();
   }
 
