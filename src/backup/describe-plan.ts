@@ -13,10 +13,9 @@ export interface PlanDescription {
   readonly switching: string;
   /** Printed after a success. */
   readonly outcome: string;
+  /** The flags of `kubectl zk restore` that the plugin then offers for the old data. */
+  readonly offers: readonly ('undo' | 'delete-quarantine')[];
 }
-
-const UNDO_HINT =
-  'The old data is in quarantine: kubectl zk restore --undo brings it back, and --delete-quarantine deletes it.';
 
 /** `restorePoint` is the time and the zxid of the restored state. */
 export function describeRestore(
@@ -63,10 +62,8 @@ export function describeRestore(
       : 'Restore complete.',
     hasServed && plan.source === undefined && !isRecovery && 'To discard them, run this command again.',
     staleWarning && `The data may lack ${staleWarning}.`,
-    // Undoing a recovery would restore the same data again, and only discard the writes since then.
-    isRecovery
-      ? `The ensemble has the data of ${manifest.member}. To free the space of the old copies, run kubectl zk restore --delete-quarantine`
-      : hasOldData && UNDO_HINT,
+    isRecovery && `The ensemble has the data of ${manifest.member}.`,
+    hasOldData && 'The old data is in quarantine.',
   ];
   const remainingSwitch =
     pending.length === 0 ? 'Every member has already switched' : `Switching ${pending.join(', ')}`;
@@ -78,6 +75,8 @@ export function describeRestore(
         ? remainingSwitch
         : 'Switching: every member restarts with the restored data',
     outcome: outcome.filter(Boolean).join(' '),
+    // Undoing a recovery would restore the same data again, and only discard the writes since then.
+    offers: isRecovery ? ['delete-quarantine'] : hasOldData ? ['undo', 'delete-quarantine'] : [],
   };
 }
 
@@ -110,6 +109,7 @@ export function describeCancellation(
     ],
     switching: isCanceled ? 'No member has to switch' : `Switching ${pending.join(', ')} back`,
     outcome: `${isCanceled ? 'The last restore was already canceled, so nothing was replaced. To undo an earlier one, add --source=POD/QUARANTINE.' : 'Restore canceled.'} The ensemble serves its own data, and no write was lost.`,
+    offers: [],
   };
 }
 

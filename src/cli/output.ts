@@ -14,14 +14,12 @@ export function printLines(lines: readonly string[]): void {
 }
 
 /**
- * Prints lines like `printLines`, and word-wraps them if stdout is a terminal. Lines are not wrapped in a
- * pipe, so that grep matches whole messages.
+ * Prints lines like `printLines`, and word-wraps them if stdout is a terminal, or if `kubectl zk` shows them in one.
+ * Lines are not wrapped in a pipe, so that grep matches whole messages.
  */
 export function printWrappedLines(lines: readonly string[]): void {
-  const { isTTY, columns } = process.stdout;
-  printLines(
-    isTTY && columns > 0 ? lines.flatMap((line) => wrapLine(escapeControlChars(line), columns)) : lines,
-  );
+  const columns = process.stdout.isTTY ? process.stdout.columns : Number(process.env['KUBECTL_ZK_COLUMNS']);
+  printLines(columns > 0 ? lines.flatMap((line) => wrapLine(escapeControlChars(line), columns)) : lines);
 }
 
 /** Wraps a line with a hanging indent. */

@@ -65,16 +65,21 @@ export function withProgress(session: Session, file: DataFile, label: string): D
 
 const REPEAT_INTERVAL_MS = 30_000;
 
-/** Returns a function that prints what a command waits for, when that changes and twice a minute. */
+/**
+ * Returns a function that prints what a command waits for, when that changes and twice a minute. A reason can end in a
+ * duration and the progress, which are updated every few seconds.
+ */
 export function createWaitReporter(session: Session): (reason: string) => void {
+  const omitProgress = (reason: string) => reason.replace(/ for \d+ (s|min|h)\b.*/, '');
   let last = { reason: '', sinceMs: 0, printedMs: 0 };
   return (reason) => {
     const nowMs = session.now();
-    if (reason !== last.reason) {
+    const intervalMs = reason === last.reason ? REPEAT_INTERVAL_MS : PROGRESS_INTERVAL_MS;
+    if (omitProgress(reason) !== omitProgress(last.reason)) {
       last = { reason, sinceMs: nowMs, printedMs: nowMs };
       session.print(`waiting: ${reason}`);
-    } else if (nowMs - last.printedMs >= REPEAT_INTERVAL_MS) {
-      last.printedMs = nowMs;
+    } else if (nowMs - last.printedMs >= intervalMs) {
+      last = { ...last, reason, printedMs: nowMs };
       session.print(`still waiting after ${Math.round((nowMs - last.sinceMs) / 1_000)} s: ${reason}`);
     }
   };

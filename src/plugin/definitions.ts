@@ -39,7 +39,8 @@ const JOBS = 'list cronjobs, create and delete jobs';
 /** The permissions that the commands need in the namespace. */
 export function describePermissions(command: string): string {
   const additional: Readonly<Record<string, string>> = {
-    scale: 'get statefulsets, patch statefulsets/scale',
+    scale:
+      'get statefulsets, patch statefulsets/scale; with Helm 4, patch statefulsets; to bring back removed members, delete pods',
     restart: 'list statefulsets, delete pods',
     'replace-volume': 'list statefulsets, delete pods, list and delete persistentvolumeclaims',
     inspect: 'and if the container is not running: create and delete jobs',
@@ -123,8 +124,8 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addOption(podOption('--connect <members>'))
       .addOption(envFileOption())
       .action((name, flags) => {
-        const { output, watch, connect, envFile } = flags;
-        const args = formatFlags({ output, watch, connect, envFile, timeout: formatTimeout(flags.timeout) });
+        const { output, connect, envFile } = flags;
+        const args = formatFlags({ output, connect, envFile, timeout: formatTimeout(flags.timeout) });
         return run((session) => status(session, name, args, flags));
       }),
 

@@ -80,9 +80,17 @@ export function findEnsemble(
 
 /** Only the order of the pods depends on this guess. The members know who votes. */
 function isObserver(pod: Pod): boolean {
+  return looksLikeObservers(pod.spec, getOwner(pod));
+}
+
+export function isObserverSet(set: StatefulSet): boolean {
+  return looksLikeObservers(set.spec.template.spec, getName(set));
+}
+
+function looksLikeObservers({ containers }: Pod['spec'], setName: string): boolean {
   return (
-    pod.spec.containers.some(({ env }) => env.some(({ name }) => name === 'ZK_OBSERVER_OF')) ||
-    /(^|-)observers?$/.test(getOwner(pod))
+    containers.some(({ env }) => env.some(({ name }) => name === 'ZK_OBSERVER_OF')) ||
+    /(^|-)observers?$/.test(setName)
   );
 }
 

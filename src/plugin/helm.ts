@@ -9,12 +9,8 @@ import { ignoreFailure, type Session } from './session.ts';
 export async function returnReplicasToHelm(session: Session, name: string): Promise<void> {
   const { cluster } = session;
   const release = async () => {
-    const { statefulsets } = await cluster.get(['statefulsets'], { names: [name], withManagedFields: true });
-    const entries = statefulsets[0]?.metadata.managedFields ?? [];
-    if (!entries.some(({ manager, operation }) => manager === 'helm' && operation === 'Apply')) return true;
-    const index = entries.findIndex(
-      ({ manager, subresource }) => manager === 'kubectl' && subresource === 'scale',
-    );
+    const entries = await readManagedFields(session, name);
+    const index = entries.findIndex(({ subresource }) => subresource === 'scale');
     const path = `/metadata/managedFields/${index}`;
     if (index >= 0)
       await cluster.patch(name, [
@@ -28,6 +24,21 @@ export async function returnReplicasToHelm(session: Session, name: string): Prom
   session.log(
     `warning: Helm cannot change the replicas of ${name} until someone who may patch the StatefulSet repeats this command`,
   );
+}
+
+/** @throws ForbiddenError if `returnReplicasToHelm` would lack the permission */
+export async function checkHelmHandover(session: Session, name: string): Promise<void> {
+  if ((await readManagedFields(session, name)).length > 0)
+    await session.cluster.patch(name, [{ op: 'test', path: '/metadata/name', value: name }], {
+      isDryRun: true,
+    });
+}
+
+/** Returns no entries unless Helm uses server-side apply. */
+async function readManagedFields({ cluster }: Session, name: string) {
+  const { statefulsets } = await cluster.get(['statefulsets'], { names: [name], withManagedFields: true });
+  const entries = statefulsets[0]?.metadata.managedFields ?? [];
+  return entries.some(({ manager, operation }) => manager === 'helm' && operation === 'Apply') ? entries : [];
 }
 
 export function isHelmManaged({ metadata }: StatefulSet): boolean {

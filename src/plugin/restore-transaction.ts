@@ -9,7 +9,14 @@ import {
   runStep,
   type StepFlags,
 } from './restore-steps.ts';
-import { addOutcome, awaitAll, type DataFile, type ExecOptions, type Session } from './session.ts';
+import {
+  addOutcome,
+  awaitAll,
+  type DataFile,
+  type ExecOptions,
+  formatCommand,
+  type Session,
+} from './session.ts';
 
 export interface RestoreInput {
   readonly reports: Reports;
@@ -29,39 +36,44 @@ interface Progress {
   abort?: (() => Promise<unknown>) | undefined;
 }
 
-const DEFAULT_OUTCOME =
-  'Restore complete. The old data is in quarantine: kubectl zk restore --undo brings it back, and --delete-quarantine deletes it.';
+const OFFERS = { undo: 'To bring the old data back', 'delete-quarantine': 'To delete the old data' };
 
 /** Restores the data that `prepare` provides. Every failure ends by saying in what state it leaves the ensemble. */
 export async function runRestore(
   session: Session,
+  name: string | undefined,
   flags: StepFlags & ChangeFlags,
   prepare: () => Promise<RestoreInput>,
 ): Promise<number> {
   const progress: Progress = { state: 'unchanged' };
+  const formatRestore = (flag: string) =>
+    `  ${formatCommand(session, `kubectl zk restore --${flag}${name ? ` ${name}` : ''}`)}`;
   let input: RestoreInput | undefined;
   try {
     input = await prepare();
-    await replaceData(session, { ...flags, ...(input.source && { source: input.source }) }, input, progress);
+    const stepFlags = { ...flags, ...(input.source && { source: input.source }) };
+    const offers = await replaceData(session, stepFlags, input, progress);
+    for (const [flag, purpose] of Object.entries(OFFERS))
+      if (offers.includes(flag)) session.log(`${purpose}:\n${formatRestore(flag)}`);
     return 0;
   } catch (error) {
     await progress.abort?.();
     const outcomes = {
       unchanged: 'nothing was changed',
-      unfinished:
-        'this run replaced no data, but an earlier restore is unfinished; complete it, or run restore --undo',
+      unfinished: `this run replaced no data, but an earlier restore is unfinished; complete it, or run:\n${formatRestore('undo')}`,
       switched: `the restore has begun but is not confirmed; run the same command again${input?.from ? ` with --from ${input.from}` : ''} to complete it, with --without POD if a pod stays down`,
     };
     throw addOutcome(error, outcomes[progress.state]);
   }
 }
 
+/** Returns the keys of `OFFERS` that apply. */
 async function replaceData(
   session: Session,
   flags: StepFlags & ChangeFlags,
   { reports, data, planArgs = [] }: RestoreInput,
   progress: Progress,
-): Promise<void> {
+): Promise<string[]> {
   const { log } = session;
   const [planner] = reports.pods;
   log(`[1/4] Checking the data and the members in ${planner}`);
@@ -75,7 +87,10 @@ async function replaceData(
   requireSuccess(planned);
   const pods = read('pod');
   if (pods.length === 0) throw new CliError(ExitCode.noAnswer, `${planner} returned no plan`);
-  if (flags.dryRun) return log('Dry run: the restore would succeed, and nothing was changed.');
+  if (flags.dryRun) {
+    log('Dry run: the restore would succeed, and nothing was changed.');
+    return [];
+  }
   if (read('resumed').length > 0) progress.state = 'switched';
 
   const planFlag = `--plan=${read('plan')[0]}`;
@@ -91,13 +106,12 @@ async function replaceData(
     for (const result of await awaitAll(calls)) requireSuccess(result);
   };
 
+  // Earlier images describe neither the loss nor the outcome.
+  const isDescribed = read('outcome').length > 0;
   const staged = read('stage');
   if (staged.length > 0) {
-    await announceLoss(
-      session,
-      read('loss')[0] ?? 'The current data of every member will be replaced.',
-      flags,
-    );
+    const [loss = isDescribed ? undefined : 'the current data of every member'] = read('loss');
+    if (loss !== undefined) await announceLoss(session, `This will discard ${loss}.`, flags);
     log(`[2/4] Staging the data on ${staged.join(', ')}`);
     const cluster = session.cluster.forCleanup();
     progress.abort = () =>
@@ -127,5 +141,6 @@ async function replaceData(
     throw (
       results.find((result) => result.status === 'rejected')?.reason ?? new CliError(ExitCode.noAnswer, '')
     );
-  log(read('outcome')[0] ?? DEFAULT_OUTCOME);
+  log(read('outcome')[0] ?? 'Restore complete. The old data is in quarantine.');
+  return isDescribed ? read('offer') : Object.keys(OFFERS);
 }

@@ -25,7 +25,7 @@ export interface ExecOptions {
   /** The default is the container that the user has selected. */
   readonly container?: string;
   readonly input?: string | DataFile;
-  /** Where standard output goes instead of into the result. `terminal` also allocates a TTY if the user has one. */
+  /** Where standard output goes instead of into the result. `terminal` gets no TTY, which would send Ctrl-C to the pod. */
   readonly output?: DataFile | 'terminal';
   /** Receives each line of standard error as it arrives. */
   readonly onMessage?: (line: string) => void;
@@ -69,7 +69,7 @@ export interface Cluster {
     options?: ChangeOptions,
   ): Promise<void>;
   scale(statefulSet: string, replicas: number, options?: ChangeOptions): Promise<void>;
-  patch(statefulSet: string, jsonPatch: readonly object[]): Promise<void>;
+  patch(statefulSet: string, jsonPatch: readonly object[], options?: ChangeOptions): Promise<void>;
   create(manifest: object): Promise<void>;
   /** Returns the same cluster for cleaning up. Its calls also work after Ctrl-C, and have a short deadline. */
   forCleanup(): Cluster;
@@ -84,7 +84,9 @@ export interface Session {
   /** True if a person is watching standard error. */
   readonly isInteractive: boolean;
   /** Undefined unless standard output is a terminal. */
-  readonly screen: { readonly columns: number; readonly hasColors: boolean } | undefined;
+  readonly screen:
+    | { readonly columns: number; readonly rows: number; readonly hasColors: boolean }
+    | undefined;
   /** Writes a line to standard output. */
   print(text: string): void;
   /** Writes a line to standard error. */

@@ -37,6 +37,8 @@ export interface Peer {
   readonly isOnHold?: boolean | undefined;
   /** True if the peer's server is running and waiting for a leader election. */
   readonly isElecting?: boolean | undefined;
+  /** A sentence that says how far the peer's server has loaded or synced its data. */
+  readonly activity?: string;
   /** True while the peer waits to move its corrupt data aside and sync from the leader (ZK_REPAIR). */
   readonly isRepairing?: boolean;
   /** What keeps the peer from committing writes, if anything. */

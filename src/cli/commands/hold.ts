@@ -86,7 +86,7 @@ export async function release(flags: FlagsOf<'release'>): Promise<number> {
  */
 async function requireQuorumWithoutMember(
   config: ResolvedConfig,
-  announce: () => Promise<boolean>,
+  announce: () => Promise<boolean | undefined>,
 ): Promise<void> {
   const response = await queryLocalServer(config.settings, 'srvr', QUERY_TIMEOUT_MS);
   const srvr = interpretSrvrResult(response);

@@ -200,12 +200,14 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
   });
 }
 
-function printPlanResult(plan: RestorePlan, { lines, loss, switching, outcome }: PlanDescription): void {
+function printPlanResult(plan: RestorePlan, description: PlanDescription): void {
+  const { lines, loss, switching, outcome, offers } = description;
   for (const line of lines) printToStderr(line);
   print(`plan ${encodeStepData(plan)}`);
   if (loss !== undefined) print(`loss ${loss}`);
   print(`switching ${switching}`);
   print(`outcome ${outcome}`);
+  for (const offer of offers) print(`offer ${offer}`);
   for (const { pod } of plan.pods) print(`pod ${pod}`);
 }
 

@@ -101,17 +101,22 @@ export async function sendControlRequest(path: string, request: unknown, onLine:
 }
 
 /**
- * Sends a request that has a single reply. Returns true if the supervisor has carried it out, and false if no
- * supervisor has answered.
+ * Sends a request that has a single reply. Returns true if the supervisor has carried it out, false if no
+ * supervisor takes requests, and undefined after the timeout.
  * @throws CliError if the supervisor refuses
  */
-export async function askSupervisor(confDir: string, request: object, timeoutMs: number): Promise<boolean> {
+export async function askSupervisor(
+  confDir: string,
+  request: object,
+  timeoutMs: number,
+): Promise<boolean | undefined> {
   let message = '';
   const exchange = sendControlRequest(join(confDir, CONTROL_SOCKET), request, (line) => {
     message = line;
   });
   const response = await withTimeout(timeoutMs, exchange, undefined);
-  if (response?.kind !== 'status') return false;
+  if (response === undefined) return undefined;
+  if (response.kind !== 'status') return false;
   if (response.status !== 0) throw new CliError(response.status, message);
   return true;
 }

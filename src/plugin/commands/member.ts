@@ -4,10 +4,19 @@ import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
 import { type Ensemble, isRunning, listRunningPods, loadEnsemble, selectEnsemble } from '../ensemble.ts';
 import { logPodReport } from '../pod-report.ts';
 import { getName, getOwner } from '../resources.ts';
-import { type ExecResult, ignoreFailure, type Session } from '../session.ts';
+import {
+  addOutcome,
+  type ExecResult,
+  formatCommand,
+  InterruptedError,
+  ignoreFailure,
+  type Session,
+} from '../session.ts';
 
 /** For commands that read all of a member's data before they print anything. */
 export const SCAN_TIMEOUT_MS = 1_800_000;
+/** How often a command checks that its pod still responds. */
+const POD_CHECK_INTERVAL_MS = 30_000;
 
 /** Converts parsed flags back to a command line: `{ dryRun: true, at: 'x' }` becomes `--dry-run --at=x`. */
 export function formatFlags(
@@ -40,11 +49,27 @@ export function selectMember(session: Session, ensemble: Ensemble): string {
 }
 
 function run(session: Session, pod: string, args: readonly string[]): Promise<ExecResult> {
-  return session.cluster.exec(pod, ['zk-entrypoint', ...args], {
+  const { screen } = session;
+  const variables = screen && [
+    `KUBECTL_ZK_COLUMNS=${screen.columns}`,
+    ...(screen.hasColors ? ['FORCE_COLOR=1'] : []),
+  ];
+  return session.cluster.exec(pod, [...(variables ? ['env', ...variables] : []), 'zk-entrypoint', ...args], {
     output: 'terminal',
     onMessage: session.log,
-    timeoutMs: SCAN_TIMEOUT_MS,
+    timeoutMs: POD_CHECK_INTERVAL_MS,
+    busyTimeoutMs: SCAN_TIMEOUT_MS,
   });
+}
+
+/** The command in the pod outlives kubectl. */
+async function runChange(session: Session, pod: string, args: readonly string[]): Promise<number> {
+  const outcome = `${args[0]} may still take effect in ${pod}; to check, run:\n  ${formatCommand(session, `kubectl zk status ${pod}`)}`;
+  const { exitCode, isLost } = await run(session, pod, args).catch((error) => {
+    throw error instanceof InterruptedError ? addOutcome(error, outcome) : error;
+  });
+  if (isLost) throw new CliError(exitCode, outcome);
+  return exitCode;
 }
 
 /** Runs a command that changes nothing in the pod NAME, or in the best pod of the StatefulSet NAME. */
@@ -88,7 +113,7 @@ export async function hold(
   { dryRun }: ChangeFlags,
 ): Promise<number> {
   const pod = await selectChangedPod(session, name);
-  if (!dryRun) return (await run(session, pod, ['hold', ...args])).exitCode;
+  if (!dryRun) return runChange(session, pod, ['hold', ...args]);
   const result = await session.cluster.exec(pod, ['zk-entrypoint', 'hold', '--dry-run', ...args]);
   if (result.stderr.includes("unknown option '--dry-run'"))
     return preview(
@@ -109,7 +134,7 @@ export async function release(
 ): Promise<number> {
   const pod = await selectChangedPod(session, name);
   if (dryRun) return preview(session, pod, `${pod} would start ZooKeeper if it is on hold`);
-  return (await run(session, pod, ['release', ...args])).exitCode;
+  return runChange(session, pod, ['release', ...args]);
 }
 
 export async function consent(
@@ -119,12 +144,12 @@ export async function consent(
   flags: ChangeFlags & { readonly allowEmptyMajority?: true },
 ): Promise<number> {
   const pod = await selectChangedPod(session, name);
-  if (flags.allowEmptyMajority)
-    await announceLoss(
-      session,
-      'If a majority starts without data, all data of the ensemble is lost.',
-      flags,
-    );
+  const loss = flags.allowEmptyMajority
+    ? 'If a majority starts without data, all data of the ensemble is lost.'
+    : `This overrides a safety check of ${pod}, so acknowledged writes may be lost. Its log says which.`;
+  await announceLoss(session, loss, flags).catch((error) => {
+    throw addOutcome(error, 'nothing was changed');
+  });
   if (flags.dryRun) return preview(session, pod, `${pod} would start if it waits for this token`);
-  return (await run(session, pod, ['consent', ...args])).exitCode;
+  return runChange(session, pod, ['consent', ...args]);
 }

@@ -33,7 +33,7 @@ export function restoreFile(
   name: string | undefined,
   flags: Flags,
 ): Promise<number> {
-  return runRestore(session, flags, async () => {
+  return runRestore(session, name, flags, async () => {
     const ensemble = await loadTarget(session, name);
     const data = await session.openInput(path);
     return { data, reports: await collectReports(session, ensemble, flags) };
@@ -46,7 +46,7 @@ export function restoreStoredArchive(
   name: string | undefined,
   flags: Flags & { readonly cronjob?: string },
 ): Promise<number> {
-  return runRestore(session, flags, async () => {
+  return runRestore(session, name, flags, async () => {
     const reports = await collectReports(session, await loadTarget(session, name), flags);
     const job = await findBackupJob(session, reports.pods, flags.cronjob);
     const data = session.createTemporaryFile();
@@ -100,7 +100,7 @@ async function exportData(session: Session, pod: string, step: string, flags: Fl
 }
 
 export function undoRestore(session: Session, name: string | undefined, flags: Flags): Promise<number> {
-  return runRestore(session, flags, async () => {
+  return runRestore(session, name, flags, async () => {
     const reports = await collectReports(session, await loadTarget(session, name), flags);
     const source = await chooseSource(session, ['choose-undo'], reports, flags);
     const [pod = ''] = source.split('/');
@@ -110,7 +110,7 @@ export function undoRestore(session: Session, name: string | undefined, flags: F
 
 /** Restores the newest data that has survived. The choice is made in src/backup/recovery-plan.ts. */
 export function recover(session: Session, name: string | undefined, flags: Flags): Promise<number> {
-  return runRestore(session, flags, async () => {
+  return runRestore(session, name, flags, async () => {
     const ensemble = await loadTarget(session, name);
     const planArgs = ['--recover'];
     const survivors = await collectReports(session, ensemble, flags, planArgs);
@@ -169,7 +169,9 @@ export async function deleteQuarantine(
       pod,
       ...(await session.cluster.exec(pod, command, { timeoutMs: SCAN_TIMEOUT_MS })),
     })),
-  );
+  ).catch((error) => {
+    throw addOutcome(error, 'some of the quarantined data may remain; run this command again');
+  });
   for (const { pod, stdout, stderr } of results) {
     session.print(`${pod}:\n${stdout}`.trimEnd());
     if (stderr !== '') session.log(stderr);

@@ -1,10 +1,19 @@
 import * as v from 'valibot';
+import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from '../announce.ts';
-import { type Ensemble, findEnsemble, listPods, listRunningPods, selectEnsemble } from '../ensemble.ts';
-import { describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
+import {
+  type Ensemble,
+  findEnsemble,
+  isObserverSet,
+  isRunning,
+  listPods,
+  listRunningPods,
+  selectEnsemble,
+} from '../ensemble.ts';
+import { checkHelmHandover, describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
 import { diagnosePod, logPodReport } from '../pod-report.ts';
 import { getName, getOwner, isReady, isTerminating, listPodNames, type StatefulSet } from '../resources.ts';
 import {
@@ -12,6 +21,7 @@ import {
   awaitAll,
   ForbiddenError,
   formatCommand,
+  InterruptedError,
   ignoreFailure,
   type Session,
 } from '../session.ts';
@@ -28,6 +38,7 @@ const JOIN_TIMEOUT_MS = 600_000;
 const REMOVAL_TIMEOUT_MS = 60_000;
 const QUERY_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 2_000;
+const USUAL_JOIN_MS = 15_000;
 
 const StatusSchema = v.object({
   quorum: v.object({ exists: v.boolean() }),
@@ -120,6 +131,7 @@ export async function scale(
   await awaitAll([
     ...(set ? [cluster.scale(group, replicas, { isDryRun: true })] : []),
     ...(removed.length > 0 ? [cluster.delete('pods', removed, { isDryRun: true })] : []),
+    ...(set && isHelmManaged(set) && replicas !== current ? [checkHelmHandover(session, group)] : []),
   ]);
 
   const changes = [
@@ -225,7 +237,12 @@ async function selectTarget(session: Session, name: string | undefined) {
     if (owners.length > 0) groups = owners;
   } else if (isGuess) {
     const observerSets = findSets('observer');
-    groups = name === OBSERVERS ? observerSets : observerSets.filter((set) => set === name);
+    // Observers that have left, or were scaled to 0, are known only by their StatefulSet.
+    const idleSets = statefulSets.filter(
+      (set) => set.spec.serviceName === ensemble.service && isObserverSet(set),
+    );
+    const allSets = observerSets.length > 0 ? observerSets : idleSets.map(getName);
+    groups = name === OBSERVERS ? allSets : observerSets.filter((set) => set === name);
   }
   const [group = name ?? ''] = groups;
   if (groups.length > 1)
@@ -266,15 +283,19 @@ async function removeMembers(
   }
   // Earlier images take no group.
   const args = [String(replicas), ...(getOwner(pod) === group ? [] : [group])];
-  const { exitCode } = await session.cluster.exec(
-    getName(pod),
-    ['zk-entrypoint', 'scale', ...args, ...formatFlags({ timeout: formatTimeout(timeout), envFile })],
-    {
-      output: 'terminal',
-      onMessage: session.log,
-      timeoutMs: (timeout ?? REMOVAL_TIMEOUT_MS) + QUERY_TIMEOUT_MS,
-    },
-  );
+  const { exitCode } = await session.cluster
+    .exec(
+      getName(pod),
+      ['zk-entrypoint', 'scale', ...args, ...formatFlags({ timeout: formatTimeout(timeout), envFile })],
+      {
+        output: 'terminal',
+        onMessage: session.log,
+        timeoutMs: (timeout ?? REMOVAL_TIMEOUT_MS) + QUERY_TIMEOUT_MS,
+      },
+    )
+    .catch((error) => {
+      throw error instanceof InterruptedError ? addOutcome(error, failureMessage) : error;
+    });
   if (exitCode !== 0) throw new CliError(exitCode, failureMessage);
 }
 
@@ -288,6 +309,7 @@ async function waitUntilJoined(
 ): Promise<void> {
   const reportWait = createWaitReporter(session);
   const deadlineMs = session.now() + timeoutMs;
+  const explainFromMs = session.now() + USUAL_JOIN_MS;
   const getCallTimeoutMs = () =>
     Math.min(QUERY_TIMEOUT_MS, Math.max(POLL_INTERVAL_MS, deadlineMs - session.now()));
   for (;;) {
@@ -303,6 +325,14 @@ async function waitUntilJoined(
         return listing ? `${name} has not been created yet` : 'kubectl cannot list the pods';
       return isReady(pod) ? [] : (diagnosePod(session, pod).cause?.cause ?? `${name} is not Ready`);
     });
+    // The member knows why it is not ready, and how far its sync has come.
+    const unready = ensemble?.pods.find((pod) => reasons[0] === `${getName(pod)} is not Ready`);
+    if (unready !== undefined && isRunning(session, unready) && session.now() >= explainFromMs) {
+      const { stderr, isLost } = await session.cluster.exec(getName(unready), ['zk-entrypoint', 'ready'], {
+        timeoutMs: getCallTimeoutMs(),
+      });
+      if (!isLost && stderr !== '') reasons[0] += `: ${escapeControlChars(stderr)}`;
+    }
     if (ensemble !== undefined && reasons.length === 0 && !isStatic) {
       const membership = await queryMembership(session, ensemble, getCallTimeoutMs());
       const hasJoined = (name: string) =>
@@ -310,7 +340,11 @@ async function waitUntilJoined(
       reasons = names.filter((name) => !hasJoined(name)).map((name) => `${name} has not joined yet`);
     }
     if (reasons[0] === undefined)
-      return session.print(`${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} joined the ensemble`);
+      return session.print(
+        isStatic
+          ? `Ready: ${names.join(', ')}`
+          : `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} joined the ensemble`,
+      );
     if (session.now() >= deadlineMs)
       throw new CliError(
         ExitCode.noAnswer,

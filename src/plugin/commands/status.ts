@@ -1,5 +1,8 @@
 /** Runs `zk-entrypoint status` in the first pod that responds, and adds what only Kubernetes knows about the pods. */
+
+import { escapeAndJoinLines } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { formatScreen } from '../../util/fit-screen.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../ensemble.ts';
 import {
   diagnosePod,
@@ -9,7 +12,7 @@ import {
   type PodDiagnosis,
 } from '../pod-report.ts';
 import { getName } from '../resources.ts';
-import { type ExecResult, formatCommand, type Session } from '../session.ts';
+import { type ExecResult, formatCommand, InterruptedError, ignoreFailure, type Session } from '../session.ts';
 
 export interface StatusFlags {
   readonly output: string;
@@ -22,8 +25,48 @@ const NO_STATUS = {
   members: [],
 };
 const DEFAULT_MEMBER_TIMEOUT_MS = 3_000;
+const WATCH_INTERVAL_MS = 2_000;
 
 export async function status(
+  session: Session,
+  name: string | undefined,
+  args: readonly string[],
+  flags: StatusFlags,
+): Promise<number> {
+  try {
+    const isRedrawn = flags.watch && session.screen && flags.output !== 'json';
+    if (isRedrawn) return await redrawStatus(session, name, args, flags);
+    return await printStatus(session, name, flags.watch ? [...args, '--watch'] : args, flags);
+  } catch (error) {
+    if (flags.watch && error instanceof InterruptedError) return 0;
+    throw error;
+  }
+}
+
+/** Each refresh selects a pod anew, so the watch outlasts a rollout or a dead node. */
+async function redrawStatus(
+  session: Session,
+  name: string | undefined,
+  args: readonly string[],
+  { watch: _, ...flags }: StatusFlags,
+): Promise<number> {
+  for (let isFirst = true; ; isFirst = false) {
+    const lines = [new Date(session.now()).toISOString()];
+    const print = (text: string) => void lines.push(text);
+    const log = (text: string) => print(escapeAndJoinLines(text.split('\n')));
+    const exitCode = await printStatus({ ...session, print, log }, name, args, flags).catch((error) => {
+      if (isFirst && error.exitCode !== ExitCode.noAnswer) throw error;
+      ignoreFailure(error);
+      log(error.message);
+    });
+    const text = lines.join('\n');
+    session.print(session.screen ? formatScreen(text, session.screen) : text);
+    if (exitCode === ExitCode.wrongFlags) return exitCode;
+    await session.sleep(WATCH_INTERVAL_MS);
+  }
+}
+
+async function printStatus(
   session: Session,
   name: string | undefined,
   args: readonly string[],
@@ -66,8 +109,7 @@ export async function status(
     const hasReport = report !== '' && result.exitCode !== ExitCode.wrongFlags;
     const text = result.stdout.trimEnd();
     if (text !== '') session.print(hasReport && !isJson ? insertBeforeNextStep(text, report) : text);
-    // In a terminal, the watch has cleared the screen since.
-    if (hasReport && (flags.watch ? session.screen : isJson)) printReport(report);
+    if (hasReport && isJson && !flags.watch) printReport(report);
     return result.exitCode;
   }
 

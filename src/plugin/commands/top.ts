@@ -10,6 +10,7 @@ import {
 import { formatLoad } from '../../health/top/load-text.ts';
 import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { formatScreen } from '../../util/fit-screen.ts';
 import { parseJson } from '../../util/json.ts';
 import { type Ensemble, isRunning, loadEnsemble } from '../ensemble.ts';
 import { getName, type Pod } from '../resources.ts';
@@ -26,7 +27,6 @@ export interface TopFlags {
 const EXEC_TIMEOUT_MS = 50_000;
 const POD_NAMES_TIMEOUT_MS = 10_000;
 const RETRY_DELAY_MS = 2_000;
-const CLEAR_SCREEN = '\x1b[2J\x1b[H';
 
 export async function top(session: Session, name: string | undefined, flags: TopFlags): Promise<number> {
   const podNames = new PodNames(session);
@@ -79,7 +79,7 @@ async function printLoad(
   const text = escapeAndJoinLines(formatLoad(report, flags.limit, pods.length < ensemble.pods.length));
   if (flags.output === 'json') session.print(stringifyEscapedJson(report, flags.watch ? 0 : 2));
   else if (!flags.watch) session.print(text);
-  else session.print(session.screen ? CLEAR_SCREEN + text : `${text}\n`);
+  else session.print(session.screen ? formatScreen(text, session.screen) : `${text}\n`);
   return report.isPartial ? 1 : 0;
 }
 

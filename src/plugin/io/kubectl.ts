@@ -88,8 +88,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         busyTimeoutMs = 0,
         progressProbe,
       } = execOptions;
-      const hasTty = output === 'terminal' && process.stdin.isTTY && process.stdout.isTTY;
-      const args = ['exec', ...(hasTty ? ['-it'] : input === undefined ? [] : ['-i']), pod];
+      const args = ['exec', ...(input === undefined ? [] : ['-i']), pod];
       if (container !== undefined) args.push(`--container=${container}`);
       const chunks: Buffer[] = [];
       const lines: string[] = [];
@@ -97,6 +96,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       const limitMs = limitTimeout(options, timeoutMs);
       let waitedMs = limitMs;
       let progress: string | undefined;
+      let isHung = false;
       const exitCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...command], {
         signal: options.signal,
         timeoutMs: limitMs,
@@ -104,12 +104,13 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           waitedMs = silentMs;
           if (silentMs >= limitTimeout(options, busyTimeoutMs)) return false;
           const probe = { ...(container && { container }), timeoutMs: Math.min(limitMs, PROBE_TIMEOUT_MS) };
-          const { isLost, stdout } = await cluster.exec(pod, progressProbe ?? ['true'], probe);
-          const isHung = progressProbe !== undefined && stdout === progress;
+          const { isLost, stdout, stderr } = await cluster.exec(pod, progressProbe ?? ['true'], probe);
+          // A probe that fails shows only that the pod responds.
+          isHung = progressProbe !== undefined && stderr === '' && stdout === progress;
           progress = stdout;
           return !isLost && !isHung;
         },
-        stdin: hasTty ? 'inherit' : typeof input === 'object' ? input.read() : input,
+        stdin: typeof input === 'object' ? input.read() : input,
         onOutput:
           output === 'terminal' ? undefined : (chunk) => (output ? output.append(chunk) : chunks.push(chunk)),
         onErrorLine(line) {
@@ -124,7 +125,9 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         },
       });
       if (exitCode === undefined) {
-        lines.push(`no response from ${pod} for ${formatTimeSpan(waitedMs)}`);
+        lines.push(
+          `${isHung ? 'no progress in' : 'no response from'} ${pod} for ${formatTimeSpan(waitedMs)}`,
+        );
         onMessage?.(lines.at(-1) ?? '');
       }
       const stderr = lines.join('\n');
@@ -139,8 +142,11 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       change(['delete', type, ...names, '--ignore-not-found', '--wait=false'], changeOptions, 'y\n'),
     scale: (name, replicas, changeOptions = {}) =>
       change(['scale', 'statefulset', name, `--replicas=${replicas}`], changeOptions),
-    patch: (name, jsonPatch) =>
-      change(['patch', 'statefulset', name, '--type=json', `--patch=${JSON.stringify(jsonPatch)}`], {}),
+    patch: (name, jsonPatch, changeOptions = {}) =>
+      change(
+        ['patch', 'statefulset', name, '--type=json', `--patch=${JSON.stringify(jsonPatch)}`],
+        changeOptions,
+      ),
     create: (manifest) => change(['create', '--filename=-'], {}, JSON.stringify(manifest)),
     forCleanup: () =>
       createCluster(

@@ -115,7 +115,10 @@ async function openSession(target: Target, signal: AbortSignal): Promise<Session
     container: target.container,
     targetFlags: target.targetFlags,
     isInteractive: stderr.isTTY === true,
-    screen: stdout.isTTY ? { columns: stdout.columns, hasColors: stdout.hasColors() } : undefined,
+    get screen() {
+      const { isTTY, columns, rows } = stdout;
+      return isTTY ? { columns, rows, hasColors: stdout.hasColors() } : undefined;
+    },
     print,
     log,
     showTransient: (text) => void stderr.write(`\x1b[K${text}\r`),

@@ -31,7 +31,6 @@ export async function runProcess(
     stdout: onOutput === undefined ? 'inherit' : 'pipe',
     buffer: false,
     reject: false,
-    // SIGTERM lets kubectl restore the terminal.
     forceKillAfterDelay: 1_000,
   });
   let timer: NodeJS.Timeout | undefined;

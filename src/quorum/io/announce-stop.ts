@@ -14,8 +14,8 @@ const MAX_BACKOFF_MS = 1_000;
 /** Identifies this command's announcement. */
 const command = randomHexDigits(16);
 
-/** Announces a stop, or renews it, and waits until the peers can see it. Returns false if no supervisor has answered. */
-export async function announceStop(confDir: string, stop: Stop): Promise<boolean> {
+/** Announces a stop, or renews it, and waits until the peers can see it. Returns the result of `askSupervisor`. */
+export async function announceStop(confDir: string, stop: Stop): Promise<boolean | undefined> {
   const isAnnounced = await askSupervisor(confDir, { announceStop: { command, stop } }, TIMEOUT_MS);
   if (isAnnounced) await sleep(PUBLICATION_DELAY_MS);
   return isAnnounced;
@@ -39,7 +39,10 @@ export async function approveStop(
   const status = peers.find(({ member }) => member.host === pod)?.status;
   // No command counts on a member that runs no server.
   if (status === undefined || status.waiting) return undefined;
-  await announceStop(confDir, { id: status.id, instance: status.instance });
+  if ((await announceStop(confDir, { id: status.id, instance: status.instance })) === undefined) {
+    await withdrawStop(confDir);
+    return `${pod} cannot stop yet, because the member that must announce it is not responding`;
+  }
   if (isStillSafe(markApprovedStops(await queryPeers(), status.id))) return undefined;
   await withdrawStop(confDir);
   // Two commands that have both given way must not retry in step.

@@ -126,6 +126,7 @@ function toPeer(member: Member, report: PeerStatus): Peer {
     isStopping,
     ...(pendingStop && { pendingStop }),
     ...(stall && { stall }),
+    ...(report.details?.activity && { activity: report.details.activity.description }),
     ...(dataMark && { dataMark }),
     isOnHold: waiting?.kind === 'held',
     isRepairing: waiting?.kind === 'repair',

@@ -224,7 +224,8 @@ export function explainNotRejoined(
   if (pod === undefined) return 'has not been created yet';
   if (pod.isTerminating || !set.podNames.includes(name)) return 'is terminating';
   const downReason = explainWhyDown(target, voters);
-  if (downReason !== undefined) return downReason;
+  const { activity, mode } = target.peer ?? {};
+  if (downReason !== undefined) return activity && !mode ? `is not serving yet: ${activity}` : downReason;
   if (pod.readySinceMs === undefined) return 'is not Ready';
   const isWithinMinReady = set.minReadyMs > 0 && nowMs - pod.readySinceMs < set.minReadyMs;
   return isWithinMinReady ? 'has not been Ready for minReadySeconds' : undefined;

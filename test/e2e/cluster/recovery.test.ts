@@ -50,6 +50,11 @@ it('a time before a rolling restart under load can be restored, and `kubectl zk 
   await eventually(() =>
     namespace.shell(readDocumentedCommands('docs/recovery.md', 'Recover from quorum loss')),
   );
+  await eventually(async () => {
+    const lines = (await namespace.tryRun('kubectl', 'zk', 'status')).stdout.trimEnd().split('\n');
+    expect(lines.at(-1)).toMatch(/^ *kubectl zk recover --dry-run/);
+    expect(lines.length, lines.join('\n')).toBeLessThanOrEqual(24);
+  });
   await namespace.kubectl('zk', 'recover');
   await ensemble.waitUntilHealthy(4);
   await expectRestoredState(writer, { kept: [...kept, ...beforeLoss], undone });

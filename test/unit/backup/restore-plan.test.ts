@@ -85,8 +85,8 @@ describe('the description of a restore', () => {
   });
 
   it('offers --undo only if that would bring other data back', () => {
-    expect(describePlan(reports).outcome).toContain('--undo');
-    expect(describePlan(reports, { isRecovery: true }).outcome).not.toContain('--undo');
+    expect(describePlan(reports).offers).toContain('undo');
+    expect(describePlan(reports, { isRecovery: true }).offers).not.toContain('undo');
     const { lines, outcome } = describePlan(
       reports.map((report) => ({ ...report, hasData: false, epoch: 0 })),
     );

@@ -57,6 +57,7 @@ describe('the countdown', () => {
     'recover',
     'restore --delete-quarantine',
     'replace-volume zk-1',
+    'consent 1f0c9a3e zk-1',
   ];
 
   it.each(DESTRUCTIVE)('%s can be canceled in a terminal before it changes anything', async (line) => {
@@ -64,7 +65,9 @@ describe('the countdown', () => {
     cluster.inject = (call) => (call === 'sleep' ? 'Ctrl-C' : undefined);
     const { exitCode, output } = await cluster.run(line);
     expect([exitCode, cluster.changes]).toEqual([130, []]);
-    expect(output).toMatch(/context prod.*(lost|deleted).*Starting in 10 seconds.*nothing was changed/s);
+    expect(output).toMatch(
+      /context prod.*(discard every write|lost|deleted).*Starting in 10 seconds.*nothing was changed/s,
+    );
   });
 
   it.each(DESTRUCTIVE)('%s waits ten seconds, unless it has --yes or no terminal', async (line) => {
@@ -107,9 +110,42 @@ describe('scale', () => {
     },
   );
 
-  it('scales observers up from 0', async () => {
-    const { output } = await new MemoryCluster({ zk: 3, 'zk-observer': 0 }).run('scale 1 zk-observer');
+  it.each(['zk-observer', 'observers'])('scales observers up from 0 (name: %s)', async (name) => {
+    const { output } = await new MemoryCluster({ zk: 3, 'zk-observer': 0 }).run(`scale 1 ${name}`);
     expect(output).toContain('zk-observer-0 has joined');
+  });
+
+  it('can be repeated after the observers have left', async () => {
+    const cluster = new MemoryCluster({ zk: 3, 'zk-observer': 1 });
+    cluster.inject = (call) => (call === 'scale zk-observer 0' ? 'error' : undefined);
+    expect((await cluster.run('scale 0 observers')).output).toContain('run this command again');
+    cluster.settle();
+    expect([(await cluster.run('scale 0 observers')).exitCode, cluster.pods.size]).toEqual([0, 3]);
+  });
+
+  it('shows the progress of a long sync every few seconds', async () => {
+    const cluster = new MemoryCluster();
+    const startMs = cluster.nowMs;
+    cluster.inject = () => {
+      const pod = cluster.pods.get('zk-3');
+      if (pod) pod.readyAtMs = startMs + 30_000;
+      return undefined;
+    };
+    cluster.answer = (_, command) => {
+      const seconds = (cluster.nowMs - startMs) / 1_000;
+      return command.endsWith(' ready') ? failWith(1, `syncing for ${seconds} s`) : undefined;
+    };
+    const { output } = await cluster.run('scale 4');
+    expect(output.match(/zk-3 is not Ready: syncing for \d+/g)).toHaveLength(3);
+  });
+
+  it('changes nothing if it may not give the replicas back to Helm', async () => {
+    const cluster = new MemoryCluster();
+    const managedFields = [{ manager: 'helm', operation: 'Apply' }];
+    const metadata = { annotations: { 'meta.helm.sh/release-name': 'shop' }, managedFields };
+    cluster.sets.set('zk', { replicas: 3, service: 'zk', metadata });
+    cluster.inject = (call) => (call.startsWith('patch') ? 'forbidden' : undefined);
+    expect([(await cluster.run('scale 1')).exitCode, cluster.changes]).toEqual([1, []]);
   });
 
   it.each([
@@ -300,6 +336,11 @@ describe('restore', () => {
     expect(cluster.createdManifests).toMatchObject([{ spec: { activeDeadlineSeconds: seconds, template } }]);
   });
 
+  it('offers the undo as a command for the same ensemble', async () => {
+    const { output } = await new MemoryCluster({ other: 1, zk: 3 }).run('restore zk.tar zk');
+    expect(output).toContain('\n  kubectl zk restore --undo zk -n db\n');
+  });
+
   it('explains that the pods run an earlier version', async () => {
     const cluster = Object.assign(new MemoryCluster(), {
       answer: () => failWith(64, 'error: unknown command'),
@@ -350,4 +391,29 @@ describe('backup', () => {
     expect(await cluster.run(`backups --get ${newer}`)).toMatchObject({ exitCode: 69, written: '' });
     expect(cluster.jobs.size).toBe(0);
   });
+});
+
+it.each(['hold zk-1', 'release zk-1', 'consent 1f0c9a3e zk-1'])(
+  'after Ctrl-C, %s says that it may still take effect',
+  async (line) => {
+    const cluster = new MemoryCluster();
+    cluster.inject = (call) => (call.startsWith('exec') ? 'late Ctrl-C' : undefined);
+    expect(await cluster.run(line)).toMatchObject({
+      exitCode: 130,
+      output: containing('may still take effect'),
+    });
+  },
+);
+
+it('status --watch redraws a terminal until Ctrl-C, and outlasts an outage', async () => {
+  const cluster = new MemoryCluster();
+  cluster.screen = { columns: 80, rows: 24, hasColors: false };
+  let refreshes = 0;
+  cluster.inject = (call) => {
+    if (call === 'sleep') return ++refreshes === 3 ? 'Ctrl-C' : undefined;
+    return refreshes === 1 ? 'error' : undefined;
+  };
+  const { exitCode, output } = await cluster.run('status -w');
+  const screens = output.split('\x1b[2J').slice(1);
+  expect([exitCode, screens]).toEqual([0, ['Healthy', 'connection lost', 'Healthy'].map(containing)]);
 });

@@ -16,8 +16,16 @@ import { parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
 import { parseVolumeListing } from '../../../src/quorum/restart/volume-listing.ts';
 import { CliError } from '../../../src/util/exit-codes.ts';
 
-/** A lost reply fails after the call has taken effect. An outage also makes every later call hang. */
-export const FAULTS = ['error', 'lost reply', 'hang', 'outage', 'forbidden', 'Ctrl-C'] as const;
+/** A lost reply fails after the call has taken effect. So does a late Ctrl-C. An outage also makes every later call hang. */
+export const FAULTS = [
+  'error',
+  'lost reply',
+  'hang',
+  'outage',
+  'forbidden',
+  'Ctrl-C',
+  'late Ctrl-C',
+] as const;
 export type Fault = (typeof FAULTS)[number];
 
 const STARTUP_MS = 2_500;
@@ -58,6 +66,7 @@ export const failWith = (exitCode: number, stderr: string): ExecResult => ({
 export class MemoryCluster {
   nowMs = Date.parse('2026-01-31T03:00:00Z');
   isInteractive = false;
+  screen: Session['screen'];
   isStatic = false;
   /** Lets a deletion succeed without an effect. */
   ignoresDeletions = false;
@@ -109,7 +118,7 @@ export class MemoryCluster {
       container: undefined,
       targetFlags: '-n db',
       isInteractive: this.isInteractive,
-      screen: undefined,
+      screen: this.screen,
       print,
       log: print,
       showTransient() {},
@@ -240,6 +249,12 @@ export class MemoryCluster {
       this.calls.push(description);
       if (fault === 'outage' || fault === 'Ctrl-C') this.#lasting = fault;
       if (fault === undefined) return effect();
+      if (fault === 'late Ctrl-C') {
+        this.#lasting = 'Ctrl-C';
+        const result = effect();
+        if (isCleanup) return result;
+        throw new InterruptedError();
+      }
       if (fault === 'Ctrl-C' && !isCleanup) throw new InterruptedError();
       if (fault === 'forbidden') throw new ForbiddenError(1, 'Error from server (Forbidden)');
       if (fault === 'lost reply') effect();
@@ -283,7 +298,8 @@ export class MemoryCluster {
         call(describe(`scale ${name} ${replicas}`, isDryRun), undefined, () => {
           if (!isDryRun) this.#resize(name, replicas);
         }),
-      patch: (name, jsonPatch) => call(`patch ${name} ${JSON.stringify(jsonPatch)}`, undefined, () => {}),
+      patch: (name, jsonPatch, { isDryRun } = {}) =>
+        call(describe(`patch ${name} ${JSON.stringify(jsonPatch)}`, isDryRun), undefined, () => {}),
       create: (manifest) =>
         call('create job', undefined, () => {
           this.createdManifests.push(manifest);
@@ -381,7 +397,7 @@ export class MemoryCluster {
         return succeed(ARCHIVE);
       case 'plan':
         return succeed(
-          `plan P\nloss 5 writes are lost\n${lines('pod', members)}${lines('stage', pending)}${switched.size > 0 ? 'resumed true\n' : ''}`,
+          `plan P\nloss every write after 03:00\n${lines('pod', members)}${lines('stage', pending)}${switched.size > 0 ? 'resumed true\n' : ''}`,
         );
       case 'stage':
         staged.add(pod);

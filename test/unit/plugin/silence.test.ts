@@ -39,7 +39,7 @@ it.each([
     { isWorking: false },
     { progressProbe: ['cpu-time'] },
     121_000,
-    'no response from zk-0',
+    'no progress in zk-0',
   ],
   [
     'ends at the longer limit although its pod responds',

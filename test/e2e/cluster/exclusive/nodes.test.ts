@@ -63,6 +63,13 @@ it('the ensemble keeps serving while the node of the leader is powered off, and 
   });
   // The extension has left the dead leader, without waiting for syncLimit.
   expect(await namespace.kubectl('logs', survivor ?? '')).toContain('because it is silent and its host');
+  // Kubernetes takes almost a minute to mark the node as NotReady.
+  if (isLongTestRun)
+    await eventually(async () =>
+      expect((await namespace.tryRun('kubectl', 'zk', 'status')).stdout).toContain(
+        `Its node ${leader.node} is NotReady`,
+      ),
+    );
 
   await setNodePower(leader.node, 'on');
   await ensemble.waitUntilHealthy();
