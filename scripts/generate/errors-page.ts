@@ -11,7 +11,7 @@ const EXIT_CODE_MEANINGS = new Map<number, string>([
   [64, 'The command line has an invalid argument or flag.'],
   [
     69,
-    '`status` found no quorum, `sanity` found a failing member, `scale` or `hold` is not possible now, or Node.js is too old.',
+    'There is no quorum, a member did not respond, a command such as `hold`, `scale`, `backup` or `restore` is not possible now, or Node.js is too old.',
   ],
   [
     70,
@@ -25,7 +25,10 @@ const EXIT_CODE_MEANINGS = new Map<number, string>([
     77,
     'The container starts as root, but is not permitted to switch to `ZK_USER` or to chown the directories.',
   ],
-  [78, 'Startup was refused because a [finding](#findings) is an error.'],
+  [
+    78,
+    'Startup was refused because a [finding](#findings) is an error, `check` found such an error, or the settings or the data do not allow a backup, a restore or another command.',
+  ],
   [126, '`java` cannot be executed.'],
   [127, '`java`, or a library or program that it needs, was not found.'],
   [

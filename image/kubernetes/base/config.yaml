@@ -11,6 +11,6 @@ metadata:
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled
 data:
-  ZK_MEMBERSHIP: dynamic # Uses dynamic reconfiguration, so you can run kubectl scale statefulset zk --replicas=5
+  ZK_MEMBERSHIP: dynamic # Uses dynamic reconfiguration, so you can run kubectl zk scale 5
   ZK_REPLICAS: "3" # The number of members at bootstrap. Do not change it when you scale.
   ZK_READINESS: serving # A member without a quorum is removed from the client Service.
