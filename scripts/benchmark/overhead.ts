@@ -8,8 +8,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { startEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import { createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
-import { measureMedians, readUsage, type Setup, waitForFirstResponse } from './measure.ts';
+import {
+  measureMedians,
+  PRODUCTION_SETTINGS,
+  readUsage,
+  type Setup,
+  waitForFirstResponse,
+} from './measure.ts';
 import { type Row, valueAtMost } from './report.ts';
+import { median } from './statistics.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -93,55 +100,51 @@ function readChildrenCpuMs(): number {
   return 10 * (Number(fields[13]) + Number(fields[14]));
 }
 
-/**
- * The wait before the idle measurement. V8 collects garbage once, about 30 s after startup, and is idle from
- * then on.
- */
-const SETTLE_MS = 35_000;
-/**
- * The duration of the idle measurement. It covers a full cycle of the supervisor's periodic checks
- * (src/supervisor/tasks/disk-space.ts).
- */
-const SAMPLE_MS = 60_000;
+const SETTLE_MS = 60_000;
+/** Long enough for several comparisons of the data, and for a full garbage collection. */
+const SAMPLE_MS = 300_000;
 
-/** Measures the memory, CPU time and wake-ups of an idle supervisor. The baseline for memory is an idle Node.js process. */
-export function measureIdleCost(setup: Setup): Promise<Row[]> {
-  return withServer(setup, async ({ pid = 0 }) => {
-    const idleNode = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e9); console.log()']);
-    await once(idleNode.stdout, 'data');
-    const baselineMib = readAnonymousMemoryMib(idleNode.pid ?? 0);
-    idleNode.kill();
+/**
+ * Measures the memory, CPU time and wake-ups of the idle supervisors of an ensemble, which have more to do than that of a
+ * standalone server. The baseline for memory is an idle Node.js process.
+ */
+export async function measureIdleCost(setup: Setup): Promise<Row[]> {
+  const idleNode = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e9); console.log()']);
+  await once(idleNode.stdout, 'data');
+  const reference = { what: 'idle Node.js', value: readAnonymousMemoryMib(idleNode.pid ?? 0) };
+  idleNode.kill();
+  // The first start after a build writes the code cache, which the image already has.
+  await withServer(setup, () => sleep(1_000));
+  const launch = createEntrypointLauncher(setup, { ...PRODUCTION_SETTINGS, ZK_HEAP_SIZE: '128m' });
+  const { members, close, waitUntilServing } = await startEnsemble({ size: 3, launch });
+  try {
+    await waitUntilServing({ timeoutMs: SETTLE_MS });
     await sleep(SETTLE_MS);
-    const before = readUsage(pid);
+    const pids = members.map(({ pid = 0 }) => pid);
+    const before = pids.map(readUsage);
     await sleep(SAMPLE_MS);
-    const after = readUsage(pid);
-    const reference = { what: 'idle Node.js', value: baselineMib };
-    const percent = (100 * (after.cpuMs - before.cpuMs)) / SAMPLE_MS;
-    const wakeUps = (1_000 * (after.wakeUps - before.wakeUps)) / SAMPLE_MS;
-    return [
+    const perMs = (key: 'cpuMs' | 'wakeUps') =>
+      median(pids.map((pid, index) => readUsage(pid)[key] - (before[index]?.[key] ?? 0))) / SAMPLE_MS;
+    const rows = [
       {
         what: 'memory of the idle supervisor',
         unit: 'MiB',
-        value: readAnonymousMemoryMib(pid),
+        value: median(pids.map(readAnonymousMemoryMib)),
         reference,
         target: valueAtMost(25),
-        runs: 1,
       },
       {
         what: 'CPU of the idle supervisor (100% is one core)',
         unit: '%',
-        value: percent,
+        value: 100 * perMs('cpuMs'),
         target: valueAtMost(0.5),
-        runs: 1,
       },
-      {
-        what: 'wake-ups of the idle supervisor',
-        unit: 'per s',
-        value: wakeUps,
-        runs: 1,
-      },
-    ];
-  });
+      { what: 'wake-ups of the idle supervisor', unit: 'per s', value: 1_000 * perMs('wakeUps') },
+    ] as const;
+    return rows.map((row) => ({ ...row, runs: pids.length }));
+  } finally {
+    await close();
+  }
 }
 
 function readAnonymousMemoryMib(pid: number): number {

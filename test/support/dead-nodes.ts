@@ -64,17 +64,21 @@ export async function pause(
 export async function expectNoElection(
   ensemble: NetworkedEnsemble,
   disturb: (leader: LocalMember, others: readonly LocalMember[]) => Promise<unknown>,
+  pauseMs?: number,
 ): Promise<void> {
   const { members } = ensemble;
   const countElections = () => members.map((member) => member.readLog().split(' - LOOKING\n').length - 1);
   const leader = await ensemble.leader();
   const before = countElections();
   expect(before).not.toContain(0);
-  await expectNoLostWritesDuring(members, () =>
-    disturb(
-      leader,
-      members.filter((member) => member !== leader),
-    ).finally(ensemble.heal),
+  await expectNoLostWritesDuring(
+    members,
+    () =>
+      disturb(
+        leader,
+        members.filter((member) => member !== leader),
+      ).finally(ensemble.heal),
+    pauseMs,
   );
   expect(countElections()).toEqual(before);
 }

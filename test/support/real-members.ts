@@ -114,10 +114,11 @@ export async function restartMemberAndWait(member: LocalMember, overrides?: Star
 export async function expectNoLostWritesDuring(
   members: readonly LocalMember[],
   action: () => Promise<unknown>,
+  pauseMs = 2,
 ): Promise<void> {
   const parent = `/written-${randomUUID()}`;
   await write(members[0] as LocalMember, parent, '');
-  const writer = new Writer(members, parent, { pauseMs: 2 });
+  const writer = new Writer(members, parent, { pauseMs });
   try {
     await action();
     const countAfterAction = writer.acknowledgedCount;

@@ -41,7 +41,7 @@ async function syncAndReadTree(
         .map((path) => readZnode(session, path));
       for (const entry of (await Promise.all(pendingReads)).filter((result) => result !== undefined)) {
         tree.set(entry.path, entry.node);
-        nextLevelPaths.push(...entry.children);
+        for (const child of entry.children) nextLevelPaths.push(child);
       }
     }
     currentLevelPaths = nextLevelPaths;

@@ -4,7 +4,7 @@ import { describeErrno, tryOrUndefined } from '../../platform/errors.ts';
 import { readText } from '../../platform/fs/read.ts';
 import { listNamesAsync } from '../../platform/fs/read-async.ts';
 import { makeDirectory, replaceFileSync, WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
-import { sleepUnlessAborted } from '../../platform/poll.ts';
+import { alignDelay, sleepUnlessAborted } from '../../platform/poll.ts';
 import { RESERVE_FILE } from './free-space.ts';
 import { enqueueVolumeTask } from './volume-queue.ts';
 
@@ -74,7 +74,7 @@ export async function waitForHoldFile(dataDir: string, signal: AbortSignal): Pro
   while (!signal.aborted) {
     const names = await enqueueVolumeTask('read', () => listNamesAsync(dataDir)).catch((): string[] => []);
     if (names.includes(HOLD_FILE)) return !signal.aborted;
-    await sleepUnlessAborted(HOLD_FILE_POLL_INTERVAL_MS, signal);
+    await sleepUnlessAborted(alignDelay(HOLD_FILE_POLL_INTERVAL_MS), signal);
   }
   return false;
 }

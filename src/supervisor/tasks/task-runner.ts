@@ -1,5 +1,5 @@
 import { getErrorMessage } from '../../platform/errors.ts';
-import { pollWithBackoff, sleepUnlessAborted } from '../../platform/poll.ts';
+import { alignDelay, pollWithBackoff, sleepUnlessAborted } from '../../platform/poll.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import type { SupervisorScope } from '../scope.ts';
 
@@ -40,7 +40,10 @@ export class TaskRunner {
     return this.run(name, async () => {
       while (!signal.aborted) {
         await task();
-        await sleepUnlessAborted(typeof intervalMs === 'number' ? intervalMs : intervalMs(), signal);
+        await sleepUnlessAborted(
+          alignDelay(typeof intervalMs === 'number' ? intervalMs : intervalMs()),
+          signal,
+        );
       }
     });
   }

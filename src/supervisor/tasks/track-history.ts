@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { monotonicMs } from '../../platform/clock.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
-import { sleepUnlessAborted } from '../../platform/poll.ts';
+import { alignDelay, sleepUnlessAborted } from '../../platform/poll.ts';
 import { agreeOnHistory } from '../../quorum/history.ts';
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
@@ -47,7 +47,7 @@ export async function trackHistory(context: MemberContext, services: HistoryServ
     delayMs = FIRST_DELAY_MS / 2;
     wakeUp.abort();
   };
-  for (; !signal.aborted; await sleepUnlessAborted(delayMs, wakeUp.signal)) {
+  for (; !signal.aborted; await sleepUnlessAborted(alignDelay(delayMs), wakeUp.signal)) {
     if (wakeUp.signal.aborted) wakeUp = new AbortController();
     // A sole server gets its identity at startup. With dynamic membership, other members can join it later.
     if (state.member.peers.length === 0) {
