@@ -26,12 +26,18 @@ export async function returnReplicasToHelm(session: Session, name: string): Prom
   );
 }
 
-/** @throws ForbiddenError if `returnReplicasToHelm` would lack the permission */
+/** Warns before the change if `returnReplicasToHelm` would fail. The permission to scale is enough to go on. */
 export async function checkHelmHandover(session: Session, name: string): Promise<void> {
-  if ((await readManagedFields(session, name)).length > 0)
-    await session.cluster.patch(name, [{ op: 'test', path: '/metadata/name', value: name }], {
-      isDryRun: true,
-    });
+  const check = async () => {
+    const test = { op: 'test', path: '/metadata/name', value: name };
+    if ((await readManagedFields(session, name)).length > 0)
+      await session.cluster.patch(name, [test], { isDryRun: true });
+    return true;
+  };
+  if (!(await check().catch(ignoreFailure)))
+    session.log(
+      `warning: without the permission to patch ${name}, scaling keeps Helm from changing its replicas`,
+    );
 }
 
 /** Returns no entries unless Helm uses server-side apply. */

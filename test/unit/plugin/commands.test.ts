@@ -139,13 +139,15 @@ describe('scale', () => {
     expect(output.match(/zk-3 is not Ready: syncing for \d+/g)).toHaveLength(3);
   });
 
-  it('changes nothing if it may not give the replicas back to Helm', async () => {
+  it('warns first, but still scales, if it may not give the replicas back to Helm', async () => {
     const cluster = new MemoryCluster();
     const managedFields = [{ manager: 'helm', operation: 'Apply' }];
     const metadata = { annotations: { 'meta.helm.sh/release-name': 'shop' }, managedFields };
     cluster.sets.set('zk', { replicas: 3, service: 'zk', metadata });
     cluster.inject = (call) => (call.startsWith('patch') ? 'forbidden' : undefined);
-    expect([(await cluster.run('scale 1')).exitCode, cluster.changes]).toEqual([1, []]);
+    const { exitCode, output } = await cluster.run('scale 1');
+    expect([exitCode, cluster.pods.size]).toEqual([0, 1]);
+    expect(output).toMatch(/warning: without the permission to patch zk.*Plan: scale/s);
   });
 
   it.each([
