@@ -1,6 +1,6 @@
 /** Tab completion. kubectl runs `kubectl_complete-zk` with the words after `zk`, and reads cobra's format. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { APP_LABEL } from './ensemble.ts';
+import { listWorkloads, listZooKeeperSets } from './ensemble.ts';
 import { getName, getOwner } from './resources.ts';
 import type { Session } from './session.ts';
 
@@ -41,13 +41,10 @@ export async function complete(
     const kind = option ? 'pod' : command.registeredArguments[operands.length + +takesNoFile]?.name();
     if (kind === 'file') return [WITH_FILES];
     if (kind !== 'pod' && kind !== 'name') return offer([]);
-    const { cluster } = await connect(command);
-    const { pods } = await cluster.get(['pods'], {
-      selector: `${APP_LABEL}=zookeeper`,
-      timeoutMs: TIMEOUT_MS,
-    });
-    const members = pods.filter(getOwner);
-    return offer([...(kind === 'name' ? members.map(getOwner) : []), ...members.map(getName)]);
+    const { pods, statefulSets } = await listWorkloads(await connect(command), undefined, TIMEOUT_MS);
+    const sets = listZooKeeperSets(pods, statefulSets).map(({ name }) => name);
+    const members = pods.filter((pod) => sets.includes(getOwner(pod)));
+    return offer([...(kind === 'name' ? sets : []), ...members.map(getName)]);
   } catch {
     return offer([]);
   }

@@ -87,6 +87,11 @@ const withoutOption = (description: string) =>
   );
 const timeoutOption = (description: string) =>
   new Option('--timeout <duration>', description).argParser(parseWith('--timeout', duration));
+/** As in `kubectl rollout status`, 0 means no limit. Giving up right after a deletion would help nobody. */
+const rejoinTimeoutOption = (description: string) =>
+  new Option('--timeout <duration>', `${description}, or 0 for no limit`)
+    .argParser((text) => parseWith('--timeout', duration)(text) || Number.POSITIVE_INFINITY)
+    .default(600_000, '10m');
 const parseWith =
   (flag: string, type: ValueType<number>) =>
   (text: string): number => {
@@ -248,7 +253,7 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .option('--outdated', 'only pods that do not have the current pod template (updateStrategy: OnDelete)')
       .addOption(withoutOption('skip this pod'))
       .option('--without-quorum', 'accept an outage')
-      .addOption(timeoutOption('how long each pod may take to rejoin').default(600_000, '10m'))
+      .addOption(rejoinTimeoutOption('how long each pod may take to rejoin'))
       .addOption(dryRunOption())
       .addOption(yesOption().hideHelp())
       .addOption(envFileOption())
@@ -271,7 +276,7 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       ['replace-volume zk-1 --dry-run', 'replace-volume zk-1'],
     )
       .addArgument(podArgument())
-      .addOption(timeoutOption('how long the member may take to sync').default(600_000, '10m'))
+      .addOption(rejoinTimeoutOption('how long the member may take to sync'))
       .addOption(dryRunOption())
       .addOption(yesOption())
       .action((pod, flags) => run((session) => replaceVolume(session, pod, flags))),

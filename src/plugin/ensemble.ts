@@ -1,7 +1,8 @@
 /** Decides which ensemble a command applies to, and in which pods it can run. */
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { hasZooKeeperLabel, looksLikeObservers, runsZooKeeper } from './recognize.ts';
 import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from './resources.ts';
-import { ForbiddenError, ignoreFailure, type Session } from './session.ts';
+import { ForbiddenError, formatCommand, ignoreFailure, type Session } from './session.ts';
 
 /** The StatefulSets that share a headless Service. */
 export interface Ensemble {
@@ -15,60 +16,80 @@ export interface Ensemble {
   readonly others: readonly string[];
 }
 
-export const APP_LABEL = 'app.kubernetes.io/name';
-
-export function hasZooKeeperLabel({ metadata }: Pod): boolean {
-  return metadata.labels[APP_LABEL] === 'zookeeper';
-}
-
 export function getService(pod: Pod): string {
   return pod.spec.subdomain || getOwner(pod) || getName(pod);
 }
 
-/** Lists the pods of the namespace. A user who may not do that can still name a pod. */
-export async function listPods({ cluster }: Session, name: string | undefined) {
+/**
+ * Lists the pods and the StatefulSets of the namespace. For a user who may not list StatefulSets, the pods stand in for
+ * them. One who may not list pods either can still name a pod.
+ */
+export async function listWorkloads({ cluster }: Session, name: string | undefined, timeoutMs?: number) {
+  const query = timeoutMs === undefined ? {} : { timeoutMs };
   try {
-    return { pods: (await cluster.get(['pods'])).pods, isComplete: true };
+    const { pods, statefulsets } = await cluster.get(['pods', 'statefulsets'], query).catch((error) => {
+      if (!(error instanceof ForbiddenError)) throw error;
+      return cluster.get(['pods'], query);
+    });
+    return { pods, statefulSets: statefulsets, isComplete: true };
   } catch (error) {
     if (!(error instanceof ForbiddenError) || name === undefined) throw error;
     const named = await cluster.get(['pods'], { names: [name] }).catch(ignoreFailure);
     if (!named?.pods.length) throw error;
-    return { pods: named.pods, isComplete: false };
+    return { pods: named.pods, statefulSets: [], isComplete: false };
   }
 }
 
-/** Without a name, returns the first ensemble whose pods have the ZooKeeper label, preferably one with a Ready pod. */
+/**
+ * Returns the StatefulSets that run ZooKeeper, also those that are known only from their pods. Voters come first, then
+ * those with the standard label. The order never depends on which pods are up.
+ */
+export function listZooKeeperSets(pods: readonly Pod[], statefulSets: readonly StatefulSet[]) {
+  const workloads = [
+    ...statefulSets.map((set) => ({
+      name: getName(set),
+      service: set.spec.serviceName || getName(set),
+      workload: set.spec.template,
+    })),
+    ...pods.map((pod) => ({ name: getOwner(pod), service: getService(pod), workload: pod })),
+  ].filter(({ name, workload }) => name !== '' && runsZooKeeper(workload));
+  return workloads
+    .filter((set) => set === workloads.find(({ name }) => name === set.name))
+    .map(({ name, service, workload }) => ({
+      name,
+      service,
+      rank: `${+looksLikeObservers(workload.spec, name)}${+!hasZooKeeperLabel(workload)}${name}`,
+    }))
+    .toSorted((a, b) => (a.rank < b.rank ? -1 : 1));
+}
+
+/** Without a name, returns the first ensemble of `listZooKeeperSets`. It may have no pods. */
 export function findEnsemble(
   name: string | undefined,
   pods: readonly Pod[],
   statefulSets: readonly StatefulSet[] = [],
 ): Ensemble | undefined {
-  const labeled = pods
-    .filter((pod) => getOwner(pod) !== '' && hasZooKeeperLabel(pod))
-    .toSorted((a, b) => +isObserver(a) - +isObserver(b) || +isReady(b) - +isReady(a));
-  const describe = (service: string, statefulSet: string, namedPod?: string): Ensemble => {
-    const others = labeled.filter((pod) => getService(pod) !== service);
-    return {
-      service,
-      statefulSet,
-      namedPod,
-      pods: pods.filter((pod) => getService(pod) === service && (getOwner(pod) || getName(pod) === name)),
-      others: others
-        .filter((pod) => pod === others.find((other) => getService(other) === getService(pod)))
-        .map(getOwner),
-    };
-  };
-  if (name === undefined) {
-    if (labeled[0] !== undefined) return describe(getService(labeled[0]), getOwner(labeled[0]));
-    // A single server can also run without a StatefulSet.
-    const single = pods.find((pod) => hasZooKeeperLabel(pod) && pod.status.phase === 'Running');
-    return single && findEnsemble(getName(single), pods);
-  }
+  const sets = listZooKeeperSets(pods, statefulSets);
+  const describe = (service: string, statefulSet: string, namedPod?: string): Ensemble => ({
+    service,
+    statefulSet,
+    namedPod,
+    pods: pods.filter((pod) => getService(pod) === service && (getOwner(pod) || getName(pod) === name)),
+    others: sets
+      .filter((set) => set.service !== service && set === sets.find((other) => other.service === set.service))
+      .map((set) => set.name),
+  });
   const findService = (set: string) => {
     const pod = pods.find((candidate) => getOwner(candidate) === set);
     const spec = statefulSets.find((candidate) => getName(candidate) === set)?.spec;
     return pod === undefined ? spec && (spec.serviceName || set) : getService(pod);
   };
+  if (name === undefined) {
+    if (sets[0] !== undefined) return describe(findService(sets[0].name) ?? '', sets[0].name);
+    // A single server can also run without a StatefulSet.
+    const single = pods.find((pod) => runsZooKeeper(pod) && pod.status.phase === 'Running');
+    return single && findEnsemble(getName(single), pods);
+  }
   const pod = pods.find((candidate) => getName(candidate) === name);
   if (pod !== undefined) return describe(getService(pod), getOwner(pod), name);
   const service = findService(name);
@@ -78,20 +99,8 @@ export function findEnsemble(
   return set && serviceOfSet ? describe(serviceOfSet, set, name) : undefined;
 }
 
-/** Only the order of the pods depends on this guess. The members know who votes. */
-function isObserver(pod: Pod): boolean {
-  return looksLikeObservers(pod.spec, getOwner(pod));
-}
-
 export function isObserverSet(set: StatefulSet): boolean {
   return looksLikeObservers(set.spec.template.spec, getName(set));
-}
-
-function looksLikeObservers({ containers }: Pod['spec'], setName: string): boolean {
-  return (
-    containers.some(({ env }) => env.some(({ name }) => name === 'ZK_OBSERVER_OF')) ||
-    /(^|-)observers?$/.test(setName)
-  );
 }
 
 interface Selection {
@@ -101,44 +110,56 @@ interface Selection {
   /** A command that changes something never chooses among several ensembles. */
   readonly isChange: boolean;
   readonly allowsMissingPod?: boolean;
+  readonly allowsNoPods?: boolean;
 }
 
 /** @throws CliError if there is no such ensemble, or if the name is needed */
 export function selectEnsemble(session: Session, selection: Selection): Ensemble {
-  const { name, pods, statefulSets, isChange, allowsMissingPod } = selection;
+  const { name, pods, statefulSets = [], isChange, allowsMissingPod, allowsNoPods } = selection;
+  const { namespace } = session.cluster;
   const ensemble = findEnsemble(name, pods, statefulSets);
   const isPodMissing =
     ensemble?.namedPod !== undefined && !pods.some((pod) => getName(pod) === ensemble.namedPod);
   if (ensemble === undefined || (isPodMissing && !allowsMissingPod)) {
-    const existing = findEnsemble(undefined, pods);
-    const advice = existing
-      ? `it has the StatefulSet ${[existing.statefulSet, ...existing.others].join(', ')}`
-      : 'wait if the pods are starting, or specify the StatefulSet or a pod, and its namespace with -n';
+    const existing = findEnsemble(undefined, pods, statefulSets);
+    const names = existing ? [existing.statefulSet, ...existing.others] : statefulSets.map(getName);
+    const advice = existing?.statefulSet
+      ? `it has the StatefulSet ${names.join(', ')}`
+      : `specify the StatefulSet${names.filter(Boolean).length > 0 ? ` (${names.join(', ')})` : ''} or a pod, and its namespace with -n`;
     throw new CliError(
       ExitCode.noAnswer,
-      `no ${name === undefined ? 'ZooKeeper pod' : `pod of ${name}`} is running in the namespace ${session.cluster.namespace}; ${advice}`,
+      `no ${name === undefined ? 'ZooKeeper pod' : `pod of ${name}`} is running in the namespace ${namespace}; ${advice}`,
     );
   }
-  if (name !== undefined || ensemble.others.length === 0) return ensemble;
-  if (isChange)
-    throw new CliError(
-      ExitCode.wrongFlags,
-      `this namespace has more than one ensemble; add the name of the StatefulSet: ${[ensemble.statefulSet, ...ensemble.others].join(' or ')}`,
+  const { statefulSet, others } = ensemble;
+  if (name === undefined && others.length > 0) {
+    if (isChange)
+      throw new CliError(
+        ExitCode.wrongFlags,
+        `this namespace has more than one ensemble; add the name of the StatefulSet: ${[statefulSet, ...others].join(' or ')}`,
+      );
+    session.log(
+      `kubectl zk: using ${statefulSet}; this namespace has another ensemble, which you can select by name: ${others.join(', ')}`,
     );
-  session.log(
-    `kubectl zk: using ${ensemble.statefulSet}; this namespace has another ensemble, which you can select by name: ${ensemble.others.join(', ')}`,
+  }
+  if (ensemble.pods.length > 0 || allowsNoPods) return ensemble;
+  const replicas = statefulSets.find((set) => getName(set) === statefulSet)?.spec.replicas;
+  throw new CliError(
+    ExitCode.noAnswer,
+    replicas === 0
+      ? `the StatefulSet ${statefulSet} in the namespace ${namespace} is scaled to 0`
+      : `the StatefulSet ${statefulSet} has no pod yet; if none appears, see its events:\n  ${formatCommand(session, `kubectl describe statefulset ${statefulSet}`)}`,
   );
-  return ensemble;
 }
 
-/** Lists the pods, and selects the ensemble among them. */
+/** Lists the namespace, and selects the ensemble in it. */
 export async function loadEnsemble(
   session: Session,
   name: string | undefined,
   options: Pick<Selection, 'isChange' | 'allowsMissingPod'>,
 ): Promise<Ensemble & { readonly isComplete: boolean }> {
-  const { pods, isComplete } = await listPods(session, name);
-  return { ...selectEnsemble(session, { name, pods, ...options }), isComplete };
+  const { isComplete, ...workloads } = await listWorkloads(session, name);
+  return { ...selectEnsemble(session, { name, ...workloads, ...options }), isComplete };
 }
 
 function findContainerState({ container }: Session, { metadata, spec, status }: Pod) {

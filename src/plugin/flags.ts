@@ -1,6 +1,7 @@
 /** kubectl's global flags, and the spellings that kubectl accepts but commander does not. */
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import type { Cluster } from './session.ts';
 
 /** The flags from `kubectl options` that every call gets. They are accepted, but left out of the help. */
 const FORWARDED_FLAGS = [
@@ -41,8 +42,6 @@ export interface Target {
   readonly container: string | undefined;
   /** The other flags for kubectl. */
   readonly flags: readonly string[];
-  /** The flags that select the cluster and the namespace, quoted for a shell. They include no credentials. */
-  readonly targetFlags: string;
 }
 
 export const collect = (value: string, previous: readonly string[] = []): string[] => [...previous, value];
@@ -63,8 +62,6 @@ export function readTarget(command: CommandUnknownOpts): Target {
     return option && command.getOptionValue(option.attributeName());
   };
   const readList = (flag: string) => [read(flag) ?? []].flat().map(String);
-  const quote = (text: string) =>
-    /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
   const valueFlags = FORWARDED_FLAGS.map((flag) => flag.replace(/^-\w, /, ''));
   return {
     context: readList('--context')[0],
@@ -74,12 +71,22 @@ export function readTarget(command: CommandUnknownOpts): Target {
       ...valueFlags.flatMap((flag) => readList(flag).map((value) => `${flag}=${value}`)),
       ...FORWARDED_SWITCHES.filter(read),
     ],
-    targetFlags: ['--namespace', '--context', '--kubeconfig', '--cluster']
-      .flatMap((flag) =>
-        readList(flag).map((value) => `${flag === '--namespace' ? '-n' : flag} ${quote(value)}`),
-      )
-      .join(' '),
   };
+}
+
+/**
+ * Returns the flags that select the cluster and the namespace, quoted for a shell and without credentials. The user may
+ * switch to another context before pasting a command, so they include the defaults.
+ */
+export function formatTargetFlags({ flags }: Target, { namespace, context }: Cluster): string {
+  const quote = (text: string) =>
+    /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+  return [`-n=${namespace}`, `--context=${context}`, ...flags]
+    .flatMap((flag) => {
+      const [, name, value] = /^(-n|--context|--kubeconfig|--cluster)=(.+)$/s.exec(flag) ?? [];
+      return value === undefined ? [] : `${name} ${quote(value)}`;
+    })
+    .join(' ');
 }
 
 /** Moves the command to the front, and rewrites `-n=db`, `--watch=true` and `--dry-run=client`. */

@@ -1,5 +1,5 @@
 /** Writes the records that `plan-restart` and `plan-replace-volume` read (src/quorum/restart/pod-listing.ts and volume-listing.ts). */
-import { APP_LABEL } from './ensemble.ts';
+import { APP_LABEL } from './recognize.ts';
 import { findCondition, getName, getOwner, type Pod, type Resources, type StatefulSet } from './resources.ts';
 
 type Field = string | number | undefined | readonly (string | undefined)[];

@@ -1,13 +1,22 @@
 /** Explains what only Kubernetes knows: why pods are down, or have restarted. */
 import { escapeControlChars } from '../util/escape.ts';
 import { pluralize } from '../util/units.ts';
-import { findCondition, getName, isReady, isTerminating, type Pod, type Resources } from './resources.ts';
+import {
+  findCondition,
+  getName,
+  isReady,
+  isTerminating,
+  needsOwnNode,
+  type Pod,
+  type Resources,
+} from './resources.ts';
 import { formatCommand, ignoreFailure, type Session } from './session.ts';
 
 const UNREADY = 'Running but not Ready';
 const DAY_MS = 86_400_000;
 /** The API server keeps events for an hour by default, and an evicted pod is replaced at once. */
 const EVICTION_WINDOW_MS = 3 * 3_600_000;
+const SUMMARY_LENGTH = 160;
 const OPTIONAL_CALL_TIMEOUT_MS = 10_000;
 
 export interface PodDiagnosis {
@@ -68,6 +77,15 @@ export async function findEvictions(session: Session, pods: readonly Pod[]): Pro
 /** Anyone who can write to the termination log chooses its message. */
 const quote = (message: string) => escapeControlChars(message.trimEnd());
 
+/** Returns the first sentences of a termination message, which have the cause. The section "Pods" shows all of it. */
+function summarize(message: string): string {
+  const text = quote(message.trim());
+  if (text.length <= SUMMARY_LENGTH) return text;
+  const end = text.lastIndexOf('. ', SUMMARY_LENGTH);
+  // A very short first sentence says only that the program has failed.
+  return end > SUMMARY_LENGTH / 2 ? text.slice(0, end + 1) : escapeControlChars(text, SUMMARY_LENGTH);
+}
+
 export function diagnosePod(
   session: Session,
   pod: Pod,
@@ -97,7 +115,16 @@ export function diagnosePod(
   }
   const scheduled = findCondition(pod, 'PodScheduled');
   const podMessage = scheduled?.status === 'False' ? scheduled.message : status.message;
-  if (podMessage !== '') addMessage(status.phase, podMessage);
+  // The scheduler goes on to explain why preemption does not help.
+  const shortMessage = podMessage.replace(/ *(no new claims to deallocate, )?preemption:.*/s, '');
+  if (needsOwnNode(pod) && shortMessage.includes('anti-affinity')) {
+    details.push(quote(shortMessage));
+    causes.push({
+      pod: name,
+      cause: `${name} is Pending: each member needs its own node, and none is free`,
+      next: describe,
+    });
+  } else if (shortMessage !== '') addMessage(status.phase, shortMessage);
 
   let phase = isTerminating(pod) ? 'Terminating' : status.phase;
   let hasFailed = false;
@@ -124,9 +151,7 @@ export function diagnosePod(
     if (isOutOfMemory) details.push('Raise resources.limits.memory, or lower ZK_HEAP_SIZE if it is set.');
     else if (exit.message !== '') details.push(`Termination message: ${quote(exit.message)}`);
     else details.push('It left no termination message. See its log:', `  ${formatCommand(session, next)}`);
-    // The first sentences of the message have the cause. The section "Pods" shows all of it.
-    const summary =
-      isOutOfMemory || exit.message === '' ? '' : `: ${escapeControlChars(exit.message.trim(), 160)}`;
+    const summary = isOutOfMemory || exit.message === '' ? '' : `: ${summarize(exit.message)}`;
     if (waiting || terminated) causes.push({ pod: name, cause: `${name} ${outcome}${summary}`, next });
   }
   const eviction = evictions.findLast(({ involvedObject }) => involvedObject.name === name);

@@ -36,6 +36,19 @@ const containerStatuses = list(
   v.object({ name: text, restartCount: count, state: containerState, lastState: containerState }),
 );
 
+const antiAffinityTerm = v.object({
+  topologyKey: text,
+  labelSelector: v.nullish(
+    v.object({
+      matchLabels: textMap,
+      matchExpressions: list(v.object({ key: text, operator: text, values: list(v.string()) })),
+    }),
+    {},
+  ),
+});
+
+const probe = v.nullish(v.object({ exec: v.nullish(v.object({ command: list(v.string()) }), {}) }), {});
+
 /** `kubectl zk inspect` copies some of the unknown fields to its own pod. */
 const podSpec = v.nullish(
   v.object({
@@ -45,11 +58,25 @@ const podSpec = v.nullish(
     securityContext: v.optional(v.unknown()),
     tolerations: v.optional(v.unknown()),
     imagePullSecrets: v.optional(v.unknown()),
+    affinity: v.nullish(
+      v.object({
+        podAntiAffinity: v.nullish(
+          v.object({ requiredDuringSchedulingIgnoredDuringExecution: list(antiAffinityTerm) }),
+          {},
+        ),
+      }),
+      {},
+    ),
     readinessGates: list(v.unknown()),
     containers: list(
       v.object({
         name: text,
         image: text,
+        command: list(v.string()),
+        args: list(v.string()),
+        ports: list(v.object({ containerPort: count })),
+        livenessProbe: probe,
+        readinessProbe: probe,
         imagePullPolicy: v.optional(v.string()),
         securityContext: v.optional(v.unknown()),
         resources: v.nullish(v.object({ limits: v.optional(v.unknown()) }), {}),
@@ -98,7 +125,10 @@ const StatefulSetSchema = v.object({
       {},
     ),
     persistentVolumeClaimRetentionPolicy: v.nullish(v.object({ whenScaled: text }), {}),
-    template: v.nullish(v.object({ spec: podSpec }), {}),
+    template: v.nullish(
+      v.object({ metadata: v.nullish(v.object({ labels: textMap }), {}), spec: podSpec }),
+      {},
+    ),
     volumeClaimTemplates: list(v.object({ metadata: v.object({ name: text }), spec: claimSpec })),
   }),
   status: v.nullish(v.object({ updateRevision: text, observedGeneration: count }), {}),
@@ -180,6 +210,18 @@ export function isReady(pod: Pod): boolean {
 
 export function isTerminating({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp !== '';
+}
+
+/** Checks whether a pod refuses to share a node with pods that have the same labels. */
+export function needsOwnNode({ metadata: { labels }, spec }: StatefulSet['spec']['template']): boolean {
+  return spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution.some(
+    ({ topologyKey, labelSelector: { matchLabels, matchExpressions } }) =>
+      topologyKey === 'kubernetes.io/hostname' &&
+      Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+      matchExpressions.every(
+        ({ key, operator, values }) => operator === 'In' && values.includes(labels[key] ?? ''),
+      ),
+  );
 }
 
 export function listPodNames({ metadata, spec }: StatefulSet, replicas = spec.replicas): string[] {

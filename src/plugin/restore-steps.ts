@@ -143,6 +143,16 @@ export async function collectReports(
   };
 }
 
+/** Only a pod that has reported as a member may get the data, or provide it. */
+export function assertReported({ pods }: Reports, names: readonly string[]): void {
+  const stranger = names.find((name) => !pods.includes(name));
+  if (stranger !== undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${pods[0]} named the pod ${stranger}, which has not reported as a member`,
+    );
+}
+
 export function logFailures({ log }: Session, { failures }: Reports): void {
   if (failures.length > 0) log(['These pods could not be reached:', ...failures].join('\n'));
 }

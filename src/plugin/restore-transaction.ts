@@ -2,6 +2,7 @@
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { announceLoss, type ChangeFlags, withProgress } from './announce.ts';
 import {
+  assertReported,
   logFailures,
   type Reports,
   readValues,
@@ -12,6 +13,7 @@ import {
 import {
   addOutcome,
   awaitAll,
+  type Cluster,
   type DataFile,
   type ExecOptions,
   formatCommand,
@@ -61,10 +63,19 @@ export async function runRestore(
     const outcomes = {
       unchanged: 'nothing was changed',
       unfinished: `this run replaced no data, but an earlier restore is unfinished; complete it, or run:\n${formatRestore('undo')}`,
-      switched: `the restore has begun but is not confirmed; run the same command again${input?.from ? ` with --from ${input.from}` : ''} to complete it, with --without POD if a pod stays down`,
+      switched: `the restore has begun but is not confirmed; run the same command again${formatChoice(input)} to complete it, with --without POD if a pod stays down`,
     };
     throw addOutcome(error, outcomes[progress.state]);
   }
+}
+
+/**
+ * Pins what this run has chosen. A later run could choose differently: there may be a newer archive, and an undo that
+ * has taken effect would be reversed. The source POD/none cancels a restore, which is safe to repeat.
+ */
+function formatChoice({ from, source }: Partial<RestoreInput> = {}): string {
+  if (source !== undefined && !source.endsWith('/none')) return ` with --source ${source}`;
+  return from === undefined ? '' : ` with --from ${from}`;
 }
 
 /** Returns the keys of `OFFERS` that apply. */
@@ -87,6 +98,7 @@ async function replaceData(
   requireSuccess(planned);
   const pods = read('pod');
   if (pods.length === 0) throw new CliError(ExitCode.noAnswer, `${planner} returned no plan`);
+  assertReported(reports, [...pods, ...read('stage')]);
   if (flags.dryRun) {
     log('Dry run: the restore would succeed, and nothing was changed.');
     return [];
@@ -136,11 +148,18 @@ async function replaceData(
     break;
   }
   // The restore is complete once one member has recorded that. Until then, the same command would resume it.
-  const results = await Promise.allSettled(pods.map((pod) => run(pod, 'finish')));
-  if (!results.some((result) => result.status === 'fulfilled' && result.value.exitCode === 0))
-    throw (
-      results.find((result) => result.status === 'rejected')?.reason ?? new CliError(ExitCode.noAnswer, '')
+  const finish = async (cluster: Cluster) => {
+    const calls = pods.map((pod) =>
+      runStep({ cluster }, pod, ['finish', planFlag], flags, { onMessage: (line) => log(`${pod}: ${line}`) }),
     );
+    const results = await Promise.allSettled(calls);
+    if (!results.some((result) => result.status === 'fulfilled' && result.value.exitCode === 0))
+      throw (
+        results.find((result) => result.status === 'rejected')?.reason ?? new CliError(ExitCode.noAnswer, '')
+      );
+  };
+  // After Ctrl-C or a lost reply, the step may have taken effect. Only a second attempt can tell.
+  await finish(session.cluster).catch(() => finish(session.cluster.forCleanup()));
   log(read('outcome')[0] ?? 'Restore complete. The old data is in quarantine.');
   return isDescribed ? read('offer') : Object.keys(OFFERS);
 }

@@ -41,7 +41,7 @@ export interface ExecResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** True if kubectl failed or timed out. The command may or may not have run. */
+  /** True if the end marker is missing. The command may or may not have run, `exitCode` is not 0, and `stdout` is empty. */
   readonly isLost: boolean;
 }
 
@@ -79,7 +79,7 @@ export interface Session {
   readonly cluster: Cluster;
   /** The container that `-c` selects. */
   readonly container: string | undefined;
-  /** The flags with which a printed command reaches the same namespace, such as `-n db`. */
+  /** The flags with which a printed command reaches the same namespace, such as `-n db --context prod`. */
   readonly targetFlags: string;
   /** True if a person is watching standard error. */
   readonly isInteractive: boolean;

@@ -4,9 +4,10 @@
  */
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { createWaitReporter } from './announce.ts';
-import { type Ensemble, getService, hasZooKeeperLabel, listRunningPods } from './ensemble.ts';
+import { type Ensemble, getService, listRunningPods } from './ensemble.ts';
 import { formatPodRecord, formatRecord, formatSetRecord } from './pod-listing.ts';
 import { describeFailedNode, findFailedNodes } from './pod-report.ts';
+import { runsZooKeeper } from './recognize.ts';
 import { getName, getOwner, isReady, isTerminating, type Resources, type ResourceType } from './resources.ts';
 import { ForbiddenError, InterruptedError, type Session } from './session.ts';
 
@@ -51,13 +52,14 @@ export interface Procedure {
 
 export async function runSteps(session: Session, procedure: Procedure): Promise<void> {
   const reportWait = createWaitReporter(session);
-  const explainFailedNodes = createNodeWatcher(session, procedure);
+  const warnOfFailedNodes = createNodeWatcher(session, procedure);
   const planner = { pod: '' };
   let resources = procedure.initial;
   let isCurrent = true;
   let sinceMs = session.now();
   let blockedSinceMs: number | undefined;
   let lastReason: string | undefined;
+  await warnOfFailedNodes(resources);
   const getCallTimeoutMs = () =>
     Math.min(
       MAX_CALL_TIMEOUT_MS,
@@ -89,7 +91,7 @@ export async function runSteps(session: Session, procedure: Procedure): Promise<
       continue;
     }
 
-    const nodeAdvice = await explainFailedNodes(resources);
+    const nodeAdvice = await warnOfFailedNodes(resources);
     const waitedMs = session.now() - sinceMs;
     if (blockedSinceMs !== undefined) {
       if (session.now() - blockedSinceMs >= Math.min(BLOCKED_TIMEOUT_MS, procedure.timeoutMs))
@@ -109,7 +111,7 @@ export async function runSteps(session: Session, procedure: Procedure): Promise<
       );
     }
     if (step.kind !== 'unanswered') lastReason = step.message;
-    reportWait((step.kind === 'blocked' ? procedure.blockedReason : step.message) + nodeAdvice);
+    reportWait(step.kind === 'blocked' ? procedure.blockedReason : step.message);
     await session.sleep(POLL_INTERVAL_MS);
   }
 }
@@ -129,7 +131,7 @@ async function askPlanners(
   const { ensemble, initial, deleted } = procedure;
   // Observers can have a headless Service of their own.
   const pods = resources.pods.filter(
-    (pod) => getOwner(pod) !== '' && (getService(pod) === ensemble.service || hasZooKeeperLabel(pod)),
+    (pod) => getOwner(pod) !== '' && (getService(pod) === ensemble.service || runsZooKeeper(pod)),
   );
   const { args, records } = procedure.describe(resources);
   const initialUids = [...initial.pods, ...initial.persistentvolumeclaims].map(
@@ -154,7 +156,6 @@ async function askPlanners(
       input,
       timeoutMs: getCallTimeoutMs(),
     });
-    // Without the line break, the output may have been truncated.
     const [, kind, names = '', remaining, text = ''] =
       /^step\|([\w-]+)\|([^|]*)\|([^|]*)\|[^|]*\|(.*)\n/m.exec(stdout) ?? [];
     if (exitCode === 0 && kind !== undefined) {
@@ -173,19 +174,25 @@ async function askPlanners(
 
 const NODE_CHECK_INTERVAL_MS = 15_000;
 
-/** Returns a function that explains why pods do not come back. It reads the nodes only every few seconds. */
+/**
+ * Returns a function that explains, once for each pod, why it does not come back. Its result is a short reminder for an
+ * error message. It reads the nodes only every few seconds.
+ */
 function createNodeWatcher(session: Session, { ensemble }: Procedure) {
-  let advice = '';
+  const explained = new Set<string>();
+  let reminder = '';
   let checkedMs = Number.NEGATIVE_INFINITY;
   return async ({ pods }: Resources): Promise<string> => {
-    if (session.now() - checkedMs < NODE_CHECK_INTERVAL_MS) return advice;
+    if (session.now() - checkedMs < NODE_CHECK_INTERVAL_MS) return reminder;
     checkedMs = session.now();
     const members = pods.filter((pod) => getOwner(pod) !== '' && getService(pod) === ensemble.service);
-    const lines = [...(await findFailedNodes(session, members))].flatMap(([pod, node]) => [
-      `${pod} is down.`,
-      ...describeFailedNode(node, session),
-    ]);
-    advice = lines.map((line) => `\n  ${line}`).join('');
-    return advice;
+    reminder = '';
+    for (const [pod, node] of await findFailedNodes(session, members)) {
+      if (!explained.has(pod))
+        session.log([`warning: ${pod} is down.`, ...describeFailedNode(node, session)].join('\n  '));
+      explained.add(pod);
+      reminder += `\n  ${pod} is on the node ${node}, which is NotReady; see the warning above.`;
+    }
+    return reminder;
   };
 }

@@ -24,7 +24,8 @@ case "$*" in
   exec*)
     shift; [ "$1" != -i ] || shift
     pod=$1; shift 2
-    variables=''
+    variables='' script='exec "$@"' marker=sh
+    [ "$1" != /bin/sh ] || { script=$3 marker=$4; shift 4; }
     while [ "$1" != zk-entrypoint ]; do
       case $1 in ZK_*) variables="$variables $1" ;; esac
       shift
@@ -33,7 +34,7 @@ case "$*" in
     case "$pod $*" in $FAIL_AT) echo 'error: connection lost' >&2; exit 1 ;; esac
     case "$pod $*" in $PAUSE_AT) until [ -e "$PAUSE_UNTIL" ]; do sleep 0.1; done ;; esac
     case " $RUNNING " in *" $pod "*) ;; *) echo "error: container of $pod not found" >&2; exit 1 ;; esac
-    VARIABLES=$variables "$ROOT/exec-$pod" "$@" && exit
+    VARIABLES=$variables sh -c "$script" "$marker" "$ROOT/exec-$pod" "$@" && exit
     code=$?
     echo "command terminated with exit code $code" >&2; exit $code ;;
   *) exit 1 ;;

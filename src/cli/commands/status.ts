@@ -5,8 +5,13 @@ import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensembl
 import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
 import { type PodStates, parsePluginContext, parsePodStates } from '../../health/ensemble/pod-states.ts';
 import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
-import { type Colorize, formatCompactStatus, formatWideStatus } from '../../health/ensemble/status-text.ts';
-import { buildStatusView } from '../../health/ensemble/status-view.ts';
+import {
+  type Colorize,
+  formatCompactStatus,
+  formatNextStep,
+  formatWideStatus,
+} from '../../health/ensemble/status-text.ts';
+import { buildStatusView, type StatusView } from '../../health/ensemble/status-view.ts';
 import { queryMemberStatus, waitForFreshStatus } from '../../health/io/query-member.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
@@ -129,11 +134,19 @@ async function watchStatus(
 
 function formatStatus(ensembleStatus: EnsembleStatus, output: OutputFormat, context: StatusContext): string {
   const view = buildStatusView(ensembleStatus, Date.now(), context);
-  if (output === 'wide') return formatWideStatus(view, colorize);
   // Wrap the messages even if stdout is a pipe. With `kubectl exec` without -t, stdout is a pipe although the
   // user reads it in a terminal. The table keeps one line per member unless it is known not to fit.
   const columns = process.stdout.columns || Number(process.env['COLUMNS']) || Number.POSITIVE_INFINITY;
-  return formatCompactStatus(view, colorize, Math.min(columns, DEFAULT_COLUMNS), columns);
+  const width = output === 'wide' ? Number.POSITIVE_INFINITY : Math.min(columns, DEFAULT_COLUMNS);
+  const format = (shown: StatusView) =>
+    output === 'wide'
+      ? formatWideStatus(shown, colorize)
+      : formatCompactStatus(shown, colorize, width, columns);
+  if (!context.wantsParts) return format(view);
+  return JSON.stringify({
+    text: format({ ...view, next: undefined }),
+    nextStep: formatNextStep(view, width).join('\n'),
+  });
 }
 
 const STYLE_BY_TONE = { good: 'green', warn: 'yellow', bad: 'red', faint: 'dim' } as const;

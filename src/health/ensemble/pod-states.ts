@@ -17,6 +17,8 @@ const PluginContextSchema = v.object({
   flags: lenient(v.string()),
   /** The name of the StatefulSet, if the namespace has several ensembles. */
   name: lenient(v.string()),
+  /** Asks for the text as JSON, with the next step apart, so that the plugin can put its own section before it. */
+  wantsParts: lenient(v.boolean()),
   /** Why pods are down, as only Kubernetes knows it, worst first. `next` is a command. */
   causes: lenient(listOf(v.object({ pod: v.string(), cause: v.string(), next: lenient(v.string()) }))),
 });

@@ -86,8 +86,8 @@ function formatMembers(
   return verdict.tone === 'good' ? [...members, attention] : [attention, ...members];
 }
 
-/** The plugin inserts its own section before the line that starts with "Next step", so that line has no color. */
-function formatNextStep({ next, completeCommand }: StatusView, width: number): string[] {
+/** Earlier plugins insert their own section before the line that starts with "Next step", so that line has no color. */
+export function formatNextStep({ next, completeCommand }: StatusView, width: number): string[] {
   if (next === undefined) return [];
   return [
     ...wrapWords(next.text === undefined ? 'Next step' : `Next step: ${next.text}`, width),

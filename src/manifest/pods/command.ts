@@ -4,7 +4,7 @@ import { stringAt, stringsAt, type YamlValue } from '../objects/yaml-value.ts';
  * Matches a command that starts the server in the zk-entrypoint image. Besides `zk-entrypoint start`, the image
  * provides scripts with the same names as those of ZooKeeper and of the Kubernetes ZooKeeper tutorial.
  */
-const SERVER_COMMAND_PATTERN =
+export const SERVER_COMMAND_PATTERN =
   /(?:^|[\s/'"])(zk-entrypoint\s+start|start-zookeeper|zkGenConfig\.sh|zkServer\.sh)(?=$|[\s;&|'"])(?!(?:\s+--config\s+\S+)?\s+(?:status|stop|version|print-cmd)\b)/;
 
 /**

@@ -21,8 +21,7 @@ export async function backup(
   const ensemble = await loadEnsemble(session, name, { isChange: false });
   const { pod, archive, remarks } = await downloadArchive(session, ensemble, flags);
   if (remarks.length > 0) session.log(remarks.join('\n'));
-  // kubectl exec can truncate the output and still exit with 0 (kubernetes/kubernetes#124571). The variable keeps this
-  // verification from counting as a scheduled backup.
+  // The variable keeps this verification from counting as a scheduled backup.
   const command = ['env', 'ZK_BACKUP_SCHEDULED=false', 'zk-entrypoint', 'backup', '--verify', '-'];
   const { exitCode, stdout } = await session.cluster.exec(pod, command, {
     input: archive,

@@ -3,8 +3,8 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatSize } from '../../util/units.ts';
 import { withProgress } from '../announce.ts';
 import { createClaimReader, findBackupJob, withBackupPod } from '../backup-job.ts';
-import { findEnsemble, listPods, selectEnsemble } from '../ensemble.ts';
-import { getName } from '../resources.ts';
+import { findEnsemble, listWorkloads, selectEnsemble } from '../ensemble.ts';
+import { getName, listPodNames } from '../resources.ts';
 import type { Session } from '../session.ts';
 
 export interface BackupsFlags {
@@ -61,7 +61,6 @@ export async function backups(
     const { exitCode } = await run(['sh', '-c', READ_SCRIPT, 'sh', archive.name], {
       output: withProgress(session, copy, 'Fetched'),
     });
-    // kubectl exec can truncate the output and still exit with 0 (kubernetes/kubernetes#124571).
     if (exitCode !== 0 || copy.size !== archive.bytes)
       throw new CliError(
         ExitCode.noAnswer,
@@ -75,9 +74,12 @@ export async function backups(
 async function selectJob(session: Session, name: string | undefined, { cronjob, pvc, image }: BackupsFlags) {
   if (pvc !== undefined && image !== undefined) return createClaimReader(pvc, image);
   if (cronjob !== undefined && name === undefined) return findBackupJob(session, [], cronjob);
-  const { pods } = await listPods(session, name);
-  if (name === undefined && findEnsemble(name, pods) === undefined)
+  const { pods, statefulSets } = await listWorkloads(session, name);
+  if (name === undefined && findEnsemble(name, pods, statefulSets) === undefined)
     return findBackupJob(session, [], cronjob);
-  const ensemble = selectEnsemble(session, { name, pods, isChange: false });
-  return findBackupJob(session, ensemble.pods.map(getName), cronjob);
+  const ensemble = selectEnsemble(session, { name, pods, statefulSets, isChange: false, allowsNoPods: true });
+  const firstPods = statefulSets
+    .filter((set) => getName(set) === ensemble.statefulSet)
+    .flatMap((set) => listPodNames(set, 1));
+  return findBackupJob(session, [...new Set([...firstPods, ...ensemble.pods.map(getName)])], cronjob);
 }

@@ -2,7 +2,6 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
 import { findEnsemble } from '../ensemble.ts';
 import { formatRecord, formatVolumeRecords } from '../pod-listing.ts';
-import { describeFailedNode, findFailedNodes } from '../pod-report.ts';
 import { getName } from '../resources.ts';
 import { addOutcome, awaitAll, formatCommand, ignoreFailure, type Session } from '../session.ts';
 import { runSteps } from '../step-loop.ts';
@@ -48,16 +47,9 @@ async function runReplacement(
     );
   announceTarget(session, ensemble);
   const claims = set.spec.volumeClaimTemplates.map((template) => `${getName(template)}-${pod}`);
-  const warnOfFailedNode = async () => {
-    const target = ensemble.pods.filter((candidate) => getName(candidate) === pod);
-    const node = (await findFailedNodes(session, target)).get(pod);
-    if (node !== undefined)
-      session.log([`warning: ${pod} is down.`, ...describeFailedNode(node, session)].join('\n  '));
-  };
   await awaitAll([
     cluster.delete('pods', [pod], { isDryRun: true }),
     ...(claims.length > 0 ? [cluster.delete('persistentvolumeclaims', claims, { isDryRun: true })] : []),
-    warnOfFailedNode(),
   ]);
   const loss = `The data on ${claims.join(', ')} will be deleted, including any quarantine. ${pod} then syncs from the leader.`;
 
@@ -88,6 +80,8 @@ async function runReplacement(
           `${message}; upgrade the image, or replace the volume by hand, as described in docs/recovery.md`,
         );
       const isDeletion = kind === 'delete-claims' || kind === 'delete-pod';
+      if (isDeletion && flags.dryRun)
+        throw new CliError(ExitCode.noAnswer, 'a member asked for a deletion during a dry run');
       if (!isAnnounced && (isPreview ? kind === 'done' : isDeletion)) {
         isAnnounced = true;
         isPreview = flags.dryRun === true;
@@ -95,6 +89,11 @@ async function runReplacement(
       }
       if (kind === 'done') print(message);
       if (!isDeletion) return kind === 'done' ? 'done' : 'wait';
+      if (kind === 'delete-claims' && !names.every((name) => claims.includes(name)))
+        throw new CliError(
+          ExitCode.noAnswer,
+          `a member asked to delete the PVC ${names.join(', ')}, but ${pod} has only ${claims.join(', ')}`,
+        );
 
       const [type, targets] =
         kind === 'delete-claims' ? (['persistentvolumeclaims', names] as const) : (['pods', [pod]] as const);

@@ -1,7 +1,9 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceTarget, type ChangeFlags } from '../announce.ts';
-import { hasZooKeeperLabel, selectEnsemble } from '../ensemble.ts';
-import { getName, getOwner, isReady, isTerminating } from '../resources.ts';
+import { type Ensemble, getService, selectEnsemble } from '../ensemble.ts';
+import { queryMembership } from '../membership.ts';
+import { looksLikeObservers, runsZooKeeper } from '../recognize.ts';
+import { getName, getOwner, isReady, isTerminating, type Pod } from '../resources.ts';
 import { addOutcome, type Session } from '../session.ts';
 import { runSteps } from '../step-loop.ts';
 import { formatFlags } from './member.ts';
@@ -15,6 +17,7 @@ export interface RestartFlags extends ChangeFlags {
 }
 
 const TYPES = ['pods', 'statefulsets'] as const;
+const QUERY_TIMEOUT_MS = 30_000;
 const UPGRADE_ADVICE = `To upgrade with updateStrategy OnDelete, replace the first pod yourself:
   1. Run kubectl zk status. Continue only if every voter is a leader or a follower, and the ensemble survives a failure.
   2. Delete the pod of one follower, and wait until it is Ready again.
@@ -29,12 +32,19 @@ export async function restart(
   const { cluster, print } = session;
   const { outdated, without = [], withoutQuorum, envFile, dryRun } = flags;
   const initial = await cluster.get(TYPES);
-  const ensemble = selectEnsemble(session, { name, pods: initial.pods, isChange: true });
+  const ensemble = selectEnsemble(session, {
+    name,
+    pods: initial.pods,
+    statefulSets: initial.statefulsets,
+    isChange: true,
+  });
   const { namedPod, statefulSet } = ensemble;
   if (statefulSet === '')
     throw new CliError(ExitCode.noAnswer, `${namedPod} does not belong to a StatefulSet`);
   const sets =
-    name === undefined ? [...new Set(ensemble.pods.filter(hasZooKeeperLabel).map(getOwner))] : [statefulSet];
+    name === undefined
+      ? [...new Set([statefulSet, ...ensemble.pods.filter(runsZooKeeper).map(getOwner)])]
+      : [statefulSet];
   const args = [
     'plan-restart',
     ...formatFlags({ pod: namedPod, statefulset: sets, outdated, without, withoutQuorum, envFile }),
@@ -63,6 +73,13 @@ export async function restart(
       const [pod = ''] = step.names;
       if (step.kind === 'done') return finish(step.message);
       if (step.kind === 'restart') {
+        const target = pods.find((candidate) => getName(candidate) === pod);
+        const isSelected = (namedPod ?? pod) === pod && !without.includes(pod);
+        if (target === undefined || !isSelected || !(await isMember(session, ensemble, target)))
+          throw new CliError(
+            ExitCode.noAnswer,
+            `a member asked to delete the pod ${pod}, which is not among those to restart`,
+          );
         if (dryRun)
           return finish(
             `Dry run: ${pod} (${step.message}) would be restarted${step.remaining > 0 ? `, and then ${step.remaining} more` : ''}. Nothing was changed.`,
@@ -95,4 +112,15 @@ export async function restart(
     );
   });
   return 0;
+}
+
+/** Observers can have a headless Service of their own. The word of the member that has named the pod does not count. */
+async function isMember(session: Session, ensemble: Ensemble, pod: Pod): Promise<boolean> {
+  if (getService(pod) === ensemble.service) return getOwner(pod) !== '';
+  if (!runsZooKeeper(pod)) return false;
+  const membership = await queryMembership(session, { ...ensemble, pods: [pod] }, QUERY_TIMEOUT_MS);
+  return (
+    membership?.members.some((member) => ensemble.pods.some((other) => getName(other) === member.pod)) ??
+    looksLikeObservers(pod.spec, getOwner(pod))
+  );
 }

@@ -4,6 +4,7 @@ import { announceLoss, announceTarget, type ChangeFlags, withProgress } from '..
 import { findBackupJob, withBackupPod } from '../backup-job.ts';
 import { type Ensemble, loadEnsemble } from '../ensemble.ts';
 import {
+  assertReported,
   collectReports,
   getSilenceLimits,
   logFailures,
@@ -90,6 +91,7 @@ async function chooseSource(
   const result = await runStep(session, pod, [...args, ...reports.flags], flags, { onMessage: session.log });
   const [source] = readValues(requireSuccess(result), 'source');
   if (source === undefined) throw new CliError(ExitCode.noAnswer, `${pod} named no data to restore`);
+  assertReported(reports, source.split('/', 1));
   return source;
 }
 
@@ -180,6 +182,6 @@ export async function deleteQuarantine(
   if (failed[0] === undefined) return 0;
   throw new CliError(
     failed[0].exitCode,
-    `the quarantined data of ${failed.map(({ pod }) => pod).join(', ')} was not deleted; run this command again`,
+    `the quarantined data of ${failed.map(({ pod }) => pod).join(', ')} may remain; run this command again`,
   );
 }

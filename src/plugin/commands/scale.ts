@@ -1,7 +1,6 @@
-import * as v from 'valibot';
+import { quorumSize } from '../../config/ensemble/member.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { parseJson } from '../../util/json.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from '../announce.ts';
 import {
@@ -9,17 +8,25 @@ import {
   findEnsemble,
   isObserverSet,
   isRunning,
-  listPods,
   listRunningPods,
+  listWorkloads,
   selectEnsemble,
 } from '../ensemble.ts';
 import { checkHelmHandover, describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
+import { type Membership, queryMembership } from '../membership.ts';
 import { diagnosePod, logPodReport } from '../pod-report.ts';
-import { getName, getOwner, isReady, isTerminating, listPodNames, type StatefulSet } from '../resources.ts';
+import {
+  getName,
+  getOwner,
+  isReady,
+  isTerminating,
+  listPodNames,
+  needsOwnNode,
+  type StatefulSet,
+} from '../resources.ts';
 import {
   addOutcome,
   awaitAll,
-  ForbiddenError,
   formatCommand,
   InterruptedError,
   ignoreFailure,
@@ -39,59 +46,6 @@ const REMOVAL_TIMEOUT_MS = 60_000;
 const QUERY_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 2_000;
 const USUAL_JOIN_MS = 15_000;
-
-const StatusSchema = v.object({
-  quorum: v.object({ exists: v.boolean() }),
-  members: v.array(
-    v.object({
-      name: v.string(),
-      id: v.optional(v.number()),
-      votes: v.boolean(),
-      serves: v.boolean(),
-      removed: v.optional(v.boolean(), false),
-    }),
-  ),
-  membership: v.optional(v.object({ voters: v.array(v.number()), observers: v.array(v.number()) })),
-});
-
-/** The members as one of them sees them. */
-interface Membership {
-  /** The pod that has answered. */
-  readonly pod: string;
-  readonly hasQuorum: boolean;
-  readonly isCommitted: boolean;
-  readonly members: readonly {
-    readonly pod: string;
-    readonly set: string;
-    readonly role: 'voter' | 'observer' | undefined;
-    readonly serves: boolean;
-    readonly removed: boolean;
-  }[];
-}
-
-async function queryMembership(session: Session, ensemble: Ensemble, timeoutMs: number) {
-  for (const pod of listRunningPods(session, ensemble).map(getName)) {
-    const command = ['zk-entrypoint', 'status', '--output=json'];
-    const { stdout } = await session.cluster.exec(pod, command, { timeoutMs });
-    const { success, output } = v.safeParse(StatusSchema, parseJson(stdout));
-    if (!success) continue;
-    const { membership } = output;
-    const members = output.members.map(({ name, id = -1, votes, serves, removed }) => {
-      const [podName = ''] = name.toLowerCase().split('.');
-      const isVoter = membership?.voters.includes(id) ?? votes;
-      const isObserver = membership?.observers.includes(id) ?? !votes;
-      const role = isVoter ? 'voter' : isObserver ? 'observer' : undefined;
-      return { pod: podName, set: podName.replace(/-\d+$/, ''), role, serves, removed } as const;
-    });
-    return {
-      pod,
-      hasQuorum: output.quorum.exists,
-      isCommitted: membership !== undefined,
-      members,
-    } satisfies Membership;
-  }
-  return undefined;
-}
 
 /** Scales a StatefulSet. Members leave the ensemble before their pods are deleted, and join once their pods run. */
 export async function scale(
@@ -138,9 +92,11 @@ export async function scale(
     ...(leaving.length > 0 ? [`${leaving.join(', ')} will leave`] : []),
     ...(joining.length > 0 && membership ? [`${joining.join(', ')} will join`] : []),
   ];
+  const size = pluralize(replicas, 'replica');
   log(
-    `Plan: scale ${group} from ${current} to ${pluralize(replicas, 'replica')}${changes.map((change) => `; ${change}`).join('')}`,
+    `Plan: ${replicas === current ? `keep ${group} at ${size}` : `scale ${group} from ${current} to ${size}`}${changes.map((change) => `; ${change}`).join('')}`,
   );
+  if (set !== undefined && replicas > current) await warnOfMissingNodes(session, set, replicas);
   if (replicas < current && set?.spec.persistentVolumeClaimRetentionPolicy.whenScaled === 'Delete')
     await announceLoss(
       session,
@@ -150,6 +106,7 @@ export async function scale(
   if (flags.dryRun) {
     if (replicas <= current && !membership?.hasQuorum)
       throw new CliError(ExitCode.noAnswer, 'members can be removed only while the ensemble has a quorum');
+    if (replicas <= current && membership) assertQuorumRemains(membership, leaving);
     print('Dry run: nothing was changed.');
     return 0;
   }
@@ -161,7 +118,7 @@ export async function scale(
       ensemble,
       group,
       replicas,
-      flags,
+      { ...flags, isQuiet: membership !== undefined && leaving.length === 0 },
       `the StatefulSet ${group} was not scaled, but members may have left; run this command again, or scale to the previous number to bring them back`,
     );
   if (set === undefined) return 0;
@@ -213,17 +170,18 @@ export async function scale(
 /** `group` is the name of the StatefulSet, which may have been deleted before its members were removed. */
 async function selectTarget(session: Session, name: string | undefined) {
   const { cluster } = session;
-  const [{ pods }, listed] = await Promise.all([
-    listPods(session, name),
-    cluster
-      .get(['statefulsets'])
-      .catch((error) => (error instanceof ForbiddenError ? undefined : Promise.reject(error))),
-  ]);
-  const statefulSets = listed?.statefulsets ?? [];
+  const { pods, statefulSets } = await listWorkloads(session, name);
   const isKnown = name !== undefined && findEnsemble(name, pods, statefulSets) !== undefined;
   // Without pods or a StatefulSet of that name, only the members can tell what it means.
-  const isGuess = name !== undefined && !isKnown && findEnsemble(undefined, pods)?.others.length === 0;
-  const selection = { name: isGuess ? undefined : name, pods, statefulSets, isChange: true };
+  const isGuess =
+    name !== undefined && !isKnown && findEnsemble(undefined, pods, statefulSets)?.others.length === 0;
+  const selection = {
+    name: isGuess ? undefined : name,
+    pods,
+    statefulSets,
+    isChange: true,
+    allowsNoPods: true,
+  };
   const ensemble = selectEnsemble(session, selection);
   if (ensemble.statefulSet === '')
     throw new CliError(ExitCode.noAnswer, `${ensemble.namedPod} does not belong to a StatefulSet`);
@@ -250,14 +208,46 @@ async function selectTarget(session: Session, name: string | undefined) {
       ExitCode.wrongFlags,
       `add the name of the StatefulSet to scale: ${groups.join(' or ')}`,
     );
-  const sets = listed ?? (await cluster.get(['statefulsets'], { names: [group] }));
-  const set: StatefulSet | undefined = sets.statefulsets.find((candidate) => getName(candidate) === group);
+  // A user may be allowed to get StatefulSets, but not to list them.
+  const sets =
+    statefulSets.length > 0
+      ? statefulSets
+      : (await cluster.get(['statefulsets'], { names: [group] })).statefulsets;
+  const set: StatefulSet | undefined = sets.find((candidate) => getName(candidate) === group);
   if (set === undefined && groups.length === 0)
     throw new CliError(
       ExitCode.noAnswer,
       `the ensemble ${ensemble.statefulSet} has no StatefulSet or member named ${name}`,
     );
   return { ensemble, set, group, membership };
+}
+
+/** Predicts `planNextRemoval`: the highest id leaves first, and only if the remaining voters have a quorum. */
+function assertQuorumRemains({ members }: Membership, leaving: readonly string[]): void {
+  let voters = members.filter(({ role }) => role === 'voter');
+  for (const voter of voters.filter(({ pod }) => leaving.includes(pod)).toSorted((a, b) => b.id - a.id)) {
+    voters = voters.filter((other) => other !== voter);
+    const down = voters.filter(({ serves }) => !serves).map(({ pod }) => pod);
+    if (voters.length - down.length < quorumSize(voters.length))
+      throw new CliError(
+        ExitCode.noAnswer,
+        `the other voters would have no quorum without ${voter.pod}; bring ${down.join(', ')} back first`,
+      );
+  }
+}
+
+/** Taints and selectors can exclude further nodes, and an autoscaler can add some, so this is only a warning. */
+async function warnOfMissingNodes(
+  { cluster, log }: Session,
+  set: StatefulSet,
+  replicas: number,
+): Promise<void> {
+  if (!needsOwnNode(set.spec.template)) return;
+  const result = await cluster.get(['nodes'], { timeoutMs: QUERY_TIMEOUT_MS }).catch(ignoreFailure);
+  if (result !== undefined && result.nodes.length < replicas)
+    log(
+      `warning: each member needs its own node, and the cluster has only ${pluralize(result.nodes.length, 'node')}; a new pod stays Pending until a node is added`,
+    );
 }
 
 /** Members that have switched to dynamic membership report no committed configuration until it first changes. */
@@ -273,7 +263,7 @@ async function removeMembers(
   ensemble: Ensemble,
   group: string,
   replicas: number,
-  { timeout, envFile }: ScaleFlags,
+  { timeout, envFile, isQuiet }: ScaleFlags & { readonly isQuiet?: boolean },
   failureMessage: string,
 ): Promise<void> {
   const [pod] = listRunningPods(session, { ...ensemble, statefulSet: group });
@@ -283,12 +273,13 @@ async function removeMembers(
   }
   // Earlier images take no group.
   const args = [String(replicas), ...(getOwner(pod) === group ? [] : [group])];
-  const { exitCode } = await session.cluster
+  const { exitCode, stdout } = await session.cluster
     .exec(
       getName(pod),
       ['zk-entrypoint', 'scale', ...args, ...formatFlags({ timeout: formatTimeout(timeout), envFile })],
       {
-        output: 'terminal',
+        // With nothing to remove, the member advises those who scale without this plugin.
+        ...(!isQuiet && { output: 'terminal' }),
         onMessage: session.log,
         timeoutMs: (timeout ?? REMOVAL_TIMEOUT_MS) + QUERY_TIMEOUT_MS,
       },
@@ -296,7 +287,8 @@ async function removeMembers(
     .catch((error) => {
       throw error instanceof InterruptedError ? addOutcome(error, failureMessage) : error;
     });
-  if (exitCode !== 0) throw new CliError(exitCode, failureMessage);
+  if (exitCode !== 0)
+    throw addOutcome(new CliError(exitCode, isQuiet ? stdout.trimEnd() : ''), failureMessage);
 }
 
 /** Voters with a static server list do not know their observers, so for those the Ready condition has to do. */

@@ -1,8 +1,9 @@
 /** Runs `zk-entrypoint status` in the first pod that responds, and adds what only Kubernetes knows about the pods. */
-
-import { escapeAndJoinLines } from '../../util/escape.ts';
+import * as v from 'valibot';
+import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatScreen } from '../../util/fit-screen.ts';
+import { parseJson } from '../../util/json.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../ensemble.ts';
 import {
   diagnosePod,
@@ -26,6 +27,8 @@ const NO_STATUS = {
 };
 const DEFAULT_MEMBER_TIMEOUT_MS = 3_000;
 const WATCH_INTERVAL_MS = 2_000;
+const REPRINT_INTERVAL_MS = 60_000;
+const PartsSchema = v.object({ text: v.string(), nextStep: v.string() });
 
 export async function status(
   session: Session,
@@ -34,36 +37,66 @@ export async function status(
   flags: StatusFlags,
 ): Promise<number> {
   try {
-    const isRedrawn = flags.watch && session.screen && flags.output !== 'json';
-    if (isRedrawn) return await redrawStatus(session, name, args, flags);
-    return await printStatus(session, name, flags.watch ? [...args, '--watch'] : args, flags);
+    return await (flags.watch ? watchStatus : printStatus)(session, name, args, flags);
   } catch (error) {
     if (flags.watch && error instanceof InterruptedError) return 0;
     throw error;
   }
 }
 
-/** Each refresh selects a pod anew, so the watch outlasts a rollout or a dead node. */
-async function redrawStatus(
+/**
+ * Polls from here, because a watch in the pod would outlive kubectl. Each refresh selects a pod anew, so the watch also
+ * outlasts a rollout or a dead node.
+ */
+async function watchStatus(
   session: Session,
   name: string | undefined,
   args: readonly string[],
-  { watch: _, ...flags }: StatusFlags,
+  flags: StatusFlags,
 ): Promise<number> {
+  const isJson = flags.output === 'json';
+  const show = isJson ? createJsonPrinter(session) : createTextPrinter(session);
   for (let isFirst = true; ; isFirst = false) {
-    const lines = [new Date(session.now()).toISOString()];
-    const print = (text: string) => void lines.push(text);
-    const log = (text: string) => print(escapeAndJoinLines(text.split('\n')));
+    const output: string[] = [];
+    const messages: string[] = [];
+    const print = (text: string) => void output.push(text);
+    const log = (text: string) => void messages.push(escapeAndJoinLines(text.split('\n')));
     const exitCode = await printStatus({ ...session, print, log }, name, args, flags).catch((error) => {
       if (isFirst && error.exitCode !== ExitCode.noAnswer) throw error;
       ignoreFailure(error);
       log(error.message);
     });
-    const text = lines.join('\n');
-    session.print(session.screen ? formatScreen(text, session.screen) : text);
-    if (exitCode === ExitCode.wrongFlags) return exitCode;
+    if (exitCode === ExitCode.wrongFlags) throw new CliError(exitCode, messages.join('\n'));
+    show(output.join('\n'), messages.join('\n'));
     await session.sleep(WATCH_INTERVAL_MS);
   }
+}
+
+/** Prints one line for each refresh, and the messages when they change. */
+function createJsonPrinter(session: Session) {
+  let lastMessages = '';
+  return (output: string, messages: string) => {
+    if (messages !== lastMessages && messages !== '') session.log(messages);
+    lastMessages = messages;
+    session.print(stringifyEscapedJson(parseJson(output) ?? NO_STATUS, 0));
+  };
+}
+
+/** Redraws a terminal. A pipe or a file gets the status when its first line changes, and once a minute. */
+function createTextPrinter(session: Session) {
+  let last = { headline: '', printedMs: Number.NEGATIVE_INFINITY, isSeparated: true };
+  return (output: string, messages: string) => {
+    const nowMs = session.now();
+    const text = [new Date(nowMs).toISOString(), messages, output].filter(Boolean).join('\n');
+    if (session.screen) return session.print(formatScreen(text, session.screen));
+    // The empty line comes one refresh later, because only a write reveals that a reader such as grep -m1 has left.
+    if (!last.isSeparated) session.print('');
+    last.isSeparated = true;
+    const [headline = ''] = output.split('\n', 1);
+    if (headline === last.headline && nowMs - last.printedMs < REPRINT_INTERVAL_MS) return;
+    session.print(text);
+    last = { headline, printedMs: nowMs, isSeparated: false };
+  };
 }
 
 async function printStatus(
@@ -97,19 +130,16 @@ async function printStatus(
     ...args,
   ];
 
-  // A watch runs until it is interrupted, so the pods are described before it begins.
-  const earlyReport = flags.watch && pods.length > 0 ? await describePods() : '';
-  if (earlyReport !== '') printReport(`${earlyReport}\n`);
   const [result, report] = await Promise.all([
     queryFirstMember(session, pods, command, flags),
-    earlyReport === '' ? describePods() : earlyReport,
+    describePods(),
   ]);
   if (result?.stderr) session.log(result.stderr);
   if (result !== undefined && hasAnswered(result)) {
-    const hasReport = report !== '' && result.exitCode !== ExitCode.wrongFlags;
-    const text = result.stdout.trimEnd();
-    if (text !== '') session.print(hasReport && !isJson ? insertBeforeNextStep(text, report) : text);
-    if (hasReport && isJson && !flags.watch) printReport(report);
+    const section = result.exitCode === ExitCode.wrongFlags ? '' : report;
+    const text = isJson ? result.stdout.trimEnd() : insertBeforeNextStep(result.stdout, section);
+    if (text !== '') session.print(text);
+    if (isJson && section !== '') printReport(section);
     return result.exitCode;
   }
 
@@ -133,6 +163,7 @@ function formatVariables(
 ): string[] {
   const context = {
     flags: targetFlags,
+    wantsParts: true,
     ...(others.length > 0 && { name: statefulSet }),
     causes: diagnoses.flatMap(({ cause }) => cause ?? []),
   };
@@ -154,24 +185,23 @@ async function queryFirstMember(
   { cluster }: Session,
   pods: readonly string[],
   command: readonly string[],
-  { watch, timeout = DEFAULT_MEMBER_TIMEOUT_MS }: StatusFlags,
+  { timeout = DEFAULT_MEMBER_TIMEOUT_MS }: StatusFlags,
 ): Promise<ExecResult | undefined> {
   // The command queries the members in several rounds.
   const timeoutMs = 20_000 + 4 * timeout;
   let result: ExecResult | undefined;
   for (const pod of pods) {
-    result = await cluster.exec(
-      pod,
-      command,
-      watch ? { output: 'terminal', timeoutMs: Number.POSITIVE_INFINITY } : { timeoutMs },
-    );
+    result = await cluster.exec(pod, command, { timeoutMs });
     if (hasAnswered(result)) break;
   }
   return result;
 }
 
-function insertBeforeNextStep(text: string, report: string): string {
-  const index = text.search(/^Next step/m);
-  if (index < 0) return `${text}\n\n${report}`;
-  return `${text.slice(0, index).trimEnd()}\n\n${report}\n\n${text.slice(index)}`;
+function insertBeforeNextStep(output: string, section: string): string {
+  const parts = parseJson(output);
+  // Earlier images print only text, which ends with the next step.
+  const [text, nextStep] = v.is(PartsSchema, parts)
+    ? [parts.text, parts.nextStep]
+    : output.split(/\n\n(?=Next step)/);
+  return [text?.trimEnd(), section, nextStep?.trimEnd()].filter(Boolean).join('\n\n');
 }

@@ -4,6 +4,7 @@ import { tryReadText } from '../../platform/fs/read.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { formatTimeSpan } from '../../util/units.ts';
+import { markEnd } from '../end-marker.ts';
 import { parseResources } from '../resources.ts';
 import { type ChangeOptions, type Cluster, ForbiddenError, KUBECTL_EXIT_CODE } from '../session.ts';
 import { type ProcessOptions, runProcess } from './run-process.ts';
@@ -92,12 +93,16 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       if (container !== undefined) args.push(`--container=${container}`);
       const chunks: Buffer[] = [];
       const lines: string[] = [];
-      let hasExited = false;
+      const marked = markEnd(command, (chunk) => {
+        if (output === 'terminal') process.stdout.write(chunk);
+        else if (output) output.append(chunk);
+        else chunks.push(chunk);
+      });
       const limitMs = limitTimeout(options, timeoutMs);
       let waitedMs = limitMs;
       let progress: string | undefined;
       let isHung = false;
-      const exitCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...command], {
+      const kubectlCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...marked.command], {
         signal: options.signal,
         timeoutMs: limitMs,
         async keepsWaiting(silentMs) {
@@ -110,13 +115,11 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           progress = stdout;
           return !isLost && !isHung;
         },
-        stdin: typeof input === 'object' ? input.read() : input,
-        onOutput:
-          output === 'terminal' ? undefined : (chunk) => (output ? output.append(chunk) : chunks.push(chunk)),
+        stdin: typeof input === 'object' ? input.read() : (input ?? getTerminal()),
+        onOutput: marked.write,
         onErrorLine(line) {
-          if (line.startsWith('command terminated with exit code')) hasExited = true;
-          else if (LOG_LINE.test(line)) logIfVerbose(options, line);
-          else if (!line.startsWith('Defaulted container')) {
+          if (LOG_LINE.test(line)) logIfVerbose(options, line);
+          else if (!/^(Defaulted container|command terminated with exit code)/.test(line)) {
             // The URL in kubectl's error has the whole command, which can include a restore plan.
             const message = line.replaceAll(/\?command=[^" ]*/g, '');
             lines.push(message);
@@ -124,17 +127,31 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           }
         },
       });
-      if (exitCode === undefined) {
-        lines.push(
-          `${isHung ? 'no progress in' : 'no response from'} ${pod} for ${formatTimeSpan(waitedMs)}`,
-        );
-        onMessage?.(lines.at(-1) ?? '');
+      const exitCode = marked.end();
+      if (exitCode !== undefined)
+        return {
+          exitCode,
+          stdout: Buffer.concat(chunks).toString(),
+          stderr: lines.join('\n'),
+          isLost: false,
+        };
+      if (FORBIDDEN.test(lines.join('\n'))) throw new ForbiddenError(KUBECTL_EXIT_CODE, lines.join('\n'));
+      if (kubectlCode !== KUBECTL_EXIT_CODE || lines.length === 0) {
+        const message =
+          kubectlCode === undefined
+            ? `${isHung ? 'no progress in' : 'no response from'} ${pod} for ${formatTimeSpan(waitedMs)}`
+            : `the connection to ${pod} ended before the command did`;
+        lines.push(message);
+        onMessage?.(message);
       }
-      const stderr = lines.join('\n');
-      const isLost = exitCode === undefined || (exitCode === KUBECTL_EXIT_CODE && !hasExited);
-      if (isLost && FORBIDDEN.test(stderr)) throw new ForbiddenError(KUBECTL_EXIT_CODE, stderr);
-      const stdout = Buffer.concat(chunks).toString();
-      return { exitCode: exitCode ?? ExitCode.noAnswer, stdout, stderr, isLost };
+      // Without the marker, kubectl's exit code says at most that it has failed, or that the container was killed.
+      const isTelling = kubectlCode === KUBECTL_EXIT_CODE || kubectlCode === ExitCode.killed;
+      return {
+        exitCode: isTelling ? kubectlCode : ExitCode.noAnswer,
+        stdout: '',
+        stderr: lines.join('\n'),
+        isLost: true,
+      };
     },
     // With the kuberc preference `delete --interactive`, kubectl asks first, and exits with 0 unless the answer is y.
     // Versions before 1.29 have no flag that turns the question off.
@@ -156,6 +173,11 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       ),
   };
   return cluster;
+}
+
+/** A credential plugin may ask for a password. */
+function getTerminal(): 'inherit' | undefined {
+  return process.stdin.isTTY ? 'inherit' : undefined;
 }
 
 function limitTimeout({ maxTimeoutMs }: KubectlOptions, timeoutMs = CALL_TIMEOUT_MS): number {
@@ -183,8 +205,7 @@ async function callKubectl(
   const exitCode = await runProcess('kubectl', [...options.flags, ...args], {
     signal: options.signal,
     timeoutMs: limitMs,
-    // A credential plugin may ask for a password.
-    stdin: stdin ?? (process.stdin.isTTY ? 'inherit' : undefined),
+    stdin: stdin ?? getTerminal(),
     onOutput: (chunk) => chunks.push(chunk),
     onErrorLine: (line) => (LOG_LINE.test(line) ? logIfVerbose(options, line) : lines.push(line)),
   }).finally(() => clearInterval(promptTimer));

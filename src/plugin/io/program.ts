@@ -9,7 +9,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { VERSION } from '../commands/version.ts';
 import { complete } from '../completion.ts';
 import { createCommands, describePermissions } from '../definitions.ts';
-import { addGlobalFlags, normalizeArguments, readTarget, type Target } from '../flags.ts';
+import { addGlobalFlags, formatTargetFlags, normalizeArguments, readTarget, type Target } from '../flags.ts';
 import { ForbiddenError, InterruptedError, type Session } from '../session.ts';
 import { createTemporaryFile, isReadable, openInput, writeOutput } from './files.ts';
 import { connect } from './kubectl.ts';
@@ -19,7 +19,7 @@ const log = (text: string) => void process.stderr.write(`${escapeAndJoinLines(te
 
 /** Runs the plugin, and returns its exit code once all output is written. It never throws. */
 export async function runPlugin(programPath: string, args: readonly string[]): Promise<number> {
-  // A command runs to completion even if its output cannot be written.
+  // Only a watch ends if its output cannot be written.
   let outputError: Error | undefined;
   process.stdout.on('error', (error) => {
     outputError = error;
@@ -68,7 +68,10 @@ async function runCommand(args: readonly string[], signal: AbortSignal): Promise
     isReadable,
     isOutputTerminal: process.stdout.isTTY === true,
     async run(action) {
-      exitCode = await action(() => openSession(readTarget(current ?? program), signal));
+      const outputFailure = new AbortController();
+      if (current?.getOptionValue('watch')) process.stdout.on('error', () => outputFailure.abort());
+      const stop = AbortSignal.any([signal, outputFailure.signal]);
+      exitCode = await action(() => openSession(readTarget(current ?? program), stop));
     },
   });
   for (const command of commands) {
@@ -110,10 +113,11 @@ function reportError(error: unknown, command: string): number {
 
 async function openSession(target: Target, signal: AbortSignal): Promise<Session> {
   const { stdout, stderr } = process;
+  const cluster = await connect({ ...target, signal, log });
   return {
-    cluster: await connect({ ...target, signal, log }),
+    cluster,
     container: target.container,
-    targetFlags: target.targetFlags,
+    targetFlags: formatTargetFlags(target, cluster),
     isInteractive: stderr.isTTY === true,
     get screen() {
       const { isTTY, columns, rows } = stdout;

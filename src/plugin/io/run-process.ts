@@ -1,8 +1,11 @@
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { errorCode } from '../../platform/errors.ts';
+import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { InterruptedError } from '../session.ts';
+
+const PROMPT_DELAY_MS = 500;
 
 export interface ProcessOptions {
   readonly signal: AbortSignal;
@@ -11,8 +14,7 @@ export interface ProcessOptions {
   /** Decides after each `timeoutMs` of silence whether to wait once more. */
   readonly keepsWaiting?: ((silentMs: number) => Promise<boolean>) | undefined;
   readonly stdin?: AsyncIterable<Uint8Array> | string | 'inherit' | undefined;
-  /** Without this callback, the process writes to the plugin's standard output. */
-  readonly onOutput?: ((chunk: Buffer) => void) | undefined;
+  readonly onOutput: (chunk: Buffer) => void;
   readonly onErrorLine: (line: string) => void;
 }
 
@@ -28,7 +30,6 @@ export async function runProcess(
   if (signal.aborted) throw new InterruptedError();
   const subprocess = execa(program, args, {
     stdin: stdin === undefined ? 'ignore' : stdin === 'inherit' ? 'inherit' : 'pipe',
-    stdout: onOutput === undefined ? 'inherit' : 'pipe',
     buffer: false,
     reject: false,
     forceKillAfterDelay: 1_000,
@@ -41,6 +42,12 @@ export async function runProcess(
   };
   let interrupt = () => {};
   let partialLine = '';
+  // A prompt for a password ends without a line break.
+  const promptTimer = setTimeout(() => {
+    if (partialLine === '' || !process.stdin.isTTY) return;
+    process.stderr.write(escapeControlChars(partialLine));
+    partialLine = '';
+  }, PROMPT_DELAY_MS);
   try {
     return await new Promise<number | undefined>((resolve, reject) => {
       interrupt = () => reject(new InterruptedError());
@@ -55,7 +62,7 @@ export async function runProcess(
       subprocess.stdout?.on('data', (chunk: Buffer) => {
         noteActivity();
         try {
-          onOutput?.(chunk);
+          onOutput(chunk);
         } catch (error) {
           reject(error);
         }
@@ -65,6 +72,7 @@ export async function runProcess(
         const lines = (partialLine + text).split(/\r?\n/);
         partialLine = lines.pop() ?? '';
         for (const line of lines) onErrorLine(line);
+        promptTimer.refresh();
       });
       if (subprocess.stdin && stdin !== undefined) {
         // A program that exits without reading everything reports its own error.
@@ -82,6 +90,7 @@ export async function runProcess(
       }, reject);
     });
   } finally {
+    clearTimeout(promptTimer);
     clearTimeout(timer);
     timer = undefined;
     signal.removeEventListener('abort', interrupt);

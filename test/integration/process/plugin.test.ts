@@ -35,10 +35,21 @@ const POD = {
 /** Answers `exec` itself, and passes other commands to a real kubectl if there is one. */
 const KUBECTL = `
 cd "$HOME" || exit
+case "$*" in
+  *' -- /bin/sh -c '*)
+    before=''
+    until [ "$1" = -- ]; do before="$before $1"; shift; done
+    script=$4 marker=$5
+    shift 5
+    case "$before" in *\${FORBIDDEN-none}*) echo 'Error from server (Forbidden): no' >&2; exit 1 ;; esac
+    case "$*" in *\${CUT-none}*) echo "$*" >>calls; printf part; exit 0 ;; esac
+    exec /bin/sh -c "$script" "$marker" "$0" $before -- "$@" ;;
+esac
 echo "$*" >>calls
 case "$*" in
   *\${HANG-none}*) trap '' INT TERM; touch hanging; while [ -e hanging ]; do sleep 0.1; done ;;
-  *\${FORBIDDEN-none}*) echo 'Error from server (Forbidden): no' >&2; exit 1 ;;
+  *'zk-entrypoint status --output=json'*) printf '{\\n"members": []\\n}\\n' ;;
+  *'zk-entrypoint status'*) echo Healthy ;;
   *'restore-step report'*) [ ! -e other ] || mv other kubeconfig; printf 'report R\\nid 1\\n' ;;
   *'restore-step plan'*) cat >input; printf 'plan P\\npod zk-0\\nstage zk-0\\n' ;;
   *plan-restart*) if grep -q 'deleted|zk-0'; then echo 'step|done|||600|restarted'; else echo 'step|restart|zk-0|0|600|leader'; fi ;;
@@ -142,6 +153,33 @@ describe('the kubectl zk plugin', () => {
     expect(await install().run(script)).toMatchObject({ exitCode, stdout });
   });
 
+  it.each([
+    ['status', 'status', ''],
+    ['backup', 'backup', ''],
+    ['backup', '--verify', ''],
+    ['restore calls', 'verify', ''],
+    ['release zk-0', 'release', 'part'],
+  ])('%s fails if kubectl exits with 0 before "%s" has ended', async (args, CUT, stdout) => {
+    expect(await install({ CUT }).run(`kubectl-zk ${args}`)).toMatchObject({
+      exitCode: 69,
+      stdout,
+      stderr: expect.stringContaining('the connection to zk-0 ended before the command did'),
+    });
+  });
+
+  it.each([
+    ['status -w | grep -m1 Healthy', 'Healthy'],
+    ['status -w -o json | head -1', '{"members":[]}'],
+  ])('"%s" ends quietly, and starts no watch in the pod', async (line, stdout) => {
+    const { run, readCalls } = install();
+    const [watch, reader] = line.split(' | ');
+    expect(await run(`{ kubectl-zk ${watch}; echo "exit $?" >&2; } | ${reader}`)).toMatchObject({
+      stdout,
+      stderr: 'exit 0',
+    });
+    expect(readCalls().join()).not.toContain('--watch');
+  });
+
   it('names the permissions that a command needs', async () => {
     const { exitCode, stderr } = await install({ FORBIDDEN: 'exec' }).run('kubectl-zk status');
     expect([exitCode, stderr]).toEqual([
@@ -225,7 +263,10 @@ describe.skipIf(kubectl === '')('the kubectl zk plugin with a real kubectl', () 
   it('keeps its context and namespace if the kubeconfig changes during a restore', async () => {
     await using api = await startApiServer();
     api.writeKubeconfig('other', 'other');
-    expect(await api.run('kubectl-zk restore calls')).toMatchObject({ exitCode: 0 });
+    expect(await api.run('kubectl-zk restore calls')).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('kubectl zk restore --undo -n db --context db\n'),
+    });
     const targets = api.readCalls().map((call) => call.split(' ', 2).join(' '));
     expect(new Set(targets)).toEqual(new Set(['config view', '--context=db --namespace=db']));
   });

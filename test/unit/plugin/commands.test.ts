@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failWith, MemoryCluster } from './memory-cluster.ts';
+import { type Fault, failWith, MemoryCluster } from './memory-cluster.ts';
 
 const print = (stdout: string) => ({ ...failWith(0, ''), stdout });
 const containing = (text: string) => expect.stringContaining(text);
@@ -33,7 +33,7 @@ describe('the choice of the ensemble', () => {
 
   it('a user who may not list pods can name one', async () => {
     const cluster = new MemoryCluster();
-    cluster.inject = (_, index) => (index === 0 ? 'forbidden' : undefined);
+    cluster.inject = (_, index) => (index < 2 ? 'forbidden' : undefined);
     expect(await cluster.run('status zk-1')).toMatchObject({ exitCode: 0, output: 'Healthy' });
     expect(cluster.calls.join()).toContain('KUBECTL_ZK_PODS= ');
     expect((await cluster.run('status zk')).exitCode).toBe(1);
@@ -122,6 +122,44 @@ describe('scale', () => {
     cluster.settle();
     expect([(await cluster.run('scale 0 observers')).exitCode, cluster.pods.size]).toEqual([0, 3]);
   });
+
+  it('gives no contrary advice when it is repeated', async () => {
+    const cluster = new MemoryCluster();
+    cluster.answer = (_, command) => (command.includes(' scale ') ? print('nothing to remove') : undefined);
+    const { exitCode, output } = await cluster.run('scale 3');
+    expect([exitCode, output.split('\n').slice(1)]).toEqual([
+      0,
+      ['Plan: keep zk at 3 replicas', 'statefulset.apps/zk scaled'],
+    ]);
+  });
+
+  it.each([
+    ['scale 3', ['zk-1', 'zk-2'], 69],
+    ['scale 1', ['zk-1', 'zk-2'], 69],
+    ['scale 3', ['zk-3', 'zk-4'], 0],
+    ['scale 3', ['zk-1', 'zk-4'], 0],
+  ])('the dry run of %s from 5, with %s down, exits with %i', async (line, down, exitCode) => {
+    const cluster = new MemoryCluster({ zk: 5 });
+    for (const pod of down) cluster.pods.set(pod, { uid: pod, readyAtMs: cluster.nowMs + 1 });
+    expect((await cluster.run(`${line} --dry-run`)).exitCode).toBe(exitCode);
+  });
+
+  it.each([
+    ['zk', true],
+    ['another', false],
+  ])(
+    'warns of too few nodes only if the members avoid each other (they avoid app=%s)',
+    async (app, warns) => {
+      const cluster = new MemoryCluster();
+      const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app } } };
+      const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+      const template = { metadata: { labels: { app: 'zk' } }, spec: { affinity } };
+      cluster.sets.set('zk', { replicas: 3, service: 'zk', template });
+      for (const name of 'abc') cluster.objects.push({ kind: 'Node', metadata: { name } });
+      const { output } = await cluster.run('scale 4 zk --dry-run');
+      expect(output.includes('each member needs its own node')).toBe(warns);
+    },
+  );
 
   it('shows the progress of a long sync every few seconds', async () => {
     const cluster = new MemoryCluster();
@@ -257,6 +295,10 @@ describe('restart and replace-volume', () => {
     expect(cluster.changes).toEqual([]);
   });
 
+  it.each(['0', '1h', '1m30s'])('restart --timeout %s waits for each pod', async (timeout) => {
+    expect((await new MemoryCluster().run(`restart --timeout ${timeout}`)).exitCode).toBe(0);
+  });
+
   it('restart finishes a downgrade to an image that cannot plan, once the last pod is Ready', async () => {
     const cluster = new MemoryCluster();
     cluster.answer = () => (cluster.changes.length === 3 ? failWith(64, 'unknown command') : undefined);
@@ -279,8 +321,9 @@ describe('restart and replace-volume', () => {
     const { exitCode, output } = await cluster.run('replace-volume zk-1 --timeout 20s');
     expect([exitCode, output]).toEqual([
       69,
-      expect.stringMatching(/gave up.*powered off.*^ +kubectl delete node node-zk-1 -n db$/ms),
+      expect.stringMatching(/powered off.*^ +kubectl delete node node-zk-1 -n db$.*gave up.*NotReady/ms),
     ]);
+    expect(output.match(/powered off/g)).toHaveLength(1);
   });
 });
 
@@ -290,7 +333,12 @@ describe('restore', () => {
     async (flag) => {
       const cluster = new MemoryCluster();
       await cluster.run(`restore zk.tar ${flag} --dry-run`);
-      expect(cluster.calls.map((call) => call.split(' ')[1])).toEqual(['pods', 'zk-0', 'zk-2', 'zk-0']);
+      expect(cluster.calls.map((call) => call.split(' ')[1])).toEqual([
+        'pods,statefulsets',
+        'zk-0',
+        'zk-2',
+        'zk-0',
+      ]);
     },
   );
 
@@ -341,6 +389,18 @@ describe('restore', () => {
   it('offers the undo as a command for the same ensemble', async () => {
     const { output } = await new MemoryCluster({ other: 1, zk: 3 }).run('restore zk.tar zk');
     expect(output).toContain('\n  kubectl zk restore --undo zk -n db\n');
+  });
+
+  it('an undo that may have taken effect is confirmed after Ctrl-C, or else offered with its source', async () => {
+    const runWith = (fault: Fault) =>
+      Object.assign(new MemoryCluster(), {
+        inject: (call: string) => (call.includes(' finish ') ? fault : undefined),
+      }).run('restore --undo');
+    expect(await runWith('late Ctrl-C')).toMatchObject({ exitCode: 0 });
+    expect(await runWith('late cut')).toMatchObject({
+      exitCode: 69,
+      output: containing('again with --source zk-1/before-restore'),
+    });
   });
 
   it('explains that the pods run an earlier version', async () => {

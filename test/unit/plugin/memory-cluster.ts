@@ -1,6 +1,7 @@
 /** A cluster and its members in memory, with a virtual clock. Any call can be made to fail. */
 import { Command } from '@commander-js/extra-typings';
 import { createCommands } from '../../../src/plugin/definitions.ts';
+import { markEnd } from '../../../src/plugin/end-marker.ts';
 import { normalizeArguments } from '../../../src/plugin/flags.ts';
 import { parseResources } from '../../../src/plugin/resources.ts';
 import {
@@ -16,10 +17,15 @@ import { parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
 import { parseVolumeListing } from '../../../src/quorum/restart/volume-listing.ts';
 import { CliError } from '../../../src/util/exit-codes.ts';
 
-/** A lost reply fails after the call has taken effect. So does a late Ctrl-C. An outage also makes every later call hang. */
+/**
+ * A lost reply fails after the call has taken effect. So does a late Ctrl-C. An outage also makes every later call hang.
+ * After a cut, kubectl exec exits with 0, although the command has not run, or only half of its output has arrived.
+ */
 export const FAULTS = [
   'error',
   'lost reply',
+  'cut',
+  'late cut',
   'hang',
   'outage',
   'forbidden',
@@ -31,6 +37,13 @@ export type Fault = (typeof FAULTS)[number];
 const STARTUP_MS = 2_500;
 const DEFAULT_TIMEOUT_MS = 60_000;
 const ARCHIVE = 'archive';
+
+interface Template {
+  metadata?: object;
+  spec?: object;
+}
+
+const TEMPLATE: Template = { metadata: { labels: { 'app.kubernetes.io/name': 'zookeeper' } } };
 
 interface MemoryPod {
   uid: string;
@@ -70,7 +83,10 @@ export class MemoryCluster {
   isStatic = false;
   /** Lets a deletion succeed without an effect. */
   ignoresDeletions = false;
-  readonly sets = new Map<string, { replicas: number; service: string; metadata?: object }>();
+  readonly sets = new Map<
+    string,
+    { replicas: number; service: string; metadata?: object; template?: Template }
+  >();
   readonly pods = new Map<string, MemoryPod>();
   readonly claims = new Map<string, { uid: string; isDeleted: boolean }>();
   readonly jobs = new Set<string>();
@@ -84,6 +100,7 @@ export class MemoryCluster {
     staged: new Set<string>(),
     confirmed: new Set<string>(),
     switched: new Set<string>(),
+    isVerified: false,
     isFinished: false,
   };
   /** What the cluster has seen that must never happen. */
@@ -114,7 +131,7 @@ export class MemoryCluster {
     let exitCode = 0;
     let written = '';
     const session: Session = {
-      cluster: this.#connect(false),
+      cluster: this.#connect(false, print),
       container: undefined,
       targetFlags: '-n db',
       isInteractive: this.isInteractive,
@@ -208,7 +225,7 @@ export class MemoryCluster {
         name,
         uid,
         creationTimestamp: new Date(readyAtMs - STARTUP_MS).toISOString(),
-        labels: { 'app.kubernetes.io/name': 'zookeeper' },
+        ...(this.sets.get(setOf(name))?.template ?? TEMPLATE).metadata,
         ownerReferences: [{ kind: 'StatefulSet', name: setOf(name) }],
       },
       spec: {
@@ -216,6 +233,7 @@ export class MemoryCluster {
         nodeName: `node-${name}`,
         containers: [{ name: 'zookeeper' }],
         volumes: [{ name: 'data', persistentVolumeClaim: { claimName: `data-${name}` } }],
+        ...this.sets.get(setOf(name))?.template?.spec,
       },
       status: { ...ready(this.#isReady(name)), ...status },
     }));
@@ -224,10 +242,15 @@ export class MemoryCluster {
     return [
       ...pods,
       ...[...this.jobs].map((job) => ({ kind: 'Pod', metadata: { name: job }, status: ready(true) })),
-      ...[...this.sets].map(([name, { replicas, service, metadata }]) => ({
+      ...[...this.sets].map(([name, { replicas, service, metadata, template = TEMPLATE }]) => ({
         kind: 'StatefulSet',
         metadata: { name, ...metadata },
-        spec: { replicas, serviceName: service, volumeClaimTemplates: [{ metadata: { name: 'data' } }] },
+        spec: {
+          replicas,
+          serviceName: service,
+          template,
+          volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+        },
       })),
       ...[...this.claims].map(([name, { uid, isDeleted }]) => ({
         kind: 'PersistentVolumeClaim',
@@ -238,17 +261,18 @@ export class MemoryCluster {
     ];
   }
 
-  #connect(isCleanup: boolean): Cluster {
+  #connect(isCleanup: boolean, print: (text: string) => void): Cluster {
     const call = async <T>(
       description: string,
       timeoutMs = DEFAULT_TIMEOUT_MS,
-      effect: () => T,
+      effect: (cut?: 'cut' | 'late cut') => T,
     ): Promise<T> => {
       if (this.#lasting === 'Ctrl-C' && !isCleanup) throw new InterruptedError();
       const fault = this.#lasting === 'outage' ? 'outage' : this.inject(description, this.calls.length);
       this.calls.push(description);
       if (fault === 'outage' || fault === 'Ctrl-C') this.#lasting = fault;
       if (fault === undefined) return effect();
+      if ((fault === 'cut' || fault === 'late cut') && description.startsWith('exec')) return effect(fault);
       if (fault === 'late Ctrl-C') {
         this.#lasting = 'Ctrl-C';
         const result = effect();
@@ -276,11 +300,20 @@ export class MemoryCluster {
           return parseResources({ items });
         }),
       exec: (pod, command, options = {}) =>
-        call(`exec ${pod} ${command.join(' ')}`, options.timeoutMs, () => {
+        call(`exec ${pod} ${command.join(' ')}`, options.timeoutMs, (cut) => {
           const line = command.join(' ');
-          const result = this.answer(pod, line, options) ?? this.#execute(pod, line, options);
-          if (typeof options.output === 'object') options.output.append(Buffer.from(result.stdout));
-          return result;
+          const result =
+            cut === 'cut'
+              ? succeed()
+              : (this.answer(pod, line, options) ?? this.#execute(pod, line, options));
+          const output = typeof options.output === 'object' ? options.output : createDataFile();
+          const marked = markEnd(command, (chunk) => output.append(chunk));
+          const stream = `${result.stdout}\x1e${marked.command[3]} ${String(result.exitCode).padStart(3, '0')}\n`;
+          marked.write(Buffer.from(cut ? stream.slice(0, result.stdout.length / 2) : stream));
+          if (options.output === 'terminal' && result.stdout !== '') print(result.stdout.trimEnd());
+          return marked.end() === undefined
+            ? { ...failWith(69, 'the connection ended'), isLost: true }
+            : result;
         })
           .catch((error) => {
             if (error.message !== 'connection lost') throw error;
@@ -305,7 +338,7 @@ export class MemoryCluster {
           this.createdManifests.push(manifest);
           this.jobs.add((manifest as { metadata: { name: string } }).metadata.name);
         }),
-      forCleanup: () => this.#connect(true),
+      forCleanup: () => this.#connect(true, print),
     };
   }
 
@@ -419,8 +452,10 @@ export class MemoryCluster {
         switched.add(pod);
         break;
       case 'verify':
+        this.restore.isVerified = pending.length === 0;
         return pending.length > 0 ? failWith(69, 'no quorum') : succeed();
       case 'finish':
+        if (!this.restore.isVerified) this.violations.push(`${pod} finished without a verified quorum`);
         this.restore.isFinished = true;
     }
     return succeed();

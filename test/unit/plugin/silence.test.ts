@@ -15,6 +15,8 @@ vi.mock('execa', async () => {
             'data',
             Buffer.from(args.includes('cpu-time') && pod.isWorking ? `${Date.now()}` : '{}'),
           );
+          if (args.includes('exec'))
+            stdout.emit('data', Buffer.from(`\x1e${args[args.indexOf('-c') + 2]} 000\n`));
           resolve({ exitCode: 0 });
         };
         if (!args.includes('exec')) queueMicrotask(exit);

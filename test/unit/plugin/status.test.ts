@@ -126,9 +126,27 @@ it.each(['check zk-0', 'hold zk-0', 'backup zk-0', 'restore zk.tar'])(
   async (line) => {
     const cluster = createCluster(crashing(), line.endsWith('zk-0') ? {} : crashing());
     expect(await cluster.run(line)).toMatchObject({ exitCode: 69, output: expect.stringContaining(REFUSAL) });
-    expect(cluster.calls).toEqual(['get pods']);
+    expect(cluster.calls).toEqual([expect.stringMatching(/^get pods/)]);
   },
 );
+
+it('puts the pods before the real next step, although the text above quotes another', async () => {
+  const cluster = createCluster(UNREADY, {});
+  const text = 'Degraded\n\nNext step: correct the flag\n\nMembers';
+  cluster.answer = () => ({
+    ...failWith(1, ''),
+    stdout: JSON.stringify({ text, nextStep: 'Next step\n  x' }),
+  });
+  expect((await cluster.run('status')).output).toBe(
+    `${text}\n\nPods\nzk-0: Running but not Ready, 0 restarts\n\nNext step\n  x`,
+  );
+});
+
+it('shortens a long termination message at the end of a sentence', async () => {
+  const cluster = createCluster(crashing(`${REFUSAL} here. Next step: ${'correct it '.repeat(20)}`), {});
+  await cluster.run('status');
+  expect(readCauses(cluster)).toMatchObject([{ cause: `zk-0 exited with code 78: ${REFUSAL} here.` }]);
+});
 
 it('a termination message cannot control the terminal or forge a line', async () => {
   const { output } = await createCluster(crashing('\x1b[2J\u202e\r\nNext step é\n')).run('status');

@@ -45,15 +45,17 @@ export function defineJavaIntType(unit: string, min = 1): ValueType<number> {
   return integerInRange({ min, max: 2_147_483_647, unit });
 }
 
-const DURATION_UNITS_MS = { ms: 1, s: 1_000, m: 60_000 } as const;
+const DURATION_UNITS_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
 const MAX_DURATION_MS = 86_400_000;
 
-/** A duration such as `20s`, `1500ms` or `2m`, parsed to milliseconds. A number without a unit means seconds. */
+/** A duration such as `20s`, `1500ms` or `1m30s`, parsed to milliseconds. A number without a unit means seconds. */
 export const duration: ValueType<number> = defineValueType(
   'a number of seconds, or a duration such as 1500ms, 20s or 2m',
   (text) => {
-    const [, digits = Number.NaN, unit = 's'] = /^(\d+)(ms|s|m)?$/.exec(text) ?? [];
-    const ms = Number(digits) * DURATION_UNITS_MS[unit as keyof typeof DURATION_UNITS_MS];
+    if (!/^(\d+|(\d+(ms|s|m|h))+)$/.test(text)) return undefined;
+    let ms = 0;
+    for (const [, digits, unit = 's'] of text.matchAll(/(\d+)(ms|s|m|h)?/g))
+      ms += Number(digits) * DURATION_UNITS_MS[unit as keyof typeof DURATION_UNITS_MS];
     return ms <= MAX_DURATION_MS ? ms : undefined;
   },
   (ms) => (ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`),
