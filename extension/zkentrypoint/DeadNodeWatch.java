@@ -1,105 +1,118 @@
 package zkentrypoint;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.server.quorum.Learner;
-import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
-import org.apache.zookeeper.server.quorum.QuorumPeer.LearnerType;
 import org.apache.zookeeper.server.quorum.QuorumPeer.QuorumServer;
 import org.apache.zookeeper.server.quorum.flexible.QuorumVerifier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes the quorum connections to dead hosts without waiting for syncLimit. ZooKeeper then reacts as it does to a killed process.
- * docs/design.md explains the rules.
+ * Leaves a leader on a dead host without waiting for syncLimit, if enough voters are within reach to elect another. ZooKeeper then
+ * reacts as it does to a killed process. docs/design-extension.md explains the rules.
  */
 final class DeadNodeWatch implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(DeadNodeWatch.class);
   /** The health port of the members, or 0 if they have none. Without this property, the watch is off. */
   private static final Integer HEALTH_PORT = Integer.getInteger("zkentrypoint.deadNodeProbePort");
+  static final boolean IS_ON = HEALTH_PORT != null;
+  /** The voters are asked in the middle of each round of probes, so the second half shows that only the leader is silent. */
+  private static final int HALF_ROUND = Link.PROBES / 2;
+  /** After a wider outage, the leader gets longer than ARP's retry interval of 1 s to come back too (arp(7)). */
+  private static final int PROBES_AFTER_OUTAGE = 1_500 / Link.STEP_MS;
 
-  private final QuorumPeer peer;
-  /** The links by the thread that reads them: the peer itself on a learner, and a LearnerHandler on the leader. */
-  private final Map<Thread, Link> links = new ConcurrentHashMap<>();
-  private volatile boolean isOn = HEALTH_PORT != null;
+  private final ExtendedServer.Peer peer;
+  private volatile Link link;
+  /** The voters that have accepted a connection in this round. */
+  private final Set<Long> reachable = ConcurrentHashMap.newKeySet();
+  /** The number of unanswered probes at which this learner leaves, or 0 while no quorum is within reach. */
+  private int leavesAt;
 
-  DeadNodeWatch(QuorumPeer peer) {
+  DeadNodeWatch(ExtendedServer.Peer peer) {
     this.peer = peer;
   }
 
-  /** Notes that the current thread has read a packet from its quorum connection. */
   void recordPacket() {
-    Link link = links.get(Thread.currentThread());
-    if (link != null) link.recordPacket();
-  }
-
-  /** Watches a follower from its first packet after the sync. It has opened the connection, so its host may be closed to ours. */
-  void addFollower(long id, LearnerHandler handler) {
-    if (!isOn || handler.getLearnerType() != LearnerType.PARTICIPANT) return;
-    // A follower does not listen on the quorum port, so its kernel answers without a log line.
-    int[] ports = {handler.getSocket().getLocalPort(), peer.getElectionAddress().getOne().getPort()};
-    links.put(handler, new Link(id, handler.getSocket(), false, peer.getTickTime(), HEALTH_PORT, ports));
+    Link current = link;
+    if (current != null && Thread.currentThread() == peer) current.recordPacket();
   }
 
   @Override
   public void run() {
     try {
-      for (; isOn; Thread.sleep(Link.STEP_MS)) step();
+      for (; IS_ON; Thread.sleep(Link.STEP_MS)) step();
     } catch (InterruptedException | RuntimeException error) {
-      isOn = false;
       LOG.warn("From now on, a dead node is detected only after syncLimit", error);
     }
   }
 
   private void step() {
-    links.forEach((thread, link) -> {
-      if (link.socket.isClosed() && links.remove(thread, link)) link.cancelProbes();
-    });
+    if (link != null && link.socket.isClosed()) {
+      link.cancelProbes();
+      link = null;
+    }
     if (peer.getZabState() != QuorumPeer.ZabState.BROADCAST) return;
-    if (!links.containsKey(peer)) addLeader();
-    boolean isAnyDead = false;
-    for (Link link : links.values()) {
-      link.step();
-      isAnyDead |= link.isDead();
-    }
-    if (!isAnyDead || (!links.containsKey(peer) && hasLivingQuorum())) return;
-    for (Link link : links.values()) {
-      if (link.isDead()) disconnect(link);
-    }
+    Lease lease = peer.lease;
+    if (lease != null) lease.enforce();
+    if (link == null) link = findLeader();
+    if (link == null) return;
+    link.step();
+    int probes = link.unansweredProbes;
+    if (probes < HALF_ROUND) leavesAt = 0;
+    else if (leavesAt == 0 && probes % Link.PROBES == HALF_ROUND) askVoters();
+    else if (leavesAt == 0 && isQuorum(peer, reachable)) leavesAt = probes + (probes <= Link.PROBES ? HALF_ROUND : PROBES_AFTER_OUTAGE);
+    if (leavesAt == 0 || probes < leavesAt || !link.isDead()) return;
+    LOG.warn("Disconnecting from server {}, because it is silent and its host {} does not answer", link.id, link.socket.getInetAddress());
+    abort(link.socket);
   }
 
-  /** Watches the server that this learner has synced from, which for an observer may be a follower (ObserverMaster). */
-  private void addLeader() {
+  /** Finds the server that this learner has synced from, which for an observer may be a follower (ObserverMaster). */
+  private Link findLeader() {
     Learner learner = peer.follower != null ? peer.follower : peer.observer;
     Socket socket = learner == null ? null : learner.getSocket();
     QuorumServer leader = socket == null ? null : peer.getView().get(peer.getLeaderId());
-    if (leader == null || socket.isClosed()) return;
-    int[] ports = {leader.electionAddr.getOne().getPort(), socket.getPort()};
-    Link link = new Link(leader.id, socket, true, peer.getTickTime(), HEALTH_PORT, ports);
-    link.recordPacket();
-    links.put(peer, link);
+    if (leader == null || socket.isClosed()) return null;
+    return new Link(leader.id, socket, peer.getTickTime(), HEALTH_PORT, leader.electionAddr.getOne().getPort(), socket.getPort());
   }
 
-  /** A leader that is cut off must stop serving, because the others will soon elect a new one and let its sessions expire. */
-  private boolean hasLivingQuorum() {
-    Set<Long> living = new HashSet<>(Set.of(peer.getLeaderId()));
-    for (Link link : links.values()) {
-      if (!link.isDead()) living.add(link.id);
+  private void askVoters() {
+    reachable.clear();
+    for (QuorumServer voter : peer.getVotingView().values()) {
+      // Each voter gets a thread, because DNS may block.
+      if (voter.id == peer.myId) reachable.add(voter.id);
+      else if (voter.id != link.id) ExtendedServer.startDaemon("VoterProbe", () -> ask(voter));
     }
-    QuorumVerifier voters = peer.getQuorumVerifier();
-    living.retainAll(voters.getVotingMembers().keySet());
-    return voters.containsQuorum(living);
   }
 
-  private static void disconnect(Link link) {
-    LOG.warn("Disconnecting from server {}, because it is silent and its host {} does not answer", link.id, link.socket.getInetAddress());
-    try (Socket socket = link.socket) {
+  /** Only an accepted connection counts, because a host without a running server cannot vote. */
+  private void ask(QuorumServer voter) {
+    InetSocketAddress known = voter.electionAddr.getOne();
+    // A replaced pod has a new address, which ZooKeeper looks up only when it needs to connect.
+    InetSocketAddress current = new InetSocketAddress(known.getHostString(), known.getPort());
+    try (Socket socket = new Socket()) {
+      socket.connect(current.isUnresolved() ? known : current, Link.PROBES * Link.STEP_MS);
+      reachable.add(voter.id);
+    } catch (IOException error) {
+      LOG.debug("Server {} is not within reach", voter.id, error);
+    }
+  }
+
+  static boolean isQuorum(QuorumPeer peer, Collection<Long> ids) {
+    QuorumVerifier verifier = peer.getQuorumVerifier();
+    Set<Long> voters = new HashSet<>(ids);
+    voters.retainAll(verifier.getVotingMembers().keySet());
+    return verifier.containsQuorum(voters);
+  }
+
+  static void abort(Socket connection) {
+    try (Socket socket = connection) {
       // Otherwise a TLS socket waits for a writer that is blocked on the dead host.
       socket.setSoLinger(true, 0);
     } catch (IOException error) {

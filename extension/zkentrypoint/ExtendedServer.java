@@ -4,6 +4,7 @@ import java.io.IOException;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.audit.ZKAuditProvider;
 import org.apache.zookeeper.server.ExitCode;
+import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
@@ -51,24 +52,44 @@ public final class ExtendedServer extends QuorumPeerMain {
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    Peer peer = new Peer();
-    StepDown.watch(peer);
-    return peer;
+    return new Peer();
   }
 
-  private static final class Peer extends QuorumPeer {
+  static void startDaemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  static final class Peer extends QuorumPeer {
+    /** The method that returns it was renamed within ZooKeeper 3.8. */
+    long myId;
+    /** Set while this server leads. */
+    volatile Lease lease;
+    final StepDown stepDown = new StepDown(this);
     private final DeadNodeWatch deadNodeWatch = new DeadNodeWatch(this);
 
     Peer() throws SaslException {}
 
     @Override
+    public void setMyid(long id) {
+      myId = id;
+      super.setMyid(id);
+    }
+
+    @Override
     public void run() {
-      for (Runnable watch : new Runnable[] {deadNodeWatch, new ElectionWatch(this)}) {
-        Thread thread = new Thread(watch, watch.getClass().getSimpleName());
-        thread.setDaemon(true);
-        thread.start();
-      }
+      startDaemon("DeadNodeWatch", deadNodeWatch);
+      startDaemon("ElectionWatch", new ElectionWatch(this));
+      Supervisor.listen(stepDown);
       super.run();
+    }
+
+    @Override
+    protected synchronized void setLeader(Leader newLeader) {
+      if (lease != null) stepDown.recordEndOfLeadership(lease);
+      lease = newLeader == null ? null : ((ExtendedLeader) newLeader).lease;
+      super.setLeader(newLeader);
     }
 
     /** A learner calls this between any two packets from the leader (Follower.followLeader, Observer.observeLeader). */
@@ -97,12 +118,12 @@ public final class ExtendedServer extends QuorumPeerMain {
 
   private static final class ExtendedLeader extends Leader {
     private final TrackedDatabase database;
-    private final DeadNodeWatch deadNodeWatch;
+    private final Lease lease;
 
     ExtendedLeader(Peer peer, LeaderServer server) throws IOException {
       super(peer, server);
       database = server.database;
-      deadNodeWatch = peer.deadNodeWatch;
+      lease = server.lease;
     }
 
     /** The last step of a LearnerHandler before it syncs its learner, and the first in which the learner's zxid is known. */
@@ -110,24 +131,38 @@ public final class ExtendedServer extends QuorumPeerMain {
     public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {
       super.waitForEpochAck(id, learner);
       if (!(Thread.currentThread() instanceof LearnerHandler)) return;
-      deadNodeWatch.addFollower(id, (LearnerHandler) Thread.currentThread());
+      lease.addLearner(id, (LearnerHandler) Thread.currentThread());
       database.prepareDiff(learner.getLastZxid());
     }
 
     /** A LearnerHandler calls this for each packet from a learner that has synced. */
     @Override
     public int getTickOfNextAckDeadline() {
-      deadNodeWatch.recordPacket();
+      lease.recordPacket();
       return super.getTickOfNextAckDeadline();
     }
   }
 
   private static final class LeaderServer extends LeaderZooKeeperServer {
     private final TrackedDatabase database;
+    private final Lease lease;
 
-    LeaderServer(FileTxnSnapLog files, QuorumPeer peer, TrackedDatabase database) throws IOException {
+    LeaderServer(FileTxnSnapLog files, Peer peer, TrackedDatabase database) throws IOException {
       super(files, peer, database);
       this.database = database;
+      lease = new Lease(peer, this);
+    }
+
+    /** A leader confirms the session of a returning client without asking a quorum. */
+    @Override
+    protected void revalidateSession(ServerCnxn client, long session, int timeoutMs) throws IOException {
+      if (lease.covers(database.getSessionWithTimeOuts().getOrDefault(session, timeoutMs))) {
+        super.revalidateSession(client, session, timeoutMs);
+      } else {
+        // The client is alive, so its session must still be there if the followers return.
+        getSessionTracker().touchSession(session, timeoutMs);
+        client.close(ServerCnxn.DisconnectReason.CONNECTION_CLOSE_FORCED);
+      }
     }
 
     /** ZooKeeper's method sets the zxid, deletes ephemeral znodes that have no session, and writes a snapshot. */

@@ -5,21 +5,19 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
- * A quorum connection. When it falls silent, a round of TCP connects tells a dead host from a slow process, because a kernel
+ * A learner's connection to its leader. When it falls silent, TCP connects tell a dead host from a slow process, because a kernel
  * answers them even while the process is paused. Time is counted in steps, so a pause of this JVM cannot shorten a wait.
  */
 final class Link {
   static final int STEP_MS = 50;
+  /** A round sends one probe per step. The first go to the health port, because ZooKeeper logs a warning for each that it gets. */
+  static final int PROBES = 16;
+  private static final int HEALTH_PROBES = 4;
   /** A silence of this length starts a round if the connection was busy. An idle one is silent for half a tick between pings. */
   private static final int EARLY_STEPS = 500 / STEP_MS;
   private static final int LATE_PING_MS = 200;
-  /** A round sends one probe per step. The first go to the health port, because ZooKeeper logs a warning for each that it gets. */
-  private static final int PROBES = 16;
-  private static final int HEALTH_PROBES = 4;
   private static final int COOLDOWN_STEPS = 60_000 / STEP_MS;
 
   final long id;
@@ -27,22 +25,20 @@ final class Link {
   private final int healthPort;
   private final int[] serverPorts;
   private final int overdueSteps;
-  private final List<SocketChannel> probes = new ArrayList<>();
+  private final SocketChannel[] probes = new SocketChannel[PROBES];
   private volatile boolean hasNewPacket;
-  /** Whether this member has ever been able to connect to the host. Until then, unanswered probes mean nothing. */
-  private boolean isProven;
   /** Whether only a packet can tell anything new. More probes would fill the accept backlog of a paused server. */
-  private boolean awaitsPacket = true;
+  private boolean awaitsPacket;
   private boolean isBusy;
-  private boolean isDead;
   private int silentSteps;
-  /** Limits the optional rounds, and so ZooKeeper's warnings, while the health port does not answer. */
+  /** The number of probes since the last packet or answer. */
+  int unansweredProbes;
+  /** Limits the early rounds, and so ZooKeeper's warnings, while the health port does not answer. */
   private int cooldownSteps;
 
-  Link(long id, Socket socket, boolean isProven, int tickMs, int healthPort, int... serverPorts) {
+  Link(long id, Socket socket, int tickMs, int healthPort, int... serverPorts) {
     this.id = id;
     this.socket = socket;
-    this.isProven = isProven;
     this.healthPort = healthPort;
     this.serverPorts = serverPorts;
     overdueSteps = Math.max(EARLY_STEPS, (tickMs / 2 + LATE_PING_MS) / STEP_MS);
@@ -54,41 +50,24 @@ final class Link {
   }
 
   boolean isDead() {
-    return isDead;
+    return unansweredProbes > PROBES && silentSteps >= overdueSteps;
   }
 
   void step() {
     silentSteps++;
     if (cooldownSteps > 0) cooldownSteps--;
     if (hasNewPacket) {
-      hasNewPacket = false;
+      hasNewPacket = awaitsPacket = false;
       isBusy = silentSteps < EARLY_STEPS;
       silentSteps = 0;
-      awaitsPacket = isDead = false;
-      if (isProven) cancelProbes();
+      cancelProbes();
     }
-    if (probes.isEmpty() && !isRoundDue()) return;
+    if (awaitsPacket || silentSteps < (isBusy && cooldownSteps == 0 ? EARLY_STEPS : overdueSteps)) return;
     int answered = findAnsweredProbe();
-    boolean isRoundOver = probes.size() == PROBES;
-    if (answered < 0 && !isRoundOver) answered = sendProbe();
-    if (answered >= 0) {
-      isProven = true;
-      endRound(isHealthProbe(answered));
-    } else if (isRoundOver && (silentSteps >= overdueSteps || !isProven)) {
-      isDead = isProven;
-      endRound(false);
-    }
-  }
-
-  private boolean isRoundDue() {
-    if (awaitsPacket) return false;
-    if (!isProven) return cooldownSteps == 0;
-    return silentSteps >= (isBusy && cooldownSteps == 0 ? EARLY_STEPS : overdueSteps);
-  }
-
-  private void endRound(boolean hasHealthPortAnswered) {
+    if (answered < 0) answered = sendProbe(unansweredProbes++ % PROBES);
+    if (answered < 0) return;
     cancelProbes();
-    if (hasHealthPortAnswered) {
+    if (isHealthProbe(answered)) {
       isBusy = false;
       silentSteps = 0;
     } else {
@@ -101,24 +80,23 @@ final class Link {
     return healthPort != 0 && index < HEALTH_PROBES;
   }
 
-  /** Sends the next probe. Returns its index if it has already been answered, and otherwise -1. */
-  private int sendProbe() {
-    int index = probes.size();
+  /** Replaces the probe of the previous round. Returns the index if the new one has already been answered, and otherwise -1. */
+  private int sendProbe(int index) {
     int port = isHealthProbe(index) ? healthPort : serverPorts[index % serverPorts.length];
+    close(index);
     try {
-      SocketChannel probe = SocketChannel.open();
-      probes.add(probe);
-      probe.configureBlocking(false);
-      return probe.connect(new InetSocketAddress(socket.getInetAddress(), port)) ? index : -1;
+      probes[index] = SocketChannel.open();
+      probes[index].configureBlocking(false);
+      return probes[index].connect(new InetSocketAddress(socket.getInetAddress(), port)) ? index : -1;
     } catch (IOException error) {
       return countsAsAnswer(error) ? index : -1;
     }
   }
 
   private int findAnsweredProbe() {
-    for (int index = 0; index < probes.size(); index++) {
+    for (int index = 0; index < PROBES; index++) {
       try {
-        if (probes.get(index).isOpen() && probes.get(index).finishConnect()) return index;
+        if (probes[index] != null && probes[index].isOpen() && probes[index].finishConnect()) return index;
       } catch (IOException error) {
         if (countsAsAnswer(error)) return index;
       }
@@ -132,13 +110,16 @@ final class Link {
   }
 
   void cancelProbes() {
-    for (SocketChannel probe : probes) {
-      try {
-        probe.close();
-      } catch (IOException ignored) {
-        // The descriptor is released anyway.
-      }
+    for (int index = 0; index < PROBES; index++) close(index);
+    unansweredProbes = 0;
+  }
+
+  private void close(int index) {
+    try {
+      if (probes[index] != null) probes[index].close();
+    } catch (IOException ignored) {
+      // The descriptor is released anyway.
     }
-    probes.clear();
+    probes[index] = null;
   }
 }

@@ -19,6 +19,8 @@ public final class QuorumPeerMain {
     "ExtendedServer$ExtendedLeader",
     "ExtendedServer$LeaderServer",
     "ExtendedServer$Peer",
+    "Lease",
+    "Lease$Contact",
     "Link",
     "LogDiff",
     "StepDown",

@@ -1,54 +1,45 @@
 package zkentrypoint;
 
-import java.io.File;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 
-/**
- * Ends this server's leadership when the supervisor creates a file, because the volume has hung (stall-monitor.ts).
- *
- * <p>{@code Leader.shutdown} cannot do that: it waits for the thread that writes the log before it disconnects the learners.
- */
-final class StepDown extends Thread {
-  private static final int POLL_MS = 1000;
-  private static final int DISCONNECT_MS = 20;
+/** Ends this server's leadership at the supervisor's request, and keeps a former leader from winning again at once. */
+final class StepDown {
+  private static final long DISCONNECT_INTERVAL_NANOS = 20_000_000;
+  /** Far longer than an election takes. */
+  private static final long STAND_ASIDE_MS = 3_000;
 
   private final QuorumPeer peer;
-  private final File request;
+  private volatile Leader dismissed;
+  private long votesAgainAtMs = Time.currentElapsedTime();
 
-  static void watch(QuorumPeer peer) {
-    String path = System.getenv("ZKENTRYPOINT_STEP_DOWN_FILE");
-    if (path != null) new StepDown(peer, new File(path)).start();
-  }
-
-  private StepDown(QuorumPeer peer, File request) {
-    super("zk-entrypoint step-down");
+  StepDown(QuorumPeer peer) {
     this.peer = peer;
-    this.request = request;
-    setDaemon(true);
   }
 
-  @Override
-  public void run() {
-    try {
-      // This discards a request that was meant for an earlier JVM.
-      request.delete();
-      while (true) {
-        Thread.sleep(POLL_MS);
-        if (request.delete()) disconnectLearners(peer.leader);
-      }
-    } catch (InterruptedException error) {
-      interrupt();
-    }
-  }
-
-  /** A learner can reconnect until the leader notices that it has lost its quorum, which takes up to one tick. */
-  private void disconnectLearners(Leader leader) throws InterruptedException {
-    if (leader == null) return;
-    for (int ms = 0; ms < 2 * peer.getTickTime() && peer.leader == leader; ms += DISCONNECT_MS) {
+  /**
+   * {@code Leader.shutdown} would first wait for the thread that writes the log, which may hang. A learner can reconnect until the
+   * leader notices that it has lost its quorum, which takes up to one tick.
+   */
+  void disconnectLearners() {
+    Leader leader = dismissed = peer.leader;
+    long endMs = Time.currentElapsedTime() + 2L * peer.getTickTime();
+    while (leader != null && peer.leader == leader && Time.currentElapsedTime() < endMs) {
       for (LearnerHandler learner : leader.getLearners()) learner.shutdown();
-      Thread.sleep(DISCONNECT_MS);
+      LockSupport.parkNanos(DISCONNECT_INTERVAL_NANOS);
     }
+  }
+
+  /** The followers may have left because they cannot connect to this server. It would still win, with the highest zxid. */
+  void recordEndOfLeadership(Lease lease) {
+    if (dismissed == peer.leader || (DeadNodeWatch.IS_ON && !lease.isNeeded())) votesAgainAtMs = Time.currentElapsedTime() + STAND_ASIDE_MS;
+    dismissed = null;
+  }
+
+  void standAside() throws InterruptedException {
+    Thread.sleep(Math.max(0, votesAgainAtMs - Time.currentElapsedTime()));
   }
 }

@@ -27,11 +27,12 @@ final class Supervisor {
   private Supervisor() {}
 
   /** Returns an election that is repeated until the supervisor accepts its winner. */
-  static Election guard(Election election, QuorumPeer peer) {
+  static Election guard(Election election, ExtendedServer.Peer peer) {
     return new Election() {
       @Override
       public Vote lookForLeader() throws InterruptedException {
         reportCommitted();
+        peer.stepDown.standAside();
         for (; ; Thread.sleep(RETRY_DELAY_MS)) {
           Vote vote = election.lookForLeader();
           if (vote == null || !peer.isRunning()) return vote;
@@ -61,6 +62,10 @@ final class Supervisor {
     return allows("truncate " + Long.toUnsignedString(zxid), getTimeLimitMs(peer));
   }
 
+  static boolean allowsSnapshot(QuorumPeer peer) {
+    return allows("snapshot 0", getTimeLimitMs(peer));
+  }
+
   /** Leaves most of initLimit to the sync itself. */
   private static long getTimeLimitMs(QuorumPeer peer) {
     return (long) peer.getTickTime() * peer.getInitLimit() / 4;
@@ -68,8 +73,7 @@ final class Supervisor {
 
   private static synchronized boolean allows(String question, long timeoutMs) {
     if (!IS_LISTENING) return true;
-    if (questionCount++ == 0) start();
-    String prefix = questionCount + " ";
+    String prefix = ++questionCount + " ";
     System.err.print("zk-entrypoint question " + questionCount + ": " + question + "\n");
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
     try {
@@ -83,16 +87,14 @@ final class Supervisor {
     return true;
   }
 
-  private static void start() {
+  /** Reads the supervisor's answers, and its requests to give up the leadership. */
+  static void listen(StepDown stepDown) {
+    if (!IS_LISTENING) return;
     Runtime.getRuntime().addShutdownHook(new Thread(Supervisor::reportCommitted));
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
-    Thread reader = new Thread("SupervisorAnswers") {
-      @Override
-      public void run() {
-        input.lines().forEach(ANSWERS::add);
-      }
-    };
-    reader.setDaemon(true);
-    reader.start();
+    ExtendedServer.startDaemon("SupervisorInput", () -> input.lines().forEach(line -> {
+      if (line.equals("step-down")) ExtendedServer.startDaemon("StepDown", stepDown::disconnectLearners);
+      else ANSWERS.add(line);
+    }));
   }
 }

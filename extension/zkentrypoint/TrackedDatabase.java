@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A database that remembers the order in which it applied transactions, and can therefore tell whether its transaction log has
- * a gap. docs/design.md explains why these rules are sufficient.
+ * a gap. docs/design-extension.md explains why these rules are sufficient.
  */
 final class TrackedDatabase extends ZKDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
@@ -75,6 +76,12 @@ final class TrackedDatabase extends ZKDatabase {
   public boolean truncateLog(long zxid) throws IOException {
     if (!Supervisor.allowsTruncation(zxid, peer)) throw new IOException("The leader lacks committed transactions of this server");
     return super.truncateLog(zxid);
+  }
+
+  @Override
+  public void deserializeSnapshot(InputArchive snapshot) throws IOException {
+    if (!Supervisor.allowsSnapshot(peer)) throw new IOException("The data of the leader is known to be wrong");
+    super.deserializeSnapshot(snapshot);
   }
 
   /** Every SNAP and TRUNC sync starts here. Both apply transactions without logging them (Learner.syncWithLeader). */

@@ -48,10 +48,3 @@ export function createExtensionFinding(problem: string): Finding {
     remedy: 'use the zk-entrypoint image, or set ZK_EXTENSION=false to hide this note',
   });
 }
-
-/** The environment variable that tells the extension which file asks a leader to give way (StepDown.java). */
-export const STEP_DOWN_VARIABLE = 'ZKENTRYPOINT_STEP_DOWN_FILE';
-
-export function getStepDownPath({ confDir }: { readonly confDir: string }): string {
-  return `${confDir}/step-down`;
-}

@@ -1,5 +1,6 @@
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { StallReport } from '../quorum/stall-report.ts';
+import type { Jvm } from './lifecycle/lifecycle.ts';
 import type { MemberDescription, Observation, VolumeState } from './startup/observation.ts';
 
 /** How the server is to be started, as decided by the checks that run before the JVM starts (the startup gates). */
@@ -25,6 +26,8 @@ export class MemberState {
   stall: StallReport | undefined;
   /** While the log is stalled, whether clients have another member to go to. */
   hasSoundPeer = false;
+  /** Undefined until the JVM has been started. */
+  jvm: Pick<Jvm, 'pid' | 'requestStepDown'> | undefined;
   #observation: Observation;
   #decision: StartupDecision = { isBootstrapping: false, wasMember: false, reconfigAvailability: undefined };
   #isResyncing = false;

@@ -1,7 +1,7 @@
 /** An ensemble whose members each have a network namespace, so that their packets can be dropped. It needs root. */
 import { randomInt } from 'node:crypto';
 import { runSystemCommand, tryRunSystemCommand } from '../../torture/machine/command.ts';
-import { createNamespaceNetwork, removeNetwork } from '../../torture/machine/network.ts';
+import { createNamespaceNetwork, type NetworkFault, removeNetwork } from '../../torture/machine/network.ts';
 import { createLocalEnsemble } from './ensemble.ts';
 import type { Launcher } from './launch.ts';
 import type { LocalMember } from './member.ts';
@@ -42,6 +42,10 @@ export async function createNetworkedEnsemble({ size, launch }: { size: number; 
         this.filter(member, `-s ${other.host} -j DROP`);
         this.filter(other, `-s ${member.host} -j DROP`);
       }
+    },
+    /** Drops the member's packets in one or both directions, also those of its clients. */
+    disrupt({ id }: LocalMember, fault: NetworkFault): void {
+      network.disrupt(id, fault);
     },
     /** Turns off the member's node. Its packets are dropped first, so that nobody sees a FIN or RST. */
     async turnOff(member: LocalMember): Promise<void> {

@@ -1,18 +1,23 @@
 /**
- * The Java extension asks before it lets ZooKeeper follow a leader or truncate its log (Supervisor.java). Java 11 has no
+ * The Java extension asks before it lets ZooKeeper follow a leader or discard data (Supervisor.java). Java 11 has no
  * Unix sockets, so it writes the question to its stderr, and reads the answer from its stdin.
  */
 
 /** The flag that makes the extension ask. */
 export const ASK_FLAG = '-Dzkentrypoint.asksSupervisor=true';
 
-const QUESTION_PATTERN = /zk-entrypoint question (\d+): (elected|truncate|committed) (\d+)\n/g;
+/** The line on the JVM's stdin that makes a leader give way (StepDown.java). */
+export const STEP_DOWN_REQUEST = 'step-down\n';
+
+const QUESTION_PATTERN = /zk-entrypoint question (\d+): (elected|truncate|snapshot|committed) (\d+)\n/g;
 
 export interface QuestionHandler {
   /** `leaderId` is this member's own id if it has won the election. Never rejects. */
   mayFollow(leaderId: number): Promise<boolean>;
   /** `zxid` is the last transaction that would remain. Never rejects. */
   mayTruncate(zxid: bigint): Promise<boolean>;
+  /** Asked before the leader's snapshot replaces the local data. Never rejects. */
+  mayReceiveSnapshot?(): Promise<boolean>;
   /** Called when the server leaves its quorum or exits. It expects no answer. */
   noteCommitted(zxid: bigint): void;
 }
@@ -28,10 +33,14 @@ export function answerQuestions(
       handler.noteCommitted(BigInt(value));
       return '';
     }
-    const answer =
-      topic === 'elected' ? handler.mayFollow(Number(value)) : handler.mayTruncate(BigInt(value));
-    void answer.then((isAllowed) => reply(`${id} ${isAllowed ? 'yes' : 'no'}\n`));
+    void ask(handler, topic, value).then((isAllowed) => reply(`${id} ${isAllowed ? 'yes' : 'no'}\n`));
     return '';
   });
   return Buffer.from(rest, 'latin1');
+}
+
+async function ask(handler: QuestionHandler, topic: string, value: string): Promise<boolean> {
+  if (topic === 'elected') return handler.mayFollow(Number(value));
+  if (topic === 'truncate') return handler.mayTruncate(BigInt(value));
+  return handler.mayReceiveSnapshot?.() ?? true;
 }

@@ -1,11 +1,6 @@
 import { isOtherImageSecret } from '../../config/compat/detect.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
-import {
-  createExtensionFinding,
-  EXTENSION_FAILURE_PATTERN,
-  getStepDownPath,
-  STEP_DOWN_VARIABLE,
-} from '../../config/extension.ts';
+import { createExtensionFinding, EXTENSION_FAILURE_PATTERN } from '../../config/extension.ts';
 import { applyPlan } from '../../config/io/write-files.ts';
 import { makePlan } from '../../config/render/plan.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
@@ -160,13 +155,10 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
   const lockDescriptors = lock.descriptors;
   const hasExtension = input.extension?.jar !== undefined;
   const extensionFlags = hasExtension ? [ASK_FLAG, ...buildTrustedLogFlags(context.state)] : [];
-  return startJvm({
+  const jvm = startJvm({
     questionHandler: hasExtension ? options.questionHandler : undefined,
     command: { ...plan.java, args: [...extensionFlags, ...plan.java.args] },
-    env: {
-      ...buildJvmEnvironment(variables),
-      ...(input.extension?.jar && { [STEP_DOWN_VARIABLE]: getStepDownPath(input.settings) }),
-    },
+    env: buildJvmEnvironment(variables),
     inheritedDescriptors: lockDescriptors,
     outputForwarder,
     jsonConverter,
@@ -175,6 +167,8 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
       reportExtensionFailure(fatalErrorMonitor.stderrTail, context.state, options.findingStore);
     },
   });
+  context.state.jvm = jvm;
+  return jvm;
 }
 
 /** Tells the Java extension which part of the existing transaction logs is known to have no gap. */

@@ -11,7 +11,7 @@ import { getBaseExecaOptions, inheritDescriptors } from '../../platform/process/
 import { explainSpawnFailure } from '../diagnosis/spawn-failure.ts';
 import type { ExitReason, JvmExit } from '../lifecycle/exit-reason.ts';
 import type { Jvm } from '../lifecycle/lifecycle.ts';
-import { answerQuestions, type QuestionHandler } from './extension-questions.ts';
+import { answerQuestions, type QuestionHandler, STEP_DOWN_REQUEST } from './extension-questions.ts';
 import type { JsonLogConverter } from './json-log-converter.ts';
 
 export interface JvmSpawnOptions {
@@ -83,6 +83,7 @@ export function startJvm(options: JvmSpawnOptions): Jvm {
     // follow SIGTERM with SIGKILL, and it must be able to kill the process group after the JVM has exited.
     send: (signal) => sendSignal(pid, signal),
     killGroup: () => sendSignal(-pid, 'SIGKILL'),
+    requestStepDown: () => void nodeChildProcess.stdin?.write(STEP_DOWN_REQUEST),
   };
 }
 

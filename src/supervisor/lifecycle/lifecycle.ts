@@ -35,6 +35,8 @@ export interface Jvm {
   send(signal: 'SIGTERM' | 'SIGQUIT'): void;
   /** Sends SIGKILL to every remaining process in the JVM's process group. */
   killGroup(): void;
+  /** Asks the Java extension to give up the leadership. */
+  requestStepDown?(): void;
 }
 
 /** The side effects of the lifecycle, which tests replace with fakes. None of them throws or rejects. */

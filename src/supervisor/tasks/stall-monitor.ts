@@ -1,24 +1,19 @@
-import { getStepDownPath } from '../../config/extension.ts';
 import { hasSoundPeer } from '../../health/replicas/readiness.ts';
 import { StallDetector } from '../../health/stall-detector.ts';
 import { monotonicMs } from '../../platform/clock.ts';
-import { getErrorMessage } from '../../platform/errors.ts';
-import { replaceFileAsync } from '../../platform/fs/write.ts';
-import { countQuorumWithout } from '../../quorum/count-quorum.ts';
 import { queryLocalServer, queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import type { Peer } from '../../quorum/peer.ts';
 import { describeStalledVolumes, isLogStalled, type StallReport } from '../../quorum/stall-report.ts';
 import { readLogVersion, VolumeProbe } from '../../storage/io/volume-probe.ts';
 import { createVolumeReader } from '../../storage/io/volume-queue.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { parseMntr } from '../../zookeeper/four-letter/mntr.ts';
 import type { MemberContext } from '../context.ts';
+import { StepDown } from './step-down.ts';
 
 const PEER_TIMEOUT_MS = 1_000;
 /** The response to `mntr` grows with the number of top-level znodes. A large one is requested less often. */
 const LARGE_MNTR = { length: 100_000, intervalMs: 30_000 } as const;
-const STEP_DOWN_RETRY_MS = 30_000;
 
 /** Watches whether the volumes complete writes and the server commits them, and makes a stalled leader give way. */
 export class StallMonitor {
@@ -26,12 +21,13 @@ export class StallMonitor {
   readonly #detector: StallDetector;
   readonly #probes: readonly VolumeProbe[];
   readonly #readLogVersion: () => Promise<string | undefined>;
+  readonly #stepDown: StepDown;
   #nextMntrMs = 0;
-  #nextStepDownMs = 0;
 
   constructor(context: MemberContext) {
     const { dataDir, dataLogDir } = context.lockedVolume;
     this.#context = context;
+    this.#stepDown = new StepDown(context);
     this.#detector = new StallDetector({ dataDir, dataLogDir });
     this.#probes = [...new Set([dataDir, dataLogDir])].map((directory) => new VolumeProbe(directory));
     this.#readLogVersion = createVolumeReader(() => readLogVersion(dataLogDir));
@@ -57,7 +53,11 @@ export class StallMonitor {
       ? await queryEnsembleMembers(member, member.peers, settings, PEER_TIMEOUT_MS)
       : [];
     state.hasSoundPeer = hasSoundPeer(peers);
-    if (detector.isBypassedLeader) this.#stepDownIfSafe(peers);
+    if (detector.isBypassedLeader)
+      this.#stepDown.requestIfSafe(
+        peers,
+        'the writes that it cannot log would fill its heap; the other voters elect a new leader, and this member rejoins when its volume recovers',
+      );
   }
 
   async #sampleMntr(): Promise<void> {
@@ -84,29 +84,5 @@ export class StallMonitor {
         'warn',
         `writes are pending, and none has committed for ${current.commitSeconds} s; run \`zk-entrypoint status\` to see which voters are missing`,
       );
-  }
-
-  /**
-   * Killing the JVM would not do: a thread that hangs in the kernel keeps the sockets of the process open, so the
-   * followers would wait for syncLimit, without a write.
-   */
-  #stepDownIfSafe(peers: readonly Peer[]): void {
-    const { state, log } = this.#context;
-    const { member, hasExtensionFailed } = state.observation;
-    const { settings, ensemble, input } = member.config;
-    if (input.extension?.jar === undefined || hasExtensionFailed || monotonicMs() < this.#nextStepDownMs)
-      return;
-    if (countQuorumWithout(ensemble.myid, member.voters, peers).margin < 0) return;
-    log.write(
-      'warn',
-      'this leader gives way, because the writes that it cannot log would fill its heap; the other voters elect a new leader, and this member rejoins when its volume recovers',
-    );
-    // The write is not awaited, because ZK_CONF_DIR may be on the hung volume. It is then not repeated either.
-    this.#nextStepDownMs = Number.POSITIVE_INFINITY;
-    void replaceFileAsync(getStepDownPath(settings), '', 0o644)
-      .catch((error) => log.write('warn', `this leader cannot give way: ${getErrorMessage(error)}`))
-      .then(() => {
-        this.#nextStepDownMs = monotonicMs() + STEP_DOWN_RETRY_MS;
-      });
   }
 }
