@@ -2,6 +2,7 @@ package zkentrypoint;
 
 import java.io.IOException;
 import java.io.Writer;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
@@ -12,8 +13,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.MBeanServerDelegate;
+import javax.management.MBeanServerNotification;
+import javax.management.Notification;
+import javax.management.NotificationListener;
 import org.apache.zookeeper.jmx.MBeanRegistry;
 import org.apache.zookeeper.jmx.ZKMBeanInfo;
 import org.apache.zookeeper.server.ConnectionBean;
@@ -33,6 +43,11 @@ public final class ClientSampler {
   private static final long POLL_INTERVAL_MS = 50;
   private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final AtomicBoolean IS_RUNNING = new AtomicBoolean();
+  private static final int MAX_ADDRESSES = 10_000;
+  /** The end of a ConnectionBean's name. An IPv6 address is quoted. */
+  private static final Pattern CONNECTION_NAME = Pattern.compile("=Connections,name\\d+=\"?([^,\"]+)");
+  private static final Map<String, Long> OPENED_BY_ADDRESS = new ConcurrentHashMap<>();
+  private static final NotificationListener LISTENER = (notification, unused) -> countConnection(notification);
 
   private ClientSampler() {}
 
@@ -47,20 +62,42 @@ public final class ClientSampler {
 
   private static void serve(Path directory) {
     try {
-      for (long lastRequest = System.nanoTime(); System.nanoTime() - lastRequest < IDLE_TIMEOUT_NANOS; ) {
-        try (DirectoryStream<Path> requests = Files.newDirectoryStream(directory, "*.request")) {
-          for (Path request : requests) {
-            answer(request);
-            lastRequest = System.nanoTime();
-          }
-        }
-        Thread.sleep(POLL_INTERVAL_MS);
+      MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+      beans.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, LISTENER, null, null);
+      try {
+        answerUntilIdle(directory);
+      } finally {
+        beans.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, LISTENER);
+        OPENED_BY_ADDRESS.clear();
       }
-    } catch (IOException | InterruptedException | RuntimeException | LinkageError error) {
+    } catch (IOException | InterruptedException | JMException | RuntimeException | LinkageError error) {
       // An uncaught exception would reach ZooKeeper's handler, which logs it as the death of a server thread.
       System.err.println("zk-entrypoint top cannot report the clients: " + error);
     } finally {
       IS_RUNNING.set(false);
+    }
+  }
+
+  private static void answerUntilIdle(Path directory) throws IOException, InterruptedException {
+    for (long lastRequest = System.nanoTime(); System.nanoTime() - lastRequest < IDLE_TIMEOUT_NANOS; ) {
+      try (DirectoryStream<Path> requests = Files.newDirectoryStream(directory, "*.request")) {
+        for (Path request : requests) {
+          answer(request);
+          lastRequest = System.nanoTime();
+        }
+      }
+      Thread.sleep(POLL_INTERVAL_MS);
+    }
+  }
+
+  /** A short connection falls between two samples, but it registers a bean too (ServerCnxnFactory.registerConnection). */
+  private static void countConnection(Notification notification) {
+    if (!MBeanServerNotification.REGISTRATION_NOTIFICATION.equals(notification.getType())) {
+      return;
+    }
+    Matcher name = CONNECTION_NAME.matcher(((MBeanServerNotification) notification).getMBeanName().toString());
+    if (name.find() && (OPENED_BY_ADDRESS.size() < MAX_ADDRESSES || OPENED_BY_ADDRESS.containsKey(name.group(1)))) {
+      OPENED_BY_ADDRESS.merge(name.group(1), 1L, Long::sum);
     }
   }
 
@@ -89,6 +126,9 @@ public final class ClientSampler {
     }
     long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     out.write("server " + nowMs + " " + server.serverStats().getPacketsReceived() + "\n");
+    for (Map.Entry<String, Long> opened : OPENED_BY_ADDRESS.entrySet()) {
+      out.write("opened " + opened.getKey() + " " + opened.getValue() + "\n");
+    }
     List<WatchTable> watchTables = findWatchTables(server.getZKDatabase().getDataTree());
     for (ZKMBeanInfo bean : beans) {
       if (bean instanceof ConnectionBean) {

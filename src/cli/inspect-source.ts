@@ -19,7 +19,10 @@ import { withStopHandler } from './stop-signals.ts';
 
 export type FoundFiles = Omit<DataSource, 'onChunk'>;
 
-export function findMemberFiles({ dataDir, dataLogDir }: Settings): FoundFiles {
+export function findMemberFiles({
+  dataDir,
+  dataLogDir,
+}: Pick<Settings, 'dataDir' | 'dataLogDir'>): FoundFiles {
   // Read the reach first, because a running server may move past the files that are listed.
   const { stateFileResult } = readStateFile(dataDir);
   const reach = readReach(stateFileResult.kind === 'valid' ? stateFileResult.stateData : undefined);

@@ -11,7 +11,11 @@ const CALLS_PER_CHECK = 4;
  * Returns a function that stops a command before the container reaches its memory limit, where the kernel would kill
  * the server. Call it for each chunk that the command reads.
  */
-export function createMemoryGuard(remedy: string, readFreeBytes = readFreeMemoryBytes): () => void {
+export function createMemoryGuard(
+  remedy: string,
+  readFreeBytes = readFreeMemoryBytes,
+  exitCode: number = ExitCode.noAnswer,
+): () => void {
   // Short-lived objects would otherwise make V8 grow its young generation by tens of MiB.
   setFlagsFromString('--semi-space-growth-factor=1');
   let calls = 0;
@@ -20,7 +24,7 @@ export function createMemoryGuard(remedy: string, readFreeBytes = readFreeMemory
     const freeBytes = readFreeBytes() ?? RESERVED_BYTES;
     if (freeBytes < RESERVED_BYTES)
       throw new CliError(
-        ExitCode.noAnswer,
+        exitCode,
         `stopped because the container has only ${formatSize(freeBytes)} of memory left; ${remedy}`,
       );
   };

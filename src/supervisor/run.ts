@@ -1,4 +1,5 @@
 import { setImmediate as handlePendingSignals, setTimeout as sleep } from 'node:timers/promises';
+import { recordJvmPid } from '../config/io/jvm-pid-file.ts';
 import type { ConfigResolution } from '../config/resolve.ts';
 import { settingDefinitions } from '../config/settings/table.ts';
 import { formatFindingLine } from '../findings/finding.ts';
@@ -197,6 +198,7 @@ class Supervisor {
         questionHandler: startedMember.joinGuard,
       });
       if (jvm.pid !== undefined) {
+        recordJvmPid(resolution.settings.confDir, jvm.pid);
         this.#requests.handle('confirmRestore', createConfirmationHandler(member));
         startedMember.tasks.startSyncMonitor(member, jvm.pid);
         void this.#startTasksOnceResponding(startedMember);

@@ -13,6 +13,8 @@ export const ExitCode = {
   bug: 70,
   /** A file cannot be written (EX_CANTCREAT). */
   cannotWrite: 73,
+  /** Tells `kubectl zk inspect` that the container has too little memory (EX_TEMPFAIL). */
+  lowMemory: 75,
   /** The operating system denied an operation (EX_NOPERM). */
   notPermitted: 77,
   /** Startup was refused because of the configuration or a safety check (EX_CONFIG). */

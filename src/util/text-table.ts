@@ -4,7 +4,7 @@ import { wrapWords } from './wrap-words.ts';
 
 const TEXT_WIDTH = 80;
 const BAR_WIDTH = 8;
-const MAX_NAME_LENGTH = 400;
+export const MAX_NAME_LENGTH = 400;
 const INDENT = '    ';
 
 /** Formats a number with thousands separators. `toLocaleString` would load several MiB of locale data. */

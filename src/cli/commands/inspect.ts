@@ -1,7 +1,12 @@
+import { quoteShellArgument } from '../../config/render/plan.ts';
 import { getSystemProperty } from '../../config/validation/effective-values.ts';
+import { type PluginContext, parsePluginContext } from '../../health/ensemble/pod-states.ts';
+import { detectPlatform } from '../../platform/detect-platform.ts';
 import { formatHistory } from '../../storage/contents/history-text.ts';
 import { type Coverage, formatContents } from '../../storage/contents/summary-text.ts';
+import { locateData } from '../../storage/io/locate-data.ts';
 import { type DataSource, readContents, readHistory } from '../../storage/io/read-contents.ts';
+import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { type FoundFiles, findMemberFiles, withFilesFrom } from '../inspect-source.ts';
@@ -19,8 +24,11 @@ const DEFAULT_LIMITS = { rankings: 5, text: 20, json: 1_000 };
 /** Runs `zk-entrypoint inspect`. Returns exit code 1 if the result is partial. */
 export async function inspect(path: string, flags: Flags): Promise<number> {
   if (flags.values && !flags.history) throw new CliError(ExitCode.wrongFlags, '--values needs --history');
+  const plugin = parsePluginContext(process.env['KUBECTL_ZK_CONTEXT']);
   const onChunk = createMemoryGuard(
     'put this member on hold first, or take a backup and run zk-entrypoint inspect --from on another machine',
+    undefined,
+    plugin.volumes && ExitCode.lowMemory,
   );
   const run = (findFiles: () => FoundFiles, maxBufferBytes: number) => {
     // A record that a running server is writing can look corrupt, so a problem must show twice.
@@ -28,14 +36,21 @@ export async function inspect(path: string, flags: Flags): Promise<number> {
       const result = await readSource({ ...findFiles(), onChunk });
       return result.isPartial ? readSource({ ...findFiles(), onChunk }) : result;
     };
-    return flags.history ? printHistory(read, path, flags) : printContents(read, path, maxBufferBytes, flags);
+    return flags.history
+      ? printHistory(read, path, flags, plugin)
+      : printContents(read, path, maxBufferBytes, flags);
   };
   const { from, ...configFlags } = flags;
   if (from !== undefined) return withFilesFrom(from, (find) => run(find, DEFAULT_MAX_BUFFER_BYTES));
   // Other errors in the settings are ignored, because they may be why the member is down.
-  const { settings, validationInput } = (await loadLocalConfig(configFlags)).resolution;
+  const { resolution, startedAs } = await loadLocalConfig(configFlags);
+  const { settings, validationInput } = resolution;
+  const directories = locateData(settings, startedAs === undefined ? plugin.volumes : []);
   const maxBufferBytes = Number(getSystemProperty(validationInput, 'jute.maxbuffer')?.value);
-  return run(() => findMemberFiles(settings), maxBufferBytes > 0 ? maxBufferBytes : DEFAULT_MAX_BUFFER_BYTES);
+  return run(
+    () => findMemberFiles(directories),
+    maxBufferBytes > 0 ? maxBufferBytes : DEFAULT_MAX_BUFFER_BYTES,
+  );
 }
 
 async function printContents(
@@ -58,10 +73,39 @@ async function printContents(
   return report.isPartial ? 1 : 0;
 }
 
-async function printHistory(read: Read, path: string, { limit, output, values }: Flags): Promise<number> {
+async function printHistory(
+  read: Read,
+  path: string,
+  { limit, output, values, from }: Flags,
+  plugin: Partial<PluginContext>,
+): Promise<number> {
   const options = { path, limit: limit ?? DEFAULT_LIMITS[output], includesValues: values === true };
   const report = await read((source) => readHistory(source, options));
   if (output === 'json') printJson({ ...report, series: undefined });
-  else printLines(formatHistory(report, limit === undefined && !values));
+  else
+    printLines(
+      formatHistory(report, limit === undefined && !values, (time) =>
+        listRestoreCommands(time, from, plugin),
+      ),
+    );
   return report.isPartial ? 1 : 0;
+}
+
+/** An ordinary backup starts at the newest snapshot, and so may not reach back to the time. */
+function listRestoreCommands(
+  time: string,
+  from: string | undefined,
+  { name, flags }: Partial<PluginContext>,
+): string[] {
+  const kubectlZk = (command: string, ...args: string[]) =>
+    escapeControlChars(['kubectl zk', command, name, ...args, flags].filter(Boolean).join(' '));
+  if (from !== undefined)
+    return [kubectlZk(`restore ${from === '-' ? 'FILE' : quoteShellArgument(from)}`, '--at', time)];
+  if (flags === undefined && detectPlatform() !== 'kubernetes')
+    return [
+      `zk-entrypoint backup --since ${time} --to zk.tar`,
+      `zk-entrypoint restore - --at ${time} --dry-run < zk.tar`,
+      '# Continue with "Restore without kubectl" in docs/recovery.md.',
+    ];
+  return [`${kubectlZk('backup', '--since', time)} > zk.tar`, kubectlZk('restore zk.tar', '--at', time)];
 }

@@ -1,6 +1,6 @@
+import { findJvmPid } from '../../config/io/jvm-pid-file.ts';
 import { usesNetty } from '../../config/settings/tls.ts';
 import { readFreeMemoryBytes, readMemoryLimits } from '../../platform/cgroup.ts';
-import { findProcessByLastArgs } from '../../platform/process/attach.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { MIB } from '../../util/units.ts';
 import { chooseToolHeapBytes } from '../../zookeeper/memory-overhead.ts';
@@ -11,8 +11,7 @@ import { print } from '../output.ts';
 export async function printToolHeap(tool: string): Promise<number> {
   if (readFreeMemoryBytes() === undefined) return 0;
   const config = (await loadLocalConfig()).resolution.unvalidatedConfig;
-  const isServerRunning =
-    config !== undefined && findProcessByLastArgs(config.plan.java.args.slice(-2)) !== undefined;
+  const isServerRunning = config !== undefined && findJvmPid(config.settings.confDir) !== undefined;
   const heapBytes = chooseToolHeapBytes({
     limitBytes: readMemoryLimits().memoryBytes,
     freeBytes: readFreeMemoryBytes() ?? 0,

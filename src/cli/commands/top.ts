@@ -15,6 +15,9 @@ import { createMemoryGuard } from '../memory-guard.ts';
 import { print, printJson } from '../output.ts';
 import { redrawScreen, startWatching } from '../watch.ts';
 
+/** The agent counts new sessions only while it runs, and it ends 15 s after the last sample. */
+const KEEP_ALIVE_MS = 10_000;
+
 /** Runs `zk-entrypoint top`. Returns exit code 1 if only the writes are known, and 69 if ZooKeeper is not serving. */
 export async function top({
   interval,
@@ -34,8 +37,11 @@ export async function top({
   let before = await sampleClients(config);
   const tail = new LogTail(config.settings.dataLogDir, guardMemory);
   for (let startMs = monotonicMs(); ; ) {
-    await sleep(interval);
-    const after = await sampleClients(config);
+    let after = before;
+    for (let leftMs = Math.max(1, interval); leftMs > 0; leftMs -= KEEP_ALIVE_MS) {
+      await sleep(Math.min(leftMs, KEEP_ALIVE_MS));
+      after = await sampleClients(config);
+    }
     const counter = new WriteCounter();
     tail.readNew((transaction) => counter.add(transaction));
     const intervalMs = Math.round(monotonicMs() - startMs);

@@ -19,13 +19,15 @@ const PluginContextSchema = v.object({
   name: lenient(v.string()),
   /** Asks for the text as JSON, with the next step apart, so that the plugin can put its own section before it. */
   wantsParts: lenient(v.boolean()),
+  /** For `inspect`: the mount points of the member's PVCs. */
+  volumes: lenient(listOf(v.string())),
   /** Why pods are down, as only Kubernetes knows it, worst first. `next` is a command. */
   causes: lenient(listOf(v.object({ pod: v.string(), cause: v.string(), next: lenient(v.string()) }))),
 });
 
 export type PluginContext = Readonly<v.InferOutput<typeof PluginContextSchema>>;
 
-/** Parses the JSON with which `kubectl zk status` adds what it knows. Invalid parts are ignored. */
+/** Parses the JSON with which `kubectl zk` adds what it knows. Invalid parts are ignored. */
 export function parsePluginContext(text = ''): Partial<PluginContext> {
   return v.parse(lenient(PluginContextSchema), parseJson(text)) ?? {};
 }

@@ -2,13 +2,14 @@ import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findExtension } from '../../config/io/installation.ts';
+import { findJvmPid } from '../../config/io/jvm-pid-file.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { monotonicMs } from '../../platform/clock.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import { getErrorMessage } from '../../platform/errors.ts';
 import { readText } from '../../platform/fs/read.ts';
 import { replaceFileSync } from '../../platform/fs/write.ts';
-import { findProcessByLastArgs, loadJavaAgent } from '../../platform/process/attach.ts';
+import { loadJavaAgent } from '../../platform/process/attach.ts';
 import { parseSample, type ServerSample } from '../top/sample.ts';
 
 const TIMEOUT_MS = 20_000;
@@ -24,7 +25,7 @@ export async function sampleClients({
   distribution,
   plan,
 }: ResolvedConfig): Promise<ServerSample | string> {
-  const pid = findProcessByLastArgs(plan.java.args.slice(-2));
+  const pid = findJvmPid(settings.confDir);
   if (pid === undefined) return 'ZooKeeper is not running';
   const directory = join(settings.confDir, 'zk-entrypoint.top');
   const path = join(directory, randomHexDigits(16));

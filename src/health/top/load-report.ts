@@ -19,6 +19,8 @@ const MemberLoadSchema = v.object({
   problem: v.nullable(v.string()),
   requestsPerSecond: v.number(),
   sessions: v.array(SessionLoadSchema),
+  /** Includes sessions that have ended again, and those that have moved here. Earlier versions do not count them. */
+  newSessions: v.optional(v.array(v.object({ address: v.string(), perSecond: v.number() }))),
 });
 
 const WRITE_RATES = { writesPerSecond: v.number(), bytesPerSecond: v.number() };
@@ -26,6 +28,8 @@ const WRITE_RATES = { writesPerSecond: v.number(), bytesPerSecond: v.number() };
 /** The writes of the whole ensemble, which every member logs. Each changed znode counts as one write. */
 const WriteLoadSchema = v.object({
   ...WRITE_RATES,
+  /** Absent in earlier versions. */
+  newSessionsPerSecond: v.optional(v.number()),
   /** A path that ends in `/*` stands for the descendants that are not listed separately. */
   paths: v.array(v.object({ path: v.string(), ...WRITE_RATES })),
   sessions: v.array(v.object({ session: v.string(), ...WRITE_RATES })),
@@ -51,6 +55,7 @@ interface ClientLoad {
   readonly requestsPerSecond: number;
   readonly connections: number;
   readonly newConnections: number;
+  readonly newSessionsPerSecond: number;
   readonly outstanding: number;
   readonly watches: number | null;
 }
@@ -76,6 +81,11 @@ export function buildLoadReport(
   for (const session of members.flatMap(({ sessions }) => sessions))
     if (!sessionsByAddress.get(session.address)?.push(session))
       sessionsByAddress.set(session.address, [session]);
+  const newSessionRates = new Map<string, number>();
+  for (const { address, perSecond } of members.flatMap(({ newSessions = [] }) => newSessions)) {
+    newSessionRates.set(address, (newSessionRates.get(address) ?? 0) + perSecond);
+    if (!sessionsByAddress.has(address)) sessionsByAddress.set(address, []);
+  }
   const clients = [...sessionsByAddress].map(([address, sessions]): ClientLoad => {
     const sum = (read: (session: SessionLoad) => number | null) =>
       Math.round(10 * sessions.reduce((total, session) => total + (read(session) ?? 0), 0)) / 10;
@@ -85,11 +95,13 @@ export function buildLoadReport(
       requestsPerSecond: sum((session) => session.requestsPerSecond),
       connections: sessions.length,
       newConnections: sum((session) => Number(session.isNew)),
+      newSessionsPerSecond: Math.round(10 * (newSessionRates.get(address) ?? 0)) / 10,
       outstanding: sum((session) => session.outstanding),
       watches: sessions.some(({ watches }) => watches === null) ? null : sum((session) => session.watches),
     };
   });
-  clients.sort((a, b) => b.requestsPerSecond - a.requestsPerSecond || b.connections - a.connections);
+  const measure = (client: ClientLoad) => client.requestsPerSecond + client.newSessionsPerSecond;
+  clients.sort((a, b) => measure(b) - measure(a) || b.connections - a.connections);
   return {
     time,
     intervalMs,

@@ -10,8 +10,8 @@ import type { LoadReport } from './load-report.ts';
 
 /** A table also has the leaders of each of its other columns, so that an idle client with a million watches shows. */
 const LEADERS_PER_COLUMN = 2;
-/** The probes and pings of an idle ensemble stay below this rate. */
-const MIN_UNATTRIBUTED_RATE = 20;
+/** Rounding alone can leave this much of the total rate. */
+const MIN_UNATTRIBUTED_RATE = 0.5;
 
 /** `lacksMembers` is true if the ensemble has more members than were asked. */
 export function formatLoad(report: LoadReport, limit: number, lacksMembers = false): string[] {
@@ -44,6 +44,9 @@ export function formatLoad(report: LoadReport, limit: number, lacksMembers = fal
     ...(measured.length === 0 ? [] : [`Clients:  ${totals.join(', ')}`]),
     ...(measured.length === 0 ? [] : formatParagraph(`Members:  ${rates.join(', ')}${scopeNote}`)),
     `Writes:   ${formatRate(writes.writesPerSecond)}/s, with ${formatSize(writes.bytesPerSecond)}/s of data, in the whole ensemble`,
+    ...(writes.newSessionsPerSecond
+      ? [`Sessions: ${formatRate(writes.newSessionsPerSecond)}/s new, in the whole ensemble`]
+      : []),
     ...formatClients(report, requestRate, limit),
     ...formatSessions(report, limit, lacksMembers || report.isPartial ? '(unknown)' : '(disconnected)'),
     ...formatTable(
@@ -64,30 +67,32 @@ export function formatLoad(report: LoadReport, limit: number, lacksMembers = fal
   ];
 }
 
-function formatClients({ clients }: LoadReport, requestRate: number, limit: number): string[] {
+function formatClients({ clients, intervalMs }: LoadReport, requestRate: number, limit: number): string[] {
   const shown = selectLeaders(
     clients,
     limit,
-    (client) => client.requestsPerSecond,
+    (client) => client.requestsPerSecond + client.newSessionsPerSecond,
     (client) => client.connections - 1,
-    (client) => client.newConnections,
+    (client) => client.newSessionsPerSecond || client.newConnections,
     (client) => client.outstanding,
     (client) => client.watches ?? 0,
   );
   const rows = shown.map((client) => [
     formatRate(client.requestsPerSecond),
-    formatCount(client.connections) +
-      (client.newConnections > 0 ? ` (${formatCount(client.newConnections)} new)` : ''),
+    formatCount(client.connections),
+    formatRate(client.newSessionsPerSecond || (1_000 * client.newConnections) / intervalMs),
     formatCount(client.outstanding),
     formatKnown(client.watches),
     client.pod === null ? client.address : `${client.pod} (${client.address})`,
   ]);
-  const unattributedRate = requestRate - sum(clients, (client) => client.requestsPerSecond);
-  if (unattributedRate >= Math.max(MIN_UNATTRIBUTED_RATE, 0.1 * requestRate))
-    rows.push([formatRate(unattributedRate), '-', '-', '-', '(connections that have closed)']);
+  const sumRates = (loads: typeof clients) => sum(loads, (client) => client.requestsPerSecond);
+  const addRest = (rate: number, label: string) => rows.push([formatRate(rate), '-', '-', '-', '-', label]);
+  if (shown.length < clients.length) addRest(sumRates(clients) - sumRates(shown), '(other clients)');
+  if (requestRate - sumRates(clients) >= MIN_UNATTRIBUTED_RATE)
+    addRest(requestRate - sumRates(clients), '(probes, closed connections)');
   const title =
     shown.length < clients.length ? `Clients (${shown.length} of ${formatCount(clients.length)})` : 'Clients';
-  return formatTable(title, ['REQ/S', 'CONNS', 'OUTSTANDING', 'WATCHES', 'CLIENT'], rows);
+  return formatTable(title, ['REQ/S', 'CONNS', 'NEW/S', 'OUTSTANDING', 'WATCHES', 'CLIENT'], rows);
 }
 
 function formatSessions(

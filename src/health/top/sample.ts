@@ -15,6 +15,8 @@ export interface ServerSample {
   readonly requests: number;
   /** The connections that have a session, by session and port. */
   readonly connections: ReadonlyMap<string, ConnectionSample>;
+  /** How many connections have begun or resumed a session since the agent was loaded, by address. */
+  readonly opened: ReadonlyMap<string, number>;
 }
 
 /** Parses the response of extension/zkentrypoint/ClientSampler.java. Returns the problem if it has no counters. */
@@ -26,7 +28,11 @@ export function parseSample(text: string): ServerSample | string {
     .split('\n')
     .map((line) => line.split(' '));
   if (kind !== 'server') return 'ZooKeeper is not serving clients';
-  const connections = rows.map(
+  const select = (wanted: string) => rows.filter(([rowKind]) => rowKind === wanted);
+  const opened = select('opened').map(
+    ([, address = '', count]) => [shortenAddress(address), Number(count)] as const,
+  );
+  const connections = select('connection').map(
     ([, session, address = '', port, requests, outstanding, watches, operation = '']) => {
       const connection: ConnectionSample = {
         session: `0x${session}`,
@@ -39,12 +45,18 @@ export function parseSample(text: string): ServerSample | string {
       return [`${session} ${port}`, connection] as const;
     },
   );
-  return { timeMs: Number(timeMs), requests: Number(requests), connections: new Map(connections) };
+  return {
+    timeMs: Number(timeMs),
+    requests: Number(requests),
+    connections: new Map(connections),
+    opened: new Map(opened),
+  };
 }
 
 /** The abbreviations that FinalRequestProcessor records. */
 const OPERATION_NAMES: Readonly<Record<string, string>> = {
   ADDW: 'addWatch',
+  CLOS: 'close',
   CREA: 'create',
   DELE: 'delete',
   EXIS: 'exists',
@@ -74,5 +86,14 @@ export function compareSamples(member: string, before: ServerSample, after: Serv
     requestsPerSecond: toRate(requests, before.connections.get(key)?.requests),
     isNew: !before.connections.has(key),
   }));
-  return { member, problem: null, requestsPerSecond: toRate(after.requests, before.requests), sessions };
+  const newSessions = [...after.opened]
+    .map(([address, count]) => ({ address, perSecond: toRate(count, before.opened.get(address)) }))
+    .filter(({ perSecond }) => perSecond > 0);
+  return {
+    member,
+    problem: null,
+    requestsPerSecond: toRate(after.requests, before.requests),
+    sessions,
+    newSessions,
+  };
 }

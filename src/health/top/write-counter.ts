@@ -1,4 +1,4 @@
-import { formatSessionId, listChanges, readTxnHeader } from '../../storage/transactions.ts';
+import { formatSessionId, listChanges, OpCode, readTxnHeader } from '../../storage/transactions.ts';
 import type { WriteLoad } from './load-report.ts';
 
 class Counts {
@@ -27,9 +27,11 @@ export class WriteCounter {
   readonly #sessions = new Map<bigint, Counts>();
   readonly #decoder = new TextDecoder();
   #pathCount = 0;
+  #newSessions = 0;
 
   add(transaction: Uint8Array): void {
-    const { sessionId } = readTxnHeader(transaction);
+    const { sessionId, type } = readTxnHeader(transaction);
+    if (type === OpCode.createSession) this.#newSessions += 1;
     for (const { pathStart, pathEnd, dataBytes } of listChanges(transaction) ?? []) {
       const session = this.#sessions.get(sessionId) ?? new Counts();
       this.#sessions.set(sessionId, session);
@@ -66,7 +68,8 @@ export class WriteCounter {
       ...toRates(counts),
     }));
     for (const list of [paths, sessions]) list.sort((a, b) => b.writesPerSecond - a.writesPerSecond);
-    return { ...toRates(total), paths, sessions };
+    const newSessionsPerSecond = Math.round((10_000 * this.#newSessions) / intervalMs) / 10;
+    return { ...toRates(total), newSessionsPerSecond, paths, sessions };
   }
 
   #findCounts(path: string): Counts {

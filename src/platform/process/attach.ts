@@ -2,27 +2,15 @@
  * Loads a Java agent into a running JVM with HotSpot's attach mechanism (attachListener_linux.cpp). `jcmd` does the
  * same, but is a second JVM that needs the container's memory. The socket is local, and accepts only the JVM's user.
  */
-import { existsSync, readlinkSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tryOrUndefined } from '../errors.ts';
-import { listDirectory, tryReadText } from '../fs/read.ts';
+import { tryReadText } from '../fs/read.ts';
 import { replaceFileSync } from '../fs/write.ts';
 
 const POLL_INTERVAL_MS = 20;
-
-/** Finds the process of this container whose command line ends with these arguments. */
-export function findProcessByLastArgs(args: readonly string[]): number | undefined {
-  const readMountNamespace = (pid: string) => tryOrUndefined(() => readlinkSync(`/proc/${pid}/ns/mnt`));
-  const entry = listDirectory('/proc', (name) => /^\d+$/.test(name)).find(
-    ({ name }) =>
-      tryReadText(`/proc/${name}/cmdline`)?.endsWith(`\0${args.join('\0')}\0`) &&
-      readMountNamespace(name) === readMountNamespace('self'),
-  );
-  return entry && Number(entry.name);
-}
 
 /** @throws an error whose message completes "cannot attach to the JVM: " */
 export async function loadJavaAgent(

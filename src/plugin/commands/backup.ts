@@ -19,8 +19,7 @@ export async function backup(
   flags: BackupFlags,
 ): Promise<number> {
   const ensemble = await loadEnsemble(session, name, { isChange: false });
-  const { pod, archive, remarks } = await downloadArchive(session, ensemble, flags);
-  if (remarks.length > 0) session.log(remarks.join('\n'));
+  const { pod, archive } = await downloadArchive(session, ensemble, flags);
   // The variable keeps this verification from counting as a scheduled backup.
   const command = ['env', 'ZK_BACKUP_SCHEDULED=false', 'zk-entrypoint', 'backup', '--verify', '-'];
   const { exitCode, stdout } = await session.cluster.exec(pod, command, {
@@ -40,15 +39,14 @@ export async function backup(
 
 async function download(session: Session, pod: string, { since, until, envFile }: BackupFlags) {
   const archive = session.createTemporaryFile();
+  // The last line is held back. It is an error that another member may avoid, or a summary that the verification repeats.
   const remarks: string[] = [];
   const command = ['zk-entrypoint', 'backup', '--to', '-', ...formatFlags({ since, until, envFile })];
   const { exitCode, isLost } = await session.cluster.exec(pod, command, {
     output: archive,
     timeoutMs: SCAN_TIMEOUT_MS,
     onMessage(line) {
-      if (line.endsWith(' so far')) session.log(line);
-      // The verification of the copy prints the same summary.
-      else if (!line.startsWith('verified')) remarks.push(line);
+      for (const earlier of remarks.splice(0, 1, line)) session.log(earlier);
     },
   });
   return { pod, archive, remarks, exitCode, isRefused: exitCode === ExitCode.noAnswer && !isLost };

@@ -20,7 +20,21 @@ export async function inspect(
     listRunningPods(session, { ...ensemble, pods })[0] ?? pods.find(({ spec }) => spec.nodeName !== '');
   if (pod === undefined)
     throw new CliError(ExitCode.noAnswer, `no pod of ${name ?? statefulSet} has a node yet`);
-  const command = ['zk-entrypoint', 'inspect', ...args];
+  const claimed = pod.spec.volumes.filter((volume) => volume.persistentVolumeClaim).map(({ name }) => name);
+  const context = {
+    flags: session.targetFlags,
+    ...(ensemble.others.length > 0 && { name: statefulSet }),
+    volumes: findMember(session, pod)
+      ?.volumeMounts.filter(({ name }) => claimed.includes(name))
+      .map(({ mountPath }) => mountPath),
+  };
+  const command = [
+    'env',
+    `KUBECTL_ZK_CONTEXT=${JSON.stringify(context)}`,
+    'zk-entrypoint',
+    'inspect',
+    ...args,
+  ];
   const print = ({ stdout, stderr, exitCode }: ExecResult) => {
     if (stdout !== '') session.print(stdout.trimEnd());
     if (stderr.includes("unknown command 'inspect'"))
@@ -28,13 +42,14 @@ export async function inspect(
         ExitCode.noAnswer,
         `the image of ${getName(pod)} is too old; take a backup, and run zk-entrypoint inspect --from with it`,
       );
-    return exitCode;
+    return exitCode === ExitCode.lowMemory ? ExitCode.noAnswer : exitCode;
   };
   if (isRunning(session, pod)) {
     const result = await session.cluster.exec(getName(pod), command, { timeoutMs: SCAN_TIMEOUT_MS });
     if (result.stderr !== '') session.log(result.stderr);
-    const needsOwnPod =
-      result.isLost || result.exitCode === ExitCode.killed || result.stderr.includes('of memory left');
+    // Earlier images have no exit code for a lack of memory.
+    const lacksMemory = result.exitCode === ExitCode.lowMemory || result.stderr.includes('of memory left');
+    const needsOwnPod = result.isLost || result.exitCode === ExitCode.killed || lacksMemory;
     if (!needsOwnPod) return print(result);
   }
   let hasStarted = false;
@@ -50,14 +65,18 @@ export async function inspect(
   });
 }
 
+function findMember({ container }: Session, { metadata, spec }: Pod) {
+  const selectedName = container ?? metadata.annotations['kubectl.kubernetes.io/default-container'];
+  return spec.containers.find(({ name }) => name === selectedName) ?? spec.containers[0];
+}
+
 /**
  * Describes a pod with the settings and volumes of a member. It runs on the same node, where it can share a
  * ReadWriteOnce volume. It has none of the member's labels, so that no Service or disruption budget selects it.
  */
-function createVolumeReader({ container: containerName }: Session, pod: Pod): BackupJob {
-  const { nodeName, containers, volumes, securityContext, tolerations, imagePullSecrets } = pod.spec;
-  const selectedName = containerName ?? pod.metadata.annotations['kubectl.kubernetes.io/default-container'];
-  const member = containers.find(({ name }) => name === selectedName) ?? containers[0];
+function createVolumeReader(session: Session, pod: Pod): BackupJob {
+  const { nodeName, volumes, securityContext, tolerations, imagePullSecrets } = pod.spec;
+  const member = findMember(session, pod);
   if (member === undefined || !volumes.some((volume) => volume.persistentVolumeClaim))
     throw new CliError(
       ExitCode.noAnswer,

@@ -74,7 +74,9 @@ async function printLoad(
     session.log(message);
     return ExitCode.noAnswer;
   }
-  const addresses = members.flatMap(({ sessions }) => sessions.map(({ address }) => address));
+  const addresses = members.flatMap(({ sessions, newSessions = [] }) =>
+    [...sessions, ...newSessions].map(({ address }) => address),
+  );
   const report = buildLoadReport({ ...busiest, members }, await podNames.find(addresses));
   const text = escapeAndJoinLines(formatLoad(report, flags.limit, pods.length < ensemble.pods.length));
   if (flags.output === 'json') session.print(stringifyEscapedJson(report, flags.watch ? 0 : 2));

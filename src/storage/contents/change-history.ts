@@ -9,24 +9,8 @@ import {
   type ZnodeChange,
 } from '../transactions.ts';
 import type { LogRecord } from '../txn-log.ts';
-
-/** A change of one znode, as `inspect --history --output json` prints it. */
-export interface HistoryEntry {
-  readonly time: string;
-  readonly zxid: string;
-  readonly session: string;
-  readonly operation: ZnodeChange['operation'];
-  readonly path: string;
-  /** The type of the transaction, if the change is only a part of it. */
-  readonly partOf?: 'multi' | 'closeSession';
-  readonly isEphemeral?: true;
-  readonly dataBytes?: number;
-  /** Only on request. A value that is not UTF-8 is in `valueBase64`. */
-  readonly value?: string;
-  readonly valueBase64?: string;
-  /** The latest time for `restore --at` that excludes this change. */
-  readonly restoreAt: string;
-}
+import { DeletionTracker, MAX_PAUSE_IN_SERIES_MS } from './deletions.ts';
+import type { HistoryEntry } from './history-entry.ts';
 
 /** Changes that one session made in quick succession, with the same operation on different znodes. */
 export interface Series {
@@ -44,24 +28,20 @@ export interface HistoryOptions {
   readonly includesValues: boolean;
 }
 
-const MAX_PAUSE_IN_SERIES_MS = 10_000;
 const FIRST_CHANGES_PER_SERIES = 3;
 const KEPT_SERIES = 20;
 const MAX_KEPT_BYTES = 16_777_216;
-const MAX_DELETING_SESSIONS = 1_000;
 
 /** Collects the latest changes of a znode and its descendants, in bounded memory. */
 export class ChangeHistory {
   total = 0;
   readonly entries: HistoryEntry[] = [];
   readonly series: Series[] = [];
-  /** The last deletions by a client, even if other sessions made changes in between. */
-  lastDeletion: Series | undefined;
+  readonly deletions = new DeletionTracker();
   /** True if a session was closed by a transaction that does not name its ephemeral znodes. */
   needsOwners = false;
   readonly #options: HistoryOptions;
   readonly #scope: Buffer;
-  readonly #deletionsBySession = new Map<string, Series>();
   readonly #owners: EphemeralOwners | undefined;
   #keptBytes = 0;
 
@@ -137,19 +117,7 @@ export class ChangeHistory {
     const { value, valueBase64, ...withoutValue } = entry;
     const current = extendSeries(series.at(-1), withoutValue, timeMs);
     if (current !== series.at(-1) && series.push(current) > KEPT_SERIES) series.shift();
-    this.#trackDeletions(withoutValue, timeMs);
-  }
-
-  #trackDeletions(entry: HistoryEntry, timeMs: number): void {
-    const deletions = this.#deletionsBySession;
-    const earlier = deletions.get(entry.session);
-    if (entry.operation === 'create') deletions.delete(entry.session);
-    if (entry.operation !== 'delete' || entry.partOf === 'closeSession') return;
-    this.lastDeletion = extendSeries(earlier, entry, timeMs);
-    // Inserting again moves the session to the end, so the first one has been idle for the longest time.
-    deletions.delete(entry.session);
-    deletions.set(entry.session, this.lastDeletion);
-    if (deletions.size > MAX_DELETING_SESSIONS) deletions.delete(deletions.keys().next().value as string);
+    this.deletions.add(withoutValue, timeMs);
   }
 }
 

@@ -1,6 +1,8 @@
-import { appendName, formatCount, formatCountOf, formatParagraph } from '../../util/text-table.ts';
+import { appendName, formatCount, formatParagraph, formatTable } from '../../util/text-table.ts';
 import { formatSize } from '../../util/units.ts';
-import type { HistoryEntry, Series } from './change-history.ts';
+import type { Series } from './change-history.ts';
+import type { Deletion } from './deletions.ts';
+import type { HistoryEntry } from './history-entry.ts';
 import { type Coverage, formatProblems } from './summary-text.ts';
 
 /** The result of `inspect --history`. Apart from `series`, it is also the JSON output. */
@@ -12,21 +14,31 @@ export interface HistoryReport extends Coverage {
   readonly total: number;
   /** The latest changes, oldest first. */
   readonly changes: readonly HistoryEntry[];
-  /** The last deletion by a client. A recursive one starts with the descendants. */
-  readonly lastDeletion: {
-    readonly znodes: number;
-    readonly session: string;
-    readonly time: string;
+  /** The last deletion by a client. */
+  readonly lastDeletion: Deletion | null;
+  /** Ephemeral znodes do not count if their own session has deleted them. */
+  readonly largestDeletions: readonly Deletion[];
+  /** The time before the largest deletion, or else before the last change. */
+  readonly restorePoint: {
     readonly restoreAt: string;
+    /** False if these files have no snapshot from which the logs lead to that time. */
+    readonly isCovered: boolean;
   } | null;
   readonly series: readonly Series[];
 }
+
+/** Returns the commands that restore the state at a time. */
+type RestoreCommands = (time: string) => readonly string[];
 
 /** A change, or the number of similar changes that are left out. */
 type Row = HistoryEntry | number;
 
 /** With `shortensSeries`, only the first and last changes of a long series are shown. */
-export function formatHistory(report: HistoryReport, shortensSeries: boolean): string[] {
+export function formatHistory(
+  report: HistoryReport,
+  shortensSeries: boolean,
+  listCommands: RestoreCommands,
+): string[] {
   const { path, from, to, total } = report;
   const rows = shortensSeries ? report.series.flatMap(listSeriesRows) : report.changes;
   const covered = rows.reduce<number>((sum, row) => sum + (typeof row === 'number' ? row : 1), 0);
@@ -35,7 +47,18 @@ export function formatHistory(report: HistoryReport, shortensSeries: boolean): s
     ...appendName('Path:   ', path),
     `Logs:     ${from === null ? 'no transactions' : `${from} to ${to}`}`,
     `Changes:  ${total === 0 ? 'none in that period' : formatCount(total)}${covered < total ? ` (the last ${formatCount(covered)} follow; --limit shows more)` : ''}`,
-    ...(total === 0 ? [] : ['', ...formatRows(rows, path), '', ...formatRestoreAdvice(report)]),
+    ...(total === 0 ? [] : ['', ...formatRows(rows, path)]),
+    ...formatTable(
+      'Largest deletions, each with the last time before it',
+      ['ZNODES', 'TIME BEFORE', 'SESSION', 'PATH'],
+      report.largestDeletions.map((each) => [
+        formatCount(each.znodes),
+        each.restoreAt,
+        each.session,
+        each.path,
+      ]),
+    ),
+    ...formatRestoreAdvice(report, listCommands),
   ];
 }
 
@@ -76,19 +99,23 @@ function formatRows(rows: readonly Row[], path: string): string[] {
   return [`${formatColumns('TIME', 'ZXID', 'SESSION')}  OPERATION`, ...lines];
 }
 
-function formatRestoreAdvice({ series, lastDeletion }: HistoryReport): string[] {
-  const { count, first } = series.at(-1) as Series;
-  const { restoreAt } = first[0] as HistoryEntry;
-  const advise = (changes: string, time: string) =>
-    formatParagraph(`Before the last ${changes}: restore --at ${time}`);
-  const deletionAdvice =
-    lastDeletion === null
-      ? []
-      : advise(`deletion (${formatCountOf(lastDeletion.znodes, 'znode')})`, lastDeletion.restoreAt);
-  const endsWithDeletion = first[0]?.operation === 'delete' && first[0].partOf !== 'closeSession';
+function formatRestoreAdvice(
+  { series, largestDeletions, restorePoint }: HistoryReport,
+  listCommands: RestoreCommands,
+): string[] {
+  if (restorePoint === null) return [];
+  const { restoreAt, isCovered } = restorePoint;
+  const event = largestDeletions.length > 0 ? 'the largest deletion' : 'the last change';
+  const beforeLastChange = series.at(-1)?.first[0]?.restoreAt ?? restoreAt;
+  const isListed = [restorePoint, ...largestDeletions].some((each) => each.restoreAt === beforeLastChange);
   return [
-    ...deletionAdvice,
-    ...(endsWithDeletion ? [] : advise(count === 1 ? 'change' : formatCountOf(count, 'change'), restoreAt)),
-    'A restore returns all znodes to that time, not only this path.',
+    '',
+    ...(isListed ? [] : [`The time before the last change is ${beforeLastChange}.`]),
+    ...formatParagraph(
+      isCovered
+        ? `To return all znodes, not only this path, to the time before ${event}:`
+        : `These files do not reach back to before ${event}. Look at another member, or restore a backup from before ${restoreAt}.`,
+    ),
+    ...(isCovered ? listCommands(restoreAt).map((command) => `  ${command}`) : []),
   ];
 }

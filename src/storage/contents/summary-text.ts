@@ -5,6 +5,7 @@ import {
   formatParagraph,
   formatShare,
   formatTable,
+  MAX_NAME_LENGTH,
 } from '../../util/text-table.ts';
 import { formatSize } from '../../util/units.ts';
 import {
@@ -49,23 +50,38 @@ export function formatContents(report: ContentsReport): string[] {
       largestSubtrees,
     ),
     ...formatTable(
+      'Large subtrees that are spread over many parents',
+      ['SHARE'.padEnd(13), 'ZNODES', 'SIZE', 'MATCHES', 'PATH'],
+      report.patterns.map((pattern) => [
+        formatShare(estimateHeapBytes(pattern) / estimateHeapBytes(report)),
+        formatCount(pattern.znodes),
+        formatSize(pattern.dataBytes + pattern.pathBytes),
+        formatCount(pattern.matches),
+        shortenPath(pattern.path),
+      ]),
+    ),
+    ...formatTable(
       'Most children',
       ['CHILDREN', 'LIST SIZE', 'PATH'],
       report.mostChildren.map((znode) => [
         formatCount(znode.children),
         formatSize(znode.childListBytes),
-        znode.path,
+        shortenPath(znode.path),
       ]),
     ),
     ...formatTable(
       'Largest znodes',
       ['DATA', 'PATH'],
-      report.largestZnodes.map((znode) => [formatSize(znode.dataBytes), znode.path]),
+      report.largestZnodes.map((znode) => [formatSize(znode.dataBytes), shortenPath(znode.path)]),
     ),
     ...formatTable(
       'Sessions with the most ephemeral znodes',
       ['ZNODES', 'SESSION', 'EXAMPLE'],
-      report.mostEphemerals.map((owner) => [formatCount(owner.ephemerals), owner.session, owner.example]),
+      report.mostEphemerals.map((owner) => [
+        formatCount(owner.ephemerals),
+        owner.session,
+        shortenPath(owner.example),
+      ]),
     ),
     ...formatMaxBufferWarning(report),
   ];
@@ -75,6 +91,14 @@ export function formatProblems({ isPartial, problems }: Coverage): string[] {
   return isPartial
     ? [...problems.flatMap((problem) => formatParagraph(`PARTIAL RESULT: ${problem}.`)), '']
     : [];
+}
+
+/** A path that is too long to print keeps both ends and its depth, which tell it from its ancestors. */
+function shortenPath(path: string): string {
+  if (path.length <= MAX_NAME_LENGTH) return path;
+  const characters = [...path];
+  const depth = formatCount(path.split('/').length - 1);
+  return `${characters.slice(0, 16).join('')}…${characters.slice(-16).join('')} (depth ${depth})`;
 }
 
 function listSubtreeRows(tree: Subtree, totalBytes: number, branch: string, indent: string): string[][] {
@@ -95,7 +119,7 @@ function listSubtreeRows(tree: Subtree, totalBytes: number, branch: string, inde
       formatShare(estimateHeapBytes(tree) / totalBytes),
       formatCount(tree.znodes),
       formatSize(tree.dataBytes + tree.pathBytes),
-      branch + tree.path,
+      branch + shortenPath(tree.path),
     ],
     ...parts.flatMap((part, index) =>
       index === parts.length - 1
@@ -113,7 +137,7 @@ function formatMaxBufferWarning({ nearMaxBuffer, maxBufferBytes }: ContentsRepor
         `${Math.floor((100 * bytes) / maxBufferBytes)}%`,
         formatSize(bytes),
         part,
-        path,
+        shortenPath(path),
       ]),
   );
   return formatTable(

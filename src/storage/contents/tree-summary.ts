@@ -1,4 +1,5 @@
 import { formatSessionId } from '../transactions.ts';
+import { type PathPattern, PatternCounter } from './path-patterns.ts';
 import type { TreeListener } from './tree-walker.ts';
 
 /** A znode with all its descendants. */
@@ -27,6 +28,7 @@ interface EphemeralOwner {
 
 export interface TreeSummary extends Subtree {
   readonly ephemerals: number;
+  readonly patterns: readonly PathPattern[];
   readonly mostChildren: readonly RankedZnode[];
   readonly largestZnodes: readonly RankedZnode[];
   readonly mostEphemerals: readonly EphemeralOwner[];
@@ -107,6 +109,7 @@ export class TreeSummarizer implements TreeListener {
   #tree: Subtree | undefined;
   #ephemerals = 0;
   readonly #owners = new Map<bigint, EphemeralOwner>();
+  readonly #patterns = new PatternCounter();
   readonly #topLevel: Ranking<Subtree>;
   readonly #mostChildren: Ranking<RankedZnode>;
   readonly #largest: Ranking<RankedZnode>;
@@ -165,6 +168,7 @@ export class TreeSummarizer implements TreeListener {
     parent.dataBytes += level.dataBytes;
     parent.pathBytes += level.pathBytes;
     const heapBytes = estimateHeapBytes(level);
+    this.#patterns.add(path, level.ownPathBytes, this.#depth + 1, level, heapBytes);
     // The total only grows, so a subtree that is too small now can be forgotten.
     const isLarge = heapBytes >= MIN_SHARE * this.#heapBytesSoFar;
     if (this.#depth > 0 && isLarge) {
@@ -191,6 +195,7 @@ export class TreeSummarizer implements TreeListener {
     return {
       ...keepOnly(candidates, shown),
       ephemerals: this.#ephemerals,
+      patterns: this.#patterns.list(this.#heapBytesSoFar, limit),
       mostChildren: this.#mostChildren.list(),
       largestZnodes: this.#largest.list(),
       mostEphemerals: [...this.#owners.values()].sort((a, b) => b.ephemerals - a.ephemerals).slice(0, limit),

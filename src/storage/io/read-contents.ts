@@ -2,13 +2,8 @@
 import { join } from 'node:path';
 import { describeErrno, isNotFoundError } from '../../platform/errors.ts';
 import { type OpenFile, openChunkedFile } from '../../platform/fs/read.ts';
-import { formatZxid, isEpochStart, maxZxid } from '../../zookeeper/zxid.ts';
-import {
-  ChangeHistory,
-  EphemeralOwners,
-  type HistoryEntry,
-  type HistoryOptions,
-} from '../contents/change-history.ts';
+import { epochOfZxid, formatZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
+import { ChangeHistory, EphemeralOwners, type HistoryOptions } from '../contents/change-history.ts';
 import { ChangedZnodes } from '../contents/changed-znodes.ts';
 import type { HistoryReport } from '../contents/history-text.ts';
 import type { ContentsReport, Coverage } from '../contents/summary-text.ts';
@@ -17,6 +12,7 @@ import { TreeWalker } from '../contents/tree-walker.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
 import type { Reach } from '../reach.ts';
 import {
+  type ChainGap,
   describeGap,
   findConsistentZxid,
   findRecoveryChain,
@@ -113,15 +109,38 @@ async function replay(
   }
 }
 
-/** Lists the changes of a subtree in all retained logs. After a gap, it continues with the next readable log. */
+/** Lists the changes of a subtree in all retained logs. It continues after each gap. */
 export function readHistory(source: DataSource, options: HistoryOptions): Promise<HistoryReport> {
   return withOpenFiles(source, async (files) => {
     const history = new ChangeHistory(options);
-    const report = collectHistory(files, source.reach, history, options.path);
-    if (!history.needsOwners) return report;
-    const owners = await readEphemeralOwners(files.snapshots.findLast(isFinished), history);
-    return collectHistory(files, source.reach, new ChangeHistory(options, owners), options.path);
+    let report = collectHistory(files, source.reach, history, options.path);
+    if (history.needsOwners) {
+      const owners = await readEphemeralOwners(files.snapshots.findLast(isFinished), history);
+      report = collectHistory(files, source.reach, new ChangeHistory(options, owners), options.path);
+    }
+    const change = report.largestDeletions[0] ?? report.series.at(-1)?.first[0];
+    const restorePoint = change && {
+      restoreAt: change.restoreAt,
+      isCovered: leadsTo(files, source.reach, BigInt(change.zxid)),
+    };
+    return { ...report, restorePoint: restorePoint ?? null };
   });
+}
+
+/** Checks whether the logs lead from a snapshot to a transaction. */
+function leadsTo(files: OpenDataFiles, reach: Reach, zxid: bigint): boolean {
+  const snapshot = files.snapshots.find((candidate) => candidate.file.zxid < zxid && isFinished(candidate));
+  return (
+    snapshot !== undefined && readChain(files, snapshot.file.zxid, reach, () => {}, zxid).lastZxid >= zxid
+  );
+}
+
+/** Returns the first zxid after a gap, unless the log is damaged. A running server keeps writing to the same file. */
+function findGapEnd(gap: ChainGap): bigint | undefined {
+  if (gap.kind === 'missing-transactions') return gap.next;
+  if (gap.kind === 'unreached-snapshot') return gap.file.zxid + 1n;
+  if (gap.kind === 'lost-transactions') return gap.needed + 1n;
+  return gap.kind === 'digest-mismatch' ? makeZxid(Number(epochOfZxid(gap.after)) + 1, 1) : undefined;
 }
 
 function collectHistory(
@@ -129,7 +148,7 @@ function collectHistory(
   reach: Reach,
   history: ChangeHistory,
   path: string,
-): HistoryReport {
+): Omit<HistoryReport, 'restorePoint'> {
   const problems = [...files.problems];
   const logStarts = files.logs.map(({ file }) => file.zxid);
   let [firstTimeMs, lastTimeMs]: (number | undefined)[] = [];
@@ -143,10 +162,11 @@ function collectHistory(
     if (gap === undefined) break;
     problems.push(describeGap(gap));
     const readUpTo = maxZxid(gap.after, start);
-    start = gap.kind === 'missing-transactions' ? gap.next : logStarts.findLast((zxid) => zxid > readUpTo);
+    const nextLog = logStarts.findLast((zxid) => zxid > readUpTo);
+    const gapEnd = findGapEnd(gap) ?? 0n;
+    start = gapEnd > readUpTo && gapEnd < (nextLog ?? gapEnd + 1n) ? gapEnd : nextLog;
   }
-  const { total, entries, series, lastDeletion } = history;
-  const { session, time, restoreAt } = lastDeletion?.first[0] ?? ({} as HistoryEntry);
+  const { total, entries, series, deletions } = history;
   return {
     ...toCoverage([...problems, ...(unknownFormat === undefined ? [] : [unknownFormat])]),
     path,
@@ -154,8 +174,8 @@ function collectHistory(
     to: formatTime(lastTimeMs),
     total,
     changes: entries,
-    lastDeletion:
-      lastDeletion === undefined ? null : { znodes: lastDeletion.count, session, time, restoreAt },
+    lastDeletion: deletions.last ?? null,
+    largestDeletions: deletions.largest,
     series,
   };
 }
@@ -185,10 +205,12 @@ function readChain(
   base: bigint,
   reach: Reach,
   onTransaction: (record: LogRecord) => void,
+  endZxid?: bigint,
 ) {
   let lastZxid = base;
   const options: RecoveryChainOptions = {
     base,
+    endZxid,
     reach,
     laterSnapshots: snapshots.filter((snapshot) => !isEpochStart(snapshot.file.zxid) && isFinished(snapshot)),
     checkContents: true,

@@ -229,3 +229,25 @@ it.runIf(hasFeature(getTestZooKeeperVersion(), 'fitsExtension'))(
     }
   },
 );
+
+it.runIf(hasFeature(getTestZooKeeperVersion(), 'fitsExtension'))(
+  'top names a client with short connections, also if the settings now imply another zoo.cfg',
+  async () => {
+    const member = await startServer([]);
+    let isBusy = true;
+    const load = (async () => {
+      while (isBusy) await (await connectRawClient(member)).close();
+    })();
+    try {
+      const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
+      const { stdout, stderr } = await member.run(['top', '--interval=2s', '--output=json'], { launch });
+      const { clients, writes } = JSON.parse(stdout);
+      expect(clients, stdout + stderr).toMatchObject([{ address: expect.stringMatching(/^127\./) }]);
+      expect(clients[0].newSessionsPerSecond).toBeGreaterThan(0);
+      expect(writes.newSessionsPerSecond).toBeGreaterThan(0);
+    } finally {
+      isBusy = false;
+      await load;
+    }
+  },
+);

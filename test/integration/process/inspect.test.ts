@@ -39,6 +39,59 @@ describe('inspect', () => {
     expect(listFiles()).toEqual(before);
   });
 
+  it.each([
+    ['the log directory', 'ZK_DATA_LOG_DIR', false],
+    ['the log directory, in a temporary pod', 'ZK_DATA_LOG_DIR', true],
+    ['the data directory, in a temporary pod', 'ZK_DATA_DIR', true],
+  ])('finds %s if only the command of the container had set it', async (_, variable, hasVolumes) => {
+    const volume = createTempDirectory();
+    const env = buildStandaloneEnv(volume);
+    const dirs = { dataDir: String(env['ZK_DATA_DIR']), dataLogDir: String(env['ZK_DATA_LOG_DIR']) };
+    writeVolume(dirs, { 'snapshot.0': SNAPSHOT, 'log.1': LOG });
+    const state = {
+      ...{ format: 1, ensemble: { name: 'zk', domain: null }, id: 1, role: 'participant', members: [1] },
+      ...{
+        firstStart: '',
+        lastCleanStop: null,
+        zookeeper: '3.9.6',
+        dataLogDir: dirs.dataLogDir,
+        consents: [],
+      },
+    };
+    writeFileSync(join(dirs.dataDir, 'zk-entrypoint.json'), JSON.stringify(state));
+    const { exitCode, stdout } = await runEntrypoint(['inspect'], {
+      ...env,
+      [variable]: join(volume, 'default'),
+      ...(hasVolumes && { KUBECTL_ZK_CONTEXT: JSON.stringify({ volumes: [volume] }) }),
+    });
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('snapshot.0 and 2 transactions')]);
+  });
+
+  it('adds up a name that many siblings have, but not one that a single parent dominates', async () => {
+    const withChildren = (path: string, count: number): [string][] => [
+      [path],
+      ...Array.from({ length: count }, (_, index): [string] => [`${path}/n${index}`]),
+    ];
+    const tables = Array.from({ length: 100 }, (_, index): [string][] => [
+      [`/tables/t${index}`],
+      ...withChildren(`/tables/t${index}/block_numbers`, 20),
+      ...withChildren(`/tables/t${index}/log`, index === 7 ? 900 : 1),
+    ]);
+    const directory = writeData({
+      'snapshot.0': encodeTree([['/tables'], ...tables.flat()]),
+      'log.1': LOG_HEADER,
+    });
+    const { stdout } = await inspect(directory);
+    expect(stdout).toMatch(/MATCHES +PATH\n.* 2,100 .* 100 +\/tables\/\*\/block_numbers\n\n/);
+  });
+
+  it('shortens the paths of a deep chain so that they differ', async () => {
+    const chain = Array.from({ length: 2_000 }, (_, depth): [string] => ['/level'.repeat(depth + 1)]);
+    const { stdout } = await inspect(writeData({ 'snapshot.0': encodeTree(chain), 'log.1': LOG_HEADER }));
+    expect(stdout.replaceAll('\n    ', '')).toContain('/level (depth 1,999)');
+    expect(stdout.split('\n').length).toBeLessThan(70);
+  });
+
   it('reads a compressed tar file, also from standard input, and a truncated one in part', async () => {
     const directory = writeData({ 'snapshot.0': SNAPSHOT, 'log.1': LOG });
     const tar = join(createTempDirectory(), 'data.tar');
@@ -100,7 +153,7 @@ describe('inspect', () => {
       ),
     });
     for (const args of [[], ['--history', '--values']]) {
-      const { stdout } = await inspect(directory, ...args);
+      const stdout = (await inspect(directory, ...args)).stdout.replace(directory, 'data');
       expect(stdout).toContain('/a\\x1b[2J\\u{202e}\\n');
       expect(stdout.split('\n').filter((line) => line.length > 80 || /\p{C}/u.test(line))).toEqual([]);
     }
@@ -165,7 +218,49 @@ describe('inspect --history', () => {
       '/app',
       '--history',
     );
-    expect(stdout).toContain('(201 znodes): restore --at 2026-01-31T03:00:01.999Z');
+    expect(stdout).toMatch(/201 +2026-01-31T03:00:01.999Z +0x7 +\/app\n.*kubectl zk restore .*01.999Z$/s);
     expect(stdout.split('\n').length).toBeLessThan(30);
+  });
+
+  it.each([
+    ['locks', (index: number) => [op.create(`/app/l${index}`, '', true), op.delete(`/app/l${index}`)]],
+    ['temporary znodes', (index: number) => [op.create(`/app/t${index}`), op.delete(`/app/t${index}`)]],
+  ])('advises the time before a mass deletion, although many %s follow', async (_, createTraffic) => {
+    const operations = [
+      op.create('/app/x'),
+      op.delete('/app/data/a'),
+      op.create('/app/lock2', '', true),
+      op.delete('/app/data/b'),
+      op.delete('/app/lock2'),
+      op.delete('/app/data'),
+      ...Array.from({ length: 50 }, (_, index) => createTraffic(index)).flat(),
+    ];
+    const directory = writeData({ 'snapshot.0': SNAPSHOT, 'log.1': encodeOperations(1, operations) });
+    const { largestDeletions, restorePoint } = await inspectAsJson(directory, '--history');
+    const restoreAt = '2026-01-31T03:00:01.999Z';
+    expect(largestDeletions[0]).toMatchObject({ znodes: 3, path: '/app/data', restoreAt });
+    expect(restorePoint).toEqual({ restoreAt, isCovered: true });
+  });
+
+  it('reads on in the same log after a snapshot sync', async () => {
+    const log = Buffer.concat([
+      LOG,
+      encodeOperation(op.create('/app/late'), 901),
+      encodeOperation(op.delete('/app/config'), 902),
+    ]);
+    const directory = writeData({ 'snapshot.0': SNAPSHOT, 'snapshot.384': SNAPSHOT, 'log.1': log });
+    expect(await inspectAsJson(directory, '--history')).toMatchObject({
+      isPartial: true,
+      total: 4,
+      largestDeletions: [{ zxid: '0x386' }],
+      restorePoint: { isCovered: true },
+    });
+  });
+
+  it('offers no restore if every snapshot is newer than the deletion', async () => {
+    const log = encodeOperations(1, [op.create('/x'), op.delete('/x'), op.create('/y')]);
+    const { stdout } = await inspect(writeData({ 'snapshot.3': SNAPSHOT, 'log.1': log }), '--history');
+    expect(stdout).toContain('do not reach back');
+    expect(stdout).not.toContain('kubectl');
   });
 });

@@ -28,7 +28,7 @@ function createLoadedCluster(): MemoryCluster {
 it('top adds up the clients of all members, counts the writes once, and names the pods', async () => {
   const { exitCode, output } = await createLoadedCluster().run('top');
   expect(exitCode).toBe(0);
-  expect(output).toMatch(/300 +3 +3 +6 +web-1 \(10\.0\.0\.7\)/);
+  expect(output).toMatch(/300 +3 +0 +3 +6 +web-1 \(10\.0\.0\.7\)/);
   expect(output).toContain('Writes:   5.0/s');
 });
 
@@ -39,7 +39,7 @@ it('top shows addresses without the permission to look them up, and marks a miss
   const { exitCode, output } = await cluster.run('top');
   expect(exitCode).toBe(1);
   expect(output).toMatch(/^PARTIAL RESULT: the clients of zk-1 are missing: its image is too old/);
-  expect(output).toMatch(/200 +2 +2 +4 +10\.0\.0\.7\n/);
+  expect(output).toMatch(/200 +2 +0 +2 +4 +10\.0\.0\.7\n/);
 });
 
 it.each([
@@ -50,17 +50,18 @@ it.each([
   const cluster = new MemoryCluster();
   cluster.answer = () => answerWith('PARTIAL RESULT', 1);
   expect(await cluster.run(line)).toMatchObject({ exitCode: 1, output: 'PARTIAL RESULT' });
-  expect(cluster.calls.at(-1)).toBe(call);
+  expect(cluster.calls.at(-1)?.replace(/ env .*\}/, '')).toBe(call);
 });
 
-it.each(['is in CrashLoopBackOff', 'exits during the command'])(
+it.each(['is in CrashLoopBackOff', 'exits during the command', 'has too little memory'])(
   'inspect uses a temporary Job if the container %s',
   async (when) => {
     const cluster = new MemoryCluster();
     if (when.includes('CrashLoop'))
       for (const pod of cluster.pods.values())
         pod.status = { containerStatuses: [{ name: 'zookeeper', state: { waiting: {} } }] };
-    cluster.answer = (pod) => (/^zk-\d$/.test(pod) ? failWith(137, '') : answerWith('Total: 5 znodes'));
+    cluster.answer = (pod) =>
+      /^zk-\d$/.test(pod) ? failWith(when.includes('memory') ? 75 : 137, '') : answerWith('Total: 5 znodes');
     const { exitCode, output } = await cluster.run('inspect');
     expect([exitCode, output]).toEqual([0, expect.stringMatching(/volume of zk-0\nTotal: 5 znodes$/)]);
     expect(cluster.jobs.size).toBe(0);

@@ -42,6 +42,7 @@ it('the connections of one address are added up over all members, and get the na
       requestsPerSecond: 110,
       connections: 2,
       newConnections: 1,
+      newSessionsPerSecond: 0,
       outstanding: 4,
       watches: 15,
     },
@@ -64,7 +65,18 @@ it('an idle client with many watches is shown beside the busy ones, and so is th
   );
   const text = formatLoad(buildReport([member]), 5).join('\n');
   expect(text).toContain('Clients (6 of 20)');
-  expect(text).toMatch(/140,000 +10\.0\.0\.0\n5,000 .*\(connections that have closed\)/);
+  expect(text).toMatch(/140,000 +10\.0\.0\.0\n5,250 .*\(other clients\)\n5,000 .*closed connections\)/);
+});
+
+it('a client whose connections have all closed again is named, with its new sessions', () => {
+  const member = measure(
+    'zk-0',
+    'server 0 0\nopened 10.0.0.7 40\nopened 10.0.0.8 1',
+    'server 2000 600\nopened 10.0.0.7 240\nopened 10.0.0.8 1',
+  );
+  const report = buildReport([member]);
+  expect(report.clients).toMatchObject([{ address: '10.0.0.7', connections: 0, newSessionsPerSecond: 100 }]);
+  expect(formatLoad(report, 5).join('\n')).toMatch(/ 100 +0 +0 +10\.0\.0\.7\n +300 .*closed connections/);
 });
 
 it('writes that are spread over many znodes count for their common ancestor', () => {
