@@ -43,9 +43,13 @@ const writeNotices: Plugin = {
   },
 };
 
+/** Node.js would take a copy without a file extension for an ES module if a package.json above it says so. */
+const PLUGIN_LOADER =
+  'require("vm").compileFunction(require("fs").readFileSync(process.argv[1], "utf8"), ["require"])(require)';
+
 /** Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript. Without `--`, Node.js would read --env-file. */
 const PLUGIN_HEADER = `#!/bin/sh
-':' //; command -v node >/dev/null && exec node -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
+':' //; command -v node >/dev/null && exec node -e '${PLUGIN_LOADER}' -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
 'use strict';
 `;
 

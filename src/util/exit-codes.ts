@@ -13,8 +13,6 @@ export const ExitCode = {
   bug: 70,
   /** A file cannot be written (EX_CANTCREAT). */
   cannotWrite: 73,
-  /** Tells `kubectl zk inspect` that the container has too little memory (EX_TEMPFAIL). */
-  lowMemory: 75,
   /** The operating system denied an operation (EX_NOPERM). */
   notPermitted: 77,
   /** Startup was refused because of the configuration or a safety check (EX_CONFIG). */
@@ -26,6 +24,9 @@ export const ExitCode = {
   /** The JVM did not stop in time and was killed: 128 + SIGKILL. */
   killed: 137,
 } as const;
+
+/** Only `kubectl zk inspect` gets this code, when the container has too little memory (EX_TEMPFAIL). */
+export const LOW_MEMORY_EXIT_CODE = 75;
 
 /** An expected error that ends a command with an exit code and a one-line message, without a stack trace. */
 export class CliError extends Error {

@@ -7,7 +7,7 @@ import { type Coverage, formatContents } from '../../storage/contents/summary-te
 import { locateData } from '../../storage/io/locate-data.ts';
 import { type DataSource, readContents, readHistory } from '../../storage/io/read-contents.ts';
 import { escapeControlChars } from '../../util/escape.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { type FoundFiles, findMemberFiles, withFilesFrom } from '../inspect-source.ts';
 import { loadLocalConfig } from '../load-config.ts';
@@ -28,7 +28,7 @@ export async function inspect(path: string, flags: Flags): Promise<number> {
   const onChunk = createMemoryGuard(
     'put this member on hold first, or take a backup and run zk-entrypoint inspect --from on another machine',
     undefined,
-    plugin.volumes && ExitCode.lowMemory,
+    plugin.volumes && LOW_MEMORY_EXIT_CODE,
   );
   const run = (findFiles: () => FoundFiles, maxBufferBytes: number) => {
     // A record that a running server is writing can look corrupt, so a problem must show twice.

@@ -1,5 +1,5 @@
 /** Runs `zk-entrypoint inspect` in a member, or in a temporary pod if the member's container keeps exiting. */
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
 import { type BackupJob, CONTAINER, withBackupPod } from '../backup-job.ts';
 import { isRunning, listRunningPods, loadEnsemble } from '../ensemble.ts';
 import { getName, getOwner, type Pod } from '../resources.ts';
@@ -42,13 +42,13 @@ export async function inspect(
         ExitCode.noAnswer,
         `the image of ${getName(pod)} is too old; take a backup, and run zk-entrypoint inspect --from with it`,
       );
-    return exitCode === ExitCode.lowMemory ? ExitCode.noAnswer : exitCode;
+    return exitCode === LOW_MEMORY_EXIT_CODE ? ExitCode.noAnswer : exitCode;
   };
   if (isRunning(session, pod)) {
     const result = await session.cluster.exec(getName(pod), command, { timeoutMs: SCAN_TIMEOUT_MS });
     if (result.stderr !== '') session.log(result.stderr);
     // Earlier images have no exit code for a lack of memory.
-    const lacksMemory = result.exitCode === ExitCode.lowMemory || result.stderr.includes('of memory left');
+    const lacksMemory = result.exitCode === LOW_MEMORY_EXIT_CODE || result.stderr.includes('of memory left');
     const needsOwnPod = result.isLost || result.exitCode === ExitCode.killed || lacksMemory;
     if (!needsOwnPod) return print(result);
   }

@@ -8,6 +8,7 @@ import { markEnd } from '../end-marker.ts';
 import { parseResources } from '../resources.ts';
 import { type ChangeOptions, type Cluster, ForbiddenError, KUBECTL_EXIT_CODE } from '../session.ts';
 import { type ProcessOptions, runProcess } from './run-process.ts';
+import { type User, UserSchema, withTerminalLogin } from './terminal-login.ts';
 
 const CALL_TIMEOUT_MS = 60_000;
 const PROBE_TIMEOUT_MS = 30_000;
@@ -26,14 +27,21 @@ export interface KubectlOptions {
   readonly signal: AbortSignal;
   readonly log: (line: string) => void;
   readonly maxTimeoutMs?: number;
+  readonly login?: User | undefined;
 }
 
 const KubeconfigSchema = v.object({
   'current-context': v.nullish(v.string(), ''),
   contexts: v.nullish(
-    v.array(v.object({ name: v.string(), context: v.object({ namespace: v.optional(v.string()) }) })),
+    v.array(
+      v.object({
+        name: v.string(),
+        context: v.object({ namespace: v.optional(v.string()), user: v.optional(v.string()) }),
+      }),
+    ),
     [],
   ),
+  users: v.fallback(v.array(UserSchema), []),
 });
 
 /** Resolves the context and the namespace once, so that a change of the kubeconfig cannot redirect a running command. */
@@ -42,13 +50,13 @@ export async function connect(options: KubectlOptions): Promise<Cluster> {
   const kubeconfig = v.safeParse(KubeconfigSchema, parseJson(output));
   if (!kubeconfig.success) throw new CliError(KUBECTL_EXIT_CODE, 'kubectl config view printed no kubeconfig');
   const context = options.context ?? kubeconfig.output['current-context'];
-  const namespace =
-    options.namespace ||
-    kubeconfig.output.contexts.find(({ name }) => name === context)?.context.namespace ||
-    readOwnNamespace() ||
-    'default';
+  const defaults = kubeconfig.output.contexts.find(({ name }) => name === context)?.context;
+  const user =
+    options.flags.findLast((flag) => flag.startsWith('--user='))?.slice('--user='.length) ?? defaults?.user;
+  const login = kubeconfig.output.users.find(({ name }) => name === user);
+  const namespace = options.namespace || defaults?.namespace || readOwnNamespace() || 'default';
   const pinned = [...(context === '' ? [] : [`--context=${context}`]), `--namespace=${namespace}`];
-  return createCluster({ ...options, flags: [...pinned, ...options.flags] }, context, namespace);
+  return createCluster({ ...options, login, flags: [...pinned, ...options.flags] }, context, namespace);
 }
 
 /** In a pod, kubectl defaults to the pod's namespace (inClusterClientConfig in client-go). */
@@ -102,8 +110,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       let waitedMs = limitMs;
       let progress: string | undefined;
       let isHung = false;
-      const kubectlCode = await runProcess('kubectl', [...options.flags, ...args, '--', ...marked.command], {
-        signal: options.signal,
+      const kubectlCode = await runKubectl(options, [...args, '--', ...marked.command], {
         timeoutMs: limitMs,
         async keepsWaiting(silentMs) {
           waitedMs = silentMs;
@@ -115,7 +122,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           progress = stdout;
           return !isLost && !isHung;
         },
-        stdin: typeof input === 'object' ? input.read() : (input ?? getTerminal()),
+        stdin: typeof input === 'object' ? input.read() : input,
         onOutput: marked.write,
         onErrorLine(line) {
           if (LOG_LINE.test(line)) logIfVerbose(options, line);
@@ -175,9 +182,16 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
   return cluster;
 }
 
-/** A credential plugin may ask for a password. */
-function getTerminal(): 'inherit' | undefined {
-  return process.stdin.isTTY ? 'inherit' : undefined;
+/** A credential plugin may ask for a password, so it gets the terminal. */
+function runKubectl(
+  { flags, signal, login }: KubectlOptions,
+  args: readonly string[],
+  options: Omit<ProcessOptions, 'signal'>,
+) {
+  const stdin = options.stdin ?? (process.stdin.isTTY ? 'inherit' : undefined);
+  return withTerminalLogin(stdin === 'inherit' ? undefined : login, flags, (ownFlags, env) =>
+    runProcess('kubectl', [...ownFlags, ...args], { ...options, signal, stdin, env }),
+  );
 }
 
 function limitTimeout({ maxTimeoutMs }: KubectlOptions, timeoutMs = CALL_TIMEOUT_MS): number {
@@ -202,10 +216,9 @@ async function callKubectl(
     shownCount = lines.length;
   }, PROMPT_DELAY_MS);
   const limitMs = limitTimeout(options, timeoutMs);
-  const exitCode = await runProcess('kubectl', [...options.flags, ...args], {
-    signal: options.signal,
+  const exitCode = await runKubectl(options, args, {
     timeoutMs: limitMs,
-    stdin: stdin ?? getTerminal(),
+    stdin,
     onOutput: (chunk) => chunks.push(chunk),
     onErrorLine: (line) => (LOG_LINE.test(line) ? logIfVerbose(options, line) : lines.push(line)),
   }).finally(() => clearInterval(promptTimer));

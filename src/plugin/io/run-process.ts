@@ -14,6 +14,7 @@ export interface ProcessOptions {
   /** Decides after each `timeoutMs` of silence whether to wait once more. */
   readonly keepsWaiting?: ((silentMs: number) => Promise<boolean>) | undefined;
   readonly stdin?: AsyncIterable<Uint8Array> | string | 'inherit' | undefined;
+  readonly env?: Readonly<Record<string, string>> | undefined;
   readonly onOutput: (chunk: Buffer) => void;
   readonly onErrorLine: (line: string) => void;
 }
@@ -25,11 +26,12 @@ export interface ProcessOptions {
 export async function runProcess(
   program: string,
   args: readonly string[],
-  { signal, timeoutMs, keepsWaiting, stdin, onOutput, onErrorLine }: ProcessOptions,
+  { signal, timeoutMs, keepsWaiting, stdin, env = {}, onOutput, onErrorLine }: ProcessOptions,
 ): Promise<number | undefined> {
   if (signal.aborted) throw new InterruptedError();
   const subprocess = execa(program, args, {
     stdin: stdin === undefined ? 'ignore' : stdin === 'inherit' ? 'inherit' : 'pipe',
+    env,
     buffer: false,
     reject: false,
     forceKillAfterDelay: 1_000,

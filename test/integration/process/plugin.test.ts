@@ -9,7 +9,8 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -39,6 +40,7 @@ case "$*" in
   *' -- /bin/sh -c '*)
     before=''
     until [ "$1" = -- ]; do before="$before $1"; shift; done
+    [ -z "\${LOGS_IN-}" ] || "$REAL_KUBECTL" \${before% exec *} get pods >/dev/null || exit 1
     script=$4 marker=$5
     shift 5
     case "$before" in *\${FORBIDDEN-none}*) echo 'Error from server (Forbidden): no' >&2; exit 1 ;; esac
@@ -54,7 +56,7 @@ case "$*" in
   *'restore-step plan'*) cat >input; printf 'plan P\\npod zk-0\\nstage zk-0\\n' ;;
   *plan-restart*) if grep -q 'deleted|zk-0'; then echo 'step|done|||600|restarted'; else echo 'step|restart|zk-0|0|600|leader'; fi ;;
   *'backup --to -'*) printf archive ;;
-  *' exec '*) cat >/dev/null; echo 'Defaulted container "zookeeper"' >&2
+  *' exec '*) [ -t 0 ] || cat >/dev/null; echo 'Defaulted container "zookeeper"' >&2
     [ -z "\${EXIT_CODE-}" ] || { echo "command terminated with exit code $EXIT_CODE" >&2; exit "$EXIT_CODE"; } ;;
   *) [ -z "\${REAL_KUBECTL-}" ] || exec "$REAL_KUBECTL" "$@"
     case "$*" in *'config view'*) echo '{}' ;; *) echo '${JSON.stringify({ items: [POD] })}' ;; esac ;;
@@ -131,6 +133,14 @@ describe('the kubectl zk plugin', () => {
     expect(await run('kubectl-zk restore calls')).toMatchObject({ exitCode: 0 });
   });
 
+  it('runs below a package.json that declares ES modules', async () => {
+    const { run } = install();
+    expect(await run(`echo '{"type":"module"}' >package.json && kubectl-zk version --client`)).toMatchObject({
+      exitCode: 0,
+      stderr: '',
+    });
+  });
+
   it.each([
     ['kubectl-zk restore data', 'myid'],
     ['echo piped | kubectl-zk restore -', 'piped'],
@@ -202,7 +212,8 @@ describe('the kubectl zk plugin', () => {
 });
 
 describe.skipIf(kubectl === '')('the kubectl zk plugin with a real kubectl', () => {
-  async function startApiServer() {
+  /** kubectl logs in only over TLS. */
+  async function startApiServer(user?: object) {
     const requests: string[] = [];
     const resource = (name: string, kind: string) => ({
       name,
@@ -232,24 +243,32 @@ describe.skipIf(kubectl === '')('the kubectl zk plugin with a real kubectl', () 
         items: [],
       },
     };
-    const server = await listenForTest(
-      createServer(({ method, url = '' }, response) => {
-        const [path = ''] = url.split('?');
-        requests.push(`${method} ${path}`);
-        response.writeHead(path in responses ? 200 : 404, { 'content-type': 'application/json' });
-        response.end(JSON.stringify(responses[path] ?? {}));
-      }),
-    );
+    const respond: RequestListener = ({ method, url = '' }, response) => {
+      const [path = ''] = url.split('?');
+      requests.push(`${method} ${path}`);
+      response.writeHead(path in responses ? 200 : 404, { 'content-type': 'application/json' });
+      response.end(JSON.stringify(responses[path] ?? {}));
+    };
     const installation = install({ REAL_KUBECTL: kubectl, KUBECONFIG: 'kubeconfig' });
-    const clusters = [{ name: 'local', cluster: { server: `http://127.0.0.1:${server.port}` } }];
+    const createPem = 'openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=api -keyout key && cat key';
+    const pem = user && (await installation.run(createPem)).stdout;
+    const server = await listenForTest(
+      pem ? createTlsServer({ key: pem, cert: pem }, respond) : createServer(respond),
+    );
+    const cluster = {
+      server: `${pem ? 'https' : 'http'}://127.0.0.1:${server.port}`,
+      'insecure-skip-tls-verify': true,
+    };
+    const clusters = [{ name: 'local', cluster }];
+    const users = [{ name: 'me', user: user ?? {} }];
     const contexts = ['db', 'other'].map((name) => ({
       name,
-      context: { cluster: 'local', namespace: name },
+      context: { cluster: 'local', user: 'me', namespace: name },
     }));
     const writeKubeconfig = (file: string, context: string) =>
       writeFileSync(
         join(installation.HOME, file),
-        JSON.stringify({ 'current-context': context, clusters, contexts }),
+        JSON.stringify({ 'current-context': context, clusters, contexts, users }),
       );
     writeKubeconfig('kubeconfig', 'db');
     return {
@@ -282,6 +301,20 @@ describe.skipIf(kubectl === '')('the kubectl zk plugin with a real kubectl', () 
     // The first request is the dry run that checks the permission.
     expect(api.requests.filter((request) => request.startsWith('DELETE'))).toHaveLength(2);
   });
+
+  it.each(['restart', 'restart --kubeconfig kubeconfig', 'release zk-0'])(
+    '%s works with a login that always needs the terminal',
+    async (args) => {
+      const apiVersion = 'client.authentication.k8s.io/v1';
+      const credential = JSON.stringify({ apiVersion, kind: 'ExecCredential', status: { token: 't' } });
+      const login = `[ -t 0 ] && printenv KUBERNETES_EXEC_INFO | grep -q '"interactive":true' && echo '${credential}'`;
+      await using api = await startApiServer({
+        exec: { apiVersion, interactiveMode: 'Always', command: 'sh', args: ['-c', login] },
+      });
+      const { exitCode, stdout } = await api.run(`LOGS_IN=1 script -qec 'kubectl-zk ${args}' /dev/null`);
+      expect([exitCode, readdirSync(api.TMPDIR)], stdout).toEqual([0, []]);
+    },
+  );
 
   it.each([
     ['rest', /^restart\t.*\nrestore\t.*\n:4$/],
