@@ -26,6 +26,9 @@ commonAnnotations: {}
 # Additional objects to deploy, evaluated as templates.
 # schema: {items: {type: [object, string]}}
 extraDeploy: []
+# Whether Helm may list the Services, StatefulSets and ConfigMaps of the namespace, to notice another ensemble whose Service
+# would select these pods, and the ConfigMaps of earlier revisions. Set it to false if Helm's role has only `get`.
+listObjects: true
 
 ## Image
 
@@ -55,8 +58,8 @@ image:
 # or remove one voter at a time.
 # schema: {enum: [dynamic, static]}
 membership: dynamic
-# The number of voting members. After `kubectl scale`, set it to the new number in the next `helm upgrade`. See "Scale"
-# in the chart's README.
+# The number of voting members. Lower it only with `managedUpgrades.enabled`, or after `kubectl zk scale`. See "Scale" in
+# the chart's README.
 # schema: {minimum: 1, maximum: 99}
 replicaCount: 3
 observers:
@@ -74,7 +77,7 @@ minServerId: 1
 # The pod management policy of the StatefulSet. `OrderedReady` requires `readiness: ruok`.
 # schema: {enum: [Parallel, OrderedReady]}
 podManagementPolicy: Parallel
-# The update strategy of the StatefulSet.
+# The update strategy of the StatefulSet. `managedUpgrades.enabled` replaces it with `OnDelete`.
 # schema: {type: [object, string]}
 updateStrategy:
   type: RollingUpdate
@@ -85,14 +88,33 @@ minReadySeconds: 0
 # How many old revisions of the StatefulSet are kept. The default is 10.
 # schema: {type: [integer, "null"], minimum: 0}
 revisionHistoryLimit: null
+managedUpgrades:
+  # Recommended for production. Jobs check the new settings, remove the members that are scaled away, and replace the pods
+  # one at a time while the others have a quorum. See "Change the ensemble" in docs/operations.md.
+  enabled: false
+  # Whether the settings are checked first, as with `upgradeCheck.enabled`. Turn it off for an upgrade, or a first sync of
+  # Argo CD, that creates a Secret which the members mount.
+  check: true
+  # How long each pod may take to rejoin. Helm's `--timeout` (5m by default) must cover all pods.
+  # schema: {pattern: "^[1-9][0-9]*(s|m|h)$"}
+  timeout: 10m
+  # The full name of the image that removes members and replaces pods. The default is `image`. Set it if that image is
+  # older than managed upgrades.
+  image: ""
+  # Requests and limits of the Jobs that remove members and replace pods.
+  # schema: {type: object}
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+    limits: { cpu: "1", memory: 256Mi }
 upgradeCheck:
   # Runs `zk-entrypoint check` with the new image and settings before each upgrade, so that a mistake stops no member. The
   # Job is a `pre-upgrade` hook, which Argo CD runs as `PreSync`.
   enabled: false
-  # Labels for the Job's pod, which override the members' `podLabels`. Use them to turn off the sidecar of a service mesh.
+  # Labels for the pods of this Job and of `managedUpgrades`, which override the members' `podLabels`. Use them to turn off
+  # the sidecar of a service mesh.
   # schema: {type: object, additionalProperties: {type: string}}
   podLabels: {}
-  # Annotations for the Job's pod, which override the members' `podAnnotations`.
+  # Annotations for those pods, which override the members' `podAnnotations`.
   # schema: {type: object, additionalProperties: {type: string}}
   podAnnotations: {}
 

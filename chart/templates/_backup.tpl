@@ -23,7 +23,7 @@ app.kubernetes.io/component: backup
 
 {{- define "zk-entrypoint.backupImage" -}}
 {{- $registry := (.Values.global).imageRegistry }}
-{{- $image := .Values.backup.image }}
+{{- $image := (.Values.backup).image }}
 {{- if not $image }}
 {{- printf "%s-backup" (include "zk-entrypoint.image" . | trimSuffix "-plain") }}
 {{- else if and $registry (not (regexMatch "^([^/]*[.:][^/]*|localhost)/" $image)) }}
@@ -37,7 +37,7 @@ app.kubernetes.io/component: backup
        the PVC gets bound. Arguments: root, action, mountsClaim. */}}
 {{- define "zk-entrypoint.backupPod" -}}
 {{- $root := .root }}
-{{- $backup := $root.Values.backup }}
+{{- $backup := $root.Values.backup | default dict }}
 {{- $name := include "zk-entrypoint.backupName" $root }}
 {{- $evaluated := dict }}
 {{- $templated := dict "commonLabels" $root.Values.commonLabels "tolerations" ($backup.tolerations | default $root.Values.tolerations) }}

@@ -1,6 +1,7 @@
 {{- /* Fails on problems that the JSON schema cannot express: values that conflict, have no effect or would lose data. */}}
 {{- define "zk-entrypoint.validateValues" -}}
 {{- $values := .Values }}
+{{- $backup := $values.backup | default dict }}
 {{- $problems := include "zk-entrypoint.applyBitnamiValues" . | trim | splitList "\n" | compact }}
 {{- if not $values.enabled }}
 {{- $problems = append $problems "enabled is false, which has an effect only in a parent chart with `condition: zookeeper.enabled`" }}
@@ -27,13 +28,13 @@
 {{- if not (or $values.persistence.dataLogDir.enabled $values.extraVolumeMounts (hasPrefix "/var/lib/zookeeper/" (include "zk-entrypoint.dataLogDir" . | trim))) }}
 {{- $problems = append $problems (printf "dataLogDir is %s, which is not on a mounted volume: set persistence.dataLogDir.enabled: true, or remove dataLogDir" $values.dataLogDir) }}
 {{- end }}
-{{- if and (or $values.backup.enabled ($values.restore).from) $values.image.digest (not $values.backup.image) }}
+{{- if and (or $backup.enabled ($values.restore).from) $values.image.digest (not $backup.image) }}
 {{- $problems = append $problems "image.digest is set, so the image of the backup job cannot be derived from it: set backup.image" }}
 {{- end }}
-{{- if gt (len (compact (list $values.backup.remote $values.backup.save $values.backup.existingClaim))) 1 }}
+{{- if gt (len (compact (list $backup.remote $backup.save $backup.existingClaim))) 1 }}
 {{- $problems = append $problems "backup.remote, backup.save and backup.existingClaim are mutually exclusive: set only one" }}
 {{- end }}
-{{- if and $values.backup.enabled (not $values.backup.save) (lt (int $values.backup.keep) 1) }}
+{{- if and $backup.enabled (not $backup.save) (lt (int $backup.keep) 1) }}
 {{- $problems = append $problems "backup.keep is 0, which would delete every archive: set it to at least 1" }}
 {{- end }}
 {{- if and ($values.restore).at (not $values.restore.from) }}
@@ -43,7 +44,7 @@
 {{- if and ($values.restore).at (not (regexMatch `(?i)\d:\d\d[\d:.,]*(\s*[ap]m)?(\s+\d{4})?\s*(z|utc|gmt|[+-]\d\d)` $values.restore.at)) }}
 {{- $problems = append $problems (printf "restore.at is %s, which is not a time with a time zone: use RFC 3339, for example 2026-01-31T03:00:00Z" $values.restore.at) }}
 {{- end }}
-{{- if ne (empty $values.backup.save) (empty $values.backup.load) }}
+{{- if ne (empty $backup.save) (empty $backup.load) }}
 {{- $problems = append $problems "backup.save and backup.load must be set together: backup.save stores the archive, and backup.load reads it back" }}
 {{- end }}
 {{- if and $values.pdb.minAvailable $values.pdb.maxUnavailable }}
@@ -143,11 +144,16 @@
 {{- end }}
 {{- end }}
 
+{{- /* Returns `true` unless listObjects is false. `helm upgrade --reuse-values` from an earlier chart version leaves it unset. */}}
+{{- define "zk-entrypoint.mayList" -}}
+{{- if ne (toString .Values.listObjects) "false" }}true{{ end }}
+{{- end }}
+
 {{- /* Describes a Service of another ensemble that would also select the pods of this release, as those of the kustomize base do. */}}
 {{- define "zk-entrypoint.describeForeignService" -}}
 {{- $selector := dict "app.kubernetes.io/name" (.Values.nameOverride | default .Chart.Name) }}
 {{- $description := "" }}
-{{- range $service := (lookup "v1" "Service" .Release.Namespace "").items }}
+{{- range $service := (and (include "zk-entrypoint.mayList" .) (lookup "v1" "Service" .Release.Namespace "") | default dict).items }}
 {{- if and (not $description) (deepEqual (dig "spec" "selector" dict $service) $selector) }}
 {{- range (lookup "apps/v1" "StatefulSet" $.Release.Namespace "").items }}
 {{- if deepEqual (dig "spec" "selector" "matchLabels" dict .) $selector }}

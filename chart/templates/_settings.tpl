@@ -309,7 +309,7 @@ ssl.quorum.clientHostnameVerification=false
 {{- end }}
 {{- $_ := set $settings "ZK_METRICS_PORTS" (join "," $ports) }}
 {{- end }}
-{{- if $values.backup.enabled }}
+{{- if ($values.backup).enabled }}
 {{- $_ := set $settings "ZK_BACKUP_SCHEDULED" "true" }}
 {{- end }}
 {{- if ($values.restore).from }}

@@ -1,8 +1,18 @@
 {{- /* The StatefulSet of the voters or the observers. Arguments: root, component, name, replicas, firstOrdinal, resources. */}}
 {{- define "zk-entrypoint.statefulSet" -}}
-{{- include "zk-entrypoint.checkScaledReplicas" . }}
 {{- $root := .root }}
 {{- $values := $root.Values }}
+{{- $strategy := ternary (dict "type" $values.updateStrategy) $values.updateStrategy (kindIs "string" $values.updateStrategy) }}
+{{- $annotations := dict }}
+{{- if ($values.managedUpgrades).enabled }}
+{{- $strategy = dict "type" "OnDelete" }}
+{{- $_ := set $annotations "zk-entrypoint/managed-upgrades" "true" }}
+{{- else }}
+{{- include "zk-entrypoint.checkScaledReplicas" . }}
+{{- if ne (toString ($strategy).type) "OnDelete" }}
+{{- include "zk-entrypoint.checkUnfinishedUpgrade" . }}
+{{- end }}
+{{- end }}
 {{- $selector := include "zk-entrypoint.selectorLabels" (dict "root" $root "component" .component) }}
 {{- $evaluated := dict }}
 {{- range $key := list "podLabels" "podAnnotations" "commonLabels" "commonAnnotations" "affinity" "nodeSelector" }}
@@ -11,13 +21,13 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" $root "name" .name "component" .component) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" $root "name" .name "component" .component "annotations" $annotations) | trim | nindent 2 }}
 spec:
   serviceName: {{ include "zk-entrypoint.headlessServiceName" $root }}
   replicas: {{ int .replicas }}
   podManagementPolicy: {{ $values.podManagementPolicy }}
   updateStrategy:
-    {{- toYaml (ternary (dict "type" $values.updateStrategy) $values.updateStrategy (kindIs "string" $values.updateStrategy)) | nindent 4 }}
+    {{- toYaml $strategy | nindent 4 }}
   {{- with int $values.minReadySeconds }}
   minReadySeconds: {{ . }}
   {{- end }}

@@ -1,5 +1,5 @@
 {{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
-{{- $backup := .Values.backup }}
+{{- $backup := .Values.backup | default dict }}
 {{- $restoreFrom := (.Values.restore).from | default "" }}
 {{- $name := include "zk-entrypoint.backupName" . }}
 {{- $metadata := dict "root" . "component" "backup" "name" $name }}

@@ -1,22 +1,15 @@
 {{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- $values := .Values }}
-{{- /* `helm upgrade --reuse-values` from an earlier chart version does not add the default of upgradeCheck. */}}
-{{- if ($values.upgradeCheck).enabled }}
+{{- $managed := $values.managedUpgrades | default dict }}
+{{- /* `helm upgrade --reuse-values` from an earlier chart version does not add the defaults of these values. */}}
+{{- if or ($values.upgradeCheck).enabled (and $managed.enabled (ne (toString $managed.check) "false")) }}
 {{- $name := include "zookeeper.fullname" . }}
-{{- $evaluated := dict }}
-{{- range $key := list "podAnnotations" "podLabels" "commonLabels" "nodeSelector" "affinity" }}
-{{- $_ := set $evaluated $key (include "zk-entrypoint.renderValue" (dict "root" $ "value" (index $values $key)) | fromYaml) }}
-{{- end }}
-{{- range $key := list "podAnnotations" "podLabels" }}
-{{- $own := include "zk-entrypoint.renderValue" (dict "root" $ "value" (index $values.upgradeCheck $key | default dict)) | fromYaml }}
-{{- $_ := set $evaluated $key (mergeOverwrite (index $evaluated $key) $own) }}
-{{- end }}
 {{- /* A ServiceAccount that the chart creates does not exist yet in the upgrade that enables it, or before Argo CD's first sync. */}}
 {{- $serviceAccount := include "zk-entrypoint.serviceAccountName" . }}
 {{- if and (or $values.serviceAccount.create $values.rbac.create) (not (lookup "v1" "ServiceAccount" .Release.Namespace $serviceAccount)) }}
 {{- $serviceAccount = "" }}
 {{- end }}
-{{- $labels := merge (dict "app.kubernetes.io/component" "check" "app.kubernetes.io/name" (printf "%s-check" ($values.nameOverride | default .Chart.Name))) (include "zk-entrypoint.releaseLabels" . | fromYaml) }}
+{{- $labels := include "zk-entrypoint.hookLabels" (dict "root" . "component" "check") | fromYaml }}
 {{- $env := list }}
 {{- range include "zk-entrypoint.env" (dict "root" . "withSettings" false) | fromYamlArray }}
 {{- /* Each Job sets POD_NAME below. */}}
@@ -24,7 +17,7 @@
 {{- $env = append $env . }}
 {{- end }}
 {{- end }}
-{{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $hook := dict "helm.sh/hook" (ternary "pre-upgrade,pre-rollback" "pre-upgrade" (not (empty $managed.enabled))) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 # The new settings. The check runs before the members' ConfigMaps are updated.
 apiVersion: v1
 kind: ConfigMap
@@ -55,45 +48,17 @@ spec:
   # Argo CD would wait forever for a pod that cannot start. Helm waits for five minutes.
   activeDeadlineSeconds: 270
   template:
-    metadata:
-      {{- with $evaluated.podAnnotations }}
-      annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      # The name label differs from the members', so no Service of the chart selects the pod.
-      labels:
-        {{- toYaml (merge (dict) $labels $evaluated.podLabels $evaluated.commonLabels) | nindent 8 }}
-    spec:
-      restartPolicy: Never
+    {{- include "zk-entrypoint.hookPod" (dict "root" $ "labels" $labels) | trim | nindent 4 }}
       # The pod has the host name of the first member, but no DNS record.
       hostname: {{ $pod }}
       subdomain: {{ include "zk-entrypoint.headlessServiceName" $ }}
-      enableServiceLinks: false
       automountServiceAccountToken: {{ $values.automountServiceAccountToken }}
       {{- with $serviceAccount }}
       serviceAccountName: {{ . }}
       {{- end }}
-      {{- with include "zk-entrypoint.pullSecrets" $ | trim }}
-      {{- . | nindent 6 }}
-      {{- end }}
-      {{- if $values.podSecurityContext.enabled }}
-      securityContext:
-        {{- include "zk-entrypoint.securityContext" (dict "root" $ "context" $values.podSecurityContext) | nindent 8 }}
-      {{- end }}
-      {{- /* The members' anti-affinity would keep the pod off every node that has one. */}}
-      {{- with pick $evaluated.affinity "nodeAffinity" }}
-      affinity:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with $evaluated.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- range $key := list "tolerations" "initContainers" }}
-      {{- with index $values $key }}
-      {{ $key }}:
+      {{- with $values.initContainers }}
+      initContainers:
         {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 8 }}
-      {{- end }}
       {{- end }}
       containers:
         - name: check

@@ -58,6 +58,10 @@ const createLimitOption = (description: string) =>
   new Option('--limit <count>', description).argParser(
     createParser('--limit', integerInRange({ min: 1, max: 10_000 }).parse),
   );
+const createReplicasOption = <const Flag extends string>(flag: Flag, description: string, min: number) =>
+  new Option(`${flag} <count>`, description).argParser(
+    createParser(flag, integerInRange({ min, max: 255 }).parse),
+  );
 /** Unlike a path that is written to, this one may be below /zookeeper, and may end in a slash. */
 const inspectedPathType = defineValueType('znode path, such as /app/config', (text) =>
   /^(\/|(\/[^/]+)+\/?)$/.test(text) ? text.replace(/(?<=.)\/$/, '') : undefined,
@@ -303,6 +307,19 @@ export const commandDefinitions = {
       .option('--outdated', 'restart only pods that do not have the current pod template')
       .option('--without <pod...>', 'skip these pods')
       .option('--without-quorum', 'restart a pod even if the others have no quorum without it')
+      .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
+
+  'upgrade-step': () =>
+    createCommand('upgrade-step', {
+      summary: 'run one Job of a managed upgrade',
+      description:
+        'The Jobs of the chart value managedUpgrades.enabled run this command before and after the StatefulSets change.',
+      example: 'helm upgrade zk chart --reuse-values --set managedUpgrades.enabled=true',
+    })
+      .addArgument(new Argument('<step>').choices(['prepare', 'roll-out'] as const))
+      .argument('<statefulset>', 'the StatefulSet of the voters')
+      .addOption(createReplicasOption('--replicas', 'with prepare: the new number of voters', 1))
+      .addOption(createReplicasOption('--observers', 'with prepare: the new number of observers', 0))
       .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
 
   'plan-replace-volume': () =>

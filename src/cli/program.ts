@@ -154,6 +154,9 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     withAction(commandDefinitions['plan-restart'](), async (flags) =>
       (await import('./commands/plan-restart.ts')).printRestartStep(flags),
     ),
+    withAction(commandDefinitions['upgrade-step'](), async (step, name, flags) =>
+      (await import('./commands/upgrade-step.ts')).upgradeStep(step, name, flags),
+    ),
     withAction(commandDefinitions['plan-replace-volume'](), async (pod, flags) =>
       (await import('./commands/plan-replace-volume.ts')).printReplacementStep(pod, flags),
     ),

@@ -157,9 +157,9 @@ export async function loadEnsemble(
   session: Session,
   name: string | undefined,
   options: Pick<Selection, 'isChange' | 'allowsMissingPod'>,
-): Promise<Ensemble & { readonly isComplete: boolean }> {
+) {
   const { isComplete, ...workloads } = await listWorkloads(session, name);
-  return { ...selectEnsemble(session, { name, ...workloads, ...options }), isComplete };
+  return { ...selectEnsemble(session, { name, ...workloads, ...options }), isComplete, workloads };
 }
 
 function findContainerState({ container }: Session, { metadata, spec, status }: Pod) {

@@ -14,6 +14,7 @@ const StatusSchema = v.object({
       votes: v.boolean(),
       serves: v.boolean(),
       removed: v.optional(v.boolean(), false),
+      waiting: v.nullish(v.object({ kind: v.string() })),
     }),
   ),
   membership: v.optional(v.object({ voters: v.array(v.number()), observers: v.array(v.number()) })),
@@ -32,6 +33,7 @@ export interface Membership {
     readonly role: 'voter' | 'observer' | undefined;
     readonly serves: boolean;
     readonly removed: boolean;
+    readonly isOnHold: boolean;
   }[];
 }
 
@@ -42,12 +44,21 @@ export async function queryMembership(session: Session, ensemble: Ensemble, time
     const { success, output } = v.safeParse(StatusSchema, parseJson(stdout));
     if (!success) continue;
     const { membership } = output;
-    const members = output.members.map(({ name, id = -1, votes, serves, removed }) => {
+    const members = output.members.map(({ name, id = -1, votes, serves, removed, waiting }) => {
       const [podName = ''] = name.toLowerCase().split('.');
       const isVoter = membership?.voters.includes(id) ?? votes;
       const isObserver = membership?.observers.includes(id) ?? !votes;
       const role = isVoter ? 'voter' : isObserver ? 'observer' : undefined;
-      return { id, pod: podName, set: podName.replace(/-\d+$/, ''), role, serves, removed } as const;
+      const isOnHold = waiting?.kind === 'held';
+      return {
+        id,
+        pod: podName,
+        set: podName.replace(/-\d+$/, ''),
+        role,
+        serves,
+        removed,
+        isOnHold,
+      } as const;
     });
     return {
       pod,

@@ -176,12 +176,13 @@ export function diagnosePod(
 }
 
 /** Returns the section "Pods", or an empty string if all pods are fine. */
-export function formatPodReport(diagnoses: readonly PodDiagnosis[]): string {
+export function formatPodReport(diagnoses: readonly PodDiagnosis[], notes: readonly string[] = []): string {
   // After the loss of a quorum, most pods are merely not Ready. They share a line.
   const isPlain = ({ name, lines }: PodDiagnosis) => lines.join() === `${name}: ${UNREADY}, 0 restarts`;
   const plain = diagnoses.filter(isPlain).map(({ name }) => name);
   const lines = diagnoses.flatMap((diagnosis) => (isPlain(diagnosis) ? [] : diagnosis.lines));
   if (plain.length > 0) lines.push(`${plain.join(', ')}: ${UNREADY}, 0 restarts`);
+  lines.push(...notes);
   return lines.length === 0 ? '' : ['Pods', ...lines].join('\n');
 }
 

@@ -42,6 +42,8 @@ export interface Procedure {
   readonly timeoutAdvice: string;
   /** The planner's command line, and further records for it. */
   describe(resources: Resources): { readonly args: readonly string[]; readonly records: readonly string[] };
+  /** Chooses the step if no container is running, so that no member can. */
+  planWithoutMembers?(input: string): Step | undefined;
   /** `again` asks for the next step at once. `changed` also restarts the timeout. */
   perform(
     step: Step,
@@ -149,6 +151,8 @@ async function askPlanners(
   const candidates = listRunningPods(session, { ...ensemble, namedPod: undefined, pods: members }).toSorted(
     (a, b) => +isReady(b) - +isReady(a) || +(getName(b) === planner.pod) - +(getName(a) === planner.pod),
   );
+  const ownStep = candidates.length === 0 ? procedure.planWithoutMembers?.(input) : undefined;
+  if (ownStep !== undefined) return ownStep;
   let message = 'no pod is running';
   let unsupportedCount = 0;
   for (const pod of candidates.map(getName)) {

@@ -5,7 +5,12 @@ import type { Namespace, Overlay } from './namespace.ts';
 /** The fields of `zk-entrypoint status --output json` that tests read. */
 export interface EnsembleStatus {
   readonly quorum: { readonly exists: boolean; readonly voters: number; readonly serving: number };
-  readonly members: readonly { readonly id: number; readonly host: string; readonly mode?: string }[];
+  readonly members: readonly {
+    readonly id: number;
+    readonly host: string;
+    readonly mode?: string;
+    readonly zxid?: string;
+  }[];
   readonly membership?: { readonly version: string; readonly voters: readonly number[] };
 }
 
@@ -92,6 +97,15 @@ export class Ensemble {
       const pod = (await this.pods()).find((candidate) => candidate.name === name);
       assert(pod, 'the ensemble has no leader');
       return pod;
+    });
+  }
+
+  /** Returns the leader's epoch, the upper 32 bits of its zxid. Each election raises it, so it also reveals a lost quorum. */
+  epoch(pod?: string): Promise<bigint> {
+    return eventually(async () => {
+      const zxid = (await this.status(pod)).members.find(({ mode }) => mode === 'leader')?.zxid;
+      assert(zxid, 'the ensemble has no leader');
+      return BigInt(zxid) >> 32n;
     });
   }
 

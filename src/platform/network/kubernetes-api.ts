@@ -30,6 +30,20 @@ export function hasServiceAccountToken({ KUBERNETES_SERVICE_HOST: host }: Variab
   return host !== undefined && tryReadText(join(SERVICE_ACCOUNT_DIR, 'token')) !== undefined;
 }
 
+/** Returns this pod's namespace, and the options for a request to the API server. Undefined outside a pod or without a token. */
+export function readApiAccess(
+  { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port }: Variables,
+  serviceAccountDir = SERVICE_ACCOUNT_DIR,
+) {
+  const credentials = tryOrUndefined(() =>
+    ['token', 'namespace', 'ca.crt'].map((file) => readText(join(serviceAccountDir, file)).trim()),
+  );
+  if (host === undefined || credentials === undefined) return undefined;
+  const [token, namespace = '', ca] = credentials;
+  const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
+  return { namespace, options: { host, port, ca, headers, checkServerIdentity } };
+}
+
 /**
  * Reads `spec.replicas` and `spec.ordinals.start` of a StatefulSet in this pod's namespace. One that is
  * deleted, or being deleted, has 0 replicas. Returns undefined outside a pod or without a token. Retries until the timeout, because an API server can be overloaded (429,
@@ -37,23 +51,17 @@ export function hasServiceAccountToken({ KUBERNETES_SERVICE_HOST: host }: Variab
  */
 export async function readStatefulSetSize(
   name: string,
-  { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port }: Variables,
+  variables: Variables,
   timeoutMs: number,
   serviceAccountDir = SERVICE_ACCOUNT_DIR,
 ): Promise<StatefulSetSize | undefined> {
-  const readCredentialFile = (file: string) => readText(join(serviceAccountDir, file)).trim();
-  const credentials = tryOrUndefined(
-    () =>
-      [readCredentialFile('token'), readCredentialFile('namespace'), readCredentialFile('ca.crt')] as const,
-  );
-  if (host === undefined || credentials === undefined) return undefined;
-  const [token, namespace, ca] = credentials;
-  const path = `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
-  const headers = { authorization: `Bearer ${token}`, accept: 'application/json' };
+  const access = readApiAccess(variables, serviceAccountDir);
+  if (access === undefined) return undefined;
+  const path = `/apis/apps/v1/namespaces/${access.namespace}/statefulsets/${name}`;
   const deadlineMs = monotonicMs() + timeoutMs;
   for (;;) {
     const signal = AbortSignal.timeout(Math.ceil(Math.min(REQUEST_TIMEOUT_MS, deadlineMs - monotonicMs())));
-    const result = await fetchStatefulSetSize({ host, port, path, ca, headers, signal, checkServerIdentity });
+    const result = await fetchStatefulSetSize({ ...access.options, path, signal });
     if (!('problem' in result) || result.isFinal || monotonicMs() + 2 * RETRY_DELAY_MS > deadlineMs)
       return result;
     await sleep(RETRY_DELAY_MS);

@@ -1,3 +1,5 @@
+import { planRestart } from '../../quorum/restart/plan.ts';
+import { parsePodListing } from '../../quorum/restart/pod-listing.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceTarget, type ChangeFlags } from '../announce.ts';
 import { type Ensemble, getService, selectEnsemble } from '../ensemble.ts';
@@ -69,6 +71,24 @@ export async function restart(
     blockedReason: 'the next pod is not safe to restart yet',
     timeoutAdvice: 'See kubectl describe pod and kubectl logs; --without POD skips a pod.',
     describe: () => ({ args, records: dryRun ? ['dry-run'] : [] }),
+    // If every member crashes, the new template may be the fix. The planner needs no member for pods that run no server.
+    planWithoutMembers(input) {
+      const listing = parsePodListing(input);
+      if (!outdated || listing === undefined) return undefined;
+      const step = planRestart({
+        listing,
+        statefulSets: sets,
+        onlyPod: namedPod,
+        skippedPods: without,
+        outdatedOnly: true,
+        withoutQuorum: false,
+        voters: [],
+        peers: [],
+        foreignPods: [],
+        nowMs: session.now(),
+      });
+      return { names: 'pod' in step ? [step.pod] : [], remaining: Number.NaN, ...step };
+    },
     async perform(step, { pods }, timeoutMs) {
       const [pod = ''] = step.names;
       if (step.kind === 'done') return finish(step.message);

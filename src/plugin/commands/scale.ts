@@ -251,14 +251,17 @@ async function warnOfMissingNodes(
 }
 
 /** Members that have switched to dynamic membership report no committed configuration until it first changes. */
-async function isStaticMembership({ cluster }: Session, { pod, isCommitted }: Membership): Promise<boolean> {
+export async function isStaticMembership(
+  { cluster }: Session,
+  { pod, isCommitted }: Membership,
+): Promise<boolean> {
   if (isCommitted) return false;
   const { stdout, stderr, isLost } = await cluster.exec(pod, ['printenv', 'ZK_MEMBERSHIP']);
   if (isLost) throw new CliError(ExitCode.noAnswer, stderr);
   return stdout.trim().toLowerCase() !== 'dynamic';
 }
 
-async function removeMembers(
+export async function removeMembers(
   session: Session,
   ensemble: Ensemble,
   group: string,

@@ -5,6 +5,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatScreen } from '../../util/fit-screen.ts';
 import { parseJson } from '../../util/json.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../ensemble.ts';
+import { describeOutdatedPods } from '../outdated-pods.ts';
 import {
   diagnosePod,
   findEvictions,
@@ -116,7 +117,11 @@ async function printStatus(
   const failedNodes = await findFailedNodes(session, ensemble.pods);
   const diagnose = (evictions?: Parameters<typeof diagnosePod>[3]) =>
     ensemble.pods.map((pod) => diagnosePod(session, pod, failedNodes.get(getName(pod)), evictions));
-  const describePods = async () => formatPodReport(diagnose(await findEvictions(session, ensemble.pods)));
+  const describePods = async () =>
+    formatPodReport(
+      diagnose(await findEvictions(session, ensemble.pods)),
+      describeOutdatedPods(session, ensemble, ensemble.workloads),
+    );
   const diagnoses = diagnose();
   // kubectl exec is slow to fail if the node is down.
   const pods = listRunningPods(session, ensemble)

@@ -8,6 +8,8 @@ import {
 import { isPeerServing, type Peer } from '../peer.ts';
 import type { ListedPod, ListedStatefulSet, PodListing } from './pod-listing.ts';
 
+const LOST_QUORUM_MS = 60_000;
+
 export interface RestartInput {
   readonly listing: PodListing;
   /** The StatefulSets that the user selected. The observers of the same ensemble are restarted too. */
@@ -92,7 +94,7 @@ export function planRestart(input: RestartInput): RestartStep {
   const hasPreviousRejoined = !podsNotRejoined.some(({ name }) => listing.deletedPodNames.includes(name));
   if (
     nextTarget !== undefined &&
-    hasNoServer(nextTarget) &&
+    (hasNoServer(nextTarget) || isUpdateForLostQuorum(nextTarget, input)) &&
     (hasPreviousRejoined || !peers.some(isPeerServing))
   )
     return createRestartStep(nextTarget, describeRole(nextTarget, voters));
@@ -202,6 +204,20 @@ function sortForRestart(targets: readonly RestartTarget[], voters: readonly numb
 export function hasNoServer({ pod, peer }: RestartTarget): boolean {
   if (peer?.mode !== undefined || peer?.isElecting) return false;
   return peer?.status === undefined ? pod?.notRunningReason !== '' : peer.status.waiting;
+}
+
+/**
+ * Checks whether an outdated member has been looking for a leader for far longer than an election takes, while no member
+ * serves. There is no quorum to lose then, and the new template may be what brings it back.
+ */
+function isUpdateForLostQuorum(
+  { pod, peer }: RestartTarget,
+  { outdatedOnly, peers, nowMs }: RestartInput,
+): boolean {
+  const unreadyMs = nowMs - (pod?.unreadySinceMs ?? nowMs);
+  return (
+    outdatedOnly && peer?.isElecting === true && unreadyMs >= LOST_QUORUM_MS && !peers.some(isPeerServing)
+  );
 }
 
 /**

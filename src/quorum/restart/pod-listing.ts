@@ -31,6 +31,8 @@ export interface ListedPod {
   readonly isTerminating: boolean;
   /** When the pod became Ready, in epoch milliseconds, or undefined if it is not Ready. */
   readonly readySinceMs: number | undefined;
+  /** When the pod stopped being Ready, or was created. Undefined if it is Ready, or the time is unknown. */
+  readonly unreadySinceMs?: number | undefined;
   /**
    * Why a container of the pod is not running, such as `CrashLoopBackOff` or `Pending`. Empty if all
    * containers are running.
@@ -130,6 +132,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     revision,
     isTerminating: deletedAt !== '',
     readySinceMs: readyStatus === 'True' ? Date.parse(readySince) || 0 : undefined,
+    unreadySinceMs: readyStatus === 'False' ? Date.parse(readySince) || undefined : undefined,
     notRunningReason: containerReasons.trim() || (phase === 'Running' ? '' : phase),
   };
 }

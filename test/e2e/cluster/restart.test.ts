@@ -13,21 +13,6 @@ async function restart(namespace: Namespace, ...args: readonly string[]): Promis
   return [...output.matchAll(/^restarting (\S+)/gm)].map(([, pod]) => pod ?? '');
 }
 
-/**
- * Returns the current epoch of the leader. The epoch is the upper 32 bits of a zxid, and grows by one with each
- * election.
- */
-async function readEpoch(ensemble: Ensemble): Promise<bigint> {
-  const status = await ensemble.namespace.exec(
-    `${ensemble.name}-0`,
-    'zk-entrypoint',
-    'status',
-    '--output=json',
-  );
-  const { members } = JSON.parse(status) as { members: { mode: string; zxid: string }[] };
-  return BigInt(members.find(({ mode }) => mode === 'leader')?.zxid ?? 0) >> 32n;
-}
-
 async function installChart(prefix: string, ...flags: readonly string[]): Promise<Ensemble> {
   const namespace = await useNamespace(prefix);
   await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk', ...flags);
@@ -40,13 +25,13 @@ it('`kubectl zk restart` restarts all pods with only one leader election, and re
   const patches = [{ target: { kind: 'StatefulSet' }, patch: JSON.stringify(onDelete) }];
   const ensemble = await Ensemble.install(namespace, { patches });
   const writer = await useWriter(ensemble);
-  const [leader, epoch] = [await ensemble.leader(), await readEpoch(ensemble)];
+  const [leader, epoch] = [await ensemble.leader(), await ensemble.epoch()];
 
   await namespace.kubectl('set', 'env', 'statefulset/zk', 'ZK_LOG_LEVEL=WARN');
   const order = await restart(namespace);
   expect([order.toSorted(), order.at(-1)]).toEqual([['zk-0', 'zk-1', 'zk-2'], leader.name]);
   // The `restart` command returns only when all members are serving again, so the assertions below do not need to poll.
-  expect(await readEpoch(ensemble)).toBe(epoch + 1n);
+  expect(await ensemble.epoch()).toBe(epoch + 1n);
   for (const pod of order) expect(await namespace.exec(pod, 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
   expect(await restart(namespace, '--outdated')).toEqual([]);
 

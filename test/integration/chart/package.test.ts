@@ -117,6 +117,12 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
       ['zoo-zookeeper.shop.svc.cluster.local:2181', 'replicaCount=5', 'scale 3'],
     ],
     ['how to add one member at a time to a static ensemble', 'membership=static', ['replicaCount=4']],
+    [
+      'how to get the plugin',
+      '',
+      ['kubectl zk status zoo-zookeeper -n shop', 'set managedUpgrades.enabled=true'],
+    ],
+    ['how to change a managed ensemble', 'managedUpgrades.enabled=true', ['edit the values and upgrade']],
     ['that data is lost without a volume', 'persistence.enabled=false', ['WARNING: persistence.enabled']],
     [
       'that the API server must be reachable',

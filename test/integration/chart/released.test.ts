@@ -1,6 +1,6 @@
 /** Compares what values and overlays, as users write them, do in the released commits and now. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -9,6 +9,7 @@ import { extractObjects, type KubernetesObject, labelsAt } from '../../../src/ma
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { CHART_PATH, HELM_PATH, tryRenderChart, type Values } from '../../support/helm.ts';
 import { listReleasesSince, RELEASED_COMMITS } from '../../support/releases.ts';
+import { createTempDirectory } from '../../support/run-program.ts';
 import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
 import { buildOverlay, KUBECTL_PATH, type Overlay, readEnvironment, useApiServer } from './rendered.ts';
 
@@ -168,6 +169,9 @@ async function render(values: Values, chartPath: string, extraArgs: readonly str
   return extractObjects(parseYamlDocuments(stdout));
 }
 
+const isRollbackHook = ({ tree }: KubernetesObject) =>
+  stringAt(tree, 'metadata', 'annotations', 'helm.sh/hook') === 'pre-rollback';
+
 const OVERRIDES = { JVMFLAGS: '-Djute.maxbuffer=8388608', ZK_MAX_CLIENT_CNXNS: '500', ZK_READINESS: 'ruok' };
 const OVERRIDDEN = { jvmFlags: '-Da=b', maxClientCnxns: 50 };
 const SECRET = {
@@ -213,10 +217,49 @@ describe.skipIf(HELM_PATH === '')(
       const current = await render(values, CHART_PATH);
       for (const commit of commits)
         expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
-      expect(await render(values, CHART_PATH, await useApiServer([]))).toEqual(current);
-      expect(await render(values, CHART_PATH, [...(await useApiServer(current)), '--is-upgrade'])).toEqual(
-        current,
+      for (const flags of [await useApiServer([]), [...(await useApiServer(current)), '--is-upgrade']])
+        expect((await render(values, CHART_PATH, flags)).filter((object) => !isRollbackHook(object))).toEqual(
+          current,
+        );
+    });
+
+    it.each(listReleasesSince('081c2795'))(
+      '`--reuse-values` works with the defaults of %s',
+      async (commit) => {
+        // That flag replaces the new chart's defaults with those of the installed one.
+        const chart = createTempDirectory();
+        cpSync(CHART_PATH, chart, { recursive: true });
+        cpSync(join(releasesDir, commit, 'chart/values.yaml'), join(chart, 'values.yaml'));
+        expectCompatible(
+          commit,
+          await render({}, join(releasesDir, commit, 'chart')),
+          await render({}, chart),
+        );
+        const managed = { managedUpgrades: { enabled: true } };
+        const listJobs = async (path: string) =>
+          (await render(managed, path)).filter(({ kind }) => kind === 'Job');
+        expect(await listJobs(chart)).toEqual(await listJobs(CHART_PATH));
+      },
+    );
+
+    it('with listObjects: false, Helm needs no permission to list objects', async () => {
+      const values = { extraEnvVarsCM: 'mine' };
+      const flags = await useApiServer(await render(values, CHART_PATH), { mayList: false });
+      for (const extraArgs of [flags, [...flags, '--is-upgrade']]) {
+        expect((await tryRenderChart(values, { extraArgs })).stderr).toContain('error calling lookup');
+        await render({ ...values, listObjects: false }, CHART_PATH, extraArgs);
+      }
+    });
+
+    it('a rollback first deletes the kept ConfigMaps of its revision, because Helm before 4.2 could not take them over', async () => {
+      const objects = await render({ extraEnvVarsSecret: 'mine' }, CHART_PATH, await useApiServer([]));
+      const kept = objects.filter(({ tree }) =>
+        stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy'),
       );
+      expect(kept).toHaveLength(2);
+      expect(objects.filter(isRollbackHook).map(({ name }) => name)).toEqual(kept.map(({ name }) => name));
+      const later = await render({}, CHART_PATH, [...(await useApiServer(kept)), '--is-upgrade']);
+      expect(later).toEqual(expect.arrayContaining(kept));
     });
 
     it('an upgrade still lists the settings of earlier revisions, because `helm rollback` fails on an object that it does not', async () => {
@@ -225,7 +268,9 @@ describe.skipIf(HELM_PATH === '')(
       const before = await render(values, CHART_PATH);
       const otherRelease = await render({ ...values, fullnameOverride: 'zoo-zookeeper-b' }, CHART_PATH);
       const flags = [...(await useApiServer([...before, ...otherRelease])), '--is-upgrade'];
-      const after = await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags);
+      const after = (await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags)).filter(
+        (object) => !isRollbackHook(object),
+      );
       expect(readEnvironment(before, after)).toEqual(readEnvironment(before));
       expect(listNames(after)).toHaveLength(before.length + 1);
       const hashed = after.filter(({ name }) => /-config-/.test(name));

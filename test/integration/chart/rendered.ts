@@ -66,7 +66,10 @@ const KINDS = {
 };
 
 /** Serves these objects in the namespace `default` to Helm's `lookup`, and returns the flags that make Helm use them. */
-export async function useApiServer(live: readonly KubernetesObject[]): Promise<string[]> {
+export async function useApiServer(
+  live: readonly KubernetesObject[],
+  { mayList = true } = {},
+): Promise<string[]> {
   const rootCa = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'kube-root-ca.crt' } };
   const objects = [...live, ...extractObjects([rootCa])];
   const responses = new Map<string, unknown>();
@@ -91,7 +94,9 @@ export async function useApiServer(live: readonly KubernetesObject[]): Promise<s
     }));
   responses.set('/apis', { kind: 'APIGroupList', groups });
   const server = createServer(({ url = '' }, response) => {
-    const body = responses.get(url.replace(/\?.*/, ''));
+    const path = url.replace(/\?.*/, '');
+    if (!mayList && /\/namespaces\/default\/\w+$/.test(path)) return void response.writeHead(403).end();
+    const body = responses.get(path);
     response.writeHead(body === undefined ? 404 : 200, { 'content-type': 'application/json' });
     response.end(
       JSON.stringify(

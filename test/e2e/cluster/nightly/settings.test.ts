@@ -83,7 +83,7 @@ it('with Helm, the upgrade check keeps a bad setting from every pod, and without
 
 it('with kustomize, a bad setting reaches only the updated pod', async () => {
   const namespace = await useNamespace('settings');
-  const commands = readDocumentedCommands('docs/operations.md', 'Change a setting');
+  const commands = readDocumentedCommands('docs/operations.md', 'Without managed upgrades');
   const [apply = ''] = commands.split('\n');
   const ensemble = new Ensemble(namespace);
   // A new installation has no quorum, so the corrected setting reaches the first two pods only when they are deleted.

@@ -333,3 +333,22 @@ it('a rolling restart deletes the pod of a running member only if the other serv
 it('a rolling restart rejects a pod listing that was cut off before its end', () => {
   expect(parsePodListing('set|zk|zk-headless|3\npod|zk-0|zk')).toBeUndefined();
 });
+
+it.each<[string, number, boolean, RestartStep['kind']]>([
+  ['electing outdated, electing outdated, electing outdated', 60, true, 'restart'],
+  ['electing restarted, electing outdated, electing outdated', 60, true, 'restart'],
+  ['electing outdated, electing outdated, electing outdated', 59, true, 'blocked'],
+  ['electing outdated, electing outdated, electing outdated', 60, false, 'blocked'],
+  ['silent outdated, silent outdated, electing outdated', 60, true, 'blocked'],
+  [
+    'electing restarted, electing outdated, leader outdated, follower outdated, follower outdated',
+    60,
+    true,
+    'wait',
+  ],
+])(
+  'an update gets through to members that have had no quorum for a minute (%s, after %d s, --outdated: %s)',
+  (pods, seconds, outdatedOnly, kind) => {
+    expect(plan(pods, { outdatedOnly, nowMs: Date.parse(NOW) + seconds * 1_000 }).kind).toBe(kind);
+  },
+);

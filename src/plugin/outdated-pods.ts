@@ -1,0 +1,50 @@
+/** Tells which pods do not have the current pod template. */
+import type { Ensemble } from './ensemble.ts';
+import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from './resources.ts';
+import { formatCommand, type Session } from './session.ts';
+
+/** On the pods of the Job that replaces outdated pods. Its value is the StatefulSet of the voters. */
+const UPGRADE_LABEL = 'zk-upgrade-of';
+
+function findSet(pod: Pod, sets: readonly StatefulSet[]): StatefulSet | undefined {
+  return sets.find((set) => getName(set) === getOwner(pod));
+}
+
+export function isOutdated(pod: Pod, sets: readonly StatefulSet[]): boolean {
+  const revision = findSet(pod, sets)?.status.updateRevision;
+  return Boolean(revision) && pod.metadata.labels['controller-revision-hash'] !== revision;
+}
+
+/** Returns the lines for `status`, which are none if every pod is current. `pods` are those of the whole namespace. */
+export function describeOutdatedPods(
+  session: Session,
+  ensemble: Ensemble,
+  { pods, statefulSets }: { readonly pods: readonly Pod[]; readonly statefulSets: readonly StatefulSet[] },
+): string[] {
+  const outdated = ensemble.pods.filter((pod) => isOutdated(pod, statefulSets));
+  if (outdated.length === 0) return [];
+  const [verb, pronoun] = outdated.length === 1 ? ['has', 'it'] : ['have', 'them'];
+  const fact = `${outdated.map(getName).join(', ')} ${verb} an outdated pod template`;
+  const job = pods.find(
+    (pod) =>
+      ensemble.pods.some((member) => getOwner(member) === pod.metadata.labels[UPGRADE_LABEL]) &&
+      ['Pending', 'Running'].includes(pod.status.phase) &&
+      !isTerminating(pod),
+  );
+  if (job !== undefined) {
+    const name = job.metadata.ownerReferences[0]?.name ?? getName(job);
+    return [
+      `${fact}, and the Job ${name} is replacing ${pronoun}. To follow it, run:`,
+      `  ${formatCommand(session, `kubectl logs -f ${getName(job)}`)}`,
+    ];
+  }
+  const isAutomatic = outdated.every((pod) => {
+    const strategy = findSet(pod, statefulSets)?.spec.updateStrategy;
+    return strategy?.type !== 'OnDelete' && strategy?.rollingUpdate.partition === 0;
+  });
+  if (isAutomatic) return [`${fact}, and a rolling update is replacing ${pronoun}.`];
+  return [
+    `${fact}, and no Job is replacing ${pronoun}. Repeat the upgrade, or run:`,
+    `  ${formatCommand(session, `kubectl zk restart ${ensemble.statefulSet} --outdated`)}`,
+  ];
+}

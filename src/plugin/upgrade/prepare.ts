@@ -1,0 +1,64 @@
+/** The Job that runs before a managed upgrade changes the StatefulSets. */
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { isStaticMembership, removeMembers } from '../commands/scale.ts';
+import { queryMembership } from '../membership.ts';
+import { getName } from '../resources.ts';
+import type { Session } from '../session.ts';
+import { loadRelease, QUERY_TIMEOUT_MS } from './release.ts';
+
+/** Removes the members whose pods the upgrade will delete. If that is not possible, the upgrade must not begin. */
+export async function prepareUpgrade(
+  session: Session,
+  name: string,
+  wanted: { readonly voters: number; readonly observers: number },
+): Promise<void> {
+  const release = await loadRelease(session, name);
+  const changes = (release?.sets ?? [])
+    .map((set) => ({
+      group: getName(set),
+      from: set.spec.replicas,
+      to: set === release?.voters ? wanted.voters : wanted.observers,
+    }))
+    .filter(({ from, to }) => from !== to && from > 0);
+  if (release === undefined || changes.length === 0) return session.print('no member has to leave');
+
+  const { ensemble } = release;
+  const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
+  if (membership !== undefined && (await isStaticMembership(session, membership))) {
+    const voters = changes.find(({ group }) => group === name);
+    if (voters === undefined) return;
+    const { from, to } = voters;
+    if (Math.abs(from - to) > 1 || Math.min(from, to) === 1)
+      throw new CliError(
+        ExitCode.refused,
+        `a static server list cannot change from ${from} to ${to} voters in a rolling restart, so nothing was changed. Set membership=dynamic in an upgrade of its own, and then scale.`,
+      );
+    if (to > from) return;
+    // The pod goes at once, and the old list still counts it.
+    const down = membership.members.find(
+      ({ role, serves, pod }) => role === 'voter' && !serves && pod !== `${name}-${to}`,
+    );
+    if (down === undefined) return;
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${down.pod} is not serving, so no other voter may go, and nothing was changed. Bring it back (kubectl zk status), and run the upgrade again.`,
+    );
+  }
+
+  for (const { group, from, to } of changes.filter(({ from, to }) => to < from)) {
+    const advice = `Keep ${from} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`;
+    if (!membership?.hasQuorum)
+      throw new CliError(
+        ExitCode.noAnswer,
+        `members can leave only while the ensemble has a quorum, so nothing was changed. ${advice}`,
+      );
+    await removeMembers(
+      session,
+      ensemble,
+      group,
+      to,
+      { wait: true },
+      `${group} was not scaled, but members may have left. Run the upgrade again, or one with ${from} replicas to bring them back.`,
+    );
+  }
+}

@@ -1,0 +1,94 @@
+/** The Job that runs after a managed upgrade has changed the StatefulSets. It keeps no state, so it can be run again at any time. */
+import { quorumSize } from '../../config/ensemble/member.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { restart } from '../commands/restart.ts';
+import { isStaticMembership, removeMembers } from '../commands/scale.ts';
+import { queryMembership } from '../membership.ts';
+import { isOutdated } from '../outdated-pods.ts';
+import { getName, listPodNames } from '../resources.ts';
+import { addOutcome, formatCommand, InterruptedError, type Session } from '../session.ts';
+import { getObserverSetName, loadRelease, QUERY_TIMEOUT_MS, type Release } from './release.ts';
+import { watchForStuckPods } from './stuck-pods.ts';
+
+/** Returns once every member has the current pod template, and has rejoined. */
+export async function rollOut(session: Session, name: string, timeoutMs: number): Promise<void> {
+  const load = async () => {
+    const release = await loadRelease(session, name);
+    if (release === undefined) throw new CliError(ExitCode.noAnswer, `there is no StatefulSet ${name}`);
+    return release;
+  };
+  try {
+    let release = await load();
+    if (release.voters.spec.replicas === 0) return session.print(`${name} has no pods`);
+    for (;;) {
+      const withoutQuorum = await reconcileMembers(session, release);
+      await restart(watchForStuckPods(session, name), name, {
+        outdated: true,
+        timeout: timeoutMs,
+        ...(withoutQuorum && { withoutQuorum }),
+      });
+      const previous = release;
+      release = await load();
+      const outdated = release.ensemble.pods.find((pod) => isOutdated(pod, release.sets));
+      if (outdated === undefined) break;
+      // `restart` replaces each pod only once, so a second upgrade that has changed the template needs another round.
+      if (listRevisions(release) === listRevisions(previous))
+        throw new CliError(ExitCode.noAnswer, `${getName(outdated)} still has an earlier pod template`);
+    }
+    session.print('every member has the current pod template, and is in the ensemble');
+  } catch (error) {
+    if (error instanceof InterruptedError) throw error;
+    throw addOutcome(
+      error,
+      'The upgrade is not complete. Correct the cause and run it again, or roll it back.',
+    );
+  }
+}
+
+function listRevisions({ sets }: Release): string {
+  return sets.map(({ status }) => status.updateRevision).join();
+}
+
+/**
+ * Makes the membership match the StatefulSets, which it may not after an upgrade that was cut short. Returns true if the
+ * ensemble is too small to keep its quorum during a restart.
+ */
+async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release): Promise<boolean> {
+  const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
+  if (membership === undefined) return false;
+  const { members } = membership;
+  const name = getName(voters);
+  const pods = sets.flatMap((set) => listPodNames(set));
+  const held = members.find(({ pod, isOnHold }) => isOnHold && pods.includes(pod));
+  if (held !== undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${held.pod} is on hold, so no pod was replaced. To release it, run: ${formatCommand(session, `kubectl zk release ${held.pod}`)}`,
+    );
+
+  const isStatic = await isStaticMembership(session, membership);
+  if (!isStatic && membership.hasQuorum) {
+    for (const group of [name, getObserverSetName(name)]) {
+      if (!members.some(({ set, role, pod }) => set === group && role && !pods.includes(pod))) continue;
+      const replicas = sets.find((set) => getName(set) === group)?.spec.replicas ?? 0;
+      await removeMembers(
+        session,
+        ensemble,
+        group,
+        replicas,
+        { wait: true },
+        `${group} still has members without a pod`,
+      );
+    }
+    const removed = members.filter(({ pod, removed }) => removed && pods.includes(pod)).map(({ pod }) => pod);
+    if (removed.length > 0) {
+      session.print(`restarting ${removed.join(', ')}, so that they join again`);
+      await session.cluster.delete('pods', removed);
+    }
+  }
+
+  const listed = members.filter(({ role }) => role === 'voter');
+  const running = listed.filter(({ set }) => set !== name).length + voters.spec.replicas;
+  // A static list still counts a voter that was scaled away, until every pod is replaced.
+  return running > 1 && running - 1 < quorumSize(isStatic ? Math.max(listed.length, running) : running);
+}

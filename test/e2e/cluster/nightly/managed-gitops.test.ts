@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { syncLikeArgoCd } from '../../../support/cluster/argo-cd.ts';
+import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { MANAGED_FLAGS, ManagedRelease } from '../../../support/cluster/managed-release.ts';
+
+it('in the order of Argo CD, the chart installs, delivers the fix for a crashing voter, and scales down', async () => {
+  const namespace = await useNamespace('managed-argo');
+  const sync = async (...flags: readonly string[]) =>
+    syncLikeArgoCd(namespace, await namespace.helm('template', 'zk', 'chart', ...MANAGED_FLAGS, ...flags));
+  const release = new ManagedRelease(namespace);
+  await sync();
+  await release.expectComplete();
+  const writer = await useWriter(release);
+  const epoch = await release.epoch();
+
+  await expect(sync('--set=extraConfig=snapCount=many,managedUpgrades.check=false')).rejects.toThrow(
+    'ZK-CONFIG-001',
+  );
+  expect((await release.pods()).filter(({ isReady }) => !isReady)).toHaveLength(1);
+  await sync('--set=extraConfig=snapCount=5000');
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 1n);
+
+  await sync('--set=extraConfig=snapCount=5000,replicaCount=1');
+  await release.expectComplete(1);
+  await writer.verifyNoWriteLost();
+});
+
+it('with the components of the production overlay, the documented commands change a setting and scale down', async () => {
+  const namespace = await useNamespace('managed-kustomize');
+  const components = ['own-pods', 'leave-by-itself', 'managed-upgrades'];
+  const commands =
+    readDocumentedBlocks('docs/operations.md', 'Change the ensemble').find((block) =>
+      block.includes('apply -k'),
+    ) ?? 'false';
+  const release = new ManagedRelease(namespace, 'zk-client');
+  namespace.writeOverlay({ components }, 'mine');
+  await namespace.shell(commands);
+  await release.expectComplete();
+  const writer = await useWriter(release);
+  const epoch = await release.epoch();
+
+  const settings = { ZK_LOG_LEVEL: 'WARN' };
+  namespace.writeOverlay({ components, settings }, 'mine');
+  await namespace.shell(commands);
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 1n);
+  expect(await namespace.exec('zk-0', 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
+
+  const patch = JSON.stringify([{ op: 'replace', path: '/spec/replicas', value: 1 }]);
+  namespace.writeOverlay(
+    { components, settings, patches: [{ target: { kind: 'StatefulSet' }, patch }] },
+    'mine',
+  );
+  await namespace.shell(commands);
+  await release.expectComplete(1);
+  await writer.verifyNoWriteLost();
+});

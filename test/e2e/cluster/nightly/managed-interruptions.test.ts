@@ -1,0 +1,88 @@
+import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { useWriter } from '../../../support/cluster/fixtures.ts';
+import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
+
+/** Waits until the Job has deleted a member's pod, and returns the name of the Job's own pod. */
+function waitForFirstRestart({ namespace }: ManagedRelease): Promise<string> {
+  return eventually(async () => {
+    const running = ['--selector=job-name=zk-upgrade', '--field-selector=status.phase=Running'];
+    const pod = await namespace.kubectl(
+      'get',
+      'pods',
+      ...running,
+      '--output=jsonpath={.items[0].metadata.name}',
+    );
+    expect(await namespace.kubectl('logs', pod)).toContain('restarting zk-');
+    return pod;
+  }, 500);
+}
+
+it('a managed upgrade never stops two voters if its Job is evicted, Helm times out, or a second upgrade begins', async () => {
+  const release = await ManagedRelease.create('managed-interrupted');
+  const { namespace } = release;
+  const writer = await useWriter(release);
+  // Two voters that are down at once would cause an election besides the one for the leader's pod.
+  const epoch = await release.epoch();
+
+  const evicted = release.tryUpgrade('--set=maxClientCnxns=61');
+  const name = await waitForFirstRestart(release);
+  expect((await namespace.tryRun('kubectl', 'zk', 'status')).stdout).toContain(
+    'the Job zk-upgrade is replacing',
+  );
+  namespace.writeFile(
+    'eviction.json',
+    JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } }),
+  );
+  await namespace.kubectl(
+    'create',
+    `--raw=/api/v1/namespaces/${namespace.name}/pods/${name}/eviction`,
+    '--filename=eviction.json',
+  );
+  expect(await evicted).toMatchObject({ isDone: true });
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 1n);
+
+  // Each pod must be Ready for longer than Helm waits, so the first Job is still running when the second upgrade begins.
+  const slow = ['--timeout=40s', '--set=minReadySeconds=40,maxClientCnxns=62'];
+  expect(await release.tryUpgrade(...slow)).toEqual({
+    isDone: false,
+    output: expect.stringContaining('post-upgrade hooks failed'),
+  });
+  await release.upgrade('--set=maxClientCnxns=63');
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 2n);
+
+  // Helm refuses a second upgrade while one is pending, but not a rollback.
+  const overtaken = release.tryUpgrade('--set=maxClientCnxns=64');
+  await waitForFirstRestart(release);
+  expect((await release.tryUpgrade('--set=maxClientCnxns=65')).output).toContain('in progress');
+  await namespace.tryRun('helm', 'rollback', 'zk', '1');
+  await overtaken;
+  await namespace.helm('rollback', 'zk', '1', '--timeout=7m');
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 3n);
+  await writer.verifyNoWriteLost();
+});
+
+it('turning managed upgrades on or off restarts no pod, and they cannot be turned off halfway through an upgrade', async () => {
+  const release = await ManagedRelease.create('managed-toggle', 3, '--set=managedUpgrades.enabled=false');
+  const writer = await useWriter(release);
+  const uids = await release.uids();
+  await release.upgrade('--wait', '--set=managedUpgrades.enabled=true');
+  await release.upgrade('--wait');
+
+  await release.upgrade('--no-hooks', '--set=logLevel=WARN');
+  await eventually(async () =>
+    expect((await release.namespace.tryRun('kubectl', 'zk', 'status')).stdout).toContain('outdated'),
+  );
+  expect(await release.tryUpgrade('--set=managedUpgrades.enabled=false')).toEqual({
+    isDone: false,
+    output: expect.stringContaining('the last managed upgrade of zk is not complete'),
+  });
+  await release.upgrade('--set=logLevel=');
+  await release.upgrade('--wait', '--set=managedUpgrades.enabled=false');
+  await release.expectComplete();
+  expect(await release.uids()).toEqual(uids);
+  await writer.verifyNoWriteLost();
+});

@@ -1,0 +1,61 @@
+/** Applies manifests in the order of an Argo CD sync, as read in pkg/sync of argoproj/gitops-engine. */
+import { expect } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+
+interface Manifest {
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
+}
+
+const PHASES = ['PreSync', 'Sync', 'PostSync'];
+const HELM_PHASES: Readonly<Record<string, string>> = {
+  'pre-install': 'PreSync',
+  'pre-upgrade': 'PreSync',
+  'post-install': 'PostSync',
+  'post-upgrade': 'PostSync',
+};
+
+function createTasks(manifest: Manifest) {
+  const annotations = manifest.metadata.annotations ?? {};
+  const hooks =
+    annotations['argocd.argoproj.io/hook']?.split(',') ??
+    annotations['helm.sh/hook']?.split(',').flatMap((event) => HELM_PHASES[event] ?? []);
+  const wave = Number(annotations['argocd.argoproj.io/sync-wave'] ?? annotations['helm.sh/hook-weight'] ?? 0);
+  return [...new Set(hooks ?? ['Sync'])].map((phase) => ({
+    manifest,
+    id: `${manifest.kind}/${manifest.metadata.name}`,
+    isHook: hooks !== undefined,
+    order: PHASES.indexOf(phase) * 1_000 + wave,
+  }));
+}
+
+/** A wave begins when the Jobs of the previous one have ended, and its StatefulSets are healthy. Throws if a Job fails. */
+export async function syncLikeArgoCd(namespace: Namespace, yaml: string): Promise<void> {
+  const tasks = parseAllDocuments(yaml)
+    .flatMap((document) => (document.toJS() as Manifest | null) ?? [])
+    .flatMap(createTasks)
+    .toSorted((a, b) => a.order - b.order || +(a.manifest.kind === 'Job') - +(b.manifest.kind === 'Job'));
+  for (const wave of Map.groupBy(tasks, ({ order }) => order).values()) {
+    const hooks = wave.filter(({ isHook }) => isHook).map(({ id }) => id);
+    if (hooks.length > 0) await namespace.kubectl('delete', '--ignore-not-found', ...hooks);
+    await namespace.apply(...wave.map(({ manifest }) => manifest));
+    for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Job'))
+      await waitForJob(namespace, id);
+    for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'StatefulSet'))
+      await eventually(async () => {
+        const { spec, status } = await namespace.get<{ spec: { replicas: number }; status: object }>(id);
+        expect(status).toMatchObject({ readyReplicas: spec.replicas });
+      });
+  }
+}
+
+async function waitForJob(namespace: Namespace, id: string): Promise<void> {
+  const conditions = await eventually(async () => {
+    const types = await namespace.kubectl('get', id, '--output=jsonpath={.status.conditions[*].type}');
+    expect(types).toMatch(/Complete|Failed/);
+    return types;
+  }, 1_000);
+  if (conditions.includes('Failed')) throw new Error(`${id} failed: ${await namespace.kubectl('logs', id)}`);
+}

@@ -1,0 +1,262 @@
+import { describe, expect, it } from 'vitest';
+import { restart } from '../../../src/plugin/commands/restart.ts';
+import { describeOutdatedPods } from '../../../src/plugin/outdated-pods.ts';
+import { parseResources } from '../../../src/plugin/resources.ts';
+import type { Cluster, Session } from '../../../src/plugin/session.ts';
+import { prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
+import { loadRelease } from '../../../src/plugin/upgrade/release.ts';
+import { rollOut } from '../../../src/plugin/upgrade/roll-out.ts';
+import { planRestart } from '../../../src/quorum/restart/plan.ts';
+import { type PodListing, parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
+import { createPeer } from '../quorum/peer.ts';
+
+const TIMEOUT_MS = 600_000;
+
+type State = 'serving' | 'held' | 'removed' | 'crashing' | 'pending';
+
+/** Voters whose pods come back at once. The real planner chooses each step. */
+class Voters {
+  revision = 'new';
+  strategy = 'OnDelete';
+  isStatic = false;
+  /** The state of a pod with the current template. */
+  newState: State = 'serving';
+  replicas: number;
+  ids: number[];
+  readonly pods: { state: State; revision: string; uid: number }[];
+  readonly otherPods: object[] = [];
+  readonly changes: string[] = [];
+  onDelete = () => {};
+  nowMs = 0;
+
+  constructor(states: readonly State[]) {
+    this.pods = states.map((state, uid) => ({ state, revision: 'old', uid }));
+    this.replicas = states.length;
+    this.ids = states.flatMap((state, id) => (state === 'removed' ? [] : [id]));
+  }
+
+  readonly session = {
+    cluster: {
+      context: '',
+      namespace: 'db',
+      get: async () => parseResources({ items: this.#list() }),
+      exec: async (_, command, options) => ({
+        exitCode: 0,
+        stdout: this.#answer(command, String(options?.input)),
+        stderr: '',
+        isLost: false,
+      }),
+      delete: async (_, names, options) => {
+        if (options?.isDryRun) return;
+        for (const name of names) {
+          const id = Number(name.slice(3));
+          this.changes.push(`delete ${name}`);
+          this.pods[id] = { state: this.newState, revision: this.revision, uid: 100 + this.changes.length };
+          this.ids = [...new Set([...this.ids, id])];
+          this.onDelete();
+        }
+      },
+    } satisfies Partial<Cluster>,
+    targetFlags: '-n db',
+    print() {},
+    log() {},
+    now: () => this.nowMs,
+    sleep: async (ms: number) => {
+      this.nowMs += ms;
+    },
+  } as unknown as Session;
+
+  #list(): object[] {
+    const waiting = { waiting: { reason: 'CrashLoopBackOff' } };
+    const lastState = { terminated: { exitCode: 78, message: 'error ZK-CONFIG-001' } };
+    const pods = this.pods.map(({ state, revision, uid }, id) => ({
+      kind: 'Pod',
+      metadata: {
+        name: `zk-${id}`,
+        uid: String(uid),
+        labels: { 'controller-revision-hash': revision },
+        ownerReferences: [{ kind: 'StatefulSet', name: 'zk' }],
+      },
+      spec: { subdomain: 'zk', containers: [{ name: 'zookeeper' }] },
+      status: {
+        phase: state === 'pending' ? 'Pending' : 'Running',
+        conditions: [{ type: 'Ready', status: state === 'serving' ? 'True' : 'False' }],
+        containerStatuses:
+          state === 'crashing' ? [{ name: 'zookeeper', restartCount: 3, state: waiting, lastState }] : [],
+      },
+    }));
+    const spec = { serviceName: 'zk', replicas: this.replicas, updateStrategy: { type: this.strategy } };
+    return [
+      ...pods,
+      ...this.otherPods,
+      { kind: 'StatefulSet', metadata: { name: 'zk' }, spec, status: { updateRevision: this.revision } },
+    ];
+  }
+
+  #answer([program, command, ...args]: readonly string[], input: string): string {
+    if (program === 'printenv') return this.isStatic ? 'static' : 'dynamic';
+    const serving = this.ids.filter((id) => this.pods[id]?.state === 'serving');
+    if (command === 'scale') {
+      this.changes.push(`scale ${args[0]}`);
+      this.ids = this.ids.filter((id) => id < Number(args[0]));
+      return '';
+    }
+    if (command === 'status') {
+      const members = [...new Set([...this.ids, ...this.pods.keys()])].map((id) => ({
+        id,
+        name: `zk-${id}.zk`,
+        votes: this.ids.includes(id),
+        serves: serving.includes(id),
+        removed: this.pods[id]?.state === 'removed',
+        ...(this.pods[id]?.state === 'held' && { waiting: { kind: 'held' } }),
+      }));
+      return JSON.stringify({ quorum: { exists: serving.length > this.ids.length / 2 }, members });
+    }
+    const peers = serving.map((id) => {
+      const peer = createPeer(id, { voters: this.ids }, { mode: id === serving[0] ? 'leader' : 'follower' });
+      return { ...peer, member: { ...peer.member, host: `zk-${id}` } };
+    });
+    const step = planRestart({
+      listing: parsePodListing(input) as PodListing,
+      statefulSets: ['zk'],
+      skippedPods: [],
+      outdatedOnly: args.includes('--outdated'),
+      withoutQuorum: args.includes('--without-quorum'),
+      voters: this.ids,
+      peers,
+      foreignPods: [],
+      nowMs: this.nowMs,
+    });
+    return `step|${step.kind}|${'pod' in step ? step.pod : ''}||600|${step.message}\n`;
+  }
+}
+
+const healthy = (count: number) => new Voters(Array(count).fill('serving'));
+const deletions = (...ordinals: number[]) => ordinals.map((ordinal) => `delete zk-${ordinal}`);
+
+describe('the Job after a managed upgrade', () => {
+  it.each<[string, State[], string[]]>([
+    ['the leader last', ['serving', 'serving', 'serving'], deletions(1, 2, 0)],
+    ['a crashing voter first', ['serving', 'serving', 'crashing'], deletions(2, 1, 0)],
+    ['every pod if all crash', ['crashing', 'crashing', 'crashing'], deletions(0, 1, 2)],
+    ['two voters', ['serving', 'serving'], deletions(1, 0)],
+    ['a single server', ['serving'], deletions(0)],
+    ['a removed member, so that it joins again', ['serving', 'serving', 'removed'], deletions(2, 1, 0)],
+  ])('replaces %s', async (_, states, changes) => {
+    const voters = new Voters(states);
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(changes);
+  });
+
+  it('neither restarts nor waits if the template is unchanged', async () => {
+    const voters = Object.assign(healthy(3), { revision: 'old' });
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
+  });
+
+  it.each(['old', 'new'])('fails at once while a member is on hold (template: %s)', async (revision) => {
+    const voters = Object.assign(new Voters(['serving', 'held', 'serving']), { revision });
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('kubectl zk release zk-1 -n db');
+    expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
+  });
+
+  it.each<[State, string, boolean]>([
+    ['crashing', 'ZK-CONFIG-001', true],
+    ['pending', 'gave up after 600 s', false],
+  ])(
+    'stops after the first new pod if that is %s, also in a second run',
+    async (newState, cause, isEarly) => {
+      const voters = Object.assign(healthy(3), { newState });
+      await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(cause);
+      expect(voters.nowMs < TIMEOUT_MS).toBe(isEarly);
+      await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(cause);
+      expect(voters.changes).toEqual(deletions(1));
+    },
+  );
+
+  it('starts over if a second upgrade changes the template meanwhile', async () => {
+    const voters = healthy(3);
+    voters.onDelete = () => {
+      voters.revision = 'newer';
+    };
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.pods.map(({ revision }) => revision)).toEqual(['newer', 'newer', 'newer']);
+  });
+
+  it.each([
+    [false, ['scale 3', ...deletions(1, 2, 0)]],
+    [true, deletions(1, 2, 0)],
+  ])('goes on after a fourth voter has lost its pod (static membership: %s)', async (isStatic, changes) => {
+    const voters = Object.assign(healthy(3), { ids: [0, 1, 2, 3], isStatic });
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(changes);
+  });
+
+  it('`restart` without --outdated leaves crashing pods alone if no member can be asked', async () => {
+    const voters = new Voters(['crashing', 'crashing', 'crashing']);
+    await expect(restart(voters.session, 'zk', { timeout: TIMEOUT_MS })).rejects.toThrow(
+      'no member can confirm',
+    );
+  });
+});
+
+describe('the Job before a managed upgrade', () => {
+  const prepare = (voters: Voters, count: number, name = 'zk') =>
+    prepareUpgrade(voters.session, name, { voters: count, observers: 0 });
+
+  it.each<[State[], boolean, number, string[]]>([
+    [['serving', 'serving', 'serving'], false, 1, ['scale 1']],
+    [['serving', 'serving', 'serving'], false, 5, []],
+    [['crashing', 'crashing', 'crashing'], false, 3, []],
+    [['serving', 'serving', 'crashing'], true, 2, []],
+  ])('lets %j (static: %s) become %d voters', async (states, isStatic, count, changes) => {
+    const voters = Object.assign(new Voters(states), { isStatic });
+    await prepare(voters, count);
+    expect(voters.changes).toEqual(changes);
+  });
+
+  it.each<[State[], boolean, number, string]>([
+    [['crashing', 'crashing', 'crashing'], false, 1, 'only while the ensemble has a quorum'],
+    [['serving', 'held', 'held'], false, 1, 'only while the ensemble has a quorum'],
+    [['serving', 'serving', 'serving'], true, 5, 'cannot change from 3 to 5'],
+    [['serving', 'serving'], true, 1, 'cannot change from 2 to 1'],
+    [['serving', 'held', 'serving'], true, 2, 'zk-1 is not serving'],
+  ])('does not let %j (static: %s) become %d voters', async (states, isStatic, count, reason) => {
+    const voters = Object.assign(new Voters(states), { isStatic });
+    await expect(prepare(voters, count)).rejects.toThrow(reason);
+    expect(voters.changes).toEqual([]);
+  });
+
+  it('does nothing before the first sync, when there is no StatefulSet', async () => {
+    const voters = healthy(3);
+    await prepare(voters, 1, 'other');
+    expect(voters.changes).toEqual([]);
+  });
+});
+
+describe('what `status` says about outdated pods', () => {
+  const job = (phase: string, set = 'zk') => ({
+    kind: 'Pod',
+    metadata: {
+      name: 'job-a',
+      labels: { 'zk-upgrade-of': set },
+      ownerReferences: [{ kind: 'Job', name: 'job' }],
+    },
+    status: { phase },
+  });
+
+  it.each<[Partial<Voters>, RegExp]>([
+    [{ revision: 'old' }, /^$/],
+    [{}, /^zk-0, zk-1, zk-2 have an outdated pod template, and no Job .*restart zk --outdated -n db$/s],
+    [{ otherPods: [job('Running')] }, /the Job job is replacing them.*logs -f job-a/s],
+    [{ otherPods: [job('Failed'), job('Running', 'other')] }, /no Job/],
+    [{ strategy: 'RollingUpdate' }, /a rolling update is replacing them/],
+  ])('%j', async (fields, text) => {
+    const { session } = Object.assign(healthy(3), fields);
+    const { pods, statefulsets } = await session.cluster.get(['pods', 'statefulsets']);
+    const release = await loadRelease(session, 'zk');
+    const lines =
+      release && describeOutdatedPods(session, release.ensemble, { pods, statefulSets: statefulsets });
+    expect(lines?.join('\n')).toMatch(text);
+  });
+});
