@@ -53,6 +53,9 @@ const DIGEST_SECTION_BYTES = 20;
 const ZXID_SECTION_BYTES = 8;
 const TRAILER_BYTES = 3 * SEAL_BYTES + DIGEST_SECTION_BYTES + ZXID_SECTION_BYTES;
 
+/** How many of a snapshot's last bytes `showsEndOfTree` needs. */
+export const TREE_END_BYTES = TRAILER_BYTES + SERIALIZED_SLASH.length;
+
 /** Far more than the trailer needs, so that a later ZooKeeper version can add sections. */
 const MAX_BYTES_AFTER_TREE = 1_048_576;
 
@@ -94,16 +97,35 @@ export class SnapshotScanner {
     return this.#treeParser.bytesAfterEnd > MAX_BYTES_AFTER_TREE;
   }
 
-  /** Returns undefined if the snapshot is incomplete or corrupt (SnapStream.checkSealIntegrity). */
+  /** Returns undefined if the snapshot is incomplete or corrupt. */
   end(): SnapshotSummary | undefined {
+    if (!this.#treeParser.isComplete || !this.#hasValidSeal()) return undefined;
+    return { bytes: this.#receivedBytes, ...parseTrailer(this.#tail), ...this.#treeParser.summarize() };
+  }
+
+  /** Call this instead of `end` to find out whether the file was sealed although its tree ends early. */
+  endsEarly(): boolean {
+    return !this.#treeParser.isComplete && this.#hasValidSeal();
+  }
+
+  /** See SnapStream.checkSealIntegrity. */
+  #hasValidSeal(): boolean {
     const tail = this.#tail;
     if (this.#receivedBytes < FILE_HEADER_BYTES + SEAL_BYTES || !endsWithSlash(tail, tail.length))
-      return undefined;
+      return false;
     const sealOffset = tail.length - SEAL_BYTES;
-    if (this.#checksum.add(tail, 0, sealOffset).value !== toDataView(tail).getBigInt64(sealOffset))
-      return undefined;
-    return { bytes: this.#receivedBytes, ...parseTrailer(tail), ...this.#treeParser.summarize() };
+    return this.#checksum.add(tail, 0, sealOffset).value === toDataView(tail).getBigInt64(sealOffset);
   }
+}
+
+/** Checks whether the last bytes of a snapshot show the end of the tree before the seal and the known sections. */
+export function showsEndOfTree(tail: Uint8Array): boolean {
+  const digestBytes = SEAL_BYTES + DIGEST_SECTION_BYTES;
+  const zxidBytes = SEAL_BYTES + ZXID_SECTION_BYTES;
+  return [0, digestBytes, zxidBytes, digestBytes + zxidBytes].some((sectionBytes) => {
+    const sealEnd = tail.length - sectionBytes;
+    return endsWithSlash(tail, sealEnd) && endsWithSlash(tail, sealEnd - SEAL_BYTES);
+  });
 }
 
 function parseTrailer(tail: Uint8Array): Pick<SnapshotSummary, 'lastApplied' | 'lastProcessed'> {
@@ -177,6 +199,7 @@ type SnapshotPart =
   | 'acl-id'
   | 'path'
   | 'stat'
+  | 'seal'
   | 'done';
 
 /**
@@ -202,6 +225,8 @@ class DataTreeParser {
   #hasRootZnode = false;
   /** How many bytes have arrived since the tree ended, or turned out to be invalid. */
   bytesAfterEnd = 0;
+  /** True once the tree has ended with its marker and a seal, as FileSnap.deserialize requires. */
+  isComplete = false;
 
   constructor(ignoreTimesAfterMs: number, visitor: ZnodeVisitor | undefined) {
     this.#ignoreTimesAfterMs = ignoreTimesAfterMs;
@@ -290,6 +315,11 @@ class DataTreeParser {
         this.#parseStat(view, offset);
         this.#nextPart = 'path';
         return ACL_ID_AND_STAT_BYTES;
+      case 'seal':
+        if (availableBytes < SEAL_BYTES) return undefined;
+        this.isComplete = endsWithSlash(this.#bytes, offset + SEAL_BYTES);
+        this.#nextPart = 'done';
+        return undefined;
       case 'done':
         return undefined;
     }
@@ -311,7 +341,11 @@ class DataTreeParser {
     // A path of length 1 is "/", which marks the end of the data tree. The root znode itself is stored with
     // an empty path, and only once.
     const isPath = pathBytes === 0 ? !this.#hasRootZnode : view.getUint8(offset + 4) === SLASH;
-    if (pathBytes === 1 || !isPath || pathBytes > MAX_PATH_BYTES) {
+    if (pathBytes === 1 && isPath) {
+      this.#nextPart = 'seal';
+      return SERIALIZED_SLASH.length;
+    }
+    if (!isPath || pathBytes > MAX_PATH_BYTES) {
       this.#nextPart = 'done';
       return undefined;
     }

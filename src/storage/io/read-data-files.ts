@@ -24,6 +24,7 @@ import {
   isSkippedByZooKeeper,
   SNAPSHOT_END_MARKER_BYTES,
 } from '../snapshot-header.ts';
+import { SnapshotScanner, showsEndOfTree, TREE_END_BYTES } from '../snapshot-scanner.ts';
 import { hasValidChecksum, isAllZeros, type LogRecord, parseLog } from '../txn-log.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
@@ -49,14 +50,27 @@ export async function looksCompleteAsync(directory: string, file: DataFile): Pro
   return headAndTail !== undefined && !isSkippedByZooKeeper({ file, ...headAndTail });
 }
 
-/** Finds the newest snapshot that ZooKeeper would try to load (FileSnap.findNValidSnapshots). */
+/** Checks whether a snapshot is sealed although its tree ends early. It is read only if its last bytes suggest that. */
+function endsEarly({ file, path }: DataFileHeadAndTail): boolean {
+  if (
+    file.compression !== 'plain' ||
+    showsEndOfTree(readHeadAndTail(path, { head: 0, tail: TREE_END_BYTES }).tail)
+  )
+    return false;
+  const scanner = new SnapshotScanner(0);
+  for (const chunk of readChunks(path)) scanner.write(chunk);
+  return scanner.endsEarly();
+}
+
+/** Finds the newest snapshot that ZooKeeper would try to load (FileSnap.findNValidSnapshots), unless it must fail. */
 export function findNewestCompleteSnapshot({
   path,
   snapshots,
 }: DataDirListing): DataFileHeadAndTail | undefined {
   for (const file of snapshots) {
     const headAndTail = readSnapshotHeadAndTail(path, file);
-    if (headAndTail !== undefined && !isSkippedByZooKeeper(headAndTail)) return headAndTail;
+    if (headAndTail === undefined || isSkippedByZooKeeper(headAndTail)) continue;
+    if (!tryOrUndefined(() => endsEarly(headAndTail))) return headAndTail;
   }
   return undefined;
 }
