@@ -60,6 +60,8 @@ export class StallDetector {
   #isUnexplained = false;
   #hasLoggedDuringProbe = false;
   #checksWithoutLogging = 0;
+  /** How many of the supervisor's writes in a row have completed while the server was not serving. */
+  #completedProbes = 0;
   #waitingChecks = 0;
   #bypassedChecks = 0;
   #hasCommitted = false;
@@ -83,6 +85,9 @@ export class StallDetector {
     this.#hasLoggedDuringProbe = isProbePending && (hasLogged || this.#hasLoggedDuringProbe);
     if (!srvr.serving) {
       this.#isUnexplained ||= hasLogged;
+      // Without `mntr`, only the supervisor's own writes can show that the volume has recovered.
+      this.#completedProbes = isProbePending ? 0 : this.#completedProbes + 1;
+      if (this.#completedProbes >= CHECKS_UNTIL_STALLED) this.#logQueue.reset();
       // A server that does not respond may be paused, which says nothing about its queues.
       if (srvr.cause !== 'no-quorum') return;
       // The leader drops a follower that does not acknowledge. Its queue is then still there, but `mntr` is not.
@@ -95,6 +100,7 @@ export class StallDetector {
       return;
     }
     this.#lastServing = srvr;
+    this.#completedProbes = 0;
     if (this.#hasCommitted) this.#proposals.reset();
     this.#isUnexplained ||= hasLogged || this.#hasCommitted || previous === undefined;
     const isLearner = srvr.mode === 'follower' || srvr.mode === 'observer';

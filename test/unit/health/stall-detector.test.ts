@@ -106,6 +106,18 @@ describe('a stall is reported', () => {
     expect(runChecks(7, getServer).last).toMatchObject(expected);
   });
 
+  it("without a quorum only until the supervisor's own writes complete", () => {
+    const lose = (check: number, pendingChecks = {}): Server => ({
+      mode: 'follower',
+      writes: 20 + check,
+      logged: 9,
+      ...(check > 2 && { cause: 'no-quorum', pendingChecks }),
+    });
+    expect(runChecks(40, (check) => lose(check, { '/log': check })).last).toMatchObject(STALLED_LOG);
+    expect(runChecks(8, lose).last).toBeUndefined();
+    expect(runChecks(25, (check) => lose(check, { '/log': check < 20 ? check : 0 })).last).toBeUndefined();
+  });
+
   it('only until the server makes progress again', () => {
     const { reports } = runChecks(9, (check) =>
       check < 8 ? { writes: 20, logged: 9, committed: 9 } : { writes: 20 },
