@@ -246,4 +246,18 @@ export const storageCodes = {
       'The newest snapshot has a correct checksum, but ZooKeeper rejects it. Without the extension, ZooKeeper 3.9 does that if the snapshot was written with another value of `digest.enabled`. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
     fix: 'Add `digest.enabled=false` and `serializeLastProcessedZxid.enabled=false` to `ZK_EXTRA_CONFIG`. Once the server has written a new snapshot, you can change both again. For any other cause, see "problem reading snap file" in the log.',
   },
+  'ZK-VOLUME-077': {
+    severity: 'error',
+    title: 'A volume that refuses chmod would expose secrets',
+    cause:
+      'The volume gives each file the same owner and mode, as an SMB share does, and every user may read them. That is harmless for the data, but a generated file in this directory would contain a password or a private key.',
+    fix: 'Mount the volume with the options `uid=` (the user of the container), `file_mode=0600` and `dir_mode=0700`, or use another volume for that directory.',
+  },
+  'ZK-VOLUME-078': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'A volume that ignores chmod exposes secrets',
+    cause: 'As for `ZK-VOLUME-077`, but the volume accepts `chmod` without an effect.',
+    fix: 'Mount the volume with the options `uid=` (the user of the container), `file_mode=0600` and `dir_mode=0700`, or use another volume for that directory.',
+  },
 } satisfies CodeDefinitions;

@@ -75,12 +75,12 @@ export async function replaceFileAsync(
   try {
     await rm(temporaryPath, { force: true });
     await writeFile(temporaryPath, content, { flag: 'wx', mode: 0o600, flush: true });
-    await chmod(temporaryPath, mode);
+    await chmod(temporaryPath, mode).catch(() => undefined);
     await rename(temporaryPath, path);
-    const directory = await open(dirname(path));
-    // Ignore errors, because some network file systems do not support fsync on a directory.
-    await directory.sync().catch(() => undefined);
-    await directory.close();
+    // Ignore errors, as in `fsyncDirectory`.
+    const directory = await open(dirname(path)).catch(() => undefined);
+    await directory?.sync().catch(() => undefined);
+    await directory?.close();
   } catch (cause) {
     await rm(temporaryPath, { force: true }).catch(() => undefined);
     throw new WriteFailure(path, cause);
@@ -89,10 +89,8 @@ export async function replaceFileAsync(
 
 /** Makes the renames in a directory durable, if the file system supports that. */
 export function fsyncDirectory(path: string): void {
-  withDescriptor(openSync(path, constants.O_RDONLY), (descriptor) => {
-    // Ignore errors, because some network file systems do not support fsync on a directory.
-    tryOrUndefined(() => fsyncSync(descriptor));
-  });
+  // Ignore errors, because some network file systems do not support fsync on a directory.
+  tryOrUndefined(() => withDescriptor(openSync(path, constants.O_RDONLY), fsyncSync));
 }
 
 /**
@@ -115,8 +113,9 @@ export function writeRenderedFile(file: RenderedFile): 'written' | 'unchanged' |
       encoding,
       flush: !isRegeneratedAtStartup,
     });
-    // Set the mode explicitly, so that the umask does not decide who can read the configuration.
-    chmodSync(temporaryPath, mode);
+    // Set the mode explicitly, so that the umask does not decide who can read the configuration. A volume with a fixed
+    // owner and mode refuses that. `checkSecretFiles` keeps secrets off such a volume.
+    tryOrUndefined(() => chmodSync(temporaryPath, mode));
     renameSync(temporaryPath, path);
   } catch (error) {
     tryOrUndefined(() => rmSync(temporaryPath, { force: true }));

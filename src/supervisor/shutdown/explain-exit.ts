@@ -10,6 +10,7 @@ import { createFinding, type Finding, formatProblem } from '../../findings/findi
 import { countOomKills, readMemoryLimits } from '../../platform/cgroup.ts';
 import { withTimeout } from '../../platform/clock.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
+import { probeWriteError } from '../../platform/fs/probe-write.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
 import { getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
@@ -18,6 +19,7 @@ import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { OomKillBaseline } from '../../util/resources.ts';
+import { systemErrors } from '../../util/system-errors.ts';
 import { formatSize } from '../../util/units.ts';
 import { extractJvmError } from '../../zookeeper/jvm-errors.ts';
 import type { MemberContext } from '../context.ts';
@@ -73,6 +75,9 @@ export async function diagnoseJvmExit(
   resolution.findingStore.report(dataFindings);
   if (dataFindings[0] !== undefined) return addFindingToExitReason(reason, dataFindings[0]);
 
+  const volumeFailure = isVolumeResponsive ? await explainFailedVolume(config) : undefined;
+  if (volumeFailure !== undefined) return { ...reason, ...volumeFailure };
+
   const hasResponded = reason.servingMs !== undefined;
   let errorMessage = findLastRootCause(errorLog);
   if (errorMessage === undefined && !hasResponded) {
@@ -103,6 +108,17 @@ export async function diagnoseJvmExit(
       hasResponded,
     }),
   };
+}
+
+/** Names a volume that has failed. ZooKeeper's own error may not, and access(2) can still report it as writable. */
+async function explainFailedVolume({ settings }: ResolvedConfig): Promise<Partial<ExitReason> | undefined> {
+  for (const directory of new Set([settings.dataDir, settings.dataLogDir])) {
+    const error = await withTimeout(VOLUME_TIMEOUT_MS, probeWriteError(directory), undefined);
+    const [description, remedy] =
+      (error === 'EROFS' || error === 'EIO' ? systemErrors[error] : undefined) ?? [];
+    if (remedy !== undefined) return { explanation: `${directory} ${description}`, remedy };
+  }
+  return undefined;
 }
 
 /**

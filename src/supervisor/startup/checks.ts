@@ -1,6 +1,6 @@
 /**
- * The individual checks that run before the server starts. Each check returns the problems that it finds, and writes no
- * files.
+ * The individual checks that run before the server starts. Each check returns the problems that it finds, and changes
+ * no files.
  */
 
 import { constants, statSync } from 'node:fs';
@@ -38,6 +38,7 @@ import { chooseStartMode } from './gates/membership.ts';
 import { checkVoterSet } from './gates/vote.ts';
 import { formatMemberIds } from './initial-observation.ts';
 import { excludeFormerMembers, getValidatedPeers, isSoleMember, type Observation } from './observation.ts';
+import { checkSecretFiles } from './secret-files.ts';
 import { areAllPeersStatic, findPreviousConfiguration } from './static-list.ts';
 
 /**
@@ -46,12 +47,13 @@ import { areAllPeersStatic, findPreviousConfiguration } from './static-list.ts';
  * neither argument.
  */
 export function checkVolumeFiles(
-  { plan, settings, ensemble, distribution }: ResolvedConfig,
+  config: ResolvedConfig,
   contents: VolumeContents,
   lastStart?: LastStart,
   consents?: ConsentChecker,
   isSoleMigration = false,
 ): OverrideResult {
+  const { plan, settings, ensemble, distribution } = config;
   const myidPath = plan.files.find((file) => file.onlyIfAbsent)?.path as string;
   const volumeDetails = observeVolumeLayout(contents, settings, lastStart?.dataLogDir);
   const dataCheck = validateVolume(volumeDetails, {
@@ -63,6 +65,7 @@ export function checkVolumeFiles(
   return {
     findings: [
       ...checkDirectories(plan.directories),
+      ...checkSecretFiles(config),
       ...(contents.accessError ? [] : checkMyidFile(readMyid(myidPath), { ...ensemble, path: myidPath })),
       ...dataCheck.findings,
     ],

@@ -17,6 +17,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   // This module opens the lock file without blocking, locks it, and writes the lock holder's identity into it.
   'storage/io/lock-file.ts': ['openSync'],
   'platform/fs/write.ts': ['writeFile', 'openSync', 'writeFileSync', 'chmodSync'],
+  'platform/fs/probe-write.ts': ['writeFileSync', 'chmodSync', 'writeFile'],
   'platform/logging/termination-log.ts': ['openSync', 'writeFileSync'],
   // During a restore, this module creates the new files next to the data that they will replace.
   'backup/io/stage.ts': ['openSync'],
@@ -24,9 +25,6 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'cli/archive-output.ts': ['writeFile'],
   // The plugin runs on the operator's machine, and keeps an archive in a temporary file.
   'plugin/io/files.ts': ['appendFileSync', 'openSync', 'createReadStream', 'writeFileSync'],
-  // This module touches a file after each backup. A metric reports that file's timestamp as the time of the last
-  // backup.
-  'storage/io/backup-timestamp.ts': ['openSync'],
   // This module opens a directory in order to lock it while a restore writes its files.
   'backup/io/stage-member.ts': ['openSync'],
 };
