@@ -6,6 +6,7 @@ import { checkGracePeriod } from './checks/grace-period.ts';
 import { checkPermissions } from './checks/permissions.ts';
 import { checkProbes } from './checks/probes.ts';
 import { checkRestoreJob } from './checks/restore-job.ts';
+import { checkServiceMesh } from './checks/service-mesh.ts';
 import { checkCertificateDnsNames, checkHeadlessService, checkSharedServices } from './checks/services.ts';
 import { checkDataVolumes } from './checks/volumes.ts';
 import { deduplicateObjects, type KubernetesObject } from './objects/objects.ts';
@@ -24,6 +25,7 @@ const WORKLOAD_CHECKS: readonly ((
   checkPodsAgainstServerList,
   checkHeadlessService,
   checkSharedServices,
+  checkServiceMesh,
   checkRestoreJob,
   checkProbes,
   checkDisruptions,

@@ -161,14 +161,18 @@ function* checkDomain(
   if (!members.some(({ host }) => needsDomain(host))) return;
   const [firstEntry] = ensemble;
   const podNameDiffersFromHost = podName !== undefined && podName !== splitHostName(hostName).name;
+  // With ZK_DOMAIN alone, a node named worker-1 would pass for a pod of the StatefulSet "worker".
+  const hostNetworkAdvice =
+    podName === undefined
+      ? `if ${localName.name} is the name of the node, as with hostNetwork, set POD_NAME from metadata.name; then `
+      : '';
   yield createFinding('ZK-IDENTITY-003', {
     subject: 'ZK_DOMAIN',
     problem: `the variable is not set and the host ${hostName} ${podNameDiffersFromHost ? `is not ${podName}` : 'has no domain'}, so peers could not resolve the short name ${localName.name}`,
     remedy:
       firstEntry === undefined
         ? {
-            kubernetes:
-              'set serviceName in the StatefulSet, or ZK_DOMAIN=zk-headless.default.svc.cluster.local',
+            kubernetes: `${hostNetworkAdvice}set serviceName in the StatefulSet, or ZK_DOMAIN=zk-headless.default.svc.cluster.local`,
             docker: `replace ZK_REPLICAS with a list of the service names, as in ${COMPOSE_SERVER_LIST_EXAMPLE}`,
           }
         : `set ZK_DOMAIN, or list the members with their ids, as in server.1=${firstEntry.host}, if the short names resolve (Docker Compose)`,

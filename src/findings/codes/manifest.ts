@@ -190,4 +190,11 @@ export const manifestCodes = {
       'The clients of the Service would reach either ensemble, and see different data on each connection.',
     fix: 'Select a label that only one ensemble has. With kustomize, add the component `own-pods`.',
   },
+  'ZK-MANIFEST-050': {
+    severity: 'note',
+    title: 'All clients share the address of a sidecar',
+    cause:
+      'The proxy of a service mesh forwards every client connection from one address, so the limit per address applies to all clients together. If that address is 127.0.0.1, they can also lock out the probes.',
+    fix: 'Set `ZK_MAX_CLIENT_CNXNS` above the number of all clients, or to 0 for no limit.',
+  },
 } satisfies CodeDefinitions;

@@ -147,6 +147,8 @@ function explainMissingStatus(result: MemberObservation['supervisor'], timeoutMs
       ? 'does not resolve'
       : `cannot be reached (${response.code})`;
   if (response.kind === 'timeout') return `does not answer on port ${healthPort} within ${timeoutMs} ms`;
+  if (response.kind === 'empty' || (response.kind === 'reset' && response.received === ''))
+    return `closes the connection on port ${healthPort} without a response (it may be down behind a proxy or a service mesh)`;
   return `answers on port ${healthPort}, but is not zk-entrypoint`;
 }
 

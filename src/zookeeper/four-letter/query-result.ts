@@ -39,7 +39,7 @@ export function explainFourLetterFailure(
     }
     case 'reset':
     case 'empty':
-      return 'the connection was closed without a complete response; ZooKeeper is shutting down, the port requires TLS, or there are too many connections (close idle clients, or raise ZK_MAX_CLIENT_CNXNS, or maxCnxns if set)';
+      return 'the connection was closed without a complete response; ZooKeeper is shutting down or is down behind a proxy, the port requires TLS, or there are too many connections (raise ZK_MAX_CLIENT_CNXNS, or maxCnxns if set)';
     case 'too-long':
       return `the response to ${command} was longer than ${result.bytes} bytes; check which program listens on ZK_CLIENT_PORT`;
   }

@@ -48,6 +48,12 @@ describe('querying the status of another member', () => {
     expect((await result)?.isTimedOut).toBe(true);
   });
 
+  it('a connection that is closed without a response may come from a proxy', async () => {
+    await using proxy = await startTcpServer((socket) => socket.end());
+    const result = await queryPeer({ healthPort: proxy.port, clientPort: proxy.port }, 60_000);
+    expect(result?.noStatusReason).toContain('may be down behind a proxy');
+  });
+
   it('the query is not reported as timed out if the member refuses the connection', async () => {
     const closed = await findClosedPort();
     const result = await queryPeer({ healthPort: closed, clientPort: closed }, 60_000);

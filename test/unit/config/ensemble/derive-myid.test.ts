@@ -116,6 +116,7 @@ describe('errors in the server id or server list', () => {
     ['ZK-IDENTITY-002', 'ZK_ENSEMBLE=zk-0;zk-1;zko-0:1:2:observer', 'zkx-0', 'member 1'],
     ['ZK-IDENTITY-002', 'ZK_REPLICAS=3 ZK_OBSERVER_OF=zk ZK_MYID_OFFSET=1', 'zko-0', 'zk-0'],
     ['ZK-IDENTITY-003', 'ZK_REPLICAS=3', 'zk-0', 'ZK_DOMAIN', { domain: undefined }],
+    ['ZK-IDENTITY-003', 'ZK_REPLICAS=3', 'worker-1', 'hostNetwork, set POD_NAME', { domain: undefined }],
     ['ZK-IDENTITY-003', 'ZK_ENSEMBLE=zoo1;zoo2', 'zoo1', 'server.1=zoo1', { domain: undefined }],
     ['ZK-IDENTITY-003', 'ZK_REPLICAS=3 POD_NAME=zk-2', 'node-7.dc', 'node-7.dc'],
     ['ZK-IDENTITY-004', 'ZK_ENSEMBLE=zk-0;zk-1.h;ZK-1.H:2888:3888', 'zk-0', 'zk-1.h:2888'],
