@@ -1,7 +1,9 @@
 import { createHash, type Hash } from 'node:crypto';
 import * as v from 'valibot';
 import { EnsembleNameSchema } from '../config/ensemble/ensemble-name.ts';
+import { DataMarkSchema } from '../storage/data-mark.ts';
 import { HistorySchema } from '../storage/history.ts';
+import { TimelineSchema } from '../storage/timeline.ts';
 import { parseJson } from '../util/json.ts';
 import { CountSchema, listOf, TimestampSchema, textMatching } from '../util/schema.ts';
 
@@ -24,6 +26,10 @@ const ManifestSchema = v.object({
   ensemble: EnsembleNameSchema,
   /** The history to which the data belongs. Absent if the member had none, as in earlier versions. */
   history: v.optional(HistorySchema),
+  /** How the recent epochs of the data began, up to the end of the archive. Absent in earlier versions. */
+  timeline: v.optional(TimelineSchema),
+  /** Set if the member's data was known to differ from the majority's. */
+  mark: v.optional(DataMarkSchema),
   /** The member on which the backup was taken. */
   member: v.string(),
   /** The ensemble's server list at the time of the backup. A restore does not apply this list. */

@@ -42,6 +42,7 @@ export function describeRestore(
   const lines = [
     isResumed ? 'Plan: complete an interrupted restore' : 'Plan: replace all data of the ensemble',
     `  Source:    ${source}, ${size}${manifest.isPartial ? ', which ends before the data of that member did' : ''}`,
+    ...(manifest.mark ? [`  Warning:   this data is known to be wrong (${manifest.mark.detail})`] : []),
     `  State:     ${restorePoint}${hasServed ? ', and the writes since the interrupted restore' : ''}`,
     // The plan of a recovery has already said what may be lost.
     ...(loss === undefined || isRecovery ? [] : [`  Lost:      ${loss}`]),

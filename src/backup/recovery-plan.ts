@@ -5,8 +5,7 @@
  */
 
 import { quorumSize } from '../config/ensemble/member.ts';
-import { isUnrelatedHistory } from '../quorum/history.ts';
-import { parseZxid } from '../zookeeper/zxid.ts';
+import { chooseCopy, compareCopies } from '../storage/data-copy.ts';
 import { findMembership, getMemberPodName, listVoterIds, overlapsEveryQuorum } from './restore-plan.ts';
 import type { MemberReport, SurvivingData } from './restore-protocol.ts';
 
@@ -22,21 +21,18 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
     return refuse(
       `${serving.pod} is serving in a quorum, so there is nothing to recover; see kubectl zk status`,
     );
-  const survivors = reports
-    .flatMap(({ pod, id, surviving }) =>
-      surviving?.last ? [{ pod, id, ...surviving, last: surviving.last }] : [],
-    )
-    .toSorted((a, b) => Number(parseZxid(b.last.zxid) - parseZxid(a.last.zxid)));
-  const [newest] = survivors;
+  const survivors = reports.flatMap(({ pod, id, surviving }) =>
+    surviving?.last ? [{ pod, id, ...surviving, last: surviving.last, zxid: surviving.last.zxid }] : [],
+  );
+  const { newest, rival, difference } = chooseCopy(survivors);
+  const chooseByHand = 'kubectl zk backup POD > zk.tar, and run kubectl zk restore zk.tar';
   if (newest === undefined)
     return refuse(
-      `no member that can be reached has usable data (${reports.map(describeData).join('; ')}); start a member that has data, or restore a backup with kubectl zk restore`,
+      `no member that can be reached has usable data (${reports.map(describeData).join('; ')}); start a member that has data, or restore a backup with kubectl zk restore${survivors.length > 0 ? `; to accept the wrong data, save it with ${chooseByHand}` : ''}`,
     );
-  // The zxids of two histories cannot be compared, unless a restore has replaced one with the other.
-  const unrelated = survivors.find(({ history }) => isUnrelatedHistory(history, newest.history));
-  if (unrelated !== undefined)
+  if (rival !== undefined)
     return refuse(
-      `${newest.pod} and ${unrelated.pod} have unrelated data, so neither is newer; choose one with kubectl zk backup POD > zk.tar, and run kubectl zk restore zk.tar`,
+      `${newest.pod} and ${rival.pod} have ${difference}, so neither is newer; choose one with ${chooseByHand}`,
     );
   const { members } = findMembership(reports);
   const voterIds = listVoterIds(members);
@@ -48,12 +44,15 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
       `${intactVoters.length} of ${voterIds.length} voters still have their data, which is enough for a quorum; kubectl zk status shows what they wait for`,
     );
 
-  const hasAllWrites = overlapsEveryQuorum(voterIds, survivors);
+  const hasAllWrites = overlapsEveryQuorum(
+    voterIds,
+    survivors.filter((copy) => compareCopies(copy, newest).order <= 0),
+  );
   const absentPods = members
     .filter(({ id }) => !reports.some((report) => report.id === id))
     .map(getMemberPodName);
   const lines = [
-    `Recovery: rebuild the ensemble from ${newest.pod}, which has the newest data`,
+    `Recovery: rebuild the ensemble from ${newest.pod}, which has the newest ${survivors.some(({ mark }) => mark) ? 'right ' : ''}data`,
     ...reports.map((report) => `  ${describeData(report)}`),
     ...absentPods.map(
       (pod) => `  ${pod} is left out and may have newer data; if you can start it, do that first`,
@@ -67,18 +66,20 @@ export function decideRecovery(reports: readonly MemberReport[]): RecoveryDecisi
 
 /** Explains why a member's present state forbids a recovery that was planned with the data up to `recoveredZxid`. */
 export function explainOutdatedRecovery(
-  { isServing, last }: SurvivingData,
+  { isServing, last, mark }: SurvivingData,
   recoveredZxid: string,
 ): string | undefined {
   if (isServing) return 'a quorum has formed since the recovery was planned, and its writes would be lost';
-  return last !== undefined && parseZxid(last.zxid) > parseZxid(recoveredZxid)
+  // The plan has passed over marked data, even if it is newer.
+  return last !== undefined && !mark && compareCopies(last, { zxid: recoveredZxid }).order > 0
     ? `this member has received writes since the recovery was planned (up to zxid ${last.zxid}), which would be lost`
     : undefined;
 }
 
 function describeData({ pod, surviving }: MemberReport): string {
   const origin = surviving?.isInQuarantine ? ', from before a restore that it did not see complete' : '';
+  const warning = surviving?.mark ? `, which is known to be wrong (${surviving.mark.detail})` : '';
   if (surviving?.last)
-    return `${pod} has data up to ${surviving.last.time} (zxid ${surviving.last.zxid})${origin}`;
+    return `${pod} has data up to ${surviving.last.time} (zxid ${surviving.last.zxid})${origin}${warning}`;
   return surviving?.problem ? `${pod} has unusable data: ${surviving.problem}` : `${pod} has no data`;
 }

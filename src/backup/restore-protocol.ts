@@ -5,8 +5,10 @@
 import * as v from 'valibot';
 import { EnsembleNameSchema } from '../config/ensemble/ensemble-name.ts';
 import type { Member } from '../config/ensemble/member.ts';
+import { DataMarkSchema } from '../storage/data-mark.ts';
 import { HistorySchema } from '../storage/history.ts';
 import { StoredRestoreSchema } from '../storage/restore-record.ts';
+import { TimelineSchema } from '../storage/timeline.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { isObject, parseJson } from '../util/json.ts';
 import { CountSchema, listOf, ServerIdSchema, textMatching } from '../util/schema.ts';
@@ -35,6 +37,9 @@ const ConfigurationSchema = v.object({ version: HexSchema, servers: listOf(v.str
 
 const VolumeSpaceSchema = v.object({ freeBytes: v.number(), sizeBytes: v.number() });
 
+/** With the history and the last zxid, these keys describe a `DataCopy`. Earlier versions do not report them. */
+const COPY_RECORD_FIELDS = { timeline: v.optional(TimelineSchema), mark: v.optional(DataMarkSchema) };
+
 /** The newest data on a member's volume that clients have seen. */
 const SurvivingDataSchema = v.object({
   isServing: v.boolean(),
@@ -45,6 +50,7 @@ const SurvivingDataSchema = v.object({
   /** True if an interrupted restore or recovery has moved the data to a quarantine directory. */
   isInQuarantine: v.optional(v.boolean()),
   history: v.optional(HistorySchema),
+  ...COPY_RECORD_FIELDS,
 });
 
 /** The old data that one restore moved to a member's quarantine directory. */
@@ -56,6 +62,7 @@ const QuarantineReportSchema = v.object({
   /** False if an earlier version made the quarantine. */
   hasStateFile: v.boolean(),
   history: v.optional(HistorySchema),
+  ...COPY_RECORD_FIELDS,
   /** The server ids of the voters when this data last served. */
   voters: v.optional(listOf(ServerIdSchema)),
   /** The last zxid of the old data. It is read only for `restore --undo`. */

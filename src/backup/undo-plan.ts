@@ -1,7 +1,6 @@
 /** Decides what `kubectl zk restore --undo` does. */
 import { quorumSize } from '../config/ensemble/member.ts';
-import { isUnrelatedHistory } from '../quorum/history.ts';
-import { parseZxid } from '../zookeeper/zxid.ts';
+import { chooseCopy, compareCopies } from '../storage/data-copy.ts';
 import {
   findLatestRestore,
   findMembership,
@@ -9,7 +8,7 @@ import {
   listVoterIds,
   overlapsEveryQuorum,
 } from './restore-plan.ts';
-import type { MemberReport, QuarantineReport } from './restore-protocol.ts';
+import type { MemberReport } from './restore-protocol.ts';
 
 export type UndoDecision =
   /** Restore the data in a quarantine, which `source` locates as POD/NAME, on every member. */
@@ -81,29 +80,29 @@ function canCancel(reports: readonly MemberReport[], switched: readonly MemberRe
 }
 
 /**
- * Chooses among the data that each member served last before the restore. As in a leader election, the highest epoch
- * wins, and then the highest zxid. See `explainStaleCopy` for whether it has every acknowledged write.
+ * Chooses among the data that each member served last before the restore. See `explainStaleCopy` for whether it has
+ * every acknowledged write.
  */
 function chooseQuarantine(
   reports: readonly MemberReport[],
   restoreEpoch = Number.POSITIVE_INFINITY,
 ): UndoDecision {
-  const [newest, ...others] = reports
-    .flatMap(({ pod, quarantines }) => {
-      const quarantine = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch < restoreEpoch);
-      return quarantine === undefined ? [] : [{ pod, ...quarantine }];
-    })
-    .toSorted((a, b) => compareCopies(b, a));
+  const copies = reports.flatMap(({ pod, quarantines }) => {
+    const quarantine = quarantines.findLast(({ hasServed, epoch }) => hasServed && epoch < restoreEpoch);
+    return quarantine === undefined ? [] : [{ pod, ...quarantine }];
+  });
+  const { newest, rival, difference } = chooseCopy(copies);
   if (newest === undefined)
     return {
       kind: 'refuse',
-      problem: 'no member still has its data from before a restore, so there is nothing to undo',
+      problem: copies[0]
+        ? `every remaining copy of the data from before the restore is known to be wrong; restore a backup instead, or accept such a copy with --source=${copies[0].pod}/${copies[0].name}`
+        : 'no member still has its data from before a restore, so there is nothing to undo',
     };
-  const unrelated = others.find(({ history }) => isUnrelatedHistory(history, newest.history));
-  if (unrelated !== undefined)
+  if (rival !== undefined)
     return {
       kind: 'refuse',
-      problem: `${newest.pod} and ${unrelated.pod} had unrelated data before the restore; choose with --source=${newest.pod}/${newest.name} or --source=${unrelated.pod}/${unrelated.name}`,
+      problem: `${newest.pod} and ${rival.pod} had ${difference} before the restore; choose with --source=${newest.pod}/${newest.name} or --source=${rival.pod}/${rival.name}`,
     };
   if (newest.problem !== undefined)
     return {
@@ -111,11 +110,6 @@ function chooseQuarantine(
       problem: `the newest copy of the data from before the restore, in ${newest.pod}, cannot be used: ${newest.problem}`,
     };
   return { kind: 'restore', source: `${newest.pod}/${newest.name}` };
-}
-
-function compareCopies(first: QuarantineReport, second: QuarantineReport): number {
-  const getZxid = ({ zxid }: QuarantineReport) => parseZxid(zxid ?? '0');
-  return first.epoch - second.epoch || Number(getZxid(first) - getZxid(second));
 }
 
 /**
@@ -133,8 +127,11 @@ export function explainStaleCopy(reports: readonly MemberReport[], source: strin
       zxid !== undefined &&
       (history && chosen.history ? history.id === chosen.history.id : epoch === chosen.epoch),
   );
-  const newer = chosen.zxid && comparable.find((copy) => compareCopies(copy, chosen) > 0);
-  if (newer) return `${newer.pod}/${newer.name} is a newer copy`;
+  const newer = chosen.zxid && comparable.find((copy) => compareCopies(copy, chosen).order > 0);
+  if (newer)
+    return `${newer.pod}/${newer.name} is a newer copy${newer.mark ? ', but known to be wrong' : ''}`;
+  const rival = comparable.find((copy) => compareCopies(copy, chosen).conflict !== undefined);
+  if (rival) return `${rival.pod}/${rival.name} took another path after a rollback of volumes`;
   const voterIds = chosen.voters ?? listVoterIds(findMembership(reports).members);
   if (overlapsEveryQuorum(voterIds, comparable)) return undefined;
   const count = voterIds.filter((id) => comparable.some((copy) => copy.id === id)).length;

@@ -9,7 +9,10 @@ import { formatSize, MIB } from '../util/units.ts';
 const DEFAULT_MAX_RECORD_BYTES = 2 * 0xfffff;
 
 export function formatArchiveSummary({ manifest, contents }: VerifiedArchive): string {
-  return `${describeVerifiedArchive(manifest)}${formatMaxBufferNote(contents)}`;
+  const warning = manifest.mark
+    ? `; however, the data of that member was known to be wrong (${manifest.mark.detail})`
+    : '';
+  return `${describeVerifiedArchive(manifest)}${formatMaxBufferNote(contents)}${warning}`;
 }
 
 /**

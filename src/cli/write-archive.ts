@@ -13,12 +13,14 @@ import type { ResolvedConfig } from '../config/resolve.ts';
 import { readStoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
 import { queryLocalSrvrPatiently } from '../quorum/io/local-server.ts';
 import { listVolume } from '../storage/io/list-data-files.ts';
+import { readCopyRecord } from '../storage/io/read-copy.ts';
 import { readStateData, readStateFile } from '../storage/io/read-state-file.ts';
 import { readReach } from '../storage/reach.ts';
 import { getRecordedLoadFailure } from '../supervisor/startup/load-failure.ts';
 import { describeConfiguredMember, isSoleMember } from '../supervisor/startup/observation.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
+import { parseZxid } from '../zookeeper/zxid.ts';
 import { showProgress } from './archive-input.ts';
 import { type ArchiveOutput, openArchiveOutput } from './archive-output.ts';
 
@@ -91,10 +93,17 @@ export function describeOrigin({
 }
 
 export function buildManifest(config: ResolvedConfig, source: BackupSource): Manifest {
+  const { timeline, mark } = source.record ?? readCopyRecord(config.settings.dataDir);
+  const { epoch, last } = source.contents;
+  const epochs = (timeline?.epochs ?? []).filter(
+    (record) => record.epoch <= epoch && parseZxid(record.parent) <= parseZxid(last.zxid),
+  );
   return {
     format: 1,
     ...describeOrigin(config),
     history: readStateData(config.settings.dataDir)?.history,
+    ...(epochs.length > 0 && { timeline: { epochs } }),
+    ...(mark && { mark }),
     member: config.ensemble.name,
     zookeeper: formatZooKeeperVersion(config.distribution.version),
     ...source.contents,

@@ -7,7 +7,7 @@
  */
 
 import { quorumSize } from '../config/ensemble/member.ts';
-import { getRestoreEpochOf, type History } from '../storage/history.ts';
+import type { History } from '../storage/history.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus } from './member-status.ts';
 import type { Peer } from './peer.ts';
@@ -86,23 +86,6 @@ export function agreeOnHistory(
   const hasNone = (id: number) =>
     id === myid || reports.some((it) => it.id === id && it.isHistoryConfirmed === false && !it.history);
   return voters.every(hasNone) ? { history: createHistory('existing'), isHistoryConfirmed: false } : own;
-}
-
-/**
- * Checks whether an operator has replaced a history by the restore `other`. Of two restores, the later one has the higher
- * epoch. Only the times can show that a history began empty after a restore, so no running server depends on this.
- */
-export function isReplacedByRestore(history: History | undefined, other: History): boolean {
-  if (other.origin !== 'restore' || history === undefined) return other.origin === 'restore';
-  return history.origin === 'restore'
-    ? getRestoreEpochOf(history) < getRestoreEpochOf(other)
-    : Date.parse(history.since) < Date.parse(other.since);
-}
-
-/** Checks whether data may be newer than data of the history `newest`, although its epoch and zxid are lower. */
-export function isUnrelatedHistory(history: History | undefined, newest: History | undefined): boolean {
-  if (history === undefined || newest === undefined) return false;
-  return history.id !== newest.id && !isReplacedByRestore(history, newest);
 }
 
 /** A server in a quorum has data, although its supervisor may report an empty volume for up to a second longer. */

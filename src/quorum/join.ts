@@ -5,11 +5,12 @@
  */
 
 import { quorumSize } from '../config/ensemble/member.ts';
-import { getRestoreEpochOf, type History } from '../storage/history.ts';
-import { isAbandonedBy, type Timeline } from '../storage/timeline.ts';
+import { CONFLICT_KINDS, type ConflictKind, compareCopies } from '../storage/data-copy.ts';
+import { getRestoreEpochOf, type History, isReplacedByRestore } from '../storage/history.ts';
+import type { Timeline } from '../storage/timeline.ts';
 import { isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
 import { epochOfZxid } from '../zookeeper/zxid.ts';
-import { type HistoryInput, isHeldByMajority, isReplacedByRestore, listVotersWithData } from './history.ts';
+import { type HistoryInput, isHeldByMajority, listVotersWithData } from './history.ts';
 import type { Peer } from './peer.ts';
 
 export interface JoinInput extends HistoryInput {
@@ -24,15 +25,6 @@ export interface JoinInput extends HistoryInput {
   readonly lastJoinedMs?: number | undefined;
 }
 
-/**
- * How a peer's data differs from this member's:
- * - `history`: it began with another empty or restored database.
- * - `peer-rolled-back`: it has taken another path, and lacks writes that this member saw committed. If both sides have
- *   written since, nothing shows which one came from an older copy.
- * - `rolled-back`: only the reverse is true.
- */
-type ConflictKind = 'history' | 'peer-rolled-back' | 'rolled-back';
-
 export interface Conflict {
   readonly kind: ConflictKind;
   /** The voters whose data conflicts with this member's. The first one has `kind`. */
@@ -43,7 +35,7 @@ export interface Conflict {
 export function findConflict(input: JoinInput): Conflict | undefined {
   const voters = input.peers.filter(({ member }) => input.voters.includes(member.id));
   const kinds = voters.map((peer) => compareData(peer, input));
-  const kind = (['history', 'peer-rolled-back', 'rolled-back'] as const).find((it) => kinds.includes(it));
+  const kind = CONFLICT_KINDS.find((it) => kinds.includes(it));
   if (kind === undefined) return undefined;
   const first = voters.filter((_, index) => kinds[index] === kind);
   const others = voters.filter((_, index) => kinds[index] !== undefined && kinds[index] !== kind);
@@ -52,18 +44,23 @@ export function findConflict(input: JoinInput): Conflict | undefined {
 
 function compareData(peer: Peer, input: JoinInput): ConflictKind | undefined {
   const status = listVotersWithData(input).includes(peer) ? peer.status : undefined;
-  if (hasOtherHistory(status, input)) return 'history';
-  if (isAbandonedBy(input.timeline, status?.timeline)) return 'peer-rolled-back';
-  if (isVotingMode(peer.mode) && isServingOlderEpoch(input)) return 'peer-rolled-back';
-  return isAbandonedBy(status?.timeline, input.timeline) ? 'rolled-back' : undefined;
+  // A provisional identity may still be replaced, so it proves nothing.
+  const isSettled = status?.history && (status.isHistoryConfirmed || isEstablished(status.history, input));
+  const history = isSettled ? status.history : undefined;
+  if (history && predatesHistory(input, history)) return 'history';
+  const { conflict } = compareCopies(
+    { history: input.own.isHistoryConfirmed ? input.own.history : undefined, timeline: input.timeline },
+    { history, timeline: status?.timeline },
+  );
+  if (conflict === 'history') return conflict;
+  return isVotingMode(peer.mode) && isServingOlderEpoch(input) ? 'peer-rolled-back' : conflict;
 }
 
-function hasOtherHistory(status: Peer['status'], input: JoinInput): boolean {
-  const history = status?.history;
-  if (history === undefined || !(status?.isHistoryConfirmed || isEstablished(history, input))) return false;
-  if (input.own.isHistoryConfirmed) return history.id !== input.own.history?.id;
-  const { lastJoinedMs = Number.POSITIVE_INFINITY } = input;
-  return history.origin === 'empty' && lastJoinedMs < Date.parse(history.since);
+function predatesHistory(
+  { own, lastJoinedMs = Number.POSITIVE_INFINITY }: JoinInput,
+  history: History,
+): boolean {
+  return !own.isHistoryConfirmed && history.origin === 'empty' && lastJoinedMs < Date.parse(history.since);
 }
 
 /** Checks whether a leader and a majority hold an identity. They are then about to confirm it. */
@@ -103,6 +100,13 @@ export function mustWaitToStart(input: JoinInput, { peers }: Conflict): boolean 
   );
   if (allies.length + Number(voters.includes(myid)) < quorumSize(voters.length)) return true;
   return !allies.some(({ mode }) => mode === 'leader') && rivals.some(({ status }) => !status?.waiting);
+}
+
+/** Checks whether a member that remembers a conflict hears too few voters to know that it is over. */
+export function isConflictUnsettled({ timeline, peers, voters, myid }: JoinInput): boolean {
+  const isHeard = (id: number) =>
+    id === myid || peers.some(({ member, status }) => status && member.id === id);
+  return timeline?.hasConflict === true && voters.filter(isHeard).length < quorumSize(voters.length);
 }
 
 /**

@@ -6,6 +6,7 @@
 
 import * as v from 'valibot';
 import { DataMarkSchema } from '../storage/data-mark.ts';
+import { TimelineSchema } from '../storage/timeline.ts';
 import { hasControlChars } from '../util/escape.ts';
 import { CountSchema, lenient, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 import { MemberStatusSchema } from './member-status.ts';
@@ -36,7 +37,12 @@ const WaitingSchema = v.object({
   kind: v.optional(PrintableLineSchema),
   hasData: v.optional(v.boolean()),
   data: v.optional(
-    v.object({ restored: v.number(), history: v.optional(v.string()), isDifferent: v.boolean() }),
+    v.object({
+      restored: v.number(),
+      history: v.optional(v.string()),
+      isDifferent: v.boolean(),
+      timeline: lenient(TimelineSchema),
+    }),
   ),
 });
 

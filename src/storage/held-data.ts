@@ -1,6 +1,9 @@
 /** Decides whether `restore --join` has a reason to prefer the data of a member on hold to that of the local member. */
+import { compareCopies, type DataCopy } from './data-copy.ts';
+import { readTimeline } from './reach.ts';
 import { getRestoreRecord } from './restore-record.ts';
 import type { StateFileData } from './state-file.ts';
+import type { Timeline } from './timeline.ts';
 
 /** What a member on hold reports about its data in /status. */
 export interface HeldData {
@@ -8,6 +11,7 @@ export interface HeldData {
   readonly restored: number;
   /** The id of the data's history. */
   readonly history?: string | undefined;
+  readonly timeline?: Timeline | undefined;
   /** True if the data was just restored, or if the member has found that the others serve different data. */
   readonly isDifferent: boolean;
 }
@@ -17,8 +21,13 @@ export function describeHeldData(stateData: StateFileData | undefined, currentEp
   return {
     restored: restore?.epoch ?? 0,
     history: stateData?.history?.id,
+    timeline: readTimeline(stateData),
     isDifferent: restore?.hasServed === false || stateData?.hasDiverged === true,
   };
+}
+
+export function toDataCopy({ history, timeline }: HeldData): DataCopy {
+  return { history: history === undefined ? undefined : { id: history }, timeline };
 }
 
 /**
@@ -31,5 +40,5 @@ export function isHeldWithSameData(
 ): boolean {
   if (held === undefined || held.isDifferent || local.isDifferent || held.restored > local.epoch)
     return false;
-  return held.history === local.history;
+  return held.history === local.history && !compareCopies(toDataCopy(local), toDataCopy(held)).conflict;
 }

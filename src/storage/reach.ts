@@ -3,6 +3,7 @@
  * lost its newest log, or the log of a whole epoch, looks like one that never had it.
  */
 import { epochOfZxid, isEpochStart, parseZxid } from '../zookeeper/zxid.ts';
+import type { ConflictKind } from './data-copy.ts';
 import type { StateFileData } from './state-file.ts';
 import { EMPTY_TIMELINE, type Timeline } from './timeline.ts';
 
@@ -51,6 +52,21 @@ export function updateTimeline(
   return {
     reached: { zxids, consents: stateData.consents.length, timeline: change(readTimeline(stateData)) },
   };
+}
+
+/**
+ * Returns the keys of the state file that remember a conflict. Data without an epoch record could never show that it
+ * is over, so it remembers only lost writes, and none right after a restore, while the others still have their old data.
+ */
+export function rememberConflict(
+  stateData: RecordedReach & Pick<StateFileData, 'restored'>,
+  kind: ConflictKind,
+): Pick<StateFileData, 'reached'> | undefined {
+  const { epochs, hasConflict } = readTimeline(stateData);
+  const mayRemember = epochs.length > 0 || (kind === 'peer-rolled-back' && !stateData.restored);
+  return mayRemember && !hasConflict
+    ? updateTimeline(stateData, (timeline) => ({ ...timeline, hasConflict: true }))
+    : undefined;
 }
 
 /** Returns the keys of the state file that store `reach`, and the last transaction that is known to be committed. */

@@ -25,6 +25,8 @@ export const TimelineSchema = v.object({
   committed: v.optional(HexZxidSchema),
   /** Oldest first. An epoch is missing if it ended before it was recorded, or if its leader ran an earlier version. */
   epochs: listOf(EpochRecordSchema, MAX_EPOCHS),
+  /** True from the time that the member has found a conflict with other voters until it serves again. */
+  hasConflict: v.optional(v.boolean()),
 });
 
 export type EpochRecord = Readonly<v.InferOutput<typeof EpochRecordSchema>>;
@@ -57,6 +59,8 @@ function listCommitted({ committed = '0', epochs }: Timeline = EMPTY_TIMELINE): 
  * behind has not. Zab never allows this, because every leader has all transactions that were committed before its epoch.
  */
 export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | undefined): boolean {
+  // The records that showed a conflict drop out after MAX_EPOCHS elections, but only after all that both sides share.
+  if (timeline?.hasConflict && other?.epochs.length && !shareEpoch(timeline, other)) return true;
   const committed = getLastCommitted(timeline);
   // A standalone server continues the epoch of its last transaction, which voids any later epochs that had no writes.
   const isVoid = (record: EpochRecord) => listCommitted(other).some((zxid) => skips(record, zxid));
@@ -66,6 +70,10 @@ export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | 
     const isReused = ownId !== undefined && makeZxid(record.epoch, 0) < committed;
     return (isReused || skips(record, committed)) && !isVoid(record);
   });
+}
+
+function shareEpoch(timeline: Timeline, other: Timeline): boolean {
+  return other.epochs.some(({ epoch, id }) => findEpoch(timeline, epoch)?.id === id);
 }
 
 function skips({ epoch, parent }: EpochRecord, zxid: bigint): boolean {

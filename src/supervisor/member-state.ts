@@ -26,6 +26,8 @@ export class MemberState {
   stall: StallReport | undefined;
   /** While the log is stalled, whether clients have another member to go to. */
   hasSoundPeer = false;
+  /** Set when the extension announces a snapshot sync, until the data has been sampled after it. */
+  hasAcceptedSnapshot = false;
   /** Undefined until the JVM has been started. */
   jvm: Pick<Jvm, 'pid' | 'requestStepDown'> | undefined;
   #observation: Observation;

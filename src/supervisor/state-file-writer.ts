@@ -7,10 +7,11 @@ import { readOomKillBaseline } from '../platform/cgroup.ts';
 import { getErrorMessage } from '../platform/errors.ts';
 import { makeDirectory, replaceFileAsync, replaceFileSync, wrapWriteErrors } from '../platform/fs/write.ts';
 import { sameVoters } from '../quorum/voter-sets.ts';
+import type { ConflictKind } from '../storage/data-copy.ts';
 import { deletePlaceholderEpochs } from '../storage/io/read-data-files.ts';
 import type { LockedVolume } from '../storage/io/volume-lock.ts';
 import { enqueueVolumeTask } from '../storage/io/volume-queue.ts';
-import { formatReach, type Reach } from '../storage/reach.ts';
+import { formatReach, type Reach, rememberConflict } from '../storage/reach.ts';
 import { getOwnRestoreEpoch, updateRestoreRecord } from '../storage/restore-record.ts';
 import { formatStateFile, type SavedLoadError, type StateFileData } from '../storage/state-file.ts';
 import { hasFeature } from '../zookeeper/features.ts';
@@ -62,14 +63,20 @@ export class StateFileWriter {
   }
 
   /**
-   * Records that the other members serve different data, so that `restore --join` lets them discard it once this member
-   * is on hold.
+   * Records that the other members serve different data, so that the conflict outlasts their elections, and `restore
+   * --join` lets them discard their data once this member is on hold. `kind` is absent if they missed a restore.
    * @throws WriteFailure
    */
-  recordDivergence(): void {
+  recordDivergence(kind?: ConflictKind): void {
     const { member, volume } = this.#state;
-    if (volume.stateData?.hasDiverged || this.#scope.signal.aborted) return;
-    this.#writeSync({ ...(volume.stateData ?? createInitialRecord(member)), hasDiverged: true });
+    const previousState = volume.stateData ?? createInitialRecord(member);
+    const isNewer = kind === undefined || kind === 'peer-rolled-back';
+    const changes = {
+      ...(isNewer && !previousState.hasDiverged && { hasDiverged: true }),
+      ...(kind && rememberConflict(previousState, kind)),
+    };
+    if (Object.keys(changes).length > 0 && !this.#scope.signal.aborted)
+      this.#writeSync({ ...previousState, ...changes });
   }
 
   /**

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeErrno, errorCode } from '../../platform/errors.ts';
 import { type OpenFile, openChunkedFile, readChunks } from '../../platform/fs/read.ts';
+import type { DataCopy } from '../../storage/data-copy.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../../storage/data-files.ts';
 import { findHighestEpoch } from '../../storage/epochs.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
@@ -70,6 +71,8 @@ export interface BackupSource {
     | 'isRecovery'
     | 'files'
   >;
+  /** The timeline and the mark, if the files are not the member's current data. */
+  readonly record?: Pick<DataCopy, 'timeline' | 'mark'>;
   /** Reads one of the files in chunks. Reading a chunk overwrites the buffer of the previous chunk. */
   read(name: string): Iterable<Uint8Array>;
   close(): void;

@@ -10,6 +10,7 @@ import { wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { isRestoreQuarantine, QUARANTINE_DIR } from '../../storage/io/quarantine.ts';
+import { readCopyRecord } from '../../storage/io/read-copy.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
 import { readStateData } from '../../storage/io/read-state-file.ts';
 import { readReach } from '../../storage/reach.ts';
@@ -33,18 +34,20 @@ function listQuarantinedDataDirs(directory: string): string[] {
  * back.
  * @throws BackupRefusedError
  */
-export function openQuarantine(
+export async function openQuarantine(
   { dataDir, dataLogDir }: DataDirs,
   name: string,
   isSoleMember: boolean,
 ): Promise<BackupSource> {
-  return openDirectorySource(
-    join(dataDir, QUARANTINE_DIR, name),
+  const path = join(dataDir, QUARANTINE_DIR, name);
+  const source = await openDirectorySource(
+    path,
     join(dataLogDir, QUARANTINE_DIR, name),
     isSoleMember,
     undefined,
-    readReach(readStateData(join(dataDir, QUARANTINE_DIR, name))),
+    readReach(readStateData(path)),
   );
+  return { ...source, record: readCopyRecord(path, path) };
 }
 
 /** Describes each quarantine from its state file and its epoch, oldest first. */
@@ -62,7 +65,8 @@ export function listQuarantines(
         : getRestoreRecord(stateData, epoch)?.hasServed !== false;
     const history = stateData?.isHistoryConfirmed ? stateData.history : undefined;
     const voters = stateData?.members.length ? stateData.members : undefined;
-    return { name, epoch, hasServed, hasStateFile: stateData !== undefined, history, voters };
+    const { mark } = readCopyRecord(path, path);
+    return { name, epoch, hasServed, hasStateFile: stateData !== undefined, history, voters, mark };
   });
 }
 
@@ -89,7 +93,7 @@ export async function inspectQuarantines(
     try {
       const source = await openQuarantine(directories, quarantine.name, isSoleMember);
       source.close();
-      return { ...quarantine, zxid: source.contents.last.zxid };
+      return { ...quarantine, ...source.record, zxid: source.contents.last.zxid };
     } catch (error) {
       if (!(error instanceof BackupRefusedError)) throw error;
       return { ...quarantine, problem: error.problem };

@@ -1,5 +1,6 @@
 /** Finds the data with which a member can contribute to `kubectl zk recover`. */
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
+import { readCopyRecord } from '../../storage/io/read-copy.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import type { LocalMember } from '../local-member.ts';
@@ -26,7 +27,8 @@ export async function inspectSurvivingData(
     const source = await data.open();
     source.close();
     const { isInQuarantine, history } = data;
-    return { isServing, last: source.contents.last, isInQuarantine, history };
+    const record = source.record ?? readCopyRecord(localMember.config.settings.dataDir);
+    return { isServing, last: source.contents.last, isInQuarantine, history, ...record };
   } catch (error) {
     if (!(error instanceof BackupRefusedError)) throw error;
     return { isServing, problem: error.problem };

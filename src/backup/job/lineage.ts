@@ -1,5 +1,6 @@
 /** Decides which ensemble an archive belongs to, and whether it continues the history of an earlier archive. */
 import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
+import { compareCopies, type DataCopy } from '../../storage/data-copy.ts';
 import {
   EPOCH_SAFETY_MARGIN,
   epochOfZxid,
@@ -49,24 +50,39 @@ export function isRestoredSince(previous: Manifest, { history, epoch }: Manifest
   return mayBeUnrecorded && epoch >= previous.epoch + EPOCH_SAFETY_MARGIN;
 }
 
+function toDataCopy({ history, timeline, last, isCommitted }: Manifest): DataCopy {
+  return {
+    // The origin `existing` proves nothing, because data that a rollback has stripped of its identity gets a new one.
+    history: history?.origin === 'existing' ? undefined : history,
+    timeline: { epochs: timeline?.epochs ?? [], ...(isCommitted && { committed: last.zxid }) },
+    zxid: last.zxid,
+  };
+}
+
 /** Explains why `next` does not continue `previous`, as far as their manifests show. A restore continues it. */
 export function findDiscontinuity(previous: Manifest, next: Manifest): Discontinuity | undefined {
   const previousZxid = parseZxid(previous.last.zxid);
   if (previousZxid === 0n || isRestoredSince(previous, next)) return undefined;
   const { history } = next;
-  // The origin `existing` proves nothing, because data that a rollback has stripped of its identity gets a new one.
-  if (history !== undefined && history.origin !== 'existing' && history.id !== previous.history?.id) {
-    const isNew = isAfter(history.since, previous.takenAt);
-    if (isNew) return { mayBeLagging: false, reason: `the ensemble started empty at ${history.since}` };
-    if (previous.history !== undefined)
-      return {
-        mayBeLagging: false,
-        reason: `the ensemble has other data, whose history began at ${history.since}`,
-      };
-  }
+  const { conflict, order } = compareCopies(
+    { ...toDataCopy(previous), history: previous.history },
+    toDataCopy(next),
+  );
+  if (
+    history?.origin === 'empty' &&
+    history.id !== previous.history?.id &&
+    isAfter(history.since, previous.takenAt)
+  )
+    return { mayBeLagging: false, reason: `the ensemble started empty at ${history.since}` };
+  if (conflict === 'history')
+    return {
+      mayBeLagging: false,
+      reason: `the ensemble has other data, whose history began at ${history?.since}`,
+    };
+  if (conflict === 'peer-rolled-back') return describeLostWrites(previousZxid);
   const nextZxid = parseZxid(next.last.zxid);
   // The start of an epoch is no transaction. Another member names the same state after its last transaction.
-  if (isEpochStart(previousZxid) ? next.epoch < Number(epochOfZxid(previousZxid)) : nextZxid < previousZxid)
+  if (isEpochStart(previousZxid) ? next.epoch < Number(epochOfZxid(previousZxid)) : order > 0)
     return {
       mayBeLagging: true,
       reason: `the zxid went back from ${formatZxid(previousZxid)} to ${formatZxid(nextZxid)}`,
@@ -80,8 +96,8 @@ export function findDiscontinuity(previous: Manifest, next: Manifest): Discontin
 }
 
 /**
- * Like `findDiscontinuity`, but also consults the member's transaction logs. Only they reveal volumes that were rolled
- * back to an earlier state, because such volumes keep their identity, and the next election raises the zxid again.
+ * Like `findDiscontinuity`, but also consults the member's transaction logs. They can reveal a rollback of the volumes
+ * that the timeline does not show, as on a standalone server, which holds no elections.
  */
 export async function findDiscontinuityOnMember(
   previous: Manifest,

@@ -117,6 +117,12 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
 }
 
 function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig) {
+  // An error makes the job try the next member.
+  if (manifest.mark !== undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `cannot back up this member: its data is known to be wrong (${manifest.mark.detail}); see kubectl zk status`,
+    );
   return judgeArchive(catalog, manifest, config.settings.dataDir, () => describeVolume(config));
 }
 

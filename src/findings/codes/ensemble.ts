@@ -180,4 +180,12 @@ export const ensembleCodes = {
       'This member finds a leader, but each attempt to fetch its data ends in an error. ZooKeeper keeps trying. Usually the connection is reset, or the sync takes longer than `initLimit` allows.',
     fix: 'Look for the cause in the logs of this member and of the leader. Raise `ZK_INIT_LIMIT` on all members if the sync takes too long.',
   },
+  'ZK-PEER-018': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'The leader has wrong data',
+    cause:
+      "The leader's data was confirmed to differ from the majority's, and a snapshot from it would give this member the same data. With the Java extension, such a leader gives way as soon as the other voters can elect one of their own.",
+    fix: 'If most voters have the right data, put the leader on hold with `zk-entrypoint hold --without-quorum`. Otherwise, back up a member that has the right data and restore that archive. To accept the data of the leader, delete `version-2/zk-entrypoint.differs` in its data directory.',
+  },
 } satisfies CodeDefinitions;

@@ -110,6 +110,9 @@ function suggestReplacement(members: readonly MemberSummary[], platform: Platfor
   const oddVoters = voters.filter(({ data }) => data?.result === 'different' && data.isOdd);
   if (oddVoters.length > voters.length / 2)
     return 'most voters have the wrong data by now, so run `zk-entrypoint backup` on a member that is not named, and restore that archive';
+  const emptyVoters = voters.filter(({ serves, details }) => !serves && details?.volume === 'empty');
+  if (oddVoters.length + emptyVoters.length > voters.length / 2)
+    return 'too few voters have the right data to form a quorum, so run `zk-entrypoint backup` on a serving member that is not named, and restore that archive';
   const manualSteps =
     'run `zk-entrypoint hold` on the member, rename version-2 in its data directory and its transaction log directory, and run `zk-entrypoint release`';
   const steps = selectPlatformAdvice(platform, {

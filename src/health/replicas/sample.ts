@@ -138,13 +138,17 @@ export function trackReplica(previous: TrackedReplica | undefined, reading: Repl
   return { sample, reading, hasCaughtUp };
 }
 
-/** Checks whether a snapshot sync may have replaced the data since `previous`. Before 3.6, ZooKeeper does not show that. */
+/**
+ * Checks whether a snapshot sync may have replaced the data since `previous`. Before 3.6, ZooKeeper does not show that.
+ * `ownSnapshots` is how many snapshots are known to have another cause.
+ */
 export function mayBeReplaced(
   previous: TrackedReplica | undefined,
   { sample, reading }: TrackedReplica,
+  ownSnapshots = 0,
 ): boolean {
   return (
-    reading.snapshotCount !== undefined &&
+    (reading.snapshotCount ?? 0) > (previous?.reading.snapshotCount ?? 0) + ownSnapshots &&
     sample.doubtfulUpTo !== undefined &&
     sample.doubtfulUpTo !== previous?.sample.doubtfulUpTo
   );

@@ -1,5 +1,7 @@
 /** Decides whether the other members have every acknowledged write, so that one member's data may be deleted. */
 
+import { compareCopies } from '../../storage/data-copy.ts';
+import { toDataCopy } from '../../storage/held-data.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { countQuorumWithout, formatQuorum } from '../count-quorum.ts';
 import { isPeerServing, type Peer } from '../peer.ts';
@@ -103,14 +105,17 @@ function explainOwnData(
   // A member with data waits if the others have another history, or were rolled back. Its own message has the way out.
   if (peer?.status?.volume === 'data' && peer.status.waiting && !peer.isOnHold)
     return `${name} has data that the others may lack, and has not started ZooKeeper: ${waiting ? `${waiting.for}; ${waiting.remedy}` : `see kubectl logs ${name}`}`;
+  const leader = peers.find(({ mode }) => mode === 'leader')?.status;
   const held = waiting?.hasData ? waiting.data : undefined;
-  if (held === undefined) return undefined;
-  const { history, restored = 0 } = peers.find(({ mode }) => mode === 'leader')?.status ?? {};
-  const isOtherHistory = held.history !== undefined && history !== undefined && held.history !== history.id;
+  const record = held ?? peer?.status;
   // A later restore of the others has made this member's data obsolete.
-  return held.restored >= restored && (held.isDifferent || isOtherHistory)
+  if (record === undefined || (record.restored ?? 0) < (leader?.restored ?? 0)) return undefined;
+  const isServing = peer !== undefined && isPeerServing(peer);
+  const copy = held ? toDataCopy(held) : peer?.status?.volume === 'data' && !isServing ? peer.status : {};
+  if (!held?.isDifferent && compareCopies(copy, leader ?? {}).conflict === undefined) return undefined;
+  return held
     ? `${name} is on hold with data that the others lack; run kubectl zk release ${name}, and kubectl zk status then shows how to keep either`
-    : undefined;
+    : `${name} has data that the others lack; kubectl zk status shows how to keep either`;
 }
 
 /** A member that is down cannot tell its history, but its volume's age shows whether it may have had an earlier one. */

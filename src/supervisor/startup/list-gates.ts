@@ -42,7 +42,7 @@ export async function listGates(
     createSlowPeersGate(services),
     createJoinRestoreGate(config, resolution, host),
     createRestoreGate(() => stateFile.recordDivergence()),
-    createHistoryGate(() => stateFile.recordDivergence()),
+    createHistoryGate((kind) => stateFile.recordDivergence(kind)),
   ];
   if (settings.restoreFrom !== undefined && hasNoEnsembleData(state.volume)) {
     const { createArchiveGate } = await import('./gates/restore-from-archive.ts');

@@ -5,16 +5,24 @@ import { getErrorMessage } from '../../platform/errors.ts';
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { findConflict, type JoinInput } from '../../quorum/join.ts';
+import type { Peer } from '../../quorum/peer.ts';
+import type { ConflictKind } from '../../storage/data-copy.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { saveLogTail } from '../../storage/io/save-log-tail.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
-import { readTimeline, updateTimeline } from '../../storage/reach.ts';
+import { readTimeline, rememberConflict, updateTimeline } from '../../storage/reach.ts';
 import { getLastCommitted } from '../../storage/timeline.ts';
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { formatZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import type { QuestionHandler } from '../jvm/extension-questions.ts';
-import { createJoinFinding, describeConflict, getJoinInput } from '../startup/gates/history.ts';
+import {
+  createJoinFinding,
+  createMarkedLeaderFinding,
+  describeConflict,
+  getJoinInput,
+  UNSETTLED_CONFLICT,
+} from '../startup/gates/history.ts';
 import { hasNoEnsembleData } from '../startup/observation.ts';
 import type { ReachRecorder } from './record-reach.ts';
 
@@ -29,6 +37,12 @@ export class JoinGuard implements QuestionHandler {
   readonly #silentIds: Set<number>;
   /** Why a truncation was refused, until the member has found a leader that has its data. */
   #refusedTruncation: string | undefined;
+  /** The winner of the last election, if its data is marked. */
+  #markedLeader: Peer | undefined;
+  /** True once a snapshot was refused, so that a marked leader does not serialize its data again and again. */
+  #needsSnapshot = false;
+  /** True if this member has won the last election, even if it does not serve yet. */
+  isLeading = false;
   /** Called after each election. */
   onElection = (): void => undefined;
 
@@ -51,20 +65,43 @@ export class JoinGuard implements QuestionHandler {
   }
 
   async mayFollow(leaderId: number): Promise<boolean> {
-    const { member, volume } = this.#context.state;
     this.onElection();
-    const leader = member.peers.find(({ id }) => id === leaderId);
-    const problem =
-      leader === undefined || hasNoEnsembleData(volume)
-        ? undefined
-        : await this.#checkLeader(leader).catch(() => undefined);
-    if (problem === undefined) this.#refusedTruncation = undefined;
-    this.#report(problem);
-    return problem === undefined;
+    this.#markedLeader = undefined;
+    const leader = this.#context.state.member.peers.find(({ id }) => id === leaderId);
+    this.isLeading = leaderId === this.#context.state.member.config.ensemble.myid;
+    const finding = leader && (await this.#checkLeader(leader).catch(() => undefined));
+    if (finding === undefined) {
+      this.#refusedTruncation = undefined;
+      this.#needsSnapshot = false;
+    }
+    this.#report(finding);
+    return finding === undefined;
   }
 
-  async #checkLeader(leader: Member): Promise<string | undefined> {
-    let input = await this.#query([leader]);
+  /** A marked leader may send its transactions, so that the quorum keeps serving, but never its data. */
+  async mayReceiveSnapshot(): Promise<boolean> {
+    if (this.#markedLeader === undefined) {
+      this.#context.state.hasAcceptedSnapshot = true;
+      return true;
+    }
+    this.#needsSnapshot = true;
+    this.#report(createMarkedLeaderFinding(this.#markedLeader));
+    return false;
+  }
+
+  async #checkLeader(member: Member): Promise<Finding | undefined> {
+    const input = await this.#query([member]);
+    const [leader] = input.peers;
+    const isEmpty = hasNoEnsembleData(this.#context.state.volume);
+    const problem = isEmpty ? undefined : await this.#explainConflict(member, input);
+    if (problem !== undefined) return this.#createFinding(problem);
+    if (leader?.dataMark === undefined) return undefined;
+    this.#markedLeader = leader;
+    return isEmpty || this.#needsSnapshot ? createMarkedLeaderFinding(leader) : undefined;
+  }
+
+  async #explainConflict(leader: Member, leaderInput: JoinInput): Promise<string | undefined> {
+    let input = leaderInput;
     const { history, isHistoryConfirmed } = input.peers[0]?.status ?? {};
     // A provisional identity counts only if a majority holds it.
     if (
@@ -75,14 +112,23 @@ export class JoinGuard implements QuestionHandler {
     )
       input = await this.#query(this.#context.state.member.peers);
     const conflict = findConflict(input);
-    const isWithLeader = conflict?.peers.some(({ member }) => member.id === leader.id);
-    if (conflict && isWithLeader) return describeConflict(input, conflict);
+    if (conflict?.peers.some(({ member }) => member.id === leader.id)) {
+      this.#remember(conflict.kind);
+      return describeConflict(input, conflict);
+    }
     // After more writes, a leader that wanted to truncate would send a snapshot instead. So from then on, it is not
     // enough that nothing is known against a leader.
-    const { timeline } = input.peers.find(({ member }) => member.id === leader.id)?.status ?? {};
-    return getLastCommitted(timeline) < getLastCommitted(input.timeline)
-      ? this.#refusedTruncation
-      : undefined;
+    const { status } = input.peers.find(({ member }) => member.id === leader.id) ?? {};
+    if (this.#refusedTruncation && getLastCommitted(status?.timeline) < getLastCommitted(input.timeline))
+      return this.#refusedTruncation;
+    return input.timeline?.hasConflict && status === undefined ? UNSETTLED_CONFLICT : undefined;
+  }
+
+  #remember(kind: ConflictKind): void {
+    const { signal, state, stateFile } = this.#context;
+    // The volume lock may already be released if the supervisor is exiting.
+    if (signal.aborted || readTimeline(state.volume.stateData).hasConflict) return;
+    void stateFile.update((current) => rememberConflict(current, kind) ?? {});
   }
 
   async #query(peers: readonly Member[]): Promise<JoinInput> {
@@ -107,7 +153,8 @@ export class JoinGuard implements QuestionHandler {
       const srvr = await queryLocalSrvr(settings, SILENT_PEER_TIMEOUT_MS);
       if (srvr.serving && isInQuorum(srvr.mode)) return true;
       this.#refusedTruncation = `the leader would discard the committed transactions from ${formatZxid(zxid + 1n)} to ${formatZxid(committed)}, because its volume was rolled back to an older copy or has another history`;
-      this.#report(this.#refusedTruncation);
+      this.#remember('peer-rolled-back');
+      this.#report(this.#createFinding(this.#refusedTruncation));
       return false;
     }
     try {
@@ -127,9 +174,12 @@ export class JoinGuard implements QuestionHandler {
     return true;
   }
 
-  #report(problem: string | undefined): void {
-    const { dataDir } = this.#context.state.member.config.settings;
-    const findings: Finding[] = problem === undefined ? [] : [createJoinFinding(dataDir, problem, 'running')];
+  #createFinding(problem: string): Finding {
+    return createJoinFinding(this.#context.state.member.config.settings.dataDir, problem, 'running');
+  }
+
+  #report(finding: Finding | undefined): void {
+    const findings = finding === undefined ? [] : [finding];
     this.#findingStore.recordCheck('join', findings, () => findings);
   }
 }

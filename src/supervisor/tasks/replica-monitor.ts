@@ -15,6 +15,7 @@ import type { DataMark } from '../../storage/data-mark.ts';
 import { readDataMark, saveDataMark } from '../../storage/io/data-mark.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import type { MemberContext } from '../context.ts';
+import type { MemberState } from '../member-state.ts';
 
 /** A comparison slows writes for about 0.4 s on busy cores. At this interval, that affects under 1% of the writes. */
 const INTERVAL_MS = 60_000;
@@ -28,6 +29,7 @@ const SLOW_MNTR = { thresholdMs: 250, intervalMs: 300_000 } as const;
  * marks data that is confirmed to differ from the majority's.
  */
 export class ReplicaMonitor {
+  #state: MemberState | undefined;
   #tracked: TrackedReplica | undefined;
   #verdict: DataVerdict | undefined;
   #isDifferenceLogged = false;
@@ -35,6 +37,8 @@ export class ReplicaMonitor {
   #mark: DataMark | undefined;
   #isMarkSaved = true;
   #hasAlternative = false;
+  /** Where the data came from, if a snapshot sync may have brought it. The next comparison shows who leads. */
+  #source: 'unknown-leader' | 'marked-leader' | undefined;
 
   get mark(): DataMark | undefined {
     return this.#mark;
@@ -68,14 +72,20 @@ export class ReplicaMonitor {
     this.#slowMntrCount = (await pendingMntr).tookMs > SLOW_MNTR.thresholdMs ? this.#slowMntrCount + 1 : 0;
     const previous = this.#tracked;
     this.#tracked = trackReplica(previous, reading);
-    // A mark on data that has been replaced would condemn every member with the new data.
-    if (this.#mark !== undefined && mayBeReplaced(previous, this.#tracked)) this.#setMark(undefined);
+    if (this.#wasReplaced(previous, this.#tracked)) {
+      if (this.#state) this.#state.hasAcceptedSnapshot = false;
+      this.#source = 'unknown-leader';
+      // A mark on data that has been replaced would condemn every member with the new data.
+      if (this.#mark !== undefined) this.#setMark(undefined);
+    }
     return this.#tracked.sample;
   }
 
   /** Reads the mark from the volume, before the server serves. A mark without data is left over from deleted data. */
   async loadMark({ state }: MemberContext): Promise<void> {
+    this.#state = state;
     const { dataDir, readiness } = state.member.config.settings;
+    if (state.volume.data === 'empty') this.#source = 'unknown-leader';
     const mark = await readDataMark(dataDir);
     if (mark !== undefined && state.volume.data === 'empty') return saveDataMark(dataDir, undefined);
     this.#mark = mark;
@@ -91,6 +101,10 @@ export class ReplicaMonitor {
     const self = members.find(({ id }) => id === ensemble.myid);
     const verdict = self?.data;
     this.#verdict = verdict;
+    const leader = members.find(({ mode }) => mode === 'leader');
+    if (this.#source === 'unknown-leader' && leader !== undefined)
+      this.#source = leader.dataMark && 'marked-leader';
+    if (verdict?.result === 'same') this.#source = undefined;
     this.#hasAlternative = mayTurnClientsAway(
       members.filter((other) => other !== self),
       settings.readiness,
@@ -104,6 +118,15 @@ export class ReplicaMonitor {
       );
     }
     if (self !== undefined) await this.#updateMark(member, self);
+  }
+
+  /** The counters also show a server's own snapshots. Only the extension tells for certain whether the leader sent one. */
+  #wasReplaced(previous: TrackedReplica | undefined, current: TrackedReplica): boolean {
+    const { member, hasExtensionFailed } = this.#state?.observation ?? {};
+    if (member?.config.input.extension?.jar !== undefined && !hasExtensionFailed)
+      return this.#state?.hasAcceptedSnapshot === true && mayBeReplaced(previous, current);
+    // Each new leader writes a snapshot (ZooKeeperServer.loadData).
+    return mayBeReplaced(previous, current, Number(current.reading.isLeader));
   }
 
   #setMark(mark: DataMark | undefined): void {
@@ -120,8 +143,9 @@ export class ReplicaMonitor {
       log.write('info', "this member's data matches the majority's again");
       this.#setMark(undefined);
     } else if (!this.#mark && !dataMark && data?.result === 'different' && data.isOdd && zxid !== undefined) {
-      // Only a majority justifies a mark. One that came from another mark would outlast it, even if that was outdated.
-      if (!data.isCopy) this.#setMark({ zxid, basis: data.basis, detail: data.detail });
+      // Matching a marked member is not enough, because its mark may be outdated. The data must have come from there.
+      if (!data.isCopy || this.#source === 'marked-leader')
+        this.#setMark({ zxid, basis: data.basis, detail: data.detail });
     }
     // The volume lock may already be released if the supervisor is exiting.
     if (this.#isMarkSaved || signal.aborted) return;

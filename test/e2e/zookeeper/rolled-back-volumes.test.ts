@@ -1,9 +1,10 @@
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
+  getStateFilePath,
   read,
   readMemberStateFile,
   stop,
@@ -13,6 +14,7 @@ import {
 import { sendSignal } from '../../../scripts/lib/local-ensemble/processes.ts';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
@@ -102,6 +104,43 @@ it('the only newer copy waits instead of being truncated, and can then be discar
   expect([await read(newer, '/old'), await read(newer, '/newer')]).toEqual(['kept', '(no-node)']);
   expect(hasLogged(join(newer.directory, 'datalog/zk-entrypoint.set-aside'), '/newer')).toBe(true);
   await restartMemberAndWait(newer);
+});
+
+it('a member keeps waiting after the record of the conflict has left the timeline of the others', async () => {
+  const { copied, newer, startFromCopies } = await startAndCopy();
+  await write(newer, '/newer', 'acknowledged');
+  await stop(newer);
+  await cutPower(...copied);
+  await startFromCopies();
+  await waitForTimeline(...copied);
+  newer.start();
+  await expectToWait(newer);
+
+  for (let election = 0; election < (isLongTestRun ? 34 : 1); election += 1) {
+    await write(copied[0], `/other-${election}`, '');
+    await cutPower(copied[0]);
+    copied[0].start();
+    await waitForServingMembers(...copied);
+    await waitForTimeline(...copied);
+  }
+  await stop(newer);
+  await cutPower(...copied);
+  // The short run drops the older records itself.
+  for (const member of isLongTestRun ? [] : copied) {
+    const state = readMemberStateFile(member);
+    state.reached.timeline.epochs = state.reached.timeline.epochs.slice(-1);
+    writeFileSync(getStateFilePath(member), JSON.stringify(state));
+  }
+
+  newer.start();
+  await waitForMemberLog(newer, 'cannot ask them whether that has changed');
+  for (const member of copied) member.start();
+  await waitForServingMembers(...copied);
+  await expectToWait(newer);
+  expect(newer.jvmPid()).toBeUndefined();
+  await runMemberCommand(newer, 'restore', '--join');
+  await waitForServingMembers(newer);
+  expect(hasLogged(join(newer.directory, 'datalog/zk-entrypoint.set-aside'), '/newer')).toBe(true);
 });
 
 it.runIf(hasExtension)(

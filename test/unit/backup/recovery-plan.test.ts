@@ -13,6 +13,8 @@ const inHistory = (id: string, origin: History['origin'], year = id === 'a' ? 20
   history: { id, origin, since: `${year}-01-01` },
 });
 
+const mark = { zxid: '0x9', basis: 'digest', detail: 'another digest' } as const;
+
 /** Describes the decision for members 1, 2 and so on. `undefined` is a member that is left out. */
 function decide(voterCount: number, data: readonly (SurvivingData | undefined)[]): string {
   const members = data.map((_, index) => ({
@@ -42,6 +44,24 @@ it.each<[string, number, (SurvivingData | undefined)[], RegExp]>([
   ['a quorum serves', 3, [{ isServing: true }, EMPTY, EMPTY], /^refused: zk-0 is serving/],
   ['a majority has data', 3, [upTo('9'), upTo('9'), EMPTY], /^refused: 2 of 3 voters/],
   ['a restore was interrupted', 3, [upTo('9'), upTo('a', { isInQuarantine: true }), EMPTY], /from zk-1/],
+  [
+    'the newest copy is marked',
+    4,
+    [upTo('a', { mark }), upTo('9'), EMPTY, EMPTY],
+    /from zk-1.*known to be wrong.*May be lost/s,
+  ],
+  ['the only copy is marked', 3, [upTo('a', { mark }), EMPTY, EMPTY], /^refused: .*known to be wrong/],
+  [
+    'the copy with the higher zxid was rolled back',
+    4,
+    [
+      upTo('100000009', { timeline: { committed: '100000009', epochs: [] } }),
+      upTo('200000001', { timeline: { epochs: [{ epoch: 2, id: 'x', parent: '100000005' }] } }),
+      EMPTY,
+      EMPTY,
+    ],
+    /^refused: .*different paths/,
+  ],
   ['no data is left', 3, [EMPTY, EMPTY, EMPTY], /^refused: no member/],
   [
     'two histories',
@@ -68,6 +88,7 @@ it.each<[string, number, (SurvivingData | undefined)[], RegExp]>([
 it.each<[string, SurvivingData, string | undefined]>([
   ['is still empty', EMPTY, undefined],
   ['has the chosen data', upTo('100000009'), undefined],
+  ['has newer data that is marked', upTo('10000000a', { mark }), undefined],
   ['serves', { isServing: true }, 'a quorum has formed'],
   ['was in a quorum that has ended again', upTo('200000001'), 'has received writes'],
 ])('a recovery goes on only while its data is the newest (a member %s)', (_, data, problem) => {

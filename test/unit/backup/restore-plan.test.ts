@@ -226,6 +226,7 @@ it('a restore picks a new epoch above all known epochs, but keeps zxids below 2^
 describe('undoing a restore', () => {
   const [A, B] = [1_000, 2_000];
   const old = quarantine('old', 7);
+  const mark = { zxid: '0x700000001', basis: 'digest', detail: 'another digest' } as const;
   const recordOf = (epoch: number, more: object = {}) => ({
     id: 'archive',
     epoch,
@@ -256,6 +257,29 @@ describe('undoing a restore', () => {
         serving(3, A, { ...old, problem: 'corrupt' }),
       ],
       restores('zk-1/old'),
+    ],
+    [
+      'a marked copy loses a tie',
+      [serving(1, A, { ...old, mark }), serving(2, A, old), serving(3, A, old)],
+      restores('zk-1/old'),
+    ],
+    [
+      'a marked copy loses even if it is newer',
+      [serving(1, A, { ...old, mark, zxid: '70000000a' }), serving(2, A, { ...old, zxid: '700000009' })],
+      restores('zk-1/old'),
+    ],
+    ['only marked copies are left', [serving(1, A, { ...old, mark })], refuses('known to be wrong')],
+    [
+      'one copy lacks committed writes of another',
+      [
+        serving(1, A, { ...old, timeline: { committed: '700000009', epochs: [] } }),
+        serving(2, A, {
+          ...old,
+          epoch: 8,
+          timeline: { epochs: [{ epoch: 8, id: 'x', parent: '700000005' }] },
+        }),
+      ],
+      refuses('different paths'),
     ],
     [
       'the copies of two histories are not compared',

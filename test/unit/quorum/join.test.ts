@@ -4,6 +4,7 @@ import type { HistoryRecord } from '../../../src/quorum/history.ts';
 import {
   decideOnRunningServer,
   findConflict,
+  isConflictUnsettled,
   type JoinInput,
   mustWaitToStart,
 } from '../../../src/quorum/join.ts';
@@ -180,6 +181,30 @@ describe('volumes that were rolled back', () => {
   ])('%s: %s', (_, kind, timeline, other) => {
     const input = join(A, serving({ ...A, timeline: other }), { timeline });
     expect([findConflict(input)?.kind, waits(input)]).toEqual([kind, kind !== undefined]);
+  });
+
+  it('a conflict that was found outlasts any number of elections, but a member that was only down joins', () => {
+    const found = { ...at('100000009'), hasConflict: true };
+    let other = at('0', epoch(2, 'y', '100000005'));
+    const check = (timeline: Timeline) => waits(join(A, serving({ ...A, timeline: other }), { timeline }));
+    for (let number = 3; number < 100; number += 1) {
+      other = addEpochs(other, [epoch(number, `id${number}`, `${(number - 1).toString(16)}00000001`)]);
+      expect(check(found)).toBe(true);
+    }
+    expect(check(at('100000009'))).toBe(false);
+    // The operator has put the right volumes back.
+    other = at('0', epoch(2, 'z', '100000009'));
+    expect(check(found)).toBe(false);
+  });
+
+  it('a member that has found a conflict does not start until it hears a majority', () => {
+    const check = (timeline: Timeline, peers: Peer[]) => isConflictUnsettled(join(A, peers, { timeline }));
+    const found = { ...at('100000009'), hasConflict: true };
+    expect([check(found, []), check(found, [waiting(2, A)]), check(at('0'), [])]).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 
   it('the majority starts beside the newer member only while that member waits', () => {

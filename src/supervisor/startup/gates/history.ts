@@ -5,8 +5,17 @@ import { join } from 'node:path';
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { tryOrUndefined } from '../../../platform/errors.ts';
 import { type HistoryInput, type HistoryRecord, recordEmptyStart } from '../../../quorum/history.ts';
-import { type Conflict, findConflict, type JoinInput, mustWaitToStart } from '../../../quorum/join.ts';
-import { isPeerServing } from '../../../quorum/peer.ts';
+import {
+  type Conflict,
+  findConflict,
+  isConflictUnsettled,
+  type JoinInput,
+  mustWaitToStart,
+} from '../../../quorum/join.ts';
+import { findMarkedLeader } from '../../../quorum/marked-leader.ts';
+import { isPeerServing, type Peer } from '../../../quorum/peer.ts';
+import type { ConflictKind } from '../../../storage/data-copy.ts';
+import { DATA_MARK_FILE } from '../../../storage/data-mark.ts';
 import type { History } from '../../../storage/history.ts';
 import { createHistory } from '../../../storage/io/create-history.ts';
 import { readTimeline } from '../../../storage/reach.ts';
@@ -19,11 +28,14 @@ const ORIGIN_TEXTS = {
   existing: 'was identified at',
 } as const;
 
-/** `onNewerData` is called if the member waits because the others were rolled back. */
-export function createHistoryGate(onNewerData: () => void): Gate {
+export const UNSETTLED_CONFLICT =
+  'this member has found that other voters do not continue its data, and cannot ask them whether that has changed';
+
+/** `onConflict` is called if the member waits because the others do not continue its data. */
+export function createHistoryGate(onConflict: (kind: ConflictKind) => void): Gate {
   return (observation, refreshCount) => {
     const { finding, kind } = findReasonToWait(observation) ?? {};
-    if (kind === 'peer-rolled-back') onNewerData();
+    if (kind !== undefined) onConflict(kind);
     if (finding !== undefined) {
       const { problem: message, remedy } = finding;
       return {
@@ -39,22 +51,35 @@ export function createHistoryGate(onNewerData: () => void): Gate {
   };
 }
 
-/** Reports why this member must wait, if the others do not continue its data. */
+/** Reports why this member must wait, if the others do not continue its data or have wrong data. */
 export function checkHistory(observation: Observation): Finding | undefined {
   return findReasonToWait(observation)?.finding;
 }
 
-function findReasonToWait(observation: Observation) {
+function findReasonToWait(observation: Observation): { finding: Finding; kind?: ConflictKind } | undefined {
   const { member, volume } = observation;
-  if (hasNoEnsembleData(volume)) return undefined;
+  const { settings, input: configInput } = member.config;
   const input = { ...getJoinInput(observation), lastJoinedMs: readLastJoinedMs(volume) };
-  const conflict = findConflict(input);
-  if (conflict === undefined || !mustWaitToStart(input, conflict)) return undefined;
-  const problem = describeConflict(input, conflict);
-  return {
-    kind: conflict.kind,
-    finding: createJoinFinding(member.config.settings.dataDir, problem, 'waiting'),
-  };
+  const isEmpty = hasNoEnsembleData(volume);
+  const conflict = isEmpty ? undefined : findConflict(input);
+  if (conflict !== undefined && mustWaitToStart(input, conflict)) {
+    const problem = describeConflict(input, conflict);
+    return { kind: conflict.kind, finding: createJoinFinding(settings.dataDir, problem, 'waiting') };
+  }
+  if (!isEmpty && isConflictUnsettled(input))
+    return { finding: createJoinFinding(settings.dataDir, UNSETTLED_CONFLICT, 'waiting') };
+  // With the extension, a member with data can follow such a leader, because it asks before it accepts a snapshot.
+  const leader =
+    isEmpty || configInput.extension?.jar === undefined ? findMarkedLeader(input.peers) : undefined;
+  return leader && { finding: createMarkedLeaderFinding(leader) };
+}
+
+export function createMarkedLeaderFinding({ member: { host } }: Peer): Finding {
+  return createFinding('ZK-PEER-018', {
+    subject: host,
+    problem: `the data of the leader ${host} is known to be wrong, so this member does not sync from it`,
+    remedy: `if most voters have the right data, run zk-entrypoint hold --without-quorum in ${host}; otherwise run zk-entrypoint backup in a member with the right data, and restore that archive; to accept the data of the leader instead, delete ${DATA_MARK_FILE} in its data directory`,
+  });
 }
 
 export function createJoinFinding(dataDir: string, problem: string, server: 'running' | 'waiting'): Finding {

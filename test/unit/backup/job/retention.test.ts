@@ -102,6 +102,21 @@ describe('whether an archive continues the previous one', () => {
     expect(findDiscontinuity(backup(3, '200000005', stored), next)).toMatchObject({ mayBeLagging });
   });
 
+  it.each([
+    ['200000004', true, true],
+    ['200000005', true, false],
+    // The last transactions of a member that was not serving may have been truncated.
+    ['200000004', false, false],
+  ])(
+    'the timeline reveals a rollback without logs (parent: %s, committed: %s)',
+    (parent, isCommitted, isRefused) => {
+      const timeline = { epochs: [{ epoch: 3, id: '0123abcd', parent }] };
+      const next = backup(5, '300000001', { ...FIRST, timeline });
+      const discontinuity = findDiscontinuity(backup(3, '200000005', { ...FIRST, isCommitted }), next);
+      expect(discontinuity?.mayBeLagging).toBe(isRefused ? false : undefined);
+    },
+  );
+
   it('an idle ensemble may name its state after the start of the epoch, or after the last transaction', () => {
     expect(findDiscontinuity(backup(3, '200000000'), backup(4, '100000005', { epoch: 2 }))).toBeUndefined();
     expect(findDiscontinuity(backup(3, '200000000'), backup(4, '100000005'))).toBeDefined();

@@ -14,6 +14,10 @@ const held = (data: object) => ({
   waiting: { ...WAITING, hasData: true, data: { restored: 0, history: 'a', isDifferent: false, ...data } },
 });
 
+const timeline = (committed: string, parent?: string) => ({
+  timeline: { committed, epochs: parent === undefined ? [] : [{ epoch: 5, id: 'x', parent }] },
+});
+
 /** What a member reports for each word in the description of a pod. */
 const WORDS: Record<string, { peer?: Partial<Peer>; status?: Partial<MemberStatus>; data?: MemberData }> = {
   leader: { peer: { mode: 'leader', zxid: '0x500000001' } },
@@ -33,6 +37,11 @@ const WORDS: Record<string, { peer?: Partial<Peer>; status?: Partial<MemberStatu
   diverged: { status: { waiting: true }, data: { waiting: WAITING } },
   held: { peer: { isOnHold: true, status: undefined }, data: held({}) },
   newer: { data: held({ isDifferent: true }) },
+  'went-on': { status: timeline('500000001', '400000005') },
+  behind: { status: timeline('400000005') },
+  abandoned: { status: timeline('400000009') },
+  'held-behind': { data: held(timeline('400000005')) },
+  'held-abandoned': { data: held(timeline('400000009')) },
   'other-history': { data: held({ history: 'b' }) },
   odd: { data: { data: { result: 'different', isOdd: true } } },
   differs: { data: { data: { result: 'different', isOdd: false } } },
@@ -120,6 +129,8 @@ it.each([
   'leader, pending, follower',
   'leader, missing, follower',
   'leader, held, follower',
+  'leader went-on, held held-behind, follower',
+  'leader went-on, syncing behind, follower',
   'leader, follower restored, follower restored',
   'leader, follower odd, follower',
   'leader, crashing, follower outdated',
@@ -149,6 +160,8 @@ it.each([
   ['leader, follower, follower uncompared', 'zk-2 did not report on its data'],
   ['leader, diverged, follower', 'rolled back; run restore --join'],
   ['leader, held newer, follower', 'on hold with data that the others lack'],
+  ['leader went-on, held held-abandoned, follower', 'on hold with data that the others lack'],
+  ['leader went-on, syncing abandoned, follower', 'zk-1 has data that the others lack'],
   ['leader, held other-history, follower', 'on hold with data that the others lack'],
   ['leader, follower, follower odd', 'replace-volume zk-2'],
   ['leader differs, follower differs, follower differs', 'zk-1 may have the right data'],
