@@ -50,7 +50,7 @@ const BENCHMARKS_BY_FLAG = {
 } as const;
 
 const DEFAULT_ZNODE_COUNTS = ['300000', '3000000'];
-const STEADY_ZNODE_COUNTS = ['700000'];
+const STEADY_ZNODE_COUNTS = ['1000000', '3000000'];
 
 export interface BenchFlags {
   readonly names: readonly BenchmarkName[];

@@ -20,7 +20,7 @@ type Spread = readonly [number, number];
 /** One result. The value is a median unless `what` says otherwise. */
 export interface Measurement {
   readonly what: string;
-  readonly unit: 'ms' | 'MiB' | 'MB' | '%' | 'per s' | 'in all';
+  readonly unit: 'ms' | 'bytes' | 'MiB' | 'MB' | '%' | 'per s' | 'in all';
   readonly value: number;
   readonly spread?: Spread;
   /** The baseline, which was measured in alternation with the value. */

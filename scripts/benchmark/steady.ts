@@ -1,5 +1,5 @@
-/** Compares warmed-up ensembles of zk-entrypoint and zkServer.sh. docs/performance.md describes the method. */
-import { mkdtempSync, rmSync } from 'node:fs';
+/** Compares zk-entrypoint and zkServer.sh under sustained writes, snapshots included. docs/performance.md describes the method. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { createLocalEnsemble, type LocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
 import { createEntrypointLauncher, type Launcher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
-import { stop, wipeMemberVolume } from '../lib/local-ensemble/member-actions.ts';
+import { cutPower, stop } from '../lib/local-ensemble/member-actions.ts';
 import { sendSignal } from '../lib/local-ensemble/processes.ts';
 import { startWatchdog } from '../lib/local-ensemble/start-watchdog.ts';
 import { type DifferenceName, getRemoval } from './differences.ts';
@@ -16,36 +16,48 @@ import { chooseHeapMib, copyDataSet, generateDataSet } from './large-data.ts';
 import { PRODUCTION_SETTINGS, readUsage, type Setup } from './measure.ts';
 import { launchPlainServer } from './plain-server.ts';
 import { compareSamples, type Measurement, type Row, ratioAtLeast, ratioAtMost } from './report.ts';
-import { median, percentile } from './statistics.ts';
-import { measureThroughput, SteadyWriter } from './write-load.ts';
+import { countSnapshotsBegun, countSnapshotTransfers } from './server-log.ts';
+import { percentile } from './statistics.ts';
+import { SteadyWriter } from './write-load.ts';
 
-const ROUNDS = 12;
-const JOINS = 3;
-const THROUGHPUT_SAMPLE_MS = 2_000;
-const LATENCY_SAMPLE_MS = 3_000;
-const LATENCY_WRITES_PER_SECOND = 200;
-/** The rate is flat once the median of the last samples is less than 3% above that of the ones before them. */
-const WARM_UP = { window: 4, maxRise: 1.03, maxSamples: 32 };
-/** Snapshots are off on both sides. One takes longer than a sample, and would slow down the next sample of the other side. */
-const NO_SNAPSHOTS = '-Dzookeeper.snapCount=2000000000';
-const TIMEOUT = { timeoutMs: 300_000 };
+const LIGHT_WRITES_PER_SECOND = 200;
+const WARM_UP_MS = 15_000;
+/** How long a member is down before it restarts, and how long the ensemble then settles. */
+const PAUSE_MS = 3_000;
+const TIMEOUT = { timeoutMs: 600_000 };
 
 const FIGURES = {
-  warmUpThroughput: { what: 'write throughput in the first 16 s', unit: 'per s' },
-  warmUpCpu: { what: 'CPU time of the JVMs per 1,000 writes in the first 16 s', unit: 'ms' },
-  throughput: { what: 'write throughput', unit: 'per s', target: ratioAtLeast(0.97) },
+  throughput: { what: 'write throughput', unit: 'per s', target: ratioAtLeast(1.15) },
+  p99: { what: 'p99 write latency', unit: 'ms', target: ratioAtMost(0.7) },
+  p999: { what: 'p99.9 write latency', unit: 'ms' },
+  bytes: { what: 'written to a volume per write', unit: 'bytes', target: ratioAtMost(0.5) },
+  snapshots: { what: 'snapshots of all members during the load', unit: 'in all' },
   jvmCpu: { what: 'CPU time of the JVMs per 1,000 writes', unit: 'ms' },
   supervisorCpu: { what: 'CPU time of the supervisors per 1,000 writes', unit: 'ms' },
-  p99: { what: 'p99 write latency', unit: 'ms', target: ratioAtMost(1.1) },
-  join: { what: 'join of an empty member', unit: 'ms', target: ratioAtMost(1) },
+  failover: { what: 'write gap after a leader kill', unit: 'ms', target: ratioAtMost(0.25) },
+  rejoin: { what: 'rejoin under full load', unit: 'ms', target: ratioAtMost(1.25) },
+  transfers: { what: 'snapshots that those rejoins transferred', unit: 'in all' },
+  lightRejoin: { what: 'rejoin at 200 writes per second', unit: 'ms', target: ratioAtMost(1) },
 } as const satisfies Readonly<Record<string, Pick<Measurement, 'what' | 'unit' | 'target'>>>;
 type Figure = keyof typeof FIGURES;
+type Samples = [Figure, number][];
 
-/** One of the two ensembles, with its samples. */
 interface Side {
-  readonly ensemble: LocalEnsemble;
-  readonly suspendsSupervisors: boolean;
-  readonly samples: Record<Figure, number[]>;
+  readonly launch: Launcher;
+  readonly suspendsSupervisors?: boolean | undefined;
+  readonly samples: Samples;
+}
+
+interface DataSet {
+  readonly znodes: number;
+  readonly directory: string;
+}
+
+/** A larger tree has longer snapshot cycles, so it gets a longer load and fewer repetitions. */
+function planRun({ znodes }: DataSet) {
+  return znodes > 2_000_000
+    ? { rounds: 1, loadMs: 210_000, kills: 1 }
+    : { rounds: 2, loadMs: 120_000, kills: 2 };
 }
 
 export async function measureSteadyState(setup: Setup, flags: BenchFlags): Promise<Row[]> {
@@ -54,12 +66,12 @@ export async function measureSteadyState(setup: Setup, flags: BenchFlags): Promi
   const rows: Row[] = [];
   try {
     for (const znodes of flags.znodeCounts) {
-      const dataSet = join(directory, String(znodes));
-      await generateDataSet(setup, dataSet, { znodes });
+      const dataSet = { znodes, directory: join(directory, String(znodes)) };
+      await generateDataSet(setup, dataSet.directory, { znodes });
       for (const without of flags.without.length > 0 ? flags.without : [undefined]) {
         const title = `${znodes.toLocaleString('en')} znodes${without ? ` without ${without}` : ''}`;
         console.error(`bench: ${title}`);
-        const results = await compareOnce(setup, flags, { znodes, dataSet, without });
+        const results = await compare(setup, flags, dataSet, without);
         rows.push(...results.map((row) => ({ ...row, what: `${title}: ${row.what}` })));
       }
     }
@@ -70,132 +82,130 @@ export async function measureSteadyState(setup: Setup, flags: BenchFlags): Promi
   }
 }
 
-async function compareOnce(
+async function compare(
   setup: Setup,
-  { rounds = setup.scaleRounds(ROUNDS), variables }: BenchFlags,
-  { znodes, dataSet, without }: { znodes: number; dataSet: string; without: DifferenceName | undefined },
+  { rounds, variables }: BenchFlags,
+  dataSet: DataSet,
+  without: DifferenceName | undefined,
 ): Promise<Row[]> {
-  const heapMib = chooseHeapMib(znodes);
-  const removal = getRemoval(without);
-  const jvmFlags = [NO_SNAPSHOTS, removal.jvmFlag?.({ ...setup, heapMib }), variables['JVMFLAGS']];
+  const heapMib = chooseHeapMib(dataSet.znodes);
+  const { jvmFlag, suspendsSupervisors, variables: removalVariables } = getRemoval(without);
+  const JVMFLAGS = [jvmFlag?.({ ...setup, heapMib }), variables['JVMFLAGS']].join(' ').trim();
   const settings = {
     ...PRODUCTION_SETTINGS,
     ZK_HEAP_SIZE: `${heapMib}m`,
     ...variables,
-    ...removal.variables,
+    ...removalVariables,
+    JVMFLAGS,
   };
-  const ours = await createSide(
-    createEntrypointLauncher(setup, { ...settings, JVMFLAGS: jvmFlags.join(' ').trim() }),
-    removal.suspendsSupervisors,
-  );
-  const plain = await createSide(launchPlainServer(setup, heapMib, { JVMFLAGS: NO_SNAPSHOTS }));
-  const alternate = async (count: number, sample: (side: Side) => Promise<void>) => {
-    for (let round = 0; round < count; round += 1)
-      for (const side of round % 2 === 0 ? [ours, plain] : [plain, ours]) await sample(side);
+  const ours: Side = { launch: createEntrypointLauncher(setup, settings), suspendsSupervisors, samples: [] };
+  const plain: Side = { launch: launchPlainServer(setup, heapMib), samples: [] };
+  for (let round = 0; round < (rounds ?? planRun(dataSet).rounds); round += 1)
+    for (const side of round % 2 === 0 ? [ours, plain] : [plain, ours]) await runAlone(side, dataSet);
+  const select = ({ samples }: Side, figure: string) =>
+    samples.filter(([name]) => name === figure).map(([, value]) => value);
+  return Object.entries(FIGURES).map(([figure, row]) => ({
+    ...row,
+    ...compareSamples(select(ours, figure), select(plain, figure)),
+  }));
+}
+
+async function runAlone(side: Side, dataSet: DataSet): Promise<void> {
+  const { loadMs, kills } = planRun(dataSet);
+  const ensemble = await createLocalEnsemble<number>({ size: 3, launch: side.launch });
+  const { members } = ensemble;
+  const underLoad = async (rate: number | 'full', measure: (writer: SteadyWriter) => Promise<Samples>) => {
+    const writer = new SteadyWriter(members, rate);
+    const samples = await measure(writer).finally(() => writer.stop());
+    console.error(`bench: ${samples.map(([name, value]) => `${name} ${Math.round(value)}`).join(', ')}`);
+    side.samples.push(...samples);
   };
   try {
-    await alternate(1, async ({ ensemble }) => {
-      copyDataSet(dataSet, ensemble.members);
-      for (const member of ensemble.members) member.start();
-      await ensemble.waitUntilServing(TIMEOUT);
-    });
+    copyDataSet(dataSet.directory, members);
+    for (const member of members) member.start();
+    await ensemble.waitUntilServing(TIMEOUT);
     await execa('sync');
-    const isFlat = await warmUp([ours, plain]);
-    await alternate(rounds, async (side) => {
-      const sample = await sampleThroughput(side);
-      for (const figure of ['throughput', 'jvmCpu', 'supervisorCpu'] as const)
-        side.samples[figure].push(sample[figure]);
+    await underLoad(LIGHT_WRITES_PER_SECOND, async () => {
+      const leader = await ensemble.leader();
+      const follower = members.find((member) => member !== leader) as LocalMember;
+      await stop(follower);
+      return [['lightRejoin', await measureRejoin(ensemble, follower)]];
     });
-    await alternate(rounds, sampleLatency);
-    await alternate(Math.min(rounds, JOINS), sampleJoin);
-    const rows = (Object.keys(FIGURES) as Figure[]).map(
-      (figure): Row => ({
-        ...FIGURES[figure],
-        ...compareSamples(ours.samples[figure], plain.samples[figure]),
-      }),
-    );
-    return isFlat
-      ? rows
-      : [...rows, { what: 'a steady state', why: 'the rate was still rising after the warm-up' }];
+    await underLoad('full', async (writer) => {
+      await sleep(WARM_UP_MS);
+      const suspended = side.suspendsSupervisors ? listPids(ensemble, 'supervisor') : [];
+      for (const pid of suspended) sendSignal(pid, 'SIGSTOP');
+      const samples = await measureLoad(ensemble, writer, loadMs);
+      for (const pid of suspended) sendSignal(pid, 'SIGCONT');
+      return [...samples, ...(await measureKills(ensemble, writer, kills))];
+    });
   } finally {
-    for (const { ensemble } of [ours, plain]) await ensemble.close();
+    await ensemble.close();
   }
 }
 
-async function createSide(launch: Launcher, suspendsSupervisors = false): Promise<Side> {
-  const samples = Object.fromEntries(Object.keys(FIGURES).map((figure) => [figure, [] as number[]]));
-  const ensemble = await createLocalEnsemble<number>({ size: 3, launch });
-  return { ensemble, suspendsSupervisors, samples: samples as Side['samples'] };
-}
+const sum = <Item>(items: readonly Item[], read: (item: Item) => number) =>
+  items.reduce((total, item) => total + read(item), 0);
 
-/** Puts the same load on the sides in turn until neither gets faster. Returns false if that takes too long. */
-async function warmUp(sides: readonly Side[]): Promise<boolean> {
-  const { window, maxRise, maxSamples } = WARM_UP;
-  const rates = new Map(sides.map((side) => [side, [] as number[]]));
-  const isFlat = (values: readonly number[]) =>
-    median(values.slice(-window)) < maxRise * median(values.slice(-2 * window, -window));
-  for (let count = 1; count <= maxSamples; count += 1) {
-    for (const [side, values] of rates) {
-      const { throughput, jvmCpu } = await sampleThroughput(side);
-      values.push(throughput);
-      if (count > 2 * window) continue;
-      side.samples.warmUpThroughput.push(throughput);
-      side.samples.warmUpCpu.push(jvmCpu);
-    }
-    if (count >= 4 * window && [...rates.values()].every(isFlat)) return true;
-  }
-  return false;
-}
-
-const listPids = ({ ensemble }: Side, kind: 'jvm' | 'supervisor') =>
+const listPids = (ensemble: LocalEnsemble, kind: 'jvm' | 'supervisor') =>
   ensemble
     .processes()
     .filter(({ name }) => (name === 'java') === (kind === 'jvm'))
     .map(({ pid }) => pid);
 
-async function runLoad<Result>(side: Side, load: () => Promise<Result>): Promise<Result> {
-  const suspended = side.suspendsSupervisors ? listPids(side, 'supervisor') : [];
-  for (const pid of suspended) sendSignal(pid, 'SIGSTOP');
-  try {
-    return await load();
-  } finally {
-    for (const pid of suspended) sendSignal(pid, 'SIGCONT');
+/** The bytes that the process has sent to the storage layer (proc_pid_io(5)). */
+const readWrittenBytes = (pid: number) =>
+  Number(/^write_bytes: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
+
+async function measureLoad(ensemble: LocalEnsemble, writer: SteadyWriter, loadMs: number): Promise<Samples> {
+  const [jvms, supervisors] = [listPids(ensemble, 'jvm'), listPids(ensemble, 'supervisor')];
+  const readCounters = () => ({
+    ms: performance.now(),
+    bytes: sum([...jvms, ...supervisors], readWrittenBytes),
+    snapshots: sum(ensemble.members, countSnapshotsBegun),
+    // The time of a whole process includes its snapshot threads, which have exited.
+    jvmCpu: sum(jvms, readProcessCpuMs),
+    supervisorCpu: sum(supervisors, (pid) => readUsage(pid).cpuMs),
+  });
+  const before = readCounters();
+  const { latenciesMs } = await writer.observe(() => sleep(loadMs));
+  const after = readCounters();
+  const increase = (name: keyof typeof before) => after[name] - before[name];
+  const writes = latenciesMs.length;
+  return [
+    ['throughput', (1_000 * writes) / increase('ms')],
+    ['p99', percentile(latenciesMs, 99)],
+    ['p999', percentile(latenciesMs, 99.9)],
+    ['bytes', increase('bytes') / writes / ensemble.members.length],
+    ['snapshots', increase('snapshots')],
+    ['jvmCpu', (1_000 * increase('jvmCpu')) / writes],
+    ['supervisorCpu', (1_000 * increase('supervisorCpu')) / writes],
+  ];
+}
+
+/** Adds utime and stime, which are in hundredths of a second (proc_pid_stat(5)). */
+function readProcessCpuMs(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
+  return 10 * sum(fields.slice(11, 13), Number);
+}
+
+async function measureKills(ensemble: LocalEnsemble, writer: SteadyWriter, kills: number): Promise<Samples> {
+  const samples: Samples = [];
+  const transfers = sum(ensemble.members, countSnapshotTransfers);
+  for (let count = 0; count < kills; count += 1) {
+    if (count > 0) await sleep(PAUSE_MS);
+    const leader = await ensemble.leader();
+    // The pause lets the responses arrive that were already on their way.
+    const { gapMs } = await writer.observe(() => cutPower(leader).then(() => sleep(150)));
+    samples.push(['failover', gapMs], ['rejoin', await measureRejoin(ensemble, leader)]);
   }
+  return [...samples, ['transfers', sum(ensemble.members, countSnapshotTransfers) - transfers]];
 }
 
-async function sampleThroughput(side: Side) {
-  const [jvms, supervisors] = [listPids(side, 'jvm'), listPids(side, 'supervisor')];
-  const readCpuMs = (pids: readonly number[]) => pids.reduce((sum, pid) => sum + readUsage(pid).cpuMs, 0);
-  const [jvmStartMs, supervisorStartMs] = [readCpuMs(jvms), readCpuMs(supervisors)];
-  const throughput = await runLoad(side, () =>
-    measureThroughput(side.ensemble.members, THROUGHPUT_SAMPLE_MS),
-  );
-  const thousands = (throughput * THROUGHPUT_SAMPLE_MS) / 1e6;
-  return {
-    throughput,
-    jvmCpu: (readCpuMs(jvms) - jvmStartMs) / thousands,
-    supervisorCpu: (readCpuMs(supervisors) - supervisorStartMs) / thousands,
-  };
-}
-
-async function sampleLatency(side: Side): Promise<void> {
-  const writer = new SteadyWriter(side.ensemble.members, LATENCY_WRITES_PER_SECOND);
-  try {
-    const { latenciesMs } = await runLoad(side, () => writer.observe(() => sleep(LATENCY_SAMPLE_MS)));
-    side.samples.p99.push(percentile(latenciesMs, 99));
-  } finally {
-    await writer.stop();
-  }
-}
-
-async function sampleJoin({ ensemble, samples }: Side): Promise<void> {
-  const leader = await ensemble.leader();
-  const follower = ensemble.members.findLast((member) => member !== leader) as LocalMember;
-  await stop(follower);
-  wipeMemberVolume(follower);
-  await execa('sync');
+async function measureRejoin(ensemble: LocalEnsemble, member: LocalMember): Promise<number> {
+  await sleep(PAUSE_MS);
   const startMs = performance.now();
-  follower.start();
+  member.start();
   await ensemble.waitUntilServing(TIMEOUT);
-  samples.join.push(performance.now() - startMs);
+  return performance.now() - startMs;
 }

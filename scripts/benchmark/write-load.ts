@@ -11,6 +11,7 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const RECONNECT_PAUSE_MS = 50;
 /** The shortest interval without an acknowledged write that counts as a gap. */
 const MIN_GAP_MS = 200;
+const OUTSTANDING_WRITES_PER_MEMBER = 32;
 
 async function connect({ host, port }: LocalMember): Promise<ClientConnection | undefined> {
   const session = await connectToMember({ host, port, timeoutMs: REQUEST_TIMEOUT_MS });
@@ -30,8 +31,15 @@ export class SteadyWriter {
   #gapMs = 0;
   #latenciesMs: number[] = [];
 
-  constructor(members: readonly LocalMember[], writesPerSecond: number) {
-    this.#loops = [this.#writeSteadily(writesPerSecond), ...members.map((each) => this.#stayConnected(each))];
+  /** With `full`, it writes as fast as the members answer instead. */
+  constructor(members: readonly LocalMember[], writesPerSecond: number | 'full') {
+    const writeLoops =
+      writesPerSecond === 'full'
+        ? members.flatMap((each) =>
+            Array.from({ length: OUTSTANDING_WRITES_PER_MEMBER }, () => this.#writeRepeatedly(each)),
+          )
+        : [this.#writeSteadily(writesPerSecond)];
+    this.#loops = [...writeLoops, ...members.map((each) => this.#stayConnected(each))];
   }
 
   /** Runs `action`, waits for the next acknowledged write, and returns the total gap and the latencies of that time. */
@@ -78,6 +86,13 @@ export class SteadyWriter {
     }
   }
 
+  async #writeRepeatedly(member: LocalMember): Promise<void> {
+    while (!this.#isStopped) {
+      const session = this.#sessions.get(member);
+      await (session === undefined ? sleep(RECONNECT_PAUSE_MS) : this.#write(member, session));
+    }
+  }
+
   async #write(member: LocalMember, session: ClientConnection): Promise<void> {
     const startMs = performance.now();
     const { kind } = await session.set(PATH, VALUE);
@@ -92,8 +107,6 @@ export class SteadyWriter {
     this.#lastAckMs = nowMs;
   }
 }
-
-const OUTSTANDING_WRITES_PER_MEMBER = 32;
 
 /** Writes to all members as fast as they answer, and returns the acknowledged writes per second. */
 export async function measureThroughput(
