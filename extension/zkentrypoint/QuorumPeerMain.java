@@ -12,6 +12,8 @@ import java.util.Arrays;
  */
 public final class QuorumPeerMain {
   private static final String[] CLASSES = {
+    "BoundedDatabase",
+    "BoundedDatabase$Entry",
     "ContinuousLog",
     "DeadNodeWatch",
     "ElectionWatch",
@@ -23,6 +25,8 @@ public final class QuorumPeerMain {
     "Lease$Contact",
     "Link",
     "LogDiff",
+    "LoggedTransactions",
+    "PacedTree",
     "StepDown",
     "Supervisor",
     "Supervisor$1",

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * digest and the last zxid. Both are optional and neither is labeled, so it mistakes one for the other and rejects the file
  * (FileSnap.deserialize). The tree has passed its own checksum by then, and the zxid is taken from the file name anyway.
  */
-final class TolerantTree extends DataTree {
+class TolerantTree extends DataTree {
   @Override
   public boolean deserializeZxidDigest(InputArchive snapshot, long zxid) throws IOException {
     try {

@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.SyncRequestProcessor;
 import org.apache.zookeeper.server.TxnLogProposalIterator;
-import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.SnapshotInfo;
 import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * A database that remembers the order in which it applied transactions, and can therefore tell whether its transaction log has
  * a gap. docs/design-extension.md explains why these rules are sufficient.
  */
-final class TrackedDatabase extends ZKDatabase {
+final class TrackedDatabase extends BoundedDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
   private static final long UNKNOWN = -1;
   private static final long NOTHING = Long.MAX_VALUE;
@@ -42,6 +42,8 @@ final class TrackedDatabase extends ZKDatabase {
   private static final long PADDING_BYTES = 64 << 20;
   /** A DIFF of this size is quick, however small the snapshot would be. */
   private static final long SMALL_DIFF_BYTES = 8 << 20;
+  /** A new leader reads up to this many transactions before it serves, and a longer log afterwards. Tests set this to 0. */
+  private static final long SHORT_LOG_COUNT = Long.getLong("zkentrypoint.shortLogCount", 5_000);
 
   /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
   private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
@@ -53,6 +55,9 @@ final class TrackedDatabase extends ZKDatabase {
   private volatile int replayedCount;
   /** The size of the logs that were begun after that snapshot and before this start. */
   private volatile long replayedBytes;
+  private volatile LoggedTransactions logged = new LoggedTransactions();
+  /** Set if a leader that is already serving has found its log incomplete. */
+  private volatile boolean needsSnapshot;
   /** Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. */
   private final Object appendLock = new Object();
   private final ThreadLocal<Iterator<Proposal>> preparedDiff = new ThreadLocal<>();
@@ -68,7 +73,7 @@ final class TrackedDatabase extends ZKDatabase {
 
   @Override
   public DataTree createDataTree() {
-    return new TolerantTree();
+    return new PacedTree();
   }
 
   /** After the exception, ZooKeeper begins a new election. */
@@ -90,6 +95,7 @@ final class TrackedDatabase extends ZKDatabase {
     trustedFrom = NOTHING;
     lastApplied = UNKNOWN;
     predecessors.clear();
+    logged = new LoggedTransactions();
     replayedCount = 0;
     replayedBytes = 0;
     super.clear();
@@ -139,6 +145,7 @@ final class TrackedDatabase extends ZKDatabase {
       SnapshotInfo snapshot = snapLog.getLastSnapshotInfo();
       if (lastApplied == UNKNOWN && snapshot != null) lastApplied = snapshot.zxid;
       replayedCount++;
+      logged.add(request.zxid);
     }
     recordApplied(request.zxid);
     super.addCommittedProposal(request);
@@ -148,13 +155,47 @@ final class TrackedDatabase extends ZKDatabase {
     if (zxid <= lastApplied) return;
     if (ZxidUtils.getCounterFromZxid(zxid) == 1) predecessors.put(zxid, lastApplied);
     lastApplied = zxid;
+    logged.forgetUpTo(zxid);
   }
 
   @Override
   public boolean append(Request request) throws IOException {
     synchronized (appendLock) {
-      return super.append(request);
+      if (!super.append(request)) return false;
+      logged.add(request.getHdr().getZxid());
+      if (request.getHdr().getZxid() > lastApplied) logged.unapplied.add(request);
+      // A reader can only start at the beginning of a file, so the files stay short while a snapshot is put off.
+      if (super.getTxnCount() % Math.max(1, SyncRequestProcessor.getSnapCount()) == 0 && putsOffSnapshot()) {
+        LOG.info("Putting off the snapshot, because the last one is recent");
+        snapLog.rollLog();
+      }
+      return true;
     }
+  }
+
+  /**
+   * Applies what is logged but not committed, before an election. ZooKeeper's method reads the whole newest log file to find that
+   * (FileTxnSnapLog.fastForwardFromEdits).
+   */
+  @Override
+  public long fastForwardDataBase() throws IOException {
+    if (!isInitialized()) return super.fastForwardDataBase();
+    synchronized (appendLock) {
+      // This server may vote only with what it has on disk.
+      if (!logged.unapplied.isEmpty()) commit();
+      for (Request request; (request = logged.unapplied.poll()) != null; ) {
+        TxnHeader header = request.getHdr();
+        if (header.getZxid() <= getDataTreeLastProcessedZxid()) continue;
+        try {
+          snapLog.processTransaction(header, dataTree, sessionsWithTimeouts, request.getTxn());
+        } catch (KeeperException error) {
+          throw new IOException(error);
+        }
+        compareDigest(header, request.getTxn(), request.getTxnDigest());
+        addCommittedProposal(request);
+      }
+    }
+    return getDataTreeLastProcessedZxid();
   }
 
   private TxnIterator readLog(long zxid, boolean skipsEarlier) throws IOException {
@@ -166,7 +207,7 @@ final class TrackedDatabase extends ZKDatabase {
   @Override
   public long calculateTxnLogSizeLimit() {
     long limit = super.calculateTxnLogSizeLimit();
-    return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, 2 * PADDING_BYTES);
+    return KEEPS_SIZE_FACTOR ? limit : Math.max(limit, 5 * PADDING_BYTES);
   }
 
   /** Reads the log for the learner that the current thread is about to sync, while commits can continue. */
@@ -208,8 +249,10 @@ final class TrackedDatabase extends ZKDatabase {
 
   /** A DIFF should cost less than a snapshot. The leader also queues all of it in its heap, and the learner does too. */
   private long calculateMaxDiffBytes() {
-    long treeBytes = getDataTree().cachedApproximateDataSize() + (long) getNodeCount() * ContinuousLog.OVERHEAD_BYTES;
-    return Math.min(Runtime.getRuntime().maxMemory() / 16, Math.max(treeBytes, SMALL_DIFF_BYTES));
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    long treeBytes = ((PacedTree) dataTree).estimateBytes();
+    long spareBytes = Math.max(heapBytes / 16, Math.min(heapBytes / 5, (heapBytes - treeBytes) / 2));
+    return Math.min(spareBytes, Math.max(treeBytes, SMALL_DIFF_BYTES));
   }
 
   /**
@@ -224,7 +267,7 @@ final class TrackedDatabase extends ZKDatabase {
 
   /** Checks whether a restart would rebuild the current data from the newest snapshot and the log, so that no new one is needed. */
   boolean canLeadWithoutSnapshot() {
-    if (!isInitialized() || getDataTree().cachedApproximateDataSize() < SMALL_DATA_BYTES) return false;
+    if (!isInitialized() || needsSnapshot || getDataTree().cachedApproximateDataSize() < SMALL_DATA_BYTES) return false;
     // A new leader deletes ephemeral znodes that have no session. No transaction records that, only its snapshot.
     if (!getSessionWithTimeOuts().keySet().containsAll(getSessions())) return false;
     try {
@@ -235,7 +278,13 @@ final class TrackedDatabase extends ZKDatabase {
       // Writing a snapshot is quicker than checking a log that is much larger.
       long logBytes = 0;
       for (File log : snapLog.getSnapshotLogs(snapshot.zxid)) logBytes += Math.max(0, log.length() - PADDING_BYTES);
-      if (logBytes > file.length() + PADDING_BYTES || !isLoggedAfter(snapshot.zxid)) return false;
+      if (logBytes > file.length() + PADDING_BYTES) return false;
+      long end = lastApplied;
+      if (countSinceSnapshot() >= SHORT_LOG_COUNT && logged.covers(snapshot.zxid, end, predecessors)) {
+        ExtendedServer.startDaemon("LogCheck", () -> checkWhileServing(snapshot, end));
+      } else if (!isLoggedBetween(snapshot.zxid, end)) {
+        return false;
+      }
       LOG.info("Leading without a new snapshot, because {} and the transaction log have all the data", file.getName());
       return true;
     } catch (IOException error) {
@@ -244,16 +293,35 @@ final class TrackedDatabase extends ZKDatabase {
     }
   }
 
-  /** Checks whether the log has every transaction that was applied after {@code zxid}. */
-  private boolean isLoggedAfter(long zxid) throws IOException {
-    if (zxid == lastApplied) return true;
-    try (ContinuousLog log = new ContinuousLog(readLog(zxid + 1, true), predecessors, () -> lastApplied, ContinuousLog.UNLIMITED)) {
+  /** Finds log files that were deleted or damaged after this JVM had written them. */
+  private void checkWhileServing(SnapshotInfo snapshot, long end) {
+    try {
+      Thread.sleep(peer.getTickTime());
+      if (isLoggedBetween(snapshot.zxid, end)) return;
+    } catch (IOException | InterruptedException error) {
+      LOG.warn("The transaction log cannot be read", error);
+    }
+    if (snapLog.getLastSnapshotInfo() == snapshot) needsSnapshot = true;
+  }
+
+  /** Checks whether the log files have every transaction that was applied after {@code zxid}, up to {@code end}. */
+  private boolean isLoggedBetween(long zxid, long end) throws IOException {
+    if (zxid == end) return true;
+    try (ContinuousLog log = new ContinuousLog(readLog(zxid + 1, true), predecessors, () -> end, ContinuousLog.UNLIMITED)) {
       if (!log.follows(zxid)) return false;
-      while (log.getHeader().getZxid() != lastApplied) {
+      while (log.getHeader().getZxid() != end) {
         if (!log.next()) return false;
       }
       return true;
     }
+  }
+
+  private long countSinceSnapshot() {
+    return (long) replayedCount + super.getTxnCount();
+  }
+
+  private boolean putsOffSnapshot() {
+    return ((PacedTree) dataTree).putsOffSnapshot(countSinceSnapshot(), getTxnSize());
   }
 
   /**
@@ -264,7 +332,9 @@ final class TrackedDatabase extends ZKDatabase {
   public int getTxnCount() {
     // A snapshot is due from half of snapCount. Without this allowance, it would often start in the middle of a rolling restart.
     int allowance = SyncRequestProcessor.getSnapCount() / 2;
-    return super.getTxnCount() + (isAtEpochStart() ? 0 : Math.max(0, replayedCount - allowance));
+    if (needsSnapshot && !isAtEpochStart()) return Integer.MAX_VALUE;
+    int count = super.getTxnCount() + (isAtEpochStart() ? 0 : Math.max(0, replayedCount - allowance));
+    return count > allowance && putsOffSnapshot() ? 0 : count;
   }
 
   /** The same for snapSizeLimitInKb, which keeps the logs from filling the volume. */
@@ -281,6 +351,7 @@ final class TrackedDatabase extends ZKDatabase {
   @Override
   public void rollLog() throws IOException {
     super.rollLog();
+    needsSnapshot = false;
     replayedCount = 0;
     replayedBytes = 0;
   }

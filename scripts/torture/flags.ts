@@ -17,6 +17,7 @@ export interface Flags extends RandomRun {
     readonly build: string | undefined;
   };
   readonly isMixed: boolean;
+  readonly hasLowLimits: boolean;
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
   /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
@@ -24,7 +25,7 @@ export interface Flags extends RandomRun {
 }
 
 export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 3|5] [--release R] [--only KINDS]
-                         [--znodes N] [--mixed]
+                         [--znodes N] [--mixed] [--low-limits]
        npm run torture -- --leaders [--faults N] [--seed N]
        npm run torture -- --elastic [--faults N] [--seed N] [--mixed]
        npm run torture -- --healthy [--release R [--other R]]
@@ -44,6 +45,7 @@ machine does not support are skipped and listed.
   --only K[,K]   inject only these kinds of fault, for example "volume full,data damaged"
   --znodes N     start with N generated znodes, and with the default JVM flags and initLimit (N from 1000 to 1000000)
   --mixed        run the members with an even id without the Java extension
+  --low-limits   make the extension shorten its cache of transactions and put off snapshots all the time
   --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
                  the chart torture.svg is no longer produced
   --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
@@ -97,6 +99,7 @@ export function readFlags(args: string[]): Flags | string {
       release: values.release ?? '3.9',
       mode,
       isMixed: values.mixed ?? false,
+      hasLowLimits: values['low-limits'] ?? false,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
@@ -117,6 +120,7 @@ const OPTIONS = {
   only: { type: 'string' },
   znodes: { type: 'string' },
   mixed: { type: 'boolean' },
+  'low-limits': { type: 'boolean' },
   out: { type: 'string' },
   docs: { type: 'boolean' },
   leaders: { type: 'boolean' },

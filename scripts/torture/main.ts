@@ -26,7 +26,13 @@ process.exitCode = await run(flags).catch((error: unknown) =>
 );
 
 async function run(options: Flags): Promise<number> {
-  const common = { seed: options.seed, program: ENTRYPOINT_PATH, print, isMixed: options.isMixed };
+  const common = {
+    seed: options.seed,
+    program: ENTRYPOINT_PATH,
+    print,
+    isMixed: options.isMixed,
+    hasLowLimits: options.hasLowLimits,
+  };
   if (options.mode === 'self-test') return runSelfTest(common);
   if (options.operator !== undefined) {
     const program = resolve(options.operator.build ?? ENTRYPOINT_PATH);

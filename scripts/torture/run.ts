@@ -21,6 +21,7 @@ interface RunOptions extends ReportOptions {
   readonly program: string;
   /** True if the members with an even id run without the Java extension. */
   readonly isMixed?: boolean;
+  readonly hasLowLimits?: boolean;
 }
 
 /** A run whose faults are drawn from the seed. */
@@ -52,6 +53,18 @@ const CLIENT_COUNT = 4;
  */
 const HEALTHY_RUN_ENV = { ZK_READINESS: '', ZK_EXTRA_CONFIG: 'preAllocSize=64\nsnapCount=50' };
 
+/** The commit log holds about ten transactions, and a due snapshot is put off several times. */
+const LOW_LIMITS_ENV = {
+  SERVER_JVMFLAGS: [
+    '-Dzookeeper.snapCount=200',
+    '-Dzkentrypoint.smallDataBytes=0',
+    '-Dzkentrypoint.shortLogCount=0',
+    '-Dzkentrypoint.commitLogBytes=600',
+    '-Dzkentrypoint.pacedLogBytes=1500000',
+    '-Dzkentrypoint.snapshotPauseFactor=5000',
+  ].join(' '),
+};
+
 /** Runs one torture test, from the first startup to the final checks. Its directory is kept only after a violation. */
 export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promise<TortureResult> {
   return withWorkspace(options, async (workspace) => {
@@ -61,7 +74,7 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
     const { present: initialPodCount = members, isHealthy = false } = 'rounds' in options ? options : {};
     const znodes = 'faults' in options ? options.znodes : undefined;
     const preloadedData = znodes ? await generatePreloadedData(environment, znodes) : undefined;
-    const extraEnv = isHealthy ? HEALTHY_RUN_ENV : {};
+    const extraEnv = { ...(isHealthy && HEALTHY_RUN_ENV), ...(options.hasLowLimits && LOW_LIMITS_ENV) };
     // `--each-kind` runs in the test suite, possibly on a busy machine, and large data slows every restart.
     const needsMoreTime =
       preloadedData !== undefined || ('faults' in options && options.faults === 'each kind');

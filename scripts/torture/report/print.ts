@@ -77,6 +77,7 @@ function formatRepeatCommand({
   only,
   znodes,
   isMixed,
+  hasLowLimits,
   operator,
 }: Flags): string {
   const { commands, membership, build } = operator ?? {};
@@ -90,7 +91,7 @@ function formatRepeatCommand({
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
-  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''} --seed ${seed} --release ${release}`;
+  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''} --seed ${seed} --release ${release}`;
 }
 
 const readZooKeeperVersion = () => basename(process.env['ZK_HOME'] ?? '');

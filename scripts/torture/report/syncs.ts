@@ -6,6 +6,7 @@ export interface SyncCounts {
   readonly fromLog: number;
   readonly snapshots: number;
   readonly leadersWithoutSnapshot: number;
+  readonly snapshotsPutOff: number;
 }
 
 /** Counts the kinds of sync in the logs of the leaders (LearnerHandler.syncFollower and the Java extension). */
@@ -17,9 +18,15 @@ export function countSyncs(members: readonly Pick<LocalMember, 'logFile'>[]): Sy
     fromLog: count('Use txnlog and committedLog') - count('Detected gap between end of txnlog'),
     snapshots: count('Sending snapshot last zxid of peer'),
     leadersWithoutSnapshot: count('Leading without a new snapshot'),
+    snapshotsPutOff: count('Putting off the snapshot'),
   };
 }
 
-export function formatSyncCounts({ fromLog, snapshots, leadersWithoutSnapshot }: SyncCounts): string {
-  return `Syncs: ${fromLog} DIFF from the log, ${snapshots} SNAP. Leaders that wrote no snapshot: ${leadersWithoutSnapshot}.`;
+export function formatSyncCounts({
+  fromLog,
+  snapshots,
+  leadersWithoutSnapshot,
+  snapshotsPutOff,
+}: SyncCounts): string {
+  return `Syncs: ${fromLog} DIFF from the log, ${snapshots} SNAP. Leaders that wrote no snapshot: ${leadersWithoutSnapshot}. Snapshots put off: ${snapshotsPutOff}.`;
 }

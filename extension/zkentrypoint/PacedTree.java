@@ -1,0 +1,54 @@
+package zkentrypoint;
+
+import java.io.IOException;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.jute.InputArchive;
+import org.apache.jute.OutputArchive;
+import org.apache.zookeeper.common.Time;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
+
+/** A data tree that times its snapshots, so that a large, busy server does not spend much of its time writing them. */
+final class PacedTree extends TolerantTree {
+  /** Tests set this to pace the snapshots of a small tree, whatever its snapCount. */
+  private static final Long TEST_LOG_BYTES = Long.getLong("zkentrypoint.pacedLogBytes");
+  /** The pause after a snapshot is at most this many times as long as the snapshot took. */
+  private static final long PAUSE_FACTOR = Long.getLong("zkentrypoint.snapshotPauseFactor", 40);
+
+  /** A snapCount that the user has set keeps its meaning. QuorumPeerConfig turns it into this property. */
+  private final boolean isPaced = TEST_LOG_BYTES != null || System.getProperty("zookeeper.snapCount") == null;
+  private volatile long restsUntilMs = Long.MIN_VALUE;
+  /** Differs between the members, so that they do not all write at the same time. */
+  private volatile double share;
+
+  @Override
+  public void serialize(OutputArchive archive, String tag) throws IOException {
+    long startMs = Time.currentElapsedTime();
+    super.serialize(archive, tag);
+    // A LearnerHandler sends the snapshot to a learner, and leaves none on this volume.
+    if (!(Thread.currentThread() instanceof LearnerHandler)) rest(startMs);
+  }
+
+  /** Until this JVM has written a snapshot, the time that it took to read one stands in. */
+  @Override
+  public void deserialize(InputArchive archive, String tag) throws IOException {
+    long startMs = Time.currentElapsedTime();
+    super.deserialize(archive, tag);
+    rest(startMs);
+  }
+
+  private void rest(long startMs) {
+    long nowMs = Time.currentElapsedTime();
+    share = ThreadLocalRandom.current().nextDouble(0.6, 1);
+    restsUntilMs = nowMs + (long) (share * PAUSE_FACTOR * (nowMs - startMs + 1));
+  }
+
+  /** Checks whether the last snapshot is recent, and the log since then is no larger than the tree. */
+  boolean putsOffSnapshot(long logCount, long logBytes) {
+    long maxBytes = TEST_LOG_BYTES != null ? TEST_LOG_BYTES : estimateBytes();
+    return isPaced && logBytes + logCount * ContinuousLog.OVERHEAD_BYTES < share * maxBytes && Time.currentElapsedTime() < restsUntilMs;
+  }
+
+  long estimateBytes() {
+    return cachedApproximateDataSize() + (long) getNodeCount() * ContinuousLog.OVERHEAD_BYTES;
+  }
+}
