@@ -7,7 +7,7 @@ import { formatServerLines } from '../../config/ensemble/dynamic-config.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { getMaxRecordBytes } from '../../config/max-record-size.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
-import { getEffectiveValue, isKeyEnabled } from '../../config/validation/effective-values.ts';
+import { isKeyEnabled } from '../../config/validation/effective-values.ts';
 import type { ValidationInput } from '../../config/validation/input.ts';
 import { computeShortDigest } from '../../platform/crypto.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
@@ -26,9 +26,6 @@ import type { MemberReport } from '../restore-protocol.ts';
 import type { MemberCapacity, VolumeSpace } from '../restore-requirements.ts';
 import { listQuarantines } from './quarantine.ts';
 import { getStagingPath } from './replace-data.ts';
-
-/** The default and the minimum of commitLogCount (ZKDatabase). */
-const MIN_COMMIT_LOG_COUNT = 500;
 
 const LegacyPlanSchema = lenient(v.pick(StoredRestoreSchema, ['epoch', 'source']));
 
@@ -93,13 +90,6 @@ function readCapacity(
       ...data.snapshots.slice(0, 2).map(({ name }) => readFileSizeBytes(join(data.path, name))),
     ),
   };
-}
-
-export function readCommitLogCount(validationInput: ValidationInput): number {
-  return Math.max(
-    MIN_COMMIT_LOG_COUNT,
-    Number(getEffectiveValue(validationInput, 'commitLogCount')?.value) || 0,
-  );
 }
 
 /**

@@ -5,6 +5,7 @@
 import { openSync } from 'node:fs';
 import { formatServerLines } from '../../config/ensemble/dynamic-config.ts';
 import type { Member } from '../../config/ensemble/member.ts';
+import { readCommitLogCount } from '../../config/validation/extra-config.ts';
 import { tryLockFiles } from '../../platform/fs/flock.ts';
 import { makeDirectory, wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
@@ -12,7 +13,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { ArchiveBytes, Manifest } from '../archive.ts';
 import type { LocalMember } from '../local-member.ts';
 import { checkMemberCanLoadArchive, chooseRestoreEpoch } from '../restore-requirements.ts';
-import { readCommitLogCount, readMemberReport } from './member-report.ts';
+import { readMemberReport } from './member-report.ts';
 import { createRestoreInProgressError } from './replace-data.ts';
 import { discardStagedData, stageArchive, stageNewEpoch } from './stage.ts';
 import type { VerifiedArchive } from './verify.ts';

@@ -1,6 +1,7 @@
 import { createFinding, type Finding, type ProblemAndRemedy } from '../../findings/finding.ts';
 import { truncateForMessage } from '../../util/escape.ts';
 import { suggestSimilar } from '../../util/suggest.ts';
+import { MIN_COMMIT_LOG_COUNT } from '../../zookeeper/commit-log.ts';
 import {
   describeExpectedValue,
   getKeyFirstVersions,
@@ -131,6 +132,21 @@ export function* checkDependentKeys(input: ValidationInput): Generator<Finding> 
         remedy: `set ${requiredKey} too, or remove ${key}`,
       });
   }
+}
+
+/** Returns how many transactions ZooKeeper keeps in its commit log. */
+export function readCommitLogCount(input: ValidationInput): number {
+  return Math.max(MIN_COMMIT_LOG_COUNT, Number(getEffectiveValue(input, 'commitLogCount')?.value) || 0);
+}
+
+export function* checkCommitLogCount(input: ValidationInput): Generator<Finding> {
+  const { value = '', subject = '' } = getEffectiveValue(input, 'commitLogCount') ?? {};
+  if (/^[-+]?\d+$/.test(value) && Number(value) < MIN_COMMIT_LOG_COUNT)
+    yield createFinding('ZK-CONFIG-018', {
+      subject,
+      problem: `ZooKeeper ignores commitLogCount=${Number(value)}, and caches ${MIN_COMMIT_LOG_COUNT} transactions`,
+      remedy: 'remove it; if large writes fill the heap, raise ZK_HEAP_SIZE',
+    });
 }
 
 interface IgnoredKeyReason extends ProblemAndRemedy {

@@ -10,7 +10,7 @@ import {
   checkQuorumGroups,
   checkVoterCount,
 } from './ensemble.ts';
-import { checkDependentKeys, checkExtraConfig } from './extra-config.ts';
+import { checkCommitLogCount, checkDependentKeys, checkExtraConfig } from './extra-config.ts';
 import type { ValidationInput } from './input.ts';
 import {
   checkIgnoredConfigFiles,
@@ -52,6 +52,7 @@ const CHECKS: readonly Check[] = [
   checkInitialHeap,
   checkExtraConfig,
   checkDependentKeys,
+  checkCommitLogCount,
   checkQuorumGroups,
   checkUnsafeKeys,
   checkCredentials,

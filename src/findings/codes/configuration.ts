@@ -157,6 +157,12 @@ export const configurationCodes = {
       '`ZK_EXTRA_CONFIG` sets a zoo.cfg key that zk-entrypoint already writes from a dedicated variable. The key could then appear twice in zoo.cfg, with different values.',
     fix: 'Remove the key from `ZK_EXTRA_CONFIG` and set the variable that the message names, for example `ZK_TICK_TIME` for `tickTime`.',
   },
+  'ZK-CONFIG-018': {
+    severity: 'note',
+    title: 'ZooKeeper ignores a low commitLogCount',
+    cause: 'ZooKeeper caches at least its last 500 transactions, so a lower `commitLogCount` saves no heap.',
+    fix: 'Remove the key. If large writes fill the heap, raise `ZK_HEAP_SIZE`. In an ensemble, the Java extension limits this cache by itself.',
+  },
   'ZK-SETTING-009': {
     severity: 'warning',
     strict: 'always',

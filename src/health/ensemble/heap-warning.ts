@@ -1,7 +1,12 @@
 import type { MemberDetails } from '../../quorum/peer-status.ts';
 import { estimateHeapBytes } from '../../storage/contents/tree-summary.ts';
 import { formatCount } from '../../util/text-table.ts';
-import { formatSize } from '../../util/units.ts';
+import { formatSize, MIB } from '../../util/units.ts';
+import {
+  HEAP_TO_COMMIT_LOG_RATIO,
+  MIN_COMMIT_LOG_COUNT,
+  NOTABLE_COMMIT_LOG_SHARE,
+} from '../../zookeeper/commit-log.ts';
 
 /**
  * The serial collector, which small heaps use, runs only full collections once the live data exceeds its old generation
@@ -18,11 +23,12 @@ const WATCH_BYTES = 200;
 export function describeHeapPressure(
   members: readonly {
     readonly name: string;
+    readonly extension?: boolean | undefined;
     readonly details: Pick<MemberDetails, 'contents' | 'resources'> | undefined;
   }[],
 ): string[] {
   const [fullest] = members
-    .flatMap(({ name, details }) => {
+    .flatMap(({ name, extension, details }) => {
       if (!details?.contents || !details.resources) return [];
       const { znodes, dataBytes, watches, heapAfterFullGcBytes = 0, heapMaxBytes } = details.contents;
       const heapBytes = heapMaxBytes ?? details.resources.memory.heapLimitBytes;
@@ -33,14 +39,21 @@ export function describeHeapPressure(
         dataBytes,
         watches,
         heapBytes,
+        // Each cached transaction takes twice its size.
+        isCacheLikely:
+          extension !== true &&
+          heapAfterFullGcBytes - estimatedBytes > 2 * NOTABLE_COMMIT_LOG_SHARE * heapBytes,
+        sufficientBytes: 2 * estimatedBytes + HEAP_TO_COMMIT_LOG_RATIO * MIN_COMMIT_LOG_COUNT * MIB,
         share: Math.max(estimatedBytes, heapAfterFullGcBytes) / heapBytes,
       };
     })
     .sort((a, b) => b.share - a.share);
   if (fullest === undefined || fullest.share < WARNING_SHARE) return [];
-  const { name, znodes, dataBytes, watches, heapBytes, share } = fullest;
+  const { name, znodes, dataBytes, watches, heapBytes, share, isCacheLikely, sufficientBytes } = fullest;
   return [
     `Live data fills at least ${Math.min(99, Math.floor(100 * share))}% of the heap of ${name} (${formatSize(heapBytes)}): ${formatCount(znodes)} znodes with ${formatSize(dataBytes)}, and ${formatCount(watches)} watches. ZooKeeper exits when its heap is full.`,
-    'Fix: run kubectl zk inspect to see which znodes have grown, or kubectl zk top for the watches (zk-entrypoint has both commands too), and delete what is not needed or raise the heap.',
+    isCacheLikely && sufficientBytes > heapBytes
+      ? `The znodes and watches explain only part of that. The likely cause is large writes, because ZooKeeper caches its last ${MIN_COMMIT_LOG_COUNT} transactions whatever their size. Fix: run kubectl zk inspect (or zk-entrypoint inspect) to see the heap that they need. ${formatSize(sufficientBytes)} suffices for writes of up to 1 MiB.`
+      : 'Fix: run kubectl zk inspect to see which znodes have grown, or kubectl zk top for the watches (zk-entrypoint has both commands too), and delete what is not needed or raise the heap.',
   ];
 }

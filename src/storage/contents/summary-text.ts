@@ -7,7 +7,8 @@ import {
   formatTable,
   MAX_NAME_LENGTH,
 } from '../../util/text-table.ts';
-import { formatSize } from '../../util/units.ts';
+import { formatSize, MIB } from '../../util/units.ts';
+import { HEAP_TO_COMMIT_LOG_RATIO, MIN_COMMIT_LOG_COUNT } from '../../zookeeper/commit-log.ts';
 import {
   estimateHeapBytes,
   MIN_SHARE,
@@ -28,6 +29,8 @@ export interface ContentsReport extends Coverage, TreeSummary {
   readonly snapshot: string | null;
   /** How many transactions were replayed after the snapshot. */
   readonly transactions: number;
+  /** The size of the last 500 of those, and what it becomes if the writes go on as they ended. */
+  readonly commitLog: { readonly bytes: number; readonly projectedBytes: number };
   readonly zxid: string;
   /** The time of the last transaction, if a log has it. */
   readonly time: string | null;
@@ -84,6 +87,21 @@ export function formatContents(report: ContentsReport): string[] {
       ]),
     ),
     ...formatMaxBufferWarning(report),
+    ...formatCommitLog(report),
+  ];
+}
+
+/** An eighth of the smallest usual heap. */
+const NOTABLE_COMMIT_LOG_BYTES = 16 * MIB;
+
+function formatCommitLog({ commitLog: { bytes, projectedBytes }, transactions }: ContentsReport): string[] {
+  if (projectedBytes < NOTABLE_COMMIT_LOG_BYTES) return [];
+  const count = formatCountOf(Math.min(transactions, MIN_COMMIT_LOG_COUNT), 'transaction');
+  return [
+    '',
+    ...formatParagraph(
+      `Recent writes are large: ${formatSize(bytes)} in the last ${count}. Without the Java extension, as on a single server, ZooKeeper caches the last ${MIN_COMMIT_LOG_COUNT}, so allow ${formatSize(HEAP_TO_COMMIT_LOG_RATIO * projectedBytes)} of heap in addition to the data.`,
+    ),
   ];
 }
 

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { describeErrno, isNotFoundError } from '../../platform/errors.ts';
 import { type OpenFile, openChunkedFile } from '../../platform/fs/read.ts';
+import { CommitLogMeter } from '../../zookeeper/commit-log.ts';
 import { epochOfZxid, formatZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import { ChangeHistory, EphemeralOwners, type HistoryOptions } from '../contents/change-history.ts';
 import { ChangedZnodes } from '../contents/changed-znodes.ts';
@@ -76,8 +77,10 @@ async function replay(
   try {
     const problems: string[] = [];
     let transactions = 0;
+    const commitLog = new CommitLogMeter();
     const { gap, lastZxid, lastTimeMs } = readChain(files, base, reach, (record) => {
       transactions += 1;
+      commitLog.add(record.bytes.length);
       if (!changes.apply(record.bytes)) problems[0] ??= describeUnknownFormat(record);
     });
     if (gap !== undefined) problems.push(describeGap(gap));
@@ -98,6 +101,7 @@ async function replay(
     const report = tree && {
       snapshot: snapshot?.file.name ?? null,
       transactions,
+      commitLog: { bytes: commitLog.bytes, projectedBytes: Math.round(commitLog.projectedBytes) },
       zxid: formatZxid(lastZxid),
       time: formatTime(lastTimeMs),
       maxBufferBytes: options.maxBufferBytes,

@@ -2,6 +2,7 @@ import { escapeControlChars } from '../../util/escape.ts';
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { formatSize } from '../../util/units.ts';
+import { NOTABLE_COMMIT_LOG_SHARE } from '../../zookeeper/commit-log.ts';
 import type { JvmExit } from '../lifecycle/exit-reason.ts';
 import { adviseAfterHeapExhaustion, adviseAfterOomKill, type JvmExitContext } from './memory-advice.ts';
 import { findKnownRemedy } from './remedies.ts';
@@ -136,13 +137,18 @@ const METASPACE_LIMIT_FLAG_PATTERN = /-XX:(?:MaxMetaspaceSize|CompressedClassSpa
  * supervisor does not read. The heap is therefore assumed, and Metaspace is mentioned only if a flag limits its size.
  */
 function explainOutOfMemory(context: JvmExitContext): ExitExplanation {
-  const { heapBytes, jvmFlags = [] } = context;
+  const { heapBytes, jvmFlags = [], commitLogBytes = 0 } = context;
   const heapSizeText = heapBytes === undefined ? '' : ` of ${formatSize(heapBytes)}`;
   const metaspaceLimits = jvmFlags.join(' ').match(METASPACE_LIMIT_FLAG_PATTERN)?.join(' and ');
   if (metaspaceLimits !== undefined)
     return {
       explanation: `the JVM ran out of Metaspace (limited by ${metaspaceLimits}) or of its heap${heapSizeText}; the log line "Terminating due to java.lang.OutOfMemoryError" says which`,
       remedy: `for Metaspace or class space, raise or remove that limit; for the heap, ${adviseAfterHeapExhaustion(context)}`,
+    };
+  if (heapBytes !== undefined && commitLogBytes > heapBytes * NOTABLE_COMMIT_LOG_SHARE)
+    return {
+      explanation: `the JVM's heap${heapSizeText} is exhausted (java.lang.OutOfMemoryError); ZooKeeper caches its recent transactions whatever their size, and writes like the last ones make that ${formatSize(commitLogBytes)}, which take twice as much heap`,
+      remedy: `${adviseAfterHeapExhaustion(context)}, or write smaller values; the Java extension bounds this cache in an ensemble on ZooKeeper 3.8 or 3.9`,
     };
   return {
     explanation: `the JVM's heap${heapSizeText} is exhausted (java.lang.OutOfMemoryError)`,

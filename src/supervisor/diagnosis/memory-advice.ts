@@ -1,6 +1,7 @@
 import type { Platform } from '../../util/mounts.ts';
 import { getMemoryLimitFieldName, selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { MIB } from '../../util/units.ts';
+import { HEAP_TO_COMMIT_LOG_RATIO } from '../../zookeeper/commit-log.ts';
 import { maxHeapForMemoryLimit, minMemoryLimitForHeap } from '../../zookeeper/memory-overhead.ts';
 
 /** What is known about the container and the configuration when the JVM exits. Every field is optional. */
@@ -15,6 +16,8 @@ export interface JvmExitContext {
   readonly jvmFlags?: readonly string[] | undefined;
   /** The size of the newest snapshot. */
   readonly snapshotBytes?: number | undefined;
+  /** The size that the cache of recent transactions reaches. It is undefined if the extension bounds that cache. */
+  readonly commitLogBytes?: number | undefined;
   /**
    * Whether the cgroup counted an OOM kill (oom_kill in memory.events). It is undefined if that cannot be
    * read.
@@ -64,7 +67,10 @@ export function adviseAfterHeapExhaustion(context: JvmExitContext): string {
   const { memoryLimitBytes: limitBytes, heapBytes, usesNetty = false, snapshotBytes = 0 } = context;
   if (heapBytes === undefined) return 'raise ZK_HEAP_SIZE and the memory limit with it';
   const advisedHeapBytes = roundUpToStep(
-    Math.max(GROWTH_FACTOR * heapBytes, HEAP_TO_SNAPSHOT_RATIO * snapshotBytes),
+    Math.max(
+      GROWTH_FACTOR * heapBytes,
+      HEAP_TO_SNAPSHOT_RATIO * snapshotBytes + HEAP_TO_COMMIT_LOG_RATIO * (context.commitLogBytes ?? 0),
+    ),
   );
   const advisedLimitBytes = roundUpToStep(minMemoryLimitForHeap(advisedHeapBytes, { usesNetty }));
   const advice = `raise ZK_HEAP_SIZE to ${advisedHeapBytes / MIB}m`;

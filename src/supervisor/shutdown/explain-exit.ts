@@ -4,6 +4,7 @@ import { omitMainClass } from '../../config/render/java-command.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import { getPlaintextAddress, usesNetty } from '../../config/settings/tls.ts';
+import { readCommitLogCount } from '../../config/validation/extra-config.ts';
 import { listJvmArguments } from '../../config/validation/jvm/command-line.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { createFinding, type Finding, formatProblem } from '../../findings/finding.ts';
@@ -14,6 +15,7 @@ import { probeWriteError } from '../../platform/fs/probe-write.ts';
 import { isListening } from '../../platform/network/is-listening.ts';
 import { getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
+import { measureCommitLog } from '../../storage/io/commit-log-size.ts';
 import { listDataDir } from '../../storage/io/list-data-files.ts';
 import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
@@ -37,6 +39,8 @@ import type { FatalErrorMonitor } from '../tasks/fatal-errors.ts';
 
 /** The JVM exits with this code for an invalid flag, for data that cannot be loaded, and for many other errors. */
 const GENERIC_FAILURE_EXIT_CODE = 1;
+/** The exit code of -XX:+ExitOnOutOfMemoryError. */
+const OUT_OF_MEMORY_EXIT_CODE = 3;
 const VOLUME_TIMEOUT_MS = 500;
 /** Matches the messages with which Java rejects a command-line flag. */
 const REJECTED_FLAG_PATTERN = /option|allowed range|^Invalid/i;
@@ -103,6 +107,7 @@ export async function diagnoseJvmExit(
     ...explainExit(exit, {
       ...memoryDetails,
       jvmFlags,
+      commitLogBytes: isVolumeResponsive ? measureUnboundedCommitLog(evidence, exit) : undefined,
       oomKilled,
       reportedError: errorMessage,
       hasResponded,
@@ -200,6 +205,14 @@ export function createOomKillFinding(config: ResolvedConfig, { limitBytes = 0 }:
     problem: `the previous container most likely exceeded its limit of ${formatSize(limitBytes)}: it exited without recording a reason, and the node has had an OOM kill since it started`,
     remedy: adviseAfterOomKill(collectMemoryDetails(config, limitBytes, true)),
   });
+}
+
+/** Reads the newest logs only if the heap was exhausted, and the extension did not limit the cache. */
+function measureUnboundedCommitLog({ member, resolution }: ExitEvidence, exit: JvmExit): number | undefined {
+  const { input, settings } = member.state.member.config;
+  const isBounded = input.extension?.jar !== undefined && !member.state.observation.hasExtensionFailed;
+  if (isBounded || exit.exitCode !== OUT_OF_MEMORY_EXIT_CODE) return undefined;
+  return measureCommitLog(settings.dataLogDir, readCommitLogCount(resolution.validationInput)).projectedBytes;
 }
 
 function collectMemoryDetails(

@@ -24,6 +24,7 @@ const CONFIG_BY_FINDING: Readonly<Record<string, readonly string[]>> = {
   ],
   // These unknown keys cause only a note, because a newer ZooKeeper version may support them.
   'note ZK-SETTING-018': ['brandNewKey=1', 'toString=anything', 'client.secure=true'],
+  'note ZK-CONFIG-018': ['commitLogCount=50', 'commitLogCount=0', 'commitLogCount=499'],
   'error ZK-CONFIG-002': ['zookeeper.sslQuorum=true', 'requireClientAuthScheme=sasl'],
   // ZooKeeper would misread or reject these values.
   'error ZK-CONFIG-001': [

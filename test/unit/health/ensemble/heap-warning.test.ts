@@ -50,3 +50,22 @@ it.each([
     ).toMatchObject({ heapUsedBytes: 200, heapAfterFullGcBytes: expected });
   },
 );
+
+it.each([
+  [undefined, true],
+  [false, true],
+  [true, false],
+])('status blames cached writes only where nothing bounds them (extension: %s)', (extension, blames) => {
+  const resources = {
+    volumes: [],
+    snapshots: NO_FILES,
+    logs: NO_FILES,
+    memory: { heapLimitBytes: 256 * MIB },
+  };
+  const contents = { znodes: 7, dataBytes: 400_000, watches: 0, heapAfterFullGcBytes: 175 * MIB };
+  const text = describeHeapPressure([{ name: 'zk-0', extension, details: { contents, resources } }]).join(
+    ' ',
+  );
+  expect(/last 500 transactions.* 2\.4 GiB suffices/.test(text)).toBe(blames);
+  expect(text.includes('delete what is not needed')).toBe(!blames);
+});
