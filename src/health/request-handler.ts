@@ -64,8 +64,10 @@ export function createHealthHandler(
       async (command) => [command, await queryZooKeeper(command)] as const,
     );
     const needsSample = request.url === '/status?verbose' && pendingQueries.length > 0;
-    const replica = needsSample ? await sampleReplica?.() : undefined;
-    if (matchRoute(request.url) === '/metrics') await deps.refreshMetrics?.();
+    const [replica] = await Promise.all([
+      needsSample ? sampleReplica?.() : undefined,
+      (needsSample || matchRoute(request.url) === '/metrics') && deps.refreshMetrics?.(),
+    ]);
     const commandResults = Object.fromEntries(await Promise.all(pendingQueries));
     // Read the supervisor's state again, because a shutdown may have begun while ZooKeeper was being queried.
     return respondToRequest(request, {

@@ -1,3 +1,4 @@
+import type { Status } from '../quorum/status-schema.ts';
 import { stringifyEscapedJson } from '../util/escape.ts';
 import { parseMntr } from '../zookeeper/four-letter/mntr.ts';
 import {
@@ -9,6 +10,19 @@ import {
 } from './probes.ts';
 import type { ProbeInput, RouteInput, WaitingStatus } from './supervisor-state.ts';
 
+/** The keys that the schema `Read` has, at any depth, but that `Sent` lacks or gives another type. */
+type UnsentKeys<Read, Sent, Key = never> = Read extends readonly (infer Item)[]
+  ? UnsentKeys<Item, Sent extends readonly (infer SentItem)[] ? SentItem : unknown, Key>
+  : Read extends object
+    ? {
+        [K in keyof Read]-?: K extends keyof Sent
+          ? UnsentKeys<NonNullable<Read[K]>, NonNullable<Sent[K]>, K>
+          : K;
+      }[keyof Read]
+    : [Extract<Sent, Read> | Extract<Read, Sent>] extends [never]
+      ? Key
+      : never;
+
 /**
  * Builds the JSON object that `/status` returns. An unknown value is null. The `status` command and members that run
  * other versions of zk-entrypoint parse this object, so its field names must not change.
@@ -18,7 +32,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
   const srvr = probeInput.srvr?.serving === true ? probeInput.srvr : undefined;
   const srvrFailure = probeInput.srvr?.serving === false ? probeInput.srvr : undefined;
   const mntr = parseMntr(commandResults.mntr?.kind === 'answer' ? commandResults.mntr.text : '');
-  return {
+  const status = {
     entrypoint: {
       version: supervisor.entrypointVersion,
       myid: supervisor.myid ?? null,
@@ -65,6 +79,15 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
     ...(supervisor.dataMark && { dataMark: supervisor.dataMark }),
     /** What keeps the server from committing writes. Absent while nothing does. */
     ...(supervisor.stall && { stall: supervisor.stall }),
+    info: {
+      restore: supervisor.restore,
+      lastBackup:
+        supervisor.lastBackupMs === undefined ? undefined : new Date(supervisor.lastBackupMs).toISOString(),
+      certificates: supervisor.certificates?.map(({ name, expiresAtMs }) => ({
+        name,
+        expiresAt: new Date(expiresAtMs).toJSON(),
+      })),
+    },
     /** Disk and memory usage. Null until the first measurement. */
     resources: supervisor.resources?.() ?? null,
     probes: {
@@ -96,6 +119,8 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
         : null,
     },
   };
+  // The readers take a missing key for an earlier version, so only the compiler can notice a renamed one.
+  return status satisfies Record<UnsentKeys<Status, typeof status>, never>;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Finding } from '../findings/finding.ts';
 import type { MemberStatus, PendingStop } from '../quorum/member-status.ts';
 import type { ReplicaSample } from '../quorum/replica-sample.ts';
 import type { StallReport } from '../quorum/stall-report.ts';
+import type { StatusInfo } from '../quorum/status-info.ts';
 import type { DataMark } from '../storage/data-mark.ts';
 import type { HeldData } from '../storage/held-data.ts';
 import type { CertificateExpiry } from '../util/certificate.ts';
@@ -57,6 +58,8 @@ export interface SupervisorSnapshot {
   /** The errors, warnings and notes that currently apply to this member. They contain no secrets. */
   readonly findings: readonly ReportedFinding[];
   readonly certificates?: readonly CertificateExpiry[] | undefined;
+  readonly restore?: StatusInfo['restore'];
+  readonly lastBackupMs?: number | undefined;
   /** What startup is waiting for before it launches the JVM, if anything. */
   readonly waiting?: WaitingStatus | undefined;
   /**

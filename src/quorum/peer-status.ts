@@ -1,24 +1,19 @@
 import * as v from 'valibot';
 import { parseJson } from '../util/json.ts';
-import type { MemberStatus, PendingStop } from './member-status.ts';
+import type { PendingStop } from './member-status.ts';
 import { type Status, StatusSchema } from './status-schema.ts';
 
-/** The parsed /status response of a member. A missing or invalid value is undefined. */
-export interface PeerStatus {
-  /** Undefined if the supervisor is an older version, or if it has refused to start ZooKeeper. */
-  readonly member: MemberStatus | undefined;
+/** The parsed /status response of a member, and what follows from it. A missing or invalid value is undefined. */
+export interface PeerStatus extends Partial<Status> {
   /** The mode that `srvr` reports, or undefined while the server is not serving. */
   readonly mode: string | undefined;
   readonly waiting: Status['entrypoint']['waiting'];
   readonly myid?: number | undefined;
   /** True if the member is stopping or has announced that it wants to stop. */
   readonly isStopping?: boolean;
-  readonly pendingStop?: PendingStop;
+  readonly pendingStop?: PendingStop | undefined;
   readonly server?: ReturnType<typeof selectServerState>;
   readonly details?: MemberDetails;
-  readonly replica?: Status['replica'];
-  readonly dataMark?: Status['dataMark'];
-  readonly stall?: Status['stall'];
 }
 
 /** The parts of /status that are only displayed. The field names are part of `status --output json`. */
@@ -31,43 +26,35 @@ export function parsePeerStatus(body: string): PeerStatus | undefined {
   const status = result.output;
   const { myid, state, pendingStop, waiting } = status.entrypoint;
   return {
+    ...status,
     mode: status.zookeeper?.mode,
-    member: status.member,
     waiting,
-    ...(myid !== undefined && { myid }),
+    myid,
+    pendingStop,
     isStopping: state === 'stopping' || state === 'stopped' || pendingStop !== undefined,
-    ...(pendingStop && { pendingStop }),
     server: selectServerState(status),
     details: selectDetails(status),
-    ...(status.replica && { replica: status.replica }),
-    ...(status.dataMark && { dataMark: status.dataMark }),
-    ...(status.stall && { stall: status.stall }),
   };
 }
 
 /** Returns undefined if the status says neither that ZooKeeper is serving nor why it is not. */
 function selectServerState({ zookeeper, survey }: Status) {
-  if (zookeeper === undefined) return undefined;
-  const { mode, zxid, nodeCount, connections, latencyMs, version, withoutQuorumSeconds } = zookeeper;
-  const { problem, cause, clientPort, synced, uptimeSeconds } = survey ?? {};
-  if ((mode ?? problem ?? withoutQuorumSeconds) === undefined) return undefined;
-  return {
-    problem,
-    cause,
-    clientPort,
-    zxid,
-    nodeCount,
-    connections,
-    latencyMs,
-    synced,
-    version,
-    uptimeSeconds,
-    withoutQuorumSeconds,
-  };
+  const isKnown = (zookeeper?.mode ?? survey?.problem ?? zookeeper?.withoutQuorumSeconds) !== undefined;
+  return zookeeper !== undefined && isKnown ? { ...survey, ...zookeeper } : undefined;
 }
 
-function selectDetails({ probes, findings = [], resources, contents, zookeeper, survey, member }: Status) {
+function selectDetails({
+  probes,
+  findings = [],
+  resources,
+  contents,
+  zookeeper,
+  survey,
+  member,
+  info,
+}: Status) {
   return {
+    ...info,
     alive: probes?.live?.ok,
     ready: probes?.ready?.ok,
     findings,

@@ -12,6 +12,7 @@ import { CountSchema, lenient, listOf, ServerIdSchema, textMatching, textOfLengt
 import { MemberStatusSchema } from './member-status.ts';
 import { ReplicaSampleSchema } from './replica-sample.ts';
 import { StallReportSchema } from './stall-report.ts';
+import { StatusInfoSchema } from './status-info.ts';
 
 const MAX_FINDINGS = 50;
 
@@ -111,6 +112,7 @@ export const StatusSchema = v.object({
       nodeCount: lenient(CountSchema),
       connections: lenient(CountSchema),
       latencyMs: lenient(v.object({ min: LatencySchema, avg: LatencySchema, max: LatencySchema })),
+      jvmUptimeSeconds: lenient(CountSchema),
       /** Present only while the server is running and waiting for a leader election. */
       withoutQuorumSeconds: lenient(CountSchema),
       /** What the server is doing while it loads or syncs its data. */
@@ -133,6 +135,7 @@ export const StatusSchema = v.object({
   replica: lenient(ReplicaSampleSchema),
   dataMark: lenient(DataMarkSchema),
   stall: lenient(StallReportSchema),
+  info: lenient(StatusInfoSchema),
   probes: lenient(v.object({ live: ProbeSchema, ready: ProbeSchema })),
   findings: lenient(FindingsSchema),
   contents: lenient(

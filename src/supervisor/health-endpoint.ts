@@ -29,6 +29,7 @@ import { findReconfigRequester } from '../quorum/reconfig/reconfig-request.ts';
 import { readLastBackupTimeAsync } from '../storage/io/backup-timestamp.ts';
 import type { VolumeLock } from '../storage/io/volume-lock.ts';
 import { createVolumeReader } from '../storage/io/volume-queue.ts';
+import type { StateFileData } from '../storage/state-file.ts';
 import type { RequestResult } from '../util/request-result.ts';
 import type { FourLetterCommand } from '../zookeeper/four-letter/query-result.ts';
 import { interpretSrvrResult, type SrvrResult } from '../zookeeper/four-letter/responses.ts';
@@ -319,6 +320,8 @@ export class HealthEndpoint {
           approvedStops: this.announcedStops.approved,
         })),
       certificates: monitors.certificates,
+      restore: describeRestore(member?.state.volume.stateData),
+      lastBackupMs: this.#lastBackupMs,
       dataVerdict: monitors.replicaMonitor.verdict,
       dataMark: monitors.replicaMonitor.mark,
       turnsClientsAway: monitors.replicaMonitor.turnsClientsAway,
@@ -332,6 +335,13 @@ export class HealthEndpoint {
       configuredVoters: config && listVotingMembers(config.ensemble).length,
     };
   }
+}
+
+/** A restore writes a new state file, so its first start is the time of the restore. */
+function describeRestore(stateData: StateFileData | undefined): SupervisorSnapshot['restore'] {
+  if (stateData?.restore === undefined || stateData.restore.epoch !== stateData.restored) return undefined;
+  const { epoch, hasServed, isConfirmed } = stateData.restore;
+  return { epoch, since: stateData.firstStart, hasServed, isConfirmed };
 }
 
 /**

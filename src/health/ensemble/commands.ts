@@ -13,19 +13,22 @@ const COMMAND_PATTERN = new RegExp(
   'g',
 );
 
+const QUOTED_COMMAND_PATTERN = new RegExp(`\`(${COMMAND_PATTERN.source})\``, 'g');
+
 export interface TextPart {
   readonly text: string;
   readonly isCommand: boolean;
 }
 
 /** Splits a message into its commands and the text around them, without the punctuation that joined them. */
-export function splitAtCommands(message: string): TextPart[] {
+export function splitAtCommands(text: string): TextPart[] {
+  const message = text.replaceAll(QUOTED_COMMAND_PATTERN, '$1');
   const commands = message.match(COMMAND_PATTERN) ?? [];
   return message.split(COMMAND_PATTERN).flatMap((part, index) => {
-    const text = (index === 0 ? part : part.replace(/^[,;.]/, '')).trim();
+    const prose = (index === 0 ? part : part.replace(/^[,;.]/, '')).trim();
     const command = commands[index];
     return [
-      ...(text === '' || text === 'and' ? [] : [{ text, isCommand: false }]),
+      ...(prose === '' || prose === 'and' ? [] : [{ text: prose, isCommand: false }]),
       ...(command === undefined ? [] : [{ text: command, isCommand: true }]),
     ];
   });
@@ -39,7 +42,7 @@ export function addPodToCommands(message: string, host: string): string {
     .replaceAll('run in this container:', 'run')
     .replaceAll(/kubectl describe pod$/g, `kubectl describe pod ${pod}`)
     .replaceAll(COMMAND_PATTERN, (command: string, offset: number, text: string) => {
-      const isForOthers = /^ in (?!this )/.test(text.slice(offset + command.length));
+      const isForOthers = /^`? in (?!this )/.test(text.slice(offset + command.length));
       return command.startsWith('kubectl') || isForOthers
         ? command
         : `kubectl exec -n ${namespace} ${pod} -- ${command}`;

@@ -4,6 +4,7 @@ import { pluralize } from '../../util/units.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import type { MemberSummary } from './member-summary.ts';
 import { getPodName, type PluginContext, type PodStates } from './pod-states.ts';
+import { findFirstStart, findRestore } from './transitions.ts';
 
 /** What the `status` command knows besides the responses of the members. */
 export interface StatusContext extends Partial<PluginContext> {
@@ -19,6 +20,8 @@ export interface NextStep {
 }
 
 export interface Diagnosis {
+  /** Names a normal transition, in place of the outage that the first line would report. */
+  readonly label?: string;
   readonly cause?: string;
   readonly next?: NextStep;
   /** True if everything that the members report follows from the cause. */
@@ -31,13 +34,22 @@ const EMPTY_START_NOTICE_MS = 86_400_000;
 export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: number): Diagnosis {
   const hasKubectl = context.platform !== 'container';
   const podCause = context.causes?.[0];
-  return (
+  const hasFault = podCause !== undefined || status.members.some(({ stall }) => stall !== undefined);
+  const transition =
+    findRestore(status.members, nowMs) ??
+    (hasFault ? undefined : findFirstStart(status.members, context.pods ?? new Map(), nowMs));
+  if (transition?.label !== undefined && !hasFault) return { ...transition, explainsAll: true };
+  const fault: Diagnosis | undefined =
     diagnoseLostVolumes(status, hasKubectl) ??
     diagnoseMissingReplicas(status, context.pods) ??
     (podCause && { next: { commands: [podCause.next ?? `kubectl describe pod ${podCause.pod}`] } }) ??
-    diagnoseMember(status, context.pods) ??
-    (context.isBackupScheduled && hasKubectl ? diagnoseEmptyStart(status, nowMs) : undefined) ??
-    {}
+    diagnoseMember(status, context.pods);
+  if (transition !== undefined) {
+    const next = fault?.next ?? transition.next;
+    return { cause: [transition.cause, fault?.cause].filter(Boolean).join(' '), ...(next && { next }) };
+  }
+  return (
+    fault ?? (context.isBackupScheduled && hasKubectl ? diagnoseEmptyStart(status, nowMs) : undefined) ?? {}
   );
 }
 

@@ -73,6 +73,8 @@ interface ObservedState extends Partial<ServerStats> {
   readonly mode?: string | undefined;
   /** True if ZooKeeper is running and taking part in a leader election. */
   readonly elects: boolean;
+  /** True if the JVM has just been started, and does not respond yet. */
+  readonly starts?: true;
   /** What the supervisor is waiting for before it starts ZooKeeper, if anything. */
   readonly waiting?: PeerStatus['waiting'];
   /** The reasons why the member is unhealthy. It is empty for a healthy member. */
@@ -110,6 +112,8 @@ export interface MemberSummary extends MemberTarget, ObservedState {
   /** Whether the server runs with the Java extension, if its supervisor reports that. */
   readonly extension?: boolean;
 }
+
+const USUAL_START_SECONDS = 60;
 
 const DEFAULT_OBSERVED_STATE: ObservedState = {
   hasAnswered: true,
@@ -244,7 +248,7 @@ function readSupervisorState(
   const srvr = responses.srvr && interpretSrvrResult(responses.srvr);
   // A direct response from ZooKeeper takes precedence over the report.
   if (srvr?.serving === true || srvr?.cause === 'no-quorum') return undefined;
-  const { waiting, mode, server } = getMatchingReport(member, responses) ?? {};
+  const { waiting, mode, server, entrypoint } = getMatchingReport(member, responses) ?? {};
   if (waiting !== undefined) {
     const { since, for: reason, remedy } = waiting;
     return { waiting, problems: [`waiting since ${since}: ${reason}; ${remedy}`] };
@@ -261,6 +265,11 @@ function readSupervisorState(
   // quorum.
   const elects =
     server.cause === undefined ? problem === WITHOUT_QUORUM_MESSAGE : server.cause === 'no-quorum';
+  const starts =
+    entrypoint?.state === 'starting' &&
+    server.cause === 'no-answer' &&
+    (server.jvmUptimeSeconds ?? USUAL_START_SECONDS) < USUAL_START_SECONDS;
+  if (starts) return { starts, version, problems: ['ZooKeeper is starting'] };
   return { answers: isWithoutQuorum, elects, version, problems: [problem] };
 }
 
@@ -310,6 +319,8 @@ function buildNoResponseState(
     problem = `the host name does not resolve (${srvr.code}); ${suggestContainerCheck(platform)}`;
   else if (isSupervisorDown && srvr?.kind === 'refused')
     problem = `nothing listens on the client port, and the supervisor does not respond on port ${healthPort}; ${suggestContainerCheck(platform)}`;
+  else if (isSupervisorDown && (srvr?.kind === 'empty' || srvr?.kind === 'reset'))
+    problem = `the connection was closed without a response, and the supervisor does not respond on port ${healthPort}; the member may be down behind a proxy or a service mesh, so ${suggestContainerCheck(platform)}; otherwise the port requires TLS, or there are too many connections (ZK_MAX_CLIENT_CNXNS)`;
   else if (report !== undefined)
     problem += `; the supervisor on port ${healthPort} does not report on this member`;
   return { hasAnswered: false, outOfReach, problems: [problem] };

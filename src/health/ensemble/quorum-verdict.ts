@@ -68,6 +68,12 @@ export function describeQuorum(
 function describeBlockedWrites(members: readonly MemberSummary[], counts: QuorumCounts): QuorumVerdict {
   const stalled = listStalledMembers(members);
   const down = members.filter((member) => member.votes && !member.serves && !stalled.includes(member));
+  const electing = down.filter(({ elects }) => elects);
+  if (electing.length >= counts.needed)
+    return {
+      headline: 'no write can commit until a new leader is elected',
+      advice: [`${joinMemberNames(electing)} are electing a leader, so check again in a moment`],
+    };
   const advice = [
     ...(stalled.length > 0
       ? [`repair the storage of ${joinMemberNames(stalled)}, after which writes resume by themselves`]
@@ -187,11 +193,14 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
   const voters = members.filter(({ votes }) => votes);
   const electingVoters = voters.filter(({ elects }) => elects);
   const syncingVoters = voters.filter(({ details }) => details?.activity !== undefined);
-  const runningVoters = new Set([...electingVoters, ...syncingVoters]);
+  const startingVoters = voters.filter(({ starts }) => starts);
+  const runningVoters = new Set([...electingVoters, ...syncingVoters, ...startingVoters]);
   if (syncingVoters.length > 0 && runningVoters.size >= quorumSize)
     return [
       `wait for ${joinMemberNames(syncingVoters)} to load or sync the data, because a restart would discard the progress`,
     ];
+  if (startingVoters.length > 0 && runningVoters.size >= quorumSize)
+    return [`wait for ${joinMemberNames(startingVoters)} to start`];
   const joinFailures = electingVoters.flatMap(({ name, details }) =>
     (details?.findings ?? [])
       .filter(({ code }) => JOIN_FAILURE_CODES.includes(code))

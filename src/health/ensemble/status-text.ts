@@ -77,12 +77,13 @@ function formatSummary(
 
 /** Puts the problems above the table, unless they are only warnings about a healthy ensemble. */
 function formatMembers(
-  { verdict, uncompared }: StatusView,
+  { verdict, uncompared, upkeep }: StatusView,
   attention: string[],
   table: string[],
   width: number,
 ): string[][] {
-  const members = [table, uncompared === undefined ? [] : wrapWords(escapeControlChars(uncompared), width)];
+  const wrap = (text: string) => wrapWords(escapeControlChars(text), width);
+  const members = [table, uncompared === undefined ? [] : wrap(uncompared), upkeep.flatMap(wrap)];
   return verdict.tone === 'good' ? [...members, attention] : [attention, ...members];
 }
 

@@ -36,6 +36,8 @@ export interface StatusView {
   readonly members: StatusSection;
   /** Names the serving members whose data could not be compared, if there are any. */
   readonly uncompared: string | undefined;
+  /** The age of the last backup and the expiry of the certificates, where those exist. */
+  readonly upkeep: readonly string[];
   /** Everything that an operator should act on. It has no entries for a healthy ensemble without warnings. */
   readonly attention: StatusSection;
   /** The informational messages of the members: findings with the severity `note`. */
@@ -82,7 +84,7 @@ export function buildStatusView(
   };
   const { headline, advice } = describeQuorum(members, quorum, scaling);
   const podCauses = context.causes ?? [];
-  const { cause, next, explainsAll = false } = diagnose({ ...status, members }, context, nowMs);
+  const { label, cause, next, explainsAll = false } = diagnose({ ...status, members }, context, nowMs);
   const capitalize = (text: string) =>
     members.some(({ name }) => text.startsWith(name)) ? text : text.charAt(0).toUpperCase() + text.slice(1);
   // Kubernetes knows better why a pod does not respond than a failed connection does.
@@ -106,8 +108,12 @@ export function buildStatusView(
   return {
     verdict: {
       // A pod that has not joined yet is no member, so the verdict on the members does not include it.
-      text: capitalize(podCauses.length === 0 ? headline : headline.replace(/^healthy/, 'degraded')),
-      tone,
+      text: capitalize(
+        label
+          ? headline.replace(/^[^:]*/, label)
+          : headline.replace(/^healthy/, podCauses.length === 0 ? '$&' : 'degraded'),
+      ),
+      tone: label ? 'warn' : tone,
     },
     causes: [podCauses[0]?.cause, cause].filter((text) => text !== undefined),
     isExplained: explainsAll,
@@ -119,6 +125,7 @@ export function buildStatusView(
       entries: members.map(buildMemberEntry),
     },
     uncompared: describeUncompared(members),
+    upkeep: [...describeLastBackup(members, nowMs, context), ...describeCertificates(members, nowMs)],
     attention: { title: 'Needs attention', entries: attention.filter(({ messages }) => messages?.length) },
     notes: { title: 'Notes', entries: listFindings(members, 'note') },
     resources: {
@@ -202,6 +209,7 @@ function describeState(member: MemberSummary): string {
   if (serves) return 'serving';
   if (details?.activity !== undefined) return details.activity.phase === 'loading' ? 'loading' : 'syncing';
   if (elects) return 'no quorum';
+  if (member.starts) return 'starting';
   return hasAnswered ? 'not serving' : 'unreachable';
 }
 
@@ -235,6 +243,35 @@ function describeUncompared(members: readonly MemberSummary[]): string | undefin
     ([reason, names]) => `The data of ${names.join(', ')} was not compared: ${reason}.`,
   );
   return sentences.length === 0 ? undefined : sentences.join(' ');
+}
+
+/** With a schedule, the members record only the backups of the job. */
+function describeLastBackup(
+  members: readonly MemberSummary[],
+  nowMs: number,
+  { isBackupScheduled }: StatusContext,
+): string[] {
+  const times = members.flatMap(({ details }) => (details?.lastBackup ? Date.parse(details.lastBackup) : []));
+  if (times.length === 0) return [];
+  const age = formatTimeSpan(Math.max(0, nowMs - Math.max(...times)));
+  return [`Last ${isBackupScheduled ? 'scheduled ' : ''}backup: ${age} ago`];
+}
+
+function describeCertificates(members: readonly MemberSummary[], nowMs: number): string[] {
+  const [first] = members
+    .flatMap(({ name: member, details }) =>
+      (details?.certificates ?? []).map(({ name, expiresAt }) => ({
+        member,
+        name,
+        leftMs: Date.parse(expiresAt) - nowMs,
+      })),
+    )
+    .sort((a, b) => a.leftMs - b.leftMs);
+  if (first === undefined) return [];
+  const span = formatTimeSpan(Math.abs(first.leftMs));
+  return [
+    `${first.leftMs < 0 ? `A certificate expired ${span} ago` : `First certificate expires in ${span}`} (${first.name} of ${first.member})`,
+  ];
 }
 
 /** Members with the same problems share an entry. */

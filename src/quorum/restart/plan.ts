@@ -240,7 +240,10 @@ export function explainNotRejoined(
   if (pod === undefined) return 'has not been created yet';
   if (pod.isTerminating || !set.podNames.includes(name)) return 'is terminating';
   const downReason = explainWhyDown(target, voters);
-  const { activity, mode } = target.peer ?? {};
+  const { activity, mode, noStatusReason } = target.peer ?? {};
+  // A closed health port hints at a wrong setting only once the pod is Ready.
+  const isPortClosed = mode === undefined && noStatusReason?.startsWith('does not listen');
+  if (isPortClosed && pod.readySinceMs === undefined && !pod.notRunningReason) return 'is starting';
   if (downReason !== undefined) return activity && !mode ? `is not serving yet: ${activity}` : downReason;
   if (pod.readySinceMs === undefined) return 'is not Ready';
   const isWithinMinReady = set.minReadyMs > 0 && nowMs - pod.readySinceMs < set.minReadyMs;

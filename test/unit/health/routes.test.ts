@@ -181,6 +181,7 @@ describe('the /status route', () => {
   it('/status of a serving member describes the supervisor, the ZooKeeper server and the probe results', () => {
     expect(getStatus(healthy)).toEqual({
       contents: { znodes: 25, dataBytes: 302, watches: 0 },
+      info: {},
       entrypoint: {
         myid: null,
         pendingStop: null,

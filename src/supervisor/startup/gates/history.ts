@@ -85,7 +85,7 @@ export function createMarkedLeaderFinding({ member: { host } }: Peer): Finding {
 export function createJoinFinding(dataDir: string, problem: string, server: 'running' | 'waiting'): Finding {
   const discard =
     server === 'running'
-      ? 'zk-entrypoint hold --without-quorum, restore --join and release'
+      ? 'zk-entrypoint hold --without-quorum, then zk-entrypoint restore --join, and then zk-entrypoint release'
       : 'zk-entrypoint restore --join';
   return createFinding('ZK-PEER-016', {
     subject: dataDir,

@@ -62,7 +62,7 @@ export function createRestoreGate(onDiverged: () => void): Gate {
     if (preRestoreLeader === undefined) return undefined;
     const wait = createWait(
       `this member was restored from a backup, but the others serve the data from before the restore, with ${preRestoreLeader} as leader`,
-      'to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then restore --join in the others, then run zk-entrypoint release in every member; to keep the data of the others, run zk-entrypoint restore --join in this member',
+      'to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then zk-entrypoint restore --join in the others, then run zk-entrypoint release in every member; to keep the data of the others, run zk-entrypoint restore --join in this member',
     );
     return { ...wait, reason: DIVERGED_REASON };
   };

@@ -23,7 +23,7 @@ type Responses = Omit<MemberResponses, 'address'>;
 
 const down = forBothCommands(connectionRefused);
 
-function report(id: number, member: object | null, waiting?: object): Responses {
+function report(id: number, member: object | null, waiting?: object, more: object = {}): Responses {
   const identity = { id, instance: 'x', ensemble: null, domain: null, servers: [], voters: [1, 2, 3] };
   const status = {
     entrypoint: {
@@ -32,6 +32,7 @@ function report(id: number, member: object | null, waiting?: object): Responses 
     },
     member: member && { ...identity, known: [], waiting: waiting !== undefined, ...member },
     zookeeper: waiting ? {} : { withoutQuorumSeconds: 5 },
+    ...more,
   };
   return { report: parsePeerStatus(JSON.stringify(status)) };
 }
@@ -141,6 +142,95 @@ describe('the cause and the next step', () => {
   });
 });
 
+describe('a normal transition', () => {
+  const LONG_AGO = '2026-01-02T02:00:00.000Z';
+  const restored = (id: number, restore: object = {}, mode?: string) =>
+    report(id, { volume: 'data', restored: 9 }, undefined, {
+      entrypoint: { myid: id, state: mode ? 'serving' : 'starting' },
+      zookeeper: { mode, jvmUptimeSeconds: 3 },
+      survey: mode ? {} : { problem: 'nothing listens on the client port', cause: 'no-answer' },
+      info: {
+        restore: { epoch: 9, since: SINCE, hasServed: mode !== undefined, isConfirmed: false, ...restore },
+      },
+    });
+  const renderText = async (...args: Parameters<typeof render>) => (await render(...args)).join(' ');
+
+  it('a restore is shown as one, without advice for a repair', async () => {
+    const text = await renderText([restored(1), restored(2), down]);
+    expect(text).toMatch(/^Restoring: 0 of 3 voters .* A restore began at 2026-.* starting .* run it again$/);
+    expect(text).not.toMatch(/back up|listens/);
+  });
+
+  it.each([
+    ['takes too long', [restored(1, { since: LONG_AGO }), down, down], {}],
+    [
+      'has a crashing pod',
+      [restored(1), down, down],
+      { causes: [{ pod: 'zk-1', cause: 'zk-1 exited.', next: undefined }] },
+    ],
+  ])('a restore that %s is an outage, and is mentioned', async (_, responses, context) => {
+    expect(await renderText(responses, context)).toMatch(
+      /^No quorum.*A restore began.*Bring zk-1, zk-2 back up/,
+    );
+  });
+
+  it.each([false, true])(
+    'serving data is unfinished until one member has a confirmation (%s)',
+    async (isConfirmed) => {
+      const responses = [
+        restored(1, {}, 'leader'),
+        restored(2, { isConfirmed }, 'follower'),
+        restored(3, {}, 'follower'),
+      ];
+      expect((await renderText(responses)).includes('A restore began')).toBe(!isConfirmed);
+    },
+  );
+
+  it('members whose JVMs are starting need not be brought back up', async () => {
+    const responses = [1, 2, 3].map((id) => restored(id, { isConfirmed: true }));
+    expect(await renderText(responses)).toContain('Wait for zk-0, zk-1, zk-2 to start');
+  });
+
+  it.each([
+    ['the other pods do not exist yet', [empty(1), down, down], 'zk-0=ready', true],
+    ['another pod is starting', [empty(1), empty(2), down], 'zk-0=ready zk-1=ready zk-2=unready', true],
+    ['a Ready pod does not respond', [empty(1), down, down], 'zk-0=ready zk-1=ready', false],
+    ['a member has data', [empty(1), survivor(2), down], 'zk-0=ready zk-1=unready', false],
+    [
+      'the wait is long',
+      [report(1, { volume: 'empty' }, { since: LONG_AGO }), down, down],
+      'zk-0=ready',
+      false,
+    ],
+  ])('a first start is recognized, or not, if %s', async (_, responses, pods, isFirstStart) => {
+    const text = await renderText(responses, { pods: parsePodStates(pods) });
+    expect(/^Starting: (?!.*(consent|recover|back up))/.test(text)).toBe(isFirstStart);
+  });
+});
+
+it('the newest backup and the first certificate to expire are shown', async () => {
+  const withInfo = (id: number, lastBackup: string, expiresAt: string) =>
+    report(id, { volume: 'data' }, undefined, {
+      info: { lastBackup, certificates: [{ name: 'ssl.keyStore', expiresAt }] },
+    });
+  const responses = [
+    withInfo(1, '2025-12-01T00:00:00Z', '2027-01-01T00:00:00Z'),
+    withInfo(2, '2026-01-02T00:04:05.678Z', '2026-01-02T08:04:05.678Z'),
+    survivor(3),
+  ];
+  expect(await render(responses, { isBackupScheduled: true })).toEqual(
+    expect.arrayContaining([
+      'Last scheduled backup: 3 h ago',
+      'First certificate expires in 5 h (ssl.keyStore of zk-1)',
+    ]),
+  );
+});
+
+it('a member that closes the connection and has no supervisor may be down behind a proxy', async () => {
+  const lines = await render([leader, follower, forBothCommands({ kind: 'empty', tookMs: 1 })]);
+  expect(lines.join(' ').replaceAll(/ +/g, ' ')).toContain('may be down behind a proxy');
+});
+
 describe('commands in the output', () => {
   const exec = 'kubectl exec -n db zk-1 -- zk-entrypoint';
   const listCommands = (message: string) =>
@@ -163,6 +253,10 @@ describe('commands in the output', () => {
     ['run kubectl zk replace-volume zk-12; otherwise wait', ['…', 'kubectl zk replace-volume zk-12', '…']],
     ['check the container with kubectl describe pod', ['…', 'kubectl describe pod zk-1']],
     ['zk-entrypoint holds the lock', ['…']],
+    [
+      'run `zk-entrypoint hold`, and then `zk-entrypoint release`',
+      ['…', `${exec} hold`, '…', `${exec} release`],
+    ],
   ])('each command is separated from the text, and names its pod (%s)', (message, parts) => {
     expect(listCommands(message)).toEqual(parts);
   });

@@ -53,6 +53,11 @@ it.each([
     'no write can commit: a volume is stalled',
   ],
   [
+    'the others have left a stalled leader',
+    [member(1, 'leader', LOG), createElectingMember(2, 0), createElectingMember(3, 0)],
+    'no write can commit until a new leader is elected; zk-1, zk-2 are electing',
+  ],
+  [
     'the leader commits nothing',
     [member(1, 'leader', { volumes: [], commitSeconds: 10 }), member(2, 'follower'), SILENT],
     'no write can commit: the leader gets too few acknowledgements; bring zk-2 back up',

@@ -16,6 +16,7 @@ const RESPONSES: Readonly<Record<string, Partial<Peer>>> = {
   electing: { isElecting: true },
   held: { isOnHold: true, status: undefined },
   crashed: { status: undefined, noStatusReason: 'does not listen' },
+  closed: { status: undefined, noStatusReason: 'does not listen on port 8090' },
   silent: { status: undefined, noStatusReason: 'does not answer' },
   stopping: { isStopping: true },
 };
@@ -352,3 +353,7 @@ it.each<[string, number, boolean, RestartStep['kind']]>([
     expect(plan(pods, { outdatedOnly, nowMs: Date.parse(NOW) + seconds * 1_000 }).kind).toBe(kind);
   },
 );
+
+it('a new pod whose supervisor has not opened its port yet is starting', () => {
+  expect(plan('closed restarted, follower, leader')).toEqual({ kind: 'wait', message: 'zk-0 is starting' });
+});
