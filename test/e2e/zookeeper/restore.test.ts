@@ -168,10 +168,13 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
       exitCode: 69,
       output: expect.stringContaining('run the same command again'),
     });
+    const readStatus = async () => (await kubectlZk(['status'])).output;
+    await expect.poll(readStatus).toMatch(/^A restore began at .*Its data is being served/m);
     await write(members[0], '/junk', 'kept');
     const resumed = await kubectlZk(['restore', archive], 'zk-[02] restore-step finish*');
     expect(resumed).toEqual({ exitCode: 0, output: expect.stringContaining('nothing was replaced') });
     expect(resumed.output).not.toMatch(/Restore complete|stops serving/);
+    expect(await readStatus()).toMatch(/^(?!.*A restore began).*Members/s);
     expect(await read(members[0], '/junk')).toBe('kept');
 
     expect(await runRestore(archive)).toContain('Restore complete');
