@@ -6,6 +6,7 @@ import { HistorySchema } from '../storage/history.ts';
 import { TimelineSchema } from '../storage/timeline.ts';
 import { parseJson } from '../util/json.ts';
 import { CountSchema, listOf, TimestampSchema, textMatching } from '../util/schema.ts';
+import { epochOfZxid, parseZxid } from '../zookeeper/zxid.ts';
 
 const TransactionPointSchema = v.object({ zxid: textMatching(/^[0-9a-f]{1,16}$/), time: TimestampSchema });
 
@@ -58,6 +59,15 @@ const ManifestSchema = v.object({
 });
 
 export type Manifest = Readonly<v.InferOutput<typeof ManifestSchema>>;
+
+/** A restore plan is passed as a command-line argument, so it must stay short. */
+const MAX_VERIFIED_EPOCHS = 100;
+
+/** Lists the latest epochs whose last transaction the volume had recorded, and the last epoch, which has no end yet. */
+export function listVerifiedEpochs({ epochEnds, last }: Manifest): number[] | undefined {
+  const zxids = epochEnds && [...epochEnds, last.zxid].slice(-MAX_VERIFIED_EPOCHS);
+  return zxids?.map((zxid) => Number(epochOfZxid(parseZxid(zxid))));
+}
 
 /**
  * Thrown when an archive cannot be restored. The message has no subject (for example "is truncated"), because

@@ -31,6 +31,7 @@ export interface RestoredState {
   readonly votersWithData: readonly number[];
   readonly members: readonly Member[];
   readonly restoreId?: string;
+  readonly verifiedEpochs?: readonly number[] | undefined;
   /** Set by `kubectl zk restore`, which confirms the restore later. */
   readonly plan?: Pick<RestorePlan, 'pods' | 'source'>;
 }
@@ -64,6 +65,7 @@ export function createRestoredStateFile(
         isConfirmed: plan === undefined,
         members: plan?.pods.map(({ id }) => id),
         source: plan?.source,
+        verifiedEpochs: restoredState.verifiedEpochs,
       },
     }),
     // Keep the recorded pod uid. Without it, a member that was removed from the ensemble would rejoin after

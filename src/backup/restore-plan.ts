@@ -8,6 +8,7 @@ import { type Member, quorumSize } from '../config/ensemble/member.ts';
 import { formatVoterIds, sameVoters } from '../quorum/voter-sets.ts';
 import type { RestoreRecord } from '../storage/restore-record.ts';
 import { parseZxid } from '../zookeeper/zxid.ts';
+import { listVerifiedEpochs } from './archive.ts';
 import type { VerifiedArchive } from './io/verify.ts';
 import type { MemberReport, RestorePlan } from './restore-protocol.ts';
 import {
@@ -66,7 +67,15 @@ export function planRestore(input: RestorePlanInput): RestorePlanResult {
   const recoveredZxid =
     input.isRecovery || archive.manifest.isRecovery ? archive.manifest.last.zxid : undefined;
   return {
-    plan: { id: archive.id, epoch, atMs, ...identifyParticipants(reports), source, recoveredZxid },
+    plan: {
+      id: archive.id,
+      epoch,
+      atMs,
+      ...identifyParticipants(reports),
+      source,
+      recoveredZxid,
+      verifiedEpochs: listVerifiedEpochs(archive.manifest),
+    },
     pending: pendingReports.map(({ pod }) => pod),
     isResumed: resumed !== undefined,
     hasServed: resumed?.hasServed === true,

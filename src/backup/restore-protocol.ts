@@ -125,6 +125,7 @@ const RestorePlanSchema = v.object({
   source: v.optional(v.string()),
   /** Set only for `kubectl zk recover`. It is the last zxid of the data that was chosen as the newest. */
   recoveredZxid: v.optional(HexSchema),
+  verifiedEpochs: StoredRestoreSchema.entries.verifiedEpochs,
 });
 
 export type SurvivingData = Readonly<v.InferOutput<typeof SurvivingDataSchema>>;

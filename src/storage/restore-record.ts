@@ -3,7 +3,7 @@
  * the volume lock writes it. A restore saves the state file with the data that it replaces, so a quarantine has one too.
  */
 import * as v from 'valibot';
-import { listOf, ServerIdSchema } from '../util/schema.ts';
+import { CountSchema, listOf, ServerIdSchema } from '../util/schema.ts';
 
 /** The key `restore` of the state file. The key names are stored on the volume and must not change. */
 export const StoredRestoreSchema = v.object({
@@ -19,6 +19,8 @@ export const StoredRestoreSchema = v.object({
   source: v.optional(v.string()),
   /** The name of the quarantine with the data that this member last served. It does not exist if there was none. */
   previous: v.optional(v.string()),
+  /** The epochs that the archive was verified to have up to their end (`listVerifiedEpochs`). */
+  verifiedEpochs: v.optional(listOf(CountSchema)),
 });
 
 type StoredRestore = Readonly<v.InferOutput<typeof StoredRestoreSchema>>;

@@ -101,9 +101,16 @@ export async function switchToStagedData(
     assertStaged(settings.dataDir, plan);
     await assertRecoveryIsCurrent(localMember, plan, openData);
     keepNewestConfiguration(localMember, plan);
-    const { epoch, members, id: restoreId } = plan;
+    const { epoch, members, id: restoreId, verifiedEpochs } = plan;
     const votersWithData = listVoterIds(members);
-    const record = createRestoredStateFile(localMember, { epoch, members, restoreId, votersWithData, plan });
+    const record = createRestoredStateFile(localMember, {
+      epoch,
+      members,
+      restoreId,
+      votersWithData,
+      plan,
+      verifiedEpochs,
+    });
     await requestReplacement(settings, { record, keepsMembership: true });
   }
   deleteHoldFile(settings.dataDir);

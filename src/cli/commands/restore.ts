@@ -5,7 +5,7 @@
 
 import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Manifest } from '../../backup/archive.ts';
+import { listVerifiedEpochs, type Manifest } from '../../backup/archive.ts';
 import { assertPeerHasData, assertPeersOnHold } from '../../backup/io/check-peers.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { deleteQuarantine } from '../../backup/io/quarantine.ts';
@@ -124,7 +124,12 @@ async function restoreArchive(
     const { archive, epoch } = await stageMember(chunks, localMember, { ...options, members });
     const quarantinePaths = await replaceData(
       localMember,
-      createRestoredStateFile(localMember, { epoch, members, votersWithData: [config.ensemble.myid] }),
+      createRestoredStateFile(localMember, {
+        epoch,
+        members,
+        votersWithData: [config.ensemble.myid],
+        verifiedEpochs: listVerifiedEpochs(archive.manifest),
+      }),
     );
     const joinInstruction =
       members.length > 1 ? 'zk-entrypoint restore --join in every other member, then ' : '';

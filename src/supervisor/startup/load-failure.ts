@@ -111,7 +111,11 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
   if (!isEpochStart(zxid - 1n) || !isInLoad || snapshot === undefined || epochOfZxid(snapshot.zxid) >= epoch)
     return undefined;
   // If the recorded reach covers this change of epoch, the logs are complete, and the leader's digest is the wrong one.
-  const recordedEpochs = readReach(volume.stateData).zxids.map(epochOfZxid);
+  // Restored data has no reach yet, but its archive was verified against that of its source.
+  const recordedEpochs = [
+    ...readReach(volume.stateData).zxids.map(epochOfZxid),
+    ...(volume.stateData?.restore?.verifiedEpochs ?? []).map(BigInt),
+  ];
   const isCovered =
     recordedEpochs.includes(epoch - 1n) ||
     (recordedEpochs.some((it) => it < epoch) && recordedEpochs.some((it) => it >= epoch));

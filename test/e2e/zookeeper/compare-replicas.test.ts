@@ -1,9 +1,11 @@
 import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
+  cutPower,
   forgetReach,
   openMemberSession,
   read,
@@ -15,11 +17,15 @@ import type { EnsembleStatus } from '../../../src/health/ensemble/ensemble-statu
 import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
 import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
-import { runMemberCommand } from '../../support/member-commands.ts';
+import { isLongTestRun } from '../../support/long.ts';
+import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
+  buildTestExtension,
   createEntrypointLaunch,
   createPlainZooKeeperLaunch,
+  fetchMemberFindingCodes,
   getTestZooKeeperVersion,
+  restartMemberAndWait,
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
@@ -162,5 +168,104 @@ describe('the comparison of the replicas', () => {
       data: { odd: [odd.host] },
       members: [{ data: { basis: 'transactions' } }, {}, {}],
     });
+  });
+});
+
+describe('a leader with wrong data', () => {
+  const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
+  const ALWAYS_SENDS_SNAPSHOT = { env: { JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true' } };
+  const isMarked = ({ directory }: LocalMember) => existsSync(join(directory, 'data', DATA_MARK_FILE));
+
+  /** The third member lacks znodes, and wins every election that it takes part in, because it has the highest id. */
+  async function startWithOddLeader(env = {}) {
+    const launch = createEntrypointLaunch(env);
+    const ensemble = await createLocalEnsemble({ size: 3, launch });
+    onTestFinished(() => ensemble.close());
+    const [first, second, odd] = ensemble.members;
+    await prepareVolumes([first, second], 40, createZnode('right'));
+    await prepareVolumes([odd], 40, (session, index) =>
+      index < 30 ? createZnode('right')(session, index) : session.set('/n0', 'wrong'),
+    );
+    for (const member of [odd, first]) member.start();
+    await waitForServingMembers(odd, first);
+    // Without a write in its epoch, it would get the right data in a snapshot as soon as it gives way.
+    await write(first, '/before', '');
+    second.start();
+    await waitForServingMembers(second);
+    // The comparison is repeated only once a minute.
+    await expect.poll(() => isMarked(odd), { timeout: 240_000 }).toBe(true);
+    return { ensemble, launch, first, second, odd };
+  }
+
+  async function expectToGiveWay(ensemble: LocalEnsemble, odd: LocalMember): Promise<void> {
+    await waitForMemberLog(odd, 'this leader gives way');
+    await expect.poll(() => ensemble.leader().catch(() => odd)).not.toBe(odd);
+    await waitForServingMembers(...ensemble.members);
+  }
+
+  async function discardData(member: LocalMember): Promise<void> {
+    await putMembersOnHold(member);
+    for (const name of ['data', 'datalog'])
+      rmSync(join(member.directory, name, 'version-2'), { recursive: true });
+    await runMemberCommand(member, 'release');
+  }
+
+  it.runIf(hasExtension)('gives way, and never sends its data', async () => {
+    buildTestExtension();
+    const { ensemble, launch, first, second, odd } = await startWithOddLeader();
+    await expectToGiveWay(ensemble, odd);
+
+    // Without the second member, it leads again. A follower that needs no snapshot keeps the quorum.
+    await putMembersOnHold(second);
+    await expect.poll(() => ensemble.leader().catch(() => undefined)).toBe(odd);
+    await discardData(second);
+    await waitForMemberLog(second, 'is known to be wrong, so this member does not sync');
+    await write(first, '/written', 'kept');
+    const { data, members } = await fetchStatus(first);
+    expect([data?.odd, ensemble.members.map(isMarked)]).toEqual([[odd.host], [false, false, true]]);
+    expect(members[2]?.problems.join()).toContain('restore that archive');
+
+    await cutPower(odd);
+    odd.start(ALWAYS_SENDS_SNAPSHOT);
+    await expect.poll(() => fetchMemberFindingCodes(first)).toContain('ZK-PEER-018');
+    if (!isLongTestRun) return;
+
+    // The log of the right member has the digests of the wrong leader.
+    const archive = join(ensemble.directory, 'right.tar');
+    await runMemberCommand(first, 'backup', '--to', archive);
+    for (const argument of [archive, '--undo']) {
+      const { exitCode, output } = await createKubectlZk(ensemble, launch)(['restore', argument]);
+      expect(exitCode, output).toBe(0);
+      for (const member of ensemble.members) expect(await read(member, '/n39')).toBe('right');
+    }
+    expect(ensemble.members.map(isMarked)).toEqual([false, false, false]);
+  });
+
+  if (!isLongTestRun) return;
+
+  it.runIf(hasExtension)(
+    'gives way if its followers refuse its snapshot, so that it never serves',
+    async () => {
+      const { ensemble, first, second, odd } = await startWithOddLeader();
+      await expectToGiveWay(ensemble, odd);
+      await restartMemberAndWait(odd, ALWAYS_SENDS_SNAPSHOT);
+      await putMembersOnHold(second);
+      await expect.poll(() => fetchMemberFindingCodes(first)).toContain('ZK-PEER-018');
+      await runMemberCommand(second, 'release');
+      await expectToGiveWay(ensemble, odd);
+      expect([await read(first, '/n39'), await read(second, '/n39')]).toEqual(['right', 'right']);
+    },
+  );
+
+  it('keeps a starting member waiting if there is no extension', async () => {
+    const { first, second, odd } = await startWithOddLeader({ ZK_EXTENSION: 'false' });
+    await stop(second);
+    second.start();
+    await waitForMemberLog(second, 'is known to be wrong, so this member does not sync');
+    await putMembersOnHold(odd);
+    await waitForServingMembers(first, second);
+    await discardData(odd);
+    await waitForServingMembers(odd);
+    expect(await read(odd, '/n39')).toBe('right');
   });
 });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { InvalidArchiveError } from '../../../backup/archive.ts';
+import { InvalidArchiveError, listVerifiedEpochs } from '../../../backup/archive.ts';
 import { commitReplacement } from '../../../backup/io/replace-data.ts';
 import {
   type RestoreInputOptions,
@@ -154,6 +154,7 @@ async function restoreArchive(
       votersWithData: [ensemble.myid],
       members,
       restoreId: archive.id,
+      verifiedEpochs: listVerifiedEpochs(archive.manifest),
     });
     commitReplacement(settings, stateData);
     const caveatNotes = caveats.map((caveat) => `; not verified: ${caveat}`).join('');
