@@ -223,7 +223,7 @@ async function selectTarget(session: Session, name: string | undefined) {
 }
 
 /** Predicts `planNextRemoval`: the highest id leaves first, and only if the remaining voters have a quorum. */
-function assertQuorumRemains({ members }: Membership, leaving: readonly string[]): void {
+export function assertQuorumRemains({ members }: Membership, leaving: readonly string[]): void {
   let voters = members.filter(({ role }) => role === 'voter');
   for (const voter of voters.filter(({ pod }) => leaving.includes(pod)).toSorted((a, b) => b.id - a.id)) {
     voters = voters.filter((other) => other !== voter);

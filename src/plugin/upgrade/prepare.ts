@@ -1,8 +1,8 @@
 /** The Job that runs before a managed upgrade changes the StatefulSets. */
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { isStaticMembership, removeMembers } from '../commands/scale.ts';
+import { assertQuorumRemains, isStaticMembership, removeMembers } from '../commands/scale.ts';
 import { queryMembership } from '../membership.ts';
-import { getName } from '../resources.ts';
+import { getName, listPodNames } from '../resources.ts';
 import type { Session } from '../session.ts';
 import { loadRelease, QUERY_TIMEOUT_MS } from './release.ts';
 
@@ -15,6 +15,7 @@ export async function prepareUpgrade(
   const release = await loadRelease(session, name);
   const changes = (release?.sets ?? [])
     .map((set) => ({
+      set,
       group: getName(set),
       from: set.spec.replicas,
       to: set === release?.voters ? wanted.voters : wanted.observers,
@@ -45,13 +46,21 @@ export async function prepareUpgrade(
     );
   }
 
-  for (const { group, from, to } of changes.filter(({ from, to }) => to < from)) {
+  for (const { set, group, from, to } of changes.filter(({ from, to }) => to < from)) {
     const advice = `Keep ${from} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`;
     if (!membership?.hasQuorum)
       throw new CliError(
         ExitCode.noAnswer,
         `members can leave only while the ensemble has a quorum, so nothing was changed. ${advice}`,
       );
+    const staying = listPodNames(set, to);
+    const leaving = membership.members.filter(
+      (member) => member.set === group && !staying.includes(member.pod),
+    );
+    assertQuorumRemains(
+      membership,
+      leaving.map(({ pod }) => pod),
+    );
     await removeMembers(
       session,
       ensemble,

@@ -26,6 +26,7 @@ it('a managed upgrade fails while a voter is on hold, then completes with one el
   expect(stdout).toMatch(/zk-0, zk-1, zk-2 have an outdated pod template, and no Job is replacing them/);
 
   await namespace.kubectl('zk', 'release', follower);
+  await release.waitUntilHealthy();
   await release.upgrade('--wait', '--set=logLevel=WARN');
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 1n);

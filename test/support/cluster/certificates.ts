@@ -8,7 +8,7 @@ const openssl = createOpensslWorkspace();
  * directory, where the documented commands expect them. Returns their contents, for use by a client.
  */
 export function issueCertificate(namespace: Namespace) {
-  const names = `DNS:*.zk-headless.${namespace.name}.svc.cluster.local,DNS:zk-client`;
+  const names = `DNS:*.zk-headless.${namespace.name}.svc.cluster.local,DNS:zk-client,DNS:zk`;
   openssl.issue('ca', { extensions: [CA_EXTENSION] });
   openssl.issue('tls', {
     issuer: 'ca',

@@ -218,6 +218,7 @@ describe('the Job before a managed upgrade', () => {
   it.each<[State[], boolean, number, string]>([
     [['crashing', 'crashing', 'crashing'], false, 1, 'only while the ensemble has a quorum'],
     [['serving', 'held', 'held'], false, 1, 'only while the ensemble has a quorum'],
+    [['crashing', 'serving', 'serving', 'serving', 'serving'], false, 1, 'bring zk-0 back first'],
     [['serving', 'serving', 'serving'], true, 5, 'cannot change from 3 to 5'],
     [['serving', 'serving'], true, 1, 'cannot change from 2 to 1'],
     [['serving', 'held', 'serving'], true, 2, 'zk-1 is not serving'],
