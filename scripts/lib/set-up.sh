@@ -28,7 +28,8 @@ install_packages() {
   if ! [ node_modules/.package-lock.json -nt package-lock.json ] || ! [ -x node_modules/.bin/tsup ]; then
     say "installing the packages of package-lock.json"
     # `npm ci` would fail, because it requires the optional packages of every platform, which the lockfile may lack.
-    run_quietly npm install --no-save --no-audit --no-fund "$@"
+    # npm passes the --global of an outer install on to this one (npm/cli#8440).
+    run_quietly npm install --global=false --prefix "$repo" --no-save --no-audit --no-fund "$@"
   fi
   link_node
 }

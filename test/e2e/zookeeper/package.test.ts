@@ -57,6 +57,7 @@ afterAll(() => {
 
 it.each([
   ['git', async () => `git+file://${repository}`],
+  ['git globally', async () => `git+file://${repository}`],
   [
     'a tarball',
     async () => {
@@ -71,8 +72,15 @@ it.each([
   async (name, getSpecifier) => {
     const projectDir = join(tempDir, name.replace(' ', '-'));
     mkdirSync(projectDir);
-    await npm(projectDir, 'install', await getSpecifier());
-    const program = join(projectDir, 'node_modules/.bin/zk-entrypoint');
+    const isGlobal = name.endsWith('globally');
+    await npm(
+      projectDir,
+      'install',
+      ...(isGlobal ? ['--global', `--prefix=${projectDir}`] : []),
+      await getSpecifier(),
+    );
+    const binDir = join(projectDir, isGlobal ? 'bin' : 'node_modules/.bin');
+    const program = join(binDir, 'zk-entrypoint');
     const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome(), program };
     const standaloneEnv = { ZK_REPLICAS: '1', ZK_ENSEMBLE: '', ZK_MYID: '' };
     const launch = createEntrypointLauncher(installation, standaloneEnv);
@@ -81,7 +89,7 @@ it.each([
       const [member] = ensemble.members as [LocalMember];
       await write(member, '/first', 'hour');
       expect(await read(member, '/first')).toBe('hour');
-      const plugin = join(projectDir, 'node_modules/.bin/kubectl-zk');
+      const plugin = join(binDir, 'kubectl-zk');
       expect(await createKubectlZk(ensemble, launch, { plugin })(['status'])).toMatchObject({
         exitCode: 0,
         output: expect.stringContaining('Healthy'),
