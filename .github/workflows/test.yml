@@ -23,7 +23,7 @@ jobs:
       options: --privileged
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           fetch-depth: 0 # Some tests build earlier commits (scripts/earlier-build).
@@ -33,7 +33,6 @@ jobs:
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: sh .github/delegate-cgroups.sh
-      - run: apt-get update
       - run: .ci/run --no-cluster # cluster.yml runs those tests on kind
   long:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -50,13 +49,15 @@ jobs:
           - test:long
           - torture -- --faults 300
           - torture -- --elastic --faults 200
+          - torture -- --low-limits
+          - torture -- --low-limits --mixed
           - torture -- --self-test
           - torture -- --only "data damaged" --faults 100
           - starts
           - mutations
           - fuzz
     steps:
-      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           fetch-depth: 0 # Some tests build earlier commits (scripts/earlier-build).
@@ -66,7 +67,7 @@ jobs:
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: sh .github/delegate-cgroups.sh
-      - run: apt-get update
+      - run: .ci/install-packages
       - run: npm ci
       - run: npm run build
       - run: npm run ${{ matrix.run }}

@@ -52,7 +52,7 @@ async function runInCheckout(command: string, programs: Record<string, string | 
     'lib/cluster/suite.sh',
     'lib/released-commits.txt',
   ];
-  for (const path of ['.ci/run', ...scripts.map((name) => `scripts/${name}`)])
+  for (const path of ['.ci/run', '.ci/install-packages', ...scripts.map((name) => `scripts/${name}`)])
     cpSync(join(root, path), join(cwd, path));
   mkdirSync(join(cwd, 'src'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
@@ -73,6 +73,12 @@ describe('scripts/test', () => {
     expect(run.passed).toBe(true);
     expect(run.output).toMatch(/^Not run: .*--all.*\n1 passed, 0 failed, 0 skipped$/m);
     expect(run.output).not.toContain('ENGINE');
+  });
+
+  it('the script turns colors off when its output is not a terminal', async () => {
+    const vitest = `${stubVitest('passed')}; echo "NO_COLOR=$NO_COLOR"`;
+    const run = await runInCheckout('scripts/test', { 'node_modules/.bin/vitest': vitest });
+    expect(run.output).toContain('NO_COLOR=1');
   });
 
   it('the quick run and --remaining together run the suites of --all, each once', async () => {

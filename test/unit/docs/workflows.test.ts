@@ -39,3 +39,13 @@ it.each(workflows)(
     }
   },
 );
+
+it('every job that runs in a container installs the packages of .ci/install-packages', () => {
+  const jobs = workflows
+    .flatMap((name) =>
+      Object.values<{ container?: object }>(parse(readFileSync(join(DIRECTORY, name), 'utf8')).jobs),
+    )
+    .filter(({ container }) => container !== undefined);
+  expect(jobs).not.toEqual([]);
+  for (const job of jobs) expect(JSON.stringify(job)).toMatch(/"run":"\.ci\/(run|install-packages)/);
+});
