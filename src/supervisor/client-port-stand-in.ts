@@ -8,7 +8,7 @@ import { sleepUnlessAborted } from '../platform/poll.ts';
 import { queryPeers } from '../quorum/io/query-peers.ts';
 import { PLACEHOLDER_RESPONSE } from '../zookeeper/io/four-letter-client.ts';
 import type { MemberContext } from './context.ts';
-import type { MemberDescription } from './startup/observation.ts';
+import type { MemberDescription } from './observation.ts';
 
 const MAX_CONNECTIONS = 256;
 const REQUEST_TIMEOUT_MS = 3_000;

@@ -37,9 +37,9 @@ import { formatZooKeeperVersion } from '../zookeeper/version.ts';
 import { type ClientPortStandIn, startClientPortStandIn } from './client-port-stand-in.ts';
 import type { MemberContext } from './context.ts';
 import type { Lifecycle } from './lifecycle/lifecycle.ts';
-import { buildMemberStatus } from './member-status.ts';
-import { hasNoEnsembleData } from './startup/observation.ts';
+import { hasNoEnsembleData } from './observation.ts';
 import type { WaitReporter } from './startup/waiting.ts';
+import { buildMemberStatus } from './status-for-peers.ts';
 import type { BackgroundTasks } from './tasks/background-tasks.ts';
 import type { WebPageHandler } from './web-page-handler.ts';
 

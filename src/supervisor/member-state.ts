@@ -1,7 +1,7 @@
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import type { StallReport } from '../quorum/stall-report.ts';
 import type { Jvm } from './lifecycle/lifecycle.ts';
-import type { MemberDescription, Observation, VolumeState } from './startup/observation.ts';
+import type { MemberDescription, Observation, VolumeState } from './observation.ts';
 
 /** How the server is to be started, as decided by the checks that run before the JVM starts (the startup gates). */
 export interface StartupDecision {
@@ -11,7 +11,7 @@ export interface StartupDecision {
   readonly wasMember: boolean;
   /**
    * When this member can take part in a reconfig (now, soon or later), as reported to its peers in /status. If this
-   * field is undefined, member-status.ts derives the value from how the member started.
+   * field is undefined, status-for-peers.ts derives the value from how the member started.
    */
   readonly reconfigAvailability: ReconfigReadiness | undefined;
 }

@@ -17,8 +17,6 @@ import { formatStateFile, type SavedLoadError, type StateFileData } from '../sto
 import { hasFeature } from '../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
 import type { MemberState, StartupDecision } from './member-state.ts';
-import type { SupervisorScope } from './scope.ts';
-import { getHistoryAtStart } from './startup/gates/history.ts';
 import {
   getLastServedVoters,
   getVoterSets,
@@ -26,7 +24,9 @@ import {
   type MemberDescription,
   type Observation,
   readVolumeState,
-} from './startup/observation.ts';
+} from './observation.ts';
+import type { SupervisorScope } from './scope.ts';
+import { getHistoryAtStart } from './startup/gates/history.ts';
 
 const FILE_PERMISSIONS = 0o644;
 

@@ -7,7 +7,7 @@ import type { Peer } from '../../quorum/peer.ts';
 import type { PodListing } from '../../quorum/restart/pod-listing.ts';
 import { planVolumeReplacement } from '../../quorum/restart/replace-volume.ts';
 import { parseVolumeListing } from '../../quorum/restart/volume-listing.ts';
-import type { MemberDescription } from '../../supervisor/startup/observation.ts';
+import type { MemberDescription } from '../../supervisor/observation.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { printLines } from '../output.ts';

@@ -10,7 +10,7 @@ import type { Plan } from '../../config/render/plan.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { formatFindingLine } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
-import { readVolumeContents } from '../../storage/io/inspect-volume.ts';
+import { readVolumeContents } from '../../storage/io/check-volume.ts';
 import { checkVolumeFiles } from '../../supervisor/startup/checks.ts';
 import { CHOWN_AND_DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { getRefusalExitCode } from '../../supervisor/startup/refusal.ts';

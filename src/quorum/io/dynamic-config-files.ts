@@ -7,7 +7,7 @@ import { listDirectory, readText, tryReadText } from '../../platform/fs/read.ts'
 import { listNamesAsync, readTextAsync } from '../../platform/fs/read-async.ts';
 import { wrapWriteErrors } from '../../platform/fs/write.ts';
 import type { DataDirs } from '../../storage/data-files.ts';
-import { createAccessFinding } from '../../storage/io/inspect-volume.ts';
+import { createAccessFinding } from '../../storage/io/check-volume.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
 import { parseZxid } from '../../zookeeper/zxid.ts';

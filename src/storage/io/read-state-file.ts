@@ -7,7 +7,7 @@ import {
   type StateFileData,
   type StateFileReadResult,
 } from '../state-file.ts';
-import { createAccessFinding } from './inspect-volume.ts';
+import { createAccessFinding } from './check-volume.ts';
 
 /** Reads the state file, and returns both the parsed result and the raw text. */
 export function readStateFile(dataDir: string): {

@@ -26,18 +26,18 @@ import { createMembershipWaitFinding } from '../../quorum/reconfig/decide-start-
 import { findPeerConflicts, findSignatureProblems } from '../../quorum/startup/peer-findings.ts';
 import { validateVolumeIdentity } from '../../quorum/startup/volume-identity.ts';
 import { type ConsentState, createConsentChecker, deriveConsent } from '../../storage/consent-token.ts';
-import { createAccessFinding, observeVolumeLayout } from '../../storage/io/inspect-volume.ts';
+import { createAccessFinding, observeVolumeLayout } from '../../storage/io/check-volume.ts';
 import type { ConsentChecker, OverrideResult } from '../../storage/overridable-errors.ts';
 import type { VolumeContents } from '../../storage/snapshot-findings.ts';
 import { type LastStart, validateVolume } from '../../storage/validate-volume.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
 import { formatPatchedVersions } from '../../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
-import { buildMemberStatus } from '../member-status.ts';
+import { excludeFormerMembers, getValidatedPeers, isSoleMember, type Observation } from '../observation.ts';
+import { buildMemberStatus } from '../status-for-peers.ts';
 import { chooseStartMode } from './gates/membership.ts';
 import { checkVoterSet } from './gates/vote.ts';
 import { formatMemberIds } from './initial-observation.ts';
-import { excludeFormerMembers, getValidatedPeers, isSoleMember, type Observation } from './observation.ts';
 import { checkSecretFiles } from './secret-files.ts';
 import { areAllPeersStatic, findPreviousConfiguration } from './static-list.ts';
 

@@ -11,7 +11,7 @@ import {
   type Observation,
   readVolumeState,
   type VolumeState,
-} from './observation.ts';
+} from '../observation.ts';
 
 /** Builds the description of the local member for one start mode (bootstrap, resume, join or static list). */
 export type MemberResolver = (startMode: StartMode) => MemberDescription;

@@ -2,6 +2,7 @@ import type { Ensemble } from '../../config/ensemble/member.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { MemberContext } from '../context.ts';
+import { hasNoEnsembleData, type Observation } from '../observation.ts';
 import { createHistoryGate } from './gates/history.ts';
 import { createStartModeGate } from './gates/membership.ts';
 import { createHostnameGate } from './gates/own-hostname.ts';
@@ -15,7 +16,6 @@ import {
 import { createSlowPeersGate } from './gates/slow-peers.ts';
 import { createVoteGate } from './gates/vote.ts';
 import type { MemberResolver } from './initial-observation.ts';
-import { hasNoEnsembleData, type Observation } from './observation.ts';
 import { reportVolumeFindings } from './preflight.ts';
 import { type Gate, PASS, RECHECK } from './run-gates.ts';
 import type { StartupServices } from './services.ts';

@@ -20,7 +20,7 @@ import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts'
 import { hasValidChecksum } from '../../storage/txn-log.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { epochOfZxid, formatZxid, isEpochStart, makeZxid } from '../../zookeeper/zxid.ts';
-import { isSoleMember, type Observation } from './observation.ts';
+import { isSoleMember, type Observation } from '../observation.ts';
 
 /**
  * Matches the error that ZooKeeper logs when its data tree does not match the digest stored with a transaction. The third

@@ -2,7 +2,7 @@ import type { Member } from '../../config/ensemble/member.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import { findRemovedVoters } from '../../storage/state-file.ts';
 import type { MemberState } from '../member-state.ts';
-import { getValidatedPeers, type Observation } from './observation.ts';
+import { getValidatedPeers, type Observation } from '../observation.ts';
 import type { PeerQuery, StartupServices } from './services.ts';
 
 /** The timeout of the first query of the peers. It is short, because every startup waits for this query. */

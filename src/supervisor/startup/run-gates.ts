@@ -1,6 +1,6 @@
 import type { Finding } from '../../findings/finding.ts';
 import type { MemberState, StartupDecision } from '../member-state.ts';
-import type { Observation } from './observation.ts';
+import type { Observation } from '../observation.ts';
 import type { StartupServices } from './services.ts';
 import type { StartupWait } from './waiting.ts';
 

@@ -9,8 +9,8 @@ import { discoverPeersByDns, queryPeers } from '../../quorum/io/query-peers.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import type { ConsentState } from '../../storage/consent-token.ts';
 import { readVolumeId } from '../../storage/io/marker-files.ts';
+import { type MemberDescription, readVolumeState, type VolumeState } from '../observation.ts';
 import type { ConsentRequests } from './consent-requests.ts';
-import { type MemberDescription, readVolumeState, type VolumeState } from './observation.ts';
 import type { PodDns } from './pod-dns.ts';
 import type { WaitReporter } from './waiting.ts';
 

@@ -13,7 +13,7 @@ import {
   getValidatedPeers,
   type MemberDescription,
   type Observation,
-} from './observation.ts';
+} from '../observation.ts';
 
 /**
  * Lets a member with ZK_MEMBERSHIP=static work in an ensemble that has committed a dynamic configuration earlier.

@@ -16,6 +16,7 @@ import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { formatZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import type { QuestionHandler } from '../jvm/extension-questions.ts';
+import { hasNoEnsembleData } from '../observation.ts';
 import {
   createJoinFinding,
   createMarkedLeaderFinding,
@@ -23,7 +24,6 @@ import {
   getJoinInput,
   UNSETTLED_CONFLICT,
 } from '../startup/gates/history.ts';
-import { hasNoEnsembleData } from '../startup/observation.ts';
 import type { ReachRecorder } from './record-reach.ts';
 
 /** A leader whose supervisor did not answer last time is probably behind a firewall, and must not delay each election. */

@@ -18,7 +18,7 @@ import { updateRestoreRecord } from '../../storage/restore-record.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { isWritable } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
-import { getRestoreEpoch } from '../startup/observation.ts';
+import { getRestoreEpoch } from '../observation.ts';
 
 /**
  * The intervals at which a starting server is polled. They are short at first, so that the state file soon shows that

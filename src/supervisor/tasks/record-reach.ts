@@ -12,7 +12,7 @@ import { compactZxids, formatReach, type Reach, readReach } from '../../storage/
 import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
 import { epochOfZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
-import { isSoleMember } from '../startup/observation.ts';
+import { isSoleMember } from '../observation.ts';
 
 /** How often the data directories are listed. A new log or snapshot is recorded at once, before it can get lost. */
 export const REACH_POLL_INTERVAL_MS = 1_000;

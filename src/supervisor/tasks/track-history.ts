@@ -13,8 +13,8 @@ import { addEpochs, type EpochRecord, findEpoch } from '../../storage/timeline.t
 import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
+import { hasNoEnsembleData } from '../observation.ts';
 import { describeConflict, getJoinInput } from '../startup/gates/history.ts';
-import { hasNoEnsembleData } from '../startup/observation.ts';
 import type { JoinGuard } from './join-guard.ts';
 import type { ReachRecorder } from './record-reach.ts';
 

@@ -19,7 +19,12 @@ import { DATA_MARK_FILE } from '../../../storage/data-mark.ts';
 import type { History } from '../../../storage/history.ts';
 import { createHistory } from '../../../storage/io/create-history.ts';
 import { readTimeline } from '../../../storage/reach.ts';
-import { getValidatedPeers, hasNoEnsembleData, type Observation, type VolumeState } from '../observation.ts';
+import {
+  getValidatedPeers,
+  hasNoEnsembleData,
+  type Observation,
+  type VolumeState,
+} from '../../observation.ts';
 import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 
 const ORIGIN_TEXTS = {

@@ -11,8 +11,8 @@ import {
 } from '../../../quorum/reconfig/decide-start-mode.ts';
 import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-list.ts';
 import { awaitsPromotion } from '../../../quorum/reconfig/next-change.ts';
+import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../../observation.ts';
 import { formatMemberIds, type MemberResolver } from '../initial-observation.ts';
-import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 

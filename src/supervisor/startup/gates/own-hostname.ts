@@ -2,7 +2,7 @@ import { createFinding, type Finding } from '../../../findings/finding.ts';
 import type { LocalNameLookup } from '../../../platform/network/hostname.ts';
 import { COPY_ENSEMBLE_REMEDY } from '../../../quorum/startup/volume-identity.ts';
 import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
-import type { MemberDescription } from '../observation.ts';
+import type { MemberDescription } from '../../observation.ts';
 import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 

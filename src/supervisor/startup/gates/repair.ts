@@ -6,8 +6,8 @@ import { listQuarantineTimes, quarantineData } from '../../../storage/io/quarant
 import type { LockedVolume } from '../../../storage/io/volume-lock.ts';
 import { selectPlatformAdvice } from '../../../util/platform-advice.ts';
 import { formatFeatureVersions, hasFeature } from '../../../zookeeper/features.ts';
+import { findProvenEpoch, getValidatedPeers, type Observation, readVolumeState } from '../../observation.ts';
 import { checkVolume } from '../checks.ts';
-import { findProvenEpoch, getValidatedPeers, type Observation, readVolumeState } from '../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 

@@ -14,7 +14,7 @@ import { decideArchiveBootstrap } from '../../../quorum/startup/archive-bootstra
 import { IMPORT_DIR } from '../../../storage/io/marker-files.ts';
 import { CliError } from '../../../util/exit-codes.ts';
 import { formatZxid } from '../../../zookeeper/zxid.ts';
-import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
+import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../../observation.ts';
 import { type Gate, type GateOutcome, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 

@@ -10,7 +10,12 @@ import { findLeastTolerantQuorum } from '../../../quorum/count-quorum.ts';
 import type { Peer } from '../../../quorum/peer.ts';
 import { findHighestEpoch } from '../../../storage/epochs.ts';
 import { epochOfZxid } from '../../../zookeeper/zxid.ts';
-import { getRestoreEpoch, getValidatedPeers, hasNoEnsembleData, type Observation } from '../observation.ts';
+import {
+  getRestoreEpoch,
+  getValidatedPeers,
+  hasNoEnsembleData,
+  type Observation,
+} from '../../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupWait } from '../waiting.ts';
 

@@ -1,5 +1,5 @@
 import { listTimedOutVoters } from '../../../quorum/peer.ts';
-import { getValidatedPeers } from '../observation.ts';
+import { getValidatedPeers } from '../../observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 

@@ -4,7 +4,7 @@ import { createSecondQuorumFinding } from '../../../quorum/startup/static-list-c
 import { majoritiesOverlap } from '../../../quorum/voter-sets.ts';
 import { interpretSrvrResult, isVotingMode } from '../../../zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../zookeeper/io/four-letter-client.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../observation.ts';
 import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 

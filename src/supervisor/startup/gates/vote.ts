@@ -16,7 +16,7 @@ import {
   hasVoterSetChanged,
   type MemberDescription,
   type Observation,
-} from '../observation.ts';
+} from '../../observation.ts';
 import type { Gate, GateResult } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 import type { StartupWait } from '../waiting.ts';

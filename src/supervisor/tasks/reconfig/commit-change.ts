@@ -35,7 +35,7 @@ import { clearStoppingFlags } from '../../../quorum/safe-stop.ts';
 import { getLocalConnectAddress } from '../../../util/loopback.ts';
 import type { SessionOptions } from '../../../zookeeper/io/session.ts';
 import type { MemberContext } from '../../context.ts';
-import type { MemberDescription } from '../../startup/observation.ts';
+import type { MemberDescription } from '../../observation.ts';
 
 const SESSION_TIMEOUT_MS = 10_000;
 const RETRY_DELAY_MS = 300;

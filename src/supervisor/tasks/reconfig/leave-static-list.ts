@@ -7,7 +7,7 @@ import { maySwitchToDynamicConfig } from '../../../quorum/reconfig/leave-static-
 import { isWaitingToJoin, type ReconfigRequester } from '../../../quorum/reconfig/reconfig-request.ts';
 import { isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
-import type { MemberDescription } from '../../startup/observation.ts';
+import type { MemberDescription } from '../../observation.ts';
 import { serveScaleRequests } from './scale-requests.ts';
 
 /** How often the peers are polled once a reconfig has been requested. */

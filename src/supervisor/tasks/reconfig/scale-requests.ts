@@ -11,7 +11,7 @@ import {
 import { ExitCode } from '../../../util/exit-codes.ts';
 import { CountSchema } from '../../../util/schema.ts';
 import type { MemberContext } from '../../context.ts';
-import type { MemberDescription } from '../../startup/observation.ts';
+import type { MemberDescription } from '../../observation.ts';
 import { queryMembersAndService, removeMembers } from './commit-change.ts';
 
 /** The request that `zk-entrypoint scale` sends over the control socket. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/inspect-volume.ts';
+import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import type { ConsentChecker } from '../../../../src/storage/overridable-errors.ts';
 import { findIgnoredTransactions } from '../../../../src/storage/recovery-chain.ts';
 import { validateVolume } from '../../../../src/storage/validate-volume.ts';

@@ -1,8 +1,8 @@
 import { appendFileSync, readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import { flushSnapshot, LogFollower } from '../../../../src/storage/io/durable-zxids.ts';
 import { purgeOldDataFiles } from '../../../../src/storage/io/free-space.ts';
-import { readVolumeContents } from '../../../../src/storage/io/inspect-volume.ts';
 import { listDataDir } from '../../../../src/storage/io/list-data-files.ts';
 import { compactZxids, formatReach, type Reach, readReach } from '../../../../src/storage/reach.ts';
 import { isLostEnd } from '../../../../src/storage/snapshot-findings.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type { LockedVolume } from '../../../../src/storage/io/volume-lock.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
-import type { Observation } from '../../../../src/supervisor/startup/observation.ts';
+import type { Observation } from '../../../../src/supervisor/observation.ts';
 import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
 import { trackFirstWrite } from '../../../../src/supervisor/tasks/record-progress.ts';
 import { parseZooKeeperVersion } from '../../../../src/zookeeper/version.ts';

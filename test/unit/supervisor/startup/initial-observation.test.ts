@@ -4,16 +4,13 @@ import {
   formatServerLines,
 } from '../../../../src/config/ensemble/dynamic-config.ts';
 import type { Peer } from '../../../../src/quorum/peer.ts';
+import { describeMemberInMode, type MemberDescription } from '../../../../src/supervisor/observation.ts';
 import { checkMembership } from '../../../../src/supervisor/startup/checks.ts';
 import {
   createStartModeGate,
   isMembershipConfirmed,
 } from '../../../../src/supervisor/startup/gates/membership.ts';
 import { getStartModeFromVolume } from '../../../../src/supervisor/startup/initial-observation.ts';
-import {
-  describeMemberInMode,
-  type MemberDescription,
-} from '../../../../src/supervisor/startup/observation.ts';
 import {
   adoptCommittedConfiguration,
   areAllPeersStatic,

@@ -9,7 +9,7 @@ import {
   type MemberDescription,
   type Observation,
   type VolumeState,
-} from '../../../../src/supervisor/startup/observation.ts';
+} from '../../../../src/supervisor/observation.ts';
 import type { Variables } from '../../../../src/util/input.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
 

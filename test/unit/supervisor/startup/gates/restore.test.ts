@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { Peer } from '../../../../../src/quorum/peer.ts';
+import type { Observation } from '../../../../../src/supervisor/observation.ts';
 import {
   createRestoreGate,
   wasLeftOutOfRestore,
 } from '../../../../../src/supervisor/startup/gates/restore.ts';
-import type { Observation } from '../../../../../src/supervisor/startup/observation.ts';
 import { createPeer } from '../../../quorum/peer.ts';
 
 const OLD_EPOCH = 7;

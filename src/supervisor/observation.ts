@@ -1,31 +1,31 @@
 import { join } from 'node:path';
-import { type CommittedConfiguration, listConfigVoterIds } from '../../config/ensemble/dynamic-config.ts';
-import { deriveEnsembleName, type EnsembleName } from '../../config/ensemble/ensemble-name.ts';
-import { type Ensemble, listVotingMembers, type Member } from '../../config/ensemble/member.ts';
-import type { StartMode } from '../../config/ensemble/start-mode.ts';
-import { makePlan } from '../../config/render/plan.ts';
-import type { ResolvedConfig } from '../../config/resolve.ts';
-import type { Consent } from '../../config/settings/types/consent-list.ts';
-import { readStoredDynamicConfig, type StoredDynamicConfig } from '../../quorum/io/dynamic-config-files.ts';
-import type { MemberStatus } from '../../quorum/member-status.ts';
-import { type Peer, verifyPeerIdentity } from '../../quorum/peer.ts';
-import { getEnsembleForStartMode } from '../../quorum/reconfig/decide-start-mode.ts';
-import { isVoterSetUnchanged, type VoterChangeInput } from '../../quorum/startup/static-list-change.ts';
-import { classifyVolumeData } from '../../storage/data-files.ts';
-import { findHighestEpoch, parseCurrentEpoch } from '../../storage/epochs.ts';
-import { readVolumeContents } from '../../storage/io/inspect-volume.ts';
-import { readStateFile } from '../../storage/io/read-state-file.ts';
-import { readReach } from '../../storage/reach.ts';
-import { getOwnRestoreEpoch } from '../../storage/restore-record.ts';
-import { hasOnlyDiscardableSnapshots, type VolumeContents } from '../../storage/snapshot-findings.ts';
+import { type CommittedConfiguration, listConfigVoterIds } from '../config/ensemble/dynamic-config.ts';
+import { deriveEnsembleName, type EnsembleName } from '../config/ensemble/ensemble-name.ts';
+import { type Ensemble, listVotingMembers, type Member } from '../config/ensemble/member.ts';
+import type { StartMode } from '../config/ensemble/start-mode.ts';
+import { makePlan } from '../config/render/plan.ts';
+import type { ResolvedConfig } from '../config/resolve.ts';
+import type { Consent } from '../config/settings/types/consent-list.ts';
+import { readStoredDynamicConfig, type StoredDynamicConfig } from '../quorum/io/dynamic-config-files.ts';
+import type { MemberStatus } from '../quorum/member-status.ts';
+import { type Peer, verifyPeerIdentity } from '../quorum/peer.ts';
+import { getEnsembleForStartMode } from '../quorum/reconfig/decide-start-mode.ts';
+import { isVoterSetUnchanged, type VoterChangeInput } from '../quorum/startup/static-list-change.ts';
+import { classifyVolumeData } from '../storage/data-files.ts';
+import { findHighestEpoch, parseCurrentEpoch } from '../storage/epochs.ts';
+import { readVolumeContents } from '../storage/io/check-volume.ts';
+import { readStateFile } from '../storage/io/read-state-file.ts';
+import { readReach } from '../storage/reach.ts';
+import { getOwnRestoreEpoch } from '../storage/restore-record.ts';
+import { hasOnlyDiscardableSnapshots, type VolumeContents } from '../storage/snapshot-findings.ts';
 import {
   findLastServedVoters,
   STATE_FILE_NAME,
   type StateFileData,
   type StateFileReadResult,
   type VolumeHistory,
-} from '../../storage/state-file.ts';
-import { epochOfZxid } from '../../zookeeper/zxid.ts';
+} from '../storage/state-file.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
 
 /** The identity of the local member, and the server list that it starts with. */
 export interface MemberDescription {

@@ -17,11 +17,7 @@ const migrations = SOURCE_IMAGES.flatMap((source) =>
 it.each(migrations)(
   'a migration from another ZooKeeper image loses no write, and keeps the server ids and data files (source: %s; method: %s)',
   async (_, method, source) => {
-    const sourceZkHome = runProjectScript(
-      'fetch-zookeeper',
-      '--release',
-      process.env['ZK_ENTRYPOINT_TEST_SOURCE_VERSION'] ?? '3.9.3',
-    );
+    const sourceZkHome = runProjectScript('fetch-zookeeper', '--release', '3.9.3');
     const installations = {
       javaHome: getTestJavaHome(),
       program: LAUNCHER_PATH,

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { ConsentKind } from '../../../../src/config/settings/types/consent-list.ts';
-import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/inspect-volume.ts';
+import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import { findSeparateLogDirs, listDataDir } from '../../../../src/storage/io/list-data-files.ts';
 import {
   formatRestoreQuarantineName,

@@ -13,7 +13,7 @@ import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts'
 import { readTimeline } from '../storage/reach.ts';
 import { getOwnRestoreEpoch, getRestoreRecord } from '../storage/restore-record.ts';
 import type { MembershipStatus, ScaleOperation } from './membership-tracker.ts';
-import { getLastServedVoters, hasNoEnsembleData, type Observation } from './startup/observation.ts';
+import { getLastServedVoters, hasNoEnsembleData, type Observation } from './observation.ts';
 
 /**
  * Builds the `member` object of /status, from which the peers decide how they can start. The object is built from state

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { getValidatedPeers } from '../../../../src/supervisor/startup/observation.ts';
-import { createPeer } from '../../quorum/peer.ts';
-import { createMember, createObservation, createVolume } from './member.ts';
+import { getValidatedPeers } from '../../../src/supervisor/observation.ts';
+import { createPeer } from '../quorum/peer.ts';
+import { createMember, createObservation, createVolume } from './startup/member.ts';
 
 it.each([
   ['a standalone server', '1'],
