@@ -23,7 +23,7 @@ data:
 {{- end }}
 {{- /* Argo CD has no cluster access and no rollback, and would take a hook and its ConfigMap for duplicates. */}}
 {{- $needsHooks := and $configMaps (semverCompare "<4.2.0-0" .Capabilities.HelmVersion.Version) (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}
-{{- $hook := dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-weight" "9" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $hook := dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-weight" "1000" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- range $name, $data := $configMaps }}
 ---
 apiVersion: v1

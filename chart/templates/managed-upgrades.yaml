@@ -57,12 +57,12 @@ spec:
   policyTypes: [Ingress, Egress]
   egress: [{}]
 {{- end }}
-{{- /* The first Job follows the check, which has weight 0. Argo CD must run the second in the same phase and wave as the
+{{- /* The first Job follows the check and any hooks of a parent chart. Argo CD must run the second in the same phase and wave as the
        StatefulSets, because anything later waits until they are healthy, and the upgrade may be what repairs them. */}}
 {{- $jobs := list
   (dict "name" (printf "%s-prepare" $set)
     "args" (list "prepare" $set (printf "--replicas=%d" (int $values.replicaCount)) (printf "--observers=%d" (int $values.observers.replicaCount)))
-    "hook" (dict "helm.sh/hook" "pre-upgrade,pre-rollback" "helm.sh/hook-weight" "1"))
+    "hook" (dict "helm.sh/hook" "pre-upgrade,pre-rollback" "helm.sh/hook-weight" "999"))
   (dict "name" $name "labels" (dict "zk-upgrade-of" $set)
     "args" (list "roll-out" $set (printf "--timeout=%s" ($managed.timeout | default "10m")))
     "hook" (dict "helm.sh/hook" "post-upgrade,post-rollback" "argocd.argoproj.io/hook" "Sync")) }}

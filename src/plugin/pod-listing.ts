@@ -27,6 +27,7 @@ export function formatPodRecord(pod: Pod): string {
     metadata.labels['controller-revision-hash'],
     ready?.lastTransitionTime,
     status.containerStatuses.map(({ state }) => (state.waiting ?? state.terminated)?.reason),
+    spec.volumes.map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName),
   );
 }
 

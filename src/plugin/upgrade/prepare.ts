@@ -2,7 +2,7 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { assertQuorumRemains, isStaticMembership, removeMembers } from '../commands/scale.ts';
 import { queryMembership } from '../membership.ts';
-import { getName, listPodNames } from '../resources.ts';
+import { getName, listPodNames, type StatefulSet } from '../resources.ts';
 import type { Session } from '../session.ts';
 import { loadRelease, QUERY_TIMEOUT_MS } from './release.ts';
 
@@ -25,16 +25,27 @@ export async function prepareUpgrade(
 
   const { ensemble } = release;
   const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
-  if (membership !== undefined && (await isStaticMembership(session, membership))) {
+  const isStatic =
+    membership === undefined
+      ? hasStaticTemplate(release.voters)
+      : await isStaticMembership(session, membership);
+  if (isStatic) {
     const voters = changes.find(({ group }) => group === name);
     if (voters === undefined) return;
     const { from, to } = voters;
-    if (Math.abs(from - to) > 1 || Math.min(from, to) === 1)
+    // After an unfinished upgrade, the members have another list than the StatefulSet.
+    const listed =
+      membership?.members.filter(({ set, role }) => set === name && role === 'voter').length || from;
+    const tooFar = [from, listed].find(
+      (count) => count !== to && (Math.abs(count - to) > 1 || Math.min(count, to) === 1),
+    );
+    if (tooFar !== undefined)
       throw new CliError(
         ExitCode.refused,
-        `a static server list cannot change from ${from} to ${to} voters in a rolling restart, so nothing was changed. Set membership=dynamic in an upgrade of its own, and then scale.`,
+        `a static server list cannot change from ${tooFar} to ${to} voters in a rolling restart, so nothing was changed. Set membership=dynamic in an upgrade of its own, and then scale.`,
       );
     if (to > from) return;
+    if (membership === undefined) throw createNoQuorumError(name, from);
     // The pod goes at once, and the old list still counts it.
     const down = membership.members.find(
       ({ role, serves, pod }) => role === 'voter' && !serves && pod !== `${name}-${to}`,
@@ -47,12 +58,7 @@ export async function prepareUpgrade(
   }
 
   for (const { set, group, from, to } of changes.filter(({ from, to }) => to < from)) {
-    const advice = `Keep ${from} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`;
-    if (!membership?.hasQuorum)
-      throw new CliError(
-        ExitCode.noAnswer,
-        `members can leave only while the ensemble has a quorum, so nothing was changed. ${advice}`,
-      );
+    if (!membership?.hasQuorum) throw createNoQuorumError(group, from);
     const staying = listPodNames(set, to);
     const leaving = membership.members.filter(
       (member) => member.set === group && !staying.includes(member.pod),
@@ -70,4 +76,17 @@ export async function prepareUpgrade(
       `${group} was not scaled, but members may have left. Run the upgrade again, or one with ${from} replicas to bring them back.`,
     );
   }
+}
+
+function hasStaticTemplate({ spec }: StatefulSet): boolean {
+  return spec.template.spec.containers.some(({ env }) =>
+    env.some((variable) => variable.name === 'ZK_MEMBERSHIP' && variable['value'] === 'static'),
+  );
+}
+
+function createNoQuorumError(group: string, replicas: number): CliError {
+  return new CliError(
+    ExitCode.noAnswer,
+    `members can leave only while the ensemble has a quorum, so nothing was changed. Keep ${replicas} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`,
+  );
 }

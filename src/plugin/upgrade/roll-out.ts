@@ -10,6 +10,10 @@ import { addOutcome, formatCommand, InterruptedError, type Session } from '../se
 import { getObserverSetName, loadRelease, QUERY_TIMEOUT_MS, type Release } from './release.ts';
 import { watchForStuckPods } from './stuck-pods.ts';
 
+/** An election can keep the members from confirming the membership for a moment. */
+const MAX_CONFIRMATIONS = 10;
+const RETRY_DELAY_MS = 3_000;
+
 /** Returns once every member has the current pod template, and has rejoined. */
 export async function rollOut(session: Session, name: string, timeoutMs: number): Promise<void> {
   const load = async () => {
@@ -20,8 +24,8 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
   try {
     let release = await load();
     if (release.voters.spec.replicas === 0) return session.print(`${name} has no pods`);
-    for (;;) {
-      const withoutQuorum = await reconcileMembers(session, release);
+    let { withoutQuorum } = await reconcileMembers(session, release);
+    for (let attempts = 0; ; ) {
       await restart(watchForStuckPods(session, name), name, {
         outdated: true,
         timeout: timeoutMs,
@@ -30,10 +34,20 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
       const previous = release;
       release = await load();
       const outdated = release.ensemble.pods.find((pod) => isOutdated(pod, release.sets));
-      if (outdated === undefined) break;
       // `restart` replaces each pod only once, so a second upgrade that has changed the template needs another round.
-      if (listRevisions(release) === listRevisions(previous))
+      if (outdated !== undefined && listRevisions(release) === listRevisions(previous))
         throw new CliError(ExitCode.noAnswer, `${getName(outdated)} still has an earlier pod template`);
+      const members = await reconcileMembers(session, release);
+      withoutQuorum = members.withoutQuorum;
+      if (outdated !== undefined) continue;
+      if (members.isConfirmed) break;
+      attempts += 1;
+      if (attempts === MAX_CONFIRMATIONS)
+        throw new CliError(
+          ExitCode.noAnswer,
+          `no member confirms that the ensemble has a quorum and the right members. For details, run: ${formatCommand(session, `kubectl zk status ${name}`)}`,
+        );
+      await session.sleep(RETRY_DELAY_MS);
     }
     session.print('every member has the current pod template, and is in the ensemble');
   } catch (error) {
@@ -50,12 +64,12 @@ function listRevisions({ sets }: Release): string {
 }
 
 /**
- * Makes the membership match the StatefulSets, which it may not after an upgrade that was cut short. Returns true if the
- * ensemble is too small to keep its quorum during a restart.
+ * Makes the membership match the StatefulSets, which it may not after an upgrade that was cut short. `isConfirmed` is true if
+ * it now does, and `withoutQuorum` if the ensemble is too small to keep its quorum during a restart.
  */
-async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release): Promise<boolean> {
+async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release) {
   const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
-  if (membership === undefined) return false;
+  if (membership === undefined) return { isConfirmed: false, withoutQuorum: false };
   const { members } = membership;
   const name = getName(voters);
   const pods = sets.flatMap((set) => listPodNames(set));
@@ -63,10 +77,11 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
   if (held !== undefined)
     throw new CliError(
       ExitCode.noAnswer,
-      `${held.pod} is on hold, so no pod was replaced. To release it, run: ${formatCommand(session, `kubectl zk release ${held.pod}`)}`,
+      `${held.pod} is on hold. To release it, run: ${formatCommand(session, `kubectl zk release ${held.pod}`)}`,
     );
 
   const isStatic = await isStaticMembership(session, membership);
+  const removed = members.filter(({ pod, removed }) => removed && pods.includes(pod)).map(({ pod }) => pod);
   if (!isStatic && membership.hasQuorum) {
     for (const group of [name, getObserverSetName(name)]) {
       if (!members.some(({ set, role, pod }) => set === group && role && !pods.includes(pod))) continue;
@@ -80,7 +95,6 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
         `${group} still has members without a pod`,
       );
     }
-    const removed = members.filter(({ pod, removed }) => removed && pods.includes(pod)).map(({ pod }) => pod);
     if (removed.length > 0) {
       session.print(`restarting ${removed.join(', ')}, so that they join again`);
       await session.cluster.delete('pods', removed);
@@ -89,6 +103,10 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
 
   const listed = members.filter(({ role }) => role === 'voter');
   const running = listed.filter(({ set }) => set !== name).length + voters.spec.replicas;
-  // A static list still counts a voter that was scaled away, until every pod is replaced.
-  return running > 1 && running - 1 < quorumSize(isStatic ? Math.max(listed.length, running) : running);
+  // Until every pod is replaced, an old static list still counts a voter that was scaled away, and not one that was added.
+  const needed = quorumSize(isStatic ? Math.max(listed.length, running) : running);
+  return {
+    isConfirmed: membership.hasQuorum && removed.length === 0,
+    withoutQuorum: (running > 1 && running - 1 < needed) || (isStatic && listed.length === 2),
+  };
 }

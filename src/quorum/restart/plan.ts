@@ -208,13 +208,15 @@ export function hasNoServer({ pod, peer }: RestartTarget): boolean {
 
 /**
  * Checks whether an outdated member has been looking for a leader for far longer than an election takes, while no member
- * serves. There is no quorum to lose then, and the new template may be what brings it back.
+ * serves. There is no quorum to lose then, and the new template may be what brings it back. A pod without a PVC may
+ * have the only copy of the data, so it stays.
  */
 function isUpdateForLostQuorum(
   { pod, peer }: RestartTarget,
   { outdatedOnly, peers, nowMs }: RestartInput,
 ): boolean {
-  const unreadyMs = nowMs - (pod?.unreadySinceMs ?? nowMs);
+  if (!pod?.hasOwnClaim) return false;
+  const unreadyMs = nowMs - (pod.unreadySinceMs ?? nowMs);
   return (
     outdatedOnly && peer?.isElecting === true && unreadyMs >= LOST_QUORUM_MS && !peers.some(isPeerServing)
   );

@@ -33,6 +33,8 @@ export interface ListedPod {
   readonly readySinceMs: number | undefined;
   /** When the pod stopped being Ready, or was created. Undefined if it is Ready, or the time is unknown. */
   readonly unreadySinceMs?: number | undefined;
+  /** True if the pod has a PVC from the StatefulSet's templates, so that its data outlives it. */
+  readonly hasOwnClaim?: boolean;
   /**
    * Why a container of the pod is not running, such as `CrashLoopBackOff` or `Pending`. Empty if all
    * containers are running.
@@ -122,6 +124,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     revision = '',
     readySince = '',
     containerReasons = '',
+    claims = '',
   ] = fields;
   return {
     name,
@@ -133,6 +136,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     isTerminating: deletedAt !== '',
     readySinceMs: readyStatus === 'True' ? Date.parse(readySince) || 0 : undefined,
     unreadySinceMs: readyStatus === 'False' ? Date.parse(readySince) || undefined : undefined,
+    hasOwnClaim: claims.split(' ').some((claim) => claim.endsWith(`-${name}`)),
     notRunningReason: containerReasons.trim() || (phase === 'Running' ? '' : phase),
   };
 }

@@ -26,6 +26,10 @@ class Voters {
   readonly pods: { state: State; revision: string; uid: number }[];
   readonly otherPods: object[] = [];
   readonly changes: string[] = [];
+  /** How many more times `status` gets no answer. */
+  silentQueries = 0;
+  /** Serves with a static list that includes it, while the others' lists do not. */
+  newVoter: number | undefined;
   onDelete = () => {};
   nowMs = 0;
 
@@ -85,7 +89,14 @@ class Voters {
           state === 'crashing' ? [{ name: 'zookeeper', restartCount: 3, state: waiting, lastState }] : [],
       },
     }));
-    const spec = { serviceName: 'zk', replicas: this.replicas, updateStrategy: { type: this.strategy } };
+    const env = [{ name: 'ZK_MEMBERSHIP', value: this.isStatic ? 'static' : 'dynamic' }];
+    const template = { spec: { containers: [{ name: 'zookeeper', env }] } };
+    const spec = {
+      template,
+      serviceName: 'zk',
+      replicas: this.replicas,
+      updateStrategy: { type: this.strategy },
+    };
     return [
       ...pods,
       ...this.otherPods,
@@ -102,6 +113,7 @@ class Voters {
       return '';
     }
     if (command === 'status') {
+      if (this.silentQueries-- > 0) return '';
       const members = [...new Set([...this.ids, ...this.pods.keys()])].map((id) => ({
         id,
         name: `zk-${id}.zk`,
@@ -112,8 +124,10 @@ class Voters {
       }));
       return JSON.stringify({ quorum: { exists: serving.length > this.ids.length / 2 }, members });
     }
-    const peers = serving.map((id) => {
-      const peer = createPeer(id, { voters: this.ids }, { mode: id === serving[0] ? 'leader' : 'follower' });
+    const newVoters = this.newVoter === undefined ? [] : [this.newVoter];
+    const peers = [...serving, ...newVoters].map((id) => {
+      const voters = id === this.newVoter ? [...this.ids, id] : this.ids;
+      const peer = createPeer(id, { voters }, { mode: id === serving[0] ? 'leader' : 'follower' });
       return { ...peer, member: { ...peer.member, host: `zk-${id}` } };
     });
     const step = planRestart({
@@ -192,6 +206,24 @@ describe('the Job after a managed upgrade', () => {
     expect(voters.changes).toEqual(changes);
   });
 
+  it('removes a member without a pod even if the first queries get no answer', async () => {
+    const voters = Object.assign(healthy(3), { ids: [0, 1, 2, 3, 4], revision: 'old', silentQueries: 7 });
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(['scale 3']);
+  });
+
+  it('fails if no member confirms the membership', async () => {
+    const voters = Object.assign(healthy(3), { silentQueries: Number.POSITIVE_INFINITY });
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('no member confirms');
+  });
+
+  it('accepts the pause while a static list grows from two voters to three', async () => {
+    const voters = Object.assign(healthy(3), { ids: [0, 1], isStatic: true, newVoter: 2 });
+    voters.pods[2] = { state: 'serving', revision: 'new', uid: 2 };
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(deletions(1, 0));
+  });
+
   it('`restart` without --outdated leaves crashing pods alone if no member can be asked', async () => {
     const voters = new Voters(['crashing', 'crashing', 'crashing']);
     await expect(restart(voters.session, 'zk', { timeout: TIMEOUT_MS })).rejects.toThrow(
@@ -220,12 +252,19 @@ describe('the Job before a managed upgrade', () => {
     [['serving', 'held', 'held'], false, 1, 'only while the ensemble has a quorum'],
     [['crashing', 'serving', 'serving', 'serving', 'serving'], false, 1, 'bring zk-0 back first'],
     [['serving', 'serving', 'serving'], true, 5, 'cannot change from 3 to 5'],
+    [['crashing', 'crashing', 'crashing'], true, 5, 'cannot change from 3 to 5'],
     [['serving', 'serving'], true, 1, 'cannot change from 2 to 1'],
     [['serving', 'held', 'serving'], true, 2, 'zk-1 is not serving'],
   ])('does not let %j (static: %s) become %d voters', async (states, isStatic, count, reason) => {
     const voters = Object.assign(new Voters(states), { isStatic });
     await expect(prepare(voters, count)).rejects.toThrow(reason);
     expect(voters.changes).toEqual([]);
+  });
+
+  it('does not let a static list take a second step before the members have the first', async () => {
+    const voters = Object.assign(healthy(4), { ids: [0, 1, 2], isStatic: true });
+    await expect(prepare(voters, 5)).rejects.toThrow('cannot change from 3 to 5');
+    await prepare(voters, 3);
   });
 
   it('does nothing before the first sync, when there is no StatefulSet', async () => {

@@ -31,7 +31,7 @@ interface Options extends Partial<RestartInput> {
 /**
  * Plans the next step of a rolling restart. `description` is a comma-separated list with one entry per pod,
  * starting with zk-0. Each entry is a key of RESPONSES, optionally followed by tags: `restarted`, `outdated`,
- * `unready`, `terminating`, `missing`, `removed` or `unidentified`.
+ * `unready`, `terminating`, `missing`, `removed`, `ephemeral` or `unidentified`.
  */
 function plan(
   description: string,
@@ -95,6 +95,7 @@ function plan(
           'zookeeper',
           ...state,
           hasTag('crashed') ? 'CrashLoopBackOff ' : ' ',
+          hasTag('ephemeral') ? 'shared' : `shared data-${name}`,
         ].join('|'),
       );
     }
@@ -340,6 +341,12 @@ it.each<[string, number, boolean, RestartStep['kind']]>([
   ['electing restarted, electing outdated, electing outdated', 60, true, 'restart'],
   ['electing outdated, electing outdated, electing outdated', 59, true, 'blocked'],
   ['electing outdated, electing outdated, electing outdated', 60, false, 'blocked'],
+  [
+    'electing outdated ephemeral, electing outdated ephemeral, electing outdated ephemeral',
+    60,
+    true,
+    'blocked',
+  ],
   ['silent outdated, silent outdated, electing outdated', 60, true, 'blocked'],
   [
     'electing restarted, electing outdated, leader outdated, follower outdated, follower outdated',
