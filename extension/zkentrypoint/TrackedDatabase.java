@@ -18,6 +18,7 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.SnapshotInfo;
 import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
 import org.apache.zookeeper.server.persistence.Util;
+import org.apache.zookeeper.server.quorum.CommitProcessor;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.util.ZxidUtils;
@@ -56,6 +57,7 @@ final class TrackedDatabase extends BoundedDatabase {
   /** The size of the logs that were begun after that snapshot and before this start. */
   private volatile long replayedBytes;
   private volatile LoggedTransactions logged = new LoggedTransactions();
+  private volatile Thread commitThread;
   /** Set if a leader that is already serving has found its log incomplete. */
   private volatile boolean needsSnapshot;
   /** Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. */
@@ -131,6 +133,7 @@ final class TrackedDatabase extends BoundedDatabase {
   /** Called for each transaction that is applied, unless it is replayed from the log. */
   @Override
   public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
+    if (Thread.currentThread() instanceof CommitProcessor) commitThread = Thread.currentThread();
     recordApplied(header.getZxid());
     if (peer.getZabState() == QuorumPeer.ZabState.BROADCAST) Supervisor.committed = header.getZxid();
     return super.processTxn(header, txn, digest);
@@ -179,7 +182,7 @@ final class TrackedDatabase extends BoundedDatabase {
    */
   @Override
   public long fastForwardDataBase() throws IOException {
-    if (!isInitialized()) return super.fastForwardDataBase();
+    if (!isInitialized() || !waitForCommitThread()) return super.fastForwardDataBase();
     synchronized (appendLock) {
       // This server may vote only with what it has on disk.
       if (!logged.unapplied.isEmpty()) commit();
@@ -196,6 +199,20 @@ final class TrackedDatabase extends BoundedDatabase {
       }
     }
     return getDataTreeLastProcessedZxid();
+  }
+
+  /** CommitProcessor.shutdown does not wait for its thread, which may still be applying a transaction. Returns false if it hangs. */
+  private boolean waitForCommitThread() {
+    Thread thread = commitThread;
+    if (thread == null) return true;
+    commitThread = null;
+    try {
+      thread.join(5L * peer.getTickTime());
+      return !thread.isAlive();
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private TxnIterator readLog(long zxid, boolean skipsEarlier) throws IOException {
