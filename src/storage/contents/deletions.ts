@@ -23,6 +23,8 @@ export class DeletionTracker {
   /** Among deletions of the same size, the later one comes first. */
   readonly largest: Deletion[] = [];
   readonly #open = new Map<string, { readonly deletion: Deletion; readonly lastTimeMs: number }>();
+  /** A longer deletion counts with its znodes per minute, or a queue's consumer would outrank every accident. */
+  readonly #weights = new WeakMap<Deletion, number>();
   /** The sessions that have created the most recent ephemeral znodes, by path. */
   readonly #owners = new Map<string, string>();
 
@@ -30,8 +32,9 @@ export class DeletionTracker {
     { operation, path, session, time, zxid, restoreAt, isEphemeral, partOf }: HistoryEntry,
     timeMs: number,
   ): void {
+    const open = this.#open.get(session);
     if (isEphemeral) setNewest(this.#owners, path, session, MAX_EPHEMERALS);
-    else if (operation === 'create') this.#open.delete(session);
+    else if (operation === 'create' && isRefill(open?.deletion, path)) this.#open.delete(session);
     if (operation !== 'delete') return;
     const isRelease = this.#owners.get(path) === session;
     this.#owners.delete(path);
@@ -39,16 +42,26 @@ export class DeletionTracker {
     this.last = { znodes: 1, path, session, time, zxid, restoreAt };
     // A client that releases its own lock has destroyed nothing.
     if (isRelease) return;
-    const open = this.#open.get(session);
     if (open !== undefined && timeMs - open.lastTimeMs <= MAX_PAUSE_IN_SERIES_MS) {
       this.last = open.deletion;
       this.last.znodes += 1;
       this.last.path = findCommonAncestor(this.last.path, path);
     }
     setNewest(this.#open, session, { deletion: this.last, lastTimeMs: timeMs }, MAX_SESSIONS);
+    const minutes = (timeMs - Date.parse(this.last.time)) / 60_000;
+    this.#weights.set(this.last, this.last.znodes / Math.max(1, minutes));
     if (!this.largest.includes(this.last)) this.largest.unshift(this.last);
-    this.largest.sort((a, b) => b.znodes - a.znodes).splice(KEPT_DELETIONS);
+    const weigh = (deletion: Deletion) => this.#weights.get(deletion) ?? 0;
+    this.largest.sort((a, b) => weigh(b) - weigh(a)).splice(KEPT_DELETIONS);
   }
+}
+
+/** A session that creates znodes where it deletes them is at routine work. What it creates elsewhere says nothing. */
+function isRefill(deletion: Deletion | undefined, createdPath: string): boolean {
+  if (deletion === undefined) return false;
+  const { path, znodes } = deletion;
+  const scope = znodes === 1 ? path.slice(0, path.lastIndexOf('/')) || '/' : path;
+  return findCommonAncestor(scope, createdPath) === scope;
 }
 
 /** Drops the entry that was set longest ago if the map gets too large. */
