@@ -65,7 +65,11 @@ export function rememberConflict(
   const { epochs, hasConflict } = readTimeline(stateData);
   const mayRemember = epochs.length > 0 || (kind === 'peer-rolled-back' && !stateData.restored);
   return mayRemember && !hasConflict
-    ? updateTimeline(stateData, (timeline) => ({ ...timeline, hasConflict: true }))
+    ? updateTimeline(stateData, (timeline) => ({
+        ...timeline,
+        hasConflict: true,
+        ...(kind === 'rolled-back' && { isRolledBack: true }),
+      }))
     : undefined;
 }
 

@@ -27,6 +27,8 @@ export const TimelineSchema = v.object({
   epochs: listOf(EpochRecordSchema, MAX_EPOCHS),
   /** True from the time that the member has found a conflict with other voters until it serves again. */
   hasConflict: v.optional(v.boolean()),
+  /** True if, in that conflict, this member is the one that lacks committed writes. */
+  isRolledBack: v.optional(v.boolean()),
 });
 
 export type EpochRecord = Readonly<v.InferOutput<typeof EpochRecordSchema>>;
@@ -59,8 +61,8 @@ function listCommitted({ committed = '0', epochs }: Timeline = EMPTY_TIMELINE): 
  * behind has not. Zab never allows this, because every leader has all transactions that were committed before its epoch.
  */
 export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | undefined): boolean {
-  // The records that showed a conflict drop out after MAX_EPOCHS elections, but only after all that both sides share.
-  if (timeline?.hasConflict && other?.epochs.length && !shareEpoch(timeline, other)) return true;
+  if (remembersConflict(timeline, other) && !timeline?.isRolledBack) return true;
+  if (remembersConflict(other, timeline) && other?.isRolledBack) return true;
   const committed = getLastCommitted(timeline);
   // A standalone server continues the epoch of its last transaction, which voids any later epochs that had no writes.
   const isVoid = (record: EpochRecord) => listCommitted(other).some((zxid) => skips(record, zxid));
@@ -70,6 +72,14 @@ export function isAbandonedBy(timeline: Timeline | undefined, other: Timeline | 
     const isReused = ownId !== undefined && makeZxid(record.epoch, 0) < committed;
     return (isReused || skips(record, committed)) && !isVoid(record);
   });
+}
+
+/** The records that showed a conflict drop out after MAX_EPOCHS elections, but only after all that both sides share. */
+function remembersConflict(timeline: Timeline | undefined, other: Timeline | undefined): boolean {
+  if (!timeline?.hasConflict || !other?.epochs.length) return false;
+  if (timeline.epochs.length > 0) return !shareEpoch(timeline, other);
+  // Data without a record shares none with anybody, so an epoch must begin exactly where it ends.
+  return !other.epochs.some(({ parent }) => parseZxid(parent) === getLastCommitted(timeline));
 }
 
 function shareEpoch(timeline: Timeline, other: Timeline): boolean {

@@ -112,9 +112,10 @@ async function checkEpochStart({ volume }: Observation, zxid: bigint): Promise<F
     return undefined;
   // If the recorded reach covers this change of epoch, the logs are complete, and the leader's digest is the wrong one.
   // Restored data has no reach yet, but its archive was verified against that of its source.
+  const restore = volume.stateData?.restore;
   const recordedEpochs = [
     ...readReach(volume.stateData).zxids.map(epochOfZxid),
-    ...(volume.stateData?.restore?.verifiedEpochs ?? []).map(BigInt),
+    ...((restore && epoch <= restore.epoch && restore.verifiedEpochs) || []).map(BigInt),
   ];
   const isCovered =
     recordedEpochs.includes(epoch - 1n) ||

@@ -148,7 +148,7 @@ export class BackgroundTasks {
     const stallMonitor = new StallMonitor(member);
     void runner.runPeriodically('stall check', STALL_CHECK_INTERVAL_MS, () => stallMonitor.check());
     // This starts before the server serves, because the followers may all refuse a marked leader.
-    const stepDown = new StepDown(member);
+    const stepDown = new StepDown(member, { backOffFactor: 2 });
     void runner.runPeriodically('marked leader check', MARKED_LEADER_CHECK_INTERVAL_MS, async () => {
       if (joinGuard.isLeading && this.replicaMonitor.mark) await giveWayToRightData(member, stepDown);
     });

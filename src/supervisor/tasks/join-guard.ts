@@ -37,8 +37,9 @@ export class JoinGuard implements QuestionHandler {
   readonly #silentIds: Set<number>;
   /** Why a truncation was refused, until the member has found a leader that has its data. */
   #refusedTruncation: string | undefined;
-  /** The winner of the last election, if its data is marked. */
-  #markedLeader: Peer | undefined;
+  /** The leaders whose last response had a mark, by id. A timeout does not clear it. */
+  readonly #markedLeaders = new Map<number, Peer>();
+  #leaderId = -1;
   /** True once a snapshot was refused, so that a marked leader does not serialize its data again and again. */
   #needsSnapshot = false;
   /** True if this member has won the last election, even if it does not serve yet. */
@@ -66,7 +67,7 @@ export class JoinGuard implements QuestionHandler {
 
   async mayFollow(leaderId: number): Promise<boolean> {
     this.onElection();
-    this.#markedLeader = undefined;
+    this.#leaderId = leaderId;
     const leader = this.#context.state.member.peers.find(({ id }) => id === leaderId);
     this.isLeading = leaderId === this.#context.state.member.config.ensemble.myid;
     const finding = leader && (await this.#checkLeader(leader).catch(() => undefined));
@@ -80,24 +81,28 @@ export class JoinGuard implements QuestionHandler {
 
   /** A marked leader may send its transactions, so that the quorum keeps serving, but never its data. */
   async mayReceiveSnapshot(): Promise<boolean> {
-    if (this.#markedLeader === undefined) {
+    const markedLeader = this.#markedLeaders.get(this.#leaderId);
+    if (markedLeader === undefined) {
       this.#context.state.hasAcceptedSnapshot = true;
       return true;
     }
     this.#needsSnapshot = true;
-    this.#report(createMarkedLeaderFinding(this.#markedLeader));
+    this.#report(createMarkedLeaderFinding(markedLeader));
     return false;
   }
 
   async #checkLeader(member: Member): Promise<Finding | undefined> {
     const input = await this.#query([member]);
     const [leader] = input.peers;
+    if (leader?.dataMark !== undefined) this.#markedLeaders.set(member.id, leader);
+    else if (leader?.status !== undefined) this.#markedLeaders.delete(member.id);
     const isEmpty = hasNoEnsembleData(this.#context.state.volume);
     const problem = isEmpty ? undefined : await this.#explainConflict(member, input);
     if (problem !== undefined) return this.#createFinding(problem);
-    if (leader?.dataMark === undefined) return undefined;
-    this.#markedLeader = leader;
-    return isEmpty || this.#needsSnapshot ? createMarkedLeaderFinding(leader) : undefined;
+    const markedLeader = this.#markedLeaders.get(member.id);
+    return markedLeader && (isEmpty || this.#needsSnapshot)
+      ? createMarkedLeaderFinding(markedLeader)
+      : undefined;
   }
 
   async #explainConflict(leader: Member, leaderInput: JoinInput): Promise<string | undefined> {

@@ -11,10 +11,14 @@ const RETRY_MS = 30_000;
  */
 export class StepDown {
   readonly #context: MemberContext;
+  readonly #backOffFactor: number;
+  #retryMs = RETRY_MS;
   #nextRequestMs = 0;
 
-  constructor(context: MemberContext) {
+  /** `backOffFactor` lengthens the pause after each request, for a leader that the others may fail to replace. */
+  constructor(context: MemberContext, { backOffFactor = 1 } = {}) {
     this.#context = context;
+    this.#backOffFactor = backOffFactor;
   }
 
   /** Does nothing without the extension, or if the other voters have no quorum. `reason` follows "because" in the log. */
@@ -26,7 +30,8 @@ export class StepDown {
       return;
     if (countQuorumWithout(ensemble.myid, member.voters, peers).margin < 0) return;
     log.write('warn', `this leader gives way, because ${reason}`);
-    this.#nextRequestMs = monotonicMs() + RETRY_MS;
+    this.#nextRequestMs = monotonicMs() + this.#retryMs;
+    this.#retryMs *= this.#backOffFactor;
     state.jvm?.requestStepDown?.();
   }
 }

@@ -86,7 +86,9 @@ export async function trackHistory(context: MemberContext, services: HistoryServ
     const peers = input.peers.filter((peer) => !conflict?.peers.includes(peer));
     const hasTimeline = mode === 'leader' || (await copyLeaderEpochs(context, peers, services.reachRecorder));
     if (hasTimeline && input.timeline?.hasConflict && !signal.aborted)
-      await stateFile.update((current) => updateTimeline(current, ({ hasConflict: _, ...rest }) => rest));
+      await stateFile.update((current) =>
+        updateTimeline(current, ({ hasConflict, isRolledBack, ...rest }) => rest),
+      );
     const record = agreeOnHistory(input, mode === 'leader', createHistory);
     if (!isDeepStrictEqual(record, input.own)) {
       await stateFile.update(record);

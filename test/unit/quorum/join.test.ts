@@ -197,6 +197,22 @@ describe('volumes that were rolled back', () => {
     expect(check(found)).toBe(false);
   });
 
+  it('a remembered conflict keeps its direction', () => {
+    const timeline = { ...at('0', epoch(2, 'y', '100000005')), hasConflict: true, isRolledBack: true };
+    const other = { epochs: [epoch(90, 'z', '5900000001')] };
+    expect(findConflict(join(A, serving({ ...A, timeline: other }), { timeline }))?.kind).toBe('rolled-back');
+  });
+
+  it.each([
+    ['500000005', undefined],
+    ['500000003', 'peer-rolled-back'],
+    ['2800000001', 'peer-rolled-back'],
+  ])('data without an epoch record that remembers a conflict meets an epoch after %s: %s', (parent, kind) => {
+    const timeline = { committed: '500000005', epochs: [], hasConflict: true };
+    const other = { epochs: [epoch(41, 'z', parent)] };
+    expect(findConflict(join(A, serving({ ...A, timeline: other }), { timeline }))?.kind).toBe(kind);
+  });
+
   it('a member that has found a conflict does not start until it hears a majority', () => {
     const check = (timeline: Timeline, peers: Peer[]) => isConflictUnsettled(join(A, peers, { timeline }));
     const found = { ...at('100000009'), hasConflict: true };

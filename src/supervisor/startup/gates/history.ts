@@ -39,13 +39,13 @@ export const UNSETTLED_CONFLICT =
 /** `onConflict` is called if the member waits because the others do not continue its data. */
 export function createHistoryGate(onConflict: (kind: ConflictKind) => void): Gate {
   return (observation, refreshCount) => {
-    const { finding, kind } = findReasonToWait(observation) ?? {};
+    const { finding, kind, isReady = false } = findReasonToWait(observation) ?? {};
     if (kind !== undefined) onConflict(kind);
     if (finding !== undefined) {
       const { problem: message, remedy } = finding;
       return {
         kind: 'wait',
-        wait: { reason: 'history', message, remedy, isReady: false, findings: [finding] },
+        wait: { reason: 'history', message, remedy, isReady, findings: [finding] },
       };
     }
     // Two members that start together may both have sent their first query before the other opened its health port.
@@ -61,7 +61,9 @@ export function checkHistory(observation: Observation): Finding | undefined {
   return findReasonToWait(observation)?.finding;
 }
 
-function findReasonToWait(observation: Observation): { finding: Finding; kind?: ConflictKind } | undefined {
+function findReasonToWait(
+  observation: Observation,
+): { finding: Finding; kind?: ConflictKind; isReady?: boolean } | undefined {
   const { member, volume } = observation;
   const { settings, input: configInput } = member.config;
   const input = { ...getJoinInput(observation), lastJoinedMs: readLastJoinedMs(volume) };
@@ -71,8 +73,9 @@ function findReasonToWait(observation: Observation): { finding: Finding; kind?: 
     const problem = describeConflict(input, conflict);
     return { kind: conflict.kind, finding: createJoinFinding(settings.dataDir, problem, 'waiting') };
   }
+  // With OrderedReady, the peers that it waits for are created only once it is Ready.
   if (!isEmpty && isConflictUnsettled(input))
-    return { finding: createJoinFinding(settings.dataDir, UNSETTLED_CONFLICT, 'waiting') };
+    return { isReady: true, finding: createJoinFinding(settings.dataDir, UNSETTLED_CONFLICT, 'waiting') };
   // With the extension, a member with data can follow such a leader, because it asks before it accepts a snapshot.
   const leader =
     isEmpty || configInput.extension?.jar === undefined ? findMarkedLeader(input.peers) : undefined;
