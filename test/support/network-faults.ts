@@ -1,5 +1,6 @@
 /** The table of network faults, and what one of them does to an ensemble with a client on each member. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { vi } from 'vitest';
 import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
 import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
 import type { ClientConnection } from '../../src/zookeeper/client-types.ts';
@@ -132,18 +133,21 @@ async function waitForWrites(clients: readonly PinnedClient[], count: number, ti
   return true;
 }
 
-async function readEpoch(ensemble: NetworkedEnsemble): Promise<bigint> {
+/** Waits until all members serve. On a busy machine, a member can take too long for one query. */
+async function findLeader(ensemble: NetworkedEnsemble): Promise<{ leader: LocalMember; epoch: bigint }> {
   await waitForServingMembers(...ensemble.members);
-  const srvr = await (await ensemble.leader()).querySrvr();
-  if (!srvr.serving || srvr.zxid === undefined) throw new Error('the leader has stopped serving');
-  return BigInt(srvr.zxid) >> 32n;
+  return vi.waitFor(async () => {
+    const leader = await ensemble.leader();
+    const srvr = await leader.querySrvr();
+    if (!srvr.serving || srvr.zxid === undefined) throw new Error('the leader does not serve');
+    return { leader, epoch: BigInt(srvr.zxid) >> 32n };
+  }, PATIENCE_MS);
 }
 
 /** Applies the scenario, repairs the network, and waits until every member serves again. */
 export async function runScenario(ensemble: NetworkedEnsemble, { fault, target, paused }: Scenario) {
   const { members } = ensemble;
-  const epoch = await readEpoch(ensemble);
-  const leader = await ensemble.leader();
+  const { leader, epoch } = await findLeader(ensemble);
   const followers = members.filter((member) => member !== leader);
   const targets = { 'the leader': [leader], 'a follower': followers.slice(-1), 'all members': members };
   const clients = members.map((member) => new PinnedClient(member));
@@ -163,7 +167,7 @@ export async function runScenario(ensemble: NetworkedEnsemble, { fault, target, 
     await waitForAllClients();
     return {
       keepsServing,
-      hadElection: (await readEpoch(ensemble)) !== epoch,
+      hadElection: (await findLeader(ensemble)).epoch !== epoch,
       disconnects: clients.reduce((sum, client) => sum + client.disconnects, 0),
     };
   } finally {
