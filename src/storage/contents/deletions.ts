@@ -25,7 +25,7 @@ export class DeletionTracker {
   readonly #open = new Map<string, { readonly deletion: Deletion; readonly lastTimeMs: number }>();
   /** A longer deletion counts with its znodes per minute, or a queue's consumer would outrank every accident. */
   readonly #weights = new WeakMap<Deletion, number>();
-  /** The sessions that have created the most recent ephemeral znodes, by path. */
+  /** The sessions that have created the most recent ephemeral znodes, or others in the middle of a deletion, by path. */
   readonly #owners = new Map<string, string>();
 
   add(
@@ -33,8 +33,10 @@ export class DeletionTracker {
     timeMs: number,
   ): void {
     const open = this.#open.get(session);
-    if (isEphemeral) setNewest(this.#owners, path, session, MAX_EPHEMERALS);
-    else if (operation === 'create' && isRefill(open?.deletion, path)) this.#open.delete(session);
+    const isDeleting = open !== undefined && timeMs - open.lastTimeMs <= MAX_PAUSE_IN_SERIES_MS;
+    const isAside = operation === 'create' && isDeleting && !isRefill(open.deletion, path);
+    if (isEphemeral || isAside) setNewest(this.#owners, path, session, MAX_EPHEMERALS);
+    else if (operation === 'create') this.#open.delete(session);
     if (operation !== 'delete') return;
     const isRelease = this.#owners.get(path) === session;
     this.#owners.delete(path);
@@ -42,7 +44,7 @@ export class DeletionTracker {
     this.last = { znodes: 1, path, session, time, zxid, restoreAt };
     // A client that releases its own lock has destroyed nothing.
     if (isRelease) return;
-    if (open !== undefined && timeMs - open.lastTimeMs <= MAX_PAUSE_IN_SERIES_MS) {
+    if (isDeleting) {
       this.last = open.deletion;
       this.last.znodes += 1;
       this.last.path = findCommonAncestor(this.last.path, path);
@@ -57,9 +59,7 @@ export class DeletionTracker {
 }
 
 /** A session that creates znodes where it deletes them is at routine work. What it creates elsewhere says nothing. */
-function isRefill(deletion: Deletion | undefined, createdPath: string): boolean {
-  if (deletion === undefined) return false;
-  const { path, znodes } = deletion;
+function isRefill({ path, znodes }: Deletion, createdPath: string): boolean {
   const scope = znodes === 1 ? path.slice(0, path.lastIndexOf('/')) || '/' : path;
   return findCommonAncestor(scope, createdPath) === scope;
 }
