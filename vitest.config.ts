@@ -112,7 +112,10 @@ export default defineConfig({
       {
         test: {
           name: 'cluster-exclusive',
-          include: ['test/e2e/cluster/exclusive/*.test.ts'],
+          include: [
+            'test/e2e/cluster/exclusive/*.test.ts',
+            ...(isLongTestRun ? ['test/e2e/cluster/exclusive/nightly/*.test.ts'] : []),
+          ],
           ...LONG_TIMEOUTS,
           testTimeout: CLUSTER_TEST_TIMEOUT_MS,
           maxWorkers: 1,
