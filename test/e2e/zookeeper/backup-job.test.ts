@@ -94,7 +94,7 @@ it('the job refuses volumes that were rolled back, although a new epoch has rais
     copyVolume(join(directory, 'copy'), directory);
   });
   await restartAll(() => {});
-  // After a SNAP sync, the logs of the first member no longer show the rollback.
+  // After a SNAP sync, the logs of the first member no longer show the rollback, but its timeline does.
   await stop(members[0]);
   wipeMemberVolume(members[0]);
   members[0].start();
@@ -102,7 +102,7 @@ it('the job refuses volumes that were rolled back, although a new epoch has rais
   await write(members[0], '/fourth', '');
   const { exitCode, output } = await job.backUp(3, { KEEP: '1' });
   expect([exitCode, output]).toEqual([1, expect.stringContaining('emptied or rolled back')]);
-  expect(output).toContain('the logs of zk-0 do not reach back');
+  expect(output).toContain('lacks the stored transactions');
   expect(readdirSync(job.archiveDir).toSorted()).toEqual([archiveName(1), archiveName(2)]);
 
   expect(await job.runPrintedCommand(output)).toMatchObject({ exitCode: 0 });

@@ -89,7 +89,8 @@ it.runIf(takesSnapshotAtStart())(
     // After a power failure, the survivor must not win the election with one of the others, and must not block them.
     await cutPower(...members);
     survivor.start();
-    await expect.poll(() => survivor.querySrvr()).toMatchObject({ cause: 'no-quorum' });
+    await expect.poll(async () => (await fetchWait(survivor))?.for).toMatch(/cannot ask them/);
+    expect(survivor.jvmPid()).toBeUndefined();
     second.start();
     await expectToWaitForOperator(second);
     third.start();
