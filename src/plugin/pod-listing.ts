@@ -1,4 +1,5 @@
 /** Writes the records that `plan-restart` and `plan-replace-volume` read (src/quorum/restart/pod-listing.ts and volume-listing.ts). */
+import { classifyStorage } from './pod-storage.ts';
 import { APP_LABEL } from './recognize.ts';
 import { findCondition, getName, getOwner, type Pod, type Resources, type StatefulSet } from './resources.ts';
 
@@ -27,7 +28,7 @@ export function formatPodRecord(pod: Pod): string {
     metadata.labels['controller-revision-hash'],
     ready?.lastTransitionTime,
     status.containerStatuses.map(({ state }) => (state.waiting ?? state.terminated)?.reason),
-    spec.volumes.map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName),
+    classifyStorage(pod),
   );
 }
 

@@ -100,6 +100,7 @@ const PodSchema = v.object({
     v.object({
       phase: text,
       message: text,
+      startTime: text,
       podIP: text,
       podIPs: list(v.object({ ip: text })),
       conditions,

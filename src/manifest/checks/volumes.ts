@@ -4,18 +4,8 @@ import { createFinding, type Finding } from '../../findings/finding.ts';
 import { listAt, stringAt } from '../objects/yaml-value.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
 import type { ResolvedPod } from '../pods/resolve-pod.ts';
+import { EPHEMERAL_VOLUME_TYPES } from '../pods/volume-types.ts';
 import { findVolume, isWithin } from '../pods/volumes.ts';
-
-/** The volume types whose contents are lost when the pod is deleted (Kubernetes docs, "Volumes"). */
-const EPHEMERAL_VOLUME_TYPES = [
-  'emptyDir',
-  'ephemeral',
-  'configMap',
-  'secret',
-  'downwardAPI',
-  'projected',
-  'image',
-];
 
 /** Reports data directories that are not on persistent storage. */
 export function* checkDataVolumes(workload: ResolvedWorkload): Iterable<Finding> {

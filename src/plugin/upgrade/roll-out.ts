@@ -14,7 +14,7 @@ import { watchForStuckPods } from './stuck-pods.ts';
 const MAX_CONFIRMATIONS = 10;
 const RETRY_DELAY_MS = 3_000;
 
-/** Returns once every member has the current pod template, and has rejoined. */
+/** Returns once every member has the current pod template, and has rejoined unless it is on hold. */
 export async function rollOut(session: Session, name: string, timeoutMs: number): Promise<void> {
   const load = async () => {
     const release = await loadRelease(session, name);
@@ -24,10 +24,11 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
   try {
     let release = await load();
     if (release.voters.spec.replicas === 0) return session.print(`${name} has no pods`);
-    let { withoutQuorum } = await reconcileMembers(session, release);
+    let { withoutQuorum, held } = await reconcileMembers(session, release);
     for (let attempts = 0; ; ) {
       await restart(watchForStuckPods(session, name), name, {
         outdated: true,
+        without: held,
         timeout: timeoutMs,
         ...(withoutQuorum && { withoutQuorum }),
       });
@@ -38,9 +39,11 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
       if (outdated !== undefined && listRevisions(release) === listRevisions(previous))
         throw new CliError(ExitCode.noAnswer, `${getName(outdated)} still has an earlier pod template`);
       const members = await reconcileMembers(session, release);
-      withoutQuorum = members.withoutQuorum;
+      // `restart` has not waited for a member that was released meanwhile.
+      const isReleased = held.some((pod) => !members.held.includes(pod));
+      ({ withoutQuorum, held } = members);
       if (outdated !== undefined) continue;
-      if (members.isConfirmed) break;
+      if (members.isConfirmed && !isReleased) break;
       attempts += 1;
       if (attempts === MAX_CONFIRMATIONS)
         throw new CliError(
@@ -49,7 +52,8 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
         );
       await session.sleep(RETRY_DELAY_MS);
     }
-    session.print('every member has the current pod template, and is in the ensemble');
+    const holdNote = held.length === 0 ? '' : `; still on hold: ${held.join(', ')}`;
+    session.print(`every member has the current pod template, and is in the ensemble${holdNote}`);
   } catch (error) {
     if (error instanceof InterruptedError) throw error;
     throw addOutcome(
@@ -65,19 +69,20 @@ function listRevisions({ sets }: Release): string {
 
 /**
  * Makes the membership match the StatefulSets, which it may not after an upgrade that was cut short. `isConfirmed` is true if
- * it now does, and `withoutQuorum` if the ensemble is too small to keep its quorum during a restart.
+ * it now does, and `withoutQuorum` if the ensemble is too small to keep its quorum during a restart. `held` has the
+ * pods on hold, which are accepted only if no pod has to be replaced.
  */
 async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release) {
   const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
-  if (membership === undefined) return { isConfirmed: false, withoutQuorum: false };
+  if (membership === undefined) return { isConfirmed: false, withoutQuorum: false, held: [] };
   const { members } = membership;
   const name = getName(voters);
   const pods = sets.flatMap((set) => listPodNames(set));
-  const held = members.find(({ pod, isOnHold }) => isOnHold && pods.includes(pod));
-  if (held !== undefined)
+  const held = members.filter(({ pod, isOnHold }) => isOnHold && pods.includes(pod)).map(({ pod }) => pod);
+  if (held.length > 0 && (!membership.hasQuorum || ensemble.pods.some((pod) => isOutdated(pod, sets))))
     throw new CliError(
       ExitCode.noAnswer,
-      `${held.pod} is on hold. To release it, run: ${formatCommand(session, `kubectl zk release ${held.pod}`)}`,
+      `${held[0]} is on hold. To release it, run: ${formatCommand(session, `kubectl zk release ${held[0]}`)}`,
     );
 
   const isStatic = await isStaticMembership(session, membership);
@@ -107,6 +112,8 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
   const needed = quorumSize(isStatic ? Math.max(listed.length, running) : running);
   return {
     isConfirmed: membership.hasQuorum && removed.length === 0,
-    withoutQuorum: (running > 1 && running - 1 < needed) || (isStatic && listed.length === 2),
+    withoutQuorum:
+      held.length === 0 && ((running > 1 && running - 1 < needed) || (isStatic && listed.length === 2)),
+    held,
   };
 }

@@ -81,12 +81,13 @@ export function planRestart(input: RestartInput): RestartStep {
       return reason === undefined ? [] : [{ name: target.name, message: `${target.name} ${reason}` }];
     });
   const [nextTarget] = pendingTargets;
-  const createRestartStep = ({ name }: RestartTarget, message: string): RestartStep => ({
-    kind: 'restart',
-    pod: name,
-    remaining: pendingTargets.length - 1,
-    message,
-  });
+  const createRestartStep = (target: RestartTarget, message: string): RestartStep =>
+    blockDataLoss(target, input) ?? {
+      kind: 'restart',
+      pod: target.name,
+      remaining: pendingTargets.length - 1,
+      message,
+    };
 
   // A pod that runs no ZooKeeper server does not vote, so it can be restarted without a quorum check. Its
   // restart normally still waits until the previously restarted pod has rejoined. That wait is skipped if no
@@ -117,9 +118,33 @@ export function planRestart(input: RestartInput): RestartStep {
     quorum.unavailable.length === 0
       ? 'this ensemble is too small to restart without an outage; add --without-quorum to accept the outage'
       : 'bring the other members back first (kubectl zk status), or accept an outage with --without-quorum';
+  return (
+    blockDataLoss(nextTarget, input) ?? {
+      kind: 'blocked',
+      message: `the ensemble would have no quorum without ${nextTarget.name} (${formatQuorum(quorum)}); ${remedy}`,
+    }
+  );
+}
+
+/**
+ * Keeps a pod whose data would be deleted with it, unless a quorum of the other voters has that data. --without-quorum does
+ * not override this, because it accepts only an outage.
+ */
+function blockDataLoss(
+  { name, pod, peer }: RestartTarget,
+  { voters, peers }: RestartInput,
+): RestartStep | undefined {
+  if (pod?.storage !== 'ephemeral') return undefined;
+  if (peer?.status?.volume === 'empty' && !isPeerServing(peer)) return undefined;
+  const quorum = countQuorumWithout(peer?.member.id ?? -1, voters, peers);
+  if (quorum.margin >= 0) return undefined;
+  const isTooSmall = peer !== undefined && isPeerServing(peer) && quorum.unavailable.length === 0;
+  const remedy = isTooSmall
+    ? 'take a backup (kubectl zk backup), and then delete the pod yourself'
+    : 'bring the members back first (kubectl zk status), or delete the pod yourself to discard its data';
   return {
     kind: 'blocked',
-    message: `the ensemble would have no quorum without ${nextTarget.name} (${formatQuorum(quorum)}); ${remedy}`,
+    message: `${name} has no persistent volume, so a restart would delete its data, and no quorum of other voters has a copy; ${remedy}`,
   };
 }
 
@@ -208,14 +233,14 @@ export function hasNoServer({ pod, peer }: RestartTarget): boolean {
 
 /**
  * Checks whether an outdated member has been looking for a leader for far longer than an election takes, while no member
- * serves. There is no quorum to lose then, and the new template may be what brings it back. A pod without a PVC may
- * have the only copy of the data, so it stays.
+ * serves. There is no quorum to lose then, and the new template may be what brings it back.
  */
 function isUpdateForLostQuorum(
   { pod, peer }: RestartTarget,
   { outdatedOnly, peers, nowMs }: RestartInput,
 ): boolean {
-  if (!pod?.hasOwnClaim) return false;
+  // With an earlier plugin, blockDataLoss cannot protect the pod.
+  if (pod?.storage === undefined) return false;
   const unreadyMs = nowMs - (pod.unreadySinceMs ?? nowMs);
   return (
     outdatedOnly && peer?.isElecting === true && unreadyMs >= LOST_QUORUM_MS && !peers.some(isPeerServing)

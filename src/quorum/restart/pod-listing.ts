@@ -19,6 +19,11 @@ export interface ListedStatefulSet {
   readonly isLatestSpecObserved: boolean;
 }
 
+const POD_STORAGE = ['persistent', 'ephemeral', 'unused'] as const;
+
+/** An `ephemeral` volume is deleted with its pod. So is an `unused` one, but no server has served from it. */
+export type PodStorage = (typeof POD_STORAGE)[number];
+
 /** A pod as `kubectl zk restart` reports it. */
 export interface ListedPod {
   readonly name: string;
@@ -33,8 +38,8 @@ export interface ListedPod {
   readonly readySinceMs: number | undefined;
   /** When the pod stopped being Ready, or was created. Undefined if it is Ready, or the time is unknown. */
   readonly unreadySinceMs?: number | undefined;
-  /** True if the pod has a PVC from the StatefulSet's templates, so that its data outlives it. */
-  readonly hasOwnClaim?: boolean;
+  /** Where the pod has its data. Earlier plugins do not report it. */
+  readonly storage?: PodStorage | undefined;
   /**
    * Why a container of the pod is not running, such as `CrashLoopBackOff` or `Pending`. Empty if all
    * containers are running.
@@ -124,7 +129,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     revision = '',
     readySince = '',
     containerReasons = '',
-    claims = '',
+    storage,
   ] = fields;
   return {
     name,
@@ -136,7 +141,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     isTerminating: deletedAt !== '',
     readySinceMs: readyStatus === 'True' ? Date.parse(readySince) || 0 : undefined,
     unreadySinceMs: readyStatus === 'False' ? Date.parse(readySince) || undefined : undefined,
-    hasOwnClaim: claims.split(' ').some((claim) => claim.endsWith(`-${name}`)),
+    storage: POD_STORAGE.find((value) => value === storage),
     notRunningReason: containerReasons.trim() || (phase === 'Running' ? '' : phase),
   };
 }

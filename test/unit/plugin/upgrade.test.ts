@@ -11,8 +11,11 @@ import { type PodListing, parsePodListing } from '../../../src/quorum/restart/po
 import { createPeer } from '../quorum/peer.ts';
 
 const TIMEOUT_MS = 600_000;
+const START_TIME = '2026-01-31T03:00:00Z';
+const EMPTY_DIR = { name: 'data', emptyDir: {} };
 
-type State = 'serving' | 'held' | 'removed' | 'crashing' | 'pending';
+/** A pod that is `crashing` has been Ready before, and one that is `misconfigured` has not. */
+type State = 'serving' | 'held' | 'removed' | 'crashing' | 'misconfigured' | 'pending';
 
 /** Voters whose pods come back at once. The real planner chooses each step. */
 class Voters {
@@ -30,6 +33,10 @@ class Voters {
   silentQueries = 0;
   /** Serves with a static list that includes it, while the others' lists do not. */
   newVoter: number | undefined;
+  /** Replaces the pods' own PVCs. */
+  volumes: object[] | undefined;
+  exitCode = 78;
+  readonly output: string[] = [];
   onDelete = () => {};
   nowMs = 0;
 
@@ -62,7 +69,7 @@ class Voters {
       },
     } satisfies Partial<Cluster>,
     targetFlags: '-n db',
-    print() {},
+    print: (text: string) => this.output.push(text),
     log() {},
     now: () => this.nowMs,
     sleep: async (ms: number) => {
@@ -72,7 +79,7 @@ class Voters {
 
   #list(): object[] {
     const waiting = { waiting: { reason: 'CrashLoopBackOff' } };
-    const lastState = { terminated: { exitCode: 78, message: 'error ZK-CONFIG-001' } };
+    const lastState = { terminated: { exitCode: this.exitCode, message: 'error ZK-CONFIG-001' } };
     const pods = this.pods.map(({ state, revision, uid }, id) => ({
       kind: 'Pod',
       metadata: {
@@ -81,12 +88,28 @@ class Voters {
         labels: { 'controller-revision-hash': revision },
         ownerReferences: [{ kind: 'StatefulSet', name: 'zk' }],
       },
-      spec: { subdomain: 'zk', containers: [{ name: 'zookeeper' }] },
+      spec: {
+        subdomain: 'zk',
+        containers: [{ name: 'zookeeper' }],
+        volumes: [
+          { name: 'tmp', emptyDir: {} },
+          ...(this.volumes ?? [{ name: 'data', persistentVolumeClaim: { claimName: `data-zk-${id}` } }]),
+        ],
+      },
       status: {
         phase: state === 'pending' ? 'Pending' : 'Running',
-        conditions: [{ type: 'Ready', status: state === 'serving' ? 'True' : 'False' }],
+        startTime: START_TIME,
+        conditions: [
+          {
+            type: 'Ready',
+            status: state === 'serving' ? 'True' : 'False',
+            lastTransitionTime: state === 'misconfigured' ? START_TIME : '2026-01-31T03:00:20Z',
+          },
+        ],
         containerStatuses:
-          state === 'crashing' ? [{ name: 'zookeeper', restartCount: 3, state: waiting, lastState }] : [],
+          state === 'crashing' || state === 'misconfigured'
+            ? [{ name: 'zookeeper', restartCount: 3, state: waiting, lastState }]
+            : [],
       },
     }));
     const env = [{ name: 'ZK_MEMBERSHIP', value: this.isStatic ? 'static' : 'dynamic' }];
@@ -133,7 +156,7 @@ class Voters {
     const step = planRestart({
       listing: parsePodListing(input) as PodListing,
       statefulSets: ['zk'],
-      skippedPods: [],
+      skippedPods: args.flatMap((arg) => /^--without=(.*)/.exec(arg)?.[1] ?? []),
       outdatedOnly: args.includes('--outdated'),
       withoutQuorum: args.includes('--without-quorum'),
       voters: this.ids,
@@ -168,10 +191,30 @@ describe('the Job after a managed upgrade', () => {
     expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
   });
 
-  it.each(['old', 'new'])('fails at once while a member is on hold (template: %s)', async (revision) => {
-    const voters = Object.assign(new Voters(['serving', 'held', 'serving']), { revision });
+  it.each<[string, State[], string[]]>([
+    ['every pod is outdated', ['serving', 'held', 'serving'], ['old', 'old', 'old']],
+    ['its pod is outdated', ['serving', 'held', 'serving'], ['new', 'old', 'new']],
+    ['another pod is outdated', ['serving', 'held', 'serving'], ['old', 'new', 'new']],
+    ['there is no quorum', ['serving', 'held'], ['new', 'new']],
+  ])('fails at once while a member is on hold and %s, also in a second run', async (_, states, revisions) => {
+    const voters = new Voters(states);
+    for (const [id, pod] of voters.pods.entries()) pod.revision = revisions[id] ?? '';
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('kubectl zk release zk-1 -n db');
     await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('kubectl zk release zk-1 -n db');
     expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
+  });
+
+  it('succeeds at once, and names the member on hold, if no pod is outdated', async () => {
+    const voters = Object.assign(new Voters(['serving', 'held', 'serving']), { revision: 'old' });
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
+    expect(voters.output.at(-1)).toMatch(/on hold: zk-1$/);
+  });
+
+  it('fails if the last pod crashes with the new template, although no pod is outdated', async () => {
+    const voters = new Voters(['serving', 'held', 'serving', 'serving', 'misconfigured']);
+    voters.revision = 'old';
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('ZK-CONFIG-001');
   });
 
   it.each<[State, string, boolean]>([
@@ -229,6 +272,49 @@ describe('the Job after a managed upgrade', () => {
     await expect(restart(voters.session, 'zk', { timeout: TIMEOUT_MS })).rejects.toThrow(
       'no member can confirm',
     );
+  });
+});
+
+describe('pods whose data is deleted with them', () => {
+  const CRASHING: State[] = ['crashing', 'crashing', 'crashing'];
+  const claim = { persistentVolumeClaim: { claimName: 'mine' } };
+
+  it.each<[string, State[], Partial<Voters>?]>([
+    ['all crash', CRASHING],
+    ['two of three crash', ['serving', 'crashing', 'crashing']],
+    ['there is a single server', ['serving']],
+    ['there are two voters', ['serving', 'serving']],
+    ['a server that was never Ready has been killed', ['misconfigured'], { exitCode: 137 }],
+    ['a PVC has other files', CRASHING, { volumes: [EMPTY_DIR, { name: 'backups', ...claim }] }],
+    ['the emptyDir has another name', CRASHING, { volumes: [{ name: 'datadir', emptyDir: {} }] }],
+    ['the PVC is ephemeral', CRASHING, { volumes: [{ name: 'data', ephemeral: {} }] }],
+  ])('stay if %s', async (_, states, fields) => {
+    const voters = Object.assign(new Voters(states), { volumes: [EMPTY_DIR] }, fields);
+    const reason = /has no persistent volume.*delete the pod yourself/;
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(reason);
+    const flags = { outdated: true, withoutQuorum: true, timeout: TIMEOUT_MS } as const;
+    await expect(restart(voters.session, 'zk', flags)).rejects.toThrow(reason);
+    expect(voters.changes).toEqual([]);
+  });
+
+  it.each<[string, State[], Partial<Voters>?]>([
+    ['all is well', ['serving', 'serving', 'serving']],
+    ['the others have a quorum', ['serving', 'serving', 'crashing']],
+    ['no container has started', ['pending', 'pending', 'pending']],
+    ['the settings have been refused from the start', ['misconfigured', 'misconfigured', 'misconfigured']],
+    ['the data is on an existing PVC', ['serving'], { volumes: [{ name: 'data', ...claim }] }],
+    ['the data is on the node', CRASHING, { volumes: [{ name: 'datadir', hostPath: { path: '/zk' } }] }],
+  ])('are replaced if %s', async (_, states, fields) => {
+    const voters = Object.assign(new Voters(states), { volumes: [EMPTY_DIR] }, fields);
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes.toSorted()).toEqual(deletions(...states.keys()));
+  });
+
+  it('no longer block the upgrade once the user has deleted them', async () => {
+    const voters = Object.assign(healthy(1), { volumes: [EMPTY_DIR] });
+    await voters.session.cluster.delete('pods', ['zk-0']);
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(deletions(0));
   });
 });
 

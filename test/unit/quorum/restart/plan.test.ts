@@ -31,7 +31,8 @@ interface Options extends Partial<RestartInput> {
 /**
  * Plans the next step of a rolling restart. `description` is a comma-separated list with one entry per pod,
  * starting with zk-0. Each entry is a key of RESPONSES, optionally followed by tags: `restarted`, `outdated`,
- * `unready`, `terminating`, `missing`, `removed`, `ephemeral` or `unidentified`.
+ * `unready`, `terminating`, `missing`, `removed`, `ephemeral`, `empty`, `unidentified` or `unreported` (an earlier
+ * plugin does not report the storage).
  */
 function plan(
   description: string,
@@ -70,7 +71,7 @@ function plan(
       if (hasTag('missing')) continue;
       const response = createPeer(
         firstOrdinal + index + 1,
-        { voters, waiting: false, isRemoved: hasTag('removed') },
+        { voters, waiting: false, isRemoved: hasTag('removed'), volume: hasTag('empty') ? 'empty' : 'data' },
         Object.assign({}, ...words.map((word) => RESPONSES[word])),
       );
       const role = set === 'zk' ? 'participant' : 'observer';
@@ -95,7 +96,7 @@ function plan(
           'zookeeper',
           ...state,
           hasTag('crashed') ? 'CrashLoopBackOff ' : ' ',
-          hasTag('ephemeral') ? 'shared' : `shared data-${name}`,
+          ...(hasTag('unreported') ? [] : [hasTag('ephemeral') ? 'ephemeral' : 'persistent']),
         ].join('|'),
       );
     }
@@ -347,6 +348,7 @@ it.each<[string, number, boolean, RestartStep['kind']]>([
     true,
     'blocked',
   ],
+  ['electing outdated unreported, electing outdated unreported', 60, true, 'blocked'],
   ['silent outdated, silent outdated, electing outdated', 60, true, 'blocked'],
   [
     'electing restarted, electing outdated, leader outdated, follower outdated, follower outdated',
@@ -360,6 +362,23 @@ it.each<[string, number, boolean, RestartStep['kind']]>([
     expect(plan(pods, { outdatedOnly, nowMs: Date.parse(NOW) + seconds * 1_000 }).kind).toBe(kind);
   },
 );
+
+it.each<[string, RestartStep['kind'], Options?]>([
+  ['standalone ephemeral', 'blocked'],
+  ['leader ephemeral, follower ephemeral', 'blocked', { withoutQuorum: true }],
+  ['electing ephemeral, crashed ephemeral, crashed ephemeral', 'blocked'],
+  ['electing ephemeral, electing ephemeral, electing ephemeral', 'blocked', { withoutQuorum: true }],
+  ['leader ephemeral, follower ephemeral stopping, crashed ephemeral', 'blocked', { onlyPod: 'zk-2' }],
+  ['electing, electing, electing', 'blocked', { observers: 'crashed ephemeral unidentified' }],
+  ['leader, follower, follower', 'restart', { observers: 'crashed ephemeral unidentified' }],
+  ['leader ephemeral, follower ephemeral, crashed ephemeral', 'restart'],
+  ['electing ephemeral empty, electing ephemeral', 'restart', { withoutQuorum: true }],
+  ['standalone unreported', 'restart'],
+  ['leader ephemeral, electing ephemeral restarted, follower ephemeral', 'wait'],
+])('a pod loses its data only while a quorum of the others has it (%s: %s)', (pods, kind, options) => {
+  const step = plan(pods, options);
+  expect([step.kind, step.message.includes('no persistent volume')]).toEqual([kind, kind === 'blocked']);
+});
 
 it('a new pod whose supervisor has not opened its port yet is starting', () => {
   expect(plan('closed restarted, follower, leader')).toEqual({ kind: 'wait', message: 'zk-0 is starting' });

@@ -1,0 +1,44 @@
+/** Tells from a pod's manifest and status whether its deletion destroys data. */
+import { EPHEMERAL_VOLUME_TYPES } from '../manifest/pods/volume-types.ts';
+import type { PodStorage } from '../quorum/restart/pod-listing.ts';
+import { ExitCode } from '../util/exit-codes.ts';
+import { findCondition, isReady, type Pod } from './resources.ts';
+
+/** Kubernetes rounds timestamps to seconds. */
+const ROUNDING_MS = 1_000;
+
+export function classifyStorage(pod: Pod): PodStorage {
+  const { volumes } = pod.spec;
+  // The chart and the kustomize base call the volume `data`. In other manifests, any volume may have the data.
+  const dataVolume = volumes.find(({ name }) => name === 'data');
+  const isEphemeral = (dataVolume ? [dataVolume] : volumes).every((volume) =>
+    EPHEMERAL_VOLUME_TYPES.some((type) => type in volume),
+  );
+  if (!isEphemeral) return 'persistent';
+  return hasNeverStarted(pod) || wasAlwaysRefused(pod) ? 'unused' : 'ephemeral';
+}
+
+function hasNeverStarted({ status }: Pod): boolean {
+  return (
+    status.phase === 'Pending' &&
+    status.containerStatuses.every(
+      ({ state, lastState, restartCount }) => state.waiting && !lastState.terminated && restartCount === 0,
+    )
+  );
+}
+
+/** Checks whether the server refuses to start in a pod that has never been Ready. */
+function wasAlwaysRefused(pod: Pod): boolean {
+  const { startTime, containerStatuses } = pod.status;
+  // The kubelet sets both times in its first update of the status (updateStatusInternal).
+  const readinessChangedMs = Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '');
+  return (
+    !isReady(pod) &&
+    Math.abs(readinessChangedMs - Date.parse(startTime)) <= ROUNDING_MS &&
+    containerStatuses.length > 0 &&
+    containerStatuses.every(
+      ({ state, lastState }) =>
+        !state.running && (state.terminated ?? lastState.terminated)?.exitCode === ExitCode.refused,
+    )
+  );
+}
