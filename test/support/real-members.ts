@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import { startEnsemble, waitUntilServing } from '../../scripts/lib/local-ensemble/ensemble.ts';
@@ -9,7 +11,7 @@ import {
   type Launcher,
 } from '../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember, StartOverrides } from '../../scripts/lib/local-ensemble/member.ts';
-import { stop, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
+import { readMemberStateFile, stop, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../../scripts/lib/local-ensemble/writer.ts';
 import { isKeySupportedBy } from '../../src/zookeeper/config-keys.ts';
 import { hasFeature } from '../../src/zookeeper/features.ts';
@@ -144,4 +146,15 @@ export function runProjectScript(name: string, ...args: string[]): string {
 
 function resolveInRepository(path: string): string {
   return fileURLToPath(new URL(`../../${path}`, import.meta.url));
+}
+
+const readEpoch = ({ directory }: LocalMember) =>
+  Number(readFileSync(join(directory, 'data/version-2/currentEpoch'), 'utf8'));
+
+/** Waits until each member has recorded its current epoch, which takes a moment after an election. */
+export async function waitForTimeline(...members: readonly LocalMember[]): Promise<void> {
+  for (const member of members)
+    await expect
+      .poll(() => readMemberStateFile(member).reached?.timeline?.epochs.at(-1)?.epoch === readEpoch(member))
+      .toBe(true);
 }

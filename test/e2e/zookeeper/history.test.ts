@@ -22,6 +22,7 @@ import {
   takesSnapshotAtStart,
   waitForMemberLog,
   waitForServingMembers,
+  waitForTimeline,
 } from '../../support/real-members.ts';
 
 const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
@@ -74,6 +75,8 @@ it.runIf(takesSnapshotAtStart())(
     const [survivor, second, third] = members;
     const oldHistory = await waitForHistory(...members);
     expect(oldHistory.origin).toBe('empty');
+    // Only data with an epoch record remembers the conflict across the power failure below.
+    await waitForTimeline(survivor);
     await stop(second, third, survivor);
     await beginNewHistory(second, third);
     expect((await waitForHistory(second, third)).id).not.toBe(oldHistory.id);

@@ -24,20 +24,12 @@ import {
   startMembers,
   waitForMemberLog,
   waitForServingMembers,
+  waitForTimeline,
 } from '../../support/real-members.ts';
 
 const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
 const signal = (member: LocalMember, name: NodeJS.Signals) =>
   member.processes().map(({ pid }) => sendSignal(pid, name));
-const readEpoch = ({ directory }: LocalMember) =>
-  Number(readFileSync(join(directory, 'data/version-2/currentEpoch'), 'utf8'));
-
-async function waitForTimeline(...members: readonly LocalMember[]): Promise<void> {
-  for (const member of members)
-    await expect
-      .poll(() => readMemberStateFile(member).reached?.timeline?.epochs.at(-1)?.epoch === readEpoch(member))
-      .toBe(true);
-}
 
 /** Starts an ensemble, and copies the volumes of the first two members, as a VolumeSnapshot would. */
 async function startAndCopy() {
