@@ -45,7 +45,7 @@ const filterConnects =
   };
 
 const FAULTS: readonly Fault[] = [
-  ...[1, 3, 5].map(
+  ...[1, 2, 3, 4, 5].map(
     (seconds): Fault => ({
       what: `a blip of ${seconds} s`,
       targets: ALL_TARGETS,
