@@ -2,7 +2,9 @@ package zkentrypoint;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -60,7 +62,10 @@ final class TrackedDatabase extends BoundedDatabase {
   private volatile Thread commitThread;
   /** Set if a leader that is already serving has found its log incomplete. */
   private volatile boolean needsSnapshot;
-  /** Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. */
+  /**
+   * Keeps a reader from listing a log file that has no header yet, which FileTxnIterator would delete. A sync takes it while it holds
+   * logLock, so its holder must not wait for that.
+   */
   private final Object appendLock = new Object();
   private final ThreadLocal<Iterator<Proposal>> preparedDiff = new ThreadLocal<>();
 
@@ -183,20 +188,22 @@ final class TrackedDatabase extends BoundedDatabase {
   @Override
   public long fastForwardDataBase() throws IOException {
     if (!isInitialized() || !waitForCommitThread()) return super.fastForwardDataBase();
+    List<Request> requests = new ArrayList<>();
     synchronized (appendLock) {
       // This server may vote only with what it has on disk.
       if (!logged.unapplied.isEmpty()) commit();
-      for (Request request; (request = logged.unapplied.poll()) != null; ) {
-        TxnHeader header = request.getHdr();
-        if (header.getZxid() <= getDataTreeLastProcessedZxid()) continue;
-        try {
-          snapLog.processTransaction(header, dataTree, sessionsWithTimeouts, request.getTxn());
-        } catch (KeeperException error) {
-          throw new IOException(error);
-        }
-        compareDigest(header, request.getTxn(), request.getTxnDigest());
-        addCommittedProposal(request);
+      for (Request request; (request = logged.unapplied.poll()) != null; ) requests.add(request);
+    }
+    for (Request request : requests) {
+      TxnHeader header = request.getHdr();
+      if (header.getZxid() <= getDataTreeLastProcessedZxid()) continue;
+      try {
+        snapLog.processTransaction(header, dataTree, sessionsWithTimeouts, request.getTxn());
+      } catch (KeeperException error) {
+        throw new IOException(error);
       }
+      compareDigest(header, request.getTxn(), request.getTxnDigest());
+      addCommittedProposal(request);
     }
     return getDataTreeLastProcessedZxid();
   }
@@ -207,7 +214,9 @@ final class TrackedDatabase extends BoundedDatabase {
     if (thread == null) return true;
     commitThread = null;
     try {
-      thread.join(5L * peer.getTickTime());
+      // A pause of this JVM uses up only one of the waits.
+      for (int tick = 0; tick < 5; tick++) thread.join(peer.getTickTime());
+      if (thread.isAlive()) LOG.warn("The thread {} has not ended", thread.getName());
       return !thread.isAlive();
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
@@ -215,10 +224,15 @@ final class TrackedDatabase extends BoundedDatabase {
     }
   }
 
-  private TxnIterator readLog(long zxid, boolean skipsEarlier) throws IOException {
+  /** Opens the log at the start of the file that may contain {@code zxid}. Skipping from there would block appends for too long. */
+  private TxnIterator openLog(long zxid) throws IOException {
     synchronized (appendLock) {
-      return snapLog.readTxnLog(zxid, skipsEarlier);
+      return snapLog.readTxnLog(zxid, false);
     }
+  }
+
+  private static void skipTo(TxnIterator log, long zxid) throws IOException {
+    while (log.getHeader() != null && log.getHeader().getZxid() < zxid) log.next();
   }
 
   @Override
@@ -248,7 +262,7 @@ final class TrackedDatabase extends BoundedDatabase {
     LongSupplier end = this::getminCommittedLog;
     if (learnerZxid >= trustedFrom && learnerZxid < end.getAsLong()) {
       try {
-        TxnIterator log = readLog(learnerZxid, false);
+        TxnIterator log = openLog(learnerZxid);
         boolean isFound = false;
         try {
           isFound = seek(log, learnerZxid, sizeLimit);
@@ -278,7 +292,7 @@ final class TrackedDatabase extends BoundedDatabase {
    */
   private static boolean seek(TxnIterator log, long zxid, long sizeLimit) throws IOException {
     if (sizeLimit > 0 && log.getStorageSize() > sizeLimit) return false;
-    while (log.getHeader() != null && log.getHeader().getZxid() < zxid) log.next();
+    skipTo(log, zxid);
     return log.getHeader() != null && log.getHeader().getZxid() == zxid;
   }
 
@@ -324,7 +338,9 @@ final class TrackedDatabase extends BoundedDatabase {
   /** Checks whether the log files have every transaction that was applied after {@code zxid}, up to {@code end}. */
   private boolean isLoggedBetween(long zxid, long end) throws IOException {
     if (zxid == end) return true;
-    try (ContinuousLog log = new ContinuousLog(readLog(zxid + 1, true), predecessors, () -> end, ContinuousLog.UNLIMITED)) {
+    TxnIterator files = openLog(zxid + 1);
+    try (ContinuousLog log = new ContinuousLog(files, predecessors, () -> end, ContinuousLog.UNLIMITED)) {
+      skipTo(files, zxid + 1);
       if (!log.follows(zxid)) return false;
       while (log.getHeader().getZxid() != end) {
         if (!log.next()) return false;
