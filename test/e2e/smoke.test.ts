@@ -9,6 +9,7 @@ import {
   createEntrypointLaunch,
   expectNoLostWritesDuring,
   startMembers,
+  takesSnapshotAtStart,
   waitForServingMembers,
 } from '../support/real-members.ts';
 
@@ -37,7 +38,7 @@ it("when the leader's JVM is killed, its container exits and no acknowledged wri
   });
 });
 
-it('a restore brings back the data of a backup on every member', async () => {
+it.runIf(takesSnapshotAtStart())('a restore brings back the data of a backup on every member', async () => {
   const [first] = ensemble.members;
   const archive = join(ensemble.directory, 'zk.tar');
   await write(first, '/before', 'kept');

@@ -12,6 +12,7 @@ import {
   fetchMemberFindingCodes,
   getTestZooKeeperHome,
   startMembers,
+  takesSnapshotAtStart,
   waitForServingMembers,
 } from '../../support/real-members.ts';
 
@@ -49,39 +50,42 @@ it('of two consents at the same moment, the one that would make an empty majorit
   await waitForServingMembers(two, three);
 });
 
-it('`kubectl zk recover` keeps the writes of a quorum that forms while it stages the data', async () => {
-  const launch = createEntrypointLaunch();
-  const ensemble = await startMembers({ size: 3, launch });
-  onTestFinished(() => ensemble.close());
-  const [survivor, two, three] = ensemble.members;
-  await write(survivor, '/before', 'kept');
-  await stop(two, three);
-  for (const member of [two, three]) {
-    wipeMemberVolume(member);
-    member.start();
-  }
-  const token = await waitForToken(two);
-  await waitForToken(three);
-  await expect
-    .poll(async () => (await two.run(['status'])).stdout)
-    .toMatch(/^No quorum.*\n2 of 3 voters have lost their data/);
+it.runIf(takesSnapshotAtStart())(
+  '`kubectl zk recover` keeps the writes of a quorum that forms while it stages the data',
+  async () => {
+    const launch = createEntrypointLaunch();
+    const ensemble = await startMembers({ size: 3, launch });
+    onTestFinished(() => ensemble.close());
+    const [survivor, two, three] = ensemble.members;
+    await write(survivor, '/before', 'kept');
+    await stop(two, three);
+    for (const member of [two, three]) {
+      wipeMemberVolume(member);
+      member.start();
+    }
+    const token = await waitForToken(two);
+    await waitForToken(three);
+    await expect
+      .poll(async () => (await two.run(['status'])).stdout)
+      .toMatch(/^No quorum.*\n2 of 3 voters have lost their data/);
 
-  const gate = join(ensemble.directory, 'continue');
-  const pause = { at: 'zk-1 restore-step stage*', until: gate };
-  const recovery = createKubectlZk(ensemble, launch, { pause })(['recover']);
-  await expect
-    .poll(() => existsSync(join(survivor.directory, 'data/zk-entrypoint.restore/plan.json')))
-    .toBe(true);
-  expect(await two.run(['consent', token])).toMatchObject({ exitCode: 0 });
-  await waitForServingMembers(...ensemble.members);
-  await write(survivor, '/during', 'kept');
-  writeFileSync(gate, '');
-  expect(await recovery).toEqual({
-    exitCode: 69,
-    output: expect.stringMatching(/a quorum has formed.*nothing was changed/s),
-  });
-  expect(await read(three, '/during')).toBe('kept');
-});
+    const gate = join(ensemble.directory, 'continue');
+    const pause = { at: 'zk-1 restore-step stage*', until: gate };
+    const recovery = createKubectlZk(ensemble, launch, { pause })(['recover']);
+    await expect
+      .poll(() => existsSync(join(survivor.directory, 'data/zk-entrypoint.restore/plan.json')))
+      .toBe(true);
+    expect(await two.run(['consent', token])).toMatchObject({ exitCode: 0 });
+    await waitForServingMembers(...ensemble.members);
+    await write(survivor, '/during', 'kept');
+    writeFileSync(gate, '');
+    expect(await recovery).toEqual({
+      exitCode: 69,
+      output: expect.stringMatching(/a quorum has formed.*nothing was changed/s),
+    });
+    expect(await read(three, '/during')).toBe('kept');
+  },
+);
 
 describe.skipIf(isZooKeeper34)('quorum loss after scaling', () => {
   it('an empty member offers its token with the voters of the survivors, also while another member is down', async () => {
