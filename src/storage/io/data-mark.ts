@@ -1,5 +1,6 @@
 import { promises } from 'node:fs';
 import { join } from 'node:path';
+import { isNotFoundError } from '../../platform/errors.ts';
 import { readTextAsync } from '../../platform/fs/read-async.ts';
 import { replaceFileAsync } from '../../platform/fs/write.ts';
 import { DATA_MARK_FILE, type DataMark, parseDataMark } from '../data-mark.ts';
@@ -9,6 +10,13 @@ import { enqueueVolumeTask } from './volume-queue.ts';
 export async function readDataMark(dataDir: string): Promise<DataMark | undefined> {
   const text = await enqueueVolumeTask('read', () => readTextAsync(join(dataDir, DATA_MARK_FILE)));
   return parseDataMark(text);
+}
+
+/** Checks whether the file is gone. A file that merely cannot be read, as on a failing volume, is not. */
+export function isDataMarkDeleted(dataDir: string): Promise<boolean> {
+  return enqueueVolumeTask('read', () =>
+    promises.access(join(dataDir, DATA_MARK_FILE)).then(() => false, isNotFoundError),
+  );
 }
 
 /** Saves the mark, or removes it if it is undefined. Rejects if that fails. */

@@ -15,7 +15,7 @@ import type { WaitReporter } from '../startup/waiting.ts';
 import { CertificateMonitor } from './certificate-expiry.ts';
 import { DiskMonitor } from './disk-space.ts';
 import { JOIN_CHECK_INTERVAL_MS, JoinMonitor } from './join-monitor.ts';
-import { giveWayToRightData, MARKED_LEADER_CHECK_INTERVAL_MS } from './marked-leader.ts';
+import { createMarkedLeaderCheck, MARKED_LEADER_CHECK_INTERVAL_MS } from './marked-leader.ts';
 import { recheckFindings } from './recheck-findings.ts';
 import {
   recordServedRestore,
@@ -26,7 +26,6 @@ import {
 import { REACH_POLL_INTERVAL_MS } from './record-reach.ts';
 import { ReplicaMonitor } from './replica-monitor.ts';
 import { StallMonitor } from './stall-monitor.ts';
-import { StepDown } from './step-down.ts';
 import { SyncMonitor } from './sync-monitor.ts';
 import { TaskRunner } from './task-runner.ts';
 import type { TlsStoreWriter } from './tls-reload.ts';
@@ -148,10 +147,8 @@ export class BackgroundTasks {
     const stallMonitor = new StallMonitor(member);
     void runner.runPeriodically('stall check', STALL_CHECK_INTERVAL_MS, () => stallMonitor.check());
     // This starts before the server serves, because the followers may all refuse a marked leader.
-    const stepDown = new StepDown(member, { backOffFactor: 2 });
-    void runner.runPeriodically('marked leader check', MARKED_LEADER_CHECK_INTERVAL_MS, async () => {
-      if (joinGuard.isLeading && this.replicaMonitor.mark) await giveWayToRightData(member, stepDown);
-    });
+    const checkMarkedLeader = createMarkedLeaderCheck(member, joinGuard, this.replicaMonitor);
+    void runner.runPeriodically('marked leader check', MARKED_LEADER_CHECK_INTERVAL_MS, checkMarkedLeader);
     const leave = async (decision: 'stop' | 'resync') =>
       restart(decision === 'resync' && (await this.#discardDataAtRestart(member)) ? 'restore' : 'history');
     void runner.run('history', () => trackHistory(member, { reachRecorder, joinGuard, leave }));

@@ -16,7 +16,7 @@ import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import { formatZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
 import type { QuestionHandler } from '../jvm/extension-questions.ts';
-import { hasNoEnsembleData } from '../observation.ts';
+import { getValidatedPeers, hasNoEnsembleData } from '../observation.ts';
 import {
   createJoinFinding,
   createMarkedLeaderFinding,
@@ -37,8 +37,8 @@ export class JoinGuard implements QuestionHandler {
   readonly #silentIds: Set<number>;
   /** Why a truncation was refused, until the member has found a leader that has its data. */
   #refusedTruncation: string | undefined;
-  /** The leaders whose last response had a mark, by id. A timeout does not clear it. */
-  readonly #markedLeaders = new Map<number, Peer>();
+  /** The peers whose last response had a mark, by id. A timeout does not clear it. */
+  readonly #markedPeers: Map<number, Peer>;
   #leaderId = -1;
   /** True once a snapshot was refused, so that a marked leader does not serialize its data again and again. */
   #needsSnapshot = false;
@@ -53,6 +53,8 @@ export class JoinGuard implements QuestionHandler {
     this.#findingStore = findingStore;
     const blockedPeers = context.state.observation.responses.filter((peer) => peer.isHealthPortBlocked);
     this.#silentIds = new Set(blockedPeers.map(({ member }) => member.id));
+    const markedPeers = getValidatedPeers(context.state.observation).filter((peer) => peer.dataMark);
+    this.#markedPeers = new Map(markedPeers.map((peer) => [peer.member.id, peer]));
   }
 
   noteCommitted(zxid: bigint): void {
@@ -81,7 +83,7 @@ export class JoinGuard implements QuestionHandler {
 
   /** A marked leader may send its transactions, so that the quorum keeps serving, but never its data. */
   async mayReceiveSnapshot(): Promise<boolean> {
-    const markedLeader = this.#markedLeaders.get(this.#leaderId);
+    const markedLeader = this.#markedPeers.get(this.#leaderId);
     if (markedLeader === undefined) {
       this.#context.state.hasAcceptedSnapshot = true;
       return true;
@@ -94,12 +96,12 @@ export class JoinGuard implements QuestionHandler {
   async #checkLeader(member: Member): Promise<Finding | undefined> {
     const input = await this.#query([member]);
     const [leader] = input.peers;
-    if (leader?.dataMark !== undefined) this.#markedLeaders.set(member.id, leader);
-    else if (leader?.status !== undefined) this.#markedLeaders.delete(member.id);
+    if (leader?.dataMark !== undefined) this.#markedPeers.set(member.id, leader);
+    else if (leader?.status !== undefined) this.#markedPeers.delete(member.id);
     const isEmpty = hasNoEnsembleData(this.#context.state.volume);
     const problem = isEmpty ? undefined : await this.#explainConflict(member, input);
     if (problem !== undefined) return this.#createFinding(problem);
-    const markedLeader = this.#markedLeaders.get(member.id);
+    const markedLeader = this.#markedPeers.get(member.id);
     return markedLeader && (isEmpty || this.#needsSnapshot)
       ? createMarkedLeaderFinding(markedLeader)
       : undefined;

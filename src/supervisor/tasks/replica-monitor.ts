@@ -12,7 +12,7 @@ import { monotonicMs } from '../../platform/clock.ts';
 import { queryLocalServer } from '../../quorum/io/local-server.ts';
 import type { ReplicaSample } from '../../quorum/replica-sample.ts';
 import type { DataMark } from '../../storage/data-mark.ts';
-import { readDataMark, saveDataMark } from '../../storage/io/data-mark.ts';
+import { isDataMarkDeleted, readDataMark, saveDataMark } from '../../storage/io/data-mark.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import type { MemberContext } from '../context.ts';
 import type { MemberState } from '../member-state.ts';
@@ -92,11 +92,15 @@ export class ReplicaMonitor {
     this.#hasAlternative = readiness === 'serving';
   }
 
+  /** An operator can accept the data by deleting the file. */
+  async dropDeletedMark(dataDir: string): Promise<void> {
+    if (this.#mark && this.#isMarkSaved && (await isDataMarkDeleted(dataDir))) this.#mark = undefined;
+  }
+
   async compare(member: MemberContext): Promise<void> {
     const { settings, ensemble } = member.state.member.config;
     const { compareWithPeers } = await import('./compare-replicas.ts');
-    // An operator can accept the data by deleting the file.
-    if (this.#mark && this.#isMarkSaved && !(await readDataMark(settings.dataDir))) this.#mark = undefined;
+    await this.dropDeletedMark(settings.dataDir);
     const members = await compareWithPeers(member);
     const self = members.find(({ id }) => id === ensemble.myid);
     const verdict = self?.data;
