@@ -55,9 +55,9 @@ export function evaluateStartup(input: ProbeInput): ProbeEvaluation {
  * With ZK_READINESS=ruok, a member is ready while it looks for a leader, and also while it waits for its peers before
  * starting the JVM. Otherwise an OrderedReady StatefulSet would never create those peers.
  *
- * A waiting member is not ready in two cases, in which `waiting.isReady` is false. In the first case, another process
- * has locked the data volume. In the second case, the server list has changed, and a rolling update would lose quorum
- * if it stopped the next pod.
+ * A wait that no further pod would end sets `waiting.isReady` to false, so that a rolling update does not stop the next
+ * pod. Examples are a locked volume, a hold, a changed server list, a stale DNS record, and data that conflicts with
+ * that of the others.
  */
 export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   const { phase, waiting } = input;

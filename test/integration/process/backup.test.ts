@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { DATA_MARK_NAME } from '../../../src/storage/data-mark.ts';
 import {
   buildTxns,
   encodeLog,
@@ -168,5 +169,17 @@ describe('the restore command', () => {
     writeFileSync(join(member.directory, 'data/zk-entrypoint.hold'), '');
     expect(await member.run('restore', '--join')).toMatchObject({ exitCode: 78 });
     expect(existsSync(join(member.directory, 'data/version-2/snapshot.0'))).toBe(true);
+  });
+});
+
+it('the backup job is refused by a member whose data is marked, so that it tries the next one', async () => {
+  const check = async (files: Files) =>
+    (await createStoppedMember(files)).shell('echo end | $ZK backup-step check');
+  const mark = JSON.stringify({ zxid: '0x100000005', basis: 'digest', detail: 'another digest' });
+  expect(await check(HEALTHY)).toMatchObject({ exitCode: 0, stdout: 'end' });
+  expect(await check({ ...HEALTHY, [DATA_MARK_NAME]: mark })).toMatchObject({
+    exitCode: 69,
+    stdout: '',
+    stderr: expect.stringContaining('its data is known to be wrong (another digest)'),
   });
 });

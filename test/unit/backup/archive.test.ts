@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import {
   InvalidArchiveError,
+  listVerifiedEpochs,
   type Manifest,
   packArchive,
   unpackArchive,
@@ -108,4 +109,11 @@ it('packing a backup archive fails if a file shrinks while it is being read', as
   await expect(concatChunks(packArchive(manifest, () => [Buffer.from('short')]))).rejects.toThrow(
     'is missing 745 bytes of snapshot.5',
   );
+});
+
+it('an archive vouches only for recorded epochs, and for at most the latest 100', () => {
+  const epochEnds = Array.from({ length: 150 }, (_, index) => `${(index + 1).toString(16)}00000005`);
+  const epochs = listVerifiedEpochs({ ...manifest, epochEnds, last: { ...moment, zxid: '9700000001' } });
+  expect([epochs?.length, epochs?.[0], epochs?.at(-1)]).toEqual([100, 52, 151]);
+  expect(listVerifiedEpochs(manifest)).toBeUndefined();
 });
