@@ -108,10 +108,14 @@ function explainOwnData(
   const leader = peers.find(({ mode }) => mode === 'leader')?.status;
   const held = waiting?.hasData ? waiting.data : undefined;
   const record = held ?? peer?.status;
-  // A later restore of the others has made this member's data obsolete.
-  if (record === undefined || (record.restored ?? 0) < (leader?.restored ?? 0)) return undefined;
+  if (record === undefined) return undefined;
   const isServing = peer !== undefined && isPeerServing(peer);
   const copy = held ? toDataCopy(held) : peer?.status?.volume === 'data' && !isServing ? peer.status : {};
+  // A later restore of the others has made this member's data obsolete. One that has synced the restored data may
+  // lack a record of the restore too, but it has the same history.
+  const historyId = held ? held.history : peer?.status?.history?.id;
+  const hasSameHistory = historyId !== undefined && historyId === leader?.history?.id;
+  if (!hasSameHistory && (record.restored ?? 0) < (leader?.restored ?? 0)) return undefined;
   if (!held?.isDifferent && compareCopies(copy, leader ?? {}).conflict === undefined) return undefined;
   return held
     ? `${name} is on hold with data that the others lack; run kubectl zk release ${name}, and kubectl zk status then shows how to keep either`
