@@ -40,6 +40,7 @@ const STEPS = {
   verify: () =>
     readRestoreInput({ path: '-' }, undefined, async ({ chunks }) => {
       const archive = await verifyArchive(chunks);
+      refuseMarkedData(archive.manifest);
       printToStderr(formatArchiveSummary(archive));
       return [`taken ${archive.manifest.takenAt}`];
     }),
@@ -116,13 +117,17 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
   ];
 }
 
-function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig) {
-  // An error makes the job try the next member.
-  if (manifest.mark !== undefined)
+/** An error makes the job try the next member. */
+function refuseMarkedData({ mark }: Manifest): void {
+  if (mark !== undefined)
     throw new CliError(
       ExitCode.noAnswer,
-      `cannot back up this member: its data is known to be wrong (${manifest.mark.detail}); see kubectl zk status`,
+      `cannot back up this member: its data is known to be wrong (${mark.detail}); see kubectl zk status`,
     );
+}
+
+function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig) {
+  refuseMarkedData(manifest);
   return judgeArchive(catalog, manifest, config.settings.dataDir, () => describeVolume(config));
 }
 

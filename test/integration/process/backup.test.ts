@@ -182,4 +182,10 @@ it('the backup job is refused by a member whose data is marked, so that it tries
     stdout: '',
     stderr: expect.stringContaining('its data is known to be wrong (another digest)'),
   });
+  // With a custom save command, this is the only step that the job runs.
+  const marked = await createStoppedMember({ ...HEALTHY, [DATA_MARK_NAME]: mark });
+  expect(await marked.shell('$ZK backup --to - | $ZK backup-step verify')).toMatchObject({
+    exitCode: 69,
+    stderr: expect.stringContaining('cannot back up this member: its data is known to be wrong'),
+  });
 });
