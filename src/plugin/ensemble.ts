@@ -12,7 +12,7 @@ export interface Ensemble {
   /** Set if the user has named a pod. It need not exist at the moment. */
   readonly namedPod: string | undefined;
   readonly pods: readonly Pod[];
-  /** A StatefulSet of each other ensemble in the namespace. */
+  /** A StatefulSet of each other ensemble in the namespace, or else the pods of other single servers. */
   readonly others: readonly string[];
 }
 
@@ -87,8 +87,12 @@ export function findEnsemble(
   if (name === undefined) {
     if (sets[0] !== undefined) return describe(findService(sets[0].name) ?? '', sets[0].name);
     // A single server can also run without a StatefulSet.
-    const single = pods.find((pod) => runsZooKeeper(pod) && pod.status.phase === 'Running');
-    return single && findEnsemble(getName(single), pods);
+    const [single, ...others] = pods
+      .filter((pod) => runsZooKeeper(pod) && !isTerminating(pod) && !hasEnded(pod))
+      .map(getName)
+      .toSorted();
+    const ensemble = single === undefined ? undefined : findEnsemble(single, pods);
+    return ensemble && { ...ensemble, others };
   }
   const pod = pods.find((candidate) => getName(candidate) === name);
   if (pod !== undefined) return describe(getService(pod), getOwner(pod), name);
@@ -97,6 +101,10 @@ export function findEnsemble(
   const set = /^(.+)-\d+$/.exec(name)?.[1];
   const serviceOfSet = set && findService(set);
   return set && serviceOfSet ? describe(serviceOfSet, set, name) : undefined;
+}
+
+function hasEnded({ status }: Pod): boolean {
+  return status.phase === 'Succeeded' || status.phase === 'Failed';
 }
 
 export function isObserverSet(set: StatefulSet): boolean {
@@ -133,13 +141,14 @@ export function selectEnsemble(session: Session, selection: Selection): Ensemble
   }
   const { statefulSet, others } = ensemble;
   if (name === undefined && others.length > 0) {
+    const selected = statefulSet || ensemble.namedPod;
     if (isChange)
       throw new CliError(
         ExitCode.wrongFlags,
-        `this namespace has more than one ensemble; add the name of the StatefulSet: ${[statefulSet, ...others].join(' or ')}`,
+        `this namespace has more than one ensemble; add the name of the ${statefulSet ? 'StatefulSet' : 'pod'}: ${[selected, ...others].join(' or ')}`,
       );
     session.log(
-      `kubectl zk: using ${statefulSet}; this namespace has another ensemble, which you can select by name: ${others.join(', ')}`,
+      `kubectl zk: using ${selected}; this namespace has another ensemble, which you can select by name: ${others.join(', ')}`,
     );
   }
   if (ensemble.pods.length > 0 || allowsNoPods) return ensemble;

@@ -83,10 +83,18 @@ export function formatTargetFlags({ flags }: Target, { namespace, context }: Clu
     /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
   return [`-n=${namespace}`, `--context=${context}`, ...flags]
     .flatMap((flag) => {
-      const [, name, value] = /^(-n|--context|--kubeconfig|--cluster)=(.+)$/s.exec(flag) ?? [];
+      const [, name, value] = /^(-n|--context|--kubeconfig|--cluster|--server)=(.+)$/s.exec(flag) ?? [];
       return value === undefined ? [] : `${name} ${quote(value)}`;
     })
     .join(' ');
+}
+
+const OFFERED_CHANGE =
+  /kubectl zk (restore (--undo|zk\.tar)|(replace-volume|release) [a-z\d-]+-\d+)(?![\w-]| -)/g;
+
+/** Adds the target flags to the commands in a message that change data. A pod does not know how the user reaches it. */
+export function completeOfferedCommands(message: string, targetFlags: string): string {
+  return message.replace(OFFERED_CHANGE, (command) => `${command} ${targetFlags}`.trim());
 }
 
 /** Moves the command to the front, and rewrites `-n=db`, `--watch=true` and `--dry-run=client`. */

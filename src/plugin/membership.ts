@@ -14,6 +14,7 @@ const StatusSchema = v.object({
       votes: v.boolean(),
       serves: v.boolean(),
       removed: v.optional(v.boolean(), false),
+      reported: v.nullish(v.object({ changes: v.optional(v.string()) })),
       waiting: v.nullish(v.object({ kind: v.string() })),
     }),
   ),
@@ -25,7 +26,8 @@ export interface Membership {
   /** The pod that has answered. */
   readonly pod: string;
   readonly hasQuorum: boolean;
-  readonly isCommitted: boolean;
+  /** False also if the image is too old to say so before the first change. */
+  readonly isDynamic: boolean;
   readonly members: readonly {
     readonly id: number;
     readonly pod: string;
@@ -63,7 +65,9 @@ export async function queryMembership(session: Session, ensemble: Ensemble, time
     return {
       pod,
       hasQuorum: output.quorum.exists,
-      isCommitted: membership !== undefined,
+      isDynamic:
+        membership !== undefined ||
+        output.members.every(({ reported }) => (reported?.changes ?? 'never') !== 'never'),
       members,
     } satisfies Membership;
   }

@@ -94,7 +94,7 @@ export interface MemberSummary extends MemberTarget, ObservedState {
    * The member's id, voter list and membership state as its supervisor reports them. It is undefined without a
    * report.
    */
-  readonly reported: Pick<MemberStatus, 'id' | 'voters' | 'isRemoved' | 'joinsAs'> | undefined;
+  readonly reported: Pick<MemberStatus, 'id' | 'voters' | 'isRemoved' | 'joinsAs' | 'changes'> | undefined;
   /** The version of the committed dynamic configuration on the member's volume, if it reports one. */
   readonly configuration: string | undefined;
   /**
@@ -158,6 +158,7 @@ export function summarizeMember(
       voters: memberStatus.voters,
       ...(memberStatus.isRemoved && { isRemoved: true }),
       ...(memberStatus.joinsAs && { joinsAs: memberStatus.joinsAs }),
+      ...(memberStatus.changes && { changes: memberStatus.changes }),
     },
     configuration: memberStatus?.committed?.version,
     ...(report?.dataMark && { dataMark: report.dataMark }),

@@ -250,12 +250,12 @@ async function warnOfMissingNodes(
     );
 }
 
-/** Members that have switched to dynamic membership report no committed configuration until it first changes. */
+/** After a switch to dynamic membership, only the variable tells that with an earlier image, or with a member down. */
 export async function isStaticMembership(
   { cluster }: Session,
-  { pod, isCommitted }: Membership,
+  { pod, isDynamic }: Membership,
 ): Promise<boolean> {
-  if (isCommitted) return false;
+  if (isDynamic) return false;
   const { stdout, stderr, isLost } = await cluster.exec(pod, ['printenv', 'ZK_MEMBERSHIP']);
   if (isLost) throw new CliError(ExitCode.noAnswer, stderr);
   return stdout.trim().toLowerCase() !== 'dynamic';

@@ -9,13 +9,25 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { VERSION } from '../commands/version.ts';
 import { complete } from '../completion.ts';
 import { createCommands, describePermissions } from '../definitions.ts';
-import { addGlobalFlags, formatTargetFlags, normalizeArguments, readTarget, type Target } from '../flags.ts';
+import {
+  addGlobalFlags,
+  completeOfferedCommands,
+  formatTargetFlags,
+  normalizeArguments,
+  readTarget,
+  type Target,
+} from '../flags.ts';
 import { ForbiddenError, InterruptedError, type Session } from '../session.ts';
 import { createTemporaryFile, isReadable, openInput, writeOutput } from './files.ts';
 import { connect } from './kubectl.ts';
 
 const print = (text: string) => void process.stdout.write(`${text}\n`);
-const log = (text: string) => void process.stderr.write(`${escapeAndJoinLines(text.split('\n'))}\n`);
+/** Known once a session is open. */
+let targetFlags = '';
+const log = (text: string) =>
+  void process.stderr.write(
+    `${escapeAndJoinLines(completeOfferedCommands(text, targetFlags).split('\n'))}\n`,
+  );
 
 /** Runs the plugin, and returns its exit code once all output is written. It never throws. */
 export async function runPlugin(programPath: string, args: readonly string[]): Promise<number> {
@@ -114,10 +126,11 @@ function reportError(error: unknown, command: string): number {
 async function openSession(target: Target, signal: AbortSignal): Promise<Session> {
   const { stdout, stderr } = process;
   const cluster = await connect({ ...target, signal, log });
+  targetFlags = formatTargetFlags(target, cluster);
   return {
     cluster,
     container: target.container,
-    targetFlags: formatTargetFlags(target, cluster),
+    targetFlags,
     isInteractive: stderr.isTTY === true,
     get screen() {
       const { isTTY, columns, rows } = stdout;

@@ -48,6 +48,22 @@ describe('the choice of the ensemble', () => {
       'exec alone zk-entrypoint check',
     ]);
   });
+
+  it('of two such servers, the one that is up does not stand in for the other', async () => {
+    const cluster = new MemoryCluster({});
+    const labels = { 'app.kubernetes.io/name': 'zookeeper' };
+    for (const [name, phase] of Object.entries({ evicted: 'Failed', orders: 'Pending', shop: 'Running' }))
+      cluster.objects.push({ kind: 'Pod', metadata: { name, labels }, status: { phase } });
+    expect(await cluster.run('check')).toMatchObject({
+      exitCode: 69,
+      output: expect.stringMatching(/using orders; .* by name: shop\n/),
+    });
+    expect(await cluster.run('restore zk.tar')).toMatchObject({
+      exitCode: 64,
+      output: expect.stringContaining('add the name of the pod: orders or shop'),
+    });
+    expect((await cluster.run('check shop')).exitCode).toBe(0);
+  });
 });
 
 describe('the countdown', () => {
@@ -197,6 +213,27 @@ describe('scale', () => {
     const cluster = Object.assign(new MemoryCluster(), { isStatic });
     expect([(await cluster.run(line)).exitCode, cluster.changes]).toEqual([exitCode, []]);
   });
+
+  it.each([
+    ['later', 0],
+    ['never', 78],
+  ])(
+    'asks the members, not the variable, whether they can change the membership (%s)',
+    async (changes, exitCode) => {
+      const cluster = Object.assign(new MemoryCluster(), { isStatic: true });
+      const members = [0, 1, 2].map((id) => ({
+        id,
+        name: `zk-${id}`,
+        votes: true,
+        serves: true,
+        reported: { changes },
+      }));
+      const stdout = JSON.stringify({ quorum: { exists: true }, members });
+      cluster.answer = (_, command) =>
+        command.includes(' status ') ? { ...failWith(0, ''), stdout } : undefined;
+      expect((await cluster.run('scale 1 --dry-run')).exitCode).toBe(exitCode);
+    },
+  );
 
   it('with static membership, brings back the pods of configured voters', async () => {
     const cluster = Object.assign(new MemoryCluster({ zk: 1 }), { isStatic: true });

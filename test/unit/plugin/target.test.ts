@@ -1,5 +1,6 @@
 /** Which ensemble, pods and PVCs a command applies to. */
 import { describe, expect, it } from 'vitest';
+import { completeOfferedCommands } from '../../../src/plugin/flags.ts';
 import { failWith, MemoryCluster } from './memory-cluster.ts';
 
 const print = (stdout: string) => ({ ...failWith(0, ''), stdout });
@@ -92,4 +93,15 @@ it('restart includes an observer that has another name and its own Service', asy
   const cluster = new MemoryCluster({ readers: 1, zk: 3 });
   expect((await cluster.run('restart zk')).exitCode).toBe(0);
   expect(cluster.changes).toContain('delete pods readers-0');
+});
+
+it.each([
+  ['replace that member first: kubectl zk replace-volume zk-12', 'replace-volume zk-12 -n db --context prod'],
+  ['run kubectl zk restore --undo again', 'restore --undo -n db --context prod again'],
+  ['release it first (kubectl zk release my-zk-1)', 'release my-zk-1 -n db --context prod)'],
+  ['kubectl zk release zk-10 -n other', 'release zk-10 -n other'],
+  ['kubectl zk release zk-1-2 -n other', 'release zk-1-2 -n other'],
+  ['run kubectl zk replace-volume POD', 'replace-volume POD'],
+])("a command that a pod offers reaches the user's namespace and context: %s", (message, command) => {
+  expect(completeOfferedCommands(message, '-n db --context prod').split('kubectl zk ')[1]).toBe(command);
 });
