@@ -76,6 +76,8 @@ const UNREAD_KEYS = [
 const DELIBERATE_DIFFERENCES = [
   // An empty member must not vote.
   'db.autocreate',
+  // Our logging configuration reads it, and zkServer.sh has none here.
+  'console.threshold',
   // Not settings, but the state of a run.
   /^QuorumPeer#(start_fle|end_fle|electionTimeTaken|unavailableStartTime|acceptedEpoch|currentEpoch|leaderAddress)$/,
   /^JvmPauseMonitor#(numGc|totalGc)/,
