@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -42,7 +42,9 @@ const addressOf = (member: number) => `127.0.${movedMembers.has(member) ? 1 : 0}
 
 function publishDnsRecords(members: readonly number[]): void {
   const names = Object.fromEntries(members.map((member) => [hostOf(member), addressOf(member)]));
-  writeFileSync(NAMES, JSON.stringify(names));
+  // The DNS server reads the file for each query, and must not find it empty.
+  writeFileSync(`${NAMES}.new`, JSON.stringify(names));
+  renameSync(`${NAMES}.new`, NAMES);
 }
 
 /**
