@@ -23,6 +23,9 @@ import { createTempDirectory } from '../../support/run-program.ts';
 
 const version = getTestZooKeeperVersion();
 
+/** With ssl.ocsp, the Netty server of ZooKeeper 3.9.3 fails every connection, because the JDK's SSL provider lacks OCSP stapling. */
+const acceptsOcsp = isAtLeast(version, '3.9.6');
+
 /** The keys that zk-entrypoint takes only from a variable. */
 const VARIABLES = [
   ['tickTime', 'ZK_TICK_TIME', '1001'],
@@ -128,7 +131,8 @@ function listExtraLines(id: number, directory: string, securePort: number): stri
     ...(id === 2 ? nettyLines : []),
   ]
     .filter((line) => isKeySupportedBy(version, getKey(line)))
-    .filter((line) => id === 2 || getKey(line) !== 'client.portUnification');
+    .filter((line) => id === 2 || getKey(line) !== 'client.portUnification')
+    .filter((line) => acceptsOcsp || getKey(line) !== 'ssl.ocsp');
 }
 
 const getKey = (line: string) => line.slice(0, line.indexOf('='));
@@ -210,7 +214,7 @@ it.runIf(hasFeature(version, 'fitsExtension'))(
 
     const changedLines = [...listLines(2), ...VARIABLES.map(([key, , value]) => `${key}=${value}`)];
     const setKeys = readFileSync(join(members[1].directory, 'conf/zoo.cfg'), 'utf8').split('\n').map(getKey);
-    const listedKeys = [...setKeys, ...UNCHANGED_KEYS, 'db.autocreate'];
+    const listedKeys = [...setKeys, ...UNCHANGED_KEYS, 'db.autocreate', ...(acceptsOcsp ? [] : ['ssl.ocsp'])];
     expect
       .soft(KNOWN_CONFIG_KEYS.filter((key) => isKeySupportedBy(version, key) && !listedKeys.includes(key)))
       .toEqual([]);
