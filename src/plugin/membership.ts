@@ -26,7 +26,7 @@ export interface Membership {
   /** The pod that has answered. */
   readonly pod: string;
   readonly hasQuorum: boolean;
-  /** False also if the image is too old to say so before the first change. */
+  /** True if the status confirms dynamic membership. False does not prove that it is static. */
   readonly isDynamic: boolean;
   readonly members: readonly {
     readonly id: number;

@@ -250,7 +250,7 @@ async function warnOfMissingNodes(
     );
 }
 
-/** After a switch to dynamic membership, only the variable tells that with an earlier image, or with a member down. */
+/** Falls back to ZK_MEMBERSHIP, because the status is inconclusive with an earlier image, or while a member is down. */
 export async function isStaticMembership(
   { cluster }: Session,
   { pod, isDynamic }: Membership,
