@@ -78,13 +78,17 @@ export function readTarget(command: CommandUnknownOpts): Target {
  * Returns the flags that select the cluster and the namespace, quoted for a shell and without credentials. The user may
  * switch to another context before pasting a command, so they include the defaults.
  */
-export function formatTargetFlags({ flags }: Target, { namespace, context }: Cluster): string {
+export function formatTargetFlags(
+  { flags }: Pick<Target, 'flags'>,
+  { namespace, context }: Pick<Cluster, 'namespace' | 'context'>,
+): string {
   const quote = (text: string) =>
     /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
   return [`-n=${namespace}`, `--context=${context}`, ...flags]
     .flatMap((flag) => {
       const [, name, value] = /^(-n|--context|--kubeconfig|--cluster|--server)=(.+)$/s.exec(flag) ?? [];
-      return value === undefined ? [] : `${name} ${quote(value)}`;
+      if (value === undefined) return [];
+      return `${name} ${quote(name === '--server' ? value.replace(/^(\w+:\/\/)?.*@/s, '$1') : value)}`;
     })
     .join(' ');
 }

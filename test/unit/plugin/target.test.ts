@@ -1,6 +1,6 @@
 /** Which ensemble, pods and PVCs a command applies to. */
 import { describe, expect, it } from 'vitest';
-import { completeOfferedCommands } from '../../../src/plugin/flags.ts';
+import { completeOfferedCommands, formatTargetFlags } from '../../../src/plugin/flags.ts';
 import { failWith, MemoryCluster } from './memory-cluster.ts';
 
 const print = (stdout: string) => ({ ...failWith(0, ''), stdout });
@@ -104,4 +104,14 @@ it.each([
   ['run kubectl zk replace-volume POD', 'replace-volume POD'],
 ])("a command that a pod offers reaches the user's namespace and context: %s", (message, command) => {
   expect(completeOfferedCommands(message, '-n db --context prod').split('kubectl zk ')[1]).toBe(command);
+});
+
+it.each([
+  ['https://admin:p@ss@api.example:6443', 'https://api.example:6443'],
+  ['admin:secret@api.example:6443', 'api.example:6443'],
+  ['https://api.example/k8s/prod', 'https://api.example/k8s/prod'],
+])('an offered command has the server %s without credentials', (server, shown) => {
+  expect(
+    formatTargetFlags({ flags: [`--server=${server}`] }, { namespace: 'db', context: 'admin@prod' }),
+  ).toBe(`-n db --context admin@prod --server ${shown}`);
 });
