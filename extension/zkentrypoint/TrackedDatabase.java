@@ -26,6 +26,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.util.ZxidUtils;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
+import org.apache.zookeeper.version.Info;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,8 @@ final class TrackedDatabase extends BoundedDatabase {
   private static final long SMALL_DIFF_BYTES = 8 << 20;
   /** A new leader reads up to this many transactions before it serves, and a longer log afterwards. Tests set this to 0. */
   private static final long SHORT_LOG_COUNT = Long.getLong("zkentrypoint.shortLogCount", 5_000);
+  /** Before 3.9.4, a learner leaves the transactions that it applies during a sync out of the commit log (ZOOKEEPER-4925). */
+  private static final boolean SYNC_SKIPS_COMMIT_LOG = Info.MINOR * 100 + Info.MICRO < 904;
 
   /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
   private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
@@ -141,12 +144,19 @@ final class TrackedDatabase extends BoundedDatabase {
     if (Thread.currentThread() instanceof CommitProcessor) commitThread = Thread.currentThread();
     recordApplied(header.getZxid());
     if (peer.getZabState() == QuorumPeer.ZabState.BROADCAST) Supervisor.committed = header.getZxid();
-    return super.processTxn(header, txn, digest);
+    ProcessTxnResult result = super.processTxn(header, txn, digest);
+    // As the leader, this server would otherwise skip the transaction in a DIFF, or make a learner truncate it.
+    if (SYNC_SKIPS_COMMIT_LOG && Thread.currentThread() == peer) {
+      addCommittedProposal(new Request(header.getClientId(), header.getCxid(), header.getType(), header, txn, header.getZxid()));
+    }
+    return result;
   }
 
-  /** Called for each transaction that is replayed, and for the others except during some syncs. */
+  /** Called for each transaction that is replayed or applied. */
   @Override
   public void addCommittedProposal(Request request) {
+    // Before 3.9.4, an observer passes 0 or -1. That breaks its syncs if it becomes a voter and then the leader.
+    if (request.getHdr() != null) request.zxid = request.getHdr().getZxid();
     if (isInitialized()) {
       if (trustedFrom == NOTHING) trustedFrom = request.zxid;
     } else {

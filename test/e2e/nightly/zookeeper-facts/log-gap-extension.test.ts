@@ -13,6 +13,7 @@ import type { LocalMember } from '../../../../scripts/lib/local-ensemble/member.
 import {
   cutPower,
   openMemberSession,
+  read,
   stop,
   wipeMemberVolume,
   write,
@@ -214,25 +215,68 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))(
       expect(await countMissingOn(observer, missed)).toBe(0);
     });
 
-    // This is why the extension leaves the sync from the log off in older versions (ZOOKEEPER-4925).
-    it.each<[string, Variables, boolean]>([
-      ['the defaults', GUARDED, false],
-      [
-        'the sync from the log forced on',
-        { ...GUARDED, ZK_EXTRA_CONFIG: 'snapshotSizeFactor=0' },
-        formatZooKeeperVersion(getTestZooKeeperVersion()) === '3.9.3',
-      ],
-    ])('after the leader has received a DIFF itself, with %s', async (_name, variables, losesWrites) => {
-      const { first, third, observer, electThird, countMissingOn } = await setUp(variables);
-      await writeBelow('/earlier', first);
-      await waitUntilInSync(first, third);
-      await stop(third);
-      await waitForServingMembers(first);
-      const missed = await writeBelow('/gap', first, 50);
-      await start(third);
-      await write(first, '/after-the-gap', '');
-      await electThird();
-      expect((await countMissingOn(observer, missed)) > 0).toBe(losesWrites);
+    // ZooKeeper 3.9.3 leaves the transactions of a DIFF out of its commit log (ZOOKEEPER-4925).
+    describe('after the leader has received a DIFF itself', () => {
+      const hasDefect = formatZooKeeperVersion(getTestZooKeeperVersion()) === '3.9.3';
+
+      async function syncThirdByDiff({ first, third }: { first: LocalMember; third: LocalMember }) {
+        await waitUntilInSync(first, third);
+        await stop(third);
+        await waitForServingMembers(first);
+        const missed = await writeBelow('/gap', first, 50);
+        await start(third);
+        return missed;
+      }
+
+      it.each<[string, Variables, number, boolean]>([
+        ['its transaction log', { ...GUARDED, ZK_EXTRA_CONFIG: 'snapshotSizeFactor=0' }, WRITES, false],
+        ['its commit log', GUARDED, 1, false],
+        ['its commit log without the extension', { ZK_EXTENSION: 'false' }, 1, hasDefect],
+      ])('an observer syncs from %s', async (_name, variables, earlierWrites, losesWrites) => {
+        const stage = await setUp(variables);
+        const { first, observer, electThird, countMissingOn } = stage;
+        await writeBelow('/earlier', first, earlierWrites);
+        const missed = await syncThirdByDiff(stage);
+        await write(first, '/after-the-gap', '');
+        await electThird();
+        expect((await countMissingOn(observer, missed)) > 0).toBe(losesWrites);
+      });
+
+      it('a follower that is up to date joins before the next write, and is not told to truncate', async () => {
+        const stage = await setUp(GUARDED);
+        const { second, electThird, countMissingOn } = stage;
+        const missed = await syncThirdByDiff(stage);
+        await electThird();
+        const logOffset = second.readLog().length;
+        expect(await countMissingOn(second, missed)).toBe(0);
+        expect(second.readLog().slice(logOffset)).not.toContain('Truncating log');
+      });
+    });
+
+    // Before 3.9.4, an observer keeps its transactions in the commit log under the zxid 0.
+    it('a leader that joined as an observer syncs a member from before the join', async () => {
+      const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' });
+      const ensemble = await createLocalEnsemble({ size: 4, launch });
+      onTestFinished(() => ensemble.close());
+      const [behind, second, third, joined] = ensemble.members;
+      const memberAddresses = ensemble.memberAddresses.slice(0, 3);
+      for (const member of [behind, second, third]) member.start({ memberAddresses });
+      await waitForServingMembers(behind, second, third);
+      await write(second, '/before-the-gap', '');
+      await waitUntilInSync(behind, second, third);
+      await stop(behind);
+      await waitForServingMembers(second, third);
+      const missed = await writeBelow('/gap', second);
+      await start(joined);
+      await expect.poll(() => read(second, '/zookeeper/config')).toMatch(/server\.4=.*:participant/);
+      await write(second, '/after-the-join', '');
+      await waitUntilInSync(second, third, joined);
+      // The new member has the highest id, so it wins.
+      await stop(second, third);
+      await start(second, third);
+      expect(await ensemble.leader()).toBe(joined);
+      await start(behind);
+      await expect.poll(() => findMissingWrites(behind, '/gap', missed)).toEqual([]);
     });
 
     describe.each(Object.entries(CASES))('%s', (_name, countLostWrites) => {
