@@ -14,6 +14,7 @@ import {
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
 import type { EnsembleStatus } from '../../../src/health/ensemble/ensemble-status.ts';
+import { waitForFreshStatus } from '../../../src/health/io/query-member.ts';
 import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
 import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
@@ -78,6 +79,8 @@ async function startWithOddMember(count: number, oddTransaction: Transaction) {
 }
 
 async function fetchStatus(member: LocalMember, ...flags: string[]) {
+  // A member that has only just begun to serve would otherwise be reported from its supervisor's cache.
+  await waitForFreshStatus();
   const { exitCode, stdout } = await member.run(['status', '--output', 'json', '--timeout', '60s', ...flags]);
   return { exitCode, ...(JSON.parse(stdout) as EnsembleStatus) };
 }
