@@ -74,6 +74,9 @@ export function readTarget(command: CommandUnknownOpts): Target {
   };
 }
 
+/** Removes `user:password@` from a server address. An `@` in the path stays. */
+const removeUserInfo = (address: string): string => address.replace(/^(\w+:\/\/)?[^/]*@/, '$1');
+
 /**
  * Returns the flags that select the cluster and the namespace, quoted for a shell and without credentials. The user may
  * switch to another context before pasting a command, so they include the defaults.
@@ -88,7 +91,7 @@ export function formatTargetFlags(
     .flatMap((flag) => {
       const [, name, value] = /^(-n|--context|--kubeconfig|--cluster|--server)=(.+)$/s.exec(flag) ?? [];
       if (value === undefined) return [];
-      return `${name} ${quote(name === '--server' ? value.replace(/^(\w+:\/\/)?.*@/s, '$1') : value)}`;
+      return `${name} ${quote(name === '--server' ? removeUserInfo(value) : value)}`;
     })
     .join(' ');
 }

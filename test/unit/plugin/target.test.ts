@@ -110,6 +110,7 @@ it.each([
   ['https://admin:p@ss@api.example:6443', 'https://api.example:6443'],
   ['admin:secret@api.example:6443', 'api.example:6443'],
   ['https://api.example/k8s/prod', 'https://api.example/k8s/prod'],
+  ['https://api.example/k8s/admin@prod', 'https://api.example/k8s/admin@prod'],
 ])('an offered command has the server %s without credentials', (server, shown) => {
   expect(
     formatTargetFlags({ flags: [`--server=${server}`] }, { namespace: 'db', context: 'admin@prod' }),
