@@ -140,7 +140,7 @@ function blockDataLoss(
   if (quorum.margin >= 0) return undefined;
   const isTooSmall = peer !== undefined && isPeerServing(peer) && quorum.unavailable.length === 0;
   const remedy = isTooSmall
-    ? 'take a backup (kubectl zk backup), delete the pod yourself, and then restore the backup'
+    ? 'stop the clients, take a backup (kubectl zk backup), delete the pod yourself, and then restore the backup'
     : 'bring the members back first (kubectl zk status), or delete the pod yourself to discard its data';
   return {
     kind: 'blocked',
