@@ -49,7 +49,7 @@ final class TrackedDatabase extends BoundedDatabase {
   /** A new leader reads up to this many transactions before it serves, and a longer log afterwards. Tests set this to 0. */
   private static final long SHORT_LOG_COUNT = Long.getLong("zkentrypoint.shortLogCount", 5_000);
   /** Before 3.9.4, a learner leaves the transactions that it applies during a sync out of the commit log (ZOOKEEPER-4925). */
-  private static final boolean SYNC_SKIPS_COMMIT_LOG = Info.MINOR * 100 + Info.MICRO < 904;
+  private static final boolean SYNC_SKIPS_COMMIT_LOG = Info.MINOR < 9 || (Info.MINOR == 9 && Info.MICRO < 4);
 
   /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
   private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
