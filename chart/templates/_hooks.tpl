@@ -63,3 +63,8 @@ spec:
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{- /* Returns `true` if the members may read their StatefulSet, so that they leave the ensemble when they are scaled away. */}}
+{{- define "zk-entrypoint.leavesByItself" -}}
+{{- if .Values.rbac.create }}true{{ end }}
+{{- end }}
