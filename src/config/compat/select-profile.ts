@@ -102,6 +102,8 @@ function findIdentifyingVariables(variables: readonly ForeignVariable[]): Foreig
   );
 }
 
+export const isOfficialServerList = (list: string): boolean => /(^|\s)server\.\d+=/.test(list);
+
 /**
  * Returns the images that the server list variables belong to. Both Bitnami's image and the official image read
  * ZOO_SERVERS, so the format of its value decides between them.
@@ -110,7 +112,7 @@ function detectByServerList(variables: readonly ForeignVariable[]): ImageProfile
   return variables.flatMap(({ name, value }) => {
     if (name === 'ZOOKEEPER_SERVERS') return confluent;
     if (name !== 'ZOO_SERVERS') return [];
-    return /(^|\s)server\.\d+=/.test(value) ? officialImage : bitnami;
+    return isOfficialServerList(value) ? officialImage : bitnami;
   });
 }
 

@@ -23,6 +23,7 @@ import {
   type ForeignVariable,
   type ImageDetectionResult,
   imageProfiles,
+  isOfficialServerList,
 } from './select-profile.ts';
 import { countListedMembers } from './server-lists.ts';
 import { translateVariables } from './translate-variables.ts';
@@ -122,25 +123,21 @@ function preferMyidFile(
   ];
 }
 
-/** Detects the image. If only ZOO_SERVERS lists an ensemble, the result is never an image that ignores that variable. */
+/** Detects the image. If only ZOO_SERVERS lists an ensemble, the result is never an image that cannot read that list. */
 function detectImage(
   foreignVariables: readonly ForeignVariable[],
   { variables, readText, inspector }: TranslationInput,
   hasMountedConfig: boolean,
 ): ImageDetectionResult {
   const detection = detectImageProfile(foreignVariables, inspector);
-  if (
-    detection.profile?.id !== 'confluent' ||
-    hasMountedConfig ||
-    isVariableSet('ZOOKEEPER_SERVERS', variables)
-  )
-    return detection;
+  if (hasMountedConfig || isVariableSet('ZOOKEEPER_SERVERS', variables)) return detection;
   const path = variables['ZOO_SERVERS_FILE']?.trim();
   const file = path ? readText(path) : undefined;
   const list = (file?.ok && file.text.trim()) || (variables['ZOO_SERVERS'] ?? '');
-  return countListedMembers(list) > 1
-    ? detectImageProfileWithServerList(foreignVariables, list, inspector)
-    : detection;
+  const isListUnreadable =
+    (detection.profile?.id === 'confluent' && countListedMembers(list) > 1) ||
+    (detection.profile?.id === 'bitnami' && isOfficialServerList(list));
+  return isListUnreadable ? detectImageProfileWithServerList(foreignVariables, list, inspector) : detection;
 }
 
 /**

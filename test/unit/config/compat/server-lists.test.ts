@@ -183,6 +183,15 @@ describe('a server list is used, or the start is refused', () => {
     expect(findings.map(formatFindingLine).join('\n')).toMatch(/ZK-DIALECT-005 ZOOKEEPER_/);
   });
 
+  it.each<Container>([
+    { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_SERVERS: OFFICIAL_LIST },
+    { ALLOW_EMPTY_PASSWORD: 'yes', ZOO_SERVERS: OFFICIAL_LIST, ZOO_TICK_TIME: '2000' },
+    { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_SERVERS_FILE: '/run/list', '/run/list': OFFICIAL_LIST },
+  ])('a stray Bitnami variable does not change how the official list is read (%j)', async (container) => {
+    const { config } = await resolveContainer(container, '/data');
+    expect(config?.ensemble.members.map(({ host }) => host)).toEqual(HOSTS);
+  });
+
   it.each<[Container, string]>([
     [
       { ZK_REPLICAS: '1', ZOO_SERVERS: OFFICIAL_LIST },
