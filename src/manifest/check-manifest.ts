@@ -5,6 +5,7 @@ import { checkPodsAgainstServerList } from './checks/ensemble.ts';
 import { checkGracePeriod } from './checks/grace-period.ts';
 import { checkPermissions } from './checks/permissions.ts';
 import { checkProbes } from './checks/probes.ts';
+import { checkResources } from './checks/resources.ts';
 import { checkRestoreJob } from './checks/restore-job.ts';
 import { checkServiceMesh } from './checks/service-mesh.ts';
 import { checkCertificateDnsNames, checkHeadlessService, checkSharedServices } from './checks/services.ts';
@@ -30,6 +31,7 @@ const WORKLOAD_CHECKS: readonly ((
   checkProbes,
   checkDisruptions,
   checkGracePeriod,
+  checkResources,
   checkCertificateDnsNames,
 ];
 

@@ -5,7 +5,13 @@ import { settingEntries } from '../config/settings/table.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { applyFindingPolicy } from '../findings/store.ts';
 import { stringAt, type YamlValue } from './objects/yaml-value.ts';
-import { detectOtherImage, getCommandLine, isEntrypointImage, isKnownCommand } from './pods/command.ts';
+import {
+  detectOtherImage,
+  getCommandLine,
+  isEntrypointImage,
+  isKnownCommand,
+  lacksEntrypoint,
+} from './pods/command.ts';
 import type { ResolvedPod } from './pods/resolve-pod.ts';
 import { findZkServerCall } from './pods/zk-server.ts';
 
@@ -74,6 +80,11 @@ export function buildCheckResult({
     problem: `${stringAt(container, 'image')} is another ZooKeeper image, so the manifest is checked as if it used the zk-entrypoint image`,
     remedy: 'switch to the zk-entrypoint image, and resolve the other findings (docs/migration.md)',
   });
+  const missingProgramFinding = createFinding('ZK-MANIFEST-052', {
+    subject: `${title} image`,
+    problem: `the container runs zk-entrypoint, but ${stringAt(container, 'image')} is another ZooKeeper image, which does not contain it`,
+    remedy: 'use the zk-entrypoint image, or pass this name to --image if it is your own build of that image',
+  });
   const isCommandKnown = isKnownCommand(getCommandLine(container));
   const customCommandFinding = createFinding('ZK-MANIFEST-043', {
     subject: `${title} command`,
@@ -83,7 +94,7 @@ export function buildCheckResult({
       'remove the command if it only sets the server id or writes zoo.cfg, or test it in a container (docs/migration.md lists the contents of the image)',
   });
   const allFindings = [
-    ...(imageProfile === undefined ? [] : [otherImageFinding]),
+    ...(lacksEntrypoint(container) ? [missingProgramFinding] : imageProfile ? [otherImageFinding] : []),
     ...(isCommandKnown ? [] : [customCommandFinding]),
     ...mergePodFindings(pods),
     ...findings,

@@ -143,6 +143,16 @@ export function diagnosePod(
     // An old failure matters only if it may be why the pod is not Ready.
     if (isReady(pod) && session.now() - Date.parse(exit.finishedAt) >= DAY_MS) continue;
     hasFailed = true;
+    // The container runtime reports a missing program as the termination message.
+    if (/zk-entrypoint\S* (executable file )?not found in \$PATH/.test(exit.message)) {
+      const cause = `the image of ${name} is not a zk-entrypoint image`;
+      details.push(
+        `The container ${container} cannot start, because its image is not a zk-entrypoint image.`,
+      );
+      details.push('Correct the image. In a parent chart, look for `image` among the values of this chart.');
+      causes.push({ pod: name, cause, next: describe });
+      continue;
+    }
     const outcome = isOutOfMemory
       ? 'exceeded its memory limit (OOMKilled)'
       : `exited with code ${exit.exitCode}`;

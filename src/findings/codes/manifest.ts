@@ -197,4 +197,18 @@ export const manifestCodes = {
       'The proxy of a service mesh forwards every client connection from one address, so the limit per address applies to all clients together. If that address is 127.0.0.1, they can also lock out the probes.',
     fix: 'Set `ZK_MAX_CLIENT_CNXNS` above the number of all clients, or to 0 for no limit.',
   },
+  'ZK-MANIFEST-051': {
+    severity: 'error',
+    title: 'A resource request is above its limit',
+    cause:
+      'Kubernetes may accept the StatefulSet, but it rejects the pods. A rolling update would delete a member that cannot be created again.',
+    fix: 'Lower the request, or raise the limit.',
+  },
+  'ZK-MANIFEST-052': {
+    severity: 'error',
+    title: 'The image does not contain zk-entrypoint',
+    cause:
+      "The container runs `zk-entrypoint` in another project's ZooKeeper image. This happens when a parent chart still sets the image of its previous dependency.",
+    fix: 'Use the zk-entrypoint image. In a parent chart, remove or replace the `image` values under `zookeeper`.',
+  },
 } satisfies CodeDefinitions;

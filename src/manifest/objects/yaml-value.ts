@@ -55,7 +55,7 @@ export function countAt(tree: YamlValue, defaultValue: number, ...path: KeyPath)
  */
 export function parseMemoryQuantity(text = ''): number | undefined {
   const [, digits, unit = '', binarySuffix] =
-    /^(\d+(?:\.\d+)?(?:[eE]\d+)?)(?:([kKmMGT])(i?))?$/.exec(text) ?? [];
+    /^((?:\d+(?:\.\d+)?|\.\d+)(?:[eE]\d+)?)(?:([kKmMGT])(i?))?$/.exec(text) ?? [];
   const exponent = unit === 'm' ? -1 : ['', 'K', 'M', 'G', 'T'].indexOf(unit.toUpperCase());
   return digits === undefined ? undefined : Number(digits) * (binarySuffix ? 1_024 : 1_000) ** exponent;
 }

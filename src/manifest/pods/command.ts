@@ -79,6 +79,14 @@ export function detectOtherImage(container: YamlValue): (typeof OTHER_IMAGE_PATT
   return OTHER_IMAGE_PATTERNS.find(([pattern]) => pattern.test(name))?.[1];
 }
 
+/** Checks whether the container runs `zk-entrypoint` from its PATH, in a public image that does not have it. */
+export function lacksEntrypoint(container: YamlValue): boolean {
+  const isOtherImage =
+    detectOtherImage(container) !== undefined ||
+    /(^|\/)(pravega|wurstmeister|debezium|31z4)\/zookeeper$/.test(getImageName(container));
+  return isOtherImage && stringsAt(container, 'command')[0] === 'zk-entrypoint';
+}
+
 /** Guesses from its name or its image name whether a container or service is meant to run ZooKeeper. */
 export function looksLikeZooKeeper(container: YamlValue, name: string): boolean {
   return (

@@ -152,3 +152,11 @@ it('a termination message cannot control the terminal or forge a line', async ()
   const { output } = await createCluster(crashing('\x1b[2J\u202e\r\nNext step é\n')).run('status');
   expect(output).toContain('  Termination message: \\x1b[2J\\u{202e}\\r\\nNext step é\n');
 });
+
+it('says that the image is the cause if it lacks the program', async () => {
+  const message = 'error during container init: exec: "zk-entrypoint": executable file not found in $PATH';
+  const cluster = createCluster(crashing(message), {}, {});
+  cluster.answer = () => ({ ...failWith(1, ''), stdout: 'Degraded\n' });
+  expect((await cluster.run('status')).output).toContain('its image is not a zk-entrypoint image');
+  expect(readCauses(cluster)).toMatchObject([{ cause: 'the image of zk-0 is not a zk-entrypoint image' }]);
+});
