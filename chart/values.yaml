@@ -1,6 +1,6 @@
-# `npm run docs` generates values.schema.json and the reference in chart/README.md from this file. A line that starts
-# with ## is a section heading, the comment above a value is its description, and a "schema" comment adds JSON Schema
-# constraints.
+# `npm run docs` generates values.schema.json, files/defaults.json and the reference in chart/README.md from this file. A
+# line that starts with ## is a section heading, the comment above a value is its description, and a "schema" comment
+# adds JSON Schema constraints.
 
 ## Names and labels
 
@@ -88,6 +88,9 @@ minReadySeconds: 0
 # How many old revisions of the StatefulSet are kept. The default is 10.
 # schema: {type: [integer, "null"], minimum: 0}
 revisionHistoryLimit: null
+# Annotations for the StatefulSets only, evaluated as templates.
+# schema: {type: object, additionalProperties: {type: string}}
+statefulsetAnnotations: {}
 managedUpgrades:
   # Recommended for production. Jobs check the new settings, remove the members that are scaled away, and replace the pods
   # one at a time while the others have a quorum. See "Change the ensemble" in docs/operations.md.
@@ -207,7 +210,8 @@ containerPorts:
   # The HTTP port for probes, metrics, and the status requests that members send each other before startup.
   # schema: {minimum: 1, maximum: 65535}
   health: 8090
-# Resource requests and limits. The default heap size is derived from the memory limit.
+# Resource requests and limits. The default heap size is derived from the memory limit. If a request is above its
+# limit, the one that has its default follows the other.
 # schema: {type: object}
 resources:
   requests: { cpu: 500m, memory: 1Gi }
@@ -269,6 +273,8 @@ nodeSelector: {}
 tolerations: []
 # The PriorityClass of the pods.
 priorityClassName: ""
+# The RuntimeClass of the pods.
+runtimeClassName: ""
 # The scheduler of the pods.
 schedulerName: ""
 # The termination grace period. It must exceed ZK_STOP_WAIT (5 s) + `stopDelay` + ZK_STOP_TIMEOUT (20 s) + 2 s.
@@ -320,6 +326,10 @@ pdb:
   # How many voting members must stay available during evictions.
   # schema: {type: [integer, string]}
   minAvailable: ""
+  # When a member that is not ready may be evicted. By default, only while the budget is met without it. `AlwaysAllow`
+  # keeps a broken member from blocking a drain, but also evicts members that are syncing or electing a leader.
+  # schema: {enum: ["", IfHealthyBudget, AlwaysAllow]}
+  unhealthyPodEvictionPolicy: ""
 
 ## Volumes
 
@@ -377,6 +387,10 @@ backup:
   enabled: false
   # The schedule, in cron format.
   schedule: "17 3 * * *"
+  # The time zone of the schedule, such as `Europe/Berlin`. The default is that of the kube-controller-manager.
+  timeZone: ""
+  # Whether to pause the schedule. The alert ZooKeeperBackupOld still fires.
+  suspend: false
   # The image of the backup and restore jobs. It needs kubectl and sh, and rclone for `remote`. The default is `image`
   # with the tag suffix `-backup`.
   image: ""
@@ -468,6 +482,8 @@ service:
   clusterIP: ""
   # The IP address of the load balancer.
   loadBalancerIP: ""
+  # The load balancer implementation of the client Service and the per-member Services.
+  loadBalancerClass: ""
   # The CIDR ranges that may connect to the load balancer.
   # schema: {items: {type: string}}
   loadBalancerSourceRanges: []
@@ -486,6 +502,9 @@ service:
   # The session affinity of the client Service. `ClientIP` routes a client to the same member each time.
   # schema: {enum: ["", None, ClientIP]}
   sessionAffinity: ""
+  # Labels for the client Service, evaluated as templates.
+  # schema: {type: object, additionalProperties: {type: string}}
+  labels: {}
   # Annotations for the client Service.
   # schema: {type: object, additionalProperties: {type: string}}
   annotations: {}
@@ -557,8 +576,23 @@ metrics:
     metricRelabelings: []
     # Whether the labels of a metric take precedence over target labels with the same name.
     honorLabels: false
+  # A ServiceMonitor to create instead of the PodMonitor. It has the same keys as `metrics.podMonitor`.
+  # schema: {type: object, properties: {enabled: {type: boolean}, additionalLabels: {type: object, additionalProperties: {type: string}}, relabelings: {type: array}, metricRelabelings: {type: array}}}
+  serviceMonitor:
+    enabled: false
+  dashboard:
+    # Whether to create a ConfigMap with the Grafana dashboard.
+    enabled: false
+    # The namespace of the ConfigMap. The default is the release namespace.
+    namespace: ""
+    # The labels by which Grafana's sidecar finds the ConfigMap. The default is `grafana_dashboard: "1"`.
+    # schema: {type: object, additionalProperties: {type: string}}
+    labels: {}
+    # Annotations for the ConfigMap, such as the name of a Grafana folder.
+    # schema: {type: object, additionalProperties: {type: string}}
+    annotations: {}
   prometheusRule:
-    # Whether to create a PrometheusRule with the alerts in docs/runbook.md. It requires `metrics.podMonitor.enabled`.
+    # Whether to create a PrometheusRule with the alerts in docs/runbook.md. It requires one of the two monitors.
     enabled: false
     # The namespace of the PrometheusRule. The default is the release namespace.
     namespace: ""

@@ -99,16 +99,20 @@
 {{- end }}
 
 {{- /* Resource requests and limits. If the heap plus the JVM's non-heap overhead exceeds the default memory limit (1Gi), the
-       limit is raised. Any other limit is left unchanged. Arguments: root, resources. */}}
+       limit is raised. So is a default limit below the request, and a default request above the limit is lowered.
+       Arguments: root, resources. */}}
 {{- define "zk-entrypoint.resources" -}}
 {{- $resources := deepCopy (.resources | default (dict)) }}
 {{- $heap := include "zk-entrypoint.mebibytes" .root.Values.heapSize | int64 }}
 {{- $requiredMemory := add $heap (div $heap 4) 256 }}
+{{- $defaults := (.root.Files.Get "files/defaults.json" | fromJson).resources }}
 {{- if and (eq (toString (dig "limits" "memory" "" $resources)) "1Gi") (gt $heap 0) (gt $requiredMemory 1024) }}
+{{- $_ := set $defaults.limits "memory" (printf "%dMi" $requiredMemory) }}
 {{- $_ := set $resources.limits "memory" (printf "%dMi" $requiredMemory) }}
 {{- if eq (toString (dig "requests" "memory" "" $resources)) "1Gi" }}
 {{- $_ := set $resources.requests "memory" (printf "%dMi" $requiredMemory) }}
 {{- end }}
 {{- end }}
+{{- include "zk-entrypoint.alignResources" (dict "resources" $resources "defaults" $defaults) }}
 {{- toYaml $resources }}
 {{- end }}

@@ -1,8 +1,8 @@
 {{- /* Fails on problems that the JSON schema cannot express: values that conflict, have no effect or would lose data. */}}
 {{- define "zk-entrypoint.validateValues" -}}
 {{- $values := .Values }}
-{{- $backup := $values.backup | default dict }}
 {{- $problems := include "zk-entrypoint.applyBitnamiValues" . | trim | splitList "\n" | compact }}
+{{- $backup := $values.backup }}
 {{- if not $values.enabled }}
 {{- $problems = append $problems "enabled is false, which has an effect only in a parent chart with `condition: zookeeper.enabled`" }}
 {{- end }}
@@ -11,8 +11,17 @@
 {{- $problems = append $problems (printf "%s has no effect: it is allowed only when a parent chart reads it" $key) }}
 {{- end }}
 {{- end }}
-{{- if contains "bitnami" (lower $values.image.repository) }}
+{{- if include "zk-entrypoint.isOtherImage" . }}
 {{- $problems = append $problems (printf "image.repository is %s, but this chart needs a zk-entrypoint image: remove image.registry, image.repository and image.tag, or point them to a zk-entrypoint image" $values.image.repository) }}
+{{- end }}
+{{- $resources := dict "managedUpgrades.resources" $values.managedUpgrades.resources "backup.resources" $backup.resources }}
+{{- range $path, $given := dict "resources" $values.resources "observers.resources" $values.observers.resources }}
+{{- $_ := set $resources $path (include "zk-entrypoint.resources" (dict "root" $ "resources" $given) | fromYaml) }}
+{{- end }}
+{{- range $path, $each := $resources }}
+{{- range $name := include "zk-entrypoint.listExcessRequests" $each | splitList " " | compact }}
+{{- $problems = append $problems (printf "%s.requests.%s is %v, which is above the limit of %v, so Kubernetes would reject the pods: lower it, or raise %s.limits.%s" $path $name (get $each.requests $name) (get $each.limits $name) $path $name) }}
+{{- end }}
 {{- end }}
 {{- range $values.extraEnvVars }}
 {{- if regexMatch "^BITNAMI_" .name }}
@@ -53,8 +62,19 @@
 {{- if and (eq $values.podManagementPolicy "OrderedReady") (eq $values.readiness "serving") (gt (int $values.replicaCount) 1) }}
 {{- $problems = append $problems "podManagementPolicy is OrderedReady, so with readiness: serving the first pod would wait forever for a quorum: set readiness: ruok" }}
 {{- end }}
-{{- if and $values.metrics.prometheusRule.enabled (not $values.metrics.podMonitor.enabled) }}
-{{- $problems = append $problems "metrics.prometheusRule.enabled requires metrics.podMonitor.enabled, because the alerts select the job label that the PodMonitor sets" }}
+{{- $serviceMonitor := $values.metrics.serviceMonitor }}
+{{- if and $values.metrics.prometheusRule.enabled (not $values.metrics.podMonitor.enabled) (not $serviceMonitor.enabled) }}
+{{- $problems = append $problems "metrics.prometheusRule.enabled requires metrics.podMonitor.enabled or metrics.serviceMonitor.enabled, because the alerts select the job label that the monitor sets" }}
+{{- end }}
+{{- if $serviceMonitor.enabled }}
+{{- if $values.metrics.podMonitor.enabled }}
+{{- $problems = append $problems "metrics.serviceMonitor.enabled and metrics.podMonitor.enabled would scrape every member twice: set only one" }}
+{{- end }}
+{{- range $key, $value := $serviceMonitor }}
+{{- if and $value (not (hasKey $values.metrics.podMonitor $key)) (ne (print $key "=" $value) "scheme=http") }}
+{{- $problems = append $problems (printf "metrics.serviceMonitor.%s is not supported: the keys are %s" $key (keys $values.metrics.podMonitor | sortAlpha | join ", ")) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- range $side := list "client" "quorum" }}
 {{- $tls := index $values.tls $side }}
@@ -144,9 +164,17 @@
 {{- end }}
 {{- end }}
 
-{{- /* Returns `true` unless listObjects is false. `helm upgrade --reuse-values` from an earlier chart version leaves it unset. */}}
+{{- /* Returns `true` if the image is a public ZooKeeper image of another project. A repository that is only named `zookeeper`
+       counts on Docker Hub alone, because users may give their own build that name. */}}
+{{- define "zk-entrypoint.isOtherImage" -}}
+{{- $repository := lower .Values.image.repository }}
+{{- $isVendor := regexMatch `bitnami|(^|/)(signoz|pravega|wurstmeister|debezium|31z4|library)/zookeeper$|(^|/)cp-zookeeper$` $repository }}
+{{- $isOfficial := regexMatch `^((index\.|registry-1\.)?docker\.io/)?zookeeper[:@]` (include "zk-entrypoint.image" .) }}
+{{- if or $isVendor $isOfficial }}true{{ end }}
+{{- end }}
+
 {{- define "zk-entrypoint.mayList" -}}
-{{- if ne (toString .Values.listObjects) "false" }}true{{ end }}
+{{- if .Values.listObjects }}true{{ end }}
 {{- end }}
 
 {{- /* Describes a Service of another ensemble that would also select the pods of this release, as those of the kustomize base do. */}}

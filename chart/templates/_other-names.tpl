@@ -1,6 +1,7 @@
 {{- /* Handles the Bitnami values in files/other-names.yaml. It copies renamed values into .Values, and prints one error line
-       for each unsupported value. Every template that reads a renamed value must include this helper first. */}}
+       for each unsupported value. It also applies the defaults, so every template must include it first. */}}
 {{- define "zk-entrypoint.applyBitnamiValues" -}}
+{{- include "zk-entrypoint.applyDefaults" . }}
 {{- range $row := .Files.Get "files/other-names.yaml" | fromYamlArray }}
 {{- $path := ternary (printf "%s.%s" .path (.key | default "")) .path (hasKey . "key") }}
 {{- $found := include "zk-entrypoint.valueAt" (dict "in" $.Values "path" $path) | fromJson }}

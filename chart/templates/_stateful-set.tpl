@@ -3,7 +3,7 @@
 {{- $root := .root }}
 {{- $values := $root.Values }}
 {{- $strategy := ternary (dict "type" $values.updateStrategy) $values.updateStrategy (kindIs "string" $values.updateStrategy) }}
-{{- $annotations := dict }}
+{{- $annotations := include "zk-entrypoint.renderValue" (dict "root" $root "value" $values.statefulsetAnnotations) | fromYaml }}
 {{- if ($values.managedUpgrades).enabled }}
 {{- $strategy = dict "type" "OnDelete" }}
 {{- $_ := set $annotations "zk-entrypoint/managed-upgrades" "true" }}
@@ -26,8 +26,10 @@ spec:
   serviceName: {{ include "zk-entrypoint.headlessServiceName" $root }}
   replicas: {{ int .replicas }}
   podManagementPolicy: {{ $values.podManagementPolicy }}
+  {{- with $strategy }}
   updateStrategy:
-    {{- toYaml $strategy | nindent 4 }}
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- with int $values.minReadySeconds }}
   minReadySeconds: {{ . }}
   {{- end }}
@@ -124,7 +126,7 @@ spec:
         {{- include "zk-entrypoint.renderValue" (dict "root" $root "value" .) | nindent 8 }}
       {{- end }}
       {{- end }}
-      {{- range $key := list "priorityClassName" "schedulerName" "dnsPolicy" }}
+      {{- range $key := list "priorityClassName" "runtimeClassName" "schedulerName" "dnsPolicy" }}
       {{- with index $values $key }}
       {{ $key }}: {{ . }}
       {{- end }}

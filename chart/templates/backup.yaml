@@ -11,6 +11,12 @@ metadata:
   {{- include "zk-entrypoint.metadata" $metadata | trim | nindent 2 }}
 spec:
   schedule: {{ $backup.schedule | quote }}
+  {{- with $backup.timeZone }}
+  timeZone: {{ quote . }}
+  {{- end }}
+  {{- if $backup.suspend }}
+  suspend: true
+  {{- end }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

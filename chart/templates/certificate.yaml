@@ -1,3 +1,4 @@
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- with .Values.tls.certManager }}
 {{- if .enabled }}
 {{- $name := include "zookeeper.fullname" $ }}

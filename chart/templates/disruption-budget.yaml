@@ -15,6 +15,9 @@ spec:
   {{- else }}
   maxUnavailable: {{ $.Values.pdb.maxUnavailable | default 1 }}
   {{- end }}
+  {{- with $.Values.pdb.unhealthyPodEvictionPolicy }}
+  unhealthyPodEvictionPolicy: {{ . }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "zk-entrypoint.selectorLabels" (dict "root" $ "component" $component) | nindent 6 }}

@@ -1,3 +1,4 @@
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- range .Values.extraDeploy }}
 ---
 {{ include "zk-entrypoint.renderValue" (dict "root" $ "value" .) }}

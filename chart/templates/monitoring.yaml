@@ -1,8 +1,9 @@
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- $name := include "zookeeper.fullname" . }}
-{{- with .Values.metrics.podMonitor }}
+{{- range $kind, $_ := dict "PodMonitor" .Values.metrics.podMonitor "ServiceMonitor" .Values.metrics.serviceMonitor }}
 {{- if .enabled }}
 apiVersion: monitoring.coreos.com/v1
-kind: PodMonitor
+kind: {{ $kind }}
 metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" $ "name" $name "namespace" .namespace "labels" .additionalLabels) | trim | nindent 2 }}
 spec:
@@ -11,7 +12,8 @@ spec:
   selector:
     matchLabels:
       {{- include "zk-entrypoint.releaseLabels" $ | nindent 6 }}
-  podMetricsEndpoints:
+  {{- /* Only the headless Service has the port `health`, and it also lists the members that are not ready. */}}
+  {{ eq $kind "PodMonitor" | ternary "podMetricsEndpoints" "endpoints" }}:
     - port: health
       path: /metrics
       {{- with .interval }}
@@ -52,5 +54,17 @@ spec:
         {{- with .rules }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+{{- end }}
+{{- end }}
+{{- with .Values.metrics.dashboard }}
+{{- if .enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- $labels := .labels | default (dict "grafana_dashboard" "1") }}
+  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" (printf "%s-dashboard" $name) "namespace" .namespace "labels" $labels "annotations" .annotations) | trim | nindent 2 }}
+data:
+  zk-entrypoint.json: {{ $.Files.Get "files/dashboard.json" | trim | quote }}
 {{- end }}
 {{- end }}

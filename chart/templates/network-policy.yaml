@@ -1,3 +1,4 @@
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "zk-entrypoint.releaseLabels" . }}
 # Members may connect to all ports of other members. Other pods may connect only to the client, health and metrics ports.

@@ -1,3 +1,4 @@
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- if or .Values.serviceAccount.create .Values.rbac.create }}
 apiVersion: v1
 kind: ServiceAccount

@@ -27,7 +27,8 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .) "annotations" .Values.service.annotations) | trim | nindent 2 }}
+  {{- $labels := include "zk-entrypoint.renderValue" (dict "root" . "value" .Values.service.labels) | fromYaml }}
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zookeeper.fullname" .) "labels" $labels "annotations" .Values.service.annotations) | trim | nindent 2 }}
 spec:
   {{- with .Values.service }}
   {{- if ne .type "ClusterIP" }}
@@ -45,6 +46,9 @@ spec:
   {{- end }}
   {{- if and .loadBalancerIP (eq .type "LoadBalancer") }}
   loadBalancerIP: {{ .loadBalancerIP }}
+  {{- end }}
+  {{- if and .loadBalancerClass (eq .type "LoadBalancer") }}
+  loadBalancerClass: {{ .loadBalancerClass }}
   {{- end }}
   {{- with ternary .loadBalancerSourceRanges (list) (eq .type "LoadBalancer") }}
   loadBalancerSourceRanges:
@@ -69,6 +73,9 @@ metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" $ "name" $member "annotations" $annotations) | trim | nindent 2 }}
 spec:
   type: {{ $.Values.service.perMember.type }}
+  {{- if and $.Values.service.loadBalancerClass (eq $.Values.service.perMember.type "LoadBalancer") }}
+  loadBalancerClass: {{ $.Values.service.loadBalancerClass }}
+  {{- end }}
   {{- include "zk-entrypoint.ipFamilies" $ }}
   selector:
     {{- $selector | nindent 4 }}

@@ -197,7 +197,32 @@ export function generateChartSchema(
     title: 'Values of the chart zookeeper',
   };
   const patternProperties = { [PARENT_CHART_KEY_PATTERN]: { description: 'Read by a parent chart' } };
-  return `${JSON.stringify({ ...schemaHeader, ...rootSchema, patternProperties }, null, 2)}\n`;
+  return `${JSON.stringify({ ...schemaHeader, ...allowNull(rootSchema), type: 'object', patternProperties }, null, 2)}\n`;
+}
+
+/** Returns a schema that also accepts null, at every level. The templates treat null as unset. */
+function allowNull(schema: object): JsonSchema {
+  const convert = (keyword: string, value: unknown): unknown => {
+    if (keyword === 'type') return [...new Set([value, 'null'].flat())];
+    if (keyword === 'enum') return [...(value as unknown[]), null];
+    if (!isMapping(value)) return value;
+    return keyword === 'properties'
+      ? Object.fromEntries(Object.entries(value).map(([key, child]) => [key, allowNull(child as object)]))
+      : allowNull(value);
+  };
+  return Object.fromEntries(
+    Object.entries(schema).map(([keyword, value]) => [keyword, convert(keyword, value)]),
+  );
+}
+
+/** Generates files/defaults.json, because a template cannot read values.yaml. */
+export function generateChartDefaults(valuesYaml: string): string {
+  return `${JSON.stringify(parse(valuesYaml), (_, value: unknown) => value ?? undefined, 2)}\n`;
+}
+
+/** Generates files/dashboard.json. It has no indentation, because Helm stores it twice in every revision. */
+export function generateChartDashboard(dashboardJson: string): string {
+  return `${JSON.stringify(JSON.parse(dashboardJson))}\n`;
 }
 
 /** Formats the tables of the chart's README, one for each section. */

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { generateRuleCopies } from './alert-rules.ts';
 import {
+  generateChartDefaults,
   generateChartSchema,
   parseChartValues,
   parseOtherChartValues,
@@ -66,6 +67,7 @@ const chartReferenceInputs = [
 const contentByPath = {
   'chart/values.yaml': valuesYaml,
   'chart/values.schema.json': generateChartSchema(...chartReferenceInputs),
+  'chart/files/defaults.json': generateChartDefaults(valuesYaml),
   'chart/README.md': updateChartReadme(readText('chart/README.md'), ...chartReferenceInputs),
   [ALERT_RULES_PATH]: rulesYaml,
   'image/monitoring/prometheus-rule.yaml': generateRuleCopies(rulesYaml)[

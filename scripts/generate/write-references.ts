@@ -2,6 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { renderSettingsPage } from '../../src/config/settings/reference.ts';
 import { generateRuleCopies } from './alert-rules.ts';
 import {
+  generateChartDashboard,
+  generateChartDefaults,
   generateChartSchema,
   parseChartValues,
   parseOtherChartValues,
@@ -10,7 +12,8 @@ import {
 import { renderErrorsPage, renderRetiredCodesPage } from './errors-page.ts';
 
 const resolveInRepository = (name: string) => new URL(`../../${name}`, import.meta.url);
-const chartValues = parseChartValues(readFileSync(resolveInRepository('chart/values.yaml'), 'utf8'));
+const valuesYaml = readFileSync(resolveInRepository('chart/values.yaml'), 'utf8');
+const chartValues = parseChartValues(valuesYaml);
 const otherChartValues = parseOtherChartValues(
   readFileSync(resolveInRepository('chart/files/other-names.yaml'), 'utf8'),
 );
@@ -21,6 +24,10 @@ const generatedFiles = {
   'docs/errors.md': renderErrorsPage(),
   'docs/retired-codes.md': renderRetiredCodesPage(),
   'chart/values.schema.json': generateChartSchema(chartValues, otherChartValues),
+  'chart/files/defaults.json': generateChartDefaults(valuesYaml),
+  'chart/files/dashboard.json': generateChartDashboard(
+    readFileSync(resolveInRepository('image/monitoring/zookeeper-dashboard.json'), 'utf8'),
+  ),
   'chart/README.md': updateChartReadme(
     readFileSync(resolveInRepository('chart/README.md'), 'utf8'),
     chartValues,

@@ -29,10 +29,12 @@ interface HelmResult {
 }
 
 /** Runs Helm without the user's configuration and plugins. */
-export async function runHelm(...args: readonly string[]): Promise<HelmResult> {
+export const runHelm = (...args: readonly string[]): Promise<HelmResult> => runHelmAt(HELM_PATH, args);
+
+async function runHelmAt(path: string, args: readonly string[]): Promise<HelmResult> {
   const home = join(tmpdir(), 'zk-chart-helm');
   const env = { PATH: process.env['PATH'] ?? '', HOME: home, HELM_NO_PLUGINS: '1' };
-  const { exitCode, stdout, stderr } = await execa(HELM_PATH, args, { reject: false, env, extendEnv: false });
+  const { exitCode, stdout, stderr } = await execa(path, args, { reject: false, env, extendEnv: false });
   return { exitCode, stdout, stderr };
 }
 
@@ -42,13 +44,26 @@ export type Values = Readonly<Record<string, unknown>>;
 /** Runs `helm template` with these values, for the release `zoo` in the namespace `default`. */
 export async function tryRenderChart(
   values: Values,
-  { chartPath = CHART_PATH, extraArgs = [] }: { chartPath?: string; extraArgs?: readonly string[] } = {},
+  {
+    chartPath = CHART_PATH,
+    extraArgs = [],
+    helmPath = HELM_PATH,
+  }: { chartPath?: string; extraArgs?: readonly string[]; helmPath?: string } = {},
 ): Promise<HelmResult> {
   const directory = mkdtempSync(join(tmpdir(), 'zk-chart-'));
   try {
     const file = join(directory, 'values.yaml');
     writeFileSync(file, stringify(values));
-    return await runHelm('template', 'zoo', chartPath, '--namespace', 'default', '-f', file, ...extraArgs);
+    return await runHelmAt(helmPath, [
+      'template',
+      'zoo',
+      chartPath,
+      '--namespace',
+      'default',
+      '-f',
+      file,
+      ...extraArgs,
+    ]);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -41,10 +41,16 @@ it('every chart value is set in at least one golden-file test', () => {
 
 const JOB_SCRIPT = /job\.sh: \|\n( {4}.*\n|\n)+/;
 
-/** Renders the chart, and replaces the job script with a stable placeholder. */
+const DASHBOARD = /zk-entrypoint\.json: .*/;
+
+/** Renders the chart, and replaces the job script and the dashboard with stable placeholders. */
 async function renderObjects(values: Values) {
   const text = await renderChartTemplates(values);
-  return parseYamlDocuments(text.replace(JOB_SCRIPT, 'job.sh: as in files/job.sh\n'));
+  return parseYamlDocuments(
+    text
+      .replace(JOB_SCRIPT, 'job.sh: as in files/job.sh\n')
+      .replace(DASHBOARD, 'zk-entrypoint.json: as in files/dashboard.json'),
+  );
 }
 
 describe.skipIf(HELM_PATH === '').each(CHART_VALUE_SETS)(

@@ -1,33 +1,11 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { stringify } from 'yaml';
 import { stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
-import {
-  CHART_PATH,
-  HELM_PATH,
-  renderChartTemplates,
-  runHelm,
-  tryRenderChart,
-  type Values,
-} from '../../support/helm.ts';
+import { CHART_PATH, HELM_PATH, renderChartTemplates, runHelm, tryRenderChart } from '../../support/helm.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-
-/** Creates a parent chart that has the ZooKeeper chart in its charts/ directory, as after `helm dependency build`. */
-function createParentChart(values: Values): string {
-  const directory = createTempDirectory();
-  mkdirSync(join(directory, 'charts'));
-  mkdirSync(join(directory, 'templates'));
-  cpSync(CHART_PATH, join(directory, 'charts/zookeeper'), { recursive: true });
-  const dependencies = [{ name: 'zookeeper', version: '0.1.0', condition: 'zookeeper.enabled' }];
-  writeFileSync(
-    join(directory, 'Chart.yaml'),
-    stringify({ apiVersion: 'v2', name: 'search', version: '1.0.0', dependencies }),
-  );
-  writeFileSync(join(directory, 'values.yaml'), stringify(values));
-  return directory;
-}
+import { createParentChart } from './rendered.ts';
 
 describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
   it('the chart passes `helm lint --strict`', async () => {

@@ -64,6 +64,19 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
   ],
   ['a time without a time zone', { restore: { from: 'latest', at: '2026-01-31 03:00' } }, 'restore.at'],
   ['backups that would all be deleted', { 'backup.enabled': true, 'backup.keep': 0 }, 'backup.keep'],
+  [
+    'requests above their limits',
+    {
+      resources: { requests: { memory: '4Gi' }, limits: { memory: '3G' } },
+      'observers.resources': { requests: { cpu: 3 }, limits: { cpu: '2500m' } },
+    },
+    'observers.resources.requests.cpu resources.requests.memory',
+  ],
+  [
+    'two monitors, one with a key that has no effect',
+    { metrics: { podMonitor: { enabled: true }, serviceMonitor: { enabled: true, intervall: '5s' } } },
+    'metrics.serviceMonitor.enabled metrics.serviceMonitor.intervall',
+  ],
   ['quorum authentication without a user', { 'auth.quorum.enabled': true }, 'auth.quorum.enabled'],
   [
     'authentication options while authentication is disabled',

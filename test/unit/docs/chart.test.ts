@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import {
+  generateChartDashboard,
+  generateChartDefaults,
   generateChartSchema,
   parseChartValues,
   parseOtherChartValues,
@@ -20,6 +22,13 @@ describe('the documentation of the Helm chart values', () => {
     expect(readRepoFile('chart/values.schema.json')).toBe(generateChartSchema(values, aliases));
     const readme = readRepoFile('chart/README.md');
     expect(readme).toBe(updateChartReadme(readme, values, aliases));
+  });
+
+  it('the copies of the defaults and the dashboard are up to date (run npm run docs)', () => {
+    expect(readRepoFile('chart/files/defaults.json')).toBe(generateChartDefaults(valuesText));
+    expect(readRepoFile('chart/files/dashboard.json')).toBe(
+      generateChartDashboard(readRepoFile('image/monitoring/zookeeper-dashboard.json')),
+    );
   });
 
   it('every key in values.yaml is documented with a description', () => {
