@@ -7,6 +7,9 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.zookeeper.server.ServerCnxn.DisconnectReason;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.Learner;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeer.QuorumServer;
@@ -29,57 +32,86 @@ final class DeadNodeWatch implements Runnable {
   private static final int PROBES_AFTER_OUTAGE = 1_500 / Link.STEP_MS;
 
   private final ExtendedServer.Peer peer;
-  private volatile Link link;
+  private volatile Link newestLink;
+  private Link link;
+  private volatile ZooKeeperServer server;
   /** The voters that have accepted a connection in this round. */
   private final Set<Long> reachable = ConcurrentHashMap.newKeySet();
   /** The number of unanswered probes at which this learner leaves, or 0 while no quorum is within reach. */
   private int leavesAt;
+  /** Whether this server left its last leader before syncLimit had passed. */
+  volatile boolean hasLeftEarly;
 
   DeadNodeWatch(ExtendedServer.Peer peer) {
     this.peer = peer;
   }
 
   void recordPacket() {
-    Link current = link;
+    Link current = newestLink;
     if (current != null && Thread.currentThread() == peer) current.recordPacket();
   }
 
   @Override
   public void run() {
-    try {
-      for (; IS_ON; Thread.sleep(Link.STEP_MS)) step();
-    } catch (InterruptedException | RuntimeException error) {
-      LOG.warn("From now on, a dead node is detected only after syncLimit", error);
+    while (IS_ON) {
+      try {
+        Thread.sleep(Link.STEP_MS);
+        step();
+      } catch (InterruptedException | RuntimeException error) {
+        // The other members rely on this thread to disconnect clients, so it must not end.
+        LOG.warn("A step of the watch for dead nodes has failed", error);
+      }
     }
   }
 
   private void step() {
-    if (link != null && link.socket.isClosed()) {
-      link.cancelProbes();
-      link = null;
-    }
+    if (link != null && (link != newestLink || link.socket.isClosed())) link.cancelProbes();
+    link = newestLink;
     if (peer.getZabState() != QuorumPeer.ZabState.BROADCAST) return;
     Lease lease = peer.lease;
-    if (lease != null) lease.enforce();
-    if (link == null) link = findLeader();
-    if (link == null) return;
+    if (lease != null) {
+      lease.step();
+      disconnectClients(lease.getAgeMs());
+    }
+    if (link == null || link.socket.isClosed()) return;
+    disconnectClients(link.getLeaseAgeMs());
     link.step();
     int probes = link.unansweredProbes;
     if (probes < HALF_ROUND) leavesAt = 0;
     else if (leavesAt == 0 && probes % Link.PROBES == HALF_ROUND) askVoters();
     else if (leavesAt == 0 && isQuorum(peer, reachable)) leavesAt = probes + (probes <= Link.PROBES ? HALF_ROUND : PROBES_AFTER_OUTAGE);
-    if (leavesAt == 0 || probes < leavesAt || !link.isDead()) return;
+    if (leavesAt == 0 || probes < leavesAt || probes <= Link.PROBES || !link.leave()) return;
+    hasLeftEarly = true;
     LOG.warn("Disconnecting from server {}, because it is silent and its host {} does not answer", link.id, link.socket.getInetAddress());
-    abort(link.socket);
   }
 
-  /** Finds the server that this learner has synced from, which for an observer may be a follower (ObserverMaster). */
-  private Link findLeader() {
+  /** Disconnects the clients whose sessions a successor could soon expire. */
+  private void disconnectClients(long leaseAgeMs) {
+    if (leaseAgeMs < Lease.DURATION_MS) return;
+    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
+      if (leaseAgeMs < timeoutMs) return;
+      for (ServerCnxnFactory clients : new ServerCnxnFactory[] {server.getServerCnxnFactory(), server.getSecureServerCnxnFactory()}) {
+        if (clients != null) clients.closeSession(session, DisconnectReason.CONNECTION_CLOSE_FORCED);
+      }
+    });
+  }
+
+  /** Called when this server begins to serve. An observer may have synced from a follower, whose pings have no stamp. */
+  void recordStartOfService() {
+    hasLeftEarly = false;
+    server = peer.getActiveServer();
     Learner learner = peer.follower != null ? peer.follower : peer.observer;
     Socket socket = learner == null ? null : learner.getSocket();
     QuorumServer leader = socket == null ? null : peer.getView().get(peer.getLeaderId());
-    if (leader == null || socket.isClosed()) return null;
-    return new Link(leader.id, socket, peer.getTickTime(), HEALTH_PORT, leader.electionAddr.getOne().getPort(), socket.getPort());
+    if (!IS_ON || leader == null) return;
+    Link next = new Link(leader.id, socket, HEALTH_PORT, leader.electionAddr.getOne().getPort(), socket.getPort());
+    // The observers behind an ObserverMaster learn nothing about the lease.
+    long promise = peer.follower != null && peer.getObserverMasterPort() > 0 ? 0 : Ping.KEEPS_LEASE;
+    Ping.listen(learner, Learner.class, "leaderIs", stamp -> {
+      next.recordPing(stamp);
+      return stamp | promise;
+    });
+    newestLink = next;
   }
 
   private void askVoters() {

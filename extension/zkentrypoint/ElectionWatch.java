@@ -14,9 +14,9 @@ final class ElectionWatch implements Runnable {
   private static final int FIRST_SECONDS = 8;
   private static final int REPEAT_SECONDS = 60;
 
-  private final QuorumPeer peer;
+  private final ExtendedServer.Peer peer;
 
-  ElectionWatch(QuorumPeer peer) {
+  ElectionWatch(ExtendedServer.Peer peer) {
     this.peer = peer;
   }
 
@@ -28,8 +28,13 @@ final class ElectionWatch implements Runnable {
         QuorumCnxManager connections = peer.getQuorumCnxManager();
         if (seconds % REPEAT_SECONDS != FIRST_SECONDS || connections == null || connections.getThreadCount() == 0) continue;
         LOG.info("Reopening the election connections, because there is no leader after {} s", seconds);
-        // The next notification opens them again, and the peer then drops its old one (QuorumCnxManager.handleConnection).
-        connections.softHalt();
+        for (QuorumPeer.QuorumServer server : peer.getView().values()) {
+          // Only the higher id opens a connection, and it keeps the old one until that has succeeded. A request from the lower id
+          // would make it close the old one first (QuorumCnxManager.handleConnection).
+          if (server.id >= peer.myId || !connections.connectedToPeer(server.id)) continue;
+          server.recreateSocketAddresses();
+          connections.initiateConnectionAsync(server.electionAddr, server.id);
+        }
       }
     } catch (InterruptedException | RuntimeException error) {
       LOG.warn("The election connections are no longer watched", error);

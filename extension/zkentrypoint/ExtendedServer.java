@@ -4,19 +4,15 @@ import java.io.IOException;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.audit.ZKAuditProvider;
 import org.apache.zookeeper.server.ExitCode;
-import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
 import org.apache.zookeeper.server.quorum.Election;
 import org.apache.zookeeper.server.quorum.Leader;
-import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
-import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig.ConfigException;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
-import org.apache.zookeeper.server.quorum.StateSummary;
 import org.apache.zookeeper.util.ServiceUtils;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +63,7 @@ public final class ExtendedServer extends QuorumPeerMain {
     /** Set while this server leads. */
     volatile Lease lease;
     final StepDown stepDown = new StepDown(this);
-    private final DeadNodeWatch deadNodeWatch = new DeadNodeWatch(this);
+    final DeadNodeWatch deadNodeWatch = new DeadNodeWatch(this);
 
     Peer() throws SaslException {}
 
@@ -92,6 +88,30 @@ public final class ExtendedServer extends QuorumPeerMain {
       super.setLeader(newLeader);
     }
 
+    @Override
+    public void setZabState(ZabState state) {
+      if (state == ZabState.BROADCAST) {
+        deadNodeWatch.recordStartOfService();
+        stepDown.recordStartOfService();
+      }
+      super.setZabState(state);
+    }
+
+    /** Leader.shutdown calls this before it joins the threads that may be waiting for the lease. */
+    @Override
+    public void closeAllConnections() {
+      Lease current = lease;
+      if (current != null) current.end();
+      super.closeAllConnections();
+    }
+
+    /** This is the zxid in the server's vote (FastLeaderElection.getInitLastLoggedZxid). */
+    @Override
+    public long getLastLoggedZxid() {
+      long zxid = super.getLastLoggedZxid();
+      return stepDown.yieldsTies && zxid > 0 ? zxid - 1 : zxid;
+    }
+
     /** A learner calls this between any two packets from the leader (Follower.followLeader, Observer.observeLeader). */
     @Override
     public boolean isRunning() {
@@ -112,64 +132,7 @@ public final class ExtendedServer extends QuorumPeerMain {
 
     @Override
     protected Leader makeLeader(FileTxnSnapLog files) throws IOException {
-      return new ExtendedLeader(this, new LeaderServer(files, this, (TrackedDatabase) getZkDb()));
-    }
-  }
-
-  private static final class ExtendedLeader extends Leader {
-    private final TrackedDatabase database;
-    private final Lease lease;
-
-    ExtendedLeader(Peer peer, LeaderServer server) throws IOException {
-      super(peer, server);
-      database = server.database;
-      lease = server.lease;
-    }
-
-    /** The last step of a LearnerHandler before it syncs its learner, and the first in which the learner's zxid is known. */
-    @Override
-    public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {
-      super.waitForEpochAck(id, learner);
-      if (!(Thread.currentThread() instanceof LearnerHandler)) return;
-      lease.addLearner(id, (LearnerHandler) Thread.currentThread());
-      database.prepareDiff(learner.getLastZxid());
-    }
-
-    /** A LearnerHandler calls this for each packet from a learner that has synced. */
-    @Override
-    public int getTickOfNextAckDeadline() {
-      lease.recordPacket();
-      return super.getTickOfNextAckDeadline();
-    }
-  }
-
-  private static final class LeaderServer extends LeaderZooKeeperServer {
-    private final TrackedDatabase database;
-    private final Lease lease;
-
-    LeaderServer(FileTxnSnapLog files, Peer peer, TrackedDatabase database) throws IOException {
-      super(files, peer, database);
-      this.database = database;
-      lease = new Lease(peer, this);
-    }
-
-    /** A leader confirms the session of a returning client without asking a quorum. */
-    @Override
-    protected void revalidateSession(ServerCnxn client, long session, int timeoutMs) throws IOException {
-      if (lease.covers(database.getSessionWithTimeOuts().getOrDefault(session, timeoutMs))) {
-        super.revalidateSession(client, session, timeoutMs);
-      } else {
-        // The client is alive, so its session must still be there if the followers return.
-        getSessionTracker().touchSession(session, timeoutMs);
-        client.close(ServerCnxn.DisconnectReason.CONNECTION_CLOSE_FORCED);
-      }
-    }
-
-    /** ZooKeeper's method sets the zxid, deletes ephemeral znodes that have no session, and writes a snapshot. */
-    @Override
-    public void loadData() throws IOException, InterruptedException {
-      if (database.canLeadWithoutSnapshot()) setZxid(database.getDataTreeLastProcessedZxid());
-      else super.loadData();
+      return new ExtendedLeader(this, new ExtendedLeader.Server(files, this, (TrackedDatabase) getZkDb()));
     }
   }
 }

@@ -1,98 +1,166 @@
 package zkentrypoint;
 
-import java.net.Socket;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.apache.zookeeper.common.Time;
-import org.apache.zookeeper.server.ServerCnxn.DisconnectReason;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks when a leader last heard from a quorum. A successor is elected later than that, and gives every session its full timeout.
- * A leader that hears nobody may therefore keep its role, if it drops each client before that timeout has passed.
+ * The time during which a leader knows that it has no successor. A follower does not leave early until this long after it has answered
+ * a ping, so the lease lasts until the voters whose answers have run out are a quorum. docs/design-extension.md has the whole rule,
+ * and test/unit/quorum/lease-model.ts checks it.
  */
 final class Lease {
+  static final long DURATION_MS = 1_000;
+  private static final int PING_STEPS = 200 / Link.STEP_MS;
   /** The default syncLimit, and the two ticks that a leader may take to notice that it has passed. */
   private static final long RECENT_TICKS = 7;
 
   private final ExtendedServer.Peer peer;
-  private final ZooKeeperServer server;
+  private final LeaderZooKeeperServer server;
+  private final long originMs = Time.currentElapsedTime();
   private final Map<Long, Contact> contacts = new ConcurrentHashMap<>();
-  private final ThreadLocal<Contact> currentContact = new ThreadLocal<>();
+  /** The learners that would go on serving without the lease. They stay here while they are disconnected. */
+  private final Set<Long> plainLearners = ConcurrentHashMap.newKeySet();
+  /** When the last ping was sent that enough voters have answered. */
+  private volatile long confirmedMs;
+  private volatile boolean hasEnded;
+  private long steps;
   /** Counted in steps of the watch, so that a pause of this JVM does not end its leadership. */
-  private long silentMs;
+  private long lapsedMs;
 
-  Lease(ExtendedServer.Peer peer, ZooKeeperServer server) {
+  Lease(ExtendedServer.Peer peer, LeaderZooKeeperServer server) {
     this.peer = peer;
     this.server = server;
   }
 
-  /** Called by a LearnerHandler before it syncs its learner. */
-  void addLearner(long id, LearnerHandler handler) {
-    currentContact.set(new Contact(handler.getSocket()));
-    contacts.put(id, currentContact.get());
+  private long now() {
+    return Time.currentElapsedTime() - originMs;
   }
 
-  void recordPacket() {
-    Contact contact = currentContact.get();
-    if (contact == null) return;
-    contact.heardMs = Time.currentElapsedTime();
-    contact.isSyncing = false;
+  long getAgeMs() {
+    return Math.max(0, now() - confirmedMs);
   }
 
-  /** Checks whether no successor can have expired a session with this timeout. A tenth is left as a margin. */
-  boolean covers(int sessionTimeoutMs) {
-    // Idle followers are silent for half a tick.
-    Set<Long> ids = listHeard(Math.max(peer.getTickTime(), sessionTimeoutMs - sessionTimeoutMs / 10));
-    ids.add(peer.myId);
-    return !DeadNodeWatch.IS_ON || DeadNodeWatch.isQuorum(peer, ids);
+  boolean isHeld() {
+    return !DeadNodeWatch.IS_ON || getAgeMs() < DURATION_MS;
   }
 
-  void enforce() {
-    silentMs = covers(0) ? 0 : silentMs + Link.STEP_MS;
-    if (silentMs == 0) return;
-    Map<Integer, Boolean> isCovered = new HashMap<>();
-    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
-      if (isCovered.computeIfAbsent(timeoutMs, this::covers)) return;
-      for (ServerCnxnFactory clients : new ServerCnxnFactory[] {server.getServerCnxnFactory(), server.getSecureServerCnxnFactory()}) {
-        if (clients != null) clients.closeSession(session, DisconnectReason.CONNECTION_CLOSE_FORCED);
+  /** Waits until the lease is held. Returns false if the leadership ends first. */
+  boolean await() {
+    if (isHeld()) return true;
+    synchronized (this) {
+      try {
+        while (!isHeld() && !hasEnded) wait();
+      } catch (InterruptedException error) {
+        Thread.currentThread().interrupt();
+        return false;
       }
+      return !hasEnded;
+    }
+  }
+
+  synchronized void end() {
+    hasEnded = true;
+    notifyAll();
+  }
+
+  long stampPing() {
+    boolean mayLeave = plainLearners.stream().noneMatch(peer::viewContains);
+    return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0);
+  }
+
+  /** Called by a LearnerHandler before it syncs its learner, which answers no ping meanwhile, but waits for initLimit. */
+  void addLearner(long id, LearnerHandler handler) {
+    Contact contact = new Contact(handler);
+    contact.answeredMs = now() + (long) peer.getInitLimit() * peer.getTickTime() - DURATION_MS;
+    contacts.put(id, contact);
+    renew();
+    Ping.listen(handler, LearnerHandler.class, "ia", stamp -> {
+      if ((stamp & Ping.KEEPS_LEASE) == 0) plainLearners.add(id);
+      else plainLearners.remove(id);
+      contact.answeredMs = Ping.getSentMs(stamp);
+      renew();
+      return stamp;
+    });
+  }
+
+  /** Called when the sync of a learner ends, and when its connection closes. A follower may vote at once after that. */
+  void updateLearner(Thread handler, boolean isClosed) {
+    for (Contact contact : contacts.values()) {
+      if (contact.handler != handler) continue;
+      if (isClosed) contact.isClosed = true;
+      contact.answeredMs = Math.min(contact.answeredMs, now());
+    }
+    renew();
+  }
+
+  /** Also called when the voters change. */
+  synchronized void renew() {
+    // If no answer is recent enough, or its connection has closed, the lease ends now at the latest.
+    long newestMs = Math.min(confirmedMs, now() - DURATION_MS);
+    if (!couldElect(Set.of())) newestMs = Long.MAX_VALUE;
+    for (Contact contact : contacts.values()) {
+      long answeredMs = contact.answeredMs;
+      if (answeredMs > newestMs && !couldElect(listAnswered(answeredMs, false))) newestMs = answeredMs;
+    }
+    confirmedMs = newestMs;
+    notifyAll();
+  }
+
+  /** Checks whether the other voters are a quorum without the loyal ones. */
+  private boolean couldElect(Collection<Long> loyal) {
+    Set<Long> others = new HashSet<>(peer.getVotingView().keySet());
+    others.remove(peer.myId);
+    others.removeAll(loyal);
+    return DeadNodeWatch.isQuorum(peer, others);
+  }
+
+  private Set<Long> listAnswered(long sinceMs, boolean includesClosed) {
+    Set<Long> ids = new HashSet<>();
+    contacts.forEach((id, contact) -> {
+      if (contact.answeredMs >= sinceMs && (includesClosed || !contact.isClosed)) ids.add(id);
+    });
+    return ids;
+  }
+
+  /** Called at each step of the watch. */
+  void step() {
+    if (steps++ % PING_STEPS == 0) {
+      for (Contact contact : contacts.values()) if (!contact.isClosed) contact.handler.ping();
+    }
+    lapsedMs = isHeld() ? 0 : lapsedMs + Link.STEP_MS;
+    if (lapsedMs == 0) return;
+    // The pings of these clients may be waiting for the lease. Their sessions must still be there if the followers return.
+    long ageMs = getAgeMs();
+    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
+      if (ageMs >= timeoutMs / 2) server.touch(session, timeoutMs);
     });
     // Such a leader serves nobody. With the syncLimit of the Kubernetes tutorial, it would stay for an hour.
-    if (silentMs < server.getMaxSessionTimeout()) return;
+    if (lapsedMs < server.getMaxSessionTimeout()) return;
     LoggerFactory.getLogger(Lease.class).warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
-    for (Contact contact : contacts.values()) DeadNodeWatch.abort(contact.socket);
-    silentMs = 0;
+    for (Contact contact : contacts.values()) DeadNodeWatch.abort(contact.handler.getSocket());
+    lapsedMs = 0;
   }
 
   /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that no follower could reach. */
   boolean isNeeded() {
-    return !contacts.isEmpty() && !DeadNodeWatch.isQuorum(peer, listHeard(RECENT_TICKS * peer.getTickTime()));
-  }
-
-  private Set<Long> listHeard(long withinMs) {
-    long sinceMs = Time.currentElapsedTime() - withinMs;
-    return contacts.keySet().stream().filter(id -> contacts.get(id).isHeardSince(sinceMs)).collect(Collectors.toSet());
+    return !contacts.isEmpty() && !DeadNodeWatch.isQuorum(peer, listAnswered(now() - RECENT_TICKS * peer.getTickTime(), true));
   }
 
   private static final class Contact {
-    final Socket socket;
-    volatile long heardMs = Time.currentElapsedTime();
-    volatile boolean isSyncing = true;
+    final LearnerHandler handler;
+    /** When the last ping was sent that this learner has answered. */
+    volatile long answeredMs;
+    volatile boolean isClosed;
 
-    Contact(Socket socket) {
-      this.socket = socket;
-    }
-
-    /** A learner sends nothing during its sync, and does not leave early either. */
-    boolean isHeardSince(long timeMs) {
-      return heardMs >= timeMs || (isSyncing && !socket.isClosed());
+    Contact(LearnerHandler handler) {
+      this.handler = handler;
     }
   }
 }

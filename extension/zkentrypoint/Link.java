@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
+import org.apache.zookeeper.common.Time;
 
 /**
  * A learner's connection to its leader. When it falls silent, TCP connects tell a dead host from a slow process, because a kernel
@@ -15,65 +16,72 @@ final class Link {
   /** A round sends one probe per step. The first go to the health port, because ZooKeeper logs a warning for each that it gets. */
   static final int PROBES = 16;
   private static final int HEALTH_PROBES = 4;
-  /** A silence of this length starts a round if the connection was busy. An idle one is silent for half a tick between pings. */
-  private static final int EARLY_STEPS = 500 / STEP_MS;
-  private static final int LATE_PING_MS = 200;
-  private static final int COOLDOWN_STEPS = 60_000 / STEP_MS;
+  /** A silence of this length starts a round. A leader with a lease sends five pings a second. */
+  private static final int SILENT_STEPS = 500 / STEP_MS;
+  /** Allows for clocks that run at different rates. */
+  private static final long LEASE_MARGIN_MS = 300;
 
   final long id;
   final Socket socket;
   private final int healthPort;
   private final int[] serverPorts;
-  private final int overdueSteps;
   private final SocketChannel[] probes = new SocketChannel[PROBES];
   private volatile boolean hasNewPacket;
   /** Whether only a packet can tell anything new. More probes would fill the accept backlog of a paused server. */
   private boolean awaitsPacket;
-  private boolean isBusy;
   private int silentSteps;
   /** The number of probes since the last packet or answer. */
   int unansweredProbes;
-  /** Limits the early rounds, and so ZooKeeper's warnings, while the health port does not answer. */
-  private int cooldownSteps;
+  /** The last stamp from the leader, or 0 if it keeps no lease. */
+  private long stamp;
+  private long stampReadMs;
 
-  Link(long id, Socket socket, int tickMs, int healthPort, int... serverPorts) {
+  Link(long id, Socket socket, int healthPort, int... serverPorts) {
     this.id = id;
     this.socket = socket;
     this.healthPort = healthPort;
     this.serverPorts = serverPorts;
-    overdueSteps = Math.max(EARLY_STEPS, (tickMs / 2 + LATE_PING_MS) / STEP_MS);
   }
 
-  /** Called by the thread that reads the connection. All other methods are called by the watch. */
+  /** Called by the thread that reads the connection, as is {@link #recordPing}. All other methods are called by the watch. */
   void recordPacket() {
     if (!hasNewPacket) hasNewPacket = true;
   }
 
-  boolean isDead() {
-    return unansweredProbes > PROBES && silentSteps >= overdueSteps;
+  synchronized void recordPing(long newStamp) {
+    stamp = newStamp;
+    stampReadMs = Time.currentElapsedTime();
+  }
+
+  synchronized long getLeaseAgeMs() {
+    return stamp == 0 ? 0 : Ping.getLeaseAgeMs(stamp) + Time.currentElapsedTime() - stampReadMs;
+  }
+
+  synchronized boolean mayLeave() {
+    return (stamp & Ping.MAY_LEAVE) != 0;
+  }
+
+  /** Closes the connection if the lease from this learner's last answer has ended. The lock keeps it from answering in between. */
+  synchronized boolean leave() {
+    if (!mayLeave() || Time.currentElapsedTime() - stampReadMs < Lease.DURATION_MS + LEASE_MARGIN_MS) return false;
+    DeadNodeWatch.abort(socket);
+    return true;
   }
 
   void step() {
     silentSteps++;
-    if (cooldownSteps > 0) cooldownSteps--;
     if (hasNewPacket) {
       hasNewPacket = awaitsPacket = false;
-      isBusy = silentSteps < EARLY_STEPS;
       silentSteps = 0;
       cancelProbes();
     }
-    if (awaitsPacket || silentSteps < (isBusy && cooldownSteps == 0 ? EARLY_STEPS : overdueSteps)) return;
+    if (awaitsPacket || silentSteps < SILENT_STEPS || !mayLeave()) return;
     int answered = findAnsweredProbe();
     if (answered < 0) answered = sendProbe(unansweredProbes++ % PROBES);
     if (answered < 0) return;
     cancelProbes();
-    if (isHealthProbe(answered)) {
-      isBusy = false;
-      silentSteps = 0;
-    } else {
-      awaitsPacket = true;
-      cooldownSteps = COOLDOWN_STEPS;
-    }
+    if (isHealthProbe(answered)) silentSteps = 0;
+    else awaitsPacket = true;
   }
 
   private boolean isHealthProbe(int index) {

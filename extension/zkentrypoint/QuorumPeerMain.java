@@ -17,9 +17,9 @@ public final class QuorumPeerMain {
     "ContinuousLog",
     "DeadNodeWatch",
     "ElectionWatch",
+    "ExtendedLeader",
+    "ExtendedLeader$Server",
     "ExtendedServer",
-    "ExtendedServer$ExtendedLeader",
-    "ExtendedServer$LeaderServer",
     "ExtendedServer$Peer",
     "Lease",
     "Lease$Contact",
@@ -27,6 +27,8 @@ public final class QuorumPeerMain {
     "LogDiff",
     "LoggedTransactions",
     "PacedTree",
+    "Ping",
+    "Ping$1",
     "StepDown",
     "Supervisor",
     "Supervisor$1",
@@ -42,9 +44,12 @@ public final class QuorumPeerMain {
       for (String name : CLASSES) {
         // Listing the methods makes the JVM link the class now, before the server starts. It must not be initialized yet,
         // because its superclass may read system properties that QuorumPeerConfig sets only when it parses zoo.cfg.
-        Class.forName("zkentrypoint.".concat(name), false, QuorumPeerMain.class.getClassLoader()).getDeclaredMethods();
+        load("zkentrypoint.".concat(name)).getDeclaredMethods();
       }
-    } catch (ClassNotFoundException | LinkageError error) {
+      // Ping.listen replaces these fields.
+      load("org.apache.zookeeper.server.quorum.Learner").getDeclaredField("leaderIs");
+      load("org.apache.zookeeper.server.quorum.LearnerHandler").getDeclaredField("ia");
+    } catch (ReflectiveOperationException | LinkageError error) {
       // The supervisor looks for this line (src/config/extension.ts).
       System.err.println("the zk-entrypoint extension was not loaded: " + error);
       mainClass = args[0];
@@ -55,5 +60,9 @@ public final class QuorumPeerMain {
     } catch (InvocationTargetException error) {
       throw error.getCause();
     }
+  }
+
+  private static Class<?> load(String name) throws ClassNotFoundException {
+    return Class.forName(name, false, QuorumPeerMain.class.getClassLoader());
   }
 }

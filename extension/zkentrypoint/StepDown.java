@@ -2,11 +2,13 @@ package zkentrypoint;
 
 import java.util.concurrent.locks.LockSupport;
 import org.apache.zookeeper.common.Time;
+import org.apache.zookeeper.server.quorum.Election;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.Vote;
 
-/** Ends this server's leadership at the supervisor's request, and keeps a former leader from winning again at once. */
+/** Ends this server's leadership at the supervisor's request, and keeps a server that should not lead from winning. */
 final class StepDown {
   private static final long DISCONNECT_INTERVAL_NANOS = 20_000_000;
   /** Far longer than an election takes. */
@@ -15,6 +17,13 @@ final class StepDown {
   private final QuorumPeer peer;
   private volatile Leader dismissed;
   private long votesAgainAtMs = Time.currentElapsedTime();
+  /**
+   * Set during an election that this server should win only if it has more transactions than the others. Its vote then understates
+   * its zxid by one. That loses nothing, because a leader does not count a follower that is ahead of it (Leader.waitForEpochAck).
+   */
+  volatile boolean yieldsTies;
+  /** Such a leader may never get its quorum, so the next election uses the true zxid. */
+  private boolean mayYield = true;
 
   StepDown(QuorumPeer peer) {
     this.peer = peer;
@@ -39,7 +48,20 @@ final class StepDown {
     dismissed = null;
   }
 
-  void standAside() throws InterruptedException {
+  void recordStartOfService() {
+    mayYield = true;
+  }
+
+  Vote lookForLeader(Election election) throws InterruptedException {
+    // An observer would take the old vote for a new one, and wait initLimit for the dead leader. It ignores the zxid -1.
+    peer.setCurrentVote(new Vote(peer.getCurrentVote().getId(), -1));
     Thread.sleep(Math.max(0, votesAgainAtMs - Time.currentElapsedTime()));
+    yieldsTies = mayYield && !Supervisor.allowsWinningTies();
+    if (yieldsTies) mayYield = false;
+    try {
+      return election.lookForLeader();
+    } finally {
+      yieldsTies = false;
+    }
   }
 }

@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Supervisor {
   private static final boolean IS_LISTENING = Boolean.getBoolean("zkentrypoint.asksSupervisor");
+  /** Tests set this to get a leader whose data is marked. */
+  private static final boolean WINS_TIES = Boolean.getBoolean("zkentrypoint.winsTies");
   private static final long ELECTION_TIMEOUT_MS = 4_500;
+  private static final long TIE_TIMEOUT_MS = 500;
   private static final long RETRY_DELAY_MS = 1_000;
   private static final BlockingQueue<String> ANSWERS = new LinkedBlockingQueue<>();
   private static long questionCount;
@@ -32,9 +35,8 @@ final class Supervisor {
       @Override
       public Vote lookForLeader() throws InterruptedException {
         reportCommitted();
-        peer.stepDown.standAside();
         for (; ; Thread.sleep(RETRY_DELAY_MS)) {
-          Vote vote = election.lookForLeader();
+          Vote vote = peer.stepDown.lookForLeader(election);
           if (vote == null || !peer.isRunning()) return vote;
           // The other servers may ask for this server's vote in the meantime.
           peer.setCurrentVote(vote);
@@ -56,6 +58,10 @@ final class Supervisor {
   /** A server without a quorum does not answer srvr, so the supervisor cannot ask for this. */
   private static void reportCommitted() {
     if (IS_LISTENING && committed != 0) System.err.print("zk-entrypoint question 0: committed " + Long.toUnsignedString(committed) + "\n");
+  }
+
+  static boolean allowsWinningTies() {
+    return WINS_TIES || allows("tie 0", TIE_TIMEOUT_MS);
   }
 
   static boolean allowsTruncation(long zxid, QuorumPeer peer) {

@@ -29,6 +29,7 @@ import { WaitReporter } from './startup/waiting.ts';
 import { BackgroundTasks } from './tasks/background-tasks.ts';
 import { FatalErrorMonitor } from './tasks/fatal-errors.ts';
 import { JoinGuard } from './tasks/join-guard.ts';
+import { mayWinTie } from './tasks/marked-leader.ts';
 import { ReachRecorder } from './tasks/record-reach.ts';
 
 /**
@@ -168,13 +169,15 @@ class Supervisor {
     });
     if (member === undefined) return describeRefusal(findingStore.findings);
     const reachRecorder = new ReachRecorder(member);
+    const joinGuard = new JoinGuard(member, findingStore, reachRecorder);
+    joinGuard.mayWinTie = () => mayWinTie(member, tasks.replicaMonitor);
     this.#startedMember = {
       member,
       resolution,
       tasks,
       fatalErrorMonitor: new FatalErrorMonitor(member, lifecycle),
       reachRecorder,
-      joinGuard: new JoinGuard(member, findingStore, reachRecorder),
+      joinGuard,
     };
     await handlePendingSignals();
     // A single member has no peers to wait for when it stops.

@@ -9,9 +9,11 @@ export const ASK_FLAG = '-Dzkentrypoint.asksSupervisor=true';
 /** The line on the JVM's stdin that makes a leader give way (StepDown.java). */
 export const STEP_DOWN_REQUEST = 'step-down\n';
 
-const QUESTION_PATTERN = /zk-entrypoint question (\d+): (elected|truncate|snapshot|committed) (\d+)\n/g;
+const QUESTION_PATTERN = /zk-entrypoint question (\d+): (tie|elected|truncate|snapshot|committed) (\d+)\n/g;
 
 export interface QuestionHandler {
+  /** Asked before an election: may this member win against one that has the same transactions? Never rejects. */
+  mayWinTie?(): Promise<boolean>;
   /** `leaderId` is this member's own id if it has won the election. Never rejects. */
   mayFollow(leaderId: number): Promise<boolean>;
   /** `zxid` is the last transaction that would remain. Never rejects. */
@@ -40,6 +42,7 @@ export function answerQuestions(
 }
 
 async function ask(handler: QuestionHandler, topic: string, value: string): Promise<boolean> {
+  if (topic === 'tie') return handler.mayWinTie?.() ?? true;
   if (topic === 'elected') return handler.mayFollow(Number(value));
   if (topic === 'truncate') return handler.mayTruncate(BigInt(value));
   return handler.mayReceiveSnapshot?.() ?? true;

@@ -46,6 +46,7 @@ export class JoinGuard implements QuestionHandler {
   isLeading = false;
   /** Called after each election. */
   onElection = (): void => undefined;
+  mayWinTie = async (): Promise<boolean> => true;
 
   constructor(context: MemberContext, findingStore: FindingStore, reachRecorder: ReachRecorder) {
     this.#reachRecorder = reachRecorder;

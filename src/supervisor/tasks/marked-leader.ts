@@ -1,12 +1,26 @@
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import { listUnmarkedElectors } from '../../quorum/marked-leader.ts';
+import { hasUnmarkedElector, listUnmarkedElectors } from '../../quorum/marked-leader.ts';
 import type { MemberContext } from '../context.ts';
 import type { JoinGuard } from './join-guard.ts';
 import type { ReplicaMonitor } from './replica-monitor.ts';
 import { StepDown } from './step-down.ts';
 
 export const MARKED_LEADER_CHECK_INTERVAL_MS = 2_000;
+/** The extension waits 500 ms for the answer, and the former leader's host may be dead. */
+const TIE_QUERY_TIMEOUT_MS = 250;
+
+/**
+ * Decides whether this member may win an election by its id. One whose data is marked understates its zxid instead. It
+ * does not if a right copy has a higher id: that member wins a tie anyway, and must not win while it is one transaction behind.
+ */
+export async function mayWinTie({ state }: MemberContext, replicaMonitor: ReplicaMonitor): Promise<boolean> {
+  if (replicaMonitor.mark === undefined) return true;
+  const { member } = state;
+  const { ensemble, settings } = member.config;
+  const higherVoters = member.peers.filter(({ id }) => id > ensemble.myid && member.voters.includes(id));
+  return hasUnmarkedElector(await queryEnsembleMembers(member, higherVoters, settings, TIE_QUERY_TIMEOUT_MS));
+}
 
 /**
  * Creates the check that makes a leader whose data is marked give way, if the other voters can elect one of their own.

@@ -177,6 +177,8 @@ describe('the comparison of the replicas', () => {
 describe('a leader with wrong data', () => {
   const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
   const ALWAYS_SENDS_SNAPSHOT = { env: { JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true' } };
+  /** Lets it lead again, as it would with a transaction that the others lack. */
+  const WINS_TIES = { SERVER_JVMFLAGS: '-Dzkentrypoint.winsTies=true' };
   const isMarked = ({ directory }: LocalMember) => existsSync(join(directory, 'data', DATA_MARK_FILE));
 
   /** The third member lacks znodes, and wins every election that it takes part in, because it has the highest id. */
@@ -215,7 +217,7 @@ describe('a leader with wrong data', () => {
 
   it.runIf(hasExtension)('gives way, and never sends its data', async () => {
     buildTestExtension();
-    const { ensemble, launch, first, second, odd } = await startWithOddLeader();
+    const { ensemble, launch, first, second, odd } = await startWithOddLeader(WINS_TIES);
     await expectToGiveWay(ensemble, odd);
 
     // Without the second member, it leads again. A follower that needs no snapshot keeps the quorum.
@@ -247,9 +249,33 @@ describe('a leader with wrong data', () => {
   if (!isLongTestRun) return;
 
   it.runIf(hasExtension)(
+    'does not win again against a right copy that has the same transactions',
+    async () => {
+      buildTestExtension();
+      const { ensemble, odd } = await startWithOddLeader();
+      await expectToGiveWay(ensemble, odd);
+      const leader = await ensemble.leader();
+      const right = ensemble.members.find((member) => member !== leader && member !== odd) as LocalMember;
+      await cutPower(leader);
+      await expect.poll(() => ensemble.leader().catch(() => undefined)).toBeDefined();
+      expect(await ensemble.leader()).toBe(right);
+
+      // With a transaction that the right copy lacks, it must win.
+      leader.start();
+      await waitForServingMembers(...ensemble.members);
+      await putMembersOnHold(leader);
+      await write(right, '/newer', 'kept');
+      await cutPower(right);
+      await runMemberCommand(leader, 'release');
+      await waitForServingMembers(leader, odd);
+      expect([await ensemble.leader(), await read(leader, '/newer')]).toEqual([odd, 'kept']);
+    },
+  );
+
+  it.runIf(hasExtension)(
     'gives way if its followers refuse its snapshot, so that it never serves',
     async () => {
-      const { ensemble, first, second, odd } = await startWithOddLeader();
+      const { ensemble, first, second, odd } = await startWithOddLeader(WINS_TIES);
       await expectToGiveWay(ensemble, odd);
       await restartMemberAndWait(odd, ALWAYS_SENDS_SNAPSHOT);
       await putMembersOnHold(second);

@@ -57,7 +57,7 @@ export const jvmSettings = {
   }),
   deadNodeDetection: defineSetting('ZK_DEAD_NODE_DETECTION', booleanType, true, {
     description:
-      'Whether the extension leaves a leader within about 2 s if its host stops answering while a quorum of the other voters still does. With `false`, members wait for ZK_SYNC_LIMIT, which suits virtual machines that freeze for seconds.',
+      'Whether the extension leaves a leader within about 2 s if its host stops answering while a quorum of the other voters still does. It needs the extension on every member. With `false`, members wait for ZK_SYNC_LIMIT, which suits virtual machines that freeze for seconds.',
     goesTo: 'java command',
   }),
   home: defineSetting('ZK_HOME', absolutePath, '/opt/zookeeper', {

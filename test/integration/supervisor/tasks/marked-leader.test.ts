@@ -7,7 +7,7 @@ import { DATA_MARK_FILE, type DataMark } from '../../../../src/storage/data-mark
 import type { MemberContext } from '../../../../src/supervisor/context.ts';
 import { MemberState } from '../../../../src/supervisor/member-state.ts';
 import { JoinGuard } from '../../../../src/supervisor/tasks/join-guard.ts';
-import { createMarkedLeaderCheck } from '../../../../src/supervisor/tasks/marked-leader.ts';
+import { createMarkedLeaderCheck, mayWinTie } from '../../../../src/supervisor/tasks/marked-leader.ts';
 import { ReplicaMonitor } from '../../../../src/supervisor/tasks/replica-monitor.ts';
 import { writeDataFile } from '../../../support/data-files.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
@@ -115,6 +115,26 @@ describe('a member that needs a snapshot', () => {
     expect(await guard.mayFollow(2)).toBe(false);
     expect([await guard.mayFollow(3), await guard.mayReceiveSnapshot()]).toEqual([true, true]);
   });
+});
+
+describe('a member that takes part in an election', () => {
+  it.each<[boolean, Answer, Answer, boolean]>([
+    [false, 'silent', 'silent', true],
+    [true, 'silent', 'silent', false],
+    [true, 'marked', 'silent', false],
+    [true, 'silent', 'unmarked', true],
+  ])(
+    'if it is marked (%s) and the higher ids are %s and %s, may win a tie: %s',
+    async (isMarked, second, third, mayWin) => {
+      const { context, world, markPath } = await createContext();
+      if (isMarked) writeDataFile(markPath, JSON.stringify(MARK));
+      const monitor = new ReplicaMonitor();
+      await monitor.loadMark(context);
+      world.answers = { 2: second, 3: third };
+      // On a busy machine, a peer can miss the short timeout.
+      await expect.poll(() => mayWinTie(context, monitor)).toBe(mayWin);
+    },
+  );
 });
 
 describe('a marked leader', () => {

@@ -1,0 +1,62 @@
+package zkentrypoint;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.function.LongUnaryOperator;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.InputArchive;
+import org.apache.jute.Record;
+import org.apache.zookeeper.server.quorum.QuorumPacket;
+
+/**
+ * What a leader with a {@link Lease} puts into the zxid of its pings. Every version of ZooKeeper returns that field unread
+ * (Learner.ping). A stamp is negative, so it is never mistaken for a zxid.
+ */
+final class Ping {
+  /** Set by the leader: a learner may leave before syncLimit has passed. */
+  static final long MAY_LEAVE = 1L << 62;
+  /** Set in the answer: this learner disconnects its clients when the lease no longer covers them. */
+  static final long KEEPS_LEASE = 1L << 61;
+  /** Leader.PING is not public. */
+  private static final int TYPE = 5;
+  /** The low bits hold the time of sending, which lasts for 34 years, and the next ones the age of the lease, up to 58 hours. */
+  private static final int TIME_BITS = 40;
+  private static final long MAX_AGE = (1 << 21) - 1;
+  private static final long AGE_UNIT_MS = 100;
+
+  private Ping() {}
+
+  static long stamp(long sentMs, long leaseAgeMs) {
+    return Long.MIN_VALUE | Math.min(MAX_AGE, leaseAgeMs / AGE_UNIT_MS) << TIME_BITS | sentMs;
+  }
+
+  static long getSentMs(long stamp) {
+    return stamp & (1L << TIME_BITS) - 1;
+  }
+
+  static long getLeaseAgeMs(long stamp) {
+    return (stamp >> TIME_BITS & MAX_AGE) * AGE_UNIT_MS;
+  }
+
+  /**
+   * Passes each stamp that {@code reader} receives through {@code listener}. ZooKeeper calls no method of ours with a ping, so this
+   * wraps the private archive from which it reads its packets. QuorumPeerMain has checked that the field exists.
+   */
+  static void listen(Object reader, Class<?> type, String fieldName, LongUnaryOperator listener) {
+    try {
+      Field field = type.getDeclaredField(fieldName);
+      field.setAccessible(true);
+      InputArchive packets = (InputArchive) field.get(reader);
+      field.set(reader, new BinaryInputArchive(null) {
+        @Override
+        public void readRecord(Record record, String tag) throws IOException {
+          packets.readRecord(record, tag);
+          QuorumPacket packet = (QuorumPacket) record;
+          if (packet.getType() == TYPE && packet.getZxid() < 0) packet.setZxid(listener.applyAsLong(packet.getZxid()));
+        }
+      });
+    } catch (ReflectiveOperationException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+}
