@@ -1,6 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildMinimalEnv, type Installation, type Launcher } from '../lib/local-ensemble/launch.ts';
+import {
+  buildMinimalEnv,
+  formatServerAddress,
+  type Installation,
+  type Launcher,
+} from '../lib/local-ensemble/launch.ts';
 
 /** Launches zkServer.sh with the timeouts of ZooKeeper's conf/zoo_sample.cfg and no tuning except for the maximum heap. */
 export function launchPlainServer(
@@ -20,9 +25,7 @@ export function launchPlainServer(
       `clientPortAddress=${self?.host}`,
       // Disable the AdminServer, because the three members would compete for its port 8080.
       'admin.enableServer=false',
-      ...memberAddresses.map(
-        (each) => `server.${each.id}=${each.host}:${each.serverPort}:${each.electionPort}`,
-      ),
+      ...memberAddresses.map((each) => `server.${each.id}=${formatServerAddress(each)}`),
     ];
     const config = join(directory, 'zoo.cfg');
     writeFileSync(config, `${lines.join('\n')}\n`);

@@ -47,6 +47,11 @@ const brokenBuilds: readonly BrokenBuild[] = [
     rounds: [[{ kind: 'all members TERM', members: ALL_MEMBER_INDEXES, durationMs: 200 }]],
     isHealthy: true,
   },
+  {
+    name: 'two-leaders',
+    expectedViolation: 'stale read',
+    rounds: [[{ kind: 'leader cut off from its peers', members: [], durationMs: 9_000 }]],
+  },
   { name: 'joiner-votes', expectedViolation: 'not converged' },
   { name: 'renders-members', expectedViolation: 'not converged' },
 ];

@@ -29,9 +29,13 @@ export const DISCONNECT_MESSAGE = 'because it is silent and its host';
 /** Twice the time in which an idle ensemble detects a dead node. */
 export const SILENCE_MS = 4_000;
 
-export async function startNetworkedMembers(size: number, launch: Launcher): Promise<NetworkedEnsemble> {
+export async function startNetworkedMembers(
+  size: number,
+  launch: Launcher,
+  observers = 0,
+): Promise<NetworkedEnsemble> {
   buildTestExtension();
-  const ensemble = await createNetworkedEnsemble({ size, launch });
+  const ensemble = await createNetworkedEnsemble({ size, launch, observers });
   try {
     for (const member of ensemble.members) member.start();
     await waitForServingMembers(...ensemble.members);

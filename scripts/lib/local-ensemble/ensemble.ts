@@ -73,10 +73,13 @@ export async function startEnsemble<Size extends number>(options: {
 export async function createLocalEnsemble<Size extends number>({
   size,
   launch,
+  observers = 0,
   getHost = (id) => `127.0.0.${id}`,
 }: {
   size: Size;
   launch: Launcher;
+  /** How many of the last members are observers. */
+  observers?: number;
   getHost?: (id: number) => string;
 }): Promise<LocalEnsemble<MemberTuple<Size>>> {
   const { ports, release } = await reservePortBlock(PORTS_PER_MEMBER);
@@ -84,7 +87,16 @@ export async function createLocalEnsemble<Size extends number>({
   const stopWatchdog = startWatchdog(directory);
   const memberAddresses = Array.from({ length: size }, (_, index) => {
     const [clientPort = 0, serverPort = 0, electionPort = 0, healthPort = 0] = ports;
-    return { id: index + 1, host: getHost(index + 1), clientPort, serverPort, electionPort, healthPort };
+    const role = index >= size - observers && { isObserver: true };
+    return {
+      id: index + 1,
+      host: getHost(index + 1),
+      clientPort,
+      serverPort,
+      electionPort,
+      healthPort,
+      ...role,
+    };
   });
   const members = memberAddresses.map(
     (memberPorts) =>

@@ -10,6 +10,17 @@ export interface LocalMemberAddress {
   readonly serverPort: number;
   readonly electionPort: number;
   readonly healthPort: number;
+  readonly isObserver?: boolean;
+}
+
+/** Formats a member's entry in a server list. */
+export function formatServerAddress({
+  host,
+  serverPort,
+  electionPort,
+  isObserver,
+}: LocalMemberAddress): string {
+  return `${host}:${serverPort}:${electionPort}${isObserver ? ':observer' : ''}`;
 }
 
 /** The information that is needed to build the command that starts one member. */
@@ -53,9 +64,7 @@ export function createEntrypointLauncher(
     const ports = findMemberPorts(id, memberAddresses);
     const variables = {
       ZK_HOME: zkHome,
-      ZK_ENSEMBLE: memberAddresses
-        .map((member) => `${member.host}:${member.serverPort}:${member.electionPort}`)
-        .join(';'),
+      ZK_ENSEMBLE: memberAddresses.map(formatServerAddress).join(';'),
       ZK_MYID: String(id),
       ZK_CLIENT_PORT: String(ports.clientPort),
       ZK_CLIENT_ADDRESS: ports.host,
@@ -111,9 +120,7 @@ function renderZooCfg({
   data,
   memberAddresses,
 }: Pick<MemberSpec, 'id' | 'memberAddresses'> & { data: string }): string {
-  const serverLines = memberAddresses.map(
-    (member) => `server.${member.id}=${member.host}:${member.serverPort}:${member.electionPort}`,
-  );
+  const serverLines = memberAddresses.map((member) => `server.${member.id}=${formatServerAddress(member)}`);
   return [
     `dataDir=${data}`,
     `clientPort=${findMemberPorts(id, memberAddresses).clientPort}`,

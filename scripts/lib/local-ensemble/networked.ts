@@ -11,10 +11,17 @@ import { startWatchdog } from './start-watchdog.ts';
 export const canFilterPackets = (): boolean =>
   tryRunSystemCommand('unshare', '--net', 'iptables', '-w', '-L');
 
+type Members = readonly LocalMember[];
+
 export type NetworkedEnsemble = Awaited<ReturnType<typeof createNetworkedEnsemble>>;
 
 /** Creates the ensemble without starting any member. */
-export async function createNetworkedEnsemble({ size, launch }: { size: number; launch: Launcher }) {
+export async function createNetworkedEnsemble(options: {
+  size: number;
+  launch: Launcher;
+  observers?: number;
+}) {
+  const { size, launch } = options;
   const runId = randomInt(0x1_0000);
   const network = createNamespaceNetwork(runId, size);
   const launchInNamespace: Launcher = (spec) => {
@@ -23,25 +30,33 @@ export async function createNetworkedEnsemble({ size, launch }: { size: number; 
     return { file: nsenter, args: wrappedArgs, env };
   };
   const ensemble = await createLocalEnsemble({
-    size,
+    ...options,
     launch: launchInNamespace,
     getHost: network.getMemberAddress,
   });
   const watchdogScript = new URL('../../torture/machine/watchdog.ts', import.meta.url);
   const stopWatchdog = startWatchdog(ensemble.directory, watchdogScript, String(runId));
+  const changeRule = ({ id }: LocalMember, change: '-A' | '-D', rule: string) => {
+    const [file = '', ...args] = network.wrapCommand(id, `iptables -w ${change} INPUT ${rule}`.split(' '));
+    runSystemCommand(file, ...args);
+  };
+  const changeLinks = (change: '-A' | '-D', ...sides: [Members, Members]) => {
+    for (const [receivers, senders] of [sides, [sides[1], sides[0]]] as const)
+      for (const member of senders.length > 0 ? receivers : [])
+        changeRule(member, change, `-s ${senders.map(({ host }) => host).join()} -j DROP`);
+  };
   return {
     ...ensemble,
     /** Adds an iptables rule to the member's INPUT chain. */
-    filter({ id }: LocalMember, rule: string): void {
-      const [file = '', ...args] = network.wrapCommand(id, `iptables -w -A INPUT ${rule}`.split(' '));
-      runSystemCommand(file, ...args);
-    },
-    /** Drops all packets between the member and the others, but not those of this process. */
-    isolate(member: LocalMember): void {
-      for (const other of ensemble.members.filter((it) => it !== member)) {
-        this.filter(member, `-s ${other.host} -j DROP`);
-        this.filter(other, `-s ${member.host} -j DROP`);
-      }
+    filter: (member: LocalMember, rule: string): void => changeRule(member, '-A', rule),
+    /** Drops all packets between two groups of members, but not those of this process. */
+    cut: (some: Members, others: Members): void => changeLinks('-A', some, others),
+    /** Undoes one cut. */
+    join: (some: Members, others: Members): void => changeLinks('-D', some, others),
+    /** Cuts the given members off from the rest. */
+    isolate(...group: Members): void {
+      const rest = ensemble.members.filter((member) => !group.includes(member));
+      changeLinks('-A', group, rest);
     },
     /** Drops the member's packets in one or both directions, also those of its clients. */
     disrupt({ id }: LocalMember, fault: NetworkFault): void {

@@ -1,7 +1,10 @@
+import type { Anomaly } from '../clients/check-clients.ts';
+
 /** A failure that the torture test detected, such as a lost write. */
 export interface Violation {
   /** The kind of failure. */
   readonly guarantee:
+    | Anomaly['guarantee']
     | 'lost write'
     | 'unexpected znode'
     | 'partial transaction'

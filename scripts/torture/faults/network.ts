@@ -1,4 +1,6 @@
+import { runSystemCommand } from '../machine/command.ts';
 import type { NetworkFault } from '../machine/network.ts';
+import { shuffle } from '../plan/random.ts';
 import type { Fault } from './fault.ts';
 import { startFloodingClients, startPipeliningClients } from './flood.ts';
 
@@ -26,12 +28,42 @@ function createNetworkFault(name: string, effect: NetworkFault): Fault {
   };
 }
 
-/** Faults that partition a member from everything except its kubelet, or overload its health port. */
+/** The clients still reach every member. With five members, a follower is on the leader's side, as in a zone failure. */
+const leaderPartitionFault: Fault = {
+  name: 'leader cut off from its peers',
+  mayExit: false,
+  scope: 'all',
+  canOverlap: false,
+  requiredCapabilities: ['network'],
+  durationsMs: [...PARTITION_DURATIONS_MS, 10_000],
+  async chooseTargets(cluster) {
+    const leader = await cluster.leader();
+    const followers = cluster.membersWithPods.filter((member) => member !== leader);
+    return [leader, ...shuffle(cluster.random, followers).slice(0, followers.length / 2 - 1)];
+  },
+  inject({ environment: { network }, members }, minority) {
+    const majorityHosts = members.filter((member) => !minority.includes(member)).map(({ host }) => host);
+    for (const { id } of minority)
+      for (const rule of ['INPUT -s', 'OUTPUT -d']) {
+        const [file = '', ...args] = network.wrapCommand(
+          id,
+          `iptables -w -A ${rule} ${majorityHosts} -j DROP`.split(' '),
+        );
+        runSystemCommand(file, ...args);
+      }
+    return () => {
+      for (const { id } of minority) network.heal(id);
+    };
+  },
+};
+
+/** Faults that partition the members, but not from their kubelets, or overload a health port. */
 export const networkFaults: readonly Fault[] = [
   createNetworkFault('network cut', 'both'),
   createNetworkFault('network cut inwards', 'in'),
   createNetworkFault('network cut outwards', 'out'),
   createNetworkFault('network slow', 'slow'),
+  leaderPartitionFault,
   {
     ...NETWORK_FAULT_DEFAULTS,
     name: 'health port flooded',

@@ -47,6 +47,7 @@ const MEMBER_ENV = {
   ZK_READINESS: 'serving',
   ZK_INIT_LIMIT: '20',
   ZK_SYNC_LIMIT: '6',
+  ZK_MAX_SESSION_TIMEOUT: '40000',
   ZK_HEAP_SIZE: '160m',
   ZK_STOP_TIMEOUT: '3s',
   ZK_MAX_CLIENT_CNXNS: '0',
@@ -103,6 +104,10 @@ export class ClusterMember extends PipedMember {
     this.volume = new Volume({ directory, name: this.name, isMounted: hasMountedVolumes });
     environment.preloadedData?.copyTo(this.volume.path, id);
     this.pod = new Pod({ member: this, kubeletAddress: network.kubeletAddress, isScaledDown, onExit });
+  }
+
+  get lacksExtension(): boolean {
+    return this.#environment.isMixed === true && this.id % 2 === 0;
   }
 
   /** Creates the pod, as scaling up the StatefulSet does. */
@@ -189,7 +194,7 @@ export class ClusterMember extends PipedMember {
       ...(existsSync(hangingVolumeLibraryPath)
         ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
         : {}),
-      ...(this.#environment.isMixed && this.id % 2 === 0 ? { ZK_EXTENSION: 'false' } : {}),
+      ...(this.lacksExtension ? { ZK_EXTENSION: 'false' } : {}),
       POD_NAME: this.name,
       POD_UID: `${this.name} ${this.#podGeneration}`,
       ZK_CLIENT_ADDRESS: bindAddress,

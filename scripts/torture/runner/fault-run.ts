@@ -17,6 +17,7 @@ import { WORKLOAD_ROOT_PATH, type Workload } from '../workload/workload.ts';
 import type { TestCluster } from './cluster.ts';
 import type { ClusterMember } from './cluster-member.ts';
 import { runRound } from './round.ts';
+import { type FinishClients, watchClients } from './verify-clients.ts';
 import { verifyMembers } from './verify-members.ts';
 import { verifyNoDifferenceReported, watchForUnreportedStalls } from './verify-status.ts';
 
@@ -64,6 +65,7 @@ export class FaultRun {
   readonly #startedAtMs = Date.now();
   readonly #backupCheck: BackupCheck;
   #faultCountInPhase = 0;
+  #finishClients: FinishClients | undefined;
 
   constructor(options: FaultRunOptions) {
     this.#options = options;
@@ -73,10 +75,10 @@ export class FaultRun {
 
   /** Executes the plan. Stops at the first violation, because later faults could hide its cause. */
   async execute(): Promise<Omit<TortureResult, 'directory'>> {
-    const { cluster, workload, history, plan, print } = this.#options;
+    const { cluster, history, plan, print } = this.#options;
     if ((await cluster.waitUntilAllReady(Date.now())) !== undefined) {
       print(`${cluster.membersWithPods.length} members are ready; starting ${plan.length} rounds of faults`);
-      await workload.startPhase();
+      await this.#startPhase();
       await cluster.expectProgress(history, INITIAL_WRITE_COUNT);
       for (const [index, round] of plan.entries()) {
         await this.#runAndCheckRound(round);
@@ -138,7 +140,14 @@ export class FaultRun {
     const { workload } = this.#options;
     await this.#verifyPhase([workload.phasePath, COUNTER_PATH]);
     this.#faultCountInPhase = 0;
-    if (this.#violations.length === 0) await workload.startPhase();
+    if (this.#violations.length === 0) await this.#startPhase();
+  }
+
+  async #startPhase(): Promise<void> {
+    const { cluster, workload, isHealthy, print } = this.#options;
+    await workload.startPhase();
+    // A healthy run changes the set of members.
+    if (!isHealthy) this.#finishClients = await watchClients(cluster, print);
   }
 
   /**
@@ -147,6 +156,8 @@ export class FaultRun {
    */
   async #verifyPhase(rootPaths: readonly string[]): Promise<void> {
     const { cluster, history, workload, print } = this.#options;
+    await this.#finishClients?.(this.#injectedFaults);
+    this.#finishClients = undefined;
     const phaseWrites = await workload.finishPhase();
     const writes = rootPaths.includes(WORKLOAD_ROOT_PATH) ? history.writes : phaseWrites;
     try {

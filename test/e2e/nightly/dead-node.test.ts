@@ -10,7 +10,13 @@ import {
 } from '../../../scripts/lib/local-ensemble/hanging-volume.ts';
 import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { cutPower, read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import {
+  cutPower,
+  openMemberSession,
+  read,
+  stop,
+  write,
+} from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import type { NetworkedEnsemble } from '../../../scripts/lib/local-ensemble/networked.ts';
 import {
   DISCONNECT_MESSAGE,
@@ -30,15 +36,19 @@ import {
   createEntrypointLaunch,
   waitForServingMembers,
 } from '../../support/real-members.ts';
-import { LATEST_RELEASE } from '../../support/releases.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 
 const describeWatch = describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter);
 
-async function startForTest(size: number, launch: Launcher): Promise<NetworkedEnsemble> {
-  const ensemble = await startNetworkedMembers(size, launch);
+async function startForTest(size: number, launch: Launcher, observers = 0): Promise<NetworkedEnsemble> {
+  const ensemble = await startNetworkedMembers(size, launch, observers);
   onTestFinished(ensemble.close);
   return ensemble;
+}
+
+function isolateBriefly(ensemble: NetworkedEnsemble, member: LocalMember): Promise<void> {
+  ensemble.isolate(member);
+  return sleep(SILENCE_MS);
 }
 
 const dropNewConnections = (ensemble: NetworkedEnsemble, member: LocalMember, port: number | undefined) =>
@@ -191,8 +201,8 @@ describeWatch('the watch for dead nodes', () => {
     expect(await read(observer, '/written')).toBe('after');
   });
 
-  it('keeps a paused leader of an earlier release, and leaves it once its node is dead', async () => {
-    const earlier = createEarlierEntrypointLaunch(LATEST_RELEASE, PATIENT_SETTINGS);
+  it('does not leave a leader early that keeps no lease', async () => {
+    const earlier = createEarlierEntrypointLaunch('945e3505', PATIENT_SETTINGS);
     const current = createEntrypointLaunch(PATIENT_SETTINGS);
     const ensemble = await startForTest(3, (spec) => (spec.id === 3 ? earlier : current)(spec));
     // The highest id wins an election among members with the same data.
@@ -202,17 +212,40 @@ describeWatch('the watch for dead nodes', () => {
       leader.start();
       await waitForServingMembers(leader);
     }
-    await expectNoElection(ensemble, (leader) => pause([leader], 'container'));
-    await expectFailover(ensemble);
+    await expectNoElection(ensemble, (leader) => isolateBriefly(ensemble, leader));
+  });
+
+  it.each([
+    ['an observer without the extension', (id: number) => (id === 4 ? { ZK_EXTENSION: 'false' } : {})],
+    ['an observer behind a follower', () => ({ ZK_EXTRA_CONFIG: 'observerMasterPort=2191' })],
+  ])('does not leave a leader early while %s would go on serving', async (_, getSettings) => {
+    const launch: Launcher = (spec) =>
+      createEntrypointLaunch({ ...PATIENT_SETTINGS, ...getSettings(spec.id) })(spec);
+    const ensemble = await startForTest(4, launch, 1);
+    // The leader learns this from the first ping that each learner answers.
+    await sleep(SILENCE_MS);
+    await expectNoElection(ensemble, (leader) => isolateBriefly(ensemble, leader));
+  });
+
+  it('answers reads on a leader of two voters while the other is paused, because it can have no successor', async () => {
+    const ensemble = await startForTest(2, createEntrypointLaunch(PATIENT_SETTINGS));
+    const leader = await ensemble.leader();
+    const session = await openMemberSession(leader);
+    onTestFinished(() => session.close());
+    await pause(
+      ensemble.members.filter((member) => member !== leader),
+      'JVM',
+      async () => {
+        await sleep(SILENCE_MS);
+        expect(await session.get('/')).toMatchObject({ kind: 'done' });
+      },
+    );
   });
 
   it('is turned off by ZK_DEAD_NODE_DETECTION=false', async () => {
     const launch = createEntrypointLaunch({ ...PATIENT_SETTINGS, ZK_DEAD_NODE_DETECTION: 'false' });
     const ensemble = await startForTest(3, launch);
-    await expectNoElection(ensemble, (leader) => {
-      ensemble.isolate(leader);
-      return sleep(SILENCE_MS);
-    });
+    await expectNoElection(ensemble, (leader) => isolateBriefly(ensemble, leader));
   });
 });
 
@@ -234,5 +267,22 @@ describeWatch('a firewall that has forgotten the idle election connections', () 
     await waitForNewLeader(others);
     const logs = others.map((member, index) => member.readLog().slice(logOffsets[index]));
     expect(logs.join('')).toContain('Reopening the election connections');
+  });
+});
+
+describeWatch('a follower that accepts no new connections', () => {
+  it('keeps its working election connection, so that the others can replace a dead leader', async () => {
+    // That follower leaves at once, and the other only after syncLimit, when the connections have been reopened.
+    const ensemble = await startForTest(
+      3,
+      createEntrypointLaunch({ ZK_TICK_TIME: '2000', ZK_SYNC_LIMIT: '8' }),
+    );
+    const leader = await ensemble.leader();
+    const followers = ensemble.members.filter((member) => member !== leader);
+    const [lower, higher] = followers as [LocalMember, LocalMember];
+    ensemble.filter(lower, `-s ${higher.host} -p tcp --syn -j DROP`);
+    await ensemble.turnOff(leader);
+    await waitForNewLeader(followers);
+    expect(lower.readLog()).toContain(DISCONNECT_MESSAGE);
   });
 });

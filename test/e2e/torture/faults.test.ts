@@ -11,6 +11,7 @@ const SAMPLE = [
   'all members KILL',
   'rolling restart under load',
   'network cut',
+  'leader cut off from its peers',
   'volume full',
   'volume lost',
   'data damaged',

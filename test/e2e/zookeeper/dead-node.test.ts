@@ -1,10 +1,9 @@
 /** The other situations that resemble a dead node are in test/e2e/nightly/dead-node.test.ts. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import zookeeper from 'node-zookeeper-client';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { openMemberSession } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import type { NetworkedEnsemble } from '../../../scripts/lib/local-ensemble/networked.ts';
+import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import {
   expectFailover,
   expectNoElection,
@@ -15,63 +14,67 @@ import {
   startNetworkedMembers,
   waitForNewLeader,
 } from '../../support/dead-nodes.ts';
+import { runScenario } from '../../support/network-scenario.ts';
 import { createEntrypointLaunch } from '../../support/real-members.ts';
 
-describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('an ensemble with ZK_SYNC_LIMIT=2000', () => {
-  let ensemble: NetworkedEnsemble;
-  beforeAll(async () => {
-    ensemble = await startNetworkedMembers(
-      3,
-      createEntrypointLaunch({ ...PATIENT_SETTINGS, ZK_MAX_SESSION_TIMEOUT: '15000' }),
-    );
-  });
-  afterAll(() => ensemble?.close());
-
-  it('keeps a leader whose container is paused while its health port is blocked', () =>
-    expectNoElection(ensemble, (leader) => {
-      ensemble.filter(leader, `-p tcp --dport ${leader.healthPort} -j DROP`);
-      return pause([leader], 'container');
-    }));
-
-  it('replaces a leader whose node is turned off', () => expectFailover(ensemble));
-
-  it('stops confirming a session on a leader that is cut off before the new leader expires it', async () => {
-    const leader = await ensemble.leader();
-    const others = ensemble.members.filter((member) => member !== leader);
-    // This client keeps reconnecting with its session, as the holder of a lock would.
-    const client = zookeeper.createClient(`${leader.host}:${leader.port}`, {
-      sessionTimeout: 6_000,
-      spinDelay: 100,
+describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)(
+  'three voters and an observer with ZK_SYNC_LIMIT=2000',
+  () => {
+    let ensemble: NetworkedEnsemble;
+    beforeAll(async () => {
+      ensemble = await startNetworkedMembers(
+        4,
+        createEntrypointLaunch({ ...PATIENT_SETTINGS, ZK_MAX_SESSION_TIMEOUT: '20000' }),
+        1,
+      );
     });
-    onTestFinished(() => client.close());
-    let confirmedMs = 0;
-    const confirm = () => {
-      confirmedMs = performance.now();
-    };
-    client.on('connected', confirm).connect();
-    await new Promise((resolve) => client.create('/lock', zookeeper.CreateMode.EPHEMERAL, resolve));
-    const reads = setInterval(() => client.exists('/lock', (error) => error || confirm()), 50);
-    onTestFinished(() => clearInterval(reads));
+    afterAll(() => ensemble?.close());
 
-    ensemble.isolate(leader);
-    const cutMs = performance.now();
-    await waitForNewLeader(others);
-    const observer = await openMemberSession(others[0] as LocalMember);
-    onTestFinished(() => observer.close());
-    let lockedMs = 0;
-    for (
-      let askedMs = performance.now();
-      (await observer.get('/lock')).kind === 'done';
-      askedMs = performance.now()
-    ) {
-      lockedMs = askedMs;
-      await sleep(20);
-    }
-    expect(await observer.get('/lock')).toMatchObject({ reason: 'no-node' });
-    // The leader gives up once it can confirm no session at all.
-    await expect.poll(() => leader.readLog()).toContain('Not sufficient followers synced');
-    await expect.poll(async () => (await leader.querySrvr()).serving).toBe(false);
-    expect(confirmedMs, 'it has served after the cut').toBeGreaterThan(cutMs);
-    expect(confirmedMs, 'the lock has outlived its last confirmation').toBeLessThan(lockedMs);
-  });
-});
+    it('keeps a leader whose container is paused while its health port is blocked', () =>
+      expectNoElection(ensemble, (leader) => {
+        ensemble.filter(leader, `-p tcp --dport ${leader.healthPort} -j DROP`);
+        return pause([leader], 'container');
+      }));
+
+    it('replaces a leader whose node is turned off, and the observer does not go back to it', async () => {
+      const observer = ensemble.members[3] as LocalMember;
+      const logOffset = observer.readLog().length;
+      await expectFailover(ensemble);
+      expect(observer.readLog().slice(logOffset)).not.toMatch(
+        /SocketTimeoutException: connect timed out\n(?:\tat .*\n)*\tat .*Learner\.sockConnect/i,
+      );
+    });
+
+    it('serves nobody in the name of a leader that is cut off with an observer', async () => {
+      const { anomalies, hadElection } = await runScenario(ensemble, {
+        async inject(_, { leader, followers, observers }) {
+          ensemble.isolate(leader, ...observers);
+          await waitForNewLeader(followers);
+          // The leader gives up once it can confirm no session at all. By then, the successor has freed the short locks.
+          await expect.poll(() => leader.readLog()).toContain('Not sufficient followers synced');
+        },
+      });
+      expect(anomalies.map(({ text }) => text)).toEqual([]);
+      expect(hadElection).toBe(true);
+    });
+
+    it('frees no lock sooner after an early election than ZooKeeper would with the default syncLimit', async () => {
+      const leader = await ensemble.leader();
+      const followers = ensemble.members.slice(0, 3).filter((member) => member !== leader);
+      const holder = await connectToMember({ host: leader.host, port: leader.port, timeoutMs: 4_000 });
+      if (holder.kind === 'failed') throw new Error('the leader refuses a session');
+      onTestFinished(() => holder.close());
+      expect(await holder.create({ path: '/lock', value: '', ephemeral: true })).toMatchObject({
+        kind: 'done',
+      });
+      const cutMs = performance.now();
+      ensemble.isolate(leader);
+      await waitForNewLeader(followers);
+      const rival = await openMemberSession(followers[0] as LocalMember);
+      onTestFinished(() => rival.close());
+      await expect.poll(() => rival.get('/lock')).toMatchObject({ reason: 'no-node' });
+      // A slow machine can only make this longer.
+      expect(performance.now() - cutMs).toBeGreaterThan(10_000 + 4_000);
+    });
+  },
+);

@@ -1,0 +1,34 @@
+/** The windows in which plain ZooKeeper itself tells its clients something untrue. The torture test allows only these. */
+import type { InjectedFault } from '../checker/check-exits.ts';
+import type { Anomaly } from './check-clients.ts';
+
+export interface WindowContext {
+  readonly faults: readonly InjectedFault[];
+  /** The names of the members that run without the extension. */
+  readonly plainMembers: readonly string[];
+}
+
+/** The faults that keep a running member from hearing the others, or from being heard. */
+const SILENCING_FAULT_PATTERN = /^network |STOP|cut off|hangs|hung/;
+
+const KNOWN_WINDOWS: Record<
+  string,
+  (anomaly: Anomaly, silenced: readonly string[], context: WindowContext) => boolean
+> = {
+  'a follower that is cut off confirms sessions until it notices': ({ guarantee, client }, silenced) =>
+    guarantee === 'two lock holders' && silenced.length === 1 && silenced.includes(`zk-${client.member}`),
+  'a leader without the extension answers sync until it notices that it has been replaced': (
+    { guarantee },
+    silenced,
+    { plainMembers },
+  ) => guarantee === 'stale read' && silenced.some((name) => plainMembers.includes(name)),
+};
+
+/** Returns the name of the window that explains the anomaly, if there is one. */
+export function findKnownWindow(anomaly: Anomaly, context: WindowContext): string | undefined {
+  const silenced = context.faults
+    .filter(({ kind }) => SILENCING_FAULT_PATTERN.test(kind))
+    .filter(({ fromMs, toMs }) => fromMs <= anomaly.toMs && anomaly.fromMs <= toMs)
+    .flatMap(({ members }) => members);
+  return Object.entries(KNOWN_WINDOWS).find(([, explains]) => explains(anomaly, silenced, context))?.[0];
+}

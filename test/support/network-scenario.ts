@@ -1,0 +1,89 @@
+/** Applies a network fault to an ensemble that has clients on every member, and records what they see. */
+import { vi } from 'vitest';
+import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
+import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
+import type { Anomaly } from '../../scripts/torture/clients/check-clients.ts';
+import { startClients } from '../../scripts/torture/clients/clients.ts';
+import type { ClientEvent, ClientSpec } from '../../scripts/torture/clients/history.ts';
+import { getTestJavaHome, waitForServingMembers } from './real-members.ts';
+
+export interface Roles {
+  readonly leader: LocalMember;
+  /** In the order of their ids. */
+  readonly followers: readonly LocalMember[];
+  readonly observers: readonly LocalMember[];
+}
+
+export interface Scenario {
+  readonly title: string;
+  /** Whether a quorum of voters can reach each other but not the leader. Only then may they replace it early. */
+  readonly isLeaderCutOff: boolean;
+  /** A fault that is still there afterwards lasts until a write has been acknowledged in spite of it. */
+  inject(ensemble: NetworkedEnsemble, roles: Roles): Promise<unknown>;
+}
+
+export interface Outcome {
+  readonly keepsServing: boolean;
+  readonly hadElection: boolean;
+  /** Both numbers count long sessions only. What happens to one of 4 s depends on where in a tick the fault begins. */
+  readonly disconnectedClients: number;
+  /** Counts the clients that can move to another member. */
+  readonly expiredSessions: number;
+  readonly anomalies: readonly Anomaly[];
+}
+
+/** Three times syncLimit, which covers ZooKeeper's own failover. */
+const PATIENCE_MS = 30_000;
+const LONG_SESSION_MS = 18_000;
+
+/** Waits until all members serve. On a busy machine, a member can take too long for one query. */
+async function findRoles(ensemble: NetworkedEnsemble): Promise<Roles & { epoch: bigint }> {
+  const { members, memberAddresses } = ensemble;
+  await waitForServingMembers(...members);
+  return vi.waitFor(async () => {
+    const leader = await ensemble.leader();
+    const srvr = await leader.querySrvr();
+    if (!srvr.serving || srvr.zxid === undefined) throw new Error('the leader does not serve');
+    const observers = members.filter((_, index) => memberAddresses[index]?.isObserver);
+    const followers = members.filter((member) => member !== leader && !observers.includes(member));
+    return { leader, followers, observers, epoch: BigInt(srvr.zxid) >> 32n };
+  }, PATIENCE_MS);
+}
+
+function countClients(history: readonly ClientEvent[], type: ClientEvent['type'], roams: boolean): number {
+  const isCounted = (client: ClientSpec) =>
+    client.roams === roams && client.sessionTimeoutMs >= LONG_SESSION_MS;
+  return new Set(
+    history
+      .filter((event) => event.type === type)
+      .map(({ client }) => client)
+      .filter(isCounted),
+  ).size;
+}
+
+/** Injects the fault, repairs the network, and waits until every client is served again. */
+export async function runScenario(
+  ensemble: NetworkedEnsemble,
+  scenario: Pick<Scenario, 'inject'>,
+): Promise<Outcome> {
+  await waitForServingMembers(...ensemble.members);
+  const { members: addresses, directory } = ensemble;
+  const clients = await startClients({ addresses, directory, javaHome: getTestJavaHome() });
+  try {
+    const roles = await findRoles(ensemble);
+    await scenario.inject(ensemble, roles);
+    const keepsServing = await clients.waitForWrites(1, PATIENCE_MS);
+    ensemble.heal();
+    const anomalies = await clients.finish();
+    return {
+      keepsServing,
+      hadElection: (await findRoles(ensemble)).epoch !== roles.epoch,
+      disconnectedClients: countClients(clients.history, 'disconnected', false),
+      expiredSessions: countClients(clients.history, 'expired', true),
+      anomalies,
+    };
+  } finally {
+    ensemble.heal();
+    await clients.stop();
+  }
+}

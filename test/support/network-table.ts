@@ -1,0 +1,92 @@
+/** Defines the tests that apply the same network fault to zk-entrypoint and to zkServer.sh. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { launchPlainServer } from '../../scripts/benchmark/plain-server.ts';
+import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
+import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
+import type { Anomaly } from '../../scripts/torture/clients/check-clients.ts';
+import {
+  hasDeadNodeWatch,
+  lacksPacketFilter,
+  PATIENT_SETTINGS,
+  startNetworkedMembers,
+} from './dead-nodes.ts';
+import { type Outcome, runScenario, type Scenario } from './network-scenario.ts';
+import { createEntrypointLaunch, getTestJavaHome, getTestZooKeeperHome } from './real-members.ts';
+
+const TICK_MS = 2_000;
+const DEFAULT_SETTINGS = { ZK_TICK_TIME: String(TICK_MS) };
+
+const LAUNCHERS = {
+  'with the default timeouts': (): Launcher => createEntrypointLaunch(DEFAULT_SETTINGS),
+  'of which every second runs without the extension': (): Launcher => (spec) =>
+    createEntrypointLaunch({ ...DEFAULT_SETTINGS, ZK_EXTENSION: String(spec.id % 2 === 1) })(spec),
+  "with the tutorial's syncLimit": (): Launcher => createEntrypointLaunch(PATIENT_SETTINGS),
+};
+
+interface Table {
+  readonly voters: number;
+  readonly observers: number;
+  readonly variant: keyof typeof LAUNCHERS;
+  readonly scenarios: readonly Scenario[];
+}
+
+/**
+ * With the tutorial's syncLimit, plain ZooKeeper would not react to a split for an hour. The reference is then a server that
+ * tells nothing untrue and always fails over. Only the clients of a learner that is cut off from a working leader lose their sessions.
+ */
+const describeIdeal = ({ isLeaderCutOff }: Scenario): Outcome => ({
+  keepsServing: true,
+  hadElection: false,
+  disconnectedClients: Number.POSITIVE_INFINITY,
+  expiredSessions: isLeaderCutOff ? 0 : Number.POSITIVE_INFINITY,
+  anomalies: [],
+});
+
+/** ZooKeeper rounds its timeouts to ticks, so the same window differs by up to one tick between two runs. */
+function isWorseThanPlain({ guarantee, fromMs, toMs }: Anomaly, plain: Outcome): boolean {
+  if (guarantee !== 'two lock holders' && guarantee !== 'stale read') return true;
+  const plainWindows = plain.anomalies
+    .filter((it) => it.guarantee === guarantee)
+    .map((it) => it.toMs - it.fromMs);
+  return toMs - fromMs > Math.max(0, ...plainWindows) + TICK_MS;
+}
+
+export function describeNetworkTable({ voters, observers, variant, scenarios }: Table): void {
+  const members = observers ? `${voters} voters and an observer` : `${voters} voters`;
+  describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)(
+    `${members} ${variant} are no worse than plain ZooKeeper`,
+    () => {
+      let ourEnsemble: NetworkedEnsemble;
+      let plainEnsemble: NetworkedEnsemble | undefined;
+      beforeAll(async () => {
+        ourEnsemble = await startNetworkedMembers(voters + observers, LAUNCHERS[variant](), observers);
+        if (variant === "with the tutorial's syncLimit") return;
+        const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() };
+        const launch = launchPlainServer(installation, 128, {
+          JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
+        });
+        plainEnsemble = await startNetworkedMembers(voters + observers, launch, observers);
+      });
+      afterAll(() => Promise.all([ourEnsemble?.close(), plainEnsemble?.close()]));
+
+      it.each(scenarios.map((scenario) => [scenario.title, scenario] as const))(
+        'after %s',
+        async (_, scenario) => {
+          const [ours, plain] = await Promise.all([
+            runScenario(ourEnsemble, scenario),
+            plainEnsemble ? runScenario(plainEnsemble, scenario) : describeIdeal(scenario),
+          ]);
+          const worseAnomalies = ours.anomalies.filter((anomaly) => isWorseThanPlain(anomaly, plain));
+          expect(worseAnomalies.map(({ text }) => text)).toEqual([]);
+          expect(ours.keepsServing || !plain.keepsServing, 'keeps serving').toBe(true);
+          expect(ours.expiredSessions, 'expired sessions').toBeLessThanOrEqual(plain.expiredSessions);
+          if (scenario.isLeaderCutOff || plain.hadElection) return;
+          expect(ours.hadElection, 'holds an extra election').toBe(false);
+          expect(ours.disconnectedClients, 'disconnected clients').toBeLessThanOrEqual(
+            plain.disconnectedClients,
+          );
+        },
+      );
+    },
+  );
+}
