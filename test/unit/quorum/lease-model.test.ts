@@ -26,22 +26,17 @@ const MIXED_ENSEMBLES = {
 
 const faults = isLongTestRun ? 3 : 2;
 
-describe("the leader's lease", () => {
+describe("the leader's lease", { timeout: 600_000 }, () => {
   it.each(Object.entries(ENSEMBLES))(
     'allows no stale read and no second holder of a lock with %s',
     (_, ensemble) => {
       expect(findViolation(ensemble, { faults })).toBeUndefined();
     },
-    600_000,
   );
 
-  it.each(Object.entries(MIXED_ENSEMBLES))(
-    'opens no window of its own with %s',
-    (_, ensemble) => {
-      expect(findViolation(ensemble, { faults, restarts: false })).toBeUndefined();
-    },
-    600_000,
-  );
+  it.each(Object.entries(MIXED_ENSEMBLES))('opens no window of its own with %s', (_, ensemble) => {
+    expect(findViolation(ensemble, { faults, restarts: false })).toBeUndefined();
+  });
 
   const controls: [keyof Rule, ModelEnsemble, string][] = [
     ['outwaitsLease', THREE, 'stale read'],
