@@ -121,6 +121,8 @@ export function explainNotServing(srvr: SrvrResult | undefined): string | undefi
  * the reason describes that activity.
  */
 function explainUnready(input: ProbeInput): string | undefined {
+  // A Ready pod would count toward the PodDisruptionBudget, which would then allow the eviction of a voter too many.
+  if (input.isRemoved) return 'this member was removed from the ensemble';
   // A stalled member still serves reads, which is better than a Service without endpoints.
   if (isLogStalled(input.stall) && input.hasSoundPeer) return describeStalledVolumes(input.stall);
   const reason = explainNotServing(input.srvr);

@@ -83,6 +83,8 @@ export interface SupervisorSnapshot {
   readonly dataMark?: DataMark | undefined;
   /** True if the readiness probe must fail for that reason. */
   readonly turnsClientsAway?: boolean;
+  /** True if this member was removed from the ensemble. Its server goes on following the leader. */
+  readonly isRemoved?: boolean | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -169,6 +171,7 @@ export interface ProbeInput
     | 'stall'
     | 'hasSoundPeer'
     | 'turnsClientsAway'
+    | 'isRemoved'
     | 'nowMs'
   > {
   readonly ruok?: RuokResult | undefined;

@@ -39,7 +39,7 @@ import type { MemberContext } from './context.ts';
 import type { Lifecycle } from './lifecycle/lifecycle.ts';
 import { hasNoEnsembleData } from './observation.ts';
 import type { WaitReporter } from './startup/waiting.ts';
-import { buildMemberStatus } from './status-for-peers.ts';
+import { buildMemberStatus, isRemovedMember } from './status-for-peers.ts';
 import type { BackgroundTasks } from './tasks/background-tasks.ts';
 import type { WebPageHandler } from './web-page-handler.ts';
 
@@ -325,6 +325,7 @@ export class HealthEndpoint {
       dataVerdict: monitors.replicaMonitor.verdict,
       dataMark: monitors.replicaMonitor.mark,
       turnsClientsAway: monitors.replicaMonitor.turnsClientsAway,
+      isRemoved: member && isRemovedMember(member.state.observation, member.membership.wasMember),
       findings: this.#resolution.findingStore.findings,
       configFingerprint: this.#configFingerprint,
       entrypointVersion: packageJson.version,

@@ -4,7 +4,7 @@ import type { ConfigResolution } from '../config/resolve.ts';
 import { settingDefinitions } from '../config/settings/table.ts';
 import { formatFindingLine } from '../findings/finding.ts';
 import { countOomKills } from '../platform/cgroup.ts';
-import { monotonicMs, withTimeout } from '../platform/clock.ts';
+import { monotonicMs } from '../platform/clock.ts';
 import { getErrorMessage } from '../platform/errors.ts';
 import { createLogger, type LogContext } from '../platform/logging/logger.ts';
 import { OutputForwarder } from '../platform/logging/output-forwarder.ts';
@@ -231,7 +231,7 @@ class Supervisor {
     const shutdownPreparation = import('./shutdown/prepare-shutdown.ts').then(({ prepareShutdown }) =>
       prepareShutdown(this.#requireStartedMember().member, timeoutMs, isCausedBySignal),
     );
-    await withTimeout(timeoutMs, shutdownPreparation, undefined).catch((error) =>
+    await shutdownPreparation.catch((error) =>
       this.#scope.log.write(
         'warn',
         `stopping without waiting for the other members: ${getErrorMessage(error)}`,

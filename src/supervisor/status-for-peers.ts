@@ -27,9 +27,8 @@ export function buildMemberStatus(
   const { member, volume } = observation;
   const { ensembleName, voters, instance } = member;
   const { ensemble, input } = member.config;
-  const { configuration } = volume.membership;
   const restoreEpoch = getOwnRestoreEpoch(volume.stateData, volume.epoch);
-  const isRemoved = wasMember && configuration !== undefined && !includesMember(configuration, ensemble.myid);
+  const isRemoved = isRemovedMember(observation, wasMember);
   return {
     id: ensemble.myid,
     instance,
@@ -54,6 +53,13 @@ export function buildMemberStatus(
     ...describeRestore(observation),
     ...describeScale(lastScale),
   };
+}
+
+export function isRemovedMember({ member, volume }: Observation, wasMember = false): boolean {
+  const { configuration } = volume.membership;
+  return (
+    wasMember && configuration !== undefined && !includesMember(configuration, member.config.ensemble.myid)
+  );
 }
 
 function describeHistory({ volume }: Observation): HistoryRecord {

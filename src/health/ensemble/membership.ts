@@ -80,14 +80,21 @@ function listRemovalCommands(
 /** The members that are being added or removed. */
 export type Scaling = Pick<MembershipComparison, 'starting' | 'joining' | 'removed'>;
 
-/** Describes a scaling in progress in one sentence. Returns undefined if there is none. */
-export function describeScaling({ starting, joining, removed }: Scaling): string | undefined {
+/** Describes an unfinished scaling in one sentence. Returns undefined if there is none. */
+export function describeScaling(
+  { starting, joining, removed }: Scaling,
+  members: readonly MemberSummary[],
+): string | undefined {
   const added = [...joining, ...starting];
+  const stopping = removed.filter((name) => members.some((member) => member.name === name && member.stops));
   const changes = [
     ...(added.length > 0 ? [`${formatNamesWithVerb(added)} being added`] : []),
-    ...(removed.length > 0 ? [`${formatNamesWithVerb(removed)} being removed`] : []),
+    ...(stopping.length > 0 ? [`${formatNamesWithVerb(stopping)} being removed`] : []),
   ];
-  return changes.length === 0 ? undefined : `Scaling is in progress: ${changes.join(', and ')}.`;
+  if (changes.length > 0) return `Scaling is in progress: ${changes.join(', and ')}.`;
+  return removed.length === 0
+    ? undefined
+    : `A scale-down is incomplete: ${formatNamesWithVerb(removed)} no longer in the ensemble, but still running.`;
 }
 
 function compareMembers(

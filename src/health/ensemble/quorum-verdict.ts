@@ -4,6 +4,8 @@ import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { MemberSummary } from './member-summary.ts';
 import type { Scaling } from './membership.ts';
 
+const FIRST_ELECTION_SECONDS = 180;
+
 /** The findings with which a member says why it cannot join: its login, a certificate, or a failing sync. */
 const JOIN_FAILURE_CODES = ['ZK-LOGIN-008', 'ZK-TLS-023', 'ZK-PEER-017'];
 
@@ -215,8 +217,15 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
     );
     const durationText =
       secondsWithoutQuorum === 0 ? '' : ` (for ${formatTimeSpan(secondsWithoutQuorum * 1_000)} so far)`;
+    const election = `${joinMemberNames(electingVoters)} are electing a leader${durationText}`;
+    const isNew = electingVoters.every(({ details }) => details?.volume === 'empty');
+    if (isNew && secondsWithoutQuorum < FIRST_ELECTION_SECONDS)
+      return [
+        election,
+        'the first election of a new ensemble can take a few minutes, until DNS has the names of all members',
+      ];
     return [
-      `${joinMemberNames(electingVoters)} are electing a leader${durationText}`,
+      election,
       'if the election takes more than a minute, check that the members can reach each other on the quorum and election ports',
       'if they can, restart one of them, because a firewall may have dropped their idle election connections',
       'if the members run behind a proxy or a service mesh, set ZK_QUORUM_LISTEN_ON_ALL_IPS=true',
@@ -233,6 +242,8 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
 }
 
 function formatHealth(members: readonly MemberSummary[], scaling?: Scaling): string {
+  // The ensemble has fewer members than it appears to have, until someone completes or undoes the scale-down.
+  if (members.some(({ removed, stops }) => removed && !stops)) return 'degraded';
   if (areAllMembersHealthy(members)) return 'healthy';
   const changingNames = [...(scaling?.joining ?? []), ...(scaling?.removed ?? [])];
   // The leader reports that it is not in sync while a new member syncs from it.

@@ -119,7 +119,7 @@ export function buildStatusView(
     isExplained: explainsAll,
     next,
     completeCommand: (command) => addTarget(command, context),
-    scaling: scaling && quorum.exists ? describeScaling(scaling) : undefined,
+    scaling: scaling && quorum.exists ? describeScaling(scaling, members) : undefined,
     members: {
       title: domain === '' ? 'Members' : `Members of ${domain.slice(1)}`,
       entries: members.map(buildMemberEntry),

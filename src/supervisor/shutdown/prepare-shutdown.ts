@@ -1,8 +1,9 @@
+import { monotonicMs, withTimeout } from '../../platform/clock.ts';
 import { readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import { getStatefulSetName, isScaledAway } from '../../quorum/reconfig/scaling.ts';
+import { getStatefulSetName, isLocal, isScaledAway } from '../../quorum/reconfig/scaling.ts';
 import { mayStop } from '../../quorum/safe-stop.ts';
 import { isVotingMode } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
@@ -10,11 +11,14 @@ import { removeMembers } from '../tasks/reconfig/commit-change.ts';
 
 const PEER_TIMEOUT_MS = 1_000;
 const POLL_INTERVAL_MS = 300;
+/** The fraction of ZK_STOP_WAIT that remains for the other members, however long the Kubernetes API has taken. */
+const MIN_PEER_WAIT_FRACTION = 0.4;
 /**
- * The fraction of the shutdown wait that the request to the Kubernetes API may use. The remaining time is reserved for
- * the reconfig that removes this member.
+ * A voter that stops without leaving can end the quorum, and the JVM seldom needs much of ZK_STOP_TIMEOUT. So these fractions
+ * of it extend ZK_STOP_WAIT: for a slow API server, and for voters that leave one after another, with an election after each leader.
  */
-const KUBERNETES_API_TIMEOUT_FRACTION = 0.6;
+const API_TIMEOUT_FRACTION = 0.25;
+const LEAVE_TIMEOUT_FRACTION = 0.75;
 
 /**
  * How long kube-proxy may keep sending new connections to a deleted pod. kube-proxy updates its iptables rules at most
@@ -34,16 +38,31 @@ export async function prepareShutdown(
   isCausedBySignal: boolean,
 ): Promise<void> {
   context.membership.stopJoins();
-  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(timeoutMs)]);
-  const endpointRemoval = isCausedBySignal ? waitForEndpointRemoval(context, signal) : undefined;
-  const isDynamicMembership = context.state.member.config.settings.membership !== 'static';
-  const isScaledDown =
-    isDynamicMembership && (await isRemovedByScaleDown(context, timeoutMs * KUBERNETES_API_TIMEOUT_FRACTION));
-  if (isScaledDown) await leaveEnsemble(context, signal);
+  const { config, voters } = context.state.member;
+  const deadlineMs = monotonicMs() + timeoutMs;
+  const spareMs =
+    isCausedBySignal && voters.includes(config.ensemble.myid) ? config.settings.stopTimeoutMs : 0;
+  const runUntil = <T>(endMs: number, task: (signal: AbortSignal) => Promise<T>) => {
+    const ms = Math.max(0, Math.round(endMs - monotonicMs()));
+    return withTimeout(ms, task(AbortSignal.any([context.signal, AbortSignal.timeout(ms)])), undefined);
+  };
+  const endpointRemoval = isCausedBySignal
+    ? runUntil(deadlineMs, (signal) => waitForEndpointRemoval(context, signal))
+    : undefined;
+  const minPeerWaitMs = timeoutMs * MIN_PEER_WAIT_FRACTION;
+  const size =
+    config.settings.membership === 'static'
+      ? undefined
+      : await readSizeIfScaledAway(context, timeoutMs - minPeerWaitMs + spareMs * API_TIMEOUT_FRACTION);
+  const peerDeadlineMs = Math.max(deadlineMs, monotonicMs() + minPeerWaitMs);
+  if (size !== undefined)
+    await runUntil(deadlineMs + spareMs * LEAVE_TIMEOUT_FRACTION, (signal) =>
+      leaveEnsemble(context, size, signal),
+    );
   await endpointRemoval;
   // The quorum of the peers is checked last, so that as little time as possible passes between the check and the stop
   // of the server.
-  if (!isScaledDown) await waitForQuorumOfPeers(context, signal);
+  if (size === undefined) await runUntil(peerDeadlineMs, (signal) => waitForQuorumOfPeers(context, signal));
 }
 
 /**
@@ -63,16 +82,36 @@ async function waitForEndpointRemoval({ state, log }: MemberContext, signal: Abo
   await sleepUnlessAborted(delayMs, signal);
 }
 
-async function leaveEnsemble(context: MemberContext, signal: AbortSignal): Promise<void> {
-  const { log } = context;
-  const { myid } = context.state.member.config.ensemble;
+type StatefulSetSize = Parameters<typeof isScaledAway>[1];
+
+async function leaveEnsemble(
+  context: MemberContext,
+  size: StatefulSetSize,
+  signal: AbortSignal,
+): Promise<void> {
+  const { log, state } = context;
+  const { self, peers, config } = state.member;
   log.write('info', 'the StatefulSet no longer includes this pod, so this member leaves the ensemble');
-  const result = await removeMembers(context, {
-    createKeepFilter: () => (id) => id !== myid,
-    signal,
-    isStopping: true,
-    reportProgress: (message) => log.write('info', message),
-  });
+  const remove = (ids: readonly number[]) =>
+    removeMembers(context, {
+      createKeepFilter: () => (id) => !ids.includes(id),
+      signal,
+      isStopping: true,
+      reportProgress: (message) => log.write('info', message),
+    });
+  // A member that is down cannot leave by itself, and the rest may have no quorum while it counts as a voter.
+  const scaledAway = peers.filter(
+    (peer) =>
+      isLocal(peer, self) &&
+      getStatefulSetName(peer) === getStatefulSetName(self) &&
+      isScaledAway(peer, size),
+  );
+  const responses = await queryEnsembleMembers(state.member, scaledAway, config.settings, PEER_TIMEOUT_MS);
+  const down = responses
+    .filter(({ mode, isElecting }) => mode === undefined && !isElecting)
+    .map(({ member }) => member.id);
+  if (down.length > 0) await remove(down);
+  const result = await remove([self.id]);
   if (result.kind === 'failed')
     log.write(
       'warn',
@@ -81,20 +120,23 @@ async function leaveEnsemble(context: MemberContext, signal: AbortSignal): Promi
 }
 
 /** Asks the Kubernetes API whether the StatefulSet has been scaled down so that this pod will not be recreated. */
-async function isRemovedByScaleDown({ state, log }: MemberContext, timeoutMs: number): Promise<boolean> {
+async function readSizeIfScaledAway(
+  { state, log }: MemberContext,
+  timeoutMs: number,
+): Promise<StatefulSetSize | undefined> {
   const { self } = state.member;
   const statefulSetName = getStatefulSetName(self);
-  if (statefulSetName === undefined) return false;
+  if (statefulSetName === undefined) return undefined;
   const statefulSet = await readStatefulSetSize(statefulSetName, process.env, timeoutMs);
-  if (statefulSet === undefined) return false;
+  if (statefulSet === undefined) return undefined;
   if ('problem' in statefulSet) {
     log.write(
       'warn',
       `cannot determine whether the StatefulSet was scaled down: the API server ${statefulSet.problem}`,
     );
-    return false;
+    return undefined;
   }
-  return isScaledAway(self, statefulSet);
+  return isScaledAway(self, statefulSet) ? statefulSet : undefined;
 }
 
 async function waitForQuorumOfPeers({ state, log }: MemberContext, signal: AbortSignal): Promise<void> {

@@ -179,3 +179,11 @@ it('a stalled member is unready only if a sound member serves', () => {
     evaluateReadiness({ ...healthy, readiness: 'serving', stall, hasSoundPeer }).ok;
   expect([isReady(true), isReady(false)]).toEqual([false, true]);
 });
+
+// With ruok, a StatefulSet may be OrderedReady, and then does not scale down past a pod that is not Ready.
+it.each([
+  ['serving', false],
+  ['ruok', true],
+] as const)('with ZK_READINESS=%s, the readiness of a removed member is %s', (readiness, ok) => {
+  expect(evaluateReadiness({ ...healthy, readiness, isRemoved: true }).ok).toBe(ok);
+});

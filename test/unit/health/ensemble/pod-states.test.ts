@@ -43,9 +43,17 @@ it.each([
 ])(
   'only a pod that is starting and is not a member yet counts as a scale-up (pods: %j)',
   (pods, sentence) => {
-    expect(describeScaling(summarize(pods))).toBe(sentence);
+    expect(describeScaling(summarize(pods), [])).toBe(sentence);
   },
 );
+
+it.each([
+  [true, 'Scaling is in progress: zk-2 is being removed.'],
+  [false, 'A scale-down is incomplete: zk-2 is no longer in the ensemble, but still running.'],
+])('a scale-down is in progress only while the removed member stops (stops: %s)', (stops, sentence) => {
+  const members = [{ name: 'zk-2', removed: true, stops } as MemberSummary];
+  expect(describeScaling({ starting: [], joining: [], removed: ['zk-2'] }, members)).toBe(sentence);
+});
 
 it('the advice to scale is a complete command, with the namespace and a serving pod', () => {
   const advice = summarize('').sentences.at(-1) ?? '';
