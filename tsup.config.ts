@@ -47,10 +47,14 @@ const writeNotices: Plugin = {
 const PLUGIN_LOADER =
   'require("vm").compileFunction(require("fs").readFileSync(process.argv[1], "utf8"), ["require"])(require)';
 
-/** Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript. Without `--`, Node.js would read --env-file. */
+/**
+ * Like bin/zk-entrypoint, the plugin is both a shell script and JavaScript. Without `--`, Node.js would read --env-file.
+ * `node kubectl-zk` bypasses the loader, so the file must also run as an ES module, which has no `require`.
+ */
 const PLUGIN_HEADER = `#!/bin/sh
 ':' //; command -v node >/dev/null && exec node -e '${PLUGIN_LOADER}' -- "$0" "$@"; echo 'kubectl zk needs Node.js 20 or later on PATH' >&2; exit 69
 'use strict';
+var require = require ?? process.getBuiltinModule('module').createRequire(process.execPath);
 `;
 
 const makePluginExecutable: NonNullable<Options['plugins']>[number] = {

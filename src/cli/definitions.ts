@@ -153,6 +153,10 @@ export const commandDefinitions = {
           "check new settings in a pod that stands in for a member: ignore the volume's data and storage type",
         ).conflicts(['manifest', 'hostname']),
       )
+      .option(
+        '--memory-limit <quantity>',
+        "with --before-rollout: the member's memory limit, such as 4Gi, or 0 if it has none",
+      )
       .addOption(createOutputOption('text', 'json'))
       .option(
         '--explain [code]',
@@ -316,7 +320,9 @@ export const commandDefinitions = {
         'The Jobs of the chart value managedUpgrades.enabled run this command before and after the StatefulSets change.',
       example: 'helm upgrade zk chart --reuse-values --set managedUpgrades.enabled=true',
     })
-      .addArgument(new Argument('<step>').choices(['prepare', 'roll-out'] as const))
+      .addArgument(
+        new Argument('<step>').choices(['prepare', 'roll-out', 'watch-image', 'read-size'] as const),
+      )
       .argument('<statefulset>', 'the StatefulSet of the voters')
       .addOption(createReplicasOption('--replicas', 'with prepare: the new number of voters', 1))
       .addOption(createReplicasOption('--observers', 'with prepare: the new number of observers', 0))

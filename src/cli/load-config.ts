@@ -21,7 +21,10 @@ import { findContainerSupervisor, findUserSupervisor, type SupervisorProcess } f
 /** The flags that affect how the configuration is resolved. */
 export type ConfigFlags = Partial<
   Pick<FlagsOf<'render'>, 'envFile' | 'hostname' | 'zookeeperVersion' | 'from'>
->;
+> & {
+  /** Replaces the limits of this container. */
+  readonly memory?: Machine['memory'] | undefined;
+};
 
 /** What a command does to its own process after it has read the settings. */
 interface ProcessSteps {
@@ -88,7 +91,8 @@ async function resolveWithSupervisor(
       printToStderr(
         `cannot read the environment of the running supervisor (pid ${supervisor.pid}), so this command uses its own environment; set the same variables, for example: env ZK_REPLICAS=3 zk-entrypoint status`,
       );
-    return { resolution: await resolveInProcess(createLocalMachine(), options, privileges) };
+    const machine = { ...createLocalMachine(), ...(flags.memory && { memory: flags.memory }) };
+    return { resolution: await resolveInProcess(machine, options, privileges) };
   }
   // The supervisor's variables may have been read from its JVM process, whose environment has no secrets. The secrets
   // are therefore taken from the environment of this command, which gets the same values from the pod spec.

@@ -13,6 +13,8 @@ export interface MarkedCommand {
   write(chunk: Buffer): void;
   /** Returns the exit code of the command, or undefined if the output has ended without the marker. */
   end(): number | undefined;
+  /** The shell begins its own error messages with the marker's id, which would make each of them look new. */
+  hideId(message: string): string;
 }
 
 /** `onOutput` receives the output without the marker. */
@@ -29,6 +31,7 @@ export function markEnd(command: readonly string[], onOutput: (chunk: Buffer) =>
       tail = data.subarray(start < 0 ? data.length : start);
       if (tail.length < data.length) onOutput(data.subarray(0, data.length - tail.length));
     },
+    hideId: (message) => message.replaceAll(`${id}:`, 'sh:'),
     end() {
       const [, tailId, code] = /^.(\S+) (\d{3})\n$/.exec(tail.toString('latin1')) ?? [];
       return tailId === id ? Number(code) : undefined;

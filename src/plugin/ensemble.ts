@@ -1,6 +1,6 @@
 /** Decides which ensemble a command applies to, and in which pods it can run. */
 import { CliError, ExitCode } from '../util/exit-codes.ts';
-import { hasZooKeeperLabel, looksLikeObservers, runsZooKeeper } from './recognize.ts';
+import { findServerContainer, hasZooKeeperLabel, looksLikeObservers, runsZooKeeper } from './recognize.ts';
 import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 import { ForbiddenError, formatCommand, ignoreFailure, type Session } from './session.ts';
 
@@ -41,8 +41,8 @@ export async function listWorkloads({ cluster }: Session, name: string | undefin
 }
 
 /**
- * Returns the StatefulSets that run ZooKeeper, also those that are known only from their pods. Voters come first, then
- * those with the standard label. The order never depends on which pods are up.
+ * Returns the StatefulSets that run ZooKeeper, also those that are known only from their pods. Ensembles that are scaled to 0
+ * come last. Otherwise voters come first, then those with the standard label, whichever pods are up.
  */
 export function listZooKeeperSets(pods: readonly Pod[], statefulSets: readonly StatefulSet[]) {
   const workloads = [
@@ -50,17 +50,27 @@ export function listZooKeeperSets(pods: readonly Pod[], statefulSets: readonly S
       name: getName(set),
       service: set.spec.serviceName || getName(set),
       workload: set.spec.template,
+      isIdle: set.spec.replicas === 0,
     })),
-    ...pods.map((pod) => ({ name: getOwner(pod), service: getService(pod), workload: pod })),
+    ...pods.map((pod) => ({ name: getOwner(pod), service: getService(pod), workload: pod, isIdle: false })),
   ].filter(({ name, workload }) => name !== '' && runsZooKeeper(workload));
+  const active = workloads.filter(({ isIdle }) => !isIdle).map(({ service }) => service);
   return workloads
     .filter((set) => set === workloads.find(({ name }) => name === set.name))
     .map(({ name, service, workload }) => ({
       name,
       service,
-      rank: `${+looksLikeObservers(workload.spec, name)}${+!hasZooKeeperLabel(workload)}${name}`,
+      isIdle: !active.includes(service),
+      isObservers: looksLikeObservers(workload.spec, name),
+      isUnlabeled: !hasZooKeeperLabel(workload),
     }))
-    .toSorted((a, b) => (a.rank < b.rank ? -1 : 1));
+    .toSorted(
+      (a, b) =>
+        +a.isIdle - +b.isIdle ||
+        +a.isObservers - +b.isObservers ||
+        +a.isUnlabeled - +b.isUnlabeled ||
+        (a.name < b.name ? -1 : 1),
+    );
 }
 
 /** Without a name, returns the first ensemble of `listZooKeeperSets`. It may have no pods. */
@@ -171,13 +181,12 @@ export async function loadEnsemble(
   return { ...selectEnsemble(session, { name, ...workloads, ...options }), isComplete, workloads };
 }
 
-function findContainerState({ container }: Session, { metadata, spec, status }: Pod) {
-  const name =
-    container ?? metadata.annotations['kubectl.kubernetes.io/default-container'] ?? spec.containers[0]?.name;
-  return status.containerStatuses.find((candidate) => candidate.name === name)?.state;
+function findContainerState({ container }: Session, pod: Pod) {
+  const name = container ?? findServerContainer(pod)?.name;
+  return pod.status.containerStatuses.find((candidate) => candidate.name === name)?.state;
 }
 
-/** Checks the container that `kubectl exec` would choose. A pod in CrashLoopBackOff has the phase Running too. */
+/** Checks the container in which commands run. A pod in CrashLoopBackOff has the phase Running too. */
 export function isRunning(session: Session, pod: Pod): boolean {
   const state = findContainerState(session, pod);
   return pod.status.phase === 'Running' && !state?.waiting && !state?.terminated;

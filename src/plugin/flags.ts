@@ -50,7 +50,7 @@ export function addGlobalFlags(command: CommandUnknownOpts): void {
   command
     .option('-n, --namespace <name>', 'the namespace of the ensemble')
     .option('--context <name>', 'the kubeconfig context; all flags in "kubectl options" work too')
-    .option('-c, --container <name>', 'the ZooKeeper container, if it is not the default one');
+    .option('-c, --container <name>', 'the ZooKeeper container, if the plugin does not recognize it');
   for (const flag of FORWARDED_FLAGS)
     command.addOption(new Option(`${flag} <value>`).argParser(collect).hideHelp());
   for (const flag of FORWARDED_SWITCHES) command.addOption(new Option(flag).hideHelp());

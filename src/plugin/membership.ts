@@ -1,6 +1,9 @@
 /** Asks a member who is in the ensemble. */
 import * as v from 'valibot';
+import type { QuorumPeer } from '../quorum/count-quorum.ts';
+import { StallReportSchema } from '../quorum/stall-report.ts';
 import { parseJson } from '../util/json.ts';
+import { lenient } from '../util/schema.ts';
 import { type Ensemble, listRunningPods } from './ensemble.ts';
 import { getName } from './resources.ts';
 import type { Session } from './session.ts';
@@ -14,6 +17,9 @@ const StatusSchema = v.object({
       votes: v.boolean(),
       serves: v.boolean(),
       removed: v.optional(v.boolean(), false),
+      mode: v.optional(v.string()),
+      stops: v.optional(v.boolean(), false),
+      stall: lenient(StallReportSchema),
       reported: v.nullish(v.object({ changes: v.optional(v.string()) })),
       waiting: v.nullish(v.object({ kind: v.string() })),
     }),
@@ -36,17 +42,31 @@ export interface Membership {
     readonly serves: boolean;
     readonly removed: boolean;
     readonly isOnHold: boolean;
+    /** True if it has dynamic membership, but has not switched from its static server list yet. */
+    readonly hasStaticList: boolean;
+    /** For `countQuorum`. */
+    readonly peer: QuorumPeer;
   }[];
 }
 
-export async function queryMembership(session: Session, ensemble: Ensemble, timeoutMs: number) {
+/** Returns undefined if no member answers. `onFailure` gets the reason for each. */
+export async function queryMembership(
+  session: Session,
+  ensemble: Ensemble,
+  timeoutMs: number,
+  onFailure?: (reason: string) => void,
+): Promise<Membership | undefined> {
   for (const pod of listRunningPods(session, ensemble).map(getName)) {
     const command = ['zk-entrypoint', 'status', '--output=json'];
-    const { stdout } = await session.cluster.exec(pod, command, { timeoutMs });
+    const { stdout, stderr } = await session.cluster.exec(pod, command, { timeoutMs });
     const { success, output } = v.safeParse(StatusSchema, parseJson(stdout));
-    if (!success) continue;
+    if (!success) {
+      onFailure?.(`${pod}: ${stderr || 'no answer'}`);
+      continue;
+    }
     const { membership } = output;
-    const members = output.members.map(({ name, id = -1, votes, serves, removed, waiting }) => {
+    const members = output.members.map((member) => {
+      const { name, id = -1, votes, serves, removed, waiting, mode, stops, stall, reported } = member;
       const [podName = ''] = name.toLowerCase().split('.');
       const isVoter = membership?.voters.includes(id) ?? votes;
       const isObserver = membership?.observers.includes(id) ?? !votes;
@@ -60,6 +80,14 @@ export async function queryMembership(session: Session, ensemble: Ensemble, time
         serves,
         removed,
         isOnHold,
+        hasStaticList: reported?.changes === 'later' || reported?.changes === 'soon',
+        peer: {
+          member: { id, host: podName },
+          mode: serves ? (mode ?? 'follower') : undefined,
+          isStopping: stops,
+          isOnHold,
+          stall,
+        },
       } as const;
     });
     return {
@@ -69,7 +97,7 @@ export async function queryMembership(session: Session, ensemble: Ensemble, time
         membership !== undefined ||
         output.members.every(({ reported }) => (reported?.changes ?? 'never') !== 'never'),
       members,
-    } satisfies Membership;
+    };
   }
   return undefined;
 }

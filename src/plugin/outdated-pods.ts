@@ -3,8 +3,8 @@ import type { Ensemble } from './ensemble.ts';
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 import { formatCommand, type Session } from './session.ts';
 
-/** On the pods of the Job that replaces outdated pods. Its value is the StatefulSet of the voters. */
-const UPGRADE_LABEL = 'zk-upgrade-of';
+/** On the Jobs of an upgrade and their pods. Its value is the StatefulSet of the voters. */
+export const UPGRADE_LABEL = 'zk-upgrade-of';
 
 function findSet(pod: Pod, sets: readonly StatefulSet[]): StatefulSet | undefined {
   return sets.find((set) => getName(set) === getOwner(pod));
@@ -28,7 +28,8 @@ export function describeOutdatedPods(
   const job = pods.find(
     (pod) =>
       ensemble.pods.some((member) => getOwner(member) === pod.metadata.labels[UPGRADE_LABEL]) &&
-      ['Pending', 'Running'].includes(pod.status.phase) &&
+      pod.status.phase === 'Running' &&
+      pod.spec.containers.some(({ command, args }) => [...command, ...args].includes('roll-out')) &&
       !isTerminating(pod),
   );
   if (job !== undefined) {
@@ -44,7 +45,7 @@ export function describeOutdatedPods(
   });
   if (isAutomatic) return [`${fact}, and a rolling update is replacing ${pronoun}.`];
   return [
-    `${fact}, and no Job is replacing ${pronoun}. Repeat the upgrade, or run:`,
+    `${fact}, and no Job is replacing ${pronoun}. To replace ${pronoun} safely, run:`,
     `  ${formatCommand(session, `kubectl zk restart ${ensemble.statefulSet} --outdated`)}`,
   ];
 }

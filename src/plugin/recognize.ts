@@ -8,7 +8,10 @@ interface Workload {
   readonly spec: Pod['spec'];
 }
 
+type Container = Pod['spec']['containers'][number];
+
 export const APP_LABEL = 'app.kubernetes.io/name';
+const DEFAULT_CONTAINER = 'kubectl.kubernetes.io/default-container';
 
 const SERVER_IMAGE = /(^|\/)(zk-entrypoint|zookeeper|cp-zookeeper)(:[^/]*|@.*)?$/;
 const SERVER_PROBE = /\b(zk-live|zk-ready|zkOk\.sh|zookeeper-ready|zk-entrypoint (live|ready))\b/;
@@ -24,7 +27,7 @@ export function runsZooKeeper(workload: Workload): boolean {
   return hasZooKeeperLabel(workload) || workload.spec.containers.some(isServer);
 }
 
-function isServer(container: Pod['spec']['containers'][number]): boolean {
+function isServer(container: Container): boolean {
   const { image, command, args, ports, env, livenessProbe, readinessProbe } = container;
   const commandLine = [...command, ...args].join(' ');
   return (
@@ -33,6 +36,31 @@ function isServer(container: Pod['spec']['containers'][number]): boolean {
     env.some(({ name }) => SERVER_VARIABLE.test(name)) ||
     [livenessProbe, readinessProbe].some((probe) => SERVER_PROBE.test(probe.exec.command.join(' ')))
   );
+}
+
+/** Returns the container in which commands run, unless the user has `selected` one. A sidecar can come first, and can be kubectl's default too. */
+export function findServerContainer(
+  { metadata, spec: { containers } }: Pod,
+  selected?: string,
+): Container | undefined {
+  const servers = containers.filter(isServer);
+  const candidates = servers.length > 0 ? servers : containers;
+  const findNamed = (name: string | undefined) => candidates.find((container) => container.name === name);
+  return (
+    containers.find(({ name }) => name === selected) ??
+    findNamed(metadata.annotations[DEFAULT_CONTAINER]) ??
+    findNamed('zookeeper') ??
+    candidates[0]
+  );
+}
+
+/** Records that container by the name of its pod, for each pod that has several. */
+export function rememberContainers(containers: Map<string, string>, pods: readonly Pod[]): void {
+  for (const pod of pods) {
+    const container = pod.spec.containers.length > 1 ? findServerContainer(pod) : undefined;
+    if (container === undefined) containers.delete(pod.metadata.name);
+    else containers.set(pod.metadata.name, container.name);
+  }
 }
 
 /** This is a guess. The members know who votes. */

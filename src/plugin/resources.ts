@@ -54,6 +54,7 @@ const podSpec = v.nullish(
   v.object({
     subdomain: text,
     nodeName: text,
+    automountServiceAccountToken: v.optional(v.boolean()),
     hostNetwork: v.optional(v.boolean()),
     securityContext: v.optional(v.unknown()),
     tolerations: v.optional(v.unknown()),
@@ -111,6 +112,12 @@ const PodSchema = v.object({
   ),
 });
 
+const JobSchema = v.object({
+  kind: v.literal('Job'),
+  metadata,
+  status: v.nullish(v.object({ conditions }), {}),
+});
+
 const claimSpec = v.nullish(v.object({ storageClassName: text }), {});
 
 const StatefulSetSchema = v.object({
@@ -132,7 +139,7 @@ const StatefulSetSchema = v.object({
     ),
     volumeClaimTemplates: list(v.object({ metadata: v.object({ name: text }), spec: claimSpec })),
   }),
-  status: v.nullish(v.object({ updateRevision: text, observedGeneration: count }), {}),
+  status: v.nullish(v.object({ replicas: count, updateRevision: text, observedGeneration: count }), {}),
 });
 
 /** Unknown fields are kept, because the plugin creates a Job from the template. */
@@ -150,6 +157,7 @@ const JobTemplateSchema = v.looseObject({
 const ResourceSchema = v.variant('kind', [
   PodSchema,
   StatefulSetSchema,
+  JobSchema,
   v.object({ kind: v.literal('PersistentVolumeClaim'), metadata, spec: claimSpec }),
   v.object({ kind: v.literal('StorageClass'), metadata }),
   v.object({ kind: v.literal('CronJob'), metadata, spec: v.object({ jobTemplate: JobTemplateSchema }) }),
@@ -168,6 +176,7 @@ const ResourceSchema = v.variant('kind', [
 type Resource = v.InferOutput<typeof ResourceSchema>;
 export type Pod = v.InferOutput<typeof PodSchema>;
 export type StatefulSet = v.InferOutput<typeof StatefulSetSchema>;
+export type Job = v.InferOutput<typeof JobSchema>;
 export type JobTemplate = v.InferOutput<typeof JobTemplateSchema>;
 export type Resources = ReturnType<typeof parseResources>;
 export type ResourceType = keyof Resources;
@@ -186,6 +195,7 @@ export function parseResources(output: unknown) {
     statefulsets: select('StatefulSet'),
     persistentvolumeclaims: select('PersistentVolumeClaim'),
     storageclasses: select('StorageClass'),
+    jobs: select('Job'),
     cronjobs: select('CronJob'),
     nodes: select('Node'),
     events: select('Event'),

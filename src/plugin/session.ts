@@ -22,7 +22,7 @@ interface Query {
 }
 
 export interface ExecOptions {
-  /** The default is the container that the user has selected. */
+  /** The default is the container that the user has selected, or else the one that runs ZooKeeper. */
   readonly container?: string;
   readonly input?: string | DataFile;
   /** Where standard output goes instead of into the result. `terminal` gets no TTY, which would send Ctrl-C to the pod. */
@@ -113,6 +113,13 @@ export function formatCommand({ targetFlags }: Session, command: string): string
 export const KUBECTL_EXIT_CODE = 1;
 
 export class ForbiddenError extends CliError {}
+
+/** A refusal that no RBAC permission would lift: the credentials are invalid, or an admission policy denies the request. */
+export class RejectedError extends ForbiddenError {}
+
+/** A webhook chooses its own status code, which is 400 by default, so only the text identifies it. */
+export const ADMISSION_DENIAL =
+  /admission webhook ".*" denied the request|ValidatingAdmissionPolicy '.*' denied request/;
 
 export class InterruptedError extends CliError {
   constructor() {

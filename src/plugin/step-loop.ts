@@ -8,8 +8,16 @@ import { type Ensemble, getService, listRunningPods } from './ensemble.ts';
 import { formatPodRecord, formatRecord, formatSetRecord } from './pod-listing.ts';
 import { describeFailedNode, findFailedNodes } from './pod-report.ts';
 import { runsZooKeeper } from './recognize.ts';
-import { getName, getOwner, isReady, isTerminating, type Resources, type ResourceType } from './resources.ts';
-import { ForbiddenError, InterruptedError, type Session } from './session.ts';
+import {
+  getName,
+  getOwner,
+  isReady,
+  isTerminating,
+  type Pod,
+  type Resources,
+  type ResourceType,
+} from './resources.ts';
+import { ForbiddenError, InterruptedError, RejectedError, type Session } from './session.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** A leader election can block a step for a moment. */
@@ -36,6 +44,8 @@ export interface Procedure {
   readonly initial: Resources;
   /** How long the command may wait after its last change. */
   readonly timeoutMs: number;
+  /** Replaces the short waits for a first answer and for a blocked step, where nobody is there to try again. */
+  readonly patienceMs?: number | undefined;
   /** The pods that have been deleted, or whose deletion may have been sent. */
   readonly deleted: readonly string[];
   readonly blockedReason: string;
@@ -77,6 +87,7 @@ export async function runSteps(session: Session, procedure: Procedure): Promise<
         deadlineMs: sinceMs + procedure.timeoutMs,
       });
     } catch (error) {
+      if (error instanceof RejectedError) throw new RejectedError(ExitCode.noAnswer, error.message);
       if (error instanceof ForbiddenError) throw new ForbiddenError(ExitCode.noAnswer, error.message);
       if (!(error instanceof CliError) || error instanceof InterruptedError) throw error;
       if (error.exitCode === ExitCode.wrongFlags) throw error;
@@ -96,10 +107,13 @@ export async function runSteps(session: Session, procedure: Procedure): Promise<
     const nodeAdvice = await warnOfFailedNodes(resources);
     const waitedMs = session.now() - sinceMs;
     if (blockedSinceMs !== undefined) {
-      if (session.now() - blockedSinceMs >= Math.min(BLOCKED_TIMEOUT_MS, procedure.timeoutMs))
+      if (
+        session.now() - blockedSinceMs >=
+        Math.min(procedure.patienceMs ?? BLOCKED_TIMEOUT_MS, procedure.timeoutMs)
+      )
         throw new CliError(ExitCode.noAnswer, step.message + nodeAdvice);
     } else if (step.kind === 'unanswered' && lastReason === undefined) {
-      if (waitedMs >= Math.min(FIRST_ANSWER_TIMEOUT_MS, procedure.timeoutMs))
+      if (waitedMs >= Math.min(procedure.patienceMs ?? FIRST_ANSWER_TIMEOUT_MS, procedure.timeoutMs))
         throw new CliError(
           ExitCode.noAnswer,
           `no member can confirm that this is safe: ${step.message}${nodeAdvice}`,
@@ -132,11 +146,11 @@ async function askPlanners(
 ): Promise<Step> {
   const { ensemble, initial, deleted } = procedure;
   // Observers can have a headless Service of their own.
-  const pods = resources.pods.filter(
-    (pod) => getOwner(pod) !== '' && (getService(pod) === ensemble.service || runsZooKeeper(pod)),
-  );
+  const mayBeMember = (pod: Pod) =>
+    getOwner(pod) !== '' && (getService(pod) === ensemble.service || runsZooKeeper(pod));
+  const pods = resources.pods.filter(mayBeMember);
   const { args, records } = procedure.describe(resources);
-  const initialUids = [...initial.pods, ...initial.persistentvolumeclaims].map(
+  const initialUids = [...initial.pods.filter(mayBeMember), ...initial.persistentvolumeclaims].map(
     ({ metadata }) => metadata.uid,
   );
   const input = [

@@ -1,4 +1,5 @@
 import { constants, statSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
@@ -9,10 +10,12 @@ import { findTrialRunFailure } from '../../config/validation/jvm/trial-run.ts';
 import { explainCode, explainRetiredCode, listAllCodes, toJsonFinding } from '../../findings/explain.ts';
 import { type Finding, formatFindingLine, resolveFindingCode } from '../../findings/finding.ts';
 import { sortBySeverity } from '../../findings/sort-by-severity.ts';
+import { parseMemoryQuantity } from '../../manifest/objects/yaml-value.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import { getAccessError, resolveRealPath } from '../../platform/fs/paths.ts';
 import { isRoot } from '../../platform/process/accounts.ts';
 import { getJavaStartupError, getJavaVersionOutput } from '../../platform/process/probe-java.ts';
+import { nameChartValues } from '../../plugin/upgrade/chart-values.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
 import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';
 import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/exit-reason.ts';
@@ -26,6 +29,7 @@ import { queryPeersWithRetry } from '../../supervisor/startup/observe-peers.ts';
 import { runPreflight } from '../../supervisor/startup/preflight.ts';
 import { collectConsentState } from '../../supervisor/startup/services.ts';
 import { CliError, ExitCode, invalidFlagError } from '../../util/exit-codes.ts';
+import type { MemoryLimits } from '../../util/resources.ts';
 import { pluralize } from '../../util/units.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { buildResolveOptions, loadLocalConfig } from '../load-config.ts';
@@ -74,7 +78,7 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
   const checksThisMachine = flags.hostname === undefined;
   const wasRoot = isRoot();
   const { resolution, startedAs: supervisorPid } = await loadLocalConfig(
-    flags,
+    { ...flags, memory: parseMemoryLimit(flags) },
     checksThisMachine ? DROP_PRIVILEGES : {},
   );
   const findingStore = resolution.findingStore;
@@ -104,9 +108,24 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
   else
     printWrappedLines([
       ...sortBySeverity(findings).map(formatFindingLine),
+      ...(flags.beforeRollout ? nameChartValues(findings) : []),
       formatSummary(summary, resolution.unvalidatedConfig),
     ]);
   return summary.wouldStart ? 0 : ExitCode.refused;
+}
+
+function parseMemoryLimit({ memoryLimit, beforeRollout }: FlagsOf<'check'>): MemoryLimits | undefined {
+  if (memoryLimit === undefined) return undefined;
+  if (!beforeRollout) throw new CliError(ExitCode.wrongFlags, '--memory-limit needs --before-rollout');
+  const memoryBytes = parseMemoryQuantity(memoryLimit);
+  if (memoryBytes === undefined)
+    throw invalidFlagError('--memory-limit', memoryLimit, {
+      problem: 'is not a Kubernetes quantity',
+      remedy: 'use a value such as 4Gi',
+    });
+  return memoryBytes === 0
+    ? { memoryBytes: totalmem(), memorySource: 'machine' }
+    : { memoryBytes, memorySource: 'limit' };
 }
 
 function formatSummary(summary: CheckSummary, config: ResolvedConfig | undefined): string {

@@ -1,46 +1,86 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readApiAccess } from '../../platform/network/kubernetes-api.ts';
+import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
+import { readApiAccess, readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { connectFromPod } from '../../plugin/io/api-cluster.ts';
-import { InterruptedError, type Session } from '../../plugin/session.ts';
-import { prepareUpgrade } from '../../plugin/upgrade/prepare.ts';
+import { type Cluster, InterruptedError, ignoreFailure, type Session } from '../../plugin/session.ts';
+import { checkUpgrade, prepareUpgrade } from '../../plugin/upgrade/prepare.ts';
 import { rollOut } from '../../plugin/upgrade/roll-out.ts';
+import { waitForImage, waitForJob } from '../../plugin/upgrade/wait.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { printLines } from '../output.ts';
 
-/** Runs `zk-entrypoint upgrade-step`, which is the code of `kubectl zk` in a Job. */
+const API_TIMEOUT_MS = 5_000;
+/** Keeps the log of the kustomize Job, which is otherwise deleted within minutes so that it can run again. */
+const FAILED_JOB_TTL_SECONDS = 86_400;
+
+/** One stream keeps the lines of the Job's log in order. */
+const print = (text: string) => printLines(text.split('\n'));
+
+/**
+ * Runs `zk-entrypoint upgrade-step`, which is the code of `kubectl zk` in a Job. The chart must also work with earlier
+ * images, so it selects the steps `check` and `wait` with a variable, which those images ignore.
+ */
 export async function upgradeStep(
-  step: 'prepare' | 'roll-out',
+  step: 'prepare' | 'roll-out' | 'watch-image' | 'read-size',
   name: string,
   { replicas, observers = 0, timeout }: FlagsOf<'upgrade-step'>,
 ): Promise<number> {
+  if (step === 'read-size') return printSize(name);
   if (step === 'prepare' && replicas === undefined)
     throw new CliError(ExitCode.wrongFlags, 'prepare needs --replicas');
-  const session = openSession();
+  const { UPGRADE_STEP: variant, UPGRADE_JOB: job = '' } = process.env;
+  const controller = new AbortController();
+  const { signal } = controller;
+  for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => controller.abort());
+  const cluster = connectFromPod({
+    readAccess: () => readApiAccess(process.env),
+    statefulSet: name,
+    signal,
+    print,
+  });
+  const session = openSession(cluster, signal);
+  const preflightPod = `${name}-preflight`;
+  const wanted = { voters: replicas ?? 0, observers };
   try {
-    if (step === 'roll-out') await rollOut(session, name, timeout);
-    else await prepareUpgrade(session, name, { voters: replicas ?? 0, observers });
+    if (step === 'watch-image') await waitForImage(session, preflightPod);
+    else if (variant === 'wait') await waitForJob(session, job);
+    else if (variant === 'check') await checkUpgrade(session, name, wanted);
+    else if (step === 'prepare') await prepareUpgrade(session, name, wanted);
+    else await rollOut(session, name, timeout);
     return 0;
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    session.print(`error: ${error.message}`);
+    print(`error: ${error.message}`);
+    // `kubectl zk status` and the step `wait` read the cause from the pod's status.
+    writeTerminationLog('/dev/termination-log', error.message);
+    if (error instanceof InterruptedError) return error.exitCode;
+    // The other container would keep the pod Pending. Unlike a deleted pod, one that exceeds its deadline keeps its log.
+    if (step === 'watch-image')
+      await cluster.patchSpec('pods', preflightPod, { activeDeadlineSeconds: 1 }).catch(ignoreFailure);
+    else if (variant === undefined && job !== '')
+      await cluster
+        .patchSpec('jobs', job, { ttlSecondsAfterFinished: FAILED_JOB_TTL_SECONDS })
+        .catch(ignoreFailure);
     return error.exitCode;
   }
 }
 
-function openSession(): Session {
-  const controller = new AbortController();
-  const { signal } = controller;
-  for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => controller.abort());
-  // One stream keeps the lines of the Job's log in order.
-  const print = (text: string) => printLines(text.split('\n'));
-  const cluster = connectFromPod({ readAccess: () => readApiAccess(process.env), signal, print });
+/** Runs in a member, and makes the request that the member makes when it stops. */
+async function printSize(name: string): Promise<number> {
+  const size = await readStatefulSetSize(name, process.env, API_TIMEOUT_MS);
+  if (size === undefined) print('it has no ServiceAccount token');
+  else print('problem' in size ? `the API server ${size.problem}` : String(size.replicas));
+  return size === undefined || 'problem' in size ? ExitCode.noAnswer : 0;
+}
+
+function openSession(cluster: Cluster, signal: AbortSignal): Session {
   const refuseFiles = (): never => {
     throw new Error('an upgrade Job uses no files');
   };
   return {
     cluster,
-    container: 'zookeeper',
+    container: undefined,
     targetFlags: `-n ${cluster.namespace}`,
     isInteractive: false,
     screen: undefined,

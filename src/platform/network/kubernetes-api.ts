@@ -1,20 +1,20 @@
-import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerCertificate } from 'node:tls';
 import type { Variables } from '../../util/input.ts';
-import { monotonicMs } from '../clock.ts';
-import { describeErrno, tryOrUndefined } from '../errors.ts';
+import { describeErrno, errorCode, tryOrUndefined } from '../errors.ts';
 import { readText, tryReadText } from '../fs/read.ts';
 
 /** The kubelet mounts the service account token here (Kubernetes, "Configure Service Accounts for Pods"). */
 const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 const REQUEST_TIMEOUT_MS = 2_000;
-const RETRY_DELAY_MS = 200;
+const FIRST_RETRY_DELAY_MS = 200;
+const MAX_RETRY_DELAY_MS = 1_000;
 
 /**
  * The desired size of a StatefulSet, or why it could not be read. `problem` has no subject (for example "did
@@ -44,10 +44,87 @@ export function readApiAccess(
   return { namespace, options: { host, port, ca, headers, checkServerIdentity } };
 }
 
+export type ApiAccess = NonNullable<ReturnType<typeof readApiAccess>>;
+
+export interface ApiRequest {
+  readonly method: 'GET' | 'DELETE' | 'PATCH';
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  /** Ends the request and its retries. */
+  readonly signal: AbortSignal;
+  /** Limits each attempt, so that the next one can reach another API server. */
+  readonly attemptTimeoutMs?: number;
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  readonly body: string;
+  readonly retryAfterMs?: number;
+  /** Set if the server has switched protocols. */
+  readonly socket?: Duplex;
+}
+
 /**
- * Reads `spec.replicas` and `spec.ordinals.start` of a StatefulSet in this pod's namespace. One that is
- * deleted, or being deleted, has 0 replicas. Returns undefined outside a pod or without a token. Retries until the timeout, because an API server can be overloaded (429,
- * 503) or one of several can be down. Never rejects.
+ * Sends a request to the API server. After a 429, the server has done nothing, so every request is retried. One that only
+ * reads is also retried after a 5xx or a failed connection. Once the signal is aborted, the last outcome stands.
+ */
+export async function requestApi(access: ApiAccess, request: ApiRequest): Promise<ApiResponse> {
+  const { method, headers, signal } = request;
+  const onlyReads = method === 'GET' && headers?.['upgrade'] === undefined;
+  let outcome: ApiResponse | Error | undefined;
+  for (let delayMs = FIRST_RETRY_DELAY_MS; ; delayMs = Math.min(2 * delayMs, MAX_RETRY_DELAY_MS)) {
+    const current = await sendRequest(access, request).catch((error: Error) => error);
+    // The attempt that the signal cuts short does not tell the cause.
+    if (!(current instanceof Error && signal.aborted && onlyReads && outcome)) outcome = current;
+    const isTemporary =
+      outcome instanceof Error ? onlyReads : outcome.status === 429 || (onlyReads && outcome.status >= 500);
+    if (isTemporary) {
+      const retryAfterMs = outcome instanceof Error ? 0 : outcome.retryAfterMs;
+      await sleep(retryAfterMs || delayMs, undefined, { signal }).catch(() => undefined);
+      if (!signal.aborted) continue;
+    }
+    if (outcome instanceof Error) throw outcome;
+    return outcome;
+  }
+}
+
+async function sendRequest(
+  { options }: ApiAccess,
+  { method, path, headers, body, signal: callerSignal, attemptTimeoutMs }: ApiRequest,
+): Promise<ApiResponse> {
+  const signal = attemptTimeoutMs
+    ? AbortSignal.any([callerSignal, AbortSignal.timeout(attemptTimeoutMs)])
+    : callerSignal;
+  const requestOptions: RequestOptions = {
+    ...options,
+    method,
+    path,
+    signal,
+    headers: { ...options.headers, ...headers },
+  };
+  const response = await new Promise<IncomingMessage | { socket: Duplex }>((resolve, reject) => {
+    process
+      .getBuiltinModule('node:https')
+      .request(requestOptions, resolve)
+      .on('upgrade', (_, socket, head) => {
+        socket.unshift(head);
+        resolve({ socket: process.getBuiltinModule('node:stream').addAbortSignal(signal, socket) });
+      })
+      .on('error', reject)
+      .end(body);
+  });
+  if (!('statusCode' in response)) return { status: 101, body: '', socket: response.socket };
+  return {
+    status: response.statusCode ?? 0,
+    body: (await response.setEncoding('utf8').toArray()).join(''),
+    retryAfterMs: Number(response.headers['retry-after']) * 1_000,
+  };
+}
+
+/**
+ * Reads `spec.replicas` and `spec.ordinals.start` of a StatefulSet in this pod's namespace. One that is deleted, or being
+ * deleted, has 0 replicas. Returns undefined outside a pod or without a token. Never rejects.
  */
 export async function readStatefulSetSize(
   name: string,
@@ -57,14 +134,21 @@ export async function readStatefulSetSize(
 ): Promise<StatefulSetSize | undefined> {
   const access = readApiAccess(variables, serviceAccountDir);
   if (access === undefined) return undefined;
-  const path = `/apis/apps/v1/namespaces/${access.namespace}/statefulsets/${name}`;
-  const deadlineMs = monotonicMs() + timeoutMs;
-  for (;;) {
-    const signal = AbortSignal.timeout(Math.ceil(Math.min(REQUEST_TIMEOUT_MS, deadlineMs - monotonicMs())));
-    const result = await fetchStatefulSetSize({ ...access.options, path, signal });
-    if (!('problem' in result) || result.isFinal || monotonicMs() + 2 * RETRY_DELAY_MS > deadlineMs)
-      return result;
-    await sleep(RETRY_DELAY_MS);
+  try {
+    const { status, body } = await requestApi(access, {
+      method: 'GET',
+      path: `/apis/apps/v1/namespaces/${access.namespace}/statefulsets/${name}`,
+      signal: AbortSignal.timeout(Math.ceil(timeoutMs)),
+      attemptTimeoutMs: Math.ceil(Math.max(REQUEST_TIMEOUT_MS, timeoutMs / 2)),
+    });
+    if (status === 404) return DELETED;
+    if (status !== 200) return { problem: `responded with HTTP ${status}` };
+    const { metadata, spec } = JSON.parse(body);
+    if (metadata?.deletionTimestamp) return DELETED;
+    // If a field is missing, use its default in the Kubernetes API.
+    return { replicas: spec.replicas ?? 1, ordinalsStart: spec.ordinals?.start ?? 0 };
+  } catch (error) {
+    return { problem: errorCode(error) === 'ABORT_ERR' ? 'did not respond in time' : describeErrno(error) };
   }
 }
 
@@ -80,31 +164,4 @@ function checkServerIdentity(host: string, certificate: PeerCertificate): Error 
   return matchesIpAddress
     ? undefined
     : process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate);
-}
-
-async function fetchStatefulSetSize(
-  options: RequestOptions,
-): Promise<StatefulSetSize & { readonly isFinal?: boolean }> {
-  const request = process.getBuiltinModule('node:https').get(options);
-  // If the connection fails in the middle of the response, Node emits the error on both the response and the
-  // request. Ignore it on the request, where an unhandled error would crash the process.
-  request.on('error', () => undefined);
-  try {
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
-    const { statusCode: status = 0 } = response;
-    const responseBody = (await response.setEncoding('utf8').toArray()).join('');
-    if (status === 404) return DELETED;
-    // Only 429 and 5xx responses are retried. Others, such as Forbidden, would not change on a retry.
-    if (status !== 200)
-      return { problem: `responded with HTTP ${status}`, isFinal: status < 500 && status !== 429 };
-    const { metadata, spec } = JSON.parse(responseBody);
-    if (metadata?.deletionTimestamp) return DELETED;
-    // If a field is missing, use its default in the Kubernetes API.
-    return {
-      replicas: spec.replicas ?? 1,
-      ordinalsStart: spec.ordinals?.start ?? 0,
-    };
-  } catch (error) {
-    return { problem: options.signal?.aborted ? 'did not respond in time' : describeErrno(error) };
-  }
 }

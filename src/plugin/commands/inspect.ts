@@ -2,6 +2,7 @@
 import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
 import { type BackupJob, CONTAINER, withBackupPod } from '../backup-job.ts';
 import { isRunning, listRunningPods, loadEnsemble } from '../ensemble.ts';
+import { findServerContainer } from '../recognize.ts';
 import { getName, getOwner, type Pod } from '../resources.ts';
 import { addOutcome, type ExecResult, InterruptedError, type Session } from '../session.ts';
 import { SCAN_TIMEOUT_MS } from './member.ts';
@@ -24,7 +25,7 @@ export async function inspect(
   const context = {
     flags: session.targetFlags,
     ...(ensemble.others.length > 0 && { name: statefulSet }),
-    volumes: findMember(session, pod)
+    volumes: findServerContainer(pod, session.container)
       ?.volumeMounts.filter(({ name }) => claimed.includes(name))
       .map(({ mountPath }) => mountPath),
   };
@@ -65,18 +66,13 @@ export async function inspect(
   });
 }
 
-function findMember({ container }: Session, { metadata, spec }: Pod) {
-  const selectedName = container ?? metadata.annotations['kubectl.kubernetes.io/default-container'];
-  return spec.containers.find(({ name }) => name === selectedName) ?? spec.containers[0];
-}
-
 /**
  * Describes a pod with the settings and volumes of a member. It runs on the same node, where it can share a
  * ReadWriteOnce volume. It has none of the member's labels, so that no Service or disruption budget selects it.
  */
 function createVolumeReader(session: Session, pod: Pod): BackupJob {
   const { nodeName, volumes, securityContext, tolerations, imagePullSecrets } = pod.spec;
-  const member = findMember(session, pod);
+  const member = findServerContainer(pod, session.container);
   if (member === undefined || !volumes.some((volume) => volume.persistentVolumeClaim))
     throw new CliError(
       ExitCode.noAnswer,

@@ -16,6 +16,7 @@ export interface RestartFlags extends ChangeFlags {
   readonly withoutQuorum?: true;
   readonly envFile?: readonly string[];
   readonly timeout: number;
+  readonly patienceMs?: number;
 }
 
 const TYPES = ['pods', 'statefulsets'] as const;
@@ -68,6 +69,7 @@ export async function restart(
     deleted,
     types: TYPES,
     timeoutMs: flags.timeout,
+    patienceMs: flags.patienceMs,
     blockedReason: 'the next pod is not safe to restart yet',
     timeoutAdvice: 'See kubectl describe pod and kubectl logs; --without POD skips a pod.',
     describe: () => ({ args, records: dryRun ? ['dry-run'] : [] }),

@@ -1,4 +1,4 @@
-import { quorumSize } from '../../config/ensemble/member.ts';
+import { countQuorum, formatQuorum } from '../../quorum/count-quorum.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
@@ -30,6 +30,7 @@ import {
   formatCommand,
   InterruptedError,
   ignoreFailure,
+  RejectedError,
   type Session,
 } from '../session.ts';
 import { formatFlags, formatTimeout } from './member.ts';
@@ -227,11 +228,15 @@ export function assertQuorumRemains({ members }: Membership, leaving: readonly s
   let voters = members.filter(({ role }) => role === 'voter');
   for (const voter of voters.filter(({ pod }) => leaving.includes(pod)).toSorted((a, b) => b.id - a.id)) {
     voters = voters.filter((other) => other !== voter);
-    const down = voters.filter(({ serves }) => !serves).map(({ pod }) => pod);
-    if (voters.length - down.length < quorumSize(voters.length))
+    const quorum = countQuorum(
+      voters.map(({ id }) => id),
+      voters.map(({ peer }) => peer),
+    );
+    const down = voters.filter(({ id }) => !quorum.available.includes(id)).map(({ pod }) => pod);
+    if (quorum.margin < 0)
       throw new CliError(
         ExitCode.noAnswer,
-        `the other voters would have no quorum without ${voter.pod}; bring ${down.join(', ')} back first`,
+        `the other voters would have no quorum without ${voter.pod} (${formatQuorum(quorum)}); bring ${down.join(', ')} back first`,
       );
   }
 }
@@ -288,7 +293,11 @@ export async function removeMembers(
       },
     )
     .catch((error) => {
-      throw error instanceof InterruptedError ? addOutcome(error, failureMessage) : error;
+      if (!(error instanceof InterruptedError)) throw error;
+      // Ctrl-C ends kubectl, but not the command in the pod.
+      const duration = formatTimeSpan(timeout ?? REMOVAL_TIMEOUT_MS);
+      addOutcome(error, `${getName(pod)} may go on removing members for up to ${duration}`);
+      throw addOutcome(error, failureMessage);
     });
   if (exitCode !== 0)
     throw addOutcome(new CliError(exitCode, isQuiet ? stdout.trimEnd() : ''), failureMessage);
@@ -310,7 +319,7 @@ async function waitUntilJoined(
   for (;;) {
     const listing = await session.cluster
       .get(['pods'], { timeoutMs: getCallTimeoutMs() })
-      .catch(ignoreFailure);
+      .catch((error) => (error instanceof RejectedError ? Promise.reject(error) : ignoreFailure(error)));
     const ensemble = findEnsemble(group, listing?.pods ?? []);
     let reasons = names.flatMap((name) => {
       const pod = ensemble?.pods.find(

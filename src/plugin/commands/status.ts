@@ -15,6 +15,7 @@ import {
 } from '../pod-report.ts';
 import { getName } from '../resources.ts';
 import { type ExecResult, formatCommand, InterruptedError, ignoreFailure, type Session } from '../session.ts';
+import { describeUpgrade } from '../upgrade/step-state.ts';
 
 export interface StatusFlags {
   readonly output: string;
@@ -118,10 +119,10 @@ async function printStatus(
   const diagnose = (evictions?: Parameters<typeof diagnosePod>[3]) =>
     ensemble.pods.map((pod) => diagnosePod(session, pod, failedNodes.get(getName(pod)), evictions));
   const describePods = async () =>
-    formatPodReport(
-      diagnose(await findEvictions(session, ensemble.pods)),
-      describeOutdatedPods(session, ensemble, ensemble.workloads),
-    );
+    formatPodReport(diagnose(await findEvictions(session, ensemble.pods)), [
+      ...describeOutdatedPods(session, ensemble, ensemble.workloads),
+      ...(await describeUpgrade(session, ensemble, ensemble.workloads)),
+    ]);
   const diagnoses = diagnose();
   // kubectl exec is slow to fail if the node is down.
   const pods = listRunningPods(session, ensemble)

@@ -1,6 +1,7 @@
 import packageJson from '../../../package.json' with { type: 'json' };
 import { escapeControlChars, stringifyEscapedJson } from '../../util/escape.ts';
 import { listRunningPods, loadEnsemble } from '../ensemble.ts';
+import { findServerContainer } from '../recognize.ts';
 import { getName } from '../resources.ts';
 import { awaitAll, type Session } from '../session.ts';
 
@@ -34,11 +35,10 @@ async function queryVersions(session: Session, name: string | undefined) {
       const result = running.includes(pod)
         ? await session.cluster.exec(getName(pod), ['zk-entrypoint', '--version'], { timeoutMs: 15_000 })
         : undefined;
-      const { containers } = pod.spec;
       return {
         pod: getName(pod),
         version: result?.exitCode === 0 ? result.stdout.trim() : 'unknown',
-        image: (containers.find((container) => container.name === session.container) ?? containers[0])?.image,
+        image: findServerContainer(pod, session.container)?.image,
       };
     }),
   );

@@ -1,23 +1,30 @@
 /** Implements `Cluster` for the upgrade Jobs, whose image has no kubectl. It has only the calls that their Role allows. */
-import type { IncomingMessage } from 'node:http';
-import type { Duplex } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import { randomHexDigits } from '../../platform/crypto.ts';
-import { getErrorMessage } from '../../platform/errors.ts';
-import type { readApiAccess } from '../../platform/network/kubernetes-api.ts';
+import { errorCode, getErrorMessage } from '../../platform/errors.ts';
+import { type ApiAccess, type ApiRequest, requestApi } from '../../platform/network/kubernetes-api.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { markEnd } from '../end-marker.ts';
-import { parseResources, type ResourceType } from '../resources.ts';
-import { type Cluster, ForbiddenError, InterruptedError } from '../session.ts';
+import { rememberContainers, runsZooKeeper } from '../recognize.ts';
+import { getName, listPodNames, parseResources, type ResourceType, type StatefulSet } from '../resources.ts';
+import {
+  ADMISSION_DENIAL,
+  type Cluster,
+  ForbiddenError,
+  InterruptedError,
+  RejectedError,
+} from '../session.ts';
 import { EXEC_PROTOCOL, readExecOutput } from './pod-exec.ts';
 
 const CALL_TIMEOUT_MS = 60_000;
-const RETRY_DELAY_MS = 1_000;
-const TYPES: Partial<Record<ResourceType | 'jobs', { readonly api: string; readonly kind: string }>> = {
+/** Pods outlive their StatefulSet after `kubectl delete --cascade=orphan`, and a scale-down takes a while to delete them. */
+const MIN_LISTED_ORDINALS = 9;
+const TYPES: Partial<Record<ResourceType, { readonly api: string; readonly kind: string }>> = {
   pods: { api: '/api/v1', kind: 'Pod' },
   statefulsets: { api: '/apis/apps/v1', kind: 'StatefulSet' },
+  jobs: { api: '/apis/batch/v1', kind: 'Job' },
+  events: { api: '/api/v1', kind: 'Event' },
 };
 const ListSchema = v.object({
   items: v.array(v.looseObject({ metadata: v.looseObject({ name: v.string() }) })),
@@ -25,13 +32,37 @@ const ListSchema = v.object({
 
 interface ApiOptions {
   /** Called for each request, because the kubelet replaces the token before it expires. */
-  readonly readAccess: () => ReturnType<typeof readApiAccess>;
+  readonly readAccess: () => ApiAccess | undefined;
+  /** The StatefulSet of the voters. Unless a query selects other pods, only those that may be its members are listed. */
+  readonly statefulSet: string;
   readonly signal: AbortSignal;
   /** Receives the output of a command that asks for the terminal. */
   readonly print: (text: string) => void;
 }
 
-export function connectFromPod({ readAccess, signal: interruption, print }: ApiOptions): Cluster {
+interface ApiCluster extends Cluster {
+  patchSpec(type: 'pods' | 'jobs', name: string, spec: object): Promise<void>;
+}
+
+/** Observers have a StatefulSet of their own, and can also have their own headless Service. */
+function selectMemberPods(name: string, sets: readonly StatefulSet[]): string {
+  const service = sets.find((set) => getName(set) === name)?.spec.serviceName;
+  const names = sets
+    .filter(({ spec }) => spec.serviceName === service || runsZooKeeper(spec.template))
+    .flatMap((set) =>
+      listPodNames(set, Math.max(MIN_LISTED_ORDINALS, set.spec.replicas, set.status.replicas)),
+    );
+  for (let ordinal = 0; ordinal < MIN_LISTED_ORDINALS; ordinal += 1)
+    names.push(`${name}-${ordinal}`, `${name}-observer-${100 + ordinal}`);
+  return `statefulset.kubernetes.io/pod-name in (${[...new Set(names)].filter((pod) => pod.length <= 63)})`;
+}
+
+export function connectFromPod({
+  readAccess,
+  statefulSet,
+  signal: interruption,
+  print,
+}: ApiOptions): ApiCluster {
   const requireAccess = () => {
     const access = readAccess();
     if (access !== undefined) return access;
@@ -46,85 +77,78 @@ export function connectFromPod({ readAccess, signal: interruption, print }: ApiO
   const createDeadline = (timeoutMs = CALL_TIMEOUT_MS) =>
     AbortSignal.any([interruption, AbortSignal.timeout(Math.ceil(timeoutMs))]);
 
-  /** Resolves to the response's body, or to the socket if the server has switched protocols. */
-  const send = async (method: string, path: string, signal: AbortSignal, headers = {}) => {
-    const { options } = requireAccess();
-    const response = await new Promise<IncomingMessage | { socket: Duplex }>((resolve, reject) => {
-      process
-        .getBuiltinModule('node:https')
-        .request({ ...options, method, path, signal, headers: { ...options.headers, ...headers } }, resolve)
-        .on('upgrade', (_, socket, head) => {
-          socket.unshift(head);
-          resolve({ socket: process.getBuiltinModule('node:stream').addAbortSignal(signal, socket) });
-        })
-        .on('error', reject)
-        .end();
-    });
-    if (!('statusCode' in response)) return { status: 101, body: '', socket: response.socket };
-    const { statusCode: status = 0 } = response;
-    const body = (await response.setEncoding('utf8').toArray()).join('');
-    if (status < 300 || (status === 404 && method === 'DELETE')) return { status, body };
+  const send = async (request: ApiRequest) => {
+    const response = await requestApi(requireAccess(), request);
+    const { status, body } = response;
+    if (status < 300 || (status === 404 && request.method === 'DELETE')) return response;
     const parsed = parseJson(body);
     const message = v.is(v.object({ message: v.string() }), parsed) ? parsed.message : body.trim();
-    if (status === 401)
-      throw new ForbiddenError(
-        ExitCode.noAnswer,
-        'the ServiceAccount of this Job is gone, as after a timeout of Helm',
-      );
+    if (status === 401) throw new RejectedError(ExitCode.noAnswer, 'the ServiceAccount of this Job is gone');
+    if (ADMISSION_DENIAL.test(message)) throw new RejectedError(ExitCode.noAnswer, message);
     if (status === 403) throw new ForbiddenError(ExitCode.noAnswer, message);
     throw new Error(`HTTP ${status}: ${message}`);
   };
-  const explain = (error: unknown, signal: AbortSignal) => {
+  const explain = (error: unknown) => {
     if (interruption.aborted) throw new InterruptedError();
     if (error instanceof CliError) throw error;
-    return signal.aborted ? 'no response in time' : getErrorMessage(error);
+    return errorCode(error) === 'ABORT_ERR' ? 'no response in time' : getErrorMessage(error);
   };
+  const failTo =
+    (action: string) =>
+    (error: unknown): never => {
+      throw new CliError(ExitCode.noAnswer, `cannot ${action}: ${explain(error)}`);
+    };
 
-  /** Retries until the deadline, because a new pod's network or the API server can be briefly unavailable. */
-  const list = async (type: ResourceType, signal: AbortSignal) => {
-    const path = locate(type);
-    for (let reason: string | undefined; ; await sleep(RETRY_DELAY_MS)) {
-      try {
-        const { items } = v.parse(ListSchema, JSON.parse((await send('GET', path, signal)).body));
-        return items.map((item) => ({ ...item, kind: TYPES[type]?.kind }));
-      } catch (error) {
-        const current = explain(error, signal);
-        if (signal.aborted)
-          throw new CliError(ExitCode.noAnswer, `cannot list the ${type}: ${reason ?? current}`);
-        reason = current;
-      }
-    }
+  const list = (type: ResourceType, selectors: Record<string, string>, signal: AbortSignal) => {
+    const query = new URLSearchParams(Object.entries(selectors).filter(([, value]) => value !== ''));
+    return send({ method: 'GET', path: `${locate(type)}${query.size > 0 ? `?${query}` : ''}`, signal })
+      .then(({ body }) =>
+        v.parse(ListSchema, JSON.parse(body)).items.map((item) => ({ ...item, kind: TYPES[type]?.kind })),
+      )
+      .catch(failTo(`list the ${type}`));
   };
+  const containers = new Map<string, string>();
+  let sets: readonly StatefulSet[] | undefined;
 
-  const cluster: Cluster = {
+  const cluster: ApiCluster = {
     context: '',
     namespace,
-    async get(types, { names, timeoutMs } = {}) {
+    async get(types, { names, selector = '', fieldSelector = '', timeoutMs } = {}) {
       const signal = createDeadline(timeoutMs);
       const items = [];
-      for (const type of types) items.push(...(await list(type, signal)));
-      return parseResources({
-        items: items.filter(({ metadata }) => names?.includes(metadata.name) ?? true),
-      });
+      for (const type of types) {
+        let labelSelector = selector;
+        if (type === 'pods' && !names && !selector) {
+          sets ??= parseResources({ items: await list('statefulsets', {}, signal) }).statefulsets;
+          labelSelector = selectMemberPods(statefulSet, sets);
+        }
+        for (const fields of names?.map((name) => `metadata.name=${name}`) ?? [fieldSelector])
+          items.push(...(await list(type, { labelSelector, fieldSelector: fields }, signal)));
+      }
+      const resources = parseResources({ items });
+      if (types.includes('statefulsets') && !names) sets = resources.statefulsets;
+      rememberContainers(containers, resources.pods);
+      return resources;
     },
-    async exec(pod, command, { container = 'zookeeper', input, output, onMessage, timeoutMs } = {}) {
+    async exec(pod, command, { container = containers.get(pod), input, output, onMessage, timeoutMs } = {}) {
       if (typeof input === 'object' || typeof output === 'object') refuse('copy files');
       // This protocol cannot close standard input, and its successor needs Kubernetes 1.30.
       const words =
         typeof input === 'string' ? ['sh', '-c', 'printf %s "$0" | "$@"', input, ...command] : command;
-      const query = new URLSearchParams({ container, stdout: 'true', stderr: 'true' });
+      const query = new URLSearchParams({ ...(container && { container }), stdout: 'true', stderr: 'true' });
       const chunks: Buffer[] = [];
       const marked = markEnd(words, (chunk) => chunks.push(chunk));
       for (const word of marked.command) query.append('command', word);
-      const signal = createDeadline(timeoutMs);
-      const result = await send('GET', `${locate('pods')}/${pod}/exec?${query}`, signal, {
+      const headers = {
         accept: '*/*',
         connection: 'Upgrade',
         upgrade: 'websocket',
         'sec-websocket-version': '13',
         'sec-websocket-key': Buffer.from(randomHexDigits(16)).toString('base64'),
         'sec-websocket-protocol': EXEC_PROTOCOL,
-      })
+      };
+      const path = `${locate('pods')}/${pod}/exec?${query}`;
+      const result = await send({ method: 'GET', path, headers, signal: createDeadline(timeoutMs) })
         .then(async ({ socket, status }) => {
           if (socket === undefined) throw new Error(`HTTP ${status} instead of a WebSocket`);
           const { stdout, stderr, failure } = await readExecOutput(socket);
@@ -132,12 +156,17 @@ export function connectFromPod({ readAccess, signal: interruption, print }: ApiO
           const exitCode = marked.end();
           if (exitCode === undefined)
             throw new Error(failure || 'the connection closed before the command ended');
-          return { exitCode, stdout: Buffer.concat(chunks).toString(), stderr, isLost: false };
+          return {
+            exitCode,
+            stdout: Buffer.concat(chunks).toString(),
+            stderr: marked.hideId(stderr),
+            isLost: false,
+          };
         })
         .catch((error) => ({
           exitCode: ExitCode.noAnswer,
           stdout: '',
-          stderr: explain(error, signal),
+          stderr: explain(error),
           isLost: true,
         }));
       if (output === 'terminal' && result.stdout !== '') print(result.stdout.trimEnd());
@@ -146,12 +175,19 @@ export function connectFromPod({ readAccess, signal: interruption, print }: ApiO
     },
     async delete(type, names, { isDryRun, timeoutMs } = {}) {
       const signal = createDeadline(timeoutMs);
-      for (const name of names)
-        await send('DELETE', `${locate(type)}/${name}${isDryRun ? '?dryRun=All' : ''}`, signal).catch(
-          (error) => {
-            throw new CliError(ExitCode.noAnswer, `cannot delete ${name}: ${explain(error, signal)}`);
-          },
-        );
+      for (const name of names) {
+        const path = `${locate(type)}/${name}${isDryRun ? '?dryRun=All' : ''}`;
+        await send({ method: 'DELETE', path, signal }).catch(failTo(`delete ${name}`));
+      }
+    },
+    async patchSpec(type, name, spec) {
+      await send({
+        method: 'PATCH',
+        path: `${locate(type)}/${name}`,
+        headers: { 'content-type': 'application/merge-patch+json' },
+        body: JSON.stringify({ spec }),
+        signal: createDeadline(),
+      }).catch(failTo(`patch ${name}`));
     },
     scale: async () => refuse('scale'),
     patch: async () => refuse('patch'),

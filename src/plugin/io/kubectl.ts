@@ -5,8 +5,16 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import { markEnd } from '../end-marker.ts';
+import { rememberContainers } from '../recognize.ts';
 import { parseResources } from '../resources.ts';
-import { type ChangeOptions, type Cluster, ForbiddenError, KUBECTL_EXIT_CODE } from '../session.ts';
+import {
+  ADMISSION_DENIAL,
+  type ChangeOptions,
+  type Cluster,
+  ForbiddenError,
+  KUBECTL_EXIT_CODE,
+  RejectedError,
+} from '../session.ts';
 import { type ProcessOptions, runProcess } from './run-process.ts';
 import { type User, UserSchema, withTerminalLogin } from './terminal-login.ts';
 
@@ -16,6 +24,7 @@ const CLEANUP_TIMEOUT_MS = 10_000;
 /** After this time, kubectl's messages are shown at once, because it may be waiting for a login. */
 const PROMPT_DELAY_MS = 2_000;
 const FORBIDDEN = /\(Forbidden\)|is forbidden: User|upgrade connection: Forbidden/;
+const UNAUTHORIZED = /You must be logged in to the server|\(Unauthorized\)|upgrade connection: Unauthorized/;
 const LOG_LINE = /^[IWEF]\d{4} [\d:.]+ /;
 
 export interface KubectlOptions {
@@ -66,7 +75,20 @@ function readOwnNamespace(): string | undefined {
   return namespace && (process.env['POD_NAMESPACE'] || namespace.trim());
 }
 
-function createCluster(options: KubectlOptions, context: string, namespace: string): Cluster {
+/** Returns the error for a message of kubectl after which a retry is pointless. */
+function findRefusal(message: string, exitCode = KUBECTL_EXIT_CODE): ForbiddenError | undefined {
+  if (ADMISSION_DENIAL.test(message)) return new RejectedError(exitCode, message);
+  if (UNAUTHORIZED.test(message))
+    return new RejectedError(exitCode, `${message}\nLog in to the cluster again, and repeat the command.`);
+  return FORBIDDEN.test(message) ? new ForbiddenError(exitCode, message) : undefined;
+}
+
+function createCluster(
+  options: KubectlOptions,
+  context: string,
+  namespace: string,
+  containers = new Map<string, string>(),
+): Cluster {
   const change = async (args: readonly string[], { isDryRun, timeoutMs }: ChangeOptions, stdin?: string) => {
     await callKubectl(options, [...args, ...(isDryRun ? ['--dry-run=server'] : [])], { timeoutMs, stdin });
   };
@@ -81,7 +103,9 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
       if (withManagedFields) args.push('--show-managed-fields');
       const output = await callKubectl(options, [...args, '--output=json'], { timeoutMs });
       try {
-        return parseResources(names && output === '' ? { items: [] } : JSON.parse(output));
+        const resources = parseResources(names && output === '' ? { items: [] } : JSON.parse(output));
+        if (!allNamespaces) rememberContainers(containers, resources.pods);
+        return resources;
       } catch (error) {
         const reason = error instanceof Error ? error.message : error;
         throw new CliError(KUBECTL_EXIT_CODE, `cannot read the output of kubectl get ${types}: ${reason}`);
@@ -89,7 +113,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
     },
     async exec(pod, command, execOptions = {}) {
       const {
-        container = options.container,
+        container = options.container ?? containers.get(pod),
         input,
         output,
         onMessage,
@@ -128,9 +152,9 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           if (LOG_LINE.test(line)) logIfVerbose(options, line);
           else if (!/^(Defaulted container|command terminated with exit code)/.test(line)) {
             // The URL in kubectl's error has the whole command, which can include a restore plan.
-            const message = line.replaceAll(/\?command=[^" ]*/g, '');
+            const message = marked.hideId(line.replaceAll(/\?command=[^" ]*/g, ''));
             lines.push(message);
-            if (!FORBIDDEN.test(message)) onMessage?.(message);
+            if (findRefusal(message) === undefined) onMessage?.(message);
           }
         },
       });
@@ -142,7 +166,8 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
           stderr: lines.join('\n'),
           isLost: false,
         };
-      if (FORBIDDEN.test(lines.join('\n'))) throw new ForbiddenError(KUBECTL_EXIT_CODE, lines.join('\n'));
+      const refusal = findRefusal(lines.join('\n'));
+      if (refusal !== undefined) throw refusal;
       if (kubectlCode !== KUBECTL_EXIT_CODE || lines.length === 0) {
         const message =
           kubectlCode === undefined
@@ -177,6 +202,7 @@ function createCluster(options: KubectlOptions, context: string, namespace: stri
         { ...options, signal: new AbortController().signal, maxTimeoutMs: CLEANUP_TIMEOUT_MS },
         context,
         namespace,
+        containers,
       ),
   };
   return cluster;
@@ -227,5 +253,5 @@ async function callKubectl(
   if (exitCode === undefined)
     throw new CliError(ExitCode.noAnswer, `${command} did not finish within ${formatTimeSpan(limitMs)}`);
   const message = lines.join('\n') || `${command} exited with code ${exitCode}`;
-  throw new (FORBIDDEN.test(message) ? ForbiddenError : CliError)(exitCode, message);
+  throw findRefusal(message, exitCode) ?? new CliError(exitCode, message);
 }

@@ -17,7 +17,7 @@ import {
   readTarget,
   type Target,
 } from '../flags.ts';
-import { ForbiddenError, InterruptedError, type Session } from '../session.ts';
+import { ForbiddenError, InterruptedError, RejectedError, type Session } from '../session.ts';
 import { createTemporaryFile, isReadable, openInput, writeOutput } from './files.ts';
 import { connect } from './kubectl.ts';
 
@@ -118,7 +118,7 @@ function reportError(error: unknown, command: string): number {
     return ExitCode.bug;
   }
   if (error.message !== '') log(`kubectl zk: ${error.message}`);
-  if (error instanceof ForbiddenError)
+  if (error instanceof ForbiddenError && !(error instanceof RejectedError))
     log(`kubectl zk ${command} needs these permissions: ${describePermissions(command)}`);
   return error.exitCode;
 }

@@ -1,72 +1,41 @@
 /** The Job that runs before a managed upgrade changes the StatefulSets. */
+import { countQuorum } from '../../quorum/count-quorum.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { assertQuorumRemains, isStaticMembership, removeMembers } from '../commands/scale.ts';
-import { queryMembership } from '../membership.ts';
-import { getName, listPodNames, type StatefulSet } from '../resources.ts';
-import type { Session } from '../session.ts';
-import { loadRelease, QUERY_TIMEOUT_MS } from './release.ts';
+import { type Ensemble, findEnsemble } from '../ensemble.ts';
+import { type Membership, queryMembership } from '../membership.ts';
+import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
+import { formatCommand, type Session } from '../session.ts';
+import { getObserverSetName, QUERY_TIMEOUT_MS } from './release.ts';
 
-/** Removes the members whose pods the upgrade will delete. If that is not possible, the upgrade must not begin. */
-export async function prepareUpgrade(
-  session: Session,
-  name: string,
-  wanted: { readonly voters: number; readonly observers: number },
-): Promise<void> {
-  const release = await loadRelease(session, name);
-  const changes = (release?.sets ?? [])
-    .map((set) => ({
-      set,
-      group: getName(set),
-      from: set.spec.replicas,
-      to: set === release?.voters ? wanted.voters : wanted.observers,
-    }))
-    .filter(({ from, to }) => from !== to && from > 0);
-  if (release === undefined || changes.length === 0) return session.print('no member has to leave');
+interface Sizes {
+  readonly voters: number;
+  readonly observers: number;
+}
 
-  const { ensemble } = release;
-  const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
-  const isStatic =
-    membership === undefined
-      ? hasStaticTemplate(release.voters)
-      : await isStaticMembership(session, membership);
-  if (isStatic) {
-    const voters = changes.find(({ group }) => group === name);
-    if (voters === undefined) return;
-    const { from, to } = voters;
-    // After an unfinished upgrade, the members have another list than the StatefulSet.
-    const listed =
-      membership?.members.filter(({ set, role }) => set === name && role === 'voter').length || from;
-    const tooFar = [from, listed].find(
-      (count) => count !== to && (Math.abs(count - to) > 1 || Math.min(count, to) === 1),
-    );
-    if (tooFar !== undefined)
-      throw new CliError(
-        ExitCode.refused,
-        `a static server list cannot change from ${tooFar} to ${to} voters in a rolling restart, so nothing was changed. Set membership=dynamic in an upgrade of its own, and then scale.`,
-      );
-    if (to > from) return;
-    if (membership === undefined) throw createNoQuorumError(name, from);
-    // The pod goes at once, and the old list still counts it.
-    const down = membership.members.find(
-      ({ role, serves, pod }) => role === 'voter' && !serves && pod !== `${name}-${to}`,
-    );
-    if (down === undefined) return;
-    throw new CliError(
-      ExitCode.noAnswer,
-      `${down.pod} is not serving, so no other voter may go, and nothing was changed. Bring it back (kubectl zk status), and run the upgrade again.`,
-    );
-  }
+interface Resize {
+  readonly group: string;
+  readonly from: number;
+  readonly to: number;
+}
 
-  for (const { set, group, from, to } of changes.filter(({ from, to }) => to < from)) {
-    if (!membership?.hasQuorum) throw createNoQuorumError(group, from);
-    const staying = listPodNames(set, to);
-    const leaving = membership.members.filter(
-      (member) => member.set === group && !staying.includes(member.pod),
-    );
-    assertQuorumRemains(
-      membership,
-      leaving.map(({ pod }) => pod),
-    );
+interface ScaleDown extends Resize {
+  readonly ensemble: Ensemble;
+  readonly membership: Membership;
+  /** The members whose pods the upgrade will delete. */
+  readonly leaving: Membership['members'];
+}
+
+/** Refuses an upgrade whose new number of members would end the quorum. It changes nothing. */
+export async function checkUpgrade(session: Session, name: string, wanted: Sizes): Promise<void> {
+  const scaleDown = (await planScaleDowns(session, name, wanted)).find(({ group }) => group === name);
+  if (scaleDown !== undefined) await assertVotersCanLeave(session, scaleDown);
+  session.print('the new number of members is safe');
+}
+
+/** For the chart of 945e3505, whose members do not leave by themselves: removes those whose pods the upgrade will delete. */
+export async function prepareUpgrade(session: Session, name: string, wanted: Sizes): Promise<void> {
+  for (const { ensemble, group, from, to } of await planScaleDowns(session, name, wanted))
     await removeMembers(
       session,
       ensemble,
@@ -75,18 +44,155 @@ export async function prepareUpgrade(
       { wait: true },
       `${group} was not scaled, but members may have left. Run the upgrade again, or one with ${from} replicas to bring them back.`,
     );
-  }
 }
 
-function hasStaticTemplate({ spec }: StatefulSet): boolean {
-  return spec.template.spec.containers.some(({ env }) =>
+/** @throws CliError if the ensemble cannot get the wanted size safely */
+async function planScaleDowns(session: Session, name: string, wanted: Sizes): Promise<ScaleDown[]> {
+  const { pods: listed, statefulsets } = await session.cluster.get(['statefulsets', 'pods']);
+  const groups = [
+    { group: name, to: wanted.voters, firstOrdinal: 0 },
+    { group: getObserverSetName(name), to: wanted.observers, firstOrdinal: 100 },
+  ];
+  const pods = listed.map((pod) =>
+    adopt(
+      pod,
+      groups.map(({ group }) => group),
+    ),
+  );
+  const ensemble = findEnsemble(name, pods, statefulsets);
+  if (ensemble === undefined) return [];
+  const findSet = (group: string) =>
+    statefulsets.find(
+      (set) => getName(set) === group && (set.spec.serviceName || group) === ensemble.service,
+    );
+  const resizes = groups
+    .map(({ group, to, firstOrdinal }) => {
+      const running = ensemble.pods.filter((pod) => getOwner(pod) === group && !isTerminating(pod));
+      const countUpTo = (pod: string) => Number(pod.slice(group.length + 1)) - firstOrdinal + 1;
+      const from = findSet(group)?.spec.replicas ?? Math.max(0, ...running.map(getName).map(countUpTo));
+      return { group, from, to, isLeaving: (pod: string) => countUpTo(pod) > to };
+    })
+    .filter(({ from, to }) => from !== to && from > 0);
+  if (resizes.length === 0) return [];
+
+  let silenceReason = '';
+  const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS, (reason) => {
+    silenceReason = reason;
+  });
+  const requireQuorum = ({ group, from }: Resize): Membership => {
+    if (membership?.hasQuorum) return membership;
+    const cause =
+      membership === undefined && silenceReason !== ''
+        ? `no member can confirm that the ensemble has a quorum (${silenceReason})`
+        : 'members can leave only while the ensemble has a quorum';
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${cause}, so nothing was changed. Keep ${from} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`,
+    );
+  };
+  const isStatic =
+    membership === undefined
+      ? hasStaticList(findSet(name)?.spec.template ?? ensemble.pods[0])
+      : await isStaticMembership(session, membership);
+  if (isStatic) {
+    const voters = resizes.find(({ group }) => group === name);
+    if (voters !== undefined) assertOneStep(voters, membership);
+    if (voters !== undefined && voters.to < voters.from) assertOthersServe(voters, requireQuorum(voters));
+    return [];
+  }
+  return resizes
+    .filter(({ from, to }) => to < from)
+    .map((resize) => {
+      const membership = requireQuorum(resize);
+      const leaving = membership.members.filter(
+        ({ set, pod }) => set === resize.group && resize.isLeaving(pod),
+      );
+      assertQuorumRemains(
+        membership,
+        leaving.map(({ pod }) => pod),
+      );
+      return { ...resize, ensemble, membership, leaving };
+    });
+}
+
+/** After `kubectl delete --cascade=orphan`, the StatefulSet that the upgrade creates will adopt the pods by their names. */
+function adopt(pod: Pod, groups: readonly string[]): Pod {
+  const name = getName(pod).replace(/-\d+$/, '');
+  if (pod.metadata.ownerReferences.length > 0 || !groups.includes(name)) return pod;
+  return { ...pod, metadata: { ...pod.metadata, ownerReferences: [{ kind: 'StatefulSet', name }] } };
+}
+
+function hasStaticList(workload: StatefulSet['spec']['template'] | undefined): boolean {
+  return (workload?.spec.containers ?? []).some(({ env }) =>
     env.some((variable) => variable.name === 'ZK_MEMBERSHIP' && variable['value'] === 'static'),
   );
 }
 
-function createNoQuorumError(group: string, replicas: number): CliError {
-  return new CliError(
-    ExitCode.noAnswer,
-    `members can leave only while the ensemble has a quorum, so nothing was changed. Keep ${replicas} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`,
+function listVoters({ members }: Membership): Membership['members'] {
+  return members.filter(({ role }) => role === 'voter');
+}
+
+function countVoters(voters: Membership['members'], counted = voters) {
+  return countQuorum(
+    voters.map(({ id }) => id),
+    counted.map(({ peer }) => peer),
   );
+}
+
+function assertOneStep({ group, from, to }: Resize, membership: Membership | undefined): void {
+  // After an unfinished upgrade, the members have another list than the StatefulSet.
+  const listed = (membership && listVoters(membership).filter(({ set }) => set === group).length) || from;
+  const tooFar = [from, listed].find(
+    (count) => count !== to && (Math.abs(count - to) > 1 || Math.min(count, to) === 1),
+  );
+  if (tooFar !== undefined)
+    throw new CliError(
+      ExitCode.refused,
+      `a static server list cannot change from ${tooFar} to ${to} voters in a rolling restart, so nothing was changed. Set membership=dynamic in an upgrade of its own, and then run kubectl zk scale ${to} ${group}.`,
+    );
+}
+
+/** The pod goes at once, and the old static list still counts it. */
+function assertOthersServe({ group, to }: Resize, membership: Membership): void {
+  const [down] = countVoters(
+    listVoters(membership).filter(({ pod }) => pod !== `${group}-${to}`),
+  ).unavailable;
+  if (down !== undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${down.reason}, so no other voter may go, and nothing was changed. Bring it back (kubectl zk status), and run the upgrade again.`,
+    );
+}
+
+/** Voters leave as their pods stop. If they cannot, the roll-out removes them, but it needs a quorum without them for that. */
+async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Promise<void> {
+  const { group, to, ensemble, membership, leaving } = scaleDown;
+  const voters = listVoters(membership);
+  if (
+    countVoters(
+      voters,
+      voters.filter((voter) => !leaving.includes(voter)),
+    ).margin >= 0
+  )
+    return;
+  const refuse = (reason: string): never => {
+    throw new CliError(
+      ExitCode.refused,
+      `replicaCount=${to} would end the quorum, because ${reason}. Nothing was changed. First run: ${formatCommand(session, `kubectl zk scale ${to} ${group}`)}`,
+    );
+  };
+  if (voters.some(({ hasStaticList }) => hasStaticList))
+    refuse('the members keep their static server list until one is added or removed');
+  for (const { pod } of leaving.filter(({ role, serves }) => role === 'voter' && serves)) {
+    const command = ['zk-entrypoint', 'upgrade-step', 'read-size', group];
+    const { exitCode, stdout, stderr } = await session.cluster.exec(pod, command, {
+      timeoutMs: QUERY_TIMEOUT_MS,
+    });
+    // An earlier image does not have that step.
+    const isEarlierImage = exitCode === ExitCode.wrongFlags;
+    const spec = ensemble.pods.find((candidate) => getName(candidate) === pod)?.spec;
+    if (exitCode === 0 || (isEarlierImage && spec?.automountServiceAccountToken)) continue;
+    const cause = isEarlierImage ? 'it has no ServiceAccount token' : stdout.trim() || stderr;
+    refuse(`${pod} cannot read its StatefulSet, and would not leave the ensemble (${cause})`);
+  }
 }

@@ -1,5 +1,5 @@
-/** The Job that runs after a managed upgrade has changed the StatefulSets. It keeps no state, so it can be run again at any time. */
-import { quorumSize } from '../../config/ensemble/member.ts';
+/** The Job that replaces the outdated pods after the StatefulSets have changed. It keeps no state, so it can be run again at any time. */
+import { countQuorum } from '../../quorum/count-quorum.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { restart } from '../commands/restart.ts';
 import { isStaticMembership, removeMembers } from '../commands/scale.ts';
@@ -13,6 +13,10 @@ import { watchForStuckPods } from './stuck-pods.ts';
 /** An election can keep the members from confirming the membership for a moment. */
 const MAX_CONFIRMATIONS = 10;
 const RETRY_DELAY_MS = 3_000;
+/** Members may be starting or leaving as the Job begins, and their nodes may be busy. */
+const PATIENCE_MS = 120_000;
+/** The planner offers flags of `kubectl zk restart`, which an upgrade does not have. */
+const FLAG_ADVICE = /(, or (accept an outage|skip it|skip the pod) with|;) --without[^\n;]*/g;
 
 /** Returns once every member has the current pod template, and has rejoined unless it is on hold. */
 export async function rollOut(session: Session, name: string, timeoutMs: number): Promise<void> {
@@ -24,12 +28,21 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
   try {
     let release = await load();
     if (release.voters.spec.replicas === 0) return session.print(`${name} has no pods`);
+    const watchingSession = watchForStuckPods(session, name);
+    // In a new release, this Job can start before the StatefulSet has a pod.
+    for (
+      const deadlineMs = session.now() + timeoutMs;
+      release.ensemble.pods.length === 0 && session.now() < deadlineMs;
+      release = await load()
+    )
+      await watchingSession.sleep(RETRY_DELAY_MS);
     let { withoutQuorum, held } = await reconcileMembers(session, release);
     for (let attempts = 0; ; ) {
-      await restart(watchForStuckPods(session, name), name, {
+      await restart(watchingSession, name, {
         outdated: true,
         without: held,
         timeout: timeoutMs,
+        patienceMs: PATIENCE_MS,
         ...(withoutQuorum && { withoutQuorum }),
       });
       const previous = release;
@@ -56,9 +69,10 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
     session.print(`every member has the current pod template, and is in the ensemble${holdNote}`);
   } catch (error) {
     if (error instanceof InterruptedError) throw error;
+    if (error instanceof CliError) error.message = error.message.replaceAll(FLAG_ADVICE, '');
     throw addOutcome(
       error,
-      'The upgrade is not complete. Correct the cause and run it again, or roll it back.',
+      'The upgrade is not complete. Correct the cause and repeat it with all of its values, or roll it back.',
     );
   }
 }
@@ -109,11 +123,19 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
   const listed = members.filter(({ role }) => role === 'voter');
   const running = listed.filter(({ set }) => set !== name).length + voters.spec.replicas;
   // Until every pod is replaced, an old static list still counts a voter that was scaled away, and not one that was added.
-  const needed = quorumSize(isStatic ? Math.max(listed.length, running) : running);
+  const isTooSmall = isStatic
+    ? listed.length === 2 || needsEveryPod(running, Math.max(listed.length, running))
+    : needsEveryPod(running, running);
   return {
     isConfirmed: membership.hasQuorum && removed.length === 0,
-    withoutQuorum:
-      held.length === 0 && ((running > 1 && running - 1 < needed) || (isStatic && listed.length === 2)),
+    withoutQuorum: held.length === 0 && isTooSmall,
     held,
   };
+}
+
+/** Checks whether a restart costs the quorum even while all pods are healthy. The planner accepts that for a single pod. */
+function needsEveryPod(podCount: number, voterCount: number): boolean {
+  const ids = Array.from({ length: voterCount }, (_, id) => id);
+  const healthy = ids.slice(0, podCount).map((id) => ({ member: { id, host: '' }, mode: 'follower' }));
+  return podCount > 1 && countQuorum(ids, healthy).margin < 1;
 }

@@ -1,15 +1,13 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { isOutdated } from '../outdated-pods.ts';
 import { diagnosePod, findFailedNodes } from '../pod-report.ts';
-import { getName, isReady, isTerminating, type Pod } from '../resources.ts';
+import { getName, isReady, isTerminating, listPodNames, type Pod } from '../resources.ts';
 import { formatCommand, ignoreFailure, type Session } from '../session.ts';
-import { loadRelease } from './release.ts';
+import { loadRelease, type Release } from './release.ts';
+import { CANNOT_START, findWarning, PATIENCE_MS } from './step-state.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
-/** Lets the kubelet try again, and a node reconnect. */
-const PATIENCE_MS = 30_000;
 const MIN_RESTARTS = 3;
-const CANNOT_START = /^(ImagePullBackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*Error)$/;
 
 /** A pod that is Pending or syncing may only need time. */
 function cannotStart({ status }: Pod): boolean {
@@ -20,6 +18,16 @@ function cannotStart({ status }: Pod): boolean {
   );
 }
 
+/** Returns why a StatefulSet cannot create one of its pods, such as a full quota. */
+async function explainMissingPod(session: Session, { ensemble, sets }: Release): Promise<string | undefined> {
+  for (const set of sets) {
+    const missing = listPodNames(set).find((name) => !ensemble.pods.some((pod) => getName(pod) === name));
+    const warning = missing && (await findWarning(session, getName(set)));
+    if (warning?.includes(`${missing} `)) return warning;
+  }
+  return undefined;
+}
+
 /**
  * Returns a session whose `sleep` throws once waiting is pointless, because a new pod cannot start or a node is down.
  * Otherwise Helm would time out before the Job could report the cause.
@@ -27,10 +35,15 @@ function cannotStart({ status }: Pod): boolean {
 export function watchForStuckPods(session: Session, name: string): Session {
   const stuckSinceMs = new Map<string, number>();
   let checkedMs = session.now();
+  let missingSinceMs: number | undefined;
   const check = async () => {
     checkedMs = session.now();
     const release = await loadRelease(session, name).catch(ignoreFailure);
     if (release === undefined) return;
+    const missingPodCause = await explainMissingPod(session, release);
+    missingSinceMs = missingPodCause === undefined ? undefined : (missingSinceMs ?? checkedMs);
+    if (missingPodCause !== undefined && checkedMs - (missingSinceMs ?? checkedMs) >= PATIENCE_MS)
+      throw new CliError(ExitCode.noAnswer, missingPodCause);
     const { pods } = release.ensemble;
     const failedNodes = await findFailedNodes(session, pods);
     for (const pod of pods) {

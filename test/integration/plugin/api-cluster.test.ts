@@ -29,23 +29,29 @@ const createMessage = (channel: number, data: string | Buffer) =>
   createFrame(2, Buffer.concat([Buffer.from([channel]), Buffer.from(data)]));
 const SUCCESS = createMessage(3, '{"status":"Success"}');
 
+const POD = {
+  metadata: { name: 'zk-0' },
+  spec: { containers: [{ name: 'proxy' }, { name: 'main', image: 'zookeeper' }] },
+};
+const STATEFUL_SET = { metadata: { name: 'zk' }, spec: { replicas: 11 } };
+
 interface Behavior {
   /** The status codes of the first responses. */
   readonly statuses?: number[];
+  readonly message?: string;
   /** Sends the output of a command. */
   readonly reply?: (socket: Duplex, stdout: Buffer, stderr: Buffer) => void;
 }
 
 /** Starts an API server that has one pod, and runs its commands on this machine. */
-async function connect({ statuses = [], reply }: Behavior) {
+async function connect({ statuses = [], message = 'no', reply }: Behavior) {
   const requests: string[] = [];
   const server = createServer(
     { key: text('api.key'), cert: text('api.crt') },
     ({ method, url }, response) => {
-      requests.push(`${method} ${url}`);
-      response
-        .writeHead(statuses.shift() ?? 200)
-        .end('{"message":"no","items":[{"metadata":{"name":"zk-0"}}]}');
+      requests.push(`${method} ${decodeURIComponent(url ?? '')}`);
+      const items = url?.includes('/pods') ? [POD] : [STATEFUL_SET];
+      response.writeHead(statuses.shift() ?? 200).end(JSON.stringify({ message, items }));
     },
   );
   if (reply !== undefined)
@@ -64,7 +70,7 @@ async function connect({ statuses = [], reply }: Behavior) {
     readApiAccess({ KUBERNETES_SERVICE_HOST: '127.0.0.1', KUBERNETES_SERVICE_PORT: port }, directory);
   const controller = new AbortController();
   return {
-    cluster: connectFromPod({ readAccess, signal: controller.signal, print() {} }),
+    cluster: connectFromPod({ readAccess, statefulSet: 'zk', signal: controller.signal, print() {} }),
     requests,
     controller,
   };
@@ -121,19 +127,41 @@ it.each([1, 7, 100_000])(
   },
 );
 
-it('a listing is retried, a deletion is not, and a pod that is already gone is no error', async () => {
-  const { cluster, requests } = await connect({ statuses: [503, 200, 404, 500] });
-  expect((await cluster.get(['pods'])).pods).toMatchObject([{ metadata: { name: 'zk-0' } }]);
+it('a listing is retried, a deletion only after a 429, and a pod that is already gone is no error', async () => {
+  const { cluster, requests } = await connect({ statuses: [503, 200, 429, 404, 500] });
+  expect((await cluster.get(['pods'], { names: ['zk-0'] })).pods).toMatchObject([
+    { metadata: { name: 'zk-0' } },
+  ]);
   await cluster.delete('pods', ['zk-0'], { isDryRun: true });
   await expect(cluster.delete('pods', ['zk-1'])).rejects.toThrow('cannot delete zk-1: HTTP 500: no');
   const pods = '/api/v1/namespaces/prod/pods';
   expect(requests).toEqual([
-    `GET ${pods}`,
-    `GET ${pods}`,
-    `DELETE ${pods}/zk-0?dryRun=All`,
+    ...Array(2).fill(`GET ${pods}?fieldSelector=metadata.name=zk-0`),
+    ...Array(2).fill(`DELETE ${pods}/zk-0?dryRun=All`),
     `DELETE ${pods}/zk-1`,
   ]);
 });
+
+it("the API server selects the ensemble's pods, and a command enters the container of ZooKeeper", async () => {
+  const { cluster, requests } = await connect({});
+  await cluster.get(['pods']);
+  expect(requests.at(-1)).toMatch(
+    /pods\?labelSelector=statefulset.kubernetes.io\/pod-name\+in\+\(zk-0,.*,zk-10,zk-observer-100,/,
+  );
+  await cluster.exec('zk-0', ['true']);
+  expect(requests.at(-1)).toContain('container=main');
+});
+
+it.each([
+  [400, 'admission webhook "policy.example" denied the request: no exec'],
+  [422, "ValidatingAdmissionPolicy 'exec' with binding 'exec' denied request: no exec"],
+])(
+  'a command that is denied with HTTP %d is reported as denied, also after a 429',
+  async (status, message) => {
+    const { cluster } = await connect({ statuses: [429, status], message });
+    await expect(cluster.exec('zk-0', ['true'])).rejects.toThrow(message);
+  },
+);
 
 it('a missing permission, a deleted ServiceAccount and SIGTERM end the Job', async () => {
   const { cluster, controller } = await connect({ statuses: [403, 401] });

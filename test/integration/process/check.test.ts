@@ -34,6 +34,13 @@ describe('the check command', () => {
     });
   });
 
+  it("--memory-limit judges the heap by the member's limit instead of this container's", async () => {
+    const checkHeap = (limit: string) =>
+      check({ ZK_HEAP_SIZE: '700m' }, '7', '--before-rollout', `--memory-limit=${limit}`);
+    expect(await checkHeap('768Mi')).toMatchObject({ exitCode: 78, codes: ['error ZK-MEMORY-001'] });
+    expect(await checkHeap('64Gi')).toMatchObject({ exitCode: 0, codes: [] });
+  });
+
   it.each<[string, Record<string, string>, number, string[], string?]>([
     ['0 if the member would start', {}, 0, []],
     [

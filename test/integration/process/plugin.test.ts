@@ -44,6 +44,7 @@ case "$*" in
     script=$4 marker=$5
     shift 5
     case "$before" in *\${FORBIDDEN-none}*) echo 'Error from server (Forbidden): no' >&2; exit 1 ;; esac
+    [ -z "\${REFUSAL-}" ] || { echo "$REFUSAL" >&2; exit 1; }
     case "$*" in *\${CUT-none}*) echo "$*" >>calls; printf part; exit 0 ;; esac
     exec /bin/sh -c "$script" "$marker" "$0" $before -- "$@" ;;
 esac
@@ -59,7 +60,7 @@ case "$*" in
   *' exec '*) [ -t 0 ] || cat >/dev/null; echo 'Defaulted container "zookeeper"' >&2
     [ -z "\${EXIT_CODE-}" ] || { echo "command terminated with exit code $EXIT_CODE" >&2; exit "$EXIT_CODE"; } ;;
   *) [ -z "\${REAL_KUBECTL-}" ] || exec "$REAL_KUBECTL" "$@"
-    case "$*" in *'config view'*) echo '{}' ;; *) echo '${JSON.stringify({ items: [POD] })}' ;; esac ;;
+    case "$*" in *'config view'*) echo '{}' ;; *) cat pods 2>/dev/null || echo '${JSON.stringify({ items: [POD] })}' ;; esac ;;
 esac
 `;
 
@@ -133,13 +134,39 @@ describe('the kubectl zk plugin', () => {
     expect(await run('kubectl-zk restore calls')).toMatchObject({ exitCode: 0 });
   });
 
-  it('runs below a package.json that declares ES modules', async () => {
-    const { run } = install();
-    expect(await run(`echo '{"type":"module"}' >package.json && kubectl-zk version --client`)).toMatchObject({
-      exitCode: 0,
-      stderr: '',
-    });
+  it('enters the container of ZooKeeper, also if a sidecar comes first', async () => {
+    const { run, readCalls, HOME } = install();
+    const spec = { containers: [{ name: 'proxy' }, { name: 'zookeeper' }] };
+    writeFileSync(join(HOME, 'pods'), JSON.stringify({ items: [{ ...POD, spec }] }));
+    await run('kubectl-zk status; kubectl-zk check; kubectl-zk status -c proxy');
+    const containers = readCalls().flatMap((call) => /--container=(\w+)/.exec(call)?.[1] ?? []);
+    expect(containers).toEqual(['zookeeper', 'zookeeper', 'proxy']);
   });
+
+  it.each([
+    'error: You must be logged in to the server (Unauthorized)',
+    'Error from server: admission webhook "policy.example" denied the request: no exec',
+  ])('stops at once, and names no permission, after "%s"', async (REFUSAL) => {
+    const { run } = install({ REFUSAL });
+    for (const command of ['restart', 'scale 1 --dry-run']) {
+      const { failed, stderr } = await run(`kubectl-zk ${command}`);
+      expect([failed, stderr]).toEqual([true, expect.stringContaining(REFUSAL)]);
+      expect(stderr).not.toMatch(/waiting|permissions|quorum/);
+    }
+  });
+
+  it.each(['kubectl-zk', 'node kubectl-zk'])(
+    '`%s` runs below a package.json that declares ES modules',
+    async (command) => {
+      const { run } = install();
+      expect(
+        await run(`echo '{"type":"module"}' >package.json && ${command} version --client`),
+      ).toMatchObject({
+        exitCode: 0,
+        stderr: '',
+      });
+    },
+  );
 
   it.each([
     ['kubectl-zk restore data', 'myid'],

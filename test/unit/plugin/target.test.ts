@@ -1,8 +1,11 @@
 /** Which ensemble, pods and PVCs a command applies to. */
 import { describe, expect, it } from 'vitest';
 import { completeOfferedCommands, formatTargetFlags } from '../../../src/plugin/flags.ts';
+import { rememberContainers } from '../../../src/plugin/recognize.ts';
+import { parseResources } from '../../../src/plugin/resources.ts';
 import { failWith, MemoryCluster } from './memory-cluster.ts';
 
+const DEFAULT = 'kubectl.kubernetes.io/default-container';
 const print = (stdout: string) => ({ ...failWith(0, ''), stdout });
 
 function runInSet(container: object) {
@@ -52,11 +55,51 @@ describe('with two ensembles', () => {
     down.pods.set('shop-0', { uid: 'old', readyAtMs: Number.MAX_SAFE_INTEGER / 2 });
     await down.run(line);
     expect(down.calls.join()).toMatch(/^(?!.*exec zk-).*exec shop-0/);
-    expect(await new MemoryCluster({ shop: 0, zk: 3 }).run(line)).toMatchObject({
+  });
+
+  it.each(['status', 'backup'])('%s chooses one that is scaled to 0 only if all are', async (line) => {
+    const cluster = new MemoryCluster({ shop: 0, zk: 3 });
+    expect((await cluster.run(line)).exitCode).toBe(0);
+    expect(cluster.calls.join()).toContain('exec zk-');
+    expect(await new MemoryCluster({ shop: 0, zk: 0 }).run(line)).toMatchObject({
       exitCode: 69,
       output: expect.stringContaining('shop in the namespace db is scaled to 0'),
     });
   });
+});
+
+it.each<[string, object[], Record<string, string>, string]>([
+  [
+    'a sidecar comes first',
+    [{ name: 'proxy' }, { name: 'main', command: ['zk-entrypoint', 'start'] }],
+    {},
+    'main',
+  ],
+  [
+    "a sidecar is kubectl's default",
+    [{ name: 'proxy' }, { name: 'main', image: 'zookeeper' }],
+    { [DEFAULT]: 'proxy' },
+    'main',
+  ],
+  [
+    'a sidecar has the same image',
+    [
+      { name: 'tools', image: 'zookeeper' },
+      { name: 'zookeeper', image: 'zookeeper' },
+    ],
+    {},
+    'zookeeper',
+  ],
+  ['none is recognized', [{ name: 'a' }, { name: 'b' }], { [DEFAULT]: 'b' }, 'b'],
+])('commands run in the container of ZooKeeper if %s', (_, containers, annotations, expected) => {
+  const { pods } = parseResources({
+    kind: 'Pod',
+    metadata: { name: 'zk-0', annotations },
+    spec: { containers },
+  });
+  const chosen = new Map<string, string>();
+  rememberContainers(chosen, pods);
+  expect(chosen.get('zk-0')).toBe(expected);
 });
 
 it('a user who may not list StatefulSets needs no name', async () => {

@@ -3,7 +3,7 @@ import { restart } from '../../../src/plugin/commands/restart.ts';
 import { describeOutdatedPods } from '../../../src/plugin/outdated-pods.ts';
 import { parseResources } from '../../../src/plugin/resources.ts';
 import type { Cluster, Session } from '../../../src/plugin/session.ts';
-import { prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
+import { checkUpgrade, prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
 import { loadRelease } from '../../../src/plugin/upgrade/release.ts';
 import { rollOut } from '../../../src/plugin/upgrade/roll-out.ts';
 import { planRestart } from '../../../src/quorum/restart/plan.ts';
@@ -15,7 +15,15 @@ const START_TIME = '2026-01-31T03:00:00Z';
 const EMPTY_DIR = { name: 'data', emptyDir: {} };
 
 /** A pod that is `crashing` has been Ready before, and one that is `misconfigured` has not. */
-type State = 'serving' | 'held' | 'removed' | 'crashing' | 'misconfigured' | 'pending';
+type State =
+  | 'serving'
+  | 'stalled'
+  | 'stopping'
+  | 'held'
+  | 'removed'
+  | 'crashing'
+  | 'misconfigured'
+  | 'pending';
 
 /** Voters whose pods come back at once. The real planner chooses each step. */
 class Voters {
@@ -36,6 +44,12 @@ class Voters {
   /** Replaces the pods' own PVCs. */
   volumes: object[] | undefined;
   exitCode = 78;
+  /** What `upgrade-step read-size` exits with in a member. */
+  readSizeCode = 0;
+  hasToken = true;
+  /** As the members report it. */
+  reconfigState: string | undefined;
+  isOrphaned = false;
   readonly output: string[] = [];
   onDelete = () => {};
   nowMs = 0;
@@ -52,7 +66,7 @@ class Voters {
       namespace: 'db',
       get: async () => parseResources({ items: this.#list() }),
       exec: async (_, command, options) => ({
-        exitCode: 0,
+        exitCode: command.includes('read-size') ? this.readSizeCode : 0,
         stdout: this.#answer(command, String(options?.input)),
         stderr: '',
         isLost: false,
@@ -86,10 +100,11 @@ class Voters {
         name: `zk-${id}`,
         uid: String(uid),
         labels: { 'controller-revision-hash': revision },
-        ownerReferences: [{ kind: 'StatefulSet', name: 'zk' }],
+        ownerReferences: this.isOrphaned ? [] : [{ kind: 'StatefulSet', name: 'zk' }],
       },
       spec: {
         subdomain: 'zk',
+        automountServiceAccountToken: this.hasToken,
         containers: [{ name: 'zookeeper' }],
         volumes: [
           { name: 'tmp', emptyDir: {} },
@@ -120,6 +135,7 @@ class Voters {
       replicas: this.replicas,
       updateStrategy: { type: this.strategy },
     };
+    if (this.isOrphaned) return pods;
     return [
       ...pods,
       ...this.otherPods,
@@ -129,7 +145,8 @@ class Voters {
 
   #answer([program, command, ...args]: readonly string[], input: string): string {
     if (program === 'printenv') return this.isStatic ? 'static' : 'dynamic';
-    const serving = this.ids.filter((id) => this.pods[id]?.state === 'serving');
+    const serving = this.ids.filter((id) => /^(serving|stalled|stopping)$/.test(this.pods[id]?.state ?? ''));
+    if (command === 'upgrade-step') return 'the API server did not respond in time';
     if (command === 'scale') {
       this.changes.push(`scale ${args[0]}`);
       this.ids = this.ids.filter((id) => id < Number(args[0]));
@@ -142,6 +159,12 @@ class Voters {
         name: `zk-${id}.zk`,
         votes: this.ids.includes(id),
         serves: serving.includes(id),
+        ...(serving.includes(id) && { mode: 'follower' }),
+        stops: this.pods[id]?.state === 'stopping',
+        reported: { changes: this.reconfigState },
+        ...(this.pods[id]?.state === 'stalled' && {
+          stall: { volumes: [{ name: 'data', path: '/data', hasLog: true, seconds: 30 }] },
+        }),
         removed: this.pods[id]?.state === 'removed',
         ...(this.pods[id]?.state === 'held' && { waiting: { kind: 'held' } }),
       }));
@@ -230,6 +253,25 @@ describe('the Job after a managed upgrade', () => {
       expect(voters.changes).toEqual(deletions(1));
     },
   );
+
+  it('names no flag of kubectl zk, which an upgrade does not have', async () => {
+    const voters = Object.assign(healthy(3), { newState: 'pending' });
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(/^(?!.*--without).*gave up/s);
+  });
+
+  it('fails early if the StatefulSet cannot create a pod', async () => {
+    const voters = Object.assign(healthy(3), { revision: 'old', replicas: 4 });
+    const message = 'create Pod zk-3 in StatefulSet zk failed error: exceeded quota';
+    voters.otherPods.push({
+      kind: 'Event',
+      metadata: { name: 'a' },
+      involvedObject: { name: 'zk' },
+      type: 'Warning',
+      message,
+    });
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(message);
+    expect(voters.nowMs).toBeLessThan(TIMEOUT_MS);
+  });
 
   it('starts over if a second upgrade changes the template meanwhile', async () => {
     const voters = healthy(3);
@@ -321,6 +363,44 @@ describe('pods whose data is deleted with them', () => {
 describe('the Job before a managed upgrade', () => {
   const prepare = (voters: Voters, count: number, name = 'zk') =>
     prepareUpgrade(voters.session, name, { voters: count, observers: 0 });
+  const check = (voters: Voters, count: number) =>
+    checkUpgrade(voters.session, 'zk', { voters: count, observers: 0 });
+
+  it.each<[number, number, Partial<Voters>]>([
+    [3, 1, {}],
+    [3, 1, { isOrphaned: true }],
+    [3, 1, { readSizeCode: 64 }],
+    [5, 3, { readSizeCode: 69, reconfigState: 'later' }],
+    [3, 5, { readSizeCode: 69 }],
+  ])('lets %d voters become %d with %j, and changes nothing', async (from, to, fields) => {
+    const voters = Object.assign(healthy(from), fields);
+    await check(voters, to);
+    expect(voters.changes).toEqual([]);
+  });
+
+  it.each<[Partial<Voters>, string]>([
+    [{ readSizeCode: 69 }, 'did not respond in time'],
+    [{ readSizeCode: 69, isOrphaned: true }, 'did not respond in time'],
+    [{ readSizeCode: 64, hasToken: false }, 'no ServiceAccount token'],
+    [{ reconfigState: 'later' }, 'keep their static server list'],
+  ])('refuses to delete a majority that would not leave (%j)', async (fields, reason) => {
+    await expect(check(Object.assign(healthy(3), fields), 1)).rejects.toThrow(
+      new RegExp(`${reason}.*kubectl zk scale 1 zk -n db`),
+    );
+  });
+
+  it('does not report a missing quorum if no member answers', async () => {
+    const voters = Object.assign(healthy(3), { silentQueries: 3 });
+    await expect(check(voters, 1)).rejects.toThrow(
+      'no member can confirm that the ensemble has a quorum (zk-2: no answer)',
+    );
+  });
+
+  it('counts the pods of a StatefulSet that was deleted with --cascade=orphan', async () => {
+    const voters = Object.assign(healthy(3), { isOrphaned: true });
+    await prepare(voters, 1);
+    expect(voters.changes).toEqual(['scale 1']);
+  });
 
   it.each<[State[], boolean, number, string[]]>([
     [['serving', 'serving', 'serving'], false, 1, ['scale 1']],
@@ -340,10 +420,14 @@ describe('the Job before a managed upgrade', () => {
     [['serving', 'serving', 'serving'], true, 5, 'cannot change from 3 to 5'],
     [['crashing', 'crashing', 'crashing'], true, 5, 'cannot change from 3 to 5'],
     [['serving', 'serving'], true, 1, 'cannot change from 2 to 1'],
-    [['serving', 'held', 'serving'], true, 2, 'zk-1 is not serving'],
+    [['serving', 'held', 'serving'], true, 2, 'zk-1 is on hold'],
+    [['serving', 'stalled', 'serving'], true, 2, 'zk-1 has a stalled volume'],
+    [['stalled', 'serving', 'serving'], false, 1, 'zk-0 has a stalled volume'],
+    [['stopping', 'serving', 'serving'], false, 1, 'zk-0 is stopping'],
   ])('does not let %j (static: %s) become %d voters', async (states, isStatic, count, reason) => {
     const voters = Object.assign(new Voters(states), { isStatic });
     await expect(prepare(voters, count)).rejects.toThrow(reason);
+    await expect(check(voters, count)).rejects.toThrow(reason);
     expect(voters.changes).toEqual([]);
   });
 
@@ -368,6 +452,7 @@ describe('what `status` says about outdated pods', () => {
       labels: { 'zk-upgrade-of': set },
       ownerReferences: [{ kind: 'Job', name: 'job' }],
     },
+    spec: { containers: [{ name: 'upgrade', args: ['roll-out', set] }] },
     status: { phase },
   });
 

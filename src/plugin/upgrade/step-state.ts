@@ -1,0 +1,192 @@
+/** Explains why a step of a managed upgrade has failed or cannot start, which the step may be unable to say itself. */
+import { escapeControlChars } from '../../util/escape.ts';
+import type { Ensemble } from '../ensemble.ts';
+import { isOutdated, UPGRADE_LABEL } from '../outdated-pods.ts';
+import {
+  findCondition,
+  getName,
+  getOwner,
+  isReady,
+  type Job,
+  type Pod,
+  type Resources,
+  type StatefulSet,
+} from '../resources.ts';
+import { formatCommand, ignoreFailure, type Session } from '../session.ts';
+
+/** Lets the kubelet try again, and a node reconnect. */
+export const PATIENCE_MS = 30_000;
+export const CANNOT_START = /^(ImagePullBackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*Error)$/;
+const OPTIONAL_CALL_TIMEOUT_MS = 10_000;
+const INTERRUPTED_EXIT_CODE = 130;
+
+type Step = Job | Pod;
+
+export interface StepProblem {
+  /** A step that is `stuck` starts only if someone acts. One that is `delayed` may start by itself, as on a new node. */
+  readonly kind: 'failed' | 'stuck' | 'delayed';
+  /** The cause, and then the next step. */
+  readonly lines: readonly string[];
+}
+
+export function hasSucceeded(step: Step): boolean {
+  return step.kind === 'Pod'
+    ? step.status.phase === 'Succeeded'
+    : findCondition(step, 'Complete')?.status === 'True';
+}
+
+function hasFailed(step: Step): boolean {
+  return step.kind === 'Pod'
+    ? step.status.phase === 'Failed'
+    : findCondition(step, 'Failed')?.status === 'True';
+}
+
+function findNewest<T extends Step>(steps: readonly T[]): T | undefined {
+  return steps
+    .toSorted((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp))
+    .at(-1);
+}
+
+function isOwnedBy(job: Job, { metadata }: Pod): boolean {
+  return metadata.ownerReferences.some(({ kind, name }) => kind === 'Job' && name === getName(job));
+}
+
+/** Returns the events of an object, oldest first. */
+async function listEvents({ cluster }: Session, name: string): Promise<Resources['events']> {
+  const result = await cluster
+    .get(['events'], { fieldSelector: `involvedObject.name=${name}`, timeoutMs: OPTIONAL_CALL_TIMEOUT_MS })
+    .catch(ignoreFailure);
+  return (result?.events ?? [])
+    .filter(({ involvedObject }) => involvedObject.name === name)
+    .toSorted((a, b) => a.lastTimestamp.localeCompare(b.lastTimestamp));
+}
+
+/** Returns the message of an object's last event, if that is a warning. */
+export async function findWarning(session: Session, name: string): Promise<string | undefined> {
+  const event = (await listEvents(session, name)).at(-1);
+  return event?.type === 'Warning' ? escapeControlChars(event.message) : undefined;
+}
+
+/** A Job deletes its pod at the deadline, and then only the events of that pod have the cause. */
+async function findCauseInEvents(
+  session: Session,
+  step: Step,
+  pod: Pod | undefined,
+): Promise<string | undefined> {
+  // A hook has the same name in every upgrade.
+  const list = async (name: string) =>
+    (await listEvents(session, name)).filter(
+      ({ lastTimestamp }) => lastTimestamp === '' || lastTimestamp >= step.metadata.creationTimestamp,
+    );
+  const jobEvents = pod === undefined ? await list(getName(step)) : [];
+  const last = jobEvents.findLast(({ reason }) => reason === 'SuccessfulCreate' || reason === 'FailedCreate');
+  if (last?.reason === 'FailedCreate') return last.message.replace(/^.*Error creating: /, '');
+  const podName = pod === undefined ? last?.message.split(' ').at(-1) : getName(pod);
+  const warnings = podName ? (await list(podName)).filter(({ type }) => type === 'Warning') : [];
+  // After the cause, the kubelet repeats only its reason, as in "Error: ImagePullBackOff".
+  return warnings.findLast(
+    ({ message, reason }) => reason !== 'DeadlineExceeded' && !/^Error: \w+$/.test(message),
+  )?.message;
+}
+
+function adviseOn(session: Session, step: Step, cause: string): string {
+  const isChart = 'app.kubernetes.io/component' in step.metadata.labels;
+  if (/\bpull|\bimage name/i.test(cause))
+    return `Correct ${isChart ? 'image.tag, image.repository or image.pullSecrets' : 'the image or the imagePullSecrets in your overlay'}, and upgrade again.`;
+  if (/\bquota\b/.test(cause)) return 'Make room for this pod in the ResourceQuota, and upgrade again.';
+  if (isChart && /(secret|configmap) "[^"]+" not found/.test(cause))
+    return 'Create it first. If this upgrade creates it, set managedUpgrades.check and upgradeCheck.enabled to false.';
+  return `For details, run: ${formatCommand(session, `kubectl describe ${step.kind.toLowerCase()} ${getName(step)}`)}`;
+}
+
+/** Returns undefined if the step is starting, running or complete. `pods` may include those of other steps. */
+export async function findProblem(
+  session: Session,
+  step: Step,
+  pods: readonly Pod[],
+): Promise<StepProblem | undefined> {
+  if (hasSucceeded(step)) return undefined;
+  const pod = step.kind === 'Pod' ? step : findNewest(pods.filter((candidate) => isOwnedBy(step, candidate)));
+  const report = (kind: StepProblem['kind'], cause: string): StepProblem => ({
+    kind: hasFailed(step) ? 'failed' : kind,
+    lines: [escapeControlChars(cause), adviseOn(session, step, cause)],
+  });
+  const containers = pod ? [...pod.status.initContainerStatuses, ...pod.status.containerStatuses] : [];
+  const exits = containers.flatMap(({ state: { terminated } }) => (terminated?.exitCode ? terminated : []));
+  const exit = exits.find(
+    ({ exitCode, reason }) => exitCode !== INTERRUPTED_EXIT_CODE && reason !== 'ContainerStatusUnknown',
+  );
+  if (exit !== undefined && hasFailed(step)) {
+    if (exit.reason === 'OOMKilled')
+      return {
+        kind: 'failed',
+        lines: [
+          'It exceeded its memory limit.',
+          'Raise managedUpgrades.resources.limits.memory, and upgrade again.',
+        ],
+      };
+    if (exit.message === '') return report('failed', `It exited with code ${exit.exitCode}.`);
+    return {
+      kind: 'failed',
+      lines: exit.message
+        .trimEnd()
+        .split('\n')
+        .map((line) => escapeControlChars(line)),
+    };
+  }
+  for (const { name, state } of containers) {
+    const { reason = '', message = '' } = state.waiting ?? {};
+    if (!CANNOT_START.test(reason)) continue;
+    const image = pod?.spec.containers.find((container) => container.name === name)?.image ?? `of ${name}`;
+    return report(
+      'stuck',
+      reason.includes('Image') ? `Cannot pull the image ${image} (${reason}): ${message}` : message,
+    );
+  }
+  const scheduled = pod && findCondition(pod, 'PodScheduled');
+  if (scheduled?.status === 'False') return report('delayed', scheduled.message);
+  if (pod !== undefined && pod.status.phase !== 'Pending' && !hasFailed(step)) return undefined;
+  const cause = await findCauseInEvents(session, step, pod);
+  if (cause !== undefined) return report(pod === undefined ? 'stuck' : 'delayed', cause);
+  if (!hasFailed(step)) return undefined;
+  return report(
+    'failed',
+    step.kind === 'Pod' ? step.status.message : (findCondition(step, 'Failed')?.message ?? ''),
+  );
+}
+
+/** Returns the lines for `status`, which are none unless the last upgrade has a problem. `pods` are those of the whole namespace. */
+export async function describeUpgrade(
+  session: Session,
+  ensemble: Ensemble,
+  { pods, statefulSets }: { readonly pods: readonly Pod[]; readonly statefulSets: readonly StatefulSet[] },
+): Promise<string[]> {
+  const names = [...new Set([ensemble.statefulSet, ...ensemble.pods.map(getOwner)])].filter(Boolean);
+  const isStep = ({ metadata }: Step) => names.includes(metadata.labels[UPGRADE_LABEL] ?? '');
+  const stepPods = pods.filter(isStep);
+  const mayBeManaged = statefulSets.some(
+    (set) => names.includes(getName(set)) && set.spec.updateStrategy.type === 'OnDelete',
+  );
+  if (!mayBeManaged && stepPods.length === 0) return [];
+  // Without the permission to list Jobs, their pods stand in for them.
+  const result = await session.cluster
+    .get(['jobs'], { selector: UPGRADE_LABEL, timeoutMs: OPTIONAL_CALL_TIMEOUT_MS })
+    .catch(ignoreFailure);
+  const jobs = result?.jobs.filter(isStep) ?? [];
+  const step = findNewest<Step>([
+    ...jobs,
+    ...stepPods.filter((pod) => !jobs.some((job) => isOwnedBy(job, pod))),
+  ]);
+  const problem = step && (await findProblem(session, step, stepPods));
+  if (step === undefined || problem === undefined) return [];
+  // Since the roll-out has failed, someone may have completed it by hand.
+  const isRollOut = !['check', 'upgrade'].includes(step.metadata.labels['app.kubernetes.io/component'] ?? '');
+  const isSettled =
+    ensemble.pods.every((pod) => isReady(pod) && !isOutdated(pod, statefulSets)) &&
+    statefulSets.every((set) => !names.includes(getName(set)) || set.status.replicas >= set.spec.replicas);
+  if (isRollOut && problem.kind === 'failed' && isSettled) return [];
+  return [
+    `The last upgrade ${problem.kind === 'failed' ? 'has failed in' : 'cannot start'} the ${step.kind === 'Job' ? 'Job' : 'pod'} ${getName(step)}:`,
+    ...problem.lines.map((line) => `  ${line}`),
+  ];
+}

@@ -1,0 +1,49 @@
+/** The Helm hooks that watch another container or Job, so that Helm waits for it and prints why it has failed. */
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { formatCommand, type Session } from '../session.ts';
+import { findProblem, hasSucceeded, PATIENCE_MS, type StepProblem } from './step-state.ts';
+
+const POLL_INTERVAL_MS = 2_000;
+
+/** Polls until `check` returns `done`. Throws once it reports a failure, or has been stuck for a while. */
+async function waitFor(
+  session: Session,
+  check: () => Promise<StepProblem | 'done' | undefined>,
+): Promise<void> {
+  let stuckSinceMs: number | undefined;
+  let lastCause: string | undefined;
+  for (; ; await session.sleep(POLL_INTERVAL_MS)) {
+    const problem = await check();
+    if (problem === 'done') return;
+    stuckSinceMs = problem?.kind === 'stuck' ? (stuckSinceMs ?? session.now()) : undefined;
+    if (problem === undefined) continue;
+    if (problem.kind === 'failed' || session.now() - (stuckSinceMs ?? session.now()) >= PATIENCE_MS)
+      throw new CliError(ExitCode.noAnswer, problem.lines.join('\n'));
+    if (problem.kind === 'delayed' && problem.lines[0] !== lastCause)
+      session.print(`waiting: ${problem.lines[0]}`);
+    lastCause = problem.lines[0];
+  }
+}
+
+/** Returns once the Job is complete. */
+export async function waitForJob(session: Session, name: string): Promise<void> {
+  const { cluster } = session;
+  session.print(
+    `waiting for the Job ${name}; its log: ${formatCommand(session, `kubectl logs job/${name}`)}`,
+  );
+  await waitFor(session, async () => {
+    const [job] = (await cluster.get(['jobs'], { names: [name] })).jobs;
+    if (job === undefined)
+      return { kind: 'failed', lines: [`the Job ${name} was deleted, as by a later upgrade or a rollback`] };
+    if (hasSucceeded(job)) return 'done';
+    return findProblem(session, job, (await cluster.get(['pods'], { selector: `job-name=${name}` })).pods);
+  });
+}
+
+/** Returns once every container of the pod has started. */
+export function waitForImage(session: Session, name: string): Promise<void> {
+  return waitFor(session, async () => {
+    const [pod] = (await session.cluster.get(['pods'], { names: [name] })).pods;
+    return pod?.status.phase === 'Pending' ? findProblem(session, pod, []) : 'done';
+  });
+}

@@ -1,0 +1,167 @@
+/** What `status` and Helm's hooks say about a step of an upgrade that fails or cannot start. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { createFinding } from '../../../src/findings/finding.ts';
+import { findEnsemble } from '../../../src/plugin/ensemble.ts';
+import { parseResources } from '../../../src/plugin/resources.ts';
+import { ForbiddenError, type Session } from '../../../src/plugin/session.ts';
+import { CHART_VALUES, nameChartValues } from '../../../src/plugin/upgrade/chart-values.ts';
+import { describeUpgrade } from '../../../src/plugin/upgrade/step-state.ts';
+import { waitForImage, waitForJob } from '../../../src/plugin/upgrade/wait.ts';
+
+const createMetadata = (name: string, component: string, minute = 0) => ({
+  name,
+  creationTimestamp: `2026-01-31T03:0${minute}:00Z`,
+  labels: { 'zk-upgrade-of': 'zk', 'app.kubernetes.io/component': component },
+});
+const job = (condition = '', component = 'check', minute = 0) => ({
+  kind: 'Job',
+  metadata: createMetadata(`job${minute}`, component, minute),
+  status: {
+    conditions: [
+      { type: condition, status: 'True', message: 'Job was active longer than specified deadline' },
+    ],
+  },
+});
+const pod = (phase: string, state: object, conditions: object[] = []) => ({
+  kind: 'Pod',
+  metadata: { ...createMetadata('job0-a', 'check'), ownerReferences: [{ kind: 'Job', name: 'job0' }] },
+  spec: { containers: [{ name: 'main', image: 'zk:typo' }] },
+  status: { phase, conditions, containerStatuses: [{ name: 'main', state }] },
+});
+const event = (name: string, reason: string, message: string, lastTimestamp = '2026-01-31T03:01:00Z') => ({
+  kind: 'Event',
+  metadata: { name: 'event' },
+  involvedObject: { name },
+  type: reason === 'SuccessfulCreate' ? 'Normal' : 'Warning',
+  reason,
+  message,
+  lastTimestamp,
+});
+
+const FAILED = pod('Failed', { terminated: { exitCode: 69, message: 'zk-1 is on hold\nRelease it.' } });
+const NO_IMAGE = pod('Pending', { waiting: { reason: 'ImagePullBackOff' } });
+const NO_NODE = pod('Pending', {}, [{ type: 'PodScheduled', status: 'False', message: 'Insufficient cpu' }]);
+const QUOTA = event(
+  'job0',
+  'FailedCreate',
+  'Error creating: pods "job0-a" is forbidden: exceeded quota: team',
+);
+const MEMBER = [
+  { kind: 'StatefulSet', metadata: { name: 'zk' }, spec: { updateStrategy: { type: 'OnDelete' } } },
+  {
+    kind: 'Pod',
+    metadata: { name: 'zk-0', ownerReferences: [{ kind: 'StatefulSet', name: 'zk' }] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  },
+];
+
+function createSession(list: (nowMs: number) => readonly object[], deniedType = ''): Session {
+  let nowMs = 0;
+  const get = async (types: readonly string[]) => {
+    if (types.includes(deniedType)) throw new ForbiddenError(1, 'forbidden');
+    return parseResources({ items: list(nowMs) });
+  };
+  const sleep = async (ms: number) => {
+    nowMs += ms;
+  };
+  return {
+    cluster: { get },
+    targetFlags: '-n db',
+    print() {},
+    now: () => nowMs,
+    sleep,
+  } as unknown as Session;
+}
+
+async function describeStatus(items: readonly object[], deniedType = ''): Promise<string> {
+  const { pods, statefulsets: statefulSets } = parseResources({ items: [...MEMBER, ...items] });
+  const ensemble = findEnsemble('zk', pods, statefulSets);
+  if (ensemble === undefined) throw new Error('no ensemble');
+  return (
+    await describeUpgrade(
+      createSession(() => items, deniedType),
+      ensemble,
+      { pods, statefulSets },
+    )
+  ).join('\n');
+}
+
+it.each<[string, object[], RegExp]>([
+  [
+    'has failed',
+    [job('Failed'), FAILED],
+    /has failed in the Job job0:\n {2}zk-1 is on hold\n {2}Release it\.$/,
+  ],
+  ['cannot pull its image', [job(), NO_IMAGE], /cannot start the Job job0:.*zk:typo.*Correct image\.tag/s],
+  ['exceeds the quota', [job(), QUOTA], /cannot start .*: team\n {2}Make room/s],
+  ['fits on no node', [job(), NO_NODE], /Insufficient cpu.*kubectl describe job job0 -n db/s],
+  [
+    'lacks a Secret',
+    [job(), pod('Pending', {}), event('job0-a', 'FailedMount', 'secret "tls" not found')],
+    /managedUpgrades\.check/,
+  ],
+  [
+    'has lost its pod at the deadline',
+    [
+      job('Failed'),
+      event('job0', 'SuccessfulCreate', 'Created pod: job0-a'),
+      event('job0-a', 'Failed', 'Failed to pull image "zk:typo"'),
+      event('job0-a', 'Failed', 'Error: ImagePullBackOff'),
+    ],
+    /has failed.*Failed to pull image "zk:typo".*Correct image\.tag/s,
+  ],
+  ['has no events left', [job('Failed')], /longer than specified deadline/],
+  ['is starting', [job(), pod('Pending', { waiting: { reason: 'ContainerCreating' } })], /^$/],
+  ['is running', [job(), pod('Running', { running: {} }), QUOTA], /^$/],
+  ['was evicted', [job(), pod('Failed', { terminated: { exitCode: 130, message: 'interrupted' } })], /^$/],
+  [
+    'has the name of one that exceeded the quota',
+    [job(), { ...QUOTA, lastTimestamp: '2026-01-31T02:00:00Z' }],
+    /^$/,
+  ],
+  ['has failed before a later one', [job('Failed'), FAILED, job('Complete', 'rollout', 1)], /^$/],
+  ['has failed to replace pods that are now current', [job('Failed', 'rollout'), FAILED], /^$/],
+])('`status` with a Job that %s', async (_, items, text) => {
+  expect(await describeStatus(items)).toMatch(text);
+});
+
+it('`status` needs no permission for Jobs if the pod exists', async () => {
+  expect(await describeStatus([job(), NO_IMAGE], 'jobs')).toContain('zk:typo');
+});
+
+it.each<[string, object[], string]>([
+  ['has failed', [job('Failed'), FAILED], 'zk-1 is on hold'],
+  ['cannot pull its image', [job(), NO_IMAGE], 'zk:typo'],
+  ['exceeds the quota', [job(), QUOTA], 'exceeded quota'],
+  ['is gone', [], 'was deleted'],
+])('the hook fails with the cause if the Job %s', async (_, items, cause) => {
+  await expect(
+    waitForJob(
+      createSession(() => items),
+      'job0',
+    ),
+  ).rejects.toThrow(cause);
+});
+
+it.each([
+  [NO_NODE, 200_000],
+  [NO_IMAGE, 20_000],
+])('the hooks outlast a delay that passes', async (delayed, delayMs) => {
+  const createLater = (items: object[]) =>
+    createSession((nowMs) => (nowMs < delayMs ? [job(), delayed] : items));
+  await expect(waitForJob(createLater([job('Complete')]), 'job0')).resolves.toBeUndefined();
+  await expect(waitForImage(createLater([pod('Running', {})]), 'job0-a')).resolves.toBeUndefined();
+});
+
+it('a failed check names the chart values, which all exist', () => {
+  const finding = createFinding('ZK-CONFIG-001', {
+    subject: 'ZK_QUORUM_TLS',
+    problem: 'is wrong',
+    remedy: 'change it',
+  });
+  expect(nameChartValues([finding])).toEqual(["In the chart's values, tls.quorum.mode sets ZK_QUORUM_TLS."]);
+  const values = parse(readFileSync(new URL('../../../chart/values.yaml', import.meta.url), 'utf8'));
+  for (const path of Object.values(CHART_VALUES)) expect(values).toHaveProperty(path);
+});
