@@ -92,8 +92,8 @@ revisionHistoryLimit: null
 # schema: {type: object, additionalProperties: {type: string}}
 statefulsetAnnotations: {}
 managedUpgrades:
-  # Recommended for production. Jobs check the new settings, remove the members that are scaled away, and replace the pods
-  # one at a time while the others have a quorum. See "Change the ensemble" in docs/operations.md.
+  # Recommended for production. Jobs check the new settings, and replace the pods one at a time while the others have a
+  # quorum. Members that are scaled away leave, as with `rbac.create`. See "Change the ensemble" in docs/operations.md.
   enabled: false
   # Whether the settings are checked first, as with `upgradeCheck.enabled`. Turn it off for an upgrade, or a first sync of
   # Argo CD, that creates a Secret which the members mount.
@@ -101,10 +101,10 @@ managedUpgrades:
   # How long each pod may take to rejoin. Helm's `--timeout` (5m by default) must cover all pods.
   # schema: {pattern: "^[1-9][0-9]*(s|m|h)$"}
   timeout: 10m
-  # The full name of the image that removes members and replaces pods. The default is `image`. Set it if that image is
+  # The full name of the image that checks a scale-down and replaces pods. The default is `image`. Set it if that image is
   # older than managed upgrades.
   image: ""
-  # Requests and limits of the Jobs that remove members and replace pods.
+  # Requests and limits of these Jobs, of `upgradeCheck` and of `helm test`.
   # schema: {type: object}
   resources:
     requests: { cpu: 100m, memory: 128Mi }
@@ -113,8 +113,8 @@ upgradeCheck:
   # Runs `zk-entrypoint check` with the new image and settings before each upgrade, so that a mistake stops no member. The
   # Job is a `pre-upgrade` hook, which Argo CD runs as `PreSync`.
   enabled: false
-  # Labels for the pods of this Job and of `managedUpgrades`, which override the members' `podLabels`. Use them to turn off
-  # the sidecar of a service mesh.
+  # Labels for the pods of this Job, of `managedUpgrades` and of `helm test`. They override the members' `podLabels`, and
+  # those with which the chart turns off the sidecar of a service mesh.
   # schema: {type: object, additionalProperties: {type: string}}
   podLabels: {}
   # Annotations for those pods, which override the members' `podAnnotations`.
@@ -302,8 +302,8 @@ initContainers: []
 # schema: {items: {type: object, required: [name]}}
 sidecars: []
 serviceAccount:
-  # Whether to create a ServiceAccount. `rbac.create` also creates one, and is the only feature for which members call
-  # the API server.
+  # Whether to create a ServiceAccount. `rbac.create` also creates one. Members call the API server only with that value
+  # or with `managedUpgrades.enabled`.
   create: false
   # The name of the ServiceAccount to create or use. The default is `<fullname>` if the chart creates it, and `default`
   # otherwise.
@@ -423,7 +423,7 @@ backup:
   # Volume mounts of the jobs.
   # schema: {items: {type: object, required: [name, mountPath]}}
   extraVolumeMounts: []
-  # Requests and limits of the jobs.
+  # Requests and limits of the jobs. Without `save`, the default memory limit is 1Gi, or the request if that is higher.
   # schema: {type: object}
   resources:
     requests: { cpu: 100m, memory: 128Mi }
@@ -433,7 +433,7 @@ backup:
   # Annotations of the job pods.
   # schema: {type: object, additionalProperties: {type: string}}
   podAnnotations: {}
-  # The node selector of the job pods.
+  # The node selector of the job pods. The default is the members' node selector and node affinity.
   # schema: {type: object, additionalProperties: {type: string}}
   nodeSelector: {}
   # Tolerations of the jobs. The default is `tolerations`.

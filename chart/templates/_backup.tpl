@@ -7,9 +7,7 @@
 
 {{- /* Labels of the job pods. They differ from those of the members, so that no Service, PodMonitor or NetworkPolicy of the members selects them. */}}
 {{- define "zk-entrypoint.backupLabels" -}}
-app.kubernetes.io/name: {{ .Values.nameOverride | default .Chart.Name }}-backup
-app.kubernetes.io/instance: {{ .Release.Name }}
-app.kubernetes.io/component: backup
+{{- include "zk-entrypoint.jobLabels" (dict "root" . "component" "backup") }}
 {{- end }}
 
 {{- /* The names of the member pods, as a JSON list. The Role limits the jobs to these pods. */}}
@@ -36,93 +34,79 @@ app.kubernetes.io/component: backup
 {{- /* The pod template of a job. The action is `backup`, `restore` or `bind`. The `bind` action only mounts the PVC, so that
        the PVC gets bound. Arguments: root, action, mountsClaim. */}}
 {{- define "zk-entrypoint.backupPod" -}}
+{{- $labels := include "zk-entrypoint.backupLabels" .root | fromYaml }}
+{{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" $labels "overrides" .root.Values.backup "spec" (include "zk-entrypoint.backupPodSpec" .)) }}
+{{- end }}
+
+{{- define "zk-entrypoint.backupPodSpec" -}}
 {{- $root := .root }}
-{{- $backup := $root.Values.backup | default dict }}
+{{- $values := $root.Values }}
+{{- $backup := $values.backup | default dict }}
 {{- $name := include "zk-entrypoint.backupName" $root }}
-{{- $evaluated := dict }}
-{{- $templated := dict "commonLabels" $root.Values.commonLabels "tolerations" ($backup.tolerations | default $root.Values.tolerations) }}
-{{- range $key, $value := merge $templated (pick $backup "extraEnvVars" "extraVolumes" "extraVolumeMounts") }}
-{{- if $value }}
-{{- $_ := set $evaluated $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" $value)) }}
+{{- $lists := dict }}
+{{- range $key := list "tolerations" "extraEnvVars" "extraVolumes" "extraVolumeMounts" }}
+{{- $_ := set $lists $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (get $backup $key | default list)) | fromYamlArray) }}
 {{- end }}
+{{- $mounts := list (dict "name" "script" "mountPath" "/etc/zk-backup") (dict "name" "tmp" "mountPath" "/tmp") }}
+{{- $volumes := list (dict "name" "script" "configMap" (dict "name" $name)) (dict "name" "tmp" "emptyDir" dict) }}
+{{- if .mountsClaim }}
+{{- $mounts = append $mounts (dict "name" "backups" "mountPath" "/backups") }}
+{{- $volumes = append $volumes (dict "name" "backups" "persistentVolumeClaim" (dict "claimName" ($backup.existingClaim | default $name))) }}
 {{- end }}
-metadata:
-  labels:
-    {{- $common := $evaluated.commonLabels | default "" | fromYaml }}
-    {{- toYaml (merge (include "zk-entrypoint.backupLabels" $root | fromYaml) ($backup.podLabels | default dict) $common) | nindent 4 }}
-  {{- with $backup.podAnnotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-spec:
-  restartPolicy: Never
-  enableServiceLinks: false
-  serviceAccountName: {{ $name }}
-  {{- with include "zk-entrypoint.pullSecrets" $root | trim }}
-  {{- . | nindent 2 }}
-  {{- end }}
-  securityContext:
-    {{- $context := dict "runAsNonRoot" true "runAsUser" 1000 "fsGroup" 1000 "seccompProfile" (dict "type" "RuntimeDefault") }}
-    {{- include "zk-entrypoint.securityContext" (dict "root" $root "context" $context) | nindent 4 }}
-  {{- with $backup.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with $evaluated.tolerations }}
-  tolerations:
-    {{- . | nindent 4 }}
-  {{- end }}
-  containers:
-    - name: backup
-      image: {{ include "zk-entrypoint.backupImage" $root }}
-      {{- if eq .action "bind" }}
-      command: [sh, -c, "true"]
-      {{- else }}
-      command: [sh, /etc/zk-backup/job.sh, {{ .action }}]
-      args: {{ include "zk-entrypoint.backupPods" $root }}
-      {{- $env := list }}
-      {{- /* The script refuses KEEP=0, which _guards.tpl allows where the value is unused. */}}
-      {{- $variables := dict "KEEP" (toString (int $backup.keep | default 7)) "REMOTE" $backup.remote "SAVE" $backup.save "LOAD" $backup.load }}
-      {{- if eq .action "restore" }}
-      {{- $_ := set $variables "RESTORE_FROM" $root.Values.restore.from }}
-      {{- end }}
-      {{- range $variable, $value := $variables }}
-      {{- if $value }}
-      {{- $env = append $env (dict "name" $variable "value" $value) }}
-      {{- end }}
-      {{- end }}
-      env:
-        {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (concat $env ($evaluated.extraEnvVars | default "[]" | fromYamlArray))) | nindent 8 }}
-      {{- with $backup.extraEnvVarsSecret }}
-      envFrom:
-        - secretRef: { name: {{ tpl . $root }} }
-      {{- end }}
-      {{- end }}
-      {{- with $backup.resources }}
-      resources:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      securityContext:
-        allowPrivilegeEscalation: false
-        capabilities: { drop: [ALL] }
-      volumeMounts:
-        - { name: script, mountPath: /etc/zk-backup }
-        {{- if .mountsClaim }}
-        - { name: backups, mountPath: /backups }
-        {{- end }}
-        {{- with $evaluated.extraVolumeMounts }}
-        {{- . | nindent 8 }}
-        {{- end }}
-  volumes:
-    - name: script
-      configMap: { name: {{ $name }} }
-    {{- if .mountsClaim }}
-    - name: backups
-      persistentVolumeClaim: { claimName: {{ $backup.existingClaim | default $name }} }
+{{- $resources := deepCopy ($backup.resources | default dict) }}
+{{- $request := divf (include "zk-entrypoint.quantity" ($resources.requests).memory) 1048576 | ceil | int }}
+{{- $context := ternary $values.containerSecurityContext (dict "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL"))) (not (empty $values.containerSecurityContext.enabled)) }}
+{{- /* The chart cannot know where a command of the user's writes, or how much memory it needs. */}}
+{{- if $backup.save }}
+{{- $context = omit $context "readOnlyRootFilesystem" }}
+{{- else }}
+{{- $resources = merge $resources (dict "limits" (dict "memory" (printf "%dMi" (max 1024 $request)))) }}
+{{- end }}
+serviceAccountName: {{ $name }}
+{{- if not $values.podSecurityContext.enabled }}
+securityContext:
+  {{- $context := dict "runAsNonRoot" true "runAsUser" 1000 "fsGroup" 1000 "seccompProfile" (dict "type" "RuntimeDefault") }}
+  {{- include "zk-entrypoint.securityContext" (dict "root" $root "context" $context) | nindent 2 }}
+{{- end }}
+{{- with $backup.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with $lists.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+containers:
+  - name: backup
+    image: {{ include "zk-entrypoint.backupImage" $root }}
+    {{- if eq .action "bind" }}
+    command: [sh, -c, "true"]
+    {{- else }}
+    command: [sh, /etc/zk-backup/job.sh, {{ .action }}]
+    args: {{ include "zk-entrypoint.backupPods" $root }}
+    {{- $env := list }}
+    {{- /* The script refuses KEEP=0, which _guards.tpl allows where the value is unused. */}}
+    {{- $variables := dict "KEEP" (toString (int $backup.keep | default 7)) "REMOTE" $backup.remote "SAVE" $backup.save "LOAD" $backup.load }}
+    {{- if eq .action "restore" }}
+    {{- $_ := set $variables "RESTORE_FROM" $values.restore.from }}
     {{- end }}
-    {{- with $evaluated.extraVolumes }}
-    {{- . | nindent 4 }}
+    {{- range $variable, $value := $variables }}
+    {{- if $value }}
+    {{- $env = append $env (dict "name" $variable "value" $value) }}
     {{- end }}
+    {{- end }}
+    env:
+      {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (concat $env $lists.extraEnvVars)) | nindent 6 }}
+    {{- with $backup.extraEnvVarsSecret }}
+    envFrom:
+      - secretRef: { name: {{ tpl . $root }} }
+    {{- end }}
+    {{- end }}
+    resources: {{ toJson $resources }}
+    securityContext:
+      {{- include "zk-entrypoint.securityContext" (dict "root" $root "context" $context) | nindent 6 }}
+    volumeMounts:
+      {{- include "zk-entrypoint.uniqueBy" (dict "key" "mountPath" "items" (concat $mounts $lists.extraVolumeMounts)) | nindent 6 }}
+volumes:
+  {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (concat $volumes $lists.extraVolumes)) | nindent 2 }}
 {{- end }}
 
 {{- /* A Job that runs once per release revision. Jobs are immutable, so the name includes a hash of the revision and the pod
@@ -137,6 +121,8 @@ metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" .root "component" .action "name" $name) | trim | nindent 2 }}
 spec:
   backoffLimit: 4
+  # A Job whose pod cannot start would otherwise never end.
+  activeDeadlineSeconds: 86400
   template:
     {{- $pod | nindent 4 }}
 {{- end }}

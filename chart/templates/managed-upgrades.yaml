@@ -1,107 +1,140 @@
 {{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
 {{- $values := .Values }}
 {{- if ($values.managedUpgrades).enabled }}
-{{- /* `helm upgrade --reuse-values` from an earlier chart version does not add the other defaults. */}}
-{{- $managed := $values.managedUpgrades }}
-{{- $resources := hasKey $managed "resources" | ternary $managed.resources (dict "requests" (dict "cpu" "100m" "memory" "128Mi") "limits" (dict "cpu" "1" "memory" "256Mi")) }}
+{{- include "zk-entrypoint.checkScaleDown" . }}
 {{- $set := include "zookeeper.fullname" . }}
-{{- $name := printf "%s-upgrade" $set }}
-{{- $labels := include "zk-entrypoint.hookLabels" (dict "root" . "component" "upgrade") | fromYaml }}
-{{- $deletion := dict "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- /* As hooks, the permissions exist only during an upgrade, including the one that enables this value. Helm deletes them after
-       each phase, and Argo CD after the whole sync. */}}
-{{- $hook := merge (dict "helm.sh/hook" "pre-upgrade,pre-rollback,post-upgrade,post-rollback" "argocd.argoproj.io/hook" "PreSync" "helm.sh/hook-weight" "-1") $deletion }}
-{{- $metadata := include "zk-entrypoint.metadata" (dict "root" . "name" $name "labels" $labels "annotations" $hook) | trim }}
-{{- /* The pods that a scale-down removes can still be running, and a rollback uses the Role of the earlier revision. */}}
-{{- $pods := list }}
-{{- range until (int (max 9 $values.replicaCount)) }}
-{{- $pods = append $pods (printf "%s-%d" $set .) }}
-{{- end }}
-{{- range until (int (max 9 $values.observers.replicaCount)) }}
-{{- $pods = append $pods (printf "%s-observer-%d" $set (add 100 .)) }}
-{{- end }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  {{- $metadata | nindent 2 }}
+{{- /* `kubectl zk status` finds the steps of an upgrade by this label. */}}
+{{- $step := dict "zk-upgrade-of" $set }}
+{{- $timeout := $values.managedUpgrades.timeout }}
+{{- $seconds := mul (regexFind "[0-9]+" $timeout) (get (dict "s" 1 "m" 60 "h" 3600) (trunc -1 $timeout)) }}
+{{- $deadline := add 270 (mul $seconds (add 1 $values.replicaCount $values.observers.replicaCount)) }}
+{{- $rollOut := list "roll-out" $set (printf "--timeout=%s" $timeout) }}
+
+{{- /* The roll-out is no hook, so it begins when the StatefulSets change, whatever Helm skips or waits for. Its names differ from
+       those of the hooks, which a rollback to an earlier chart version deletes. */}}
+{{- $account := printf "%s-rollout" $set }}
+{{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "rollout") | fromYaml }}
+{{- $mayDelete := dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (include "zk-entrypoint.upgradedPods" . | fromJsonArray) "verbs" (list "delete") }}
+{{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "rule" $mayDelete) }}
+{{- $_ := merge $labels $step }}
+{{- $spec := include "zk-entrypoint.upgradeJobSpec" (dict "root" . "labels" $labels "account" $account "args" $rollOut "deadline" $deadline) | trim }}
+{{- /* Jobs are immutable, and a repeated upgrade must run a new one. */}}
+{{- $job := printf "%s-%s" $account (print .Release.Revision $spec (include (print .Template.BasePath "/stateful-set.yaml") .) | sha256sum | trunc 8) }}
+{{- $annotations := dict "argocd.argoproj.io/sync-options" "Force=true,Replace=true" "helm.toolkit.fluxcd.io/driftDetection" "disabled" }}
 ---
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
+# Replaces the outdated pods, one at a time while the others have a quorum. Argo CD creates it again in each sync.
+apiVersion: batch/v1
+kind: Job
 metadata:
-  {{- $metadata | nindent 2 }}
-rules:
-  - { apiGroups: [apps], resources: [statefulsets], verbs: [list] }
-  - { apiGroups: [""], resources: [pods], verbs: [list] }
-  - { apiGroups: [""], resources: [pods], resourceNames: {{ toJson $pods }}, verbs: [delete] }
-  # A WebSocket needs get, and in newer versions of Kubernetes also create.
-  - { apiGroups: [""], resources: [pods/exec], resourceNames: {{ toJson $pods }}, verbs: [create, get] }
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  {{- $metadata | nindent 2 }}
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
-subjects:
-  - { kind: ServiceAccount, name: {{ $name }} }
-{{- if $values.networkPolicy.enabled }}
----
-# The Jobs connect to the API server, whose address the chart cannot know. Nothing connects to the Jobs.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  {{- $metadata | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" $job "labels" $labels "annotations" $annotations) | trim | nindent 2 }}
 spec:
-  podSelector:
-    matchLabels:
-      {{- toYaml $labels | nindent 6 }}
-  policyTypes: [Ingress, Egress]
-  egress: [{}]
+  {{- /* Argo CD always renders the first revision, and would report the deleted Job as drift. */}}
+  {{- if gt .Release.Revision 1 }}
+  # Helm never deletes the Job of a failed upgrade.
+  ttlSecondsAfterFinished: 86400
+  {{- end }}
+  {{- $spec | nindent 2 }}
+
+{{- $deletion := dict "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- /* Argo CD has no cluster access and no rollback, and would take this hook and the Job for duplicates. */}}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}
+---
+# A failed upgrade can leave the Job above in place, so a rollback to this revision deletes it first. A hook that fails would
+# leave the release in pending-rollback, so this one runs no pod, and a rollback has no hook that does.
+{{- /* Without a namespace, a post-renderer does not see a duplicate. */}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- $hook := merge (dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-weight" "1000") $deletion }}
+  {{- omit (include "zk-entrypoint.metadata" (dict "root" . "name" $job "labels" $labels "annotations" $hook) | fromYaml) "namespace" | toYaml | nindent 2 }}
+spec:
+  completions: 0
+  {{- $spec | nindent 2 }}
 {{- end }}
-{{- /* The first Job follows the check and any hooks of a parent chart. Argo CD must run the second in the same phase and wave as the
-       StatefulSets, because anything later waits until they are healthy, and the upgrade may be what repairs them. */}}
-{{- $jobs := list
-  (dict "name" (printf "%s-prepare" $set)
+
+{{- /* The hooks only check and wait. Their permissions are hooks too, because the first upgrade needs them before Helm applies anything. */}}
+{{- $account = printf "%s-upgrade" $set }}
+{{- $labels = include "zk-entrypoint.jobLabels" (dict "root" . "component" "upgrade") | fromYaml }}
+{{- $preflight := printf "%s-preflight" $set }}
+{{- $mayStop := dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (list $preflight) "verbs" (list "patch") }}
+{{- $hook := merge (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-3") $deletion }}
+---
+{{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "annotations" $hook "rule" $mayStop) }}
+{{- $_ := set $deletion "helm.sh/hook-output-log-policy" "hook-failed" }}
+
+{{- $runningImage := "" }}
+{{- if and .Release.IsUpgrade (include "zk-entrypoint.checksUpgrades" .) }}
+{{- range until (int $values.replicaCount) }}
+{{- if not $runningImage }}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $set .) }}
+{{- range dig "status" "containerStatuses" list $pod }}
+{{- if and .ready (eq .name "zookeeper") }}
+{{- range $pod.spec.containers }}
+{{- $runningImage = ternary .image $runningImage (eq .name "zookeeper") }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if $runningImage }}
+{{- $spec := include "zk-entrypoint.preflightPodSpec" (dict "root" . "account" $account "image" $runningImage) }}
+{{- $pod := include "zk-entrypoint.upgradePod" (dict "root" . "labels" (merge (dict) $labels $step) "spec" $spec) | fromYaml }}
+{{- $hook := merge (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-2") $deletion $pod.metadata.annotations }}
+---
+# Reports why the Jobs could not start, which they cannot do themselves. It is no Job, so Helm prints why the API server rejects it.
+apiVersion: v1
+kind: Pod
+metadata:
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" $preflight "labels" $pod.metadata.labels "annotations" $hook) | trim | nindent 2 }}
+spec:
+  {{- toYaml $pod.spec | nindent 2 }}
+{{- end }}
+
+{{- /* An earlier image ignores UPGRADE_STEP, and runs the step in the arguments, which reaches the same result. The check follows
+       the hooks of a parent chart, and the wait precedes them. */}}
+{{- range list
+  (dict "name" (printf "%s-prepare" $set) "account" $account "labels" (merge (dict) $labels $step) "deadline" 270
     "args" (list "prepare" $set (printf "--replicas=%d" (int $values.replicaCount)) (printf "--observers=%d" (int $values.observers.replicaCount)))
-    "hook" (dict "helm.sh/hook" "pre-upgrade,pre-rollback" "helm.sh/hook-weight" "999"))
-  (dict "name" $name "labels" (dict "zk-upgrade-of" $set)
-    "args" (list "roll-out" $set (printf "--timeout=%s" ($managed.timeout | default "10m")))
-    "hook" (dict "helm.sh/hook" "post-upgrade,post-rollback" "argocd.argoproj.io/hook" "Sync")) }}
-{{- range $jobs }}
+    "env" (list (dict "name" "UPGRADE_STEP" "value" "check"))
+    "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "999"))
+  (dict "name" (printf "%s-upgrade" $set) "account" (printf "%s-rollout" $set) "deadline" (add 60 $deadline) "args" $rollOut
+    "labels" (include "zk-entrypoint.jobLabels" (dict "root" . "component" "rollout") | fromYaml)
+    "env" (list (dict "name" "UPGRADE_STEP" "value" "wait") (dict "name" "UPGRADE_JOB" "value" $job))
+    "hook" (dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-weight" "-999")) }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" .name "labels" $labels "annotations" (merge .hook $deletion (dict "helm.sh/hook-output-log-policy" "hook-failed"))) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" .name "labels" .labels "annotations" (merge .hook $deletion)) | trim | nindent 2 }}
 spec:
-  backoffLimit: 0
-  # A pod that is evicted or deleted is replaced, and the new one continues. It exits with 130 after SIGTERM.
-  podFailurePolicy:
-    rules:
-      - { action: Ignore, onPodConditions: [{ type: DisruptionTarget, status: "True" }] }
-      - { action: Ignore, onExitCodes: { containerName: upgrade, operator: In, values: [130] } }
-  {{- if ne .name $name }}
-  # Argo CD would wait forever for a pod that cannot start.
-  activeDeadlineSeconds: 270
-  {{- end }}
   # A failed Job is kept for a day, because its log has the reason.
   ttlSecondsAfterFinished: 86400
-  template:
-    {{- include "zk-entrypoint.hookPod" (dict "root" $ "labels" (merge (dict) (.labels | default dict) $labels)) | trim | nindent 4 }}
-      serviceAccountName: {{ $name }}
-      containers:
-        - name: upgrade
-          image: {{ $managed.image | default (include "zk-entrypoint.image" $) }}
-          imagePullPolicy: {{ $values.image.pullPolicy }}
-          command: [zk-entrypoint, upgrade-step]
-          args: {{ toJson .args }}
-          terminationMessagePolicy: FallbackToLogsOnError
-          {{- with $resources }}
-          resources:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          {{- if $values.containerSecurityContext.enabled }}
-          securityContext:
-            {{- include "zk-entrypoint.securityContext" (dict "root" $ "context" $values.containerSecurityContext) | nindent 12 }}
-          {{- end }}
+  {{- include "zk-entrypoint.upgradeJobSpec" (merge (dict "root" $) .) | trim | nindent 2 }}
 {{- end }}
+{{- end }}
+
+{{- /* One container starts the new image, and the other watches it from the image that a member runs. Together, they also need
+       as much room as the two Jobs that run later. Arguments: root, account, image. */}}
+{{- define "zk-entrypoint.preflightPodSpec" }}
+serviceAccountName: {{ .account }}
+activeDeadlineSeconds: 270
+# The members' nodes have their image, even if the registry no longer does.
+affinity:
+  podAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+      - weight: 100
+        podAffinityTerm:
+          topologyKey: kubernetes.io/hostname
+          labelSelector:
+            matchLabels:
+              {{- include "zk-entrypoint.releaseLabels" .root | nindent 14 }}
+containers:
+  - name: watch
+    image: {{ .image }}
+    imagePullPolicy: IfNotPresent
+    # An earlier image does not have this step.
+    command: [sh, -c, 'zk-entrypoint upgrade-step watch-image "$0"; [ $? != 69 ]', {{ include "zookeeper.fullname" .root }}]
+  - name: new-image
+    command: [zk-entrypoint, --version]
 {{- end }}

@@ -6,7 +6,7 @@ metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" . "name" (include "zk-entrypoint.serviceAccountName" .) "annotations" .Values.serviceAccount.annotations) | trim | nindent 2 }}
 automountServiceAccountToken: {{ .Values.automountServiceAccountToken }}
 {{- end }}
-{{- if .Values.rbac.create }}
+{{- if include "zk-entrypoint.leavesByItself" . }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -30,6 +30,7 @@ roleRef:
   kind: Role
   name: {{ include "zookeeper.fullname" . }}
 subjects:
+  {{- /* managedUpgrades leaves the members their account, because pull Secrets or a cloud identity may be attached to it. */}}
   - kind: ServiceAccount
-    name: {{ include "zk-entrypoint.serviceAccountName" . }}
+    name: {{ include "zk-entrypoint.serviceAccountName" . | default "default" }}
 {{- end }}

@@ -21,7 +21,7 @@ export const PLUGIN_RULES: readonly PolicyRule[] = [
   { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get', 'list', 'patch'] },
   { apiGroups: ['apps'], resources: ['statefulsets/scale'], verbs: ['patch'] },
   { apiGroups: ['batch'], resources: ['cronjobs'], verbs: ['list'] },
-  { apiGroups: ['batch'], resources: ['jobs'], verbs: ['create', 'delete'] },
+  { apiGroups: ['batch'], resources: ['jobs'], verbs: ['list', 'create', 'delete'] },
 ];
 
 /** Returns a Role and its binding to a user. */

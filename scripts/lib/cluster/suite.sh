@@ -24,5 +24,10 @@ load_backup_image() { # CLUSTER IMAGE
 load_previous_image() { # CLUSTER
   ZK_ENTRYPOINT_TEST_PREVIOUS=$(scripts/earlier-image "$previous_commit") &&
     export ZK_ENTRYPOINT_TEST_PREVIOUS &&
-    scripts/cluster --name "$1" load "zk-entrypoint:$previous_commit" registry.example/zk-entrypoint:previous
+    scripts/cluster --name "$1" load "zk-entrypoint:$previous_commit" registry.example/zk-entrypoint:previous || return
+  # The first version with managed upgrades, for a nightly test.
+  [ -z "${ZK_ENTRYPOINT_TEST_LONG-}" ] || {
+    scripts/earlier-image 945e3505 >/dev/null &&
+      scripts/cluster --name "$1" load zk-entrypoint:945e3505 registry.example/zk-entrypoint:945e3505
+  }
 }

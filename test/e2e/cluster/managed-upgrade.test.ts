@@ -2,17 +2,16 @@ import { expect, it } from 'vitest';
 import { useWriter } from '../../support/cluster/fixtures.ts';
 import { ManagedRelease } from '../../support/cluster/managed-release.ts';
 
-it('a managed upgrade fails while a voter is on hold, then completes with one election, and scales from 3 to 1', async () => {
+it('a managed upgrade fails while a voter is on hold, then completes with one election, and scales from 3 to 1 only if that is accepted', async () => {
   const release = await ManagedRelease.create('managed');
   const { namespace } = release;
-  const listHooks = () =>
+  const listObjects = () =>
     namespace.kubectl(
       'get',
-      'jobs,serviceaccounts,roles',
+      'serviceaccounts,roles',
       '--selector=app.kubernetes.io/instance=zk',
       '--output=name',
     );
-  expect(await listHooks()).toBe('');
   const writer = await useWriter(release);
   const [uids, epoch, follower] = [await release.uids(), await release.epoch(), await release.follower()];
 
@@ -22,8 +21,9 @@ it('a managed upgrade fails while a voter is on hold, then completes with one el
     output: expect.stringMatching(`${follower} is on hold.*kubectl zk release ${follower}`),
   });
   expect([await release.uids(), await release.epoch()]).toEqual([uids, epoch]);
-  const { stdout } = await namespace.tryRun('kubectl', 'zk', 'status');
-  expect(stdout).toMatch(/zk-0, zk-1, zk-2 have an outdated pod template, and no Job is replacing them/);
+  const status = await release.describe();
+  expect(status).toMatch(/zk-0, zk-1, zk-2 have an outdated pod template, and no Job is replacing them/);
+  expect(status).toMatch(new RegExp(`has failed in the Job zk-rollout-\\w+:\\s+${follower} is on hold`));
 
   await namespace.kubectl('zk', 'release', follower);
   await release.waitUntilHealthy();
@@ -31,6 +31,11 @@ it('a managed upgrade fails while a voter is on hold, then completes with one el
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 1n);
   expect(await namespace.exec('zk-0', 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
+
+  expect(
+    await release.tryUpgrade('--set=replicaCount=1,persistence.accessModes={ReadWriteMany}'),
+  ).toMatchObject({ isDone: false });
+  await release.expectComplete();
 
   // The pod template stays the same, so the remaining pod does not restart.
   const [firstUid] = await release.uids();
@@ -40,5 +45,5 @@ it('a managed upgrade fails while a voter is on hold, then completes with one el
   await writer.verifyNoWriteLost();
 
   await namespace.helm('uninstall', 'zk');
-  await expect.poll(listHooks).toBe('');
+  await expect.poll(listObjects).toBe('');
 });

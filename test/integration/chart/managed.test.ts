@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
 import { listAt, stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
 import { HELM_PATH, renderChartTemplates, tryRenderChart, type Values } from '../../support/helm.ts';
@@ -11,17 +12,129 @@ const render = async (values: Values) =>
 const find = (objects: readonly KubernetesObject[], kind: string, name: string) =>
   objects.find((object) => object.kind === kind && object.name === name)?.tree;
 
+async function renderWith(live: readonly object[], values: Values): Promise<KubernetesObject[]> {
+  const extraArgs = [...(await useApiServer(extractObjects(live))), '--is-upgrade'];
+  const { exitCode, stdout, stderr } = await tryRenderChart(values, { extraArgs });
+  expect(exitCode, stderr).toBe(0);
+  return extractObjects(parseYamlDocuments(stdout));
+}
+
+const createPod = (ordinal: number, automountServiceAccountToken = true) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: `zoo-zookeeper-${ordinal}` },
+  spec: { automountServiceAccountToken, containers: [{ name: 'zookeeper', image: 'running' }] },
+  status: { containerStatuses: [{ name: 'zookeeper', ready: true }] },
+});
+
 describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
-  it('changes no pod template, and adds nothing but hooks', async () => {
-    const describeRelease = (objects: readonly KubernetesObject[]) =>
-      objects
-        .filter(({ tree }) => stringAt(tree, 'metadata', 'annotations', 'helm.sh/hook') === undefined)
-        .map(({ kind, name, tree }) => [kind, name, valueAt(tree, 'spec', 'template')]);
-    const values = { observers: { replicaCount: 1 } };
-    expect(describeRelease(await render({ ...values, ...MANAGED }))).toEqual(
-      describeRelease(await render(values)),
-    );
+  it('gives the members the token of the ServiceAccount that they already have, and changes nothing else', async () => {
+    for (const name of ['', 'mine']) {
+      const values = { serviceAccount: { name } };
+      const objects = await render({ ...values, ...MANAGED });
+      const readTemplate = (list: KubernetesObject[]) =>
+        valueAt(find(list, 'StatefulSet', 'zoo-zookeeper'), 'spec', 'template');
+      expect(readTemplate(objects)).toEqual(
+        readTemplate(await render({ ...values, automountServiceAccountToken: true })),
+      );
+      expect(listAt(find(objects, 'RoleBinding', 'zoo-zookeeper'), 'subjects')).toEqual([
+        { kind: 'ServiceAccount', name: name || 'default' },
+      ]);
+    }
   });
+
+  it('only the ordinary Job may delete pods, and no hook of a rollback runs one', async () => {
+    const objects = await renderWith([], MANAGED);
+    const readHook = ({ tree }: KubernetesObject) =>
+      stringAt(tree, 'metadata', 'annotations', 'helm.sh/hook');
+    const mayDelete = objects.filter(
+      ({ kind, tree }) => kind === 'Role' && JSON.stringify(valueAt(tree, 'rules')).includes('delete'),
+    );
+    expect(mayDelete.map(readHook)).toEqual([undefined]);
+    const [job] = objects.filter((object) => object.kind === 'Job' && readHook(object) === undefined);
+    expect(objects.filter((object) => readHook(object)?.includes('rollback'))).toMatchObject([
+      { name: job?.name, tree: { spec: { completions: 0 } } },
+    ]);
+  });
+
+  it('every pod that is no member has the pull Secrets, security context, placement and priority of the members', async () => {
+    const values = {
+      ...MANAGED,
+      backup: { enabled: true },
+      restore: { from: 'latest' },
+      image: { pullPolicy: 'Always' },
+      podSecurityContext: { runAsUser: 20_001 },
+      podLabels: { 'sidecar.istio.io/inject': 'true' },
+      nodeSelector: { pool: 'zk' },
+      tolerations: [{ key: 'zk', operator: 'Exists' }],
+      priorityClassName: 'high',
+      resources: { requests: { memory: '16Gi' }, limits: { memory: '16Gi' } },
+    };
+    const account = {
+      apiVersion: 'v1',
+      kind: 'ServiceAccount',
+      metadata: { name: 'default' },
+      imagePullSecrets: [{ name: 'attached' }],
+    };
+    const objects = await renderWith([account, createPod(0)], values);
+    const pods = objects.flatMap(({ kind, tree }) => {
+      const job = kind === 'CronJob' ? valueAt(tree, 'spec', 'jobTemplate') : tree;
+      const pod = kind === 'Pod' ? tree : valueAt(job, 'spec', 'template');
+      return /^(Pod|Job|CronJob)$/.test(kind)
+        ? [{ pod, deadline: valueAt(job, 'spec', 'activeDeadlineSeconds') }]
+        : [];
+    });
+    expect(pods).toHaveLength(10);
+    for (const { pod, deadline } of pods) {
+      expect(deadline).toBeGreaterThan(0);
+      expect(pod).toMatchObject({
+        metadata: {
+          labels: { 'sidecar.istio.io/inject': 'false' },
+          annotations: { 'linkerd.io/inject': 'disabled' },
+        },
+        spec: {
+          securityContext: { runAsUser: 20_001 },
+          nodeSelector: values.nodeSelector,
+          tolerations: values.tolerations,
+          priorityClassName: 'high',
+          // Kubernetes adds them to a pod that has the members' account.
+          ...(valueAt(pod, 'spec', 'serviceAccountName') !== undefined && {
+            imagePullSecrets: account.imagePullSecrets,
+          }),
+        },
+      });
+      expect(listAt(pod, 'spec', 'containers').at(-1)).toMatchObject({
+        imagePullPolicy: 'Always',
+        securityContext: { readOnlyRootFilesystem: true },
+        resources: {
+          requests: { memory: '128Mi' },
+          limits: { memory: expect.stringMatching(/^(256|1024)Mi$/) },
+        },
+      });
+    }
+  });
+
+  it.each<[number, number, boolean, Values, string]>([
+    [3, 1, true, {}, ''],
+    [5, 3, false, {}, ''],
+    [3, 3, false, {}, ''],
+    [3, 1, false, {}, 'without access to the Kubernetes API'],
+    [4, 2, true, { networkPolicy: { allowExternalEgress: false } }, 'blocks the Kubernetes API'],
+    [3, 1, true, { membership: 'static' }, 'cannot change from 3 to 1'],
+  ])(
+    'from %d pods to %d (token: %s) with %j, also without a StatefulSet: "%s"',
+    async (from, replicaCount, hasToken, values, refusal) => {
+      const pods = Array.from({ length: from }, (_, ordinal) => createPod(ordinal, hasToken));
+      const set = find(await render({ ...MANAGED, replicaCount: from }), 'StatefulSet', 'zoo-zookeeper');
+      for (const live of [pods, [...pods, set as object]]) {
+        const extraArgs = [...(await useApiServer(extractObjects(live))), '--is-upgrade'];
+        expect(await tryRenderChart({ ...MANAGED, ...values, replicaCount }, { extraArgs })).toMatchObject({
+          exitCode: refusal === '' ? 0 : 1,
+          stderr: expect.stringContaining(refusal),
+        });
+      }
+    },
+  );
 
   it.each<[number, Values, number]>([
     [1, {}, 1],
@@ -61,8 +174,49 @@ it.skipIf(KUBECTL_PATH === '')(
     const listNames = (role: string) =>
       listAt(find(objects, 'Role', role), 'rules').flatMap((rule) => listAt(rule, 'resourceNames'));
     const pods = (count: number) => Array.from({ length: count }, (_, ordinal) => `shop-zk-${ordinal}`);
-    expect(listNames('shop-zk-upgrade')).toEqual([...pods(7), ...pods(7)]);
+    expect(listNames('shop-zk-upgrade')).toEqual([...pods(7), ...pods(7), 'shop-zk-upgrade']);
     expect(listNames('shop-zk-backup')).toEqual([...pods(5), ...pods(5)]);
     expect(listNames('shop-zk')).toEqual(['shop-zk']);
+  },
+);
+
+it.skipIf(KUBECTL_PATH === '')(
+  "with its transformer, that Job follows a name suffix, and the members' pull Secrets and placement",
+  () => {
+    const spec = {
+      imagePullSecrets: [{ name: 'registry' }],
+      tolerations: [{ operator: 'Exists' }],
+      priorityClassName: 'high',
+    };
+    const objects = buildOverlay({
+      resources: ['overlays/production'],
+      transformers: ['transformers/upgrade-job'],
+      nameSuffix: '-prod',
+      patches: [
+        {
+          patch: stringify({
+            apiVersion: 'apps/v1',
+            kind: 'StatefulSet',
+            metadata: { name: 'zk' },
+            spec: { template: { spec } },
+          }),
+        },
+      ],
+    });
+    const pod = valueAt(find(objects, 'Job', 'zk-upgrade-prod'), 'spec', 'template', 'spec');
+    expect(pod).toMatchObject({
+      ...spec,
+      serviceAccountName: 'zk-upgrade-prod',
+      containers: [{ args: ['zk-prod'] }],
+    });
+    expect([valueAt(pod, 'volumes'), valueAt(pod, 'affinity', 'podAntiAffinity')]).toEqual([
+      undefined,
+      undefined,
+    ]);
+    const names = listAt(find(objects, 'Role', 'zk-upgrade-prod'), 'rules').flatMap((rule) =>
+      listAt(rule, 'resourceNames'),
+    );
+    const pods = Array.from({ length: 7 }, (_, ordinal) => `zk-prod-${ordinal}`);
+    expect(names).toEqual([...pods, ...pods, 'zk-upgrade-prod']);
   },
 );

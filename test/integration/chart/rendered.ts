@@ -26,6 +26,7 @@ export function kustomize(directory: string): YamlValue[] {
 export interface Overlay {
   readonly resources: readonly string[];
   readonly components?: readonly string[];
+  readonly transformers?: readonly string[];
   readonly [field: string]: unknown;
 }
 
@@ -33,7 +34,11 @@ export function buildOverlay(overlay: Overlay, manifestsDir = KUBERNETES_MANIFES
   const directory = createTempDirectory();
   // kustomize does not accept absolute paths.
   const locate = (path: string) => relative(directory, join(manifestsDir, path));
-  const paths = { resources: overlay.resources.map(locate), components: overlay.components?.map(locate) };
+  const paths = {
+    resources: overlay.resources.map(locate),
+    components: overlay.components?.map(locate),
+    transformers: overlay.transformers?.map(locate),
+  };
   writeFileSync(join(directory, 'kustomization.yaml'), stringify({ ...overlay, ...paths }));
   return extractObjects(kustomize(directory));
 }

@@ -27,19 +27,25 @@ function createTasks(manifest: Manifest) {
     manifest,
     id: `${manifest.kind}/${manifest.metadata.name}`,
     isHook: hooks !== undefined,
+    isReplaced: annotations['argocd.argoproj.io/sync-options'] === 'Force=true,Replace=true',
     order: PHASES.indexOf(phase) * 1_000 + wave,
   }));
 }
 
 /** A wave begins when the Jobs of the previous one have ended, and its StatefulSets are healthy. Throws if a Job fails. */
-export async function syncLikeArgoCd(namespace: Namespace, yaml: string): Promise<void> {
+export async function syncLikeArgoCd(
+  namespace: Namespace,
+  yaml: string,
+  { runsHooks = true } = {},
+): Promise<void> {
   const tasks = parseAllDocuments(yaml)
     .flatMap((document) => (document.toJS() as Manifest | null) ?? [])
     .flatMap(createTasks)
+    .filter(({ isHook }) => runsHooks || !isHook)
     .toSorted((a, b) => a.order - b.order || +(a.manifest.kind === 'Job') - +(b.manifest.kind === 'Job'));
   for (const wave of Map.groupBy(tasks, ({ order }) => order).values()) {
-    const hooks = wave.filter(({ isHook }) => isHook).map(({ id }) => id);
-    if (hooks.length > 0) await namespace.kubectl('delete', '--ignore-not-found', ...hooks);
+    const replaced = wave.filter(({ isHook, isReplaced }) => isHook || isReplaced).map(({ id }) => id);
+    if (replaced.length > 0) await namespace.kubectl('delete', '--ignore-not-found', ...replaced);
     await namespace.apply(...wave.map(({ manifest }) => manifest));
     for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Job'))
       await waitForJob(namespace, id);

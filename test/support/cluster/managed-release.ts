@@ -2,7 +2,16 @@ import { expect } from 'vitest';
 import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { fetchToolOrSkip } from '../helm.ts';
 import { useNamespace } from './fixtures.ts';
+
+export const HELM_VERSIONS = [3, 4] as const;
+
+/** Makes the commands of a test run the given major version of Helm. */
+export function useHelm(namespace: Namespace, version: 3 | 4): void {
+  const path = fetchToolOrSkip(version === 3 ? 'helm3' : 'helm');
+  namespace.writeFile('bin/helm', `#!/bin/sh\nexec '${path}' "$@"\n`, 0o755);
+}
 
 /** The members may share a node, so that five of them fit. */
 export const MANAGED_FLAGS = [
@@ -17,11 +26,20 @@ export class ManagedRelease extends Ensemble {
   }
 
   static async create(prefix: string, replicas = 3, ...flags: readonly string[]): Promise<ManagedRelease> {
-    const release = new ManagedRelease(await useNamespace(prefix));
-    await release.namespace.helm(
+    return ManagedRelease.installIn(await useNamespace(prefix), replicas, ...flags);
+  }
+
+  static async installIn(
+    namespace: Namespace,
+    replicas = 3,
+    ...flags: readonly string[]
+  ): Promise<ManagedRelease> {
+    const release = new ManagedRelease(namespace);
+    await namespace.helm(
       'install',
       'zk',
       'chart',
+      '--timeout=7m',
       ...MANAGED_FLAGS,
       `--set=replicaCount=${replicas}`,
       ...flags,
@@ -40,6 +58,37 @@ export class ManagedRelease extends Ensemble {
   async upgrade(...flags: readonly string[]): Promise<void> {
     const { isDone, output } = await this.tryUpgrade(...flags);
     expect(isDone, output).toBe(true);
+  }
+
+  /** Returns once the Job of that revision has replaced the pods. */
+  async rollBack(revision: number): Promise<void> {
+    await this.namespace.helm(
+      'rollback',
+      'zk',
+      String(revision),
+      '--wait',
+      '--wait-for-jobs',
+      '--timeout=7m',
+    );
+  }
+
+  /** Returns Helm's status of the release, such as `deployed`. */
+  async helmStatus(): Promise<string> {
+    return JSON.parse(await this.namespace.helm('status', 'zk', '--output=json')).info.status;
+  }
+
+  /** Returns what `kubectl zk status` prints. */
+  async describe(): Promise<string> {
+    return (await this.namespace.tryRun('kubectl', 'zk', 'status')).stdout;
+  }
+
+  /** Waits for a roll-out that Helm has not waited for. */
+  async waitUntilComplete(replicas = 3): Promise<void> {
+    await eventually(async () => {
+      const active = await this.namespace.kubectl('get', 'jobs', '--output=jsonpath={..status.active}');
+      expect(active).toBe('');
+      await this.expectComplete(replicas);
+    });
   }
 
   /** Asserts, without waiting, what a successful upgrade guarantees. */

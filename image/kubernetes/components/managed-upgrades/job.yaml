@@ -2,6 +2,8 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: zk-upgrade
+  labels:
+    zk-upgrade-of: zk # kubectl zk status finds the Job by this label.
   annotations:
     # A later phase or wave would wait until the StatefulSet is healthy, and the upgrade may be what repairs it.
     argocd.argoproj.io/hook: Sync
@@ -15,13 +17,21 @@ spec:
     rules:
       - { action: Ignore, onPodConditions: [{ type: DisruptionTarget, status: "True" }] }
       - { action: Ignore, onExitCodes: { containerName: upgrade, operator: In, values: [130] } }
-  # kubectl and Flux run the Job again only once it is gone.
+  # A Job whose pod cannot start would otherwise never end.
+  activeDeadlineSeconds: 5400
+  # kubectl and Flux run the Job again only once it is gone. If it fails, it raises this to a day, to keep its log.
   ttlSecondsAfterFinished: 120
   template:
     metadata:
       labels:
         app.kubernetes.io/name: zookeeper-upgrade
         zk-upgrade-of: zk
+        # The sidecar of a service mesh would keep the pod running.
+        sidecar.istio.io/inject: "false"
+        kuma.io/sidecar-injection: disabled
+      annotations:
+        linkerd.io/inject: disabled
+        consul.hashicorp.com/connect-inject: "false"
     spec:
       restartPolicy: Never
       enableServiceLinks: false
@@ -35,6 +45,9 @@ spec:
           image: zk-entrypoint # kustomization.yaml replaces this with the members' image.
           command: [zk-entrypoint, upgrade-step, roll-out, --timeout=10m]
           args: [zk]
+          env:
+            - name: UPGRADE_JOB
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['job-name']" } }
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
             requests: { cpu: 100m, memory: 128Mi }

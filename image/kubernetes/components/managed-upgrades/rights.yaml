@@ -10,7 +10,7 @@ metadata:
 # For observers, or more than seven members, add their pods to both lists.
 rules:
   - { apiGroups: [apps], resources: [statefulsets], verbs: [list] }
-  - { apiGroups: [""], resources: [pods], verbs: [list] }
+  - { apiGroups: [""], resources: [pods, events], verbs: [list] }
   - apiGroups: [""]
     resources: [pods]
     resourceNames: [zk-0, zk-1, zk-2, zk-3, zk-4, zk-5, zk-6]
@@ -20,6 +20,7 @@ rules:
     resources: [pods/exec]
     resourceNames: [zk-0, zk-1, zk-2, zk-3, zk-4, zk-5, zk-6]
     verbs: [create, get]
+  - { apiGroups: [batch], resources: [jobs], resourceNames: [zk-upgrade], verbs: [patch] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -15,3 +15,6 @@ components:
   - ../../components/own-pods
   - ../../components/leave-by-itself
   - ../../components/managed-upgrades
+# Gives that Job the members' pull Secrets and placement. An overlay that builds on this one must list it again.
+transformers:
+  - ../../transformers/upgrade-job

@@ -5,7 +5,8 @@ import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
 /** Makes the pods crash on a setting, without the checks of an upgrade. */
 async function crash(release: ManagedRelease, pods: readonly string[]): Promise<void> {
-  await release.upgrade('--no-hooks', '--set=extraConfig=snapCount=many');
+  // An image that does not exist keeps the roll-out from starting.
+  await release.upgrade('--no-hooks', '--set=extraConfig=snapCount=many,managedUpgrades.image=missing');
   await release.namespace.kubectl('delete', 'pod', ...pods);
   for (const pod of pods)
     await eventually(async () =>
@@ -19,7 +20,7 @@ it('a managed upgrade with the fix replaces a crashing voter first, and also rep
   const [epoch, follower] = [await release.epoch(), await release.follower()];
 
   await crash(release, [follower]);
-  await release.upgrade('--wait', '--set=extraConfig=snapCount=5000');
+  await release.upgrade('--wait', '--set=extraConfig=snapCount=5000,managedUpgrades.image=');
   await release.expectComplete();
   // A lost quorum would have caused a second election.
   expect(await release.epoch()).toBe(epoch + 1n);
@@ -29,11 +30,13 @@ it('a managed upgrade with the fix replaces a crashing voter first, and also rep
   );
 
   await crash(release, ['zk-0', 'zk-1', 'zk-2']);
-  expect(await release.tryUpgrade('--set=extraConfig=snapCount=6000,replicaCount=1')).toEqual({
+  expect(
+    await release.tryUpgrade('--set=extraConfig=snapCount=6000,managedUpgrades.image=,replicaCount=1'),
+  ).toEqual({
     isDone: false,
     output: expect.stringContaining('members can leave only while the ensemble has a quorum'),
   });
-  await release.upgrade('--wait', '--set=extraConfig=snapCount=6000');
+  await release.upgrade('--wait', '--set=extraConfig=snapCount=6000,managedUpgrades.image=');
   await release.expectComplete();
   await writer.verifyNoWriteLost();
 });
@@ -45,7 +48,7 @@ it('an image that does not start affects one pod, and both `helm rollback` and `
 
   expect(await release.tryUpgrade('--set=extraConfig=snapCount=many')).toEqual({
     isDone: false,
-    output: expect.stringContaining('ZK-CONFIG-001'),
+    output: expect.stringMatching(/ZK-CONFIG-001.*extraConfig/s),
   });
   expect(await release.uids()).toEqual(uids);
 
@@ -60,7 +63,7 @@ it('an image that does not start affects one pod, and both `helm rollback` and `
   });
   const affected = await release.listReplaced(uids);
   expect(affected).toHaveLength(1);
-  await release.namespace.helm('rollback', 'zk', '1', '--wait');
+  await release.rollBack(1);
   await release.expectComplete();
   expect(await release.listReplaced(uids)).toEqual(affected);
 
@@ -68,7 +71,7 @@ it('an image that does not start affects one pod, and both `helm rollback` and `
     isDone: false,
     output: expect.stringContaining('has been rolled back'),
   });
-  await release.expectComplete();
+  await release.waitUntilComplete();
   expect([await release.listReplaced(uids), await release.epoch()]).toEqual([affected, epoch]);
   await writer.verifyNoWriteLost();
 });

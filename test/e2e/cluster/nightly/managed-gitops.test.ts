@@ -4,10 +4,11 @@ import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts'
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { MANAGED_FLAGS, ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
-it('in the order of Argo CD, the chart installs, delivers the fix for a crashing voter, and scales down', async () => {
+it('in the order of Argo CD, the chart installs, delivers the fix for a crashing voter, and scales down without hooks, as in a self-heal', async () => {
   const namespace = await useNamespace('managed-argo');
-  const sync = async (...flags: readonly string[]) =>
-    syncLikeArgoCd(namespace, await namespace.helm('template', 'zk', 'chart', ...MANAGED_FLAGS, ...flags));
+  const render = (...flags: readonly string[]) =>
+    namespace.helm('template', 'zk', 'chart', ...MANAGED_FLAGS, ...flags);
+  const sync = async (...flags: readonly string[]) => syncLikeArgoCd(namespace, await render(...flags));
   const release = new ManagedRelease(namespace);
   await sync();
   await release.expectComplete();
@@ -22,12 +23,14 @@ it('in the order of Argo CD, the chart installs, delivers the fix for a crashing
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 1n);
 
-  await sync('--set=extraConfig=snapCount=5000,replicaCount=1');
+  await syncLikeArgoCd(namespace, await render('--set=extraConfig=snapCount=5000,replicaCount=1'), {
+    runsHooks: false,
+  });
   await release.expectComplete(1);
   await writer.verifyNoWriteLost();
 });
 
-it('with the components of the production overlay, the documented commands change a setting and scale down', async () => {
+it('with the components of the production overlay, the documented commands change a setting, fail with their Job, and scale down', async () => {
   const namespace = await useNamespace('managed-kustomize');
   const components = ['own-pods', 'leave-by-itself', 'managed-upgrades'];
   const commands =
@@ -47,6 +50,25 @@ it('with the components of the production overlay, the documented commands chang
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 1n);
   expect(await namespace.exec('zk-0', 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
+
+  await release.hold('zk-2');
+  namespace.writeOverlay({ components }, 'mine');
+  await expect(namespace.shell(commands)).rejects.toThrow('zk-2 is on hold');
+  expect(await namespace.get('job', 'zk-upgrade')).toMatchObject({
+    spec: { ttlSecondsAfterFinished: 86_400 },
+  });
+  await namespace.kubectl('zk', 'release', 'zk-2');
+  await release.waitUntilHealthy();
+
+  const image = JSON.stringify([
+    { op: 'add', path: '/spec/template/spec/containers/0/image', value: 'registry.example/missing' },
+  ]);
+  namespace.writeOverlay(
+    { components, settings, patches: [{ target: { kind: 'Job' }, patch: image }] },
+    'mine',
+  );
+  await expect(namespace.shell(commands)).rejects.toThrow('pull');
+  expect(await release.describe()).toMatch(/cannot start the Job zk-upgrade:\s+Cannot pull the image/);
 
   const patch = JSON.stringify([{ op: 'replace', path: '/spec/replicas', value: 1 }]);
   namespace.writeOverlay(

@@ -6,7 +6,10 @@ import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 /** Waits until the Job has deleted a member's pod, and returns the name of the Job's own pod. */
 function waitForFirstRestart({ namespace }: ManagedRelease): Promise<string> {
   return eventually(async () => {
-    const running = ['--selector=job-name=zk-upgrade', '--field-selector=status.phase=Running'];
+    const running = [
+      '--selector=zk-upgrade-of=zk,app.kubernetes.io/component=rollout',
+      '--field-selector=status.phase=Running',
+    ];
     const pod = await namespace.kubectl(
       'get',
       'pods',
@@ -27,9 +30,7 @@ it('a managed upgrade never stops two voters if its Job is evicted, Helm times o
 
   const evicted = release.tryUpgrade('--set=maxClientCnxns=61');
   const name = await waitForFirstRestart(release);
-  expect((await namespace.tryRun('kubectl', 'zk', 'status')).stdout).toContain(
-    'the Job zk-upgrade is replacing',
-  );
+  expect(await release.describe()).toMatch(/the Job zk-rollout-\w+ is replacing/);
   namespace.writeFile(
     'eviction.json',
     JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } }),
@@ -59,20 +60,24 @@ it('a managed upgrade never stops two voters if its Job is evicted, Helm times o
   expect((await release.tryUpgrade('--set=maxClientCnxns=65')).output).toContain('in progress');
   await namespace.tryRun('helm', 'rollback', 'zk', '1');
   await overtaken;
-  await namespace.helm('rollback', 'zk', '1', '--timeout=7m');
+  await release.rollBack(1);
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 3n);
   await writer.verifyNoWriteLost();
 });
 
-it('turning managed upgrades on or off restarts no pod, and they cannot be turned off halfway through an upgrade', async () => {
-  const release = await ManagedRelease.create('managed-toggle', 3, '--set=managedUpgrades.enabled=false');
+it('with rbac.create, turning managed upgrades on or off restarts no pod, and they cannot be turned off halfway through an upgrade', async () => {
+  const release = await ManagedRelease.create(
+    'managed-toggle',
+    3,
+    '--set=managedUpgrades.enabled=false,rbac.create=true',
+  );
   const writer = await useWriter(release);
   const uids = await release.uids();
   await release.upgrade('--wait', '--set=managedUpgrades.enabled=true');
   await release.upgrade('--wait');
 
-  await release.upgrade('--no-hooks', '--set=logLevel=WARN');
+  await release.upgrade('--no-hooks', '--set=logLevel=WARN,managedUpgrades.image=missing');
   await eventually(async () =>
     expect((await release.namespace.tryRun('kubectl', 'zk', 'status')).stdout).toContain('outdated'),
   );
@@ -80,7 +85,7 @@ it('turning managed upgrades on or off restarts no pod, and they cannot be turne
     isDone: false,
     output: expect.stringContaining('the last managed upgrade of zk is not complete'),
   });
-  await release.upgrade('--set=logLevel=');
+  await release.upgrade('--set=logLevel=,managedUpgrades.image=');
   await release.upgrade('--wait', '--set=managedUpgrades.enabled=false');
   await release.expectComplete();
   expect(await release.uids()).toEqual(uids);

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { useWriter } from '../../../support/cluster/fixtures.ts';
 import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
 it('a managed upgrade scales from 3 to 5 to 1, also together with a new setting and by rollback', async () => {
   const release = await ManagedRelease.create('managed-scale');
-  const { namespace } = release;
   const writer = await useWriter(release);
   const epoch = await release.epoch();
 
@@ -15,14 +15,14 @@ it('a managed upgrade scales from 3 to 5 to 1, also together with a new setting 
   await release.expectComplete(1);
   await writer.waitForWrites();
 
-  await namespace.helm('rollback', 'zk', '2', '--timeout=7m');
+  await release.rollBack(2);
   await release.expectComplete(5);
-  await namespace.helm('rollback', 'zk', '1', '--timeout=7m');
+  await release.rollBack(1);
   await release.expectComplete(3);
   await writer.verifyNoWriteLost();
 });
 
-it('a managed upgrade restarts a single server and two voters, and brings back a member that a failed upgrade has removed', async () => {
+it('a managed upgrade restarts a single server and two voters, and brings back a member that has left', async () => {
   const release = await ManagedRelease.create('managed-small', 1);
   const writer = await useWriter(release);
   await release.upgrade('--set=logLevel=WARN');
@@ -30,11 +30,13 @@ it('a managed upgrade restarts a single server and two voters, and brings back a
   await release.upgrade('--set=replicaCount=2,logLevel=INFO');
   await release.expectComplete(2);
 
-  // The API server rejects the new size of the volumes, after the second member has left.
-  expect(await release.tryUpgrade('--set=replicaCount=1,persistence.size=1Gi')).toMatchObject({
-    isDone: false,
+  // As after an interrupted `kubectl zk scale`. The pod must not count toward the disruption budget.
+  await release.namespace.exec('zk-0', 'zk-entrypoint', 'scale', '1');
+  await eventually(async () => {
+    const budget = await release.namespace.get<{ status: object }>('poddisruptionbudget', 'zk');
+    expect(budget.status).toMatchObject({ currentHealthy: 1, disruptionsAllowed: 0 });
   });
-  expect((await release.status()).quorum).toMatchObject({ voters: 1 });
+  expect(await release.describe()).toContain('A scale-down is incomplete: zk-1 is no longer in the ensemble');
   await release.upgrade();
   await release.expectComplete(2);
   await writer.verifyNoWriteLost();

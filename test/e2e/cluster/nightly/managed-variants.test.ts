@@ -2,22 +2,14 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { IMAGE } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { CHART_IMAGE_FLAGS } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { issueCertificate } from '../../../support/cluster/certificates.ts';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
-import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
-import { fetchToolOrSkip, HELM_PATH } from '../../../support/helm.ts';
-
-const HELM_3_PATH = fetchToolOrSkip('helm3');
-
-function useHelm(namespace: Namespace, path: string): void {
-  namespace.writeFile('bin/helm', `#!/bin/sh\nexec '${path}' "$@"\n`, 0o755);
-}
+import { HELM_VERSIONS, ManagedRelease, useHelm } from '../../../support/cluster/managed-release.ts';
 
 it('a managed upgrade works with Helm 3, as a subchart, and with TLS, SASL, the peer key and observers', async () => {
   const namespace = await useNamespace('managed-secure');
-  useHelm(namespace, HELM_3_PATH);
+  useHelm(namespace, 3);
   const tls = issueCertificate(namespace);
   for (const heading of ['TLS', 'SASL authentication', 'Peer key'])
     await namespace.shell(readDocumentedCommands('docs/security.md', heading));
@@ -58,25 +50,27 @@ it('a managed upgrade works with Helm 3, as a subchart, and with TLS, SASL, the 
   await writer.verifyNoWriteLost();
 });
 
-it.each([
-  ['Helm 3', HELM_3_PATH],
-  ['Helm 4', HELM_PATH],
-])('with extraEnvVarsSecret, `helm rollback` reaches every revision (%s)', async (_, path) => {
-  const namespace = await useNamespace('rollback');
-  useHelm(namespace, path);
-  // The pods stay Pending, because only the objects matter here.
-  const flags = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk,nodeSelector.none=none'];
-  await namespace.helm('install', 'zk', 'chart', ...flags, '--set=extraEnvVarsSecret=mine');
-  for (const value of ['logLevel=WARN', 'extraEnvVarsSecret='])
-    await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', `--set=${value}`);
-  for (const revision of ['1', '2', '3', '2', '1']) {
-    await namespace.helm('rollback', 'zk', revision);
-    const path = '{.spec.template.spec.containers[0].envFrom[*].configMapRef.name}';
-    const names = (await namespace.kubectl('get', 'statefulset/zk', `--output=jsonpath=${path}`)).split(' ');
-    if (revision !== '3') await namespace.kubectl('get', 'configmaps', ...names);
-  }
-  // Pods of the other revision still find its settings.
-  expect((await namespace.kubectl('get', 'configmaps', '--output=name')).match(/zk-config-/g)).toHaveLength(
-    2,
-  );
-});
+it.each(HELM_VERSIONS)(
+  'with extraEnvVarsSecret, `helm rollback` reaches every revision (Helm %d)',
+  async (version) => {
+    const namespace = await useNamespace('rollback');
+    useHelm(namespace, version);
+    // The pods stay Pending, because only the objects matter here.
+    const flags = [...CHART_IMAGE_FLAGS, '--set=fullnameOverride=zk,nodeSelector.none=none'];
+    await namespace.helm('install', 'zk', 'chart', ...flags, '--set=extraEnvVarsSecret=mine');
+    for (const value of ['logLevel=WARN', 'extraEnvVarsSecret='])
+      await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', `--set=${value}`);
+    for (const revision of ['1', '2', '3', '2', '1']) {
+      await namespace.helm('rollback', 'zk', revision);
+      const path = '{.spec.template.spec.containers[0].envFrom[*].configMapRef.name}';
+      const names = (await namespace.kubectl('get', 'statefulset/zk', `--output=jsonpath=${path}`)).split(
+        ' ',
+      );
+      if (revision !== '3') await namespace.kubectl('get', 'configmaps', ...names);
+    }
+    // Pods of the other revision still find its settings.
+    expect((await namespace.kubectl('get', 'configmaps', '--output=name')).match(/zk-config-/g)).toHaveLength(
+      2,
+    );
+  },
+);

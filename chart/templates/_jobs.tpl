@@ -1,0 +1,84 @@
+{{- /* The pods of all Jobs and of `helm test`. */}}
+
+{{- /* The name label differs from the members', so no Service of the chart selects the pod. Arguments: root, component. */}}
+{{- define "zk-entrypoint.jobLabels" -}}
+app.kubernetes.io/name: {{ .root.Values.nameOverride | default .root.Chart.Name }}-{{ .component }}
+app.kubernetes.io/instance: {{ .root.Release.Name }}
+app.kubernetes.io/component: {{ .component }}
+{{- end }}
+
+{{- /* A pod template that runs where the members run, with their pull Secrets, security context and priority. Arguments:
+       - root, labels
+       - spec: the rest of the pod, as YAML. Its fields, and those of its containers, take precedence.
+       - overrides: values with the keys podLabels and podAnnotations
+       - copiesMetadata: whether the pod also gets the members' podLabels and podAnnotations */}}
+{{- define "zk-entrypoint.jobPod" -}}
+{{- $root := .root }}
+{{- $values := $root.Values }}
+{{- $own := fromYaml .spec }}
+{{- with $own.Error }}
+{{- fail (printf "the values for a Job's pod are not valid YAML: %s" .) }}
+{{- end }}
+{{- $members := dict }}
+{{- range $key := list "podAnnotations" "podLabels" "commonLabels" "nodeSelector" "affinity" }}
+{{- $_ := set $members $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (index $values $key | default dict)) | fromYaml) }}
+{{- end }}
+{{- /* The sidecar of a service mesh would keep the pod running. */}}
+{{- $metadata := dict
+  "podLabels" (dict "sidecar.istio.io/inject" "false" "kuma.io/sidecar-injection" "disabled")
+  "podAnnotations" (dict "linkerd.io/inject" "disabled" "consul.hashicorp.com/connect-inject" "false") }}
+{{- range $key := keys $metadata }}
+{{- $overrides := include "zk-entrypoint.renderValue" (dict "root" $root "value" (get ($.overrides | default dict) $key | default dict)) | fromYaml }}
+{{- $_ := set $metadata $key (merge $overrides (get $metadata $key) (ternary (get $members $key) dict (not (empty $.copiesMetadata)))) }}
+{{- end }}
+
+{{- $spec := merge (dict "restartPolicy" "Never" "enableServiceLinks" false) (include "zk-entrypoint.pullSecrets" $root | fromYaml) }}
+{{- /* A pod with a ServiceAccount of its own does not get the pull Secrets that are attached to the members' account. */}}
+{{- $account := include "zk-entrypoint.serviceAccountName" $root | default "default" }}
+{{- if and (not $spec.imagePullSecrets) $own.serviceAccountName (ne $own.serviceAccountName $account) }}
+{{- with (lookup "v1" "ServiceAccount" $root.Release.Namespace $account).imagePullSecrets }}
+{{- $_ := set $spec "imagePullSecrets" . }}
+{{- end }}
+{{- end }}
+{{- if $values.podSecurityContext.enabled }}
+{{- $_ := set $spec "securityContext" (include "zk-entrypoint.securityContext" (dict "root" $root "context" $values.podSecurityContext) | fromYaml) }}
+{{- end }}
+{{- with $members.nodeSelector }}
+{{- $_ := set $spec "nodeSelector" . }}
+{{- end }}
+{{- with $values.tolerations }}
+{{- $_ := set $spec "tolerations" (include "zk-entrypoint.renderValue" (dict "root" $root "value" .) | fromYamlArray) }}
+{{- end }}
+{{- range $key := list "priorityClassName" "schedulerName" "runtimeClassName" }}
+{{- with index $values $key }}
+{{- $_ := set $spec $key . }}
+{{- end }}
+{{- end }}
+{{- range $key, $value := $own }}
+{{- $_ := set $spec $key $value }}
+{{- end }}
+{{- /* The members' anti-affinity would keep the pod off every node that has one. */}}
+{{- with merge (dict) ($own.affinity | default dict) (ternary dict (pick $members.affinity "nodeAffinity") (hasKey $own "nodeSelector")) }}
+{{- $_ := set $spec "affinity" . }}
+{{- end }}
+
+{{- $defaults := dict "image" (include "zk-entrypoint.image" $root) "imagePullPolicy" $values.image.pullPolicy "terminationMessagePolicy" "FallbackToLogsOnError" }}
+{{- $_ := set $defaults "resources" $values.managedUpgrades.resources }}
+{{- if $values.containerSecurityContext.enabled }}
+{{- $_ := set $defaults "securityContext" (include "zk-entrypoint.securityContext" (dict "root" $root "context" $values.containerSecurityContext) | fromYaml) }}
+{{- end }}
+{{- range $container := $spec.containers }}
+{{- range $key, $value := $defaults }}
+{{- if and $value (not (hasKey $container $key)) }}
+{{- $_ := set $container $key $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+metadata:
+  annotations:
+    {{- toYaml $metadata.podAnnotations | nindent 4 }}
+  labels:
+    {{- toYaml (merge (dict) .labels $metadata.podLabels $members.commonLabels) | nindent 4 }}
+spec:
+  {{- toYaml $spec | nindent 2 }}
+{{- end }}
