@@ -20,6 +20,7 @@ const StatusSchema = v.object({
       mode: v.optional(v.string()),
       stops: v.optional(v.boolean(), false),
       stall: lenient(StallReportSchema),
+      dataMark: v.optional(v.unknown()),
       reported: v.nullish(v.object({ changes: v.optional(v.string()) })),
       waiting: v.nullish(v.object({ kind: v.string() })),
     }),
@@ -44,6 +45,8 @@ export interface Membership {
     readonly isOnHold: boolean;
     /** True if it has dynamic membership, but has not switched from its static server list yet. */
     readonly hasStaticList: boolean;
+    /** True if its data is known to differ from the majority's. */
+    readonly isMarked: boolean;
     /** For `countQuorum`. */
     readonly peer: QuorumPeer;
   }[];
@@ -80,6 +83,7 @@ export async function queryMembership(
         serves,
         removed,
         isOnHold,
+        isMarked: Boolean(member.dataMark),
         hasStaticList: reported?.changes === 'later' || reported?.changes === 'soon',
         peer: {
           member: { id, host: podName },

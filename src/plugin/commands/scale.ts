@@ -223,9 +223,10 @@ async function selectTarget(session: Session, name: string | undefined) {
   return { ensemble, set, group, membership };
 }
 
-/** Predicts `planNextRemoval`: the highest id leaves first, and only if the remaining voters have a quorum. */
+/** Predicts `planNextRemoval`: the highest id leaves first, and only if the remaining voters have a quorum with the right data. */
 export function assertQuorumRemains({ members }: Membership, leaving: readonly string[]): void {
   let voters = members.filter(({ role }) => role === 'voter');
+  const removesVoter = voters.some(({ pod }) => leaving.includes(pod));
   for (const voter of voters.filter(({ pod }) => leaving.includes(pod)).toSorted((a, b) => b.id - a.id)) {
     voters = voters.filter((other) => other !== voter);
     const quorum = countQuorum(
@@ -239,6 +240,16 @@ export function assertQuorumRemains({ members }: Membership, leaving: readonly s
         `the other voters would have no quorum without ${voter.pod} (${formatQuorum(quorum)}); bring ${down.join(', ')} back first`,
       );
   }
+  const marked = voters.find(({ isMarked }) => isMarked);
+  const unmarked = countQuorum(
+    voters.map(({ id }) => id),
+    voters.flatMap(({ isMarked, peer }) => (isMarked ? [] : peer)),
+  );
+  if (removesVoter && marked !== undefined && unmarked.margin < 0)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `the data of ${marked.pod} differs from the majority's, and no majority of the remaining voters would have the right data; first run kubectl zk replace-volume ${marked.pod}`,
+    );
 }
 
 /** Taints and selectors can exclude further nodes, and an autoscaler can add some, so this is only a warning. */

@@ -50,6 +50,7 @@ class Voters {
   /** As the members report it. */
   reconfigState: string | undefined;
   isOrphaned = false;
+  markedId: number | undefined;
   readonly output: string[] = [];
   onDelete = () => {};
   nowMs = 0;
@@ -161,6 +162,7 @@ class Voters {
         serves: serving.includes(id),
         ...(serving.includes(id) && { mode: 'follower' }),
         stops: this.pods[id]?.state === 'stopping',
+        ...(id === this.markedId && { dataMark: { basis: 'digest' } }),
         reported: { changes: this.reconfigState },
         ...(this.pods[id]?.state === 'stalled' && {
           stall: { volumes: [{ name: 'data', path: '/data', hasLog: true, seconds: 30 }] },
@@ -369,6 +371,8 @@ describe('the Job before a managed upgrade', () => {
   it.each<[number, number, Partial<Voters>]>([
     [3, 1, {}],
     [3, 1, { isOrphaned: true }],
+    [3, 1, { markedId: 2 }],
+    [5, 3, { markedId: 0 }],
     [3, 1, { readSizeCode: 64 }],
     [5, 3, { readSizeCode: 69, reconfigState: 'later' }],
     [3, 5, { readSizeCode: 69 }],
@@ -387,6 +391,10 @@ describe('the Job before a managed upgrade', () => {
     await expect(check(Object.assign(healthy(3), fields), 1)).rejects.toThrow(
       new RegExp(`${reason}.*kubectl zk scale 1 zk -n db`),
     );
+  });
+
+  it('refuses to keep only a copy that is known to be wrong, because the other pods would go anyway', async () => {
+    await expect(check(Object.assign(healthy(3), { markedId: 0 }), 1)).rejects.toThrow('replace-volume zk-0');
   });
 
   it('does not report a missing quorum if no member answers', async () => {
