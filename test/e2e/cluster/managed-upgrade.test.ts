@@ -32,9 +32,10 @@ it('a managed upgrade fails while a voter is on hold, then completes with one el
   expect(await release.epoch()).toBe(epoch + 1n);
   expect(await namespace.exec('zk-0', 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
 
-  expect(
-    await release.tryUpgrade('--set=replicaCount=1,persistence.accessModes={ReadWriteMany}'),
-  ).toMatchObject({ isDone: false });
+  expect(await release.tryUpgrade('--set=replicaCount=1,resources.requests.a b=1')).toEqual({
+    isDone: false,
+    output: expect.stringMatching(/StatefulSet.* is invalid/),
+  });
   await release.expectComplete();
 
   // The pod template stays the same, so the remaining pod does not restart.
