@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
@@ -105,10 +106,11 @@ final class ExtendedLeader extends Leader {
       lease.renew();
     }
 
-    /** Every request of this server's own clients passes here, also their pings. */
+    /** Every request of this server's own clients passes here, also their pings. A write is answered by a quorum anyway. */
     @Override
     public void submitRequestNow(Request request) {
-      if (lease.await()) super.submitRequestNow(request);
+      boolean isWrite = request.isQuorum() && request.type != OpCode.sync;
+      if (isWrite || lease.await()) super.submitRequestNow(request);
       else requestFinished(request);
     }
 

@@ -54,7 +54,8 @@ final class StepDown {
 
   Vote lookForLeader(Election election) throws InterruptedException {
     // An observer would take the old vote for a new one, and wait initLimit for the dead leader. It ignores the zxid -1.
-    peer.setCurrentVote(new Vote(peer.getCurrentVote().getId(), -1));
+    Vote oldVote = peer.getCurrentVote();
+    if (oldVote != null) peer.setCurrentVote(new Vote(oldVote.getId(), -1));
     Thread.sleep(Math.max(0, votesAgainAtMs - Time.currentElapsedTime()));
     yieldsTies = mayYield && !Supervisor.allowsWinningTies();
     if (yieldsTies) mayYield = false;
