@@ -58,6 +58,8 @@ export const MemberStatusSchema = v.object({
    * Empty if it has never served.
    */
   known: ServerIdsSchema,
+  /** True if a standalone server wrote the data, and the member has not started its server yet. */
+  hasStandaloneData: v.optional(v.boolean()),
   /** True while the supervisor waits and has not started ZooKeeper yet. */
   waiting: v.boolean(),
   /** Whether a member without data votes. It is `pending` while the member checks an operator's consent to do so. */

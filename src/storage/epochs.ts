@@ -45,6 +45,13 @@ export function findHighestEpoch(files: EpochFiles, { data, log }: VolumeListing
   return Math.min(Number(highestEpoch), Number.MAX_SAFE_INTEGER);
 }
 
+/** Checks whether the epoch files show that no leader has ever accepted this server. An invalid file shows nothing. */
+export function hasNoEpoch({ acceptedEpoch, currentEpoch, currentEpochTmp }: EpochFiles): boolean {
+  return [acceptedEpoch, currentEpoch, currentEpochTmp].every(
+    (text) => text === undefined || (parseEpoch(text) ?? 1n) <= 0n,
+  );
+}
+
 /**
  * Callbacks that help to detect an interrupted sync with the leader. They read files, so they are called only
  * when needed.

@@ -183,11 +183,17 @@ export interface VolumeHistory {
    * leader election increases the epoch.
    */
   readonly epoch: number;
+  /**
+   * The member's own id, if a standalone server wrote all its data and it has never been in a quorum. Undefined once
+   * its server has been started.
+   */
+  readonly standaloneId?: number | undefined;
 }
 
 /**
  * Returns the ids of the voters that hold the ensemble's data, according to this member's volume.
  * - Normally, these are the voters that the state file recorded while the member served clients.
+ * - The data of a standalone server has no other voter, whatever server lists it has been started with since.
  * - If the member joined a quorum but stopped before recording it, these are the voters at its last startup.
  *   The current settings could be wrong: a voter that was added since then cannot have the data, and a
  *   removed one may.
@@ -195,9 +201,10 @@ export interface VolumeHistory {
  */
 export function findLastServedVoters(
   stateData: StateFileData | undefined,
-  { data, epoch }: VolumeHistory,
+  { data, epoch, standaloneId }: VolumeHistory,
   configuredVoters: readonly number[],
 ): readonly number[] {
+  if (standaloneId !== undefined) return [standaloneId];
   const lastStartup = stateData?.begun;
   if (lastStartup !== undefined && epoch > lastStartup.epoch) return lastStartup.voters;
   if (stateData !== undefined && stateData.members.length > 0) return stateData.members;

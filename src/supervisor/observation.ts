@@ -12,7 +12,7 @@ import { type Peer, verifyPeerIdentity } from '../quorum/peer.ts';
 import { getEnsembleForStartMode } from '../quorum/reconfig/decide-start-mode.ts';
 import { isVoterSetUnchanged, type VoterChangeInput } from '../quorum/startup/static-list-change.ts';
 import { classifyVolumeData } from '../storage/data-files.ts';
-import { findHighestEpoch, parseCurrentEpoch } from '../storage/epochs.ts';
+import { findHighestEpoch, hasNoEpoch, parseCurrentEpoch } from '../storage/epochs.ts';
 import { readVolumeContents } from '../storage/io/check-volume.ts';
 import { readStateFile } from '../storage/io/read-state-file.ts';
 import { readReach } from '../storage/reach.ts';
@@ -173,7 +173,29 @@ export function buildVolumeState(
   // data to lose.
   const data = dataStateInFiles === 'empty' && stateData?.isUnwritten === true ? 'served' : dataStateInFiles;
   const epoch = Math.min(currentEpoch, findProvenEpoch(contents, stateData));
-  return { contents, stateFileResult, stateData, stateFileText: text, membership, data, epoch };
+  const volume = { contents, stateFileResult, stateData, stateFileText: text, membership, data, epoch };
+  const isStandaloneData = dataStateInFiles === 'served' && hasNeverBeenInQuorum(volume);
+  return { ...volume, standaloneId: isStandaloneData ? member.self.id : undefined };
+}
+
+/**
+ * Every leader begins an epoch above 0, which its learners store before they sync (Learner.registerWithLeader). Restored
+ * data does not count, because the restore decides which members get it.
+ */
+function hasNeverBeenInQuorum({ contents, stateFileResult, stateData, membership }: VolumeState): boolean {
+  const { data, log } = contents.listing;
+  const isFullyRead =
+    contents.accessError === undefined &&
+    data.problem === undefined &&
+    log.problem === undefined &&
+    stateFileResult.kind !== 'unreadable';
+  return (
+    isFullyRead &&
+    hasNoEpoch(contents.epochs) &&
+    findProvenEpoch(contents, stateData) === 0 &&
+    membership.kind === 'none' &&
+    stateData?.restored === undefined
+  );
 }
 
 /**

@@ -94,7 +94,8 @@ export class StateFileWriter {
     // the directory missing, the transaction log volume must have been replaced.
     wrapWriteErrors(txnLogDir, () => makeDirectory(txnLogDir));
     this.#writeSync(stateData);
-    this.#state.updateVolume({ stateData });
+    // The server may join a quorum at any moment from now on.
+    this.#state.updateVolume({ stateData, standaloneId: undefined });
 
     const isStartingEmpty = decision.isBootstrapping || stateData.isUnwritten === true;
     if (!isStartingEmpty || ensemble.members.length < 2) return;

@@ -40,6 +40,7 @@ export function buildMemberStatus(
     ...describeHistory(observation),
     ...(!hasNoEnsembleData(volume) && { timeline: readTimeline(volume.stateData) }),
     known: getLastServedVoters(observation),
+    ...(volume.standaloneId !== undefined && { hasStandaloneData: true }),
     waiting: isWaiting,
     ...(observation.emptyVote && hasNoEnsembleData(volume) && { emptyVote: observation.emptyVote }),
     ...describeMembership(observation, reconfigAvailability),

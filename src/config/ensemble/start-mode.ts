@@ -5,9 +5,9 @@ import type { Ensemble } from './member.ts';
 export type StartMode =
   /**
    * Bootstrap: the ensemble is new and has not committed a dynamic configuration yet. The member starts with the server
-   * list from its settings.
+   * list from its settings, or as the only voter (`isAlone`) if it has the data of a standalone server.
    */
-  | { readonly kind: 'bootstrap' }
+  | { readonly kind: 'bootstrap'; readonly isAlone?: true }
   /**
    * Resume: the member is in the dynamic configuration that the ensemble has committed, and starts with that
    * configuration.

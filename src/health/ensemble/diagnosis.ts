@@ -40,6 +40,7 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
     (hasFault ? undefined : findFirstStart(status.members, context.pods ?? new Map(), nowMs));
   if (transition?.label !== undefined && !hasFault) return { ...transition, explainsAll: true };
   const fault: Diagnosis | undefined =
+    diagnoseSingleServerData(status) ??
     diagnoseLostVolumes(status, hasKubectl) ??
     diagnoseMissingReplicas(status, context.pods) ??
     (podCause && { next: { commands: [podCause.next ?? `kubectl describe pod ${podCause.pod}`] } }) ??
@@ -53,12 +54,31 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
   );
 }
 
+const hasData = ({ details, waiting }: MemberSummary) => details?.volume === 'data' || waiting?.hasData;
+
+/** Recognizes a single server's volume that cannot grow into an ensemble, because some of the new members are missing. */
+function diagnoseSingleServerData({ members }: EnsembleStatus): Diagnosis | undefined {
+  const [owner, ...others] = members.filter(hasData);
+  const missing = members.filter(({ votes, hasAnswered }) => votes && !hasAnswered);
+  if (owner === undefined || others.length > 0 || missing.length === 0) return undefined;
+  const { known, restored } = owner.details ?? {};
+  if (members.some(({ serves }) => serves) || known?.join() !== String(owner.id) || restored !== undefined)
+    return undefined;
+  return {
+    cause: `${owner.name} has the data of a single server, which grows into an ensemble only once all new members run.`,
+    next: {
+      text: `start ${missing.map(({ name }) => name).join(', ')}, or keep a single server with ZK_REPLICAS=1 (replicaCount: 1 in the chart)`,
+      commands: [],
+    },
+  };
+}
+
 function diagnoseLostVolumes(
   { quorum, members }: EnsembleStatus,
   hasKubectl: boolean,
 ): Diagnosis | undefined {
   if (members.some(({ serves }) => serves)) return undefined;
-  const survivors = members.filter(({ details, waiting }) => details?.volume === 'data' || waiting?.hasData);
+  const survivors = members.filter(hasData);
   // A new voter is empty too, but no survivor has served with it. A manual restore empties members on purpose.
   const hasLostData = ({ id = -1, votes, waiting, details }: MemberSummary) =>
     votes &&
@@ -69,8 +89,15 @@ function diagnoseLostVolumes(
   const lostCount = members.filter(hasLostData).length;
   if (lostCount === 0 || quorum.voters - lostCount >= quorum.needed) return undefined;
   const names = survivors.map(({ name }) => name).join(', ');
+  // A volume from another image does not show with which voters it has served.
+  const [survivor] = survivors;
+  const mayBeSingleServer =
+    survivors.length === 1 && survivor?.details?.volume === 'data' && !survivor.details.history;
+  const alternative = mayBeSingleServer
+    ? ' If that is the data of a single server, the others never had any, and a recovery loses nothing.'
+    : '';
   return {
-    cause: `${lostCount} of ${quorum.voters} voters ${lostCount === 1 ? 'has lost its' : 'have lost their'} data; ${names} still ${survivors.length === 1 ? 'has' : 'have'} data.`,
+    cause: `${lostCount} of ${quorum.voters} voters ${lostCount === 1 ? 'has lost its' : 'have lost their'} data; ${names} still ${survivors.length === 1 ? 'has' : 'have'} data.${alternative}`,
     next: hasKubectl
       ? {
           text: 'reattach the lost volumes if you can, or preview a recovery',

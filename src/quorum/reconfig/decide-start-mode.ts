@@ -20,7 +20,7 @@ import { describeMissingStatus, type Peer } from '../peer.ts';
  * it.
  */
 export function getEnsembleForStartMode(mode: StartMode, desired: Ensemble): Ensemble {
-  if (mode.kind === 'bootstrap') return desired;
+  if (mode.kind === 'bootstrap') return mode.isAlone ? { ...desired, members: [desired.self] } : desired;
   if (mode.kind === 'static-list') return mode.ensemble;
   const targetRole = desired.targetRole ?? desired.self.role;
   const { members } = mode.configuration;
@@ -222,6 +222,17 @@ const WAIT_MESSAGES = {
       'this member has no data and waits until all members have responded, because one of them may have a committed configuration',
     remedy:
       'start all initial members (ZK_REPLICAS or ZK_ENSEMBLE); if only other members are missing and they are gone for good, restart this member',
+  },
+  'single-server-data': {
+    problem:
+      'this member has the data of a single server, and waits until all other voters have confirmed that they have none',
+    remedy: 'start those members, or keep a single server with ZK_REPLICAS=1 (replicaCount: 1 in the chart)',
+  },
+  'single-server-peer': {
+    problem:
+      'this member has no data, and waits until the member that has the data of a single server is serving, so that it can join',
+    remedy:
+      'start all initial members, or keep a single server with ZK_REPLICAS=1 (replicaCount: 1 in the chart)',
   },
   'not-bootstrapped': {
     problem:

@@ -91,7 +91,13 @@ function* findConflicts(
   const bothHaveData = self.volume === 'data' && status.volume === 'data' && status.known.length > 0;
   // Warn if this member has data but was not a voter when the peer last served. This member may have been
   // removed and have come back with its old volume. It would then vote with stale data.
-  if (bothHaveData && self.voters.includes(self.id) && !status.known.includes(self.id))
+  // Copies of a standalone server's data know only their own member.
+  if (
+    bothHaveData &&
+    !self.hasStandaloneData &&
+    self.voters.includes(self.id) &&
+    !status.known.includes(self.id)
+  )
     yield createFinding('ZK-PEER-007', {
       subject,
       problem: `the peer last served with the voters ${status.known.join(', ')}, which do not include this member, but this member has data`,

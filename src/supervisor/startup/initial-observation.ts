@@ -43,8 +43,10 @@ export function readInitialObservation(
   // last used. Members that were added to the settings join later through a reconfig. The same applies to a member
   // whose volume was emptied by a restore.
   const hasPreviousServerList = !hasNoEnsembleData(volume) || volume.stateData?.restored !== undefined;
+  // A list with which the data of a standalone server has never had a quorum is not kept.
+  const isListUnused = volume.standaloneId !== undefined && volume.stateData?.begun?.voters.length !== 1;
   const shouldKeepPreviousServerList =
-    isDynamicMembership && volume.membership.kind === 'none' && hasPreviousServerList;
+    isDynamicMembership && volume.membership.kind === 'none' && hasPreviousServerList && !isListUnused;
   const configuredEnsemble = shouldKeepPreviousServerList
     ? getPreviousStaticEnsemble(config.ensemble, volume.stateData)
     : config.ensemble;

@@ -27,8 +27,14 @@ export function selectPeersToQuery(observation: Observation): readonly Member[] 
   const reportedMembers = [member, ...getValidatedPeers(observation)].flatMap(
     ({ committed }) => committed?.members ?? [],
   );
+  // The data of a standalone server may have been copied to the voters of its last start, who may have served without it.
+  const formerVoters =
+    volume.standaloneId === undefined ? [] : findRemovedVoters(volume.stateData, desiredEnsemble);
   const membersById = new Map(
-    [...reportedMembers, ...desiredEnsemble.members, ...committedMembers].map((peer) => [peer.id, peer]),
+    [...formerVoters, ...reportedMembers, ...desiredEnsemble.members, ...committedMembers].map((peer) => [
+      peer.id,
+      peer,
+    ]),
   );
   membersById.delete(desiredEnsemble.myid);
   return [...membersById.values()];

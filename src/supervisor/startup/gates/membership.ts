@@ -9,6 +9,7 @@ import {
   getEnsembleForStartMode,
   type StartModeDecision,
 } from '../../../quorum/reconfig/decide-start-mode.ts';
+import { awaitsSingleServer, decideGrowth } from '../../../quorum/reconfig/grow-single-server.ts';
 import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-list.ts';
 import { awaitsPromotion } from '../../../quorum/reconfig/next-change.ts';
 import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../../observation.ts';
@@ -41,7 +42,7 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
       const { problem, remedy } = createMembershipWaitFinding(reason, getValidatedPeers(observation));
       // The pod reports ready while it waits for an unreachable peer. Otherwise a new ensemble with
       // podManagementPolicy: OrderedReady would deadlock, because the next pod is created only after this pod is ready.
-      const isReady = reason === 'peer-unreachable';
+      const isReady = ['peer-unreachable', 'single-server-data', 'single-server-peer'].includes(reason);
       const isRoutine = reason !== 'static-list';
       const requestsReconfig = reason === 'static-list';
       return {
@@ -89,6 +90,14 @@ export function chooseStartMode(observation: Observation, desiredEnsemble: Ensem
     hasNeverServed: hasNoEnsembleData(volume),
     peers: getValidatedPeers(observation),
   };
+  const initialIds = listVotingMembers(desiredEnsemble).map(({ id }) => id);
+  if (volume.standaloneId !== undefined) {
+    const growth = decideGrowth({ ...input, voters: initialIds });
+    if (growth === 'wait') return { kind: 'wait', reason: 'single-server-data' };
+    if (growth === 'alone') return { kind: 'bootstrap', ...(initialIds.length > 1 && { isAlone: true }) };
+  }
+  if (input.hasNeverServed && configuration === undefined && awaitsSingleServer(input.peers))
+    return { kind: 'wait', reason: 'single-server-peer' };
   const ensemble = configuration
     ? getEnsembleForStartMode({ kind: 'resume', configuration }, desiredEnsemble)
     : desiredEnsemble;
@@ -98,11 +107,7 @@ export function chooseStartMode(observation: Observation, desiredEnsemble: Ensem
   });
   if (staticListDecision === 'static-list') return { kind: 'static-list', ensemble };
   if (staticListDecision === 'wait') return { kind: 'wait', reason: 'static-list' };
-  return decideStartMode({
-    ...input,
-    epoch: volume.epoch,
-    initialIds: listVotingMembers(desiredEnsemble).map(({ id }) => id),
-  });
+  return decideStartMode({ ...input, epoch: volume.epoch, initialIds });
 }
 
 /**
@@ -115,7 +120,7 @@ async function chooseConfirmedStartMode(
   services: StartupServices,
 ): Promise<{ readonly startMode: StartModeOrWait; readonly peers: readonly Peer[] }> {
   const startMode = chooseStartMode(observation, desiredEnsemble);
-  if (startMode.kind !== 'bootstrap' || !hasNoEnsembleData(observation.volume))
+  if (startMode.kind !== 'bootstrap' || !(startMode.isAlone || hasNoEnsembleData(observation.volume)))
     return { startMode, peers: getValidatedPeers(observation) };
   const endpoints = await services.queryServiceEndpoints(SERVICE_QUERY_TIMEOUT_MS);
   // Exclude this member from the endpoints of the Service. It is recognized by the random process id in /status
@@ -126,6 +131,8 @@ async function chooseConfirmedStartMode(
 }
 
 function describeStartMode(startMode: StartMode): string {
+  if (startMode.kind === 'bootstrap' && startMode.isAlone)
+    return 'this member has the data of a single server and the others have none, so it starts as the only voter, and they join it';
   if (startMode.kind === 'bootstrap')
     return 'no conflicting committed configuration was found, so this member starts with the server list from its settings';
   if (startMode.kind === 'static-list')

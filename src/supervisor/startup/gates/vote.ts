@@ -1,5 +1,6 @@
 import type { ConsentKind } from '../../../config/settings/types/consent-list.ts';
 import { createFinding, type Finding } from '../../../findings/finding.ts';
+import { mayHaveData } from '../../../quorum/reconfig/grow-single-server.ts';
 import { type BootstrapDecision, decideBootstrap } from '../../../quorum/startup/bootstrap.ts';
 import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
@@ -198,10 +199,14 @@ export function checkVoterSet(observation: Observation): VoterChangeDecision {
   const { member, usedConsents } = observation;
   // The voters of a committed dynamic configuration need no check, because the ensemble itself has agreed on them.
   if (member.committed !== undefined) return { kind: 'start' };
+  const peers = getValidatedPeers(observation);
+  // The data of a standalone server has had no quorum with any other list, and empty members cannot form one.
+  const staysAlone = observation.volume.standaloneId !== undefined && member.voters.length === 1;
+  if (staysAlone && !peers.some(mayHaveData)) return { kind: 'start' };
   const decision = decideVoterChange({
     ...getVoterSets(observation),
     lastServedVoters: getLastServedVoters(observation),
-    peers: getValidatedPeers(observation),
+    peers,
     myid: member.config.ensemble.myid,
   });
   const hasConsent = usedConsents.some(({ kind }) => kind === 'shrink' || kind === 'other-list');

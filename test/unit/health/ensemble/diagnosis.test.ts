@@ -67,6 +67,12 @@ describe('the cause and the next step', () => {
     },
   );
 
+  it("a single server's data beside a missing member is named as such", async () => {
+    const text = (await render([survivor(1, [1]), empty(2), down])).join(' ').replaceAll(/ +/g, ' ');
+    expect(text).toMatch(/has the data of a single server.*replicaCount: 1/);
+    expect((await render([survivor(1), empty(2), down])).join()).not.toContain('single');
+  });
+
   it.each([
     ['a new ensemble', [empty(1), empty(2), down]],
     ['one lost volume and a member that is down', [empty(1), down, survivor(3)]],
