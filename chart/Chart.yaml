@@ -8,5 +8,7 @@ version: 0.1.0
 appVersion: "3.9"
 kubeVersion: ">=1.27.0-0"
 keywords: [zookeeper, coordination, statefulset]
+# A release adds its own repository here, and also `home`, `maintainers` and the links for Artifact Hub.
+sources: [https://github.com/apache/zookeeper]
 annotations:
   artifacthub.io/license: Apache-2.0

@@ -1,10 +1,12 @@
 # Pushing the tag v1.2.3 releases version 1.2.3, which must match package.json. The workflow publishes the npm package,
-# the chart, the signed images with their SBOMs, and the single executables for amd64 and arm64. Nothing is published
-# until all of them have been built and checked. CONTRIBUTING.md has the steps.
+# the signed chart and images, their SBOMs, and the single executables for amd64 and arm64. Nothing is published
+# until all of them have been built and checked. A manual run is a rehearsal, which stops at that point.
+# CONTRIBUTING.md has the steps.
 name: release
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 permissions:
   contents: read
 env:
@@ -28,8 +30,11 @@ jobs:
         name: Check that the tag matches package.json and the changelog
         run: |
           version=$(node -p 'require("./package.json").version')
-          test "v$version" = "$GITHUB_REF_NAME"
-          grep -q "^## \[$version\]" CHANGELOG.md
+          [ "$GITHUB_EVENT_NAME" != push ] || [ "v$version" = "$GITHUB_REF_NAME" ] ||
+            { echo "::error::The tag is $GITHUB_REF_NAME, but package.json has the version $version"; exit 1; }
+          # A prerelease has the notes of the version that it leads to.
+          grep -q "^## \[${version%%-*}\]" CHANGELOG.md ||
+            { echo "::error::CHANGELOG.md has no section [${version%%-*}]"; exit 1; }
           echo "version=$version" >>"$GITHUB_OUTPUT"
       - name: Check that the repository is set up for a release (CONTRIBUTING.md)
         run: |
@@ -38,8 +43,10 @@ jobs:
           name=$(node -p 'require("./package.json").name')
           versions=$(npm view "$name" versions --json) ||
             { echo "::error::$name is not on npm yet: publish a first version by hand, and add the trusted publisher"; exit 1; }
-          [[ $versions != *"\"${GITHUB_REF_NAME#v}\""* ]] ||
+          [[ $versions != *"\"$VERSION\""* ]] ||
             { echo "::error::npm already has this version of $name"; exit 1; }
+        env:
+          VERSION: ${{ steps.read.outputs.version }}
   audit:
     needs: version
     uses: ./.github/workflows/audit.yml
@@ -134,11 +141,11 @@ jobs:
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       - run: npm ci
-      - name: Point the chart, the alerts and the package at this release
+      - name: Point the chart, the READMEs, the alerts and the package at this release
         run: |
           address=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
           node scripts/generate/prepare-release.ts --image "$IMAGE:$VERSION" \
-            --runbook-url "$address/blob/$GITHUB_REF_NAME/docs/runbook.md"
+            --chart-repository "oci://${IMAGE%/*}/charts" --url "$address"
           npm pkg set "repository.url=git+$address.git" "homepage=$address#readme" "bugs.url=$address/issues"
       - name: Pack the chart, the npm package, the kubectl plugin, the alerts and the release notes
         run: |
@@ -149,7 +156,7 @@ jobs:
           cp dist/THIRD-PARTY-NOTICES.txt out/kubectl-zk.THIRD-PARTY-NOTICES.txt
           (cd out && sha256sum kubectl-zk >kubectl-zk.sha256)
           cp image/monitoring/{zookeeper-rules,prometheus-rule}.yaml out/
-          awk -v section="## [$VERSION]" 'index($0, section) == 1 { on = 1; next } on && /^## \[/ { exit } on' CHANGELOG.md >out/notes.md
+          awk -v section="## [${VERSION%%-*}]" 'index($0, section) == 1 { on = 1; next } on && /^## \[/ { exit } on' CHANGELOG.md >out/notes.md
       - name: Check that the chart has the release's version, and that the npm package installs and runs
         run: |
           test -f "out/zookeeper-$VERSION.tgz"
@@ -161,7 +168,9 @@ jobs:
           name: package
           path: out/*
   # The first job that publishes anything. It can be repeated, and it leaves the GitHub release as a draft.
+  # A manual run skips it, and with it all later jobs.
   stage:
+    if: github.event_name == 'push'
     needs: [version, audit, test, cluster, binary, image, package]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -183,8 +192,9 @@ jobs:
           TOKEN: ${{ github.token }}
       - name: Draft the GitHub release with the notes from the changelog
         run: |
+          if [[ $VERSION == *-* ]]; then prerelease=true; else prerelease=false; fi
           gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes-file notes.md
+            gh release create "$GITHUB_REF_NAME" --draft --prerelease="$prerelease" --verify-tag --title "$VERSION" --notes-file notes.md
           gh release upload "$GITHUB_REF_NAME" --clobber \
             zk-entrypoint-linux-* kubectl-zk* sbom-*.cdx.json zookeeper-*.tgz {zookeeper-rules,prometheus-rule}.yaml
         env:
@@ -208,6 +218,14 @@ jobs:
           for arch in amd64 arm64; do
             cosign attest --yes --type cyclonedx --predicate "sbom-$arch.cdx.json" "$IMAGE@$(digest_of "$IMAGE:$VERSION-$arch")"
           done
+      - name: Push and sign the chart
+        run: |
+          helm registry login "${IMAGE%%/*}" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          output=$(helm push "zookeeper-$VERSION.tgz" "oci://${IMAGE%/*}/charts" 2>&1) || { echo "$output"; exit 1; }
+          digest=$(grep -m 1 -o 'sha256:[0-9a-f]*' <<<"$output")
+          cosign sign --yes "${IMAGE%/*}/charts/zookeeper@$digest"
+        env:
+          TOKEN: ${{ github.token }}
   # An npm version cannot be published twice, so this job runs after all others that can fail for their content.
   npm:
     needs: [version, stage]
@@ -225,7 +243,10 @@ jobs:
         with:
           name: package
       - run: npm install --global npm@11
-      - run: npm publish "./zk-entrypoint-$VERSION.tgz" --provenance --access public
+      - name: Publish the package, and keep a prerelease from becoming the default version
+        run: |
+          if [[ $VERSION == *-* ]]; then tag=next; else tag=latest; fi
+          npm publish "./zk-entrypoint-$VERSION.tgz" --tag "$tag" --provenance --access public
   announce:
     needs: npm
     runs-on: ubuntu-24.04
@@ -237,3 +258,18 @@ jobs:
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
+  # A registry may keep a new package private, which the jobs that are logged in cannot notice.
+  pull:
+    needs: [version, announce]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions: {}
+    env:
+      VERSION: ${{ needs.version.outputs.version }}
+    steps:
+      - name: Pull the images and the chart without credentials
+        run: |
+          fail() { echo "::error::$1 cannot be pulled without credentials: make it public, and rerun this job"; exit 1; }
+          for name in "$IMAGE:$VERSION"{,-plain,-root,-backup}; do docker pull "$name" || fail "$name"; done
+          chart=oci://${IMAGE%/*}/charts/zookeeper
+          helm pull "$chart" --version "$VERSION" || fail "$chart"

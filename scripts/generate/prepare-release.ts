@@ -1,8 +1,9 @@
-// Prepares a release. It writes the name of the released image and the public URL of the runbook into the
-// chart and the alert rules. It edits the files in the current directory in place, so run it before packing
+// Prepares a release. It writes the names of the released image and chart, and the project's public URL, into the
+// chart, the READMEs and the alert rules. It edits the files in the current directory in place, so run it before packing
 // the chart and the npm package.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { parseDocument, stringify } from 'yaml';
 import { generateRuleCopies } from './alert-rules.ts';
 import {
   generateChartDefaults,
@@ -11,33 +12,37 @@ import {
   parseOtherChartValues,
   updateChartReadme,
 } from './chart-reference.ts';
+import { replaceRequiredText, rewriteChartReadme, rewriteProjectReadme } from './release-readme.ts';
 
 const USAGE =
-  'Usage: node scripts/generate/prepare-release.ts --image REGISTRY/NAME:TAG --runbook-url https://HOST/docs/runbook.md';
+  'Usage: node scripts/generate/prepare-release.ts --image REGISTRY/NAME:VERSION --chart-repository oci://REGISTRY/PATH --url https://HOST/OWNER/REPOSITORY';
 const ALERT_RULES_PATH = 'image/monitoring/zookeeper-rules.yaml';
 
 const readText = (path: string) => readFileSync(path, 'utf8');
 
-/**
- * Replaces text, and throws if the text is not found. Otherwise, renaming a chart value would silently
- * publish that value with its default.
- */
-function replaceRequiredText(text: string, searchText: string, replacement: string): string {
-  if (!text.includes(searchText))
-    throw new Error(`cannot find "${searchText.trim()}"; run this once, in a clean checkout`);
-  return text.replaceAll(searchText, () => replacement);
-}
-
 const { values: flags } = parseArgs({
-  options: { image: { type: 'string' }, 'runbook-url': { type: 'string' } },
+  options: { image: { type: 'string' }, 'chart-repository': { type: 'string' }, url: { type: 'string' } },
 });
+const { image = '', 'chart-repository': chartRepository = '', url = '' } = flags;
 const [, registry, repository, tag] =
-  /^([a-z0-9.-]+(?::\d+)?)\/([a-z0-9][a-z0-9._/-]*):(\w[\w.-]*)$/.exec(flags.image ?? '') ?? [];
-const runbookUrl = flags['runbook-url'] ?? '';
-if (tag === undefined || !/^https?:\/\/[^\s#{}"]+$/.test(runbookUrl)) {
+  /^([a-z0-9.-]+(?::\d+)?)\/([a-z0-9][a-z0-9._/-]*):(\w[\w.-]*)$/.exec(image) ?? [];
+if (tag === undefined || !chartRepository.startsWith('oci://') || !/^https?:\/\/[^\s#{}"]+$/.test(url)) {
   console.error(USAGE);
   process.exit(64);
 }
+const release = { image, chartRepository, version: tag, filesUrl: `${url}/blob/v${tag}` };
+const runbookUrl = `${release.filesUrl}/docs/runbook.md`;
+
+const chart = parseDocument(readText('chart/Chart.yaml'));
+const ownerUrl = url.slice(0, url.lastIndexOf('/'));
+chart.set('home', url);
+chart.addIn(['sources'], url);
+chart.set('maintainers', [{ name: ownerUrl.split('/').at(-1), url: ownerUrl }]);
+const links = [
+  { name: 'Documentation', url: `${release.filesUrl}/README.md` },
+  { name: 'support', url: `${url}/issues` },
+];
+chart.setIn(['annotations', 'artifacthub.io/links'], stringify(links));
 
 let valuesYaml = readText('chart/values.yaml');
 valuesYaml = replaceRequiredText(valuesYaml, '\n  registry: ""\n', `\n  registry: "${registry}"\n`);
@@ -68,7 +73,12 @@ const contentByPath = {
   'chart/values.yaml': valuesYaml,
   'chart/values.schema.json': generateChartSchema(...chartReferenceInputs),
   'chart/files/defaults.json': generateChartDefaults(valuesYaml),
-  'chart/README.md': updateChartReadme(readText('chart/README.md'), ...chartReferenceInputs),
+  'chart/README.md': rewriteChartReadme(
+    updateChartReadme(readText('chart/README.md'), ...chartReferenceInputs),
+    release,
+  ),
+  'chart/Chart.yaml': chart.toString(),
+  'README.md': rewriteProjectReadme(readText('README.md'), release),
   [ALERT_RULES_PATH]: rulesYaml,
   'image/monitoring/prometheus-rule.yaml': generateRuleCopies(rulesYaml)[
     'image/monitoring/prometheus-rule.yaml'

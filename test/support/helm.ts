@@ -12,12 +12,16 @@ export const CHART_PATH = join(repositoryDir, 'chart');
  * Returns the path of Helm or kubectl, as provided by scripts/fetch-tool. If the tool is unavailable, prints
  * a notice and returns an empty string. The tests that need the tool are then skipped.
  */
-export function fetchToolOrSkip(name: 'helm' | 'helm3' | 'kubectl' | 'rclone' | 'snappy'): string {
+export function fetchToolOrSkip(
+  name: 'helm' | 'helm3' | 'kubectl' | 'rclone' | 'snappy' | 'docker-registry',
+): string {
   const fetched = spawnSync(join(repositoryDir, 'scripts/fetch-tool'), [name], { encoding: 'utf8' });
   if (fetched.status === 0) return fetched.stdout.trim();
   process.stderr.write(`SKIPPED: no ${name}, so the tests that need it do not run: ${fetched.stderr}\n`);
   return '';
 }
+
+export const CHART_VERSION: string = parse(readFileSync(join(CHART_PATH, 'Chart.yaml'), 'utf8')).version;
 
 export const HELM_PATH = fetchToolOrSkip('helm');
 

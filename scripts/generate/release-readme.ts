@@ -1,0 +1,54 @@
+/** Rewrites the READMEs for a release, so that they install the published image and chart. */
+
+export interface Release {
+  /** The full name of the image, with its tag. */
+  readonly image: string;
+  /** The OCI repository that has the chart, such as `oci://registry.example/team/charts`. */
+  readonly chartRepository: string;
+  readonly version: string;
+  /** The URL of the repository's files at the release's tag. */
+  readonly filesUrl: string;
+}
+
+/**
+ * Replaces text, and throws if the text is not found. Otherwise, rewording a file would silently publish it with the
+ * values of a local build.
+ */
+export function replaceRequiredText(text: string, search: string | RegExp, replacement: string): string {
+  const result = text.replaceAll(search, () => replacement);
+  if (result === text)
+    throw new Error(`cannot find "${String(search).trim()}"; run this once, in a clean checkout`);
+  return result;
+}
+
+function rewriteCommands(readme: string, { image, chartRepository, version }: Release): string {
+  return replaceRequiredText(readme, /^(scripts\/build-image|docker push|kind load)\b.*\n/gm, '')
+    .replaceAll(' --set image.registry=registry.example', '')
+    .replaceAll(
+      /(helm (?:install|upgrade) zk) chart\b/g,
+      `$1 ${chartRepository}/zookeeper --version ${version}`,
+    )
+    .replaceAll(' zk-entrypoint:3.9', ` ${image}`);
+}
+
+export function rewriteProjectReadme(readme: string, release: Release): string {
+  const withoutBuild = replaceRequiredText(readme, /^\*\*No image is published yet\*\*.*\n\n/gm, '');
+  return rewriteCommands(withoutBuild, release).replace(', three nodes and a registry.', ' and three nodes.');
+}
+
+export function rewriteChartReadme(readme: string, release: Release): string {
+  const { chartRepository, version, filesUrl } = release;
+  const replacements = [
+    [
+      /Run these commands in the root of this repository, with a registry that\sthe nodes can pull from\. /g,
+      '',
+    ],
+    [/version: \S+, repository: "file:[^"]+"/g, `version: ${version}, repository: "${chartRepository}"`],
+    // The packaged chart does not contain the manual.
+    ['](../', `](${filesUrl}/`],
+  ] as const;
+  return replacements.reduce(
+    (text, [search, replacement]) => replaceRequiredText(text, search, replacement),
+    rewriteCommands(readme, release),
+  );
+}
