@@ -159,6 +159,15 @@
 {{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set nameOverride=%s-helm,fullnameOverride=%s" . $.Chart.Name (include "zookeeper.fullname" $)) }}
 {{- end }}
 {{- end }}
+{{- with include "zk-entrypoint.findBitnamiStatefulSet" . | fromJson }}
+{{- $problems = append $problems (include "zk-entrypoint.describeSwitch" (dict "root" $ "live" . "hasProblems" $problems)) }}
+{{- else }}
+{{- $name := include "zookeeper.fullname" . }}
+{{- range $set := list $name (and $values.observers.replicaCount (print $name "-observer")) | compact }}
+{{- $problems = append $problems (include "zk-entrypoint.describeImmutableChange" (dict "root" $ "name" $set)) }}
+{{- end }}
+{{- end }}
+{{- $problems = compact $problems }}
 {{- if $problems }}
 {{- fail (printf "\n- %s" (join "\n- " $problems)) }}
 {{- end }}

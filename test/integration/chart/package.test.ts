@@ -2,10 +2,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringAt, valueAt } from '../../../src/manifest/objects/yaml-value.ts';
-import { CHART_PATH, HELM_PATH, renderChartTemplates, runHelm, tryRenderChart } from '../../support/helm.ts';
+import {
+  CHART_PATH,
+  CHART_VERSION,
+  HELM_PATH,
+  renderChartTemplates,
+  runHelm,
+  tryRenderChart,
+} from '../../support/helm.ts';
+import { createParentChart } from '../../support/parent-chart.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { createParentChart } from './rendered.ts';
 
 describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
   it('the chart passes `helm lint --strict`', async () => {
@@ -17,7 +24,10 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
     const directory = createTempDirectory();
     const packaged = await runHelm('package', CHART_PATH, '-d', directory);
     expect(packaged, packaged.stderr).toMatchObject({ exitCode: 0 });
-    const { stdout } = await tryRenderChart({}, { chartPath: join(directory, 'zookeeper-0.1.0.tgz') });
+    const { stdout } = await tryRenderChart(
+      {},
+      { chartPath: join(directory, `zookeeper-${CHART_VERSION}.tgz`) },
+    );
     expect(`${stdout}\n`).toBe(await renderChartTemplates({}));
   });
 

@@ -14,8 +14,8 @@ import {
   type Values,
 } from '../../support/helm.ts';
 import { validateAgainstSchema } from '../../support/kubernetes-schemas.ts';
+import { createParentChart } from '../../support/parent-chart.ts';
 import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
-import { createParentChart } from './rendered.ts';
 
 const HELM_3_PATH = fetchToolOrSkip('helm3');
 

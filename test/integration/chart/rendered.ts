@@ -1,7 +1,7 @@
 /** Renders manifests, and works out what Kubernetes would do with them. */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, relative } from 'node:path';
@@ -10,7 +10,7 @@ import { stringify } from 'yaml';
 import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
 import { listAt, type YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
 import { resolveContainerEnvironment } from '../../../src/manifest/pods/environment.ts';
-import { CHART_PATH, fetchToolOrSkip, type Values } from '../../support/helm.ts';
+import { fetchToolOrSkip } from '../../support/helm.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { KUBERNETES_MANIFESTS_DIR, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
 
@@ -59,21 +59,6 @@ export function readEnvironment(
     podName: `${name}-0`,
   });
   return Object.fromEntries([...variables].map(([variable, { text }]) => [variable, text]));
-}
-
-/** Creates a parent chart that has the ZooKeeper chart in its charts/ directory, as after `helm dependency build`. */
-export function createParentChart(values: Values): string {
-  const directory = createTempDirectory();
-  mkdirSync(join(directory, 'charts'));
-  mkdirSync(join(directory, 'templates'));
-  cpSync(CHART_PATH, join(directory, 'charts/zookeeper'), { recursive: true });
-  const dependencies = [{ name: 'zookeeper', version: '0.1.0', condition: 'zookeeper.enabled' }];
-  writeFileSync(
-    join(directory, 'Chart.yaml'),
-    stringify({ apiVersion: 'v2', name: 'search', version: '1.0.0', dependencies }),
-  );
-  writeFileSync(join(directory, 'values.yaml'), stringify(values));
-  return directory;
 }
 
 const KINDS = {

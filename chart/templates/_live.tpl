@@ -1,0 +1,96 @@
+{{- /* Guards that compare the values with the StatefulSets in the cluster. Helm applies a StatefulSet after most other objects, so
+       an upgrade that the API server rejects has already changed those. Without cluster access, the guards find nothing. */}}
+
+{{- /* The values that the immutable fields of a live StatefulSet require, as YAML by path, where the given values differ. Labels
+       and annotations may have further keys, which post-renderers add. Arguments: root, live. */}}
+{{- define "zk-entrypoint.findImmutableValues" -}}
+{{- $values := .root.Values }}
+{{- $persistence := $values.persistence }}
+{{- $spec := .live.spec }}
+{{- $kept := dict }}
+{{- if ne $values.podManagementPolicy ($spec.podManagementPolicy | default "OrderedReady") }}
+{{- $_ := set $kept "podManagementPolicy" ($spec.podManagementPolicy | default "OrderedReady") }}
+{{- end }}
+{{- $liveName := dig "selector" "matchLabels" "app.kubernetes.io/name" "" $spec }}
+{{- if and $liveName (ne $liveName ($values.nameOverride | default .root.Chart.Name)) }}
+{{- $_ := set $kept "nameOverride" $liveName }}
+{{- end }}
+{{- $claims := dict }}
+{{- range $spec.volumeClaimTemplates }}
+{{- $_ := set $claims .metadata.name . }}
+{{- end }}
+{{- $hasClaims := and $persistence.enabled (not $persistence.existingClaim) }}
+{{- if and $claims.data (not $persistence.enabled) }}
+{{- $_ := set $kept "persistence.enabled" true }}
+{{- else if and $claims.data $persistence.existingClaim }}
+{{- $_ := set $kept "persistence.existingClaim" "" }}
+{{- else if and $hasClaims (not $claims.data) }}
+{{- range $spec.template.spec.volumes }}
+{{- if and (eq .name "data") .persistentVolumeClaim }}
+{{- $_ := set $kept "persistence.existingClaim" .persistentVolumeClaim.claimName }}
+{{- else if eq .name "data" }}
+{{- $_ := set $kept "persistence.enabled" false }}
+{{- end }}
+{{- end }}
+{{- else if and $hasClaims (ne $persistence.dataLogDir.enabled (hasKey $claims "data-log")) }}
+{{- $_ := set $kept "persistence.dataLogDir.enabled" (hasKey $claims "data-log") }}
+{{- end }}
+{{- $dataClass := $persistence.storageClass | default $values.global.defaultStorageClass | default $values.global.storageClass }}
+{{- range $name, $path := ternary (dict "data" "persistence" "data-log" "persistence.dataLogDir") dict $hasClaims }}
+{{- $given := eq $name "data" | ternary $persistence $persistence.dataLogDir }}
+{{- with get $claims $name }}
+{{- $size := .spec.resources.requests.storage }}
+{{- if ne (include "zk-entrypoint.quantity" $size | float64 | ceil) (include "zk-entrypoint.quantity" $given.size | float64 | ceil) }}
+{{- $_ := set $kept (print $path ".size") $size }}
+{{- end }}
+{{- $class := hasKey .spec "storageClassName" | ternary (.spec.storageClassName | default "-") "" }}
+{{- if ne $class ($given.storageClass | default $dataClass | default "") }}
+{{- $_ := set $kept (print $path ".storageClass") $class }}
+{{- end }}
+{{- if ne (toJson (.spec.selector | default dict)) (toJson $given.selector) }}
+{{- $_ := set $kept (print $path ".selector") (.spec.selector | default dict) }}
+{{- end }}
+{{- if ne (toJson .spec.accessModes) (toJson $persistence.accessModes) }}
+{{- $_ := set $kept "persistence.accessModes" .spec.accessModes }}
+{{- end }}
+{{- $metadata := .metadata }}
+{{- range $field := list "labels" "annotations" }}
+{{- $entries := get $metadata $field | default dict }}
+{{- range $key, $value := get $persistence $field }}
+{{- if or (not (hasKey $entries $key)) (ne (get $entries $key) $value) }}
+{{- $_ := set $kept (print "persistence." $field) $entries }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toYaml $kept }}
+{{- end }}
+
+{{- /* Explains how to change the immutable fields of a StatefulSet of this chart, if the values do. Arguments: root, name. */}}
+{{- define "zk-entrypoint.describeImmutableChange" -}}
+{{- $namespace := .root.Release.Namespace }}
+{{- with lookup "apps/v1" "StatefulSet" $namespace .name }}
+{{- with include "zk-entrypoint.findImmutableValues" (dict "root" $.root "live" .) | fromYaml }}
+{{- $paths := keys . | sortAlpha | join ", " -}}
+{{ $paths }} would change immutable fields of the StatefulSet {{ $.name }}. To leave them as they are, set:
+{{- range $path, $value := . }}
+    {{ $path }}: {{ toJson $value }}
+{{- end }}
+{{- if regexMatch `\.(enabled|existingClaim)` $paths }}
+  The members' data would not move to the other volumes. To change them, take a backup, and restore it into a new release (docs/backup.md).
+{{- else }}
+  To change them:
+  1. Delete only the StatefulSet. Its pods keep running.
+       kubectl -n {{ $namespace }} delete statefulset {{ $.name }} --cascade=orphan
+  2. Run this upgrade again.
+{{- if contains "persistence" $paths }}
+  3. The existing PVCs do not change. Expand them, or replace them one at a time ("Expand a volume" and "Move to another StorageClass" in docs/operations.md).
+{{- end }}
+{{- if contains "nameOverride" $paths }}
+  Then delete the old pods one at a time ("Change selectors or PVC templates" in docs/migration.md).
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,88 @@
+/** Replaces a dependency that has the shape of Bitnami's chart with this chart, in a running parent release. */
+import { expect, it } from 'vitest';
+import { stringify } from 'yaml';
+import { IMAGE } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import { measureGaps } from '../../../scripts/lib/cluster-ensemble/gaps.ts';
+import type { Writer } from '../../../scripts/lib/cluster-ensemble/writer.ts';
+import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { fetchToolOrSkip } from '../../support/helm.ts';
+import { isLongTestRun } from '../../support/long.ts';
+import { createParentChart, PREVIOUS_DEPENDENCY_PATH, readSwitchValues } from '../../support/parent-chart.ts';
+
+const NAMES = { name: 'shop-zookeeper', service: 'shop-zookeeper' };
+const NEW_VALUES = { image: IMAGE, resources: { requests: { cpu: '100m' } } };
+
+async function reportGaps(title: string, writer: Writer, action: () => Promise<void>): Promise<void> {
+  const startMs = Date.now();
+  await action();
+  await writer.waitForWrites();
+  const { quorumMs, clientMs } = measureGaps(writer.writes, startMs, Date.now());
+  process.stdout.write(`${title}: no write for ${quorumMs} ms, and none of one client for ${clientMs} ms\n`);
+}
+
+it.each([
+  { members: 1, tool: 'helm' as const },
+  ...(isLongTestRun ? [{ members: 3, tool: 'helm' as const }] : []),
+  { members: 3, tool: 'helm3' as const },
+])('the switch keeps the data and the PVCs of $members members, with $tool', async ({ members, tool }) => {
+  const namespace = await useNamespace('switch', { podSecurity: 'baseline' });
+  const helm = (...args: readonly string[]) => namespace.tryRun(fetchToolOrSkip(tool), ...args);
+  const given = members === 1 ? {} : { replicaCount: members };
+  const before = createParentChart({ zookeeper: given }, PREVIOUS_DEPENDENCY_PATH);
+  expect(await helm('install', 'shop', before)).toMatchObject({ exitCode: 0 });
+  const ensemble = new Ensemble(namespace, NAMES);
+  await ensemble.waitUntilReady(members);
+  const writer = await useWriter(ensemble, { measureQuorum: true });
+  const listKept = () =>
+    namespace.kubectl('get', 'pvc,service', '--output=jsonpath={.items[*].metadata.uid}');
+  const kept = await listKept();
+
+  const after = createParentChart({ zookeeper: { ...given, ...NEW_VALUES } });
+  const refusal = await helm('upgrade', 'shop', after);
+  expect(refusal.stderr).toContain("comes from Bitnami's chart");
+  expect(JSON.parse((await helm('history', 'shop', '--output=json')).stdout)).toHaveLength(1);
+
+  namespace.writeFile('switch.yaml', stringify(readSwitchValues(refusal.stderr)));
+  const upgrade = (...flags: readonly string[]) =>
+    helm('upgrade', 'shop', after, '--values=switch.yaml', ...flags);
+  await reportGaps(`switch of ${members} with ${tool}`, writer, async () => {
+    expect(await upgrade()).toMatchObject({ exitCode: 0 });
+    await ensemble.waitUntilHealthy(members);
+  });
+  expect(await listKept()).toBe(kept);
+  expect((await upgrade('--set=zookeeper.persistence.size=9Gi')).stderr).toContain('--cascade=orphan');
+
+  if (members === 1)
+    await reportGaps('growth to 3', writer, async () => {
+      expect(await upgrade('--set=zookeeper.replicaCount=3')).toMatchObject({ exitCode: 0 });
+      await ensemble.waitUntilHealthy();
+    });
+  else if (tool === 'helm') {
+    expect(await helm('rollback', 'shop', '1')).toMatchObject({ exitCode: 0 });
+    await ensemble.waitUntilReady();
+  }
+  await writer.verifyNoWriteLost();
+});
+
+if (isLongTestRun)
+  it('a single server grows to three if the chart is rendered without cluster access', async () => {
+    const namespace = await useNamespace('grow', { podSecurity: 'baseline' });
+    const apply = (chart: string) =>
+      namespace.shell(`helm template shop ${chart} --skip-tests | kubectl apply -f -`);
+    await apply(createParentChart({}, PREVIOUS_DEPENDENCY_PATH));
+    const ensemble = new Ensemble(namespace, NAMES);
+    await ensemble.waitUntilReady(1);
+    const writer = await useWriter(ensemble, { measureQuorum: true });
+    const zookeeper = {
+      ...NEW_VALUES,
+      persistence: { size: '8Gi' },
+      podSecurityContext: { runAsUser: 1001, fsGroup: 1001 },
+    };
+    await reportGaps('switch from 1 to 3', writer, async () => {
+      await apply(createParentChart({ zookeeper }));
+      await ensemble.waitUntilHealthy();
+    });
+    expect(await namespace.kubectl('logs', 'shop-zookeeper-0')).toContain('starts as the only voter');
+    await writer.verifyNoWriteLost();
+  });

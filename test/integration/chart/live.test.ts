@@ -1,0 +1,185 @@
+/** Tests the guards that compare the values with the StatefulSet in the cluster. */
+import { describe, expect, it } from 'vitest';
+import { extractObjects } from '../../../src/manifest/objects/objects.ts';
+import type { YamlValue } from '../../../src/manifest/objects/yaml-value.ts';
+import {
+  buildValuesFromPaths,
+  HELM_PATH,
+  renderChartTemplates,
+  tryRenderChart,
+  type Values,
+} from '../../support/helm.ts';
+import { createParentChart, PREVIOUS_DEPENDENCY_PATH, readSwitchValues } from '../../support/parent-chart.ts';
+import { applyChanges, type Change, CONTAINER, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+import { useApiServer } from './rendered.ts';
+
+const useUpgradeFlags = async (live: readonly YamlValue[]) => [
+  ...(await useApiServer(extractObjects(live))),
+  '--is-upgrade',
+];
+
+describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
+  const ALWAYS = {
+    dataLogDir: '/var/lib/zookeeper/data',
+    persistence: { size: '8Gi' },
+    podSecurityContext: { runAsUser: 1001, fsGroup: 1001 },
+    serviceAccount: { create: true },
+  };
+
+  async function useBitnami(values: Values, ...changes: readonly Change[]): Promise<string[]> {
+    const { stdout } = await tryRenderChart(values, { chartPath: PREVIOUS_DEPENDENCY_PATH });
+    return useUpgradeFlags(applyChanges(parseYamlDocuments(stdout), ...changes));
+  }
+
+  it.each<[string, Values, Values, Values, Change[]?]>([
+    ['one member', {}, {}, { replicaCount: 1 }],
+    ['three members', { replicaCount: 3 }, {}, { podAntiAffinityPreset: 'soft' }],
+    [
+      'five members that were scaled to 0',
+      { replicaCount: 5, minServerId: 11 },
+      {},
+      { replicaCount: 5, minServerId: 11, podAntiAffinityPreset: 'soft' },
+      [['StatefulSet spec.replicas', 0]],
+    ],
+    [
+      'managed upgrades and observers at once',
+      {},
+      { replicaCount: 1, managedUpgrades: { enabled: true }, observers: { replicaCount: 1 } },
+      { managedUpgrades: { enabled: false }, observers: { replicaCount: 0 } },
+    ],
+    [
+      'another name',
+      { fullnameOverride: 'coordination' },
+      { replicaCount: 1 },
+      { fullnameOverride: 'coordination' },
+    ],
+    [
+      'a volume for the transaction log',
+      { dataLogDir: '/bitnami/zookeeper/txn' },
+      { replicaCount: 1, dataLogDir: '/bitnami/zookeeper/txn' },
+      { dataLogDir: undefined, persistence: { size: '8Gi', dataLogDir: { enabled: true } } },
+    ],
+    [
+      'metrics, and no memory limit',
+      { env: { ZOO_PROMETHEUS_METRICS_PORT_NUMBER: '9141' } },
+      { replicaCount: 1 },
+      { heapSize: 1024, metrics: { ports: [9141] } },
+      [[`${CONTAINER}.resources`, undefined]],
+    ],
+    [
+      'authentication',
+      { env: { ZOO_ENABLE_AUTH: 'yes' } },
+      { replicaCount: 1, auth: { client: { existingSecret: 'users' } } },
+      { auth: { client: { enabled: true, required: false } } },
+    ],
+  ])(
+    'is refused until it has the values that the error prints (%s)',
+    async (_, before, given, expected, changes = []) => {
+      const extraArgs = await useBitnami(before, ...changes);
+      const chartPath = createParentChart({ zookeeper: given });
+      const { exitCode, stderr } = await tryRenderChart({}, { chartPath, extraArgs });
+      const printed = readSwitchValues(stderr);
+      expect([exitCode, printed], stderr).toEqual([1, { zookeeper: { ...ALWAYS, ...expected } }]);
+      expect(await tryRenderChart(printed, { chartPath, extraArgs })).toMatchObject({
+        exitCode: 0,
+        stderr: '',
+      });
+    },
+  );
+
+  it('prints the procedure after any other problem, also in a release of its own', async () => {
+    const extraArgs = await useBitnami({});
+    const image = { repository: 'bitnami/zookeeper' };
+    const { stderr } = await tryRenderChart({ image }, { extraArgs });
+    expect(readSwitchValues(stderr)).toEqual({ ...ALWAYS, replicaCount: 1 });
+    const second = await tryRenderChart({ ...readSwitchValues(stderr), image }, { extraArgs });
+    expect(second.stderr).toMatch(/image.repository is bitnami.*1\. Correct the values above\.\n +2\. Run/s);
+  });
+});
+
+describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
+  const CLAIM = 'StatefulSet spec.volumeClaimTemplates[0]';
+
+  async function upgrade(before: Values, after: Values, ...changes: readonly Change[]) {
+    const live = parseYamlDocuments(await renderChartTemplates(buildValuesFromPaths(before)));
+    const extraArgs = await useUpgradeFlags(applyChanges(live, ...changes));
+    return tryRenderChart(buildValuesFromPaths({ ...before, ...after }), { extraArgs });
+  }
+
+  it.each<[Values, Values, string, string]>([
+    [{}, { 'persistence.size': '40Gi' }, 'persistence.size: "20Gi"', 'Expand a volume'],
+    [{}, { 'global.defaultStorageClass': 'fast' }, 'persistence.storageClass: ""', '--cascade=orphan'],
+    [
+      { 'persistence.storageClass': '-' },
+      { 'persistence.storageClass': 'a' },
+      'storageClass: "-"',
+      '--cascade=orphan',
+    ],
+    [{}, { 'persistence.labels': { a: 'b' } }, 'persistence.labels: {}', '--cascade=orphan'],
+    [
+      {},
+      { podManagementPolicy: 'OrderedReady', readiness: 'ruok' },
+      'podManagementPolicy: "Parallel"',
+      '--cascade=orphan',
+    ],
+    [{ fullnameOverride: 'zk' }, { nameOverride: 'a' }, 'nameOverride: "zookeeper"', 'one at a time'],
+    [
+      { 'observers.replicaCount': 1 },
+      { 'persistence.size': '1Ti' },
+      'size: "20Gi"',
+      'zoo-zookeeper-observer --cascade',
+    ],
+    [{}, { 'persistence.enabled': false }, 'persistence.enabled: true', 'take a backup'],
+    [
+      { 'persistence.enabled': false },
+      { 'persistence.enabled': true },
+      'persistence.enabled: false',
+      'take a backup',
+    ],
+    [{}, { 'persistence.dataLogDir.enabled': true }, 'dataLogDir.enabled: false', 'take a backup'],
+  ])('from %j to %j is refused with the steps', async (before, after, kept, step) => {
+    const { stderr } = await upgrade(before, after);
+    expect(stderr).toContain(kept);
+    expect(stderr).toContain(step);
+    expect(stderr.includes('--cascade=orphan')).toBe(step !== 'take a backup');
+  });
+
+  it.each<[string, Values, Values, Change[]]>([
+    [
+      'the API server has rewritten the size',
+      { 'persistence.size': '1.5Gi' },
+      {},
+      [[`${CLAIM}.spec.resources.requests.storage`, '1536Mi']],
+    ],
+    [
+      'a post-renderer has added labels',
+      {},
+      {},
+      [
+        [`${CLAIM}.metadata.labels`, { team: 'a' }],
+        ['StatefulSet spec.selector.matchLabels.team', 'a'],
+      ],
+    ],
+    [
+      'the class moves to a global value',
+      { 'persistence.storageClass': 'a' },
+      { 'persistence.storageClass': '', 'global.storageClass': 'a' },
+      [],
+    ],
+    ['the unused size changes', { 'persistence.enabled': false }, { 'persistence.size': '1Gi' }, []],
+    [
+      'there is a second claim and a selector',
+      { 'persistence.dataLogDir.enabled': true, 'persistence.selector': { matchLabels: { a: 'b' } } },
+      { replicaCount: 5 },
+      [],
+    ],
+    [
+      'the StatefulSet was deleted first',
+      {},
+      { 'persistence.size': '40Gi' },
+      [['StatefulSet metadata.name', 'other']],
+    ],
+  ])('is accepted if %s', async (_, before, after, changes) => {
+    expect(await upgrade(before, after, ...changes)).toMatchObject({ exitCode: 0, stderr: '' });
+  });
+});
