@@ -23,8 +23,7 @@ async function reportGaps(title: string, writer: Writer, action: () => Promise<v
 
 it.each([
   { members: 1, tool: 'helm' as const },
-  ...(isLongTestRun ? [{ members: 3, tool: 'helm' as const }] : []),
-  { members: 3, tool: 'helm3' as const },
+  ...(isLongTestRun ? (['helm', 'helm3'] as const).map((tool) => ({ members: 3, tool })) : []),
 ])('the switch keeps the data and the PVCs of $members members, with $tool', async ({ members, tool }) => {
   const namespace = await useNamespace('switch', { podSecurity: 'baseline' });
   const helm = (...args: readonly string[]) => namespace.tryRun(fetchToolOrSkip(tool), ...args);
