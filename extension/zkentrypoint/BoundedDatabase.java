@@ -1,21 +1,19 @@
 package zkentrypoint;
 
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import org.apache.jute.BinaryOutputArchive;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.version.Info;
 
 /** A database whose commit log, the cache of recent transactions, is bounded in bytes as well as in entries (ZOOKEEPER-4801). */
-class BoundedDatabase extends ZKDatabase {
-  /** An entry takes about twice its size in the heap. Tests set a lower limit. */
-  private static final long MAX_BYTES = Long.getLong("zkentrypoint.commitLogBytes", Runtime.getRuntime().maxMemory() / 16);
+abstract class BoundedDatabase extends ZKDatabase {
+  static final boolean IS_BEFORE_3_9_4 = Info.MINOR < 9 || (Info.MINOR == 9 && Info.MICRO < 4);
+  /** Earlier versions also keep each transaction in its serialized form. */
+  private static final int COPIES = IS_BEFORE_3_9_4 ? 2 : 1;
 
+  final HeapBudget budget = new HeapBudget(this::estimateTreeBytes);
   /** Mirrors the commit log, whose entries have different accessors in each version. Guarded by logLock. */
   private final Queue<Entry> entries = new ArrayDeque<>();
   private long totalBytes;
@@ -24,21 +22,26 @@ class BoundedDatabase extends ZKDatabase {
     super(files);
   }
 
+  abstract long estimateTreeBytes();
+
   /** A sync holds the read lock for as long as it uses the commit log (LearnerHandler.syncFollower). */
   @Override
   public void addCommittedProposal(Request request) {
-    Entry entry = new Entry(request);
+    // The request also refers to the client's connection and message, which is large even if the transaction only records an error.
+    Request transaction = new Request(request.sessionId, request.cxid, request.type, request.getHdr(), request.getTxn(), request.zxid);
+    transaction.setTxnDigest(request.getTxnDigest());
+    Entry entry = new Entry(request.zxid, COPIES * HeapBudget.measure(request.getTxn()));
     logLock.writeLock().lock();
     try {
       // Newer versions ignore a transaction that they already have.
       Object oldest = committedLog.peek();
       int count = committedLog.size();
-      super.addCommittedProposal(request);
+      super.addCommittedProposal(transaction);
       if (committedLog.size() == count && committedLog.peek() == oldest) return;
       entries.add(entry);
       totalBytes += entry.bytes;
       while (entries.size() > committedLog.size()) totalBytes -= entries.remove().bytes;
-      while (totalBytes > MAX_BYTES && entries.size() > 1) {
+      while (!budget.resizeCommitLog(totalBytes) && entries.size() > 1) {
         totalBytes -= entries.remove().bytes;
         committedLog.remove();
         minCommittedLog = entries.element().zxid;
@@ -50,17 +53,11 @@ class BoundedDatabase extends ZKDatabase {
 
   private static final class Entry {
     final long zxid;
-    final int bytes;
+    final long bytes;
 
-    Entry(Request request) {
-      DataOutputStream counter = new DataOutputStream(OutputStream.nullOutputStream());
-      try {
-        if (request.getTxn() != null) request.getTxn().serialize(new BinaryOutputArchive(counter), "txn");
-      } catch (IOException impossible) {
-        throw new UncheckedIOException(impossible);
-      }
-      zxid = request.zxid;
-      bytes = counter.size();
+    Entry(long zxid, long bytes) {
+      this.zxid = zxid;
+      this.bytes = bytes;
     }
   }
 }

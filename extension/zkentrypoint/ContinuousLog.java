@@ -3,9 +3,9 @@ package zkentrypoint;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
-import org.apache.zookeeper.server.persistence.Util;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 import org.slf4j.Logger;
@@ -17,21 +17,18 @@ import org.slf4j.LoggerFactory;
  */
 final class ContinuousLog implements TxnIterator {
   private static final Logger LOG = LoggerFactory.getLogger(ContinuousLog.class);
-  /** An estimate of the heap that a transaction needs during a sync, in addition to its own bytes. */
-  static final int OVERHEAD_BYTES = 512;
-  static final long UNLIMITED = Long.MAX_VALUE;
 
   private final TxnIterator log;
   private final Map<Long, Long> predecessors;
   private final LongSupplier end;
-  private long remainingBytes;
+  private final Predicate<Record> fits;
 
-  /** {@code predecessors} maps the first zxid of an epoch to the zxid before it. */
-  ContinuousLog(TxnIterator log, Map<Long, Long> predecessors, LongSupplier end, long maxBytes) {
+  /** {@code predecessors} maps the first zxid of an epoch to the zxid before it. The log also ends at a transaction that {@code fits} rejects. */
+  ContinuousLog(TxnIterator log, Map<Long, Long> predecessors, LongSupplier end, Predicate<Record> fits) {
     this.log = log;
     this.predecessors = predecessors;
     this.end = end;
-    this.remainingBytes = maxBytes;
+    this.fits = fits;
   }
 
   /** Checks whether the current transaction comes directly after {@code zxid}. An epoch numbers its transactions consecutively. */
@@ -46,10 +43,8 @@ final class ContinuousLog implements TxnIterator {
     if (previous >= end.getAsLong()) return false;
     try {
       if (!log.next() || !follows(previous)) return stop(previous, "the next transaction is not known to follow it");
-      if (remainingBytes == UNLIMITED) return true;
-      remainingBytes -= OVERHEAD_BYTES + Util.marshallTxnEntry(getHeader(), getTxn(), getDigest()).length;
-      return remainingBytes >= 0 || stop(previous, "the transactions would be larger than a snapshot, or need too much heap");
-    } catch (IOException error) {
+      return fits.test(getTxn()) || stop(previous, "the transactions would be larger than a snapshot, or need too much heap");
+    } catch (IOException | RuntimeException error) {
       return stop(previous, error.toString());
     }
   }

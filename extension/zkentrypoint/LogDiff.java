@@ -12,10 +12,12 @@ import org.apache.zookeeper.server.quorum.Leader.Proposal;
  */
 final class LogDiff extends TxnLogProposalIterator {
   private final Queue<Proposal> alreadyRead = new ArrayDeque<>();
+  private final HeapBudget.Claim claim;
 
   /** Reads ahead until the log has caught up with {@code end}, which advances with each commit, or has stopped early. */
-  LogDiff(ContinuousLog log, LongSupplier end) {
+  LogDiff(ContinuousLog log, LongSupplier end, HeapBudget.Claim claim) {
     super(log);
+    this.claim = claim;
     while (super.hasNext() && log.getHeader().getZxid() < end.getAsLong()) alreadyRead.add(super.next());
     if (!super.hasNext()) alreadyRead.clear();
   }
@@ -28,5 +30,11 @@ final class LogDiff extends TxnLogProposalIterator {
   @Override
   public Proposal next() {
     return alreadyRead.isEmpty() ? super.next() : alreadyRead.remove();
+  }
+
+  @Override
+  public void close() {
+    claim.markQueued();
+    super.close();
   }
 }

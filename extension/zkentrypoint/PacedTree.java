@@ -9,6 +9,8 @@ import org.apache.zookeeper.server.quorum.LearnerHandler;
 
 /** A data tree that times its snapshots, so that a large, busy server does not spend much of its time writing them. */
 final class PacedTree extends TolerantTree {
+  /** An estimate of what a znode or a transaction costs in addition to its own bytes. */
+  private static final int OVERHEAD_BYTES = 512;
   /** Tests set this to pace the snapshots of a small tree, whatever its snapCount. */
   private static final Long TEST_LOG_BYTES = Long.getLong("zkentrypoint.pacedLogBytes");
   /** The pause after a snapshot is at most this many times as long as the snapshot took. */
@@ -45,10 +47,10 @@ final class PacedTree extends TolerantTree {
   /** Checks whether the last snapshot is recent, and the log since then is no larger than the tree. */
   boolean putsOffSnapshot(long logCount, long logBytes) {
     long maxBytes = TEST_LOG_BYTES != null ? TEST_LOG_BYTES : estimateBytes();
-    return isPaced && logBytes + logCount * ContinuousLog.OVERHEAD_BYTES < share * maxBytes && Time.currentElapsedTime() < restsUntilMs;
+    return isPaced && logBytes + logCount * OVERHEAD_BYTES < share * maxBytes && Time.currentElapsedTime() < restsUntilMs;
   }
 
   long estimateBytes() {
-    return cachedApproximateDataSize() + (long) getNodeCount() * ContinuousLog.OVERHEAD_BYTES;
+    return cachedApproximateDataSize() + (long) getNodeCount() * OVERHEAD_BYTES;
   }
 }

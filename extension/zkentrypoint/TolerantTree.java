@@ -2,22 +2,113 @@ package zkentrypoint;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.jute.InputArchive;
+import org.apache.zookeeper.KeeperException.NoNodeException;
+import org.apache.zookeeper.KeeperException.NodeExistsException;
+import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
+import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A data tree that loads a snapshot whichever value digest.enabled had when it was written. ZooKeeper 3.9 ends a snapshot with the
- * digest and the last zxid. Both are optional and neither is labeled, so it mistakes one for the other and rejects the file
- * (FileSnap.deserialize). The tree has passed its own checksum by then, and the zxid is taken from the file name anyway.
- */
+/** A data tree that loads two kinds of intact snapshot that ZooKeeper writes but cannot load. */
 class TolerantTree extends DataTree {
+  private static final Logger LOG = LoggerFactory.getLogger(TolerantTree.class);
+  /** Stands in for an ACL that the snapshot lacks. An empty list would allow everything (ZooKeeperServer.checkACL). */
+  private static final List<ACL> NO_ACCESS = List.of(new ACL(0, new Id("world", "anyone")));
+
+  /** The znodes that were given NO_ACCESS when the snapshot was loaded. */
+  private final Set<String> danglingPaths = new HashSet<>();
+
+  /**
+   * A snapshot lists the ACLs before the znodes, so it lacks those that came into use while it was written (ZOOKEEPER-4689). The
+   * transactions after it have them. Until those are applied, any change of such a znode would throw, and its ACL id could be given to
+   * another ACL.
+   */
+  @Override
+  public void deserialize(InputArchive snapshot, String tag) throws IOException {
+    danglingPaths.clear();
+    super.deserialize(watchZnodes(snapshot), tag);
+    // NO_ACCESS may get one of the missing ids. Each setACL then releases a reference to it that was never counted.
+    for (int count = danglingPaths.size(); count > 0; count--) getReferenceCountedAclCache().convertAcls(NO_ACCESS);
+    for (String path : danglingPaths) replaceAcl(path, NO_ACCESS);
+    if (!danglingPaths.isEmpty()) LOG.info("The snapshot lacks the ACLs of {} znodes, which the next transactions set", danglingPaths.size());
+  }
+
+  /** Returns an archive that checks each znode as it is read, which is quicker than walking the tree afterwards. */
+  private InputArchive watchZnodes(InputArchive snapshot) {
+    String[] path = {""};
+    return (InputArchive) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {InputArchive.class}, (proxy, method, args) -> {
+      Object result;
+      try {
+        result = method.invoke(snapshot, args);
+      } catch (InvocationTargetException error) {
+        throw error.getCause();
+      }
+      if (result instanceof String) path[0] = (String) result;
+      else if (args != null && args[0] instanceof DataNode && !hasAcl((DataNode) args[0])) danglingPaths.add(path[0]);
+      return result;
+    });
+  }
+
+  private boolean hasAcl(DataNode node) {
+    try {
+      getACL(node);
+      return true;
+    } catch (RuntimeException missing) {
+      return false;
+    }
+  }
+
+  private boolean lacksAcl(String path) {
+    DataNode node = getNode(path);
+    return node != null && getACL(node).equals(NO_ACCESS);
+  }
+
+  private void replaceAcl(String path, List<ACL> acl) {
+    try {
+      setACL(path, acl, getNode(path).stat.getAversion());
+    } catch (NoNodeException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** Before 3.9.4, ZooKeeper ignores the ACL of a create whose znode is already in the snapshot (ZOOKEEPER-4846). */
+  @Override
+  public void createNode(String path, byte[] data, List<ACL> acl, long owner, int parentCversion, long zxid, long time, Stat stat)
+      throws NoNodeException, NodeExistsException {
+    try {
+      super.createNode(path, data, acl, owner, parentCversion, zxid, time, stat);
+    } catch (NodeExistsException error) {
+      if (lacksAcl(path)) replaceAcl(path, acl);
+      throw error;
+    }
+  }
+
+  /** Names the znodes whose ACL is not in the transaction log either, because a server without this class had lost it earlier. */
+  void reportLostAcls() {
+    danglingPaths.removeIf(path -> !lacksAcl(path));
+    for (String path : danglingPaths) LOG.warn("The ACL of {} is lost, so only the superuser can access it until it is set again", path);
+  }
+
+  /**
+   * ZooKeeper 3.9 ends a snapshot with the digest and the last zxid. Both are optional and neither is labeled, so after a change of
+   * digest.enabled it mistakes one for the other and rejects the file (FileSnap.deserialize). The tree has passed its own checksum by
+   * then, and the zxid is taken from the file name anyway.
+   */
   @Override
   public boolean deserializeZxidDigest(InputArchive snapshot, long zxid) throws IOException {
     try {
       if (super.deserializeZxidDigest(snapshot, zxid)) return true;
-    } catch (IOException error) {
-      LoggerFactory.getLogger(TolerantTree.class).info("The snapshot has no readable digest: {}", error.toString());
+    } catch (IOException | NumberFormatException error) {
+      LOG.info("The snapshot has no readable digest: {}", error.toString());
     }
     try {
       for (; ; ) snapshot.readByte("rest");

@@ -26,7 +26,6 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.util.ZxidUtils;
 import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
-import org.apache.zookeeper.version.Info;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +48,7 @@ final class TrackedDatabase extends BoundedDatabase {
   /** A new leader reads up to this many transactions before it serves, and a longer log afterwards. Tests set this to 0. */
   private static final long SHORT_LOG_COUNT = Long.getLong("zkentrypoint.shortLogCount", 5_000);
   /** Before 3.9.4, a learner leaves the transactions that it applies during a sync out of the commit log (ZOOKEEPER-4925). */
-  private static final boolean SYNC_SKIPS_COMMIT_LOG = Info.MINOR < 9 || (Info.MINOR == 9 && Info.MICRO < 4);
+  private static final boolean SYNC_SKIPS_COMMIT_LOG = IS_BEFORE_3_9_4;
 
   /** The oldest zxid from which a learner may be synced from the log. The supervisor passes the first value. */
   private volatile long trustedFrom = Long.getLong("zkentrypoint.logTrustedFrom", UNKNOWN);
@@ -86,6 +85,11 @@ final class TrackedDatabase extends BoundedDatabase {
     return new PacedTree();
   }
 
+  @Override
+  long estimateTreeBytes() {
+    return ((PacedTree) dataTree).estimateBytes();
+  }
+
   /** After the exception, ZooKeeper begins a new election. */
   @Override
   public boolean truncateLog(long zxid) throws IOException {
@@ -115,6 +119,7 @@ final class TrackedDatabase extends BoundedDatabase {
   public long loadDataBase() throws IOException {
     long zxid = super.loadDataBase();
     lastApplied = zxid;
+    ((PacedTree) dataTree).reportLostAcls();
     if (trustedFrom == UNKNOWN) trustedFrom = zxid;
     // Without a snapshot, even a DIFF sync does not log (ZooKeeperServer.shouldForceWriteInitialSnapshotAfterLeaderElection).
     SnapshotInfo snapshot = snapLog.getLastSnapshotInfo();
@@ -142,9 +147,10 @@ final class TrackedDatabase extends BoundedDatabase {
   @Override
   public ProcessTxnResult processTxn(TxnHeader header, Record txn, TxnDigest digest) {
     if (Thread.currentThread() instanceof CommitProcessor) commitThread = Thread.currentThread();
-    recordApplied(header.getZxid());
     if (peer.getZabState() == QuorumPeer.ZabState.BROADCAST) Supervisor.committed = header.getZxid();
     ProcessTxnResult result = super.processTxn(header, txn, digest);
+    // A transaction that throws stays unapplied, so that fastForwardDataBase tries it again.
+    recordApplied(header.getZxid());
     // As the leader, this server would otherwise skip the transaction in a DIFF, or make a learner truncate it.
     if (SYNC_SKIPS_COMMIT_LOG && Thread.currentThread() == peer) {
       addCommittedProposal(new Request(header.getClientId(), header.getCxid(), header.getType(), header, txn, header.getZxid()));
@@ -198,11 +204,12 @@ final class TrackedDatabase extends BoundedDatabase {
   @Override
   public long fastForwardDataBase() throws IOException {
     if (!isInitialized() || !waitForCommitThread()) return super.fastForwardDataBase();
-    List<Request> requests = new ArrayList<>();
+    List<Request> requests;
     synchronized (appendLock) {
       // This server may vote only with what it has on disk.
       if (!logged.unapplied.isEmpty()) commit();
-      for (Request request; (request = logged.unapplied.poll()) != null; ) requests.add(request);
+      // Each one leaves the queue only once it has been applied.
+      requests = new ArrayList<>(logged.unapplied);
     }
     for (Request request : requests) {
       TxnHeader header = request.getHdr();
@@ -215,6 +222,7 @@ final class TrackedDatabase extends BoundedDatabase {
       compareDigest(header, request.getTxn(), request.getTxnDigest());
       addCommittedProposal(request);
     }
+    logged.forgetUpTo(getDataTreeLastProcessedZxid());
     return getDataTreeLastProcessedZxid();
   }
 
@@ -273,27 +281,23 @@ final class TrackedDatabase extends BoundedDatabase {
     if (learnerZxid >= trustedFrom && learnerZxid < end.getAsLong()) {
       try {
         TxnIterator log = openLog(learnerZxid);
-        boolean isFound = false;
+        LogDiff diff = null;
         try {
-          isFound = seek(log, learnerZxid, sizeLimit);
+          if (seek(log, learnerZxid, sizeLimit)) {
+            // A DIFF should cost less than a snapshot.
+            HeapBudget.Claim claim = budget.openClaim(Math.max(estimateTreeBytes(), SMALL_DIFF_BYTES));
+            diff = new LogDiff(new ContinuousLog(log, predecessors, end, claim::add), end, claim);
+            return diff;
+          }
         } finally {
-          if (!isFound) log.close();
+          if (diff == null) log.close();
         }
-        if (isFound) return new LogDiff(new ContinuousLog(log, predecessors, end, calculateMaxDiffBytes()), end);
-      } catch (IOException error) {
+      } catch (IOException | RuntimeException error) {
         LOG.warn("The transaction log cannot be read", error);
       }
     }
     LOG.info("Using a snapshot, because 0x{} is not in the usable part of the transaction log", Long.toHexString(learnerZxid));
     return TxnLogProposalIterator.EMPTY_ITERATOR;
-  }
-
-  /** A DIFF should cost less than a snapshot. The leader also queues all of it in its heap, and the learner does too. */
-  private long calculateMaxDiffBytes() {
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    long treeBytes = ((PacedTree) dataTree).estimateBytes();
-    long spareBytes = Math.max(heapBytes / 16, Math.min(heapBytes / 5, (heapBytes - treeBytes) / 2));
-    return Math.min(spareBytes, Math.max(treeBytes, SMALL_DIFF_BYTES));
   }
 
   /**
@@ -328,7 +332,7 @@ final class TrackedDatabase extends BoundedDatabase {
       }
       LOG.info("Leading without a new snapshot, because {} and the transaction log have all the data", file.getName());
       return true;
-    } catch (IOException error) {
+    } catch (IOException | RuntimeException error) {
       LOG.warn("The transaction log cannot be read", error);
       return false;
     }
@@ -339,7 +343,7 @@ final class TrackedDatabase extends BoundedDatabase {
     try {
       Thread.sleep(peer.getTickTime());
       if (isLoggedBetween(snapshot.zxid, end)) return;
-    } catch (IOException | InterruptedException error) {
+    } catch (IOException | InterruptedException | RuntimeException error) {
       LOG.warn("The transaction log cannot be read", error);
     }
     if (snapLog.getLastSnapshotInfo() == snapshot) needsSnapshot = true;
@@ -349,7 +353,7 @@ final class TrackedDatabase extends BoundedDatabase {
   private boolean isLoggedBetween(long zxid, long end) throws IOException {
     if (zxid == end) return true;
     TxnIterator files = openLog(zxid + 1);
-    try (ContinuousLog log = new ContinuousLog(files, predecessors, () -> end, ContinuousLog.UNLIMITED)) {
+    try (ContinuousLog log = new ContinuousLog(files, predecessors, () -> end, txn -> true)) {
       skipTo(files, zxid + 1);
       if (!log.follows(zxid)) return false;
       while (log.getHeader().getZxid() != end) {

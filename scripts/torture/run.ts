@@ -59,7 +59,7 @@ const LOW_LIMITS_ENV = {
     '-Dzookeeper.snapCount=200',
     '-Dzkentrypoint.smallDataBytes=0',
     '-Dzkentrypoint.shortLogCount=0',
-    '-Dzkentrypoint.commitLogBytes=600',
+    '-Dzkentrypoint.commitLogBytes=6000',
     '-Dzkentrypoint.pacedLogBytes=1500000',
     '-Dzkentrypoint.snapshotPauseFactor=5000',
   ].join(' '),

@@ -1,3 +1,4 @@
+import { AclResolver } from '../storage/dangling-acls.ts';
 import type { SnapshotSummary } from '../storage/snapshot-scanner.ts';
 import { OpCode, readTxnHeader, TXN_HEADER_BYTES } from '../storage/transactions.ts';
 import type { LogRecord } from '../storage/txn-log.ts';
@@ -20,6 +21,7 @@ export class ArchiveContents {
    */
   largestRecordBytes: number;
   hasTtlZnodes: boolean;
+  readonly acls: AclResolver;
   readonly #snapshotZxid: bigint;
 
   constructor(snapshotZxid: bigint, snapshot: SnapshotSummary) {
@@ -28,6 +30,7 @@ export class ArchiveContents {
     this.snapshotBytes = snapshot.bytes;
     this.largestRecordBytes = snapshot.largestZnodeBytes;
     this.hasTtlZnodes = snapshot.hasTtlZnodes;
+    this.acls = new AclResolver(snapshotZxid, snapshot.danglingAcls);
   }
 
   addTransaction(record: LogRecord): void {
@@ -36,6 +39,7 @@ export class ArchiveContents {
     // replays.
     this.largestRecordBytes = Math.max(this.largestRecordBytes, record.bytes.length);
     if (record.zxid <= this.#snapshotZxid) return;
+    this.acls.addTransaction(record);
     const { sessionId, type } = readTxnHeader(record.bytes);
     if (type === OpCode.closeSession) this.sessions.delete(sessionId);
     else if (sessionId !== 0n) this.sessions.add(sessionId);

@@ -105,3 +105,9 @@ export function describeRestorePoint({ manifest, chain }: VerifiedArchive, atMs:
 export function formatCaveats(caveats: readonly string[]): string[] {
   return caveats.map((caveat) => `not verified: ${caveat}`);
 }
+
+/** Formats what a restore cannot bring back, followed by the caveats of its input. */
+export function formatRestoreNotes({ contents }: VerifiedArchive, caveats: readonly string[]): string[] {
+  const aclLoss = contents.acls.describeLoss();
+  return [...(aclLoss === undefined ? [] : [`warning: ${aclLoss}`]), ...formatCaveats(caveats)];
+}

@@ -12,14 +12,19 @@ export function formatArchiveSummary({ manifest, contents }: VerifiedArchive): s
   const warning = manifest.mark
     ? `; however, the data of that member was known to be wrong (${manifest.mark.detail})`
     : '';
-  return `${describeVerifiedArchive(manifest)}${formatMaxBufferNote(contents)}${warning}`;
+  return `${describeVerifiedArchive(manifest)}${formatContentNotes(contents)}${warning}`;
+}
+
+export function formatContentNotes(contents: VerifiedArchive['contents']): string {
+  const aclLoss = contents.acls.describeLoss();
+  return `${formatMaxBufferNote(contents)}${aclLoss === undefined ? '' : `; however, ${aclLoss}`}`;
 }
 
 /**
  * Names the jute.maxbuffer that the data needs, if the default is too small. That can happen although the limit was never
  * raised, because the transaction that closes a session lists all of its ephemeral znodes (CloseSessionTxn).
  */
-export function formatMaxBufferNote({ largestRecordBytes }: VerifiedArchive['contents']): string {
+function formatMaxBufferNote({ largestRecordBytes }: VerifiedArchive['contents']): string {
   if (largestRecordBytes <= DEFAULT_MAX_RECORD_BYTES) return '';
   return `; it has a znode or transaction of ${formatSize(largestRecordBytes)}, so a server can load this data only with -Djute.maxbuffer=${Math.ceil(largestRecordBytes / MIB) * MIB} in JVMFLAGS`;
 }

@@ -86,6 +86,14 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
   { pattern: /Committed proposal cached out of order: .*/, code: 'ZK-VOLUME-051', directory: 'log' },
   // A record's length is negative or exceeds jute.maxbuffer (BinaryInputArchive.checkLength).
   { pattern: /Unreasonable length = -?\d+/, code: 'ZK-VOLUME-051', directory: 'log' },
+  // A znode refers to an ACL that the snapshot lacks, and neither the extension nor the startup has made up for it.
+  {
+    pattern: /Failed to fetch acls for -?\d+/,
+    code: 'ZK-VOLUME-079',
+    directory: 'data',
+    remedy: () =>
+      'the snapshot lacks an ACL (ZOOKEEPER-4689); make room for a copy of the snapshot on the volume, and start with ZK_EXTENSION=false, so that zk-entrypoint adds the ACL from the transaction log',
+  },
   // ZooKeeper has tried every snapshot and could load none (FileSnap.deserialize).
   { pattern: /Not able to find valid snapshots in .*/, code: 'ZK-VOLUME-005', directory: 'data' },
   // There are transaction logs but no snapshot (FileTxnSnapLog.restore).

@@ -28,6 +28,24 @@ export interface SnapshotSummary {
   readonly sessions: ReadonlySet<bigint>;
   readonly hasTtlZnodes: boolean;
   readonly largestZnodeBytes: number;
+  readonly danglingAcls?: DanglingAcls | undefined;
+}
+
+/** A znode that refers to an ACL that the snapshot lacks. */
+export interface DanglingAcl {
+  readonly path: string;
+  readonly czxid: bigint;
+  readonly aversion: number;
+  /** The position of the ACL id in the uncompressed snapshot. */
+  readonly offset: number;
+}
+
+/** The znodes whose ACL is missing, and the other places that must change to add it (see dangling-acls.ts). */
+export interface DanglingAcls {
+  readonly znodes: readonly DanglingAcl[];
+  /** The list of ACLs, which starts with their count. `highestId` also covers the missing ones. */
+  readonly table: { readonly offset: number; readonly count: number; readonly highestId: number };
+  readonly sealOffsets: readonly number[];
 }
 
 /** Receives each znode of a snapshot in two calls, parents first. */
@@ -100,7 +118,8 @@ export class SnapshotScanner {
   /** Returns undefined if the snapshot is incomplete or corrupt. */
   end(): SnapshotSummary | undefined {
     if (!this.#treeParser.isComplete || !this.#hasValidSeal()) return undefined;
-    return { bytes: this.#receivedBytes, ...parseTrailer(this.#tail), ...this.#treeParser.summarize() };
+    const bytes = this.#receivedBytes;
+    return { bytes, ...parseTrailer(this.#tail), ...this.#treeParser.summarize(bytes) };
   }
 
   /** Call this instead of `end` to find out whether the file was sealed although its tree ends early. */
@@ -148,6 +167,12 @@ function parseTrailer(tail: Uint8Array): Pick<SnapshotSummary, 'lastApplied' | '
   return { lastProcessed, lastApplied: readSectionZxid(DIGEST_SECTION_BYTES) };
 }
 
+function listSealOffsets(treeSealOffset: number, totalBytes: number): number[] {
+  const hasBothSections = totalBytes - treeSealOffset === TRAILER_BYTES;
+  const digestSeal = hasBothSections ? [treeSealOffset + SEAL_BYTES + DIGEST_SECTION_BYTES] : [];
+  return [...new Set([treeSealOffset, ...digestSeal, totalBytes - SEAL_BYTES])];
+}
+
 function endsWithSlash(bytes: Uint8Array, end: number): boolean {
   return SERIALIZED_SLASH.every((byte, index) => bytes[end - SERIALIZED_SLASH.length + index] === byte);
 }
@@ -160,6 +185,7 @@ const SESSION_ENTRY_BYTES = 12;
 const CZXID_OFFSET = 8;
 const MZXID_OFFSET = 16;
 const MTIME_OFFSET = 32;
+const AVERSION_OFFSET = 48;
 const EPHEMERAL_OWNER_OFFSET = 52;
 const PZXID_OFFSET = 60;
 const ACL_ID_AND_STAT_BYTES = 68;
@@ -175,6 +201,11 @@ const TTL_ZNODE_PREFIX = 0xff_0000;
  */
 const MAX_SESSIONS = 4_000_000;
 const MAX_PATH_BYTES = 16_777_216;
+const MAX_ACLS = 16_000_000;
+/** One corrupt ACL id could make every znode dangle, so no more than these are listed. */
+const MAX_DANGLING_ACLS = 250_000;
+/** The id of the open ACL, which is not listed (ReferenceCountedACLCache). */
+const OPEN_ACL_ID = -1;
 /**
  * A higher session count is believed only while each session has a positive timeout. After a corrupt count, that ends
  * at the zeros of the first znodes.
@@ -185,6 +216,7 @@ const MAX_UNCHECKED_SESSIONS = 65_536;
  * outside any transaction, with its own clock (ZKDatabase.initConfigInZKDatabase).
  */
 const CONFIG_ZNODE_PATH = new TextEncoder().encode('/zookeeper/config');
+const PATH_DECODER = new TextDecoder();
 
 /**
  * The parts of a snapshot file, in the order in which ZooKeeper writes them
@@ -213,6 +245,16 @@ class DataTreeParser {
   #bytes: Uint8Array = new Uint8Array(0);
   readonly #highestZxidCounterByEpoch = new Map<number, number>();
   readonly #sessions = new Set<bigint>();
+  readonly #aclIds = new Set([OPEN_ACL_ID]);
+  readonly #aclTable = { offset: 0, count: 0, highestId: 0 };
+  readonly #danglingAcls: DanglingAcl[] = [];
+  /** The position of `#bytes` in the snapshot. */
+  #windowOffset = 0;
+  #sealOffset = 0;
+  /** The path of the current znode is a range of `#bytes`, or a copy once those are gone. */
+  #pathStart = 0;
+  #pathEnd = 0;
+  #savedPath: string | undefined;
   #latestTimeMs = 0;
   #largestZnodeBytes = 0;
   #hasTtlZnodes = false;
@@ -252,10 +294,12 @@ class DataTreeParser {
       if (partBytes === undefined) break;
       this.#bytesToSkip = partBytes;
     }
+    if (this.#nextPart === 'stat') this.#savedPath = this.#readPath();
     this.#inputBuffer.consume(position);
+    this.#windowOffset += position;
   }
 
-  summarize(): Omit<SnapshotSummary, 'bytes' | 'lastApplied' | 'lastProcessed'> {
+  summarize(totalBytes: number): Omit<SnapshotSummary, 'bytes' | 'lastApplied' | 'lastProcessed'> {
     const znodeZxids = [...this.#highestZxidCounterByEpoch].map(([epoch, counter]) =>
       makeZxid(epoch, counter),
     );
@@ -265,6 +309,13 @@ class DataTreeParser {
       sessions: this.#sessions,
       hasTtlZnodes: this.#hasTtlZnodes,
       largestZnodeBytes: this.#largestZnodeBytes,
+      ...(this.#danglingAcls.length > 0 && {
+        danglingAcls: {
+          znodes: this.#danglingAcls,
+          table: this.#aclTable,
+          sealOffsets: listSealOffsets(this.#sealOffset, totalBytes),
+        },
+      }),
     };
   }
 
@@ -290,11 +341,15 @@ class DataTreeParser {
       case 'acl-count':
         if (availableBytes < 4) return undefined;
         this.#aclListsLeft = readLength(view, offset);
+        this.#aclTable.offset = this.#windowOffset + offset;
+        this.#aclTable.count = this.#aclListsLeft;
         this.#selectPartAfterAcl();
+        if (this.#aclListsLeft > MAX_ACLS) this.#nextPart = 'done';
         return 4;
       case 'acl-list':
         if (availableBytes < 12) return undefined;
         this.#aclListsLeft -= 1;
+        this.#aclIds.add(this.#readAclId(view, offset));
         this.#aclsLeft = readLength(view, offset + 8);
         this.#selectPartAfterAcl();
         return 12;
@@ -317,6 +372,7 @@ class DataTreeParser {
         return ACL_ID_AND_STAT_BYTES;
       case 'seal':
         if (availableBytes < SEAL_BYTES) return undefined;
+        this.#sealOffset = this.#windowOffset + offset;
         this.isComplete = endsWithSlash(this.#bytes, offset + SEAL_BYTES);
         this.#nextPart = 'done';
         return undefined;
@@ -359,13 +415,35 @@ class DataTreeParser {
       pathBytes === CONFIG_ZNODE_PATH.length &&
       CONFIG_ZNODE_PATH.every((byte, index) => view.getUint8(offset + 4 + index) === byte);
     this.#nextPart = 'stat';
+    this.#pathStart = offset + 4;
+    this.#pathEnd = offset + 4 + pathBytes;
+    this.#savedPath = undefined;
     const dataBytes = readLength(view, offset + 4 + pathBytes);
     this.#largestZnodeBytes = Math.max(this.#largestZnodeBytes, dataBytes);
     this.#visitor?.visitPath(this.#bytes, offset + 4, offset + 4 + pathBytes, dataBytes);
     return pathBytes + 8 + dataBytes;
   }
 
+  #readPath(): string {
+    return (
+      this.#savedPath ?? (PATH_DECODER.decode(this.#bytes.subarray(this.#pathStart, this.#pathEnd)) || '/')
+    );
+  }
+
+  #readAclId(view: DataView, offset: number): number {
+    const id = view.getInt32(offset) * 2 ** 32 + view.getUint32(offset + 4);
+    this.#aclTable.highestId = Math.max(this.#aclTable.highestId, id);
+    return id;
+  }
+
   #parseStat(view: DataView, offset: number): void {
+    if (!this.#aclIds.has(this.#readAclId(view, offset)) && this.#danglingAcls.length < MAX_DANGLING_ACLS)
+      this.#danglingAcls.push({
+        path: this.#readPath(),
+        czxid: view.getBigInt64(offset + CZXID_OFFSET),
+        aversion: view.getInt32(offset + AVERSION_OFFSET),
+        offset: this.#windowOffset + offset,
+      });
     const owner = this.#trackEphemeralOwner(view, offset + EPHEMERAL_OWNER_OFFSET);
     this.#visitor?.visitOwner(owner);
     if (this.#isConfigZnode) return;

@@ -45,6 +45,9 @@ export interface ZnodeChange {
   readonly pathEnd: number;
   readonly dataStart: number;
   readonly dataBytes: number;
+  /** The serialized ACL, which is empty unless the operation sets one. */
+  readonly aclStart: number;
+  readonly aclEnd: number;
   readonly isEphemeral: boolean;
 }
 
@@ -135,6 +138,8 @@ class TransactionReader {
         pathEnd: pathStart + pathBytes,
         dataStart,
         dataBytes,
+        aclStart: dataStart + dataBytes,
+        aclEnd: this.position,
         isEphemeral,
       });
   }

@@ -7,7 +7,7 @@ import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatCaveats, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
-import { formatArchiveDetails, formatArchiveSummary, formatMaxBufferNote } from '../describe-archive.ts';
+import { formatArchiveDetails, formatArchiveSummary, formatContentNotes } from '../describe-archive.ts';
 import { type ConfigFlags, loadLocalConfig, requireValidConfig } from '../load-config.ts';
 import { queryLocalSupervisor } from '../local-supervisor.ts';
 import { printLines, printToStderr } from '../output.ts';
@@ -35,7 +35,7 @@ export async function backup({
       const archive = await verifyArchive(chunks);
       const lines = list === undefined ? [formatArchiveSummary(archive)] : formatArchiveDetails(archive);
       if (caveats.length > 0)
-        lines[0] = `the data up to zxid ${archive.manifest.last.zxid} is readable and can be restored${formatMaxBufferNote(archive.contents)}`;
+        lines[0] = `the data up to zxid ${archive.manifest.last.zxid} is readable and can be restored${formatContentNotes(archive.contents)}`;
       printLines([...lines, ...formatCaveats(caveats)]);
       if (caveats.length === 0) await recordVerifiedBackup(archive.manifest, flags);
     });

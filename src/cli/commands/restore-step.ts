@@ -43,7 +43,7 @@ import { decideUndo } from '../../backup/undo-plan.ts';
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { isWritable } from '../../zookeeper/four-letter/responses.ts';
-import { describeRestorePoint, formatCaveats, readRestoreInput } from '../archive-input.ts';
+import { describeRestorePoint, formatRestoreNotes, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalMember } from '../load-local-member.ts';
 import { print, printToStderr } from '../output.ts';
@@ -193,7 +193,7 @@ async function printPlan(localMember: LocalMember, flags: StepFlags): Promise<vo
     const description = describeRestore(planResult, archive, describeRestorePoint(archive, atMs), reports);
     printPlanResult(planResult.plan, {
       ...description,
-      lines: [...description.lines, ...formatCaveats(caveats)],
+      lines: [...description.lines, ...formatRestoreNotes(archive, caveats)],
     });
     if (planResult.isResumed) print('resumed true');
     for (const pod of planResult.pending) print(`stage ${pod}`);

@@ -32,7 +32,7 @@ import { runIfUnlocked } from '../../storage/io/volume-lock.ts';
 import type { StateFileData } from '../../storage/state-file.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { isWritable } from '../../zookeeper/four-letter/responses.ts';
-import { describeRestorePoint, formatCaveats, readRestoreInput } from '../archive-input.ts';
+import { describeRestorePoint, formatRestoreNotes, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadLocalMember } from '../load-local-member.ts';
 import { queryLocalSupervisor } from '../local-supervisor.ts';
@@ -105,7 +105,7 @@ async function checkArchive(
       ...checkMemberCanLoadArchive(archive.manifest, archive.contents, readMemberReport(localMember)),
     ]);
     const successMessage = `this member can restore the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
-    printLines([successMessage, ...formatCaveats(caveats)]);
+    printLines([successMessage, ...formatRestoreNotes(archive, caveats)]);
   });
 }
 
@@ -135,7 +135,7 @@ async function restoreArchive(
       members.length > 1 ? 'zk-entrypoint restore --join in every other member, then ' : '';
     printLines([
       `this member has the data as of ${describeRestorePoint(archive, options.atMs)}`,
-      ...formatCaveats(caveats),
+      ...formatRestoreNotes(archive, caveats),
       ...describeQuarantine(quarantinePaths),
       `next: run ${joinInstruction}zk-entrypoint release in each member`,
     ]);

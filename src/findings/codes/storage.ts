@@ -260,4 +260,11 @@ export const storageCodes = {
     cause: 'As for `ZK-VOLUME-077`, but the volume accepts `chmod` without an effect.',
     fix: 'Mount the volume with the options `uid=` (the user of the container), `file_mode=0600` and `dir_mode=0700`, or use another volume for that directory.',
   },
+  'ZK-VOLUME-079': {
+    severity: 'error',
+    title: 'A snapshot lacks an ACL',
+    cause:
+      'ZooKeeper leaves an ACL out of a snapshot if it comes into use while the snapshot is written, and then fails to load the data (ZOOKEEPER-4689). The extension tolerates that. Without it, zk-entrypoint rewrites the snapshot at startup. Here, the rewrite has failed, or Java could not load the extension. The data is intact, so `ZK_REPAIR=quorum` does not move it aside.',
+    fix: 'Make room for a copy of the newest snapshot on the data volume, and start once with `ZK_EXTENSION=false`. That also works for a single server.',
+  },
 } satisfies CodeDefinitions;

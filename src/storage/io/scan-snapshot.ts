@@ -10,10 +10,15 @@ import { SnapshotScanner, type SnapshotSummary, type ZnodeVisitor } from '../sna
 /**
  * Receives a snapshot file in chunks. The caller may overwrite a chunk's buffer once `write` has finished.
  */
-export interface SnapshotSink {
+export interface SnapshotSink<Result = SnapshotSummary> {
   write(chunk: Uint8Array): void | Promise<void>;
   /** Returns undefined if the snapshot is incomplete or corrupt. */
-  end(): Promise<SnapshotSummary | undefined>;
+  end(): Promise<Result | undefined>;
+}
+
+interface UncompressedSink<Result> {
+  write(chunk: Uint8Array): void;
+  end(): Result | undefined;
 }
 
 /**
@@ -26,12 +31,14 @@ const MAX_CLOCK_SKEW_MS = 24 * 60 * 60 * 1_000;
  * Returns a sink that decompresses, verifies and summarizes a snapshot. `existedAtMs` is a time at which the
  * snapshot is known to have existed. It is used to detect znode times from a wrong clock.
  */
-export function openSnapshotSink(
+export function openSnapshotSink(file: DataFile, existedAtMs: number, visitor?: ZnodeVisitor): SnapshotSink {
+  return openDecompressor(file, new SnapshotScanner(existedAtMs + MAX_CLOCK_SKEW_MS, visitor));
+}
+
+export function openDecompressor<Result>(
   { compression }: DataFile,
-  existedAtMs: number,
-  visitor?: ZnodeVisitor,
-): SnapshotSink {
-  const scanner = new SnapshotScanner(existedAtMs + MAX_CLOCK_SKEW_MS, visitor);
+  scanner: UncompressedSink<Result>,
+): SnapshotSink<Result> {
   if (compression === 'gz') return openGzipSink(scanner);
   if (compression === 'snappy') return openSnappySink(scanner);
   return { write: (chunk) => scanner.write(chunk), end: async () => scanner.end() };
@@ -59,7 +66,7 @@ export function summarizeSnapshotFile(
   return scanSnapshot(file, readChunksAsync(join(directory, file.name))).catch(() => undefined);
 }
 
-function openGzipSink(scanner: SnapshotScanner): SnapshotSink {
+function openGzipSink<Result>(scanner: UncompressedSink<Result>): SnapshotSink<Result> {
   const gunzip = createGunzip({ chunkSize: 65_536 }).on('data', (chunk: Buffer) => scanner.write(chunk));
   const isValid = finished(gunzip).then(
     () => true,
@@ -89,10 +96,10 @@ function openGzipSink(scanner: SnapshotScanner): SnapshotSink {
  * version numbers, and then with length-prefixed blocks that each hold 32 KiB of data.
  */
 const SNAPPY_MAGIC = Buffer.from('\u0082SNAPPY\0', 'latin1');
-const SNAPPY_HEADER_BYTES = 16;
+export const SNAPPY_HEADER = Buffer.concat([SNAPPY_MAGIC, Buffer.of(0, 0, 0, 1, 0, 0, 0, 1)]);
 const MAX_SNAPPY_BLOCK_BYTES = 16_777_216;
 
-function openSnappySink(scanner: SnapshotScanner): SnapshotSink {
+function openSnappySink<Result>(scanner: UncompressedSink<Result>): SnapshotSink<Result> {
   const inputBuffer = new ByteWindow();
   let state: 'header' | 'blocks' | 'corrupt' = 'header';
   const decodeBlocks = () => {
@@ -109,11 +116,11 @@ function openSnappySink(scanner: SnapshotScanner): SnapshotSink {
     write(chunk) {
       if (state === 'corrupt') return;
       inputBuffer.append(chunk);
-      if (state === 'header' && inputBuffer.bytes.length >= SNAPPY_HEADER_BYTES) {
+      if (state === 'header' && inputBuffer.bytes.length >= SNAPPY_HEADER.length) {
         state = SNAPPY_MAGIC.equals(inputBuffer.bytes.subarray(0, SNAPPY_MAGIC.length))
           ? 'blocks'
           : 'corrupt';
-        inputBuffer.consume(SNAPPY_HEADER_BYTES);
+        inputBuffer.consume(SNAPPY_HEADER.length);
       }
       try {
         if (state === 'blocks') decodeBlocks();

@@ -51,6 +51,7 @@ export async function writeStartupFiles(
     if (!tlsWriter.writeInitialStores()) return;
     tasks.startTlsReload(tlsWriter);
   }
+  if (config.input.extension?.jar === undefined && !signal.aborted) await completeSnapshot(context);
   if (signal.aborted) return;
   cleanUpDataFiles(context);
   cleanUpDynamicConfig(context);
@@ -60,6 +61,17 @@ export async function writeStartupFiles(
   if (previousRun !== undefined && wasOomKilled(previousRun, readOomKillBaseline()))
     findingStore.report([createOomKillFinding(config, previousRun)]);
   stateFile.recordStart();
+}
+
+/** Adds the ACLs that the snapshot lacks. If that fails, the server may still be able to load it. */
+async function completeSnapshot({ log, state }: MemberContext): Promise<void> {
+  const { listing } = state.volume.contents;
+  if (listing.data.snapshots.length === 0) return;
+  const { repairDanglingAcls } = await import('../../storage/io/repair-acls.ts');
+  const message = await repairDanglingAcls(listing).catch(
+    (error: Error) => `the snapshot lacks ACLs (ZOOKEEPER-4689), and they cannot be added: ${error.message}`,
+  );
+  if (message !== undefined) log.write('warn', message);
 }
 
 /**

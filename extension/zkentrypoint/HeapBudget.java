@@ -1,0 +1,126 @@
+package zkentrypoint;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.jute.Record;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
+
+/** The heap that the commit log and all syncs from the transaction log may use together. */
+final class HeapBudget {
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+  /** Tests set a lower limit. */
+  private static final long MAX_COMMIT_LOG_BYTES = Long.getLong("zkentrypoint.commitLogBytes", HEAP_BYTES / 16);
+
+  private final LongSupplier treeBytes;
+  private final List<Claim> claims = new ArrayList<>();
+  private long commitLogBytes;
+
+  HeapBudget(LongSupplier treeBytes) {
+    this.treeBytes = treeBytes;
+  }
+
+  /** Estimates the heap that a transaction retains, with the request or the packets that refer to it. */
+  static long measure(Record txn) {
+    Meter meter = new Meter();
+    try {
+      if (txn != null) txn.serialize(meter, "txn");
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return meter.bytes;
+  }
+
+  private long getLimitBytes() {
+    return Math.max(HEAP_BYTES / 16, Math.min(HEAP_BYTES / 5, (HEAP_BYTES - treeBytes.getAsLong()) / 3));
+  }
+
+  private long getFreeBytes() {
+    long bytes = getLimitBytes() - commitLogBytes;
+    claims.removeIf(Claim::hasEnded);
+    for (Claim claim : claims) bytes -= claim.bytes;
+    return bytes;
+  }
+
+  /** Records the size of the commit log, and returns false if it must shrink. It leaves room for the copy that a sync makes. */
+  synchronized boolean resizeCommitLog(long bytes) {
+    commitLogBytes = bytes;
+    return bytes <= Math.min(MAX_COMMIT_LOG_BYTES, getLimitBytes() / 2) && getFreeBytes() >= 0;
+  }
+
+  /** Opens the claim of the sync that runs in the current thread, for transactions of at most {@code maxBytes}. */
+  synchronized Claim openClaim(long maxBytes) {
+    Claim claim = new Claim(maxBytes);
+    claims.add(claim);
+    return claim;
+  }
+
+  /** The part of the budget that one sync uses. It ends by itself, so that no error in the sync can leak it. */
+  final class Claim {
+    private final Thread owner = Thread.currentThread();
+    private long remainingBytes;
+    private long bytes;
+    private volatile boolean isQueued;
+
+    private Claim(long maxBytes) {
+      remainingBytes = maxBytes;
+    }
+
+    /** Returns false, and gives up the whole claim, if the transaction does not fit. */
+    boolean add(Record txn) {
+      long txnBytes = measure(txn);
+      synchronized (HeapBudget.this) {
+        remainingBytes -= txnBytes;
+        // After the log, the learner gets a copy of the commit log.
+        bytes += txnBytes + (bytes == 0 ? commitLogBytes : 0);
+        if (remainingBytes >= 0 && getFreeBytes() >= 0) return true;
+        claims.remove(this);
+        return false;
+      }
+    }
+
+    /** Called when ZooKeeper has queued the transactions for the learner, or has discarded them. */
+    void markQueued() {
+      isQueued = true;
+    }
+
+    private boolean hasEnded() {
+      return !owner.isAlive() || (isQueued && owner instanceof LearnerHandler && ((LearnerHandler) owner).getQueuedPackets().isEmpty());
+    }
+  }
+
+  /** Adds up the objects of a transaction. Their headers dominate in a long list of ACL entries or paths. */
+  private static final class Meter extends BinaryOutputArchive {
+    private static final int OBJECT_BYTES = 40;
+    /** G1 gives an array of half a region or more whole regions, and its smallest regions have 1 MiB. */
+    private static final int HUMONGOUS_BYTES = (512 << 10) - 16;
+
+    long bytes = 8 * OBJECT_BYTES;
+
+    Meter() {
+      super(new DataOutputStream(OutputStream.nullOutputStream()));
+    }
+
+    @Override
+    public void writeRecord(Record record, String tag) throws IOException {
+      bytes += OBJECT_BYTES;
+      super.writeRecord(record, tag);
+    }
+
+    @Override
+    public void writeString(String text, String tag) {
+      bytes += OBJECT_BYTES + (text == null ? 0 : text.length());
+    }
+
+    @Override
+    public void writeBuffer(byte[] data, String tag) {
+      long length = data == null ? 0 : data.length;
+      bytes += OBJECT_BYTES + (length < HUMONGOUS_BYTES ? length : 2 * length);
+    }
+  }
+}

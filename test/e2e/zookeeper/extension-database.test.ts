@@ -1,0 +1,53 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import { useJavaProgram } from '../../support/java-programs.ts';
+import { connectRawClient, request } from '../../support/raw-client.ts';
+import { createEntrypointLaunch, getTestZooKeeperVersion, startMembers } from '../../support/real-members.ts';
+import { createTempDirectory } from '../../support/run-program.ts';
+
+describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's database", () => {
+  const runProgram = useJavaProgram('DatabaseScenarios');
+  const run = async (scenario: string, database = 'extended') => {
+    const flags = ['-Xmx160m', '-XX:+UseG1GC', '-Dzkentrypoint.smallDataBytes=0'];
+    return (await runProgram([scenario, database, createTempDirectory()], flags)).join();
+  };
+
+  it('sends snapshots while another sync has the memory budget, and uses the log again afterwards', async () => {
+    expect(await run('overlappingSyncs')).toBe('DIFF SNAP SNAP SNAP DIFF');
+  });
+
+  it('applies a transaction again after it has thrown, as ZooKeeper does', async () => {
+    const expected = '[watcher 1, watcher 2, 100000006, /a=1, /b=2, /c=3] cached 6';
+    expect(await run('throwingTransactions', 'plain')).toBe(expected);
+    expect(await run('throwingTransactions')).toBe(expected);
+  });
+
+  it('uses a snapshot if reading the log throws', async () => {
+    expect(await run('unreadableLog')).toBe('SNAP false');
+  });
+
+  it('does not deadlock if the quorum is lost during a sync', async () => {
+    expect(await run('syncDuringLostQuorum')).toBe('DIFF true');
+  });
+
+  it('accepts writes while it checks the log', async () => {
+    expect(await run('writeDuringLogCheck')).toBe('true true');
+  });
+
+  it('survives rejected writes that add up to more than the heap', async () => {
+    const launch = createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic', ZK_HEAP_SIZE: '64m' });
+    const ensemble = await startMembers({ size: 1, launch });
+    onTestFinished(() => ensemble.close());
+    const [member] = ensemble.members;
+    await write(member, '/contended', 'first');
+    const client = await connectRawClient(member);
+    const value = 'x'.repeat(900_000);
+    const staleUpdate = request.setData('/contended', value, 7);
+    const failingMulti = request.multi([request.delete('/missing'), request.setData('/contended', value)]);
+    for (const rejected of [staleUpdate, failingMulti])
+      for (let count = 0; count < 80; count += 1) await client.send(rejected);
+    expect(member.readLog()).not.toContain('OutOfMemoryError');
+    expect(await read(member, '/contended')).toBe('first');
+  });
+});
