@@ -64,6 +64,24 @@ export function computeReserveBytes(
   return Math.floor((baseBytes * (2 + Math.min(memberIndex, 4))) / 2 / 4_096) * 4_096;
 }
 
+const CHECK_INTERVAL_MS = { min: 500, max: 10_000 };
+/** A burst of writes can begin right after a check, so even an idle volume is assumed to fill at 64 MiB/s. */
+const MIN_BYTES_PER_MS = (64 * MIB) / 1_000;
+const RECENT_SAMPLE_COUNT = 20;
+
+/** Returns the time in which writes at the highest recent rate would use a quarter of the free space. */
+export function chooseCheckIntervalMs(samples: readonly FreeSpaceSample[]): number {
+  const { min, max } = CHECK_INTERVAL_MS;
+  // The rate is unknown until there are two samples.
+  if (samples.length < 2) return min;
+  const rates = samples.slice(-RECENT_SAMPLE_COUNT).map(({ atMs, freeBytes }, index, recent) => {
+    const previous = recent[index - 1];
+    return previous && atMs > previous.atMs ? (previous.freeBytes - freeBytes) / (atMs - previous.atMs) : 0;
+  });
+  const intervalMs = (samples.at(-1)?.freeBytes ?? 0) / 4 / Math.max(MIN_BYTES_PER_MS, ...rates);
+  return Math.round(Math.min(max, Math.max(min, intervalMs)));
+}
+
 const MIN_SAMPLE_SPAN_MS = 60_000;
 
 /**

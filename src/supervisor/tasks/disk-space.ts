@@ -9,6 +9,7 @@ import { describeErrno } from '../../platform/errors.ts';
 import { isOnMountedVolume, toFileSystemSpace } from '../../platform/fs/paths.ts';
 import type { Log } from '../../platform/logging/logger.ts';
 import {
+  chooseCheckIntervalMs,
   classifyDiskPressure,
   computeReserveBytes,
   estimateTimeUntilFullMs,
@@ -24,15 +25,7 @@ import {
 } from '../../storage/io/free-space.ts';
 import { countQuarantinedCopies } from '../../storage/io/quarantine.ts';
 import type { LockedVolume } from '../../storage/io/volume-lock.ts';
-import { MIB } from '../../util/units.ts';
 
-const CHECK_INTERVAL_MS = 10_000;
-/**
- * When the free space falls below this size, the disk is checked more often. A busy server can write this much between
- * two normal checks, so the volume could fill up before old files are purged.
- */
-const LOW_SPACE_BYTES = 128 * MIB;
-const LOW_SPACE_CHECK_INTERVAL_MS = 500;
 const MAX_FREE_SPACE_SAMPLES = 200;
 const EMPTY_FILE_STATS = { count: 0, bytes: 0, newestBytes: 0 };
 
@@ -100,10 +93,7 @@ export class DiskMonitor {
   }
 
   getCheckIntervalMs(): number {
-    const isSpaceLow = this.#volumes.some(
-      ({ samples }) => (samples.at(-1)?.freeBytes ?? 0) < LOW_SPACE_BYTES,
-    );
-    return isSpaceLow ? LOW_SPACE_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS;
+    return Math.min(...this.#volumes.map(({ samples }) => chooseCheckIntervalMs(samples)));
   }
 
   /** Returns the disk usage at the latest check, and the current memory usage. */

@@ -13,10 +13,10 @@ import { createTempDirectory } from '../../../support/run-program.ts';
 const MIB = 1_048_576;
 
 /**
- * Creates a disk space monitor for a simulated volume of 1,000 MiB. The returned `reportedCodes` array collects the
+ * Creates a disk space monitor for a simulated volume. The returned `reportedCodes` array collects the
  * code of every problem that the monitor reports.
  */
-async function createMonitor() {
+async function createMonitor(sizeMib = 1_000) {
   const directory = createTempDirectory();
   const variables = { ZK_DATA_DIR: directory, ZK_DATA_LOG_DIR: directory };
   const { settings } = readSettings({ variables, files: new Map() });
@@ -33,7 +33,7 @@ async function createMonitor() {
     findingStore,
     lockedVolume: await lockVolume(config.settings),
     log: { write: () => undefined },
-    readFreeSpace: async () => ({ freeBytes, sizeBytes: 1_000 * MIB }),
+    readFreeSpace: async () => ({ freeBytes, sizeBytes: sizeMib * MIB }),
   });
   const checkWithFreeSpace = (freeMib: number, atMs = 0) => {
     freeBytes = freeMib * MIB;
@@ -89,3 +89,33 @@ it('the time until the volume is full is extrapolated from successive measuremen
     { name: 'data', freeBytes: 800 * MIB, sizeBytes: 1_000 * MIB, fullInMs: 800_000 },
   ]);
 });
+
+it.each([
+  ['30 MiB/s', 30],
+  ['300 MiB/s', 300],
+])('writes of %s do not fill the volume before a check has found it low', async (_, mibPerSecond) => {
+  for (let startMib = 3_100; startMib < 3_400; startMib += 37) {
+    const { checkWithFreeSpace, monitor } = await createMonitor(4_000);
+    let [freeMib, nowMs] = [startMib, 0];
+    while (freeMib >= 400) {
+      await checkWithFreeSpace(freeMib, nowMs);
+      nowMs += monitor.getCheckIntervalMs();
+      freeMib = startMib - (mibPerSecond * nowMs) / 1_000;
+    }
+    expect(freeMib).toBeGreaterThan(100);
+  }
+});
+
+it.each([
+  [250, 1_000],
+  [100, 500],
+  [5_000, 10_000],
+])(
+  'an idle volume with %d MiB free is checked within %d ms, because a burst may begin',
+  async (freeMib, limitMs) => {
+    const { checkWithFreeSpace, monitor } = await createMonitor();
+    for (const atMs of [0, 10_000]) await checkWithFreeSpace(freeMib, atMs);
+    expect(monitor.getCheckIntervalMs()).toBeLessThanOrEqual(limitMs);
+    expect(monitor.getCheckIntervalMs()).toBeGreaterThan(limitMs / 2);
+  },
+);
