@@ -69,7 +69,9 @@ final class Supervisor {
   }
 
   static boolean allowsSnapshot(QuorumPeer peer) {
-    return allows("snapshot 0", getTimeLimitMs(peer));
+    // With observerMasterPort, an observer syncs from a follower.
+    long sender = peer.observer != null ? peer.observer.getLearnerMasterId() : -1;
+    return allows("snapshot " + (sender >= 0 ? sender : peer.getCurrentVote().getId()), getTimeLimitMs(peer));
   }
 
   /** Leaves most of initLimit to the sync itself. */

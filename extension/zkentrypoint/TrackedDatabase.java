@@ -99,7 +99,7 @@ final class TrackedDatabase extends BoundedDatabase {
 
   @Override
   public void deserializeSnapshot(InputArchive snapshot) throws IOException {
-    if (!Supervisor.allowsSnapshot(peer)) throw new IOException("The data of the leader is known to be wrong");
+    if (!Supervisor.allowsSnapshot(peer)) throw new IOException("The data of the sender is known to be wrong");
     super.deserializeSnapshot(snapshot);
   }
 

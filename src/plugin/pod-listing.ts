@@ -1,5 +1,5 @@
 /** Writes the records that `plan-restart` and `plan-replace-volume` read (src/quorum/restart/pod-listing.ts and volume-listing.ts). */
-import { classifyStorage } from './pod-storage.ts';
+import { classifyStorage, listEphemeralMounts } from './pod-storage.ts';
 import { APP_LABEL } from './recognize.ts';
 import { findCondition, getName, getOwner, type Pod, type Resources, type StatefulSet } from './resources.ts';
 
@@ -29,6 +29,7 @@ export function formatPodRecord(pod: Pod): string {
     ready?.lastTransitionTime,
     status.containerStatuses.map(({ state }) => (state.waiting ?? state.terminated)?.reason),
     classifyStorage(pod),
+    listEphemeralMounts(pod).map(encodeURI),
   );
 }
 

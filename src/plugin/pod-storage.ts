@@ -7,13 +7,23 @@ import { findCondition, isReady, type Pod } from './resources.ts';
 /** Kubernetes rounds timestamps to seconds. */
 const ROUNDING_MS = 1_000;
 
+const isEphemeralVolume = (volume: object) => EPHEMERAL_VOLUME_TYPES.some((type) => type in volume);
+
+/** Lists where the volumes that are deleted with the pod are mounted. The supervisor reports which mounts it uses. */
+export function listEphemeralMounts({ spec }: Pod): string[] {
+  const names = spec.volumes.filter(isEphemeralVolume).map(({ name }) => name);
+  return spec.containers
+    .flatMap(({ volumeMounts }) => volumeMounts)
+    .filter(({ name }) => names.includes(name))
+    .map(({ mountPath }) => `/${mountPath.split('/').filter(Boolean).join('/')}`);
+}
+
+/** Guesses the storage of a pod whose supervisor does not answer. */
 export function classifyStorage(pod: Pod): PodStorage {
   const { volumes } = pod.spec;
   // The chart and the kustomize base call the volume `data`. In other manifests, any volume may have the data.
   const dataVolume = volumes.find(({ name }) => name === 'data');
-  const isEphemeral = (dataVolume ? [dataVolume] : volumes).every((volume) =>
-    EPHEMERAL_VOLUME_TYPES.some((type) => type in volume),
-  );
+  const isEphemeral = (dataVolume ? [dataVolume] : volumes).every(isEphemeralVolume);
   if (!isEphemeral) return 'persistent';
   return hasNeverStarted(pod) || wasAlwaysRefused(pod) ? 'unused' : 'ephemeral';
 }

@@ -7,10 +7,13 @@ import { formatStalledPaths } from './stall-report.ts';
 /** The part of a peer's status that decides whether it counts toward the quorum. */
 export interface QuorumPeer
   extends Partial<
-    Pick<Peer, 'mode' | 'isStopping' | 'isOnHold' | 'isElecting' | 'stall' | 'noStatusReason'>
+    Pick<Peer, 'mode' | 'isStopping' | 'isOnHold' | 'isElecting' | 'stall' | 'noStatusReason' | 'dataMark'>
   > {
   readonly member: Pick<Member, 'id' | 'host'>;
-  readonly status?: Pick<MemberStatus, 'id' | 'voters' | 'isRemoved'> | undefined;
+  readonly status?:
+    | (Pick<MemberStatus, 'id' | 'voters' | 'isRemoved'> &
+        Partial<Pick<MemberStatus, 'volume' | 'history' | 'timeline' | 'restored'>>)
+    | undefined;
 }
 
 /** The result of counting the available voters. */

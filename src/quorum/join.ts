@@ -6,7 +6,7 @@
 
 import { quorumSize } from '../config/ensemble/member.ts';
 import { CONFLICT_KINDS, type ConflictKind, compareCopies } from '../storage/data-copy.ts';
-import { getRestoreEpochOf, type History, isReplacedByRestore } from '../storage/history.ts';
+import type { History } from '../storage/history.ts';
 import type { Timeline } from '../storage/timeline.ts';
 import { isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
 import { epochOfZxid } from '../zookeeper/zxid.ts';
@@ -94,7 +94,9 @@ export function mustWaitToStart(input: JoinInput, { peers }: Conflict): boolean 
   if (rivals.some(({ mode }) => mode === 'leader')) return true;
   // A restore stops and switches the members itself, and its epoch wins against any member that was left out.
   const { history } = own;
-  if (history && peers.every(({ status }) => isReplacedByRestore(status?.history, history))) return false;
+  const isReplaced = ({ status }: Peer) =>
+    compareCopies({ history: status?.history }, { history }).isReplaced;
+  if (history && peers.every(isReplaced)) return false;
   const allies = listVotersWithData(input).filter(
     (peer) => !peers.includes(peer) && peer.status?.history?.id === history?.id,
   );
@@ -125,7 +127,9 @@ export function decideOnRunningServer(
   const hasOtherLeader = peers.some((peer) => peer.mode === 'leader');
   const isInOwnQuorum = mode === 'leader' || (mode !== undefined && !hasOtherLeader);
   if (isInOwnQuorum || peers.length < requiredCount) return 'keep';
-  const restored = peers.filter(({ status }) => isLaterRestore(status, input));
+  const restored = peers.filter(
+    ({ status }) => compareCopies({ epoch: input.epoch }, { history: status?.history }).isReplaced,
+  );
   // Until the restored members serve, the restore command may still come to switch this member.
   if (restored.length > 0)
     return restored.filter((peer) => isInQuorum(peer.mode)).length >= requiredCount ? 'resync' : 'keep';
@@ -133,9 +137,4 @@ export function decideOnRunningServer(
   const waitsForRestore = ({ status }: Peer) =>
     status?.waiting === true && (status.restored ?? 0) < input.epoch;
   return input.own.history?.origin === 'restore' && peers.every(waitsForRestore) ? 'keep' : 'stop';
-}
-
-function isLaterRestore(status: Peer['status'], { epoch }: JoinInput): boolean {
-  const history = status?.history;
-  return history?.origin === 'restore' && getRestoreEpochOf(history) > epoch;
 }

@@ -47,6 +47,11 @@ export const MemberStatusSchema = v.object({
    * serve clients.
    */
   volume: v.picklist(['empty', 'data']),
+  /**
+   * The mount points of the data directories, with `/` for anything that belongs to the container. Absent outside
+   * Kubernetes, and in older versions.
+   */
+  dataMounts: v.optional(listOf(textOfLength(4_096), 2)),
   /** The history to which the data on the volume belongs. Absent until it has an identity, and in older versions. */
   history: v.optional(HistorySchema),
   /** True once a majority of the voters is known to have recorded `history`. Absent in older versions. */

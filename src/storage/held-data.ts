@@ -26,8 +26,8 @@ export function describeHeldData(stateData: StateFileData | undefined, currentEp
   };
 }
 
-export function toDataCopy({ history, timeline }: HeldData): DataCopy {
-  return { history: history === undefined ? undefined : { id: history }, timeline };
+export function toDataCopy({ history, timeline, restored }: HeldData): DataCopy {
+  return { history: history === undefined ? undefined : { id: history }, timeline, restored };
 }
 
 /**

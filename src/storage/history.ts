@@ -17,17 +17,6 @@ export const HistorySchema = v.object({
 export type History = Readonly<v.InferOutput<typeof HistorySchema>>;
 
 /** Returns the epoch in which a restored history began. The second half of its id is that epoch. */
-export function getRestoreEpochOf({ id }: History): number {
+export function getRestoreEpochOf({ id }: Pick<History, 'id'>): number {
   return Number.parseInt(id.slice(8), 16);
-}
-
-/**
- * Checks whether an operator has replaced a history by the restore `other`. Of two restores, the later one has the higher
- * epoch. Only the times can show that a history began empty after a restore, so no running server depends on this.
- */
-export function isReplacedByRestore(history: History | undefined, other: History): boolean {
-  if (other.origin !== 'restore' || history === undefined) return other.origin === 'restore';
-  return history.origin === 'restore'
-    ? getRestoreEpochOf(history) < getRestoreEpochOf(other)
-    : Date.parse(history.since) < Date.parse(other.since);
 }

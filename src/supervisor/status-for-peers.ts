@@ -37,6 +37,7 @@ export function buildMemberStatus(
     servers: ensemble.members.map(formatServer),
     voters,
     volume: hasNoEnsembleData(volume) ? 'empty' : 'data',
+    ...(observation.dataMounts && { dataMounts: observation.dataMounts }),
     ...describeHistory(observation),
     ...(!hasNoEnsembleData(volume) && { timeline: readTimeline(volume.stateData) }),
     known: getLastServedVoters(observation),

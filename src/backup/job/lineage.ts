@@ -1,14 +1,7 @@
 /** Decides which ensemble an archive belongs to, and whether it continues the history of an earlier archive. */
 import { isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
 import { compareCopies, type DataCopy } from '../../storage/data-copy.ts';
-import {
-  EPOCH_SAFETY_MARGIN,
-  epochOfZxid,
-  formatZxid,
-  isEpochStart,
-  makeZxid,
-  parseZxid,
-} from '../../zookeeper/zxid.ts';
+import { epochOfZxid, formatZxid, isEpochStart, makeZxid, parseZxid } from '../../zookeeper/zxid.ts';
 import type { Manifest } from '../archive.ts';
 import type { StoredArchive } from './catalog.ts';
 
@@ -40,14 +33,8 @@ const isAfter = (time: string, other: string) => Date.parse(time) > Date.parse(o
 /** No transaction in the archive is later than this, even if the leader's clock was ahead of the member's. */
 const getEndTime = ({ takenAt, last }: Manifest) => (isAfter(last.time, takenAt) ? last.time : takenAt);
 
-export function isRestoredSince(previous: Manifest, { history, epoch }: Manifest): boolean {
-  if (history?.origin === 'restore' && history.id !== previous.history?.id)
-    return isAfter(history.since, previous.history?.since ?? previous.takenAt);
-  // Restoring the same archive again can produce the same id.
-  if (history?.origin === 'restore') return isAfter(history.since, previous.takenAt);
-  // Earlier versions do not record a restore, but it raises the epoch further than elections do.
-  const mayBeUnrecorded = history === undefined || history.origin === 'existing';
-  return mayBeUnrecorded && epoch >= previous.epoch + EPOCH_SAFETY_MARGIN;
+export function isRestoredSince(previous: Manifest, next: Manifest): boolean {
+  return compareCopies(previous, next).isReplaced;
 }
 
 function toDataCopy({ history, timeline, last, isCommitted }: Manifest): DataCopy {

@@ -183,9 +183,9 @@ export const ensembleCodes = {
   'ZK-PEER-018': {
     severity: 'warning',
     strict: 'never',
-    title: 'The leader has wrong data',
+    title: 'The member to sync from has wrong data',
     cause:
-      "The leader's data was confirmed to differ from the majority's, and a snapshot from it would give this member the same data. With the Java extension, such a leader gives way as soon as the other voters can elect one of their own.",
-    fix: 'If most voters have the right data, put the leader on hold with `zk-entrypoint hold --without-quorum`. Otherwise, back up a member that has the right data and restore that archive. To accept the data of the leader, delete `version-2/zk-entrypoint.differs` in its data directory.',
+      "The leader's data was confirmed to differ from the majority's, and a snapshot from it would give this member the same data. With the Java extension, such a leader gives way as soon as the other voters can elect one of their own. With `observerMasterPort`, an observer refuses such a follower too, and tries the next one.",
+    fix: 'Replace the data of a follower with `kubectl zk replace-volume`. If most voters have the right data, put the leader on hold with `zk-entrypoint hold --without-quorum`. Otherwise, back up a member that has the right data and restore that archive. To accept the data of the leader, delete `version-2/zk-entrypoint.differs` in its data directory.',
   },
 } satisfies CodeDefinitions;

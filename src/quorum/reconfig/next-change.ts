@@ -5,6 +5,7 @@ import {
   listConfigVoterIds,
 } from '../../config/ensemble/dynamic-config.ts';
 import type { Ensemble, Member } from '../../config/ensemble/member.ts';
+import { discountLesserCopies } from '../copies.ts';
 import { countQuorum, formatQuorum, type QuorumPeer } from '../count-quorum.ts';
 
 /**
@@ -101,7 +102,8 @@ function buildReconfig(members: readonly Member[], { version }: CommittedConfigu
 /**
  * Chooses the next member to remove in a scale-down. The highest id goes first, as in a StatefulSet. A member
  * is removed only while a majority of the remaining voters is synced, because otherwise the ensemble would
- * lose quorum right after the reconfig. The last voter is never removed.
+ * lose quorum right after the reconfig. The last voter is never removed. Kubernetes may delete the
+ * volumes of the removed members, so a majority of the voters that stay must also have the right data.
  *
  * `peers` must include this member. A server counts as synced if it is serving as a leader or follower.
  */
@@ -118,6 +120,17 @@ export function planNextRemoval(
   const quorum = countQuorum(remainingVoters, peers);
   if (quorum.margin < 0) {
     const reason = `must wait until more voters are synced (without member ${leavingId}: ${formatQuorum(quorum)})`;
+    return { kind: 'wait', reason };
+  }
+  const keptCopies = discountLesserCopies(
+    peers,
+    peers.find(({ member }) => member.id === leavingId),
+  );
+  const isLesser = (id: number) => keptCopies.some((peer) => peer.member.id === id && !peers.includes(peer));
+  const stayingVoters = remainingVoters.filter(shouldStay);
+  const risk = countQuorum(stayingVoters, keptCopies);
+  if (risk.margin < 0 && stayingVoters.some(isLesser)) {
+    const reason = `must wait until a majority of the remaining voters has the right data (${formatQuorum(risk)})`;
     return { kind: 'wait', reason };
   }
   const remainingMembers = committed.members.filter(({ id }) => id !== leavingId);

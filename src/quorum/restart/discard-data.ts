@@ -1,6 +1,6 @@
 /** Decides whether the other members have every acknowledged write, so that one member's data may be deleted. */
 
-import { compareCopies } from '../../storage/data-copy.ts';
+import { compareCopies, type DataCopy } from '../../storage/data-copy.ts';
 import { toDataCopy } from '../../storage/held-data.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { countQuorumWithout, formatQuorum } from '../count-quorum.ts';
@@ -107,16 +107,17 @@ function explainOwnData(
     return `${name} has data that the others may lack, and has not started ZooKeeper: ${waiting ? `${waiting.for}; ${waiting.remedy}` : `see kubectl logs ${name}`}`;
   const leader = peers.find(({ mode }) => mode === 'leader')?.status;
   const held = waiting?.hasData ? waiting.data : undefined;
-  const record = held ?? peer?.status;
-  if (record === undefined) return undefined;
+  if (held === undefined && peer?.status === undefined) return undefined;
   const isServing = peer !== undefined && isPeerServing(peer);
-  const copy = held ? toDataCopy(held) : peer?.status?.volume === 'data' && !isServing ? peer.status : {};
-  // A later restore of the others has made this member's data obsolete. One that has synced the restored data may
-  // lack a record of the restore too, but it has the same history.
-  const historyId = held ? held.history : peer?.status?.history?.id;
-  const hasSameHistory = historyId !== undefined && historyId === leader?.history?.id;
-  if (!hasSameHistory && (record.restored ?? 0) < (leader?.restored ?? 0)) return undefined;
-  if (!held?.isDifferent && compareCopies(copy, leader ?? {}).conflict === undefined) return undefined;
+  const copy: DataCopy = held
+    ? toDataCopy(held)
+    : peer?.status?.volume === 'data' && !isServing
+      ? peer.status
+      : {};
+  // The data of a member on hold names only the id of its history, which does not show when that began.
+  const history = [peer?.status?.history, copy.history].find((it) => it?.id === copy.history?.id);
+  const { conflict, isReplaced } = compareCopies({ ...copy, history }, leader ?? {});
+  if (isReplaced || (!held?.isDifferent && conflict === undefined)) return undefined;
   return held
     ? `${name} is on hold with data that the others lack; run kubectl zk release ${name}, and kubectl zk status then shows how to keep either`
     : `${name} has data that the others lack; kubectl zk status shows how to keep either`;

@@ -1,4 +1,5 @@
 import { pluralize } from '../../util/units.ts';
+import { discountLesserCopies } from '../copies.ts';
 import {
   countQuorumWithout,
   explainMissingVote,
@@ -126,6 +127,13 @@ export function planRestart(input: RestartInput): RestartStep {
   );
 }
 
+/** The supervisor knows which mounts hold its data. Only if it does not say, the plugin's guess applies. */
+function losesData({ storage, ephemeralMounts }: ListedPod, peer: Peer | undefined): boolean {
+  const dataMounts = peer?.status?.dataMounts;
+  if (dataMounts === undefined || ephemeralMounts === undefined) return storage === 'ephemeral';
+  return dataMounts.some((path) => path === '/' || ephemeralMounts.includes(encodeURI(path)));
+}
+
 /**
  * Keeps a pod whose data would be deleted with it, unless a quorum of the other voters has that data. --without-quorum does
  * not override this, because it accepts only an outage.
@@ -134,9 +142,9 @@ function blockDataLoss(
   { name, pod, peer }: RestartTarget,
   { voters, peers }: RestartInput,
 ): RestartStep | undefined {
-  if (pod?.storage !== 'ephemeral') return undefined;
+  if (pod === undefined || !losesData(pod, peer)) return undefined;
   if (peer?.status?.volume === 'empty' && !isPeerServing(peer)) return undefined;
-  const quorum = countQuorumWithout(peer?.member.id ?? -1, voters, peers);
+  const quorum = countQuorumWithout(peer?.member.id ?? -1, voters, discountLesserCopies(peers, peer));
   if (quorum.margin >= 0) return undefined;
   const isTooSmall = peer !== undefined && isPeerServing(peer) && quorum.unavailable.length === 0;
   const remedy = isTooSmall

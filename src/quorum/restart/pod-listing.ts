@@ -38,8 +38,10 @@ export interface ListedPod {
   readonly readySinceMs: number | undefined;
   /** When the pod stopped being Ready, or was created. Undefined if it is Ready, or the time is unknown. */
   readonly unreadySinceMs?: number | undefined;
-  /** Where the pod has its data. Earlier plugins do not report it. */
+  /** Where the pod seems to have its data. Earlier plugins do not report it. */
   readonly storage?: PodStorage | undefined;
+  /** The URI-encoded mount paths of the volumes that are deleted with the pod. Earlier plugins do not report them. */
+  readonly ephemeralMounts?: readonly string[] | undefined;
   /**
    * Why a container of the pod is not running, such as `CrashLoopBackOff` or `Pending`. Empty if all
    * containers are running.
@@ -130,6 +132,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     readySince = '',
     containerReasons = '',
     storage,
+    ephemeralMounts,
   ] = fields;
   return {
     name,
@@ -142,6 +145,7 @@ function parsePod(fields: readonly string[]): ListedPod {
     readySinceMs: readyStatus === 'True' ? Date.parse(readySince) || 0 : undefined,
     unreadySinceMs: readyStatus === 'False' ? Date.parse(readySince) || undefined : undefined,
     storage: POD_STORAGE.find((value) => value === storage),
+    ephemeralMounts: ephemeralMounts?.split(' '),
     notRunningReason: containerReasons.trim() || (phase === 'Running' ? '' : phase),
   };
 }

@@ -13,6 +13,7 @@ import {
 import { classifyPlatform, findMountForPath } from '../../util/mounts.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { DataDirListing, DataDirs, DataFile, VolumeListing } from '../data-files.ts';
+import { isAnonymousVolume } from '../mounts.ts';
 import { NO_REACH, type Reach } from '../reach.ts';
 import { isLostEnd, type VolumeContents } from '../snapshot-findings.ts';
 import type { VolumeObservation } from '../validate-volume.ts';
@@ -95,6 +96,17 @@ export function observeVolumeLayout(
     }),
     platform: classifyPlatform(allMounts, process.env['KUBERNETES_SERVICE_HOST']),
   };
+}
+
+/** In Kubernetes, returns the mount points of the data directories, with `/` for what belongs to the container. */
+export function readDataMounts({ dataDir, dataLogDir }: DataDirs): string[] | undefined {
+  const mounts = readMountTable();
+  if (classifyPlatform(mounts, process.env['KUBERNETES_SERVICE_HOST']) !== 'kubernetes') return undefined;
+  const dataMounts = [dataDir, dataLogDir].map((path) => findMountForPath(mounts, resolveRealPath(path)));
+  if (dataMounts.includes(undefined)) return undefined;
+  return dataMounts.map((mount) =>
+    mount === undefined || isAnonymousVolume(mount) ? '/' : mount.mountPoint,
+  );
 }
 
 /**

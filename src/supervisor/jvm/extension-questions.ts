@@ -18,8 +18,8 @@ export interface QuestionHandler {
   mayFollow(leaderId: number): Promise<boolean>;
   /** `zxid` is the last transaction that would remain. Never rejects. */
   mayTruncate(zxid: bigint): Promise<boolean>;
-  /** Asked before the leader's snapshot replaces the local data. Never rejects. */
-  mayReceiveSnapshot?(): Promise<boolean>;
+  /** Asked before a snapshot replaces the local data. An observer may get it from a follower. Never rejects. */
+  mayReceiveSnapshot?(senderId: number): Promise<boolean>;
   /** Called when the server leaves its quorum or exits. It expects no answer. */
   noteCommitted(zxid: bigint): void;
 }
@@ -45,5 +45,5 @@ async function ask(handler: QuestionHandler, topic: string, value: string): Prom
   if (topic === 'tie') return handler.mayWinTie?.() ?? true;
   if (topic === 'elected') return handler.mayFollow(Number(value));
   if (topic === 'truncate') return handler.mayTruncate(BigInt(value));
-  return handler.mayReceiveSnapshot?.() ?? true;
+  return handler.mayReceiveSnapshot?.(Number(value)) ?? true;
 }

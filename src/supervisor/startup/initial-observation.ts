@@ -3,6 +3,7 @@ import type { Ensemble, Member } from '../../config/ensemble/member.ts';
 import type { StartMode } from '../../config/ensemble/start-mode.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { getPreviousStaticEnsemble } from '../../quorum/reconfig/leave-static-list.ts';
+import { readDataMounts } from '../../storage/io/check-volume.ts';
 import {
   describeConfiguredMember,
   describeMemberInMode,
@@ -71,6 +72,7 @@ export function readInitialObservation(
     volume,
     responses: [],
     usedConsents: [],
+    dataMounts: readDataMounts(config.settings),
     desiredEnsemble: isDynamicMembership ? configuredEnsemble : undefined,
   };
   return { observation, resolveMember, configuredEnsemble };

@@ -82,23 +82,34 @@ export class JoinGuard implements QuestionHandler {
     return finding === undefined;
   }
 
-  /** A marked leader may send its transactions, so that the quorum keeps serving, but never its data. */
-  async mayReceiveSnapshot(): Promise<boolean> {
-    const markedLeader = this.#markedPeers.get(this.#leaderId);
-    if (markedLeader === undefined) {
-      this.#context.state.hasAcceptedSnapshot = true;
+  /** A marked member may send its transactions, so that the quorum keeps serving, but never its data. */
+  async mayReceiveSnapshot(senderId = this.#leaderId): Promise<boolean> {
+    const { state } = this.#context;
+    const follower = state.member.peers.find(({ id }) => id === senderId && id !== this.#leaderId);
+    const query = follower && this.#queryMark(follower).catch(() => undefined);
+    // The extension takes a late answer for a yes, so a known mark must not wait for the query.
+    if (!this.#markedPeers.has(senderId)) await query;
+    const markedSender = this.#markedPeers.get(senderId);
+    if (markedSender === undefined) {
+      state.hasAcceptedSnapshot = true;
       return true;
     }
-    this.#needsSnapshot = true;
-    this.#report(createMarkedLeaderFinding(markedLeader));
+    // An observer that has refused a follower tries the next one (QuorumPeer.nextObserverMaster).
+    this.#needsSnapshot ||= follower === undefined;
+    this.#report(createMarkedLeaderFinding(markedSender));
     return false;
   }
 
-  async #checkLeader(member: Member): Promise<Finding | undefined> {
+  async #queryMark(member: Member): Promise<JoinInput> {
     const input = await this.#query([member]);
-    const [leader] = input.peers;
-    if (leader?.dataMark !== undefined) this.#markedPeers.set(member.id, leader);
-    else if (leader?.status !== undefined) this.#markedPeers.delete(member.id);
+    const [peer] = input.peers;
+    if (peer?.dataMark !== undefined) this.#markedPeers.set(member.id, peer);
+    else if (peer?.status !== undefined) this.#markedPeers.delete(member.id);
+    return input;
+  }
+
+  async #checkLeader(member: Member): Promise<Finding | undefined> {
+    const input = await this.#queryMark(member);
     const isEmpty = hasNoEnsembleData(this.#context.state.volume);
     const problem = isEmpty ? undefined : await this.#explainConflict(member, input);
     if (problem !== undefined) return this.#createFinding(problem);

@@ -1,8 +1,9 @@
-import { cpSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble, type LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
+import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
@@ -12,12 +13,14 @@ import {
   stop,
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { reservePortBlock } from '../../../scripts/lib/local-ensemble/ports.ts';
 import { Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
 import type { EnsembleStatus } from '../../../src/health/ensemble/ensemble-status.ts';
 import { waitForFreshStatus } from '../../../src/health/io/query-member.ts';
 import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
 import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
@@ -296,5 +299,51 @@ describe('a leader with wrong data', () => {
     await discardData(odd);
     await waitForServingMembers(odd);
     expect(await read(odd, '/n39')).toBe('right');
+  });
+});
+
+describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))('a member whose data is marked', () => {
+  it('is not left as the only voter by a scale-down', async () => {
+    const ensemble = await startMembers({
+      size: 3,
+      launch: createEntrypointLaunch({ ZK_MEMBERSHIP: 'dynamic' }),
+    });
+    onTestFinished(() => ensemble.close());
+    const [first] = ensemble.members;
+    const mark = { zxid: '0x90', basis: 'digest', detail: 'another digest' };
+    writeFileSync(join(first.directory, 'data', DATA_MARK_FILE), JSON.stringify(mark));
+    const scaleDown = async () => (await first.run(['scale', '1', '--timeout', '5s'])).stdout;
+    await expect.poll(scaleDown).toContain('has data that is marked as wrong');
+    expect((await read(first, '/zookeeper/config')).match(/participant/g)).toHaveLength(3);
+  });
+
+  it.runIf(isLongTestRun)('does not give its data to an observer', async () => {
+    const { ports, release } = await reservePortBlock(1);
+    onTestFinished(release);
+    const launch: Launcher = (spec) => {
+      const { file, args, env } = createEntrypointLaunch()(spec);
+      const servers = `${env['ZK_ENSEMBLE']}:observer`;
+      const config = `observerMasterPort=${ports[0]}`;
+      return { file, args, env: { ...env, ZK_ENSEMBLE: servers, ZK_EXTRA_CONFIG: config } };
+    };
+    const ensemble = await createLocalEnsemble({ size: 4, launch });
+    onTestFinished(() => ensemble.close());
+    const [odd, second, third, observer] = ensemble.members;
+    await prepareVolumes([second, third], 130, createZnode('right'));
+    await prepareVolumes([odd], 130, createZnode('wrong'));
+    for (const members of [[second, third], [odd]]) {
+      for (const member of members) member.start();
+      await waitForServingMembers(...members);
+    }
+    await expect.poll(() => existsSync(join(odd.directory, 'data', DATA_MARK_FILE))).toBe(true);
+    const follower = (await second.querySrvr().then((srvr) => srvr.serving && srvr.mode === 'follower'))
+      ? second
+      : third;
+    await stop(follower);
+    observer.start();
+    await waitForMemberLog(observer, `the data of the follower ${odd.host} is known to be wrong`);
+    follower.start();
+    await waitForServingMembers(observer);
+    expect(await read(observer, '/n1')).toBe('right');
   });
 });

@@ -82,7 +82,13 @@ function findReasonToWait(
   return leader && { finding: createMarkedLeaderFinding(leader) };
 }
 
-export function createMarkedLeaderFinding({ member: { host } }: Peer): Finding {
+export function createMarkedLeaderFinding({ member: { host }, mode }: Peer): Finding {
+  if (mode === 'follower')
+    return createFinding('ZK-PEER-018', {
+      subject: host,
+      problem: `the data of the follower ${host} is known to be wrong, so this member does not sync from it`,
+      remedy: `replace the data of ${host} (in Kubernetes: kubectl zk replace-volume POD)`,
+    });
   return createFinding('ZK-PEER-018', {
     subject: host,
     problem: `the data of the leader ${host} is known to be wrong, so this member does not sync from it`,

@@ -32,10 +32,12 @@ import {
   type RemovalStep,
 } from '../../../quorum/reconfig/next-change.ts';
 import { clearStoppingFlags } from '../../../quorum/safe-stop.ts';
+import { readDataMark } from '../../../storage/io/data-mark.ts';
 import { getLocalConnectAddress } from '../../../util/loopback.ts';
 import type { SessionOptions } from '../../../zookeeper/io/session.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../observation.ts';
+import { buildMemberStatus } from '../../status-for-peers.ts';
 
 const SESSION_TIMEOUT_MS = 10_000;
 const RETRY_DELAY_MS = 300;
@@ -211,7 +213,14 @@ async function planRemovalStep(
       reason: `must wait for the members that still use a static server list: ${staticMemberIds}`,
     };
   const srvr = await queryLocalSrvr(settings);
-  const self = { member: state.member.self, mode: srvr.serving ? srvr.mode : undefined, stall: state.stall };
+  const self = {
+    member: state.member.self,
+    mode: srvr.serving ? srvr.mode : undefined,
+    stall: state.stall,
+    // A stalled member does not count anyway, and its volume may hang.
+    dataMark: state.stall?.volumes.length ? undefined : await readDataMark(settings.dataDir),
+    status: { ...buildMemberStatus(state.observation), voters: listConfigVoterIds(committed) },
+  };
   // When this member leaves during its shutdown, peers that are also shutting down still count toward the quorum. A
   // scale-down stops several pods together. If those pods did not count, none of them could leave, and all would remain
   // voters.

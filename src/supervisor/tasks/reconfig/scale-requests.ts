@@ -114,7 +114,7 @@ async function scaleDown(
     },
   });
   if (result.kind === 'failed') {
-    const remedy = 'run zk-entrypoint status to find the missing members, then run the same command again';
+    const remedy = 'follow the advice of zk-entrypoint status, then run the same command again';
     return { say: `not done: ${result.reason}; ${remedy}`, status: ExitCode.noAnswer };
   }
   return createSuccessReply(target, member, result.committed.members, result.removedIds.length > 0);

@@ -13,6 +13,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   'platform/fs/read.ts': ['readFileSync', 'openSync', 'createReadStream', 'readdirSync'],
   'platform/fs/read-async.ts': ['readdir', 'createReadStream'],
   'storage/io/free-space.ts': ['writeFile'],
+  // This module streams a repaired snapshot into a file that it has just created.
+  'storage/io/repair-acls.ts': ['appendFileSync'],
   'platform/fs/chown.ts': ['openSync', 'chownSync'],
   // This module opens the lock file without blocking, locks it, and writes the lock holder's identity into it.
   'storage/io/lock-file.ts': ['openSync'],

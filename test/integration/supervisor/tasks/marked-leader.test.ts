@@ -106,6 +106,22 @@ describe('a member that needs a snapshot', () => {
     expect(await guard.mayReceiveSnapshot()).toBe(false);
   });
 
+  it.each<[Answer, Answer, boolean]>([
+    ['unmarked', 'marked', false],
+    ['marked', 'unmarked', true],
+    ['unmarked', 'silent', true],
+  ])(
+    'if the leader is %s, accepts it from a follower that is %s: %s',
+    async (leader, follower, isAccepted) => {
+      const { context, world } = await createContext();
+      const guard = createGuard(context);
+      world.answers = { 2: leader, 3: follower };
+      await guard.mayFollow(2);
+      expect(await guard.mayReceiveSnapshot(3)).toBe(isAccepted);
+      expect(await guard.mayFollow(2)).toBe(true);
+    },
+  );
+
   it('stops following the leader whose snapshot it has refused, and accepts that of another', async () => {
     const { context, world } = await createContext();
     const guard = createGuard(context);

@@ -81,3 +81,44 @@ it('a rejected reconfig is retried only if the error is temporary', () => {
   const retryable = [-14, -103, -102, -4].map((code) => describeReconfigRejection(code)?.isRetryable);
   expect(retryable).toEqual([true, true, false, undefined]);
 });
+
+describe('a scale-down of members whose data differs', () => {
+  const mark = { zxid: '0x90', basis: 'digest', detail: 'another digest' } as const;
+
+  it.each([
+    ['the only remaining voter', 3, 1, [1], 'wait'],
+    ['the only remaining voter of five, before the first removal', 5, 1, [1], 'wait'],
+    ['one of two remaining voters', 3, 2, [2], 'wait'],
+    ['two of three remaining voters', 5, 3, [1, 2], 'wait'],
+    ['one of three remaining voters', 5, 3, [1], 'change'],
+    ['a member that leaves first', 3, 1, [3], 'change'],
+    ['a member that leaves second', 3, 1, [2], 'change'],
+  ])('with a mark on %s', (_, size, replicas, marked, kind) => {
+    const voters = Array.from({ length: size }, (_, index) => index + 1);
+    const peers = voters.map((id) =>
+      createPeer(id, { voters }, { mode: 'follower', dataMark: marked.includes(id) ? mark : undefined }),
+    );
+    const reason = expect.stringMatching(/zk-\d has data that is marked as wrong/);
+    expect(planNextRemoval(createConfiguration(voters, 10n), peers, (id) => id <= replicas)).toMatchObject(
+      kind === 'wait' ? { kind, reason } : { kind },
+    );
+  });
+
+  it.each([
+    ['empty', 'wait'],
+    ['restore', 'change'],
+  ] as const)(
+    'with the only copy of an earlier history, if that of the others began as %s',
+    (origin, kind) => {
+      const earlier = { id: 'a'.repeat(16), origin: 'empty', since: '2026-01-01T00:00:00.000Z' } as const;
+      const history = { id: 'b'.repeat(16), origin, since: '2026-02-01T00:00:00.000Z' };
+      const peers = [
+        ...[1, 2].map((id) =>
+          createPeer(id, { volume: 'data', voters: [1, 2, 3], history }, { mode: 'follower' }),
+        ),
+        createPeer(3, { volume: 'data', history: earlier, waiting: true }),
+      ];
+      expect(planNextRemoval(three, peers, (id) => id <= 2).kind).toBe(kind);
+    },
+  );
+});

@@ -19,6 +19,7 @@ const RESPONSES: Readonly<Record<string, Partial<Peer>>> = {
   closed: { status: undefined, noStatusReason: 'does not listen on port 8090' },
   silent: { status: undefined, noStatusReason: 'does not answer' },
   stopping: { isStopping: true },
+  marked: { dataMark: { zxid: '0x90', basis: 'digest', detail: 'another digest' } },
 };
 
 interface Options extends Partial<RestartInput> {
@@ -32,7 +33,7 @@ interface Options extends Partial<RestartInput> {
  * Plans the next step of a rolling restart. `description` is a comma-separated list with one entry per pod,
  * starting with zk-0. Each entry is a key of RESPONSES, optionally followed by tags: `restarted`, `outdated`,
  * `unready`, `terminating`, `missing`, `removed`, `ephemeral`, `empty`, `unidentified` or `unreported` (an earlier
- * plugin does not report the storage).
+ * plugin does not report the storage). With `on-claim` or `on-empty-dir`, the supervisor reports where its logs are.
  */
 function plan(
   description: string,
@@ -71,7 +72,14 @@ function plan(
       if (hasTag('missing')) continue;
       const response = createPeer(
         firstOrdinal + index + 1,
-        { voters, waiting: false, isRemoved: hasTag('removed'), volume: hasTag('empty') ? 'empty' : 'data' },
+        {
+          voters,
+          waiting: false,
+          isRemoved: hasTag('removed'),
+          volume: hasTag('empty') ? 'empty' : 'data',
+          ...(hasTag('on-claim') && { dataMounts: ['/data'] }),
+          ...(hasTag('on-empty-dir') && { dataMounts: ['/data', '/the logs'] }),
+        },
         Object.assign({}, ...words.map((word) => RESPONSES[word])),
       );
       const role = set === 'zk' ? 'participant' : 'observer';
@@ -96,7 +104,9 @@ function plan(
           'zookeeper',
           ...state,
           hasTag('crashed') ? 'CrashLoopBackOff ' : ' ',
-          ...(hasTag('unreported') ? [] : [hasTag('ephemeral') ? 'ephemeral' : 'persistent']),
+          ...(hasTag('unreported')
+            ? []
+            : [hasTag('ephemeral') ? 'ephemeral' : 'persistent', '/tmp /the%20logs']),
         ].join('|'),
       );
     }
@@ -374,6 +384,10 @@ it.each<[string, RestartStep['kind'], Options?]>([
   ['leader ephemeral, follower ephemeral, crashed ephemeral', 'restart'],
   ['electing ephemeral empty, electing ephemeral', 'restart', { withoutQuorum: true }],
   ['standalone unreported', 'restart'],
+  ['standalone on-empty-dir', 'blocked'],
+  ['standalone ephemeral on-claim', 'restart'],
+  ['leader ephemeral, follower ephemeral marked, follower ephemeral', 'blocked', { onlyPod: 'zk-2' }],
+  ['leader ephemeral, follower ephemeral marked, follower ephemeral', 'restart', { onlyPod: 'zk-1' }],
   ['leader ephemeral, electing ephemeral restarted, follower ephemeral', 'wait'],
 ])('a pod loses its data only while a quorum of the others has it (%s: %s)', (pods, kind, options) => {
   const step = plan(pods, options);
