@@ -100,8 +100,7 @@ final class ExtendedLeader extends Leader {
     /** After an early election, the clients get as long to find this leader as they would have had after syncLimit. */
     @Override
     protected void startSessionTracker() {
-      int graceMs = peer.deadNodeWatch.hasLeftEarly ? Math.min(peer.getSyncLimit(), MAX_GRACE_TICKS) * getTickTime() : 0;
-      if (graceMs > 0) database.getSessionWithTimeOuts().forEach((session, timeoutMs) -> touch(session, timeoutMs + graceMs));
+      if (peer.deadNodeWatch.hasLeftEarly) lease.giveGrace(Math.min(peer.getSyncLimit(), MAX_GRACE_TICKS) * getTickTime());
       super.startSessionTracker();
       lease.renew();
     }

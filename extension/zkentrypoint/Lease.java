@@ -30,6 +30,7 @@ final class Lease {
   /** When the last ping was sent that enough voters have answered. */
   private volatile long confirmedMs;
   private volatile boolean hasEnded;
+  private volatile long graceEndsMs;
   private long steps;
   /** Counted in steps of the watch, so that a pause of this JVM does not end its leadership. */
   private long lapsedMs;
@@ -75,7 +76,7 @@ final class Lease {
     return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0);
   }
 
-  /** Called by a LearnerHandler before it syncs its learner, which answers no ping meanwhile, but waits for initLimit. */
+  /** Called by a LearnerHandler before it syncs its learner, which answers no ping meanwhile, and does not leave early either. */
   void addLearner(long id, LearnerHandler handler) {
     Contact contact = new Contact(handler);
     contact.answeredMs = now() + (long) peer.getInitLimit() * peer.getTickTime() - DURATION_MS;
@@ -85,6 +86,8 @@ final class Lease {
       if ((stamp & Ping.KEEPS_LEASE) == 0) plainLearners.add(id);
       else plainLearners.remove(id);
       contact.answeredMs = Ping.getSentMs(stamp);
+      // The handler of an earlier connection may have been added last.
+      contacts.put(id, contact);
       renew();
       return stamp;
     });
@@ -138,14 +141,25 @@ final class Lease {
     if (lapsedMs == 0) return;
     // The pings of these clients may be waiting for the lease. Their sessions must still be there if the followers return.
     long ageMs = getAgeMs();
-    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
-      if (ageMs >= timeoutMs / 2) server.touch(session, timeoutMs);
-    });
+    touchSessions(2 * ageMs);
     // Such a leader serves nobody. With the syncLimit of the Kubernetes tutorial, it would stay for an hour.
-    if (lapsedMs < server.getMaxSessionTimeout()) return;
+    if (Math.min(lapsedMs, ageMs) < server.getMaxSessionTimeout()) return;
     LoggerFactory.getLogger(Lease.class).warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
     for (Contact contact : contacts.values()) DeadNodeWatch.abort(contact.handler.getSocket());
     lapsedMs = 0;
+  }
+
+  /** Lets the timeouts of all sessions begin only after {@code graceMs}. */
+  void giveGrace(int graceMs) {
+    graceEndsMs = now() + graceMs;
+    touchSessions(Long.MAX_VALUE);
+  }
+
+  private void touchSessions(long maxTimeoutMs) {
+    int graceMs = (int) Math.max(0, graceEndsMs - now());
+    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
+      if (timeoutMs <= maxTimeoutMs) server.touch(session, timeoutMs + graceMs);
+    });
   }
 
   /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that no follower could reach. */

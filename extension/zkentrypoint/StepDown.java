@@ -57,7 +57,7 @@ final class StepDown {
     Vote oldVote = peer.getCurrentVote();
     if (oldVote != null) peer.setCurrentVote(new Vote(oldVote.getId(), -1));
     Thread.sleep(Math.max(0, votesAgainAtMs - Time.currentElapsedTime()));
-    yieldsTies = mayYield && !Supervisor.allowsWinningTies();
+    yieldsTies = mayYield && !Supervisor.allowsWinningTies(oldVote == null ? 0 : oldVote.getId());
     if (yieldsTies) mayYield = false;
     try {
       return election.lookForLeader();

@@ -60,8 +60,8 @@ final class Supervisor {
     if (IS_LISTENING && committed != 0) System.err.print("zk-entrypoint question 0: committed " + Long.toUnsignedString(committed) + "\n");
   }
 
-  static boolean allowsWinningTies() {
-    return WINS_TIES || allows("tie 0", TIE_TIMEOUT_MS);
+  static boolean allowsWinningTies(long formerLeader) {
+    return WINS_TIES || allows("tie " + Math.max(0, formerLeader), TIE_TIMEOUT_MS);
   }
 
   static boolean allowsTruncation(long zxid, QuorumPeer peer) {

@@ -1,6 +1,6 @@
 /** The rules that keep a leader whose data is marked as wrong from spreading it. */
 
-import { isPeerServing, type Peer } from './peer.ts';
+import type { Peer } from './peer.ts';
 
 /** Returns the leader if its data is marked. No member may accept a snapshot from it. */
 export function findMarkedLeader(peers: readonly Peer[]): Peer | undefined {
@@ -15,8 +15,4 @@ export function listUnmarkedElectors(peers: readonly Peer[]): Peer[] {
   return peers
     .filter(({ status, dataMark }) => status?.volume === 'data' && dataMark === undefined)
     .map((peer) => (peer.isElecting ? { ...peer, isElecting: false, mode: 'follower' } : peer));
-}
-
-export function hasUnmarkedElector(peers: readonly Peer[]): boolean {
-  return listUnmarkedElectors(peers).some(isPeerServing);
 }

@@ -170,7 +170,7 @@ class Supervisor {
     if (member === undefined) return describeRefusal(findingStore.findings);
     const reachRecorder = new ReachRecorder(member);
     const joinGuard = new JoinGuard(member, findingStore, reachRecorder);
-    joinGuard.mayWinTie = () => mayWinTie(member, tasks.replicaMonitor);
+    joinGuard.mayWinTie = (formerLeaderId) => mayWinTie(member, tasks.replicaMonitor, formerLeaderId);
     this.#startedMember = {
       member,
       resolution,

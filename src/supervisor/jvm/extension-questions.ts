@@ -13,7 +13,7 @@ const QUESTION_PATTERN = /zk-entrypoint question (\d+): (tie|elected|truncate|sn
 
 export interface QuestionHandler {
   /** Asked before an election: may this member win against one that has the same transactions? Never rejects. */
-  mayWinTie?(): Promise<boolean>;
+  mayWinTie?(formerLeaderId: number): Promise<boolean>;
   /** `leaderId` is this member's own id if it has won the election. Never rejects. */
   mayFollow(leaderId: number): Promise<boolean>;
   /** `zxid` is the last transaction that would remain. Never rejects. */
@@ -42,7 +42,7 @@ export function answerQuestions(
 }
 
 async function ask(handler: QuestionHandler, topic: string, value: string): Promise<boolean> {
-  if (topic === 'tie') return handler.mayWinTie?.() ?? true;
+  if (topic === 'tie') return handler.mayWinTie?.(Number(value)) ?? true;
   if (topic === 'elected') return handler.mayFollow(Number(value));
   if (topic === 'truncate') return handler.mayTruncate(BigInt(value));
   return handler.mayReceiveSnapshot?.(Number(value)) ?? true;

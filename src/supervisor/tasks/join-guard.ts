@@ -46,7 +46,7 @@ export class JoinGuard implements QuestionHandler {
   isLeading = false;
   /** Called after each election. */
   onElection = (): void => undefined;
-  mayWinTie = async (): Promise<boolean> => true;
+  mayWinTie = async (_formerLeaderId: number): Promise<boolean> => true;
 
   constructor(context: MemberContext, findingStore: FindingStore, reachRecorder: ReachRecorder) {
     this.#reachRecorder = reachRecorder;

@@ -1,25 +1,34 @@
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryEnsembleMembers } from '../../quorum/io/query-peers.ts';
-import { hasUnmarkedElector, listUnmarkedElectors } from '../../quorum/marked-leader.ts';
+import { listUnmarkedElectors } from '../../quorum/marked-leader.ts';
+import { isPeerServing } from '../../quorum/peer.ts';
 import type { MemberContext } from '../context.ts';
 import type { JoinGuard } from './join-guard.ts';
 import type { ReplicaMonitor } from './replica-monitor.ts';
 import { StepDown } from './step-down.ts';
 
 export const MARKED_LEADER_CHECK_INTERVAL_MS = 2_000;
-/** The extension waits 500 ms for the answer, and the former leader's host may be dead. */
+/** The extension waits 500 ms for the answer. */
 const TIE_QUERY_TIMEOUT_MS = 250;
 
 /**
- * Decides whether this member may win an election by its id. One whose data is marked understates its zxid instead. It
- * does not if a right copy has a higher id: that member wins a tie anyway, and must not win while it is one transaction behind.
+ * Decides whether this member may win an election by its id. One whose data is marked understates its zxid instead, unless
+ * a voter with a higher id may take part. If that voter won while it is one transaction behind, there would be no
+ * leader until initLimit has passed. The former leader is not behind.
  */
-export async function mayWinTie({ state }: MemberContext, replicaMonitor: ReplicaMonitor): Promise<boolean> {
+export async function mayWinTie(
+  { state }: MemberContext,
+  replicaMonitor: ReplicaMonitor,
+  formerLeaderId: number,
+): Promise<boolean> {
   if (replicaMonitor.mark === undefined) return true;
   const { member } = state;
   const { ensemble, settings } = member.config;
-  const higherVoters = member.peers.filter(({ id }) => id > ensemble.myid && member.voters.includes(id));
-  return hasUnmarkedElector(await queryEnsembleMembers(member, higherVoters, settings, TIE_QUERY_TIMEOUT_MS));
+  const rivals = member.peers.filter(
+    ({ id }) => id > ensemble.myid && id !== formerLeaderId && member.voters.includes(id),
+  );
+  const peers = await queryEnsembleMembers(member, rivals, settings, TIE_QUERY_TIMEOUT_MS);
+  return peers.some((peer) => peer.isTimedOut || peer.isElecting || isPeerServing(peer));
 }
 
 /**

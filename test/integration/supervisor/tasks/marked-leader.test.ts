@@ -133,22 +133,24 @@ describe('a member that needs a snapshot', () => {
   });
 });
 
-describe('a member that takes part in an election', () => {
-  it.each<[boolean, Answer, Answer, boolean]>([
-    [false, 'silent', 'silent', true],
-    [true, 'silent', 'silent', false],
-    [true, 'marked', 'silent', false],
-    [true, 'silent', 'unmarked', true],
+describe('a member with the id 1 that takes part in an election', () => {
+  it.each<[boolean, number, Answer, boolean]>([
+    [false, 2, 'unmarked', true],
+    [true, 2, 'unmarked', false],
+    [true, 2, 'silent', false],
+    [true, 1, 'unmarked', true],
+    [true, 1, 'marked', true],
+    [true, 1, 'silent', true],
   ])(
-    'if it is marked (%s) and the higher ids are %s and %s, may win a tie: %s',
-    async (isMarked, second, third, mayWin) => {
+    'if it is marked (%s), member %i has led, and member 2 is %s, may win a tie: %s',
+    async (isMarked, formerLeaderId, answer, mayWin) => {
       const { context, world, markPath } = await createContext();
       if (isMarked) writeDataFile(markPath, JSON.stringify(MARK));
       const monitor = new ReplicaMonitor();
       await monitor.loadMark(context);
-      world.answers = { 2: second, 3: third };
-      // On a busy machine, a peer can miss the short timeout.
-      await expect.poll(() => mayWinTie(context, monitor)).toBe(mayWin);
+      world.answers[2] = answer;
+      const state = { member: { ...context.state.member, voters: [1, 2] } };
+      expect(await mayWinTie({ state } as never, monitor, formerLeaderId)).toBe(mayWin);
     },
   );
 });
