@@ -97,6 +97,8 @@ async function leaveEnsemble(
       createKeepFilter: () => (id) => !ids.includes(id),
       signal,
       isStopping: true,
+      // A member that cannot save the removal of the others must not use up the time in which this one has to leave.
+      waitsUntilSaved: ids.includes(self.id),
       reportProgress: (message) => log.write('info', message),
     });
   // A member that is down cannot leave by itself, and the rest may have no quorum while it counts as a voter.

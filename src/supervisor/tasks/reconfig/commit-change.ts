@@ -123,6 +123,8 @@ interface RemovalOptions {
   readonly invalidatesPendingJoins?: true;
   /** True when this member removes itself during its shutdown. */
   readonly isStopping?: true;
+  /** False to finish once the removal is committed, without waiting until the remaining members have saved it. */
+  readonly waitsUntilSaved?: boolean;
   reportProgress(message: string): void;
 }
 
@@ -195,6 +197,7 @@ async function planRemovalStep(
   const responses = await queryEnsembleMembers(state.member, otherMembers, settings, PEER_TIMEOUT_MS);
   if (committed.members.every(({ id }) => shouldKeep(id))) {
     await membership.refresh();
+    if (options.waitsUntilSaved === false) return { kind: 'done' };
     // The removal is complete only when the remaining members have saved the new configuration. A server with a full
     // volume applies the configuration without saving it. After a restart, that server would wait for the removed
     // members.
