@@ -65,10 +65,11 @@ export async function writeStartupFiles(
 
 /** Adds the ACLs that the snapshot lacks. If that fails, the server may still be able to load it. */
 async function completeSnapshot({ log, state }: MemberContext): Promise<void> {
-  const { listing } = state.volume.contents;
-  if (listing.data.snapshots.length === 0) return;
+  const { listing, unusableSnapshots } = state.volume.contents;
+  const snapshots = listing.data.snapshots.filter(({ name }) => !unusableSnapshots.includes(name));
+  if (snapshots.length === 0) return;
   const { repairDanglingAcls } = await import('../../storage/io/repair-acls.ts');
-  const message = await repairDanglingAcls(listing).catch(
+  const message = await repairDanglingAcls({ ...listing, data: { ...listing.data, snapshots } }).catch(
     (error: Error) => `the snapshot lacks ACLs (ZOOKEEPER-4689), and they cannot be added: ${error.message}`,
   );
   if (message !== undefined) log.write('warn', message);
