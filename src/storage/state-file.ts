@@ -69,6 +69,8 @@ const StateFileSchema = v.object({
    * are saved because the peers may have relied on them when deciding to start.
    */
   promised: v.optional(listOf(listOf(ServerIdSchema))),
+  /** True if a peer had data too when this member started with that of a standalone server. They may have served without it. */
+  hasOtherCopies: v.optional(v.boolean()),
   /** The time of the first startup with this data. */
   firstStart: v.string(),
   /**

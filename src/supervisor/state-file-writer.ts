@@ -6,6 +6,7 @@ import { readSecuritySteps } from '../config/security-rollout.ts';
 import { readOomKillBaseline } from '../platform/cgroup.ts';
 import { getErrorMessage } from '../platform/errors.ts';
 import { makeDirectory, replaceFileAsync, replaceFileSync, wrapWriteErrors } from '../platform/fs/write.ts';
+import { mayHaveData } from '../quorum/reconfig/grow-single-server.ts';
 import { sameVoters } from '../quorum/voter-sets.ts';
 import type { ConflictKind } from '../storage/data-copy.ts';
 import { deletePlaceholderEpochs } from '../storage/io/read-data-files.ts';
@@ -19,6 +20,7 @@ import { formatZooKeeperVersion } from '../zookeeper/version.ts';
 import type { MemberState, StartupDecision } from './member-state.ts';
 import {
   getLastServedVoters,
+  getValidatedPeers,
   getVoterSets,
   hasVoterSetChanged,
   type MemberDescription,
@@ -181,6 +183,8 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     members: shouldDiscardVoters ? [] : getLastServedVoters(observation),
     begun: { voters: member.voters, epoch: volume.epoch, hosts: hostsByVoterId },
     promised: [],
+    ...(volume.standaloneId !== undefined &&
+      getValidatedPeers(observation).some(mayHaveData) && { hasOtherCopies: true }),
     // The startup checks have accepted that data is gone, so the volume's reach is recorded afresh.
     ...((volume.data === 'empty' || volume.contents.gap !== undefined) && { reached: undefined }),
     ...getHistoryAtStart(observation, decision.isBootstrapping),

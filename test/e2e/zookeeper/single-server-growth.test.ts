@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { cutPower, read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import {
+  cutPower,
+  read,
+  readMemberStateFile,
+  stop,
+  write,
+} from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import {
   createEarlierEntrypointLaunch,
@@ -83,6 +89,7 @@ describe.each(MEMBERSHIPS)('the data of a single server, with %s membership', (m
       await expect.poll(() => readStatus(first)).toContain('data of a single server');
       third.start();
       await expectOneEnsemble(members);
+      expect([first, third].some((member) => readMemberStateFile(member).hasOtherCopies)).toBe(true);
       for (const member of members)
         expect(member.readLog()).not.toMatch(/starts as the only voter|ZK-PEER-007/);
     });

@@ -202,7 +202,8 @@ export function checkVoterSet(observation: Observation): VoterChangeDecision {
   const peers = getValidatedPeers(observation);
   // The data of a standalone server has had no quorum with any other list, and empty members cannot form one.
   const staysAlone = observation.volume.standaloneId !== undefined && member.voters.length === 1;
-  if (staysAlone && !peers.some(mayHaveData)) return { kind: 'start' };
+  const hasOtherCopies = observation.volume.stateData?.hasOtherCopies || peers.some(mayHaveData);
+  if (staysAlone && !hasOtherCopies) return { kind: 'start' };
   const decision = decideVoterChange({
     ...getVoterSets(observation),
     lastServedVoters: getLastServedVoters(observation),

@@ -85,6 +85,17 @@ describe('a member with the data of a standalone server', () => {
       expect([getLastServedVoters(observation), checkVoterSet(observation).kind]).toEqual([[1], expected]);
     },
   );
+
+  it('does not go back to one if the others had copies and are now silent', async () => {
+    const member = await createMember({ ZK_REPLICAS: '1' });
+    const volume = createVolume(member, {
+      ...TRIED_THREE,
+      record: { ...TRIED_THREE.record, hasOtherCopies: true },
+    });
+    expect(checkVoterSet(createObservation(member, volume, [createPeer(2), createPeer(3)])).kind).toBe(
+      'wait',
+    );
+  });
 });
 
 describe('an empty member', () => {
