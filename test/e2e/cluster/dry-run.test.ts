@@ -18,11 +18,19 @@ const OPERATOR_GROUPS = /^(cert-manager\.io|monitoring\.coreos\.com)\//;
 
 const list = (directory: string) => readdirSync(join(REPOSITORY, directory));
 
+/** The fixtures refer to these objects, and even a dry run checks that they exist. */
+const CLUSTER_OBJECTS = [
+  { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name: 'high' }, value: 1_000 },
+  { apiVersion: 'node.k8s.io/v1', kind: 'RuntimeClass', metadata: { name: 'sandbox' }, handler: 'runc' },
+  { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'monitoring' } },
+];
+
 let namespace: Namespace;
 beforeAll(async () => {
   namespace = await Namespace.create('dry-run');
   // Use the `warn` mode of Pod Security, because the `enforce` mode checks only pods, and not StatefulSets or CronJobs.
   await namespace.kubectl('label', 'namespace', namespace.name, 'pod-security.kubernetes.io/warn=restricted');
+  await namespace.apply(...CLUSTER_OBJECTS);
 });
 afterAll(() => namespace?.delete());
 
