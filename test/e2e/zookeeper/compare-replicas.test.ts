@@ -317,7 +317,9 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))('a member whose da
     expect((await read(first, '/zookeeper/config')).match(/participant/g)).toHaveLength(3);
   });
 
-  it.runIf(isLongTestRun)('does not give its data to an observer', async () => {
+  if (!isLongTestRun) return;
+
+  it('does not give its data to an observer', async () => {
     const { ports, release } = await reservePortBlock(1);
     onTestFinished(release);
     const launch: Launcher = (spec) => {
