@@ -18,6 +18,8 @@ export interface Flags extends RandomRun {
   };
   readonly isMixed: boolean;
   readonly hasLowLimits: boolean;
+  readonly hasFullHeap: boolean;
+  readonly isPlain: boolean;
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
   /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
@@ -25,7 +27,7 @@ export interface Flags extends RandomRun {
 }
 
 export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 3|5] [--release R] [--only KINDS]
-                         [--znodes N] [--mixed] [--low-limits]
+                         [--znodes N | --full-heap] [--mixed | --plain] [--low-limits]
        npm run torture -- --leaders [--faults N] [--seed N]
        npm run torture -- --elastic [--faults N] [--seed N] [--mixed]
        npm run torture -- --healthy [--release R [--other R]]
@@ -44,6 +46,8 @@ machine does not support are skipped and listed.
   --other R      the ZooKeeper version for upgrades and downgrades (default: 3.8.0)
   --only K[,K]   inject only these kinds of fault, for example "volume full,data damaged"
   --znodes N     start with N generated znodes, and with the default JVM flags and initLimit (N from 1000 to 1000000)
+  --full-heap    fill 60% of each member's heap with data before the first fault
+  --plain        run every member without the Java extension, to compare the result of a seed
   --mixed        run the members with an even id without the Java extension
   --low-limits   make the extension shorten its cache of transactions and put off snapshots all the time
   --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
@@ -81,6 +85,11 @@ export function readFlags(args: string[]): Flags | string {
     if (values.znodes !== undefined && (znodes < 1_000 || znodes > 1_000_000))
       return '--znodes must be from 1000 to 1000000';
     if (znodes > 0 && mode !== 'random') return `--znodes cannot be combined with --${mode}`;
+    const randomFlag = (['full-heap', 'plain'] as const).find((name) => values[name]);
+    if (randomFlag !== undefined && mode !== 'random')
+      return `--${randomFlag} cannot be combined with --${mode}`;
+    if (znodes > 0 && values['full-heap']) return '--znodes cannot be combined with --full-heap';
+    if (values.mixed && values.plain) return '--mixed cannot be combined with --plain';
     const operatorFlag = (['commands', 'membership', 'build'] as const).find(
       (name) => values[name] !== undefined,
     );
@@ -100,6 +109,8 @@ export function readFlags(args: string[]): Flags | string {
       mode,
       isMixed: values.mixed ?? false,
       hasLowLimits: values['low-limits'] ?? false,
+      hasFullHeap: values['full-heap'] ?? false,
+      isPlain: values.plain ?? false,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
@@ -121,6 +132,8 @@ const OPTIONS = {
   znodes: { type: 'string' },
   mixed: { type: 'boolean' },
   'low-limits': { type: 'boolean' },
+  'full-heap': { type: 'boolean' },
+  plain: { type: 'boolean' },
   out: { type: 'string' },
   docs: { type: 'boolean' },
   leaders: { type: 'boolean' },

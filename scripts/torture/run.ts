@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { MIB } from '../../src/util/units.ts';
 import { createElasticCluster, ElasticRun } from './elastic/elastic-run.ts';
 import { findUnsupportedFaults, randomFaults } from './faults/all.ts';
 import { readInstallation } from './installation.ts';
@@ -11,6 +12,7 @@ import { TestCluster } from './runner/cluster.ts';
 import type { RunEnvironment } from './runner/cluster-member.ts';
 import { FaultRun } from './runner/fault-run.ts';
 import { generatePreloadedData } from './runner/preloaded-data.ts';
+import { APPLICATION_CONFIG } from './workload/application.ts';
 import { WriteHistory } from './workload/history.ts';
 import { Workload } from './workload/workload.ts';
 
@@ -22,6 +24,10 @@ interface RunOptions extends ReportOptions {
   /** True if the members with an even id run without the Java extension. */
   readonly isMixed?: boolean;
   readonly hasLowLimits?: boolean;
+  /** True if the data fills 60% of each member's heap. */
+  readonly hasFullHeap?: boolean;
+  /** True if no member runs with the Java extension. */
+  readonly isPlain?: boolean;
 }
 
 /** A run whose faults are drawn from the seed. */
@@ -46,18 +52,29 @@ export interface ScriptedRun {
 }
 
 const CLIENT_COUNT = 4;
+const HEAP_MIB = 160;
+const FULL_HEAP_SHARE = 0.6;
+
+/** Expired containers and TTL znodes are deleted every second instead of every minute. */
+const APPLICATION_ENV = {
+  ZK_EXTRA_CONFIG: `preAllocSize=64\n${APPLICATION_CONFIG}`,
+  SERVER_JVMFLAGS: '-Dzkentrypoint.smallDataBytes=0 -Dznode.container.checkIntervalMs=1000',
+};
 
 /**
  * The variables of a healthy run. With the default readiness, a member is ready while it waits for quorum, so a
  * rolling update can proceed. The low snapCount makes each member write snapshots, as a long-running server does.
  */
-const HEALTHY_RUN_ENV = { ZK_READINESS: '', ZK_EXTRA_CONFIG: 'preAllocSize=64\nsnapCount=50' };
+const HEALTHY_RUN_ENV = {
+  ZK_READINESS: '',
+  ZK_EXTRA_CONFIG: `${APPLICATION_ENV.ZK_EXTRA_CONFIG}\nsnapCount=50`,
+};
 
 /** The commit log holds about ten transactions, and a due snapshot is put off several times. */
 const LOW_LIMITS_ENV = {
   SERVER_JVMFLAGS: [
     '-Dzookeeper.snapCount=200',
-    '-Dzkentrypoint.smallDataBytes=0',
+    APPLICATION_ENV.SERVER_JVMFLAGS,
     '-Dzkentrypoint.shortLogCount=0',
     '-Dzkentrypoint.commitLogBytes=6000',
     '-Dzkentrypoint.pacedLogBytes=1500000',
@@ -74,10 +91,18 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
     const { present: initialPodCount = members, isHealthy = false } = 'rounds' in options ? options : {};
     const znodes = 'faults' in options ? options.znodes : undefined;
     const preloadedData = znodes ? await generatePreloadedData(environment, znodes) : undefined;
-    const extraEnv = { ...(isHealthy && HEALTHY_RUN_ENV), ...(options.hasLowLimits && LOW_LIMITS_ENV) };
+    const extraEnv = {
+      ...APPLICATION_ENV,
+      ...(isHealthy && HEALTHY_RUN_ENV),
+      ...(options.hasLowLimits && LOW_LIMITS_ENV),
+      ...(options.hasFullHeap && { ZK_HEAP_SIZE: `${HEAP_MIB}m` }),
+      ...(options.isPlain && { ZK_EXTENSION: 'false' }),
+    };
     // `--each-kind` runs in the test suite, possibly on a busy machine, and large data slows every restart.
     const needsMoreTime =
-      preloadedData !== undefined || ('faults' in options && options.faults === 'each kind');
+      preloadedData !== undefined ||
+      options.hasFullHeap ||
+      ('faults' in options && options.faults === 'each kind');
     const timeoutFactor = needsMoreTime ? 4 : 1;
     const cluster = new TestCluster(
       { ...environment, preloadedData },
@@ -86,7 +111,14 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
     const rounds = 'rounds' in options ? options.rounds : makeRandomPlan(options, unsupported);
     const plan = rounds.filter((round) => round.every(({ kind }) => !unsupported.has(kind)));
     const history = new WriteHistory(join(workspace.directory, 'history.jsonl'));
-    const workload = new Workload({ addresses: cluster.addresses, clientCount: CLIENT_COUNT, history, seed });
+    const workload = new Workload({
+      addresses: cluster.addresses,
+      clientCount: CLIENT_COUNT,
+      history,
+      seed,
+      hasApplication: true,
+      ballastBytes: options.hasFullHeap ? FULL_HEAP_SHARE * HEAP_MIB * MIB : 0,
+    });
     return new FaultRun({ cluster, history, workload, plan, print, workspace, seed, isHealthy }).execute();
   });
 }
@@ -111,13 +143,14 @@ export function elasticTorture(
 ) {
   return withWorkspace(options, async (workspace) => {
     const { environment, unsupported } = setUp(workspace, { ...options, members: 5 });
-    const cluster = createElasticCluster(environment);
+    const cluster = createElasticCluster(environment, APPLICATION_ENV);
     const history = new WriteHistory(join(workspace.directory, 'history.jsonl'));
     const workload = new Workload({
       addresses: cluster.addresses,
       clientCount: CLIENT_COUNT,
       history,
       seed: options.seed,
+      hasApplication: true,
     });
     return new ElasticRun({ ...options, cluster, workload, history, unsupported }).execute();
   });

@@ -6,6 +6,7 @@ import { createEntrypointLauncher } from '../../lib/local-ensemble/launch.ts';
 import { pickRandom, type RandomGenerator } from '../plan/random.ts';
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
+import { APPLICATION_CONFIG, APPLICATION_ROOT_PATH } from '../workload/application.ts';
 import { COUNTER_PATH } from '../workload/client.ts';
 import type { Write, WriteHistory } from '../workload/history.ts';
 import { WorkloadSession } from '../workload/session.ts';
@@ -140,6 +141,7 @@ export class BackupCheck {
       size: 1,
       launch: createEntrypointLauncher(this.#cluster.environment, {
         ZK_HEAP_SIZE: '256m',
+        ZK_EXTRA_CONFIG: APPLICATION_CONFIG,
         ...this.#cluster.environment.preloadedData?.env,
       }),
     });
@@ -153,6 +155,8 @@ export class BackupCheck {
       }
       server.start();
       await scratchEnsemble.waitUntilServing({ timeoutMs: SERVING_TIMEOUT_MS });
+      // Reading fails for a znode that has lost its ACL.
+      await readTree(server, [APPLICATION_ROOT_PATH]);
       return {
         tree: await readTree(server, [WORKLOAD_ROOT_PATH]),
         zxid: BigInt(/zxid (0x[0-9a-f]+)/.exec(output)?.[1] ?? 'none'),

@@ -12,6 +12,7 @@ export interface InjectedFault {
   readonly mayExit: boolean;
   /** Whether the fault sends SIGKILL to a supervisor, which then cannot write a termination message. */
   readonly killsSupervisor: boolean;
+  readonly mayDamageVolume?: boolean;
   /** The time at which the fault was injected. */
   readonly fromMs: number;
   /** The time at which the fault was undone. */
@@ -36,6 +37,7 @@ export function checkExits(exits: readonly ContainerExit[], faults: readonly Inj
     );
     return [
       ...checkExitWasCaused(exit, activeFaults),
+      ...checkExitIsExcusable(exit, faults),
       ...checkTerminationMessage(exit, activeFaults),
       ...checkContainerProcesses(exit),
     ];
@@ -74,6 +76,20 @@ function checkExitWasCaused(exit: ContainerExit, activeFaults: readonly Injected
       text: `${describeContainer(exit)} exited during ${faultNames}: ${exitCause}`,
     },
   ];
+}
+
+/** No fault excuses an exhausted heap, and only damage to its volume excuses a member that cannot load it. */
+function checkExitIsExcusable(exit: ContainerExit, faults: readonly InjectedFault[]): Violation[] {
+  const { member, reason } = exit;
+  const text = `${describeContainer(exit)} exited: ${reason.trim()}`;
+  if (reason.includes('java.lang.OutOfMemoryError'))
+    return [{ guarantee: 'unexpected restart', text: `${text} (run the seed with --plain to compare)` }];
+  const mayBeDamaged = faults.some(
+    ({ mayDamageVolume, members }) => mayDamageVolume && members.includes(member),
+  );
+  const isUnloadable =
+    reason.includes('Failed to fetch acls') || (reason.includes('cannot load the data') && !mayBeDamaged);
+  return isUnloadable ? [{ guarantee: 'unexpected restart', text }] : [];
 }
 
 function checkTerminationMessage(exit: ContainerExit, activeFaults: readonly InjectedFault[]): Violation[] {

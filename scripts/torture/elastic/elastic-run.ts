@@ -61,10 +61,13 @@ interface ElasticRunResult {
 }
 
 /** Creates a cluster with dynamic membership, in which no pod runs yet. */
-export function createElasticCluster(environment: Omit<RunEnvironment, 'onExit'>): TestCluster {
+export function createElasticCluster(
+  environment: Omit<RunEnvironment, 'onExit'>,
+  extraEnv: TestCluster['extraEnv'],
+): TestCluster {
   return new TestCluster(environment, {
     initialPodCount: 0,
-    extraEnv: { ZK_MEMBERSHIP: 'dynamic', ZK_STOP_WAIT: '2s' },
+    extraEnv: { ...extraEnv, ZK_MEMBERSHIP: 'dynamic', ZK_STOP_WAIT: '2s' },
   });
 }
 

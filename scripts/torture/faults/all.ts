@@ -1,5 +1,6 @@
 import type { MissingCapabilities } from '../machine/capabilities.ts';
 import type { Fault } from './fault.ts';
+import { laggingFault } from './lagging.ts';
 import { leaderFaults } from './leaders.ts';
 import { membershipFaults } from './membership.ts';
 import { networkFaults } from './network.ts';
@@ -16,6 +17,7 @@ export const randomFaults: readonly Fault[] = [
   ...leaderFaults,
   ...volumeFaults,
   ...networkFaults,
+  laggingFault,
   ...rolloutFaults,
   restoreFault,
   newHistoryFault,

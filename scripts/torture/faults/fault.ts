@@ -17,6 +17,8 @@ export interface Fault extends FaultKind {
   readonly mayExit: boolean;
   /** Whether the fault sends SIGKILL to a supervisor. */
   readonly killsSupervisor?: true;
+  /** Whether ZooKeeper may be unable to load the volume afterwards. */
+  readonly mayDamageVolume?: true;
   /** The time that this fault adds to the time limit of the run. */
   readonly extraTimeMs?: number;
   /** Chooses the members to inject the fault into. Without this method, the members are chosen at random. */

@@ -26,11 +26,11 @@ export const rolloutFaults: readonly Fault[] = [
     durationsMs: [1_000],
     inject: async (cluster, [target]) => {
       if (target === undefined) return () => {};
-      target.extraEnv = { ZK_TICK_TIME: 'fast' };
+      target.extraEnv = { ...cluster.extraEnv, ZK_TICK_TIME: 'fast' };
       await target.pod.restart();
       await cluster.expectRefusal(target, 'ZK_TICK_TIME=fast');
       return () => {
-        target.extraEnv = {};
+        target.extraEnv = cluster.extraEnv;
       };
     },
   },
@@ -45,16 +45,20 @@ export const rolloutFaults: readonly Fault[] = [
     durationsMs: [1_000],
     inject: async (cluster, [target]) => {
       if (target === undefined) return () => {};
-      target.extraEnv = { ZK_ENSEMBLE: target.formatServerList(cluster.members.length + 2) };
+      target.extraEnv = {
+        ...cluster.extraEnv,
+        ZK_ENSEMBLE: target.formatServerList(cluster.members.length + 2),
+      };
       await target.pod.restart();
       await cluster.expectRefusal(target, 'a server list with two additional voters');
       return () => {
-        target.extraEnv = {};
+        target.extraEnv = cluster.extraEnv;
       };
     },
   },
   {
     name: 'other release',
+    mayDamageVolume: true,
     requiredCapabilities: ['other release'],
     mayExit: true,
     scope: 'all',
@@ -77,14 +81,14 @@ export const rolloutFaults: readonly Fault[] = [
     // previous zk-entrypoint version.
     canOverlap: true,
     durationsMs: [5_000, 15_000],
-    inject: async ({ environment: { program, previousProgram = program } }, [target]) => {
+    inject: async ({ environment: { program, previousProgram = program }, extraEnv }, [target]) => {
       if (target === undefined) return () => {};
       target.program = previousProgram;
       await target.pod.restart();
       return async () => {
         target.program = program;
         // The upgrade also switches the member to dynamic membership.
-        target.extraEnv = { ZK_MEMBERSHIP: 'dynamic' };
+        target.extraEnv = { ...extraEnv, ZK_MEMBERSHIP: 'dynamic' };
         await target.pod.restart();
       };
     },

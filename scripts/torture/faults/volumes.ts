@@ -15,6 +15,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'volume full',
+    mayDamageVolume: true,
     requiredCapabilities: ['volume'],
     durationsMs: [3_000, 8_000],
     inject: (_, [target]) => {
@@ -25,6 +26,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'volume read-only',
+    mayDamageVolume: true,
     requiredCapabilities: ['volume'],
     durationsMs: [3_000, 8_000],
     inject: (_, [target]) => {
@@ -99,6 +101,7 @@ export const volumeFaults: readonly Fault[] = [
   {
     ...VOLUME_FAULT_DEFAULTS,
     name: 'data damaged',
+    mayDamageVolume: true,
     requiredCapabilities: [],
     // Do not inject another fault at the same time. The damaged member resynchronizes from the other members,
     // so those members must keep their quorum.
@@ -147,6 +150,7 @@ function createRemovalFault(kind: 'log' | 'snapshot'): Fault {
   return {
     ...VOLUME_FAULT_DEFAULTS,
     name: `${kind} removed`,
+    mayDamageVolume: true,
     requiredCapabilities: [],
     // The member may have to resynchronize, so the other members must keep their quorum.
     canOverlap: false,

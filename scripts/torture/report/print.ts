@@ -78,6 +78,8 @@ function formatRepeatCommand({
   znodes,
   isMixed,
   hasLowLimits,
+  hasFullHeap,
+  isPlain,
   operator,
 }: Flags): string {
   const { commands, membership, build } = operator ?? {};
@@ -91,7 +93,7 @@ function formatRepeatCommand({
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
-  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''} --seed ${seed} --release ${release}`;
+  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''}${hasFullHeap ? ' --full-heap' : ''}${isPlain ? ' --plain' : ''} --seed ${seed} --release ${release}`;
 }
 
 const readZooKeeperVersion = () => basename(process.env['ZK_HOME'] ?? '');

@@ -40,6 +40,8 @@ interface TestClusterOptions {
 export class TestCluster {
   readonly members: readonly ClusterMember[];
   readonly environment: Omit<RunEnvironment, 'onExit'>;
+  /** The variables of this run, which a fault keeps when it changes those of a member. */
+  readonly extraEnv: ClusterMember['extraEnv'];
   readonly exits: ContainerExit[] = [];
   readonly violations: Violation[] = [];
   readonly wipedVolumes: WipedVolume[] = [];
@@ -65,6 +67,7 @@ export class TestCluster {
     this.random = createSeededRandom(seed);
     this.timeoutFactor = timeoutFactor;
     this.environment = environment;
+    this.extraEnv = extraEnv;
     const onExit = (exit: ContainerExit) => void this.exits.push(exit);
     // The initial server list contains only the members that start with a pod.
     const serverListEnv =

@@ -41,6 +41,7 @@ async function injectAndUndoFault(
     members: targets.map(({ name }) => name),
     mayExit: fault.mayExit,
     killsSupervisor: fault.killsSupervisor === true,
+    mayDamageVolume: fault.mayDamageVolume === true,
     fromMs: Date.now(),
     healedMs: 0,
     toMs: Number.POSITIVE_INFINITY,

@@ -1,8 +1,11 @@
 import { checkStatusClaim } from '../checker/check-status.ts';
 import { checkWrites } from '../checker/check-writes.ts';
+import { compareZnodes } from '../checker/compare-znodes.ts';
 import { readTree } from '../checker/read-tree.ts';
 import type { ZnodeTree } from '../checker/tree.ts';
 import type { Violation } from '../checker/violation.ts';
+import { APPLICATION_ROOT_PATH, QUOTA_ROOT_PATH } from '../workload/application.ts';
+import { BALLAST_ROOT_PATH } from '../workload/bulk.ts';
 import { COUNTER_PATH } from '../workload/client.ts';
 import type { Write } from '../workload/history.ts';
 import type { TestCluster } from './cluster.ts';
@@ -31,6 +34,9 @@ export async function verifyMembers(
       });
   }
   violations.push(...checkWrites({ writes, trees: treesByMember, counterPath: COUNTER_PATH }));
+  const comparedRoots = [...roots, APPLICATION_ROOT_PATH, QUOTA_ROOT_PATH, BALLAST_ROOT_PATH];
+  if (violations.length === 0)
+    violations.push(...(await compareZnodes(cluster.membersWithPods, comparedRoots)));
   const doTreesDiffer = violations.some(({ guarantee }) => guarantee === 'different trees');
   return [...violations, ...(claim ? checkStatusClaim(claim, doTreesDiffer) : [])];
 }

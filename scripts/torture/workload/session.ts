@@ -4,6 +4,7 @@ import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { OPEN_ACL_UNSAFE, sync } from '../../../src/zookeeper/io/client.ts';
 import { type RequestReply, readJuteString } from '../../../src/zookeeper/io/protocol.ts';
 import { Session } from '../../../src/zookeeper/io/session.ts';
+import type { RawRequest } from './requests.ts';
 
 const { OP_CODES, protocol } = jute;
 
@@ -29,6 +30,15 @@ export class WorkloadSession {
 
   close(): Promise<void> {
     return this.#session.close();
+  }
+
+  /** Returns the body of the response. */
+  send({ type, body }: RawRequest): Promise<RequestReply<Buffer>> {
+    const payload = {
+      byteLength: () => body.length,
+      serialize: (to: Buffer, offset: number) => body.copy(to, offset),
+    };
+    return this.#session.request(type, payload as unknown as jute.Row, (bytes) => bytes);
   }
 
   /** Creates a znode and returns the path that the server assigned. */

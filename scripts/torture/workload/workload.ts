@@ -1,5 +1,7 @@
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { createSeededRandom } from '../plan/random.ts';
+import { ApplicationClient } from './application.ts';
+import { writeBallast } from './bulk.ts';
 import { COUNTER_PATH, createParentZnodes, WritingClient } from './client.ts';
 import type { Write, WriteHistory } from './history.ts';
 
@@ -14,6 +16,10 @@ interface WorkloadOptions {
   readonly clientCount: number;
   readonly history: WriteHistory;
   readonly seed: number;
+  /** True to add a client that uses the whole API. The members must have APPLICATION_CONFIG. */
+  readonly hasApplication?: boolean;
+  /** How much heap to fill with znodes before the first phase. */
+  readonly ballastBytes?: number;
 }
 
 /**
@@ -23,12 +29,16 @@ interface WorkloadOptions {
 export class Workload {
   readonly #options: WorkloadOptions;
   readonly #clients: readonly WritingClient[];
+  readonly #application: ApplicationClient | undefined;
   #phaseIndex = -1;
   #clientsFinished: Promise<unknown> = Promise.resolve();
 
   constructor(options: WorkloadOptions) {
     this.#options = options;
     const { addresses, clientCount, history, seed } = options;
+    this.#application = options.hasApplication
+      ? new ApplicationClient(addresses, createSeededRandom(seed))
+      : undefined;
     this.#clients = Array.from(
       { length: clientCount },
       (_, clientIndex) =>
@@ -49,13 +59,15 @@ export class Workload {
   async startPhase(): Promise<void> {
     this.#phaseIndex += 1;
     const clientPaths = this.#clients.map((_, clientIndex) => `${this.phasePath}/c${clientIndex}`);
-    const { addresses, history } = this.#options;
+    const { addresses, history, ballastBytes } = this.#options;
+    if (this.#phaseIndex === 0 && ballastBytes) await writeBallast(addresses, ballastBytes);
     const firstPhasePaths = this.#phaseIndex === 0 ? [WORKLOAD_ROOT_PATH, COUNTER_PATH] : [];
     const paths = [...firstPhasePaths, this.phasePath, ...clientPaths];
     await createParentZnodes({ addresses, history, paths, timeoutMs: CREATE_PARENTS_TIMEOUT_MS });
-    this.#clientsFinished = Promise.all(
-      this.#clients.map((client, clientIndex) => client.write(clientPaths[clientIndex] ?? '')),
-    );
+    this.#clientsFinished = Promise.all([
+      ...this.#clients.map((client, clientIndex) => client.write(clientPaths[clientIndex] ?? '')),
+      this.#application?.run(),
+    ]);
   }
 
   /**
@@ -63,6 +75,7 @@ export class Workload {
    */
   async finishPhase(): Promise<Write[]> {
     for (const client of this.#clients) client.stop();
+    this.#application?.stop();
     await this.#clientsFinished;
     const { phasePath } = this;
     return this.#options.history.writes.filter(

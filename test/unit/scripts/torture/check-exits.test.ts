@@ -35,6 +35,8 @@ const listViolations = (exitOverrides: Partial<ContainerExit>, faultOverrides: P
 describe('how the fault-injection test judges container exits', () => {
   it.each<[string, Partial<ContainerExit>, Partial<InjectedFault>]>([
     ['of a member during a fault that was injected into it', {}, {}],
+    ['on a damaged volume', { reason: 'ZooKeeper cannot load the data' }, { mayDamageVolume: true }],
+    ['with advice about -XX:OnOutOfMemoryError', { reason: 'look for -XX:OnOutOfMemoryError' }, {}],
     ['caused by a rolling update', { stopReason: 'deleted' }, { members: ['zk-2'] }],
     [
       'without a message after SIGKILL to the supervisor',
@@ -53,6 +55,8 @@ describe('how the fault-injection test judges container exits', () => {
   );
 
   it.each<[string, Partial<ContainerExit>, Partial<InjectedFault>, string[]]>([
+    ['with an exhausted heap', { reason: 'java.lang.OutOfMemoryError' }, {}, ['unexpected restart']],
+    ['on an undamaged volume', { reason: 'ZooKeeper cannot load the data' }, {}, ['unexpected restart']],
     ['long after the injected fault', { atMs: 9_000 }, {}, ['unexpected restart']],
     ['before the injected fault', { atMs: 1_000 }, {}, ['unexpected restart']],
     ['during a fault of another member', {}, { members: ['zk-2'] }, ['unexpected restart']],
