@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { tryReadText } from '../../src/platform/fs/read.ts';
 import { sendFourLetterCommand } from '../../src/zookeeper/io/four-letter-client.ts';
 import type { Installation } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
+import { poll } from '../lib/poll.ts';
 import { median } from './statistics.ts';
 
 /** The built program under test, with the ZooKeeper and Java installations that it runs. */
@@ -48,9 +48,8 @@ const RESPONSE_TIMEOUT_MS = 30_000;
 
 /** Sends `ruok` until the server responds, and returns that time (performance.now). @throws if the server exits or times out */
 export async function waitForFirstResponse(member: LocalMember): Promise<number> {
-  const deadline = performance.now() + RESPONSE_TIMEOUT_MS;
-  while (member.pid !== undefined && performance.now() < deadline) {
-    const { host, port } = member;
+  const { host, port } = member;
+  const attempt = async () => {
     const { kind } = await sendFourLetterCommand({
       host,
       port,
@@ -58,10 +57,14 @@ export async function waitForFirstResponse(member: LocalMember): Promise<number>
       timeoutMs: 1_000,
       maxBytes: 100,
     });
-    if (kind === 'answer') return performance.now();
-    await sleep(2);
-  }
-  throw new Error(`the server did not respond: ${member.readLog().trimEnd().split('\n').at(-1)}`);
+    return kind === 'answer' && performance.now();
+  };
+  return poll(attempt, {
+    timeoutMs: RESPONSE_TIMEOUT_MS,
+    intervalMs: 2,
+    isHopeless: () => member.pid === undefined,
+    describe: () => `a response of the server: ${member.readLog().trimEnd().split('\n').at(-1)}`,
+  });
 }
 
 /** Returns the CPU time and the wake-ups (voluntary context switches) of the running threads of a process. */

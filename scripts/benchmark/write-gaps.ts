@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchVerboseStatus } from '../../src/quorum/io/supervisor-client.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 import { createLocalEnsemble } from '../lib/local-ensemble/ensemble.ts';
@@ -6,6 +5,7 @@ import { createEntrypointLauncher } from '../lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
 import { cutPower, stop, write } from '../lib/local-ensemble/member-actions.ts';
 import { findMissingWrites, Writer } from '../lib/local-ensemble/writer.ts';
+import { poll } from '../lib/poll.ts';
 import type { Setup } from './measure.ts';
 import { type Row, valueAtMost } from './report.ts';
 import { median } from './statistics.ts';
@@ -104,7 +104,7 @@ async function scaleOnce(setup: Setup): Promise<{ up: number; down: number; lost
     await waitForVoters(3, first);
     await createZnodes(first);
     const writer = new Writer(original, '/written');
-    while (writer.acknowledgedCount < 20) await sleep(20);
+    await poll(() => writer.acknowledgedCount >= 20);
     writer.takeLongestGapMs();
     for (const member of added) member.start({ memberAddresses, launch });
     await waitForVoters(5, first);
@@ -120,15 +120,16 @@ async function scaleOnce(setup: Setup): Promise<{ up: number; down: number; lost
 }
 
 async function waitForVoters(count: number, { host, healthPort: port }: LocalMember): Promise<void> {
-  const deadline = performance.now() + SERVING_WAIT_OPTIONS.timeoutMs;
-  for (;;) {
+  const hasVoters = async () => {
     const status = await fetchVerboseStatus({ host, port, timeoutMs: 1_000 });
     const servers = status?.member?.committed?.servers ?? [];
-    if (servers.filter((line) => line.includes(':participant')).length === count) return;
-    if (performance.now() > deadline)
-      throw new Error(`the ensemble does not have ${count} voters after a minute`);
-    await sleep(20);
-  }
+    return servers.filter((line) => line.includes(':participant')).length === count;
+  };
+  await poll(hasVoters, {
+    timeoutMs: SERVING_WAIT_OPTIONS.timeoutMs,
+    intervalMs: 20,
+    describe: () => `${count} voters`,
+  });
 }
 
 /** Creates the znodes that a new member has to copy. */

@@ -1,8 +1,10 @@
 /** Clients that write to an ensemble. They overwrite existing znodes, so the size of the data stays the same. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientConnection } from '../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 import type { LocalMember } from '../lib/local-ensemble/member.ts';
+import { poll } from '../lib/poll.ts';
 
 const VALUE = 'x'.repeat(200);
 /** A znode that every generated data set has (LargeData.java). */
@@ -60,10 +62,11 @@ export class SteadyWriter {
 
   async #waitForAck(): Promise<void> {
     const startMs = performance.now();
-    while (this.#lastAckMs <= startMs) {
-      if (performance.now() - startMs > 30 * REQUEST_TIMEOUT_MS) throw new Error('no write was acknowledged');
-      await sleep(10);
-    }
+    await poll(() => this.#lastAckMs > startMs, {
+      timeoutMs: 30 * REQUEST_TIMEOUT_MS,
+      intervalMs: 10,
+      describe: () => 'an acknowledged write',
+    });
   }
 
   async #stayConnected(member: LocalMember): Promise<void> {

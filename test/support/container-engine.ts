@@ -2,7 +2,8 @@ import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, vi } from 'vitest';
+import { afterAll, beforeAll } from 'vitest';
+import { retryAssertions } from '../../scripts/lib/poll.ts';
 
 /**
  * The container engine and the image under test, as set by scripts/test. Without them, container tests are
@@ -39,7 +40,7 @@ export async function runEngine(...args: readonly string[]): Promise<string> {
  * process, which is expensive, so there are only two attempts per second.
  */
 export function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 300_000, interval: 500 });
+  return retryAssertions(check, { timeoutMs: 300_000, intervalMs: 500 });
 }
 
 /**

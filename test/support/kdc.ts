@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../scripts/lib/poll.ts';
 import { findClosedPort } from './tcp-servers.ts';
 
 /** The Kerberos realm of the tests. */
@@ -68,10 +68,7 @@ export class Kdc {
   static async start(krb5kdcPath: string): Promise<Kdc> {
     const port = await findClosedPort();
     const kdc = new Kdc(dirname(krb5kdcPath), port);
-    for (let attempts = 0; !(await acceptsConnections(port)); attempts++) {
-      if (attempts > 2_000) throw new Error('the KDC did not open its port in time');
-      await sleep(50);
-    }
+    await poll(() => acceptsConnections(port), { timeoutMs: 100_000, describe: () => 'the port of the KDC' });
     return kdc;
   }
 

@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
+import { poll } from '../../scripts/lib/poll.ts';
 import {
   buildStandaloneEnv,
   createTempDirectory,
@@ -157,11 +157,11 @@ export function startContainer(
     hasExited = true;
   });
   const waitForOutput = (pattern: RegExp) =>
-    pollUntil(
-      () => pattern.exec(output()),
-      () => `${pattern} in:\n${output()}`,
-      () => hasExited,
-    );
+    poll(() => pattern.exec(output()), {
+      ...POLLING,
+      describe: () => `${pattern} in:\n${output()}`,
+      isHopeless: () => hasExited,
+    });
   const get = async (path: string) => {
     const { ZK_HEALTH_ADDRESS: host, ZK_HEALTH_PORT: port } = variables;
     const response = await fetch(`http://${host}:${port}${path}`, {
@@ -174,10 +174,11 @@ export function startContainer(
     // The wait also continues while a process that has outlived the supervisor keeps the output pipes open.
     const listRemaining = () =>
       listTestProcesses(directory).map((id) => `${id} ${readProcessCommandLine(id)}`);
-    await pollUntil(
-      () => hasExited,
-      () => `the exit of ${pid}; still running:\n${listRemaining().join('\n')}\noutput:\n${output()}`,
-    );
+    await poll(() => hasExited, {
+      ...POLLING,
+      describe: () =>
+        `the exit of ${pid}; still running:\n${listRemaining().join('\n')}\noutput:\n${output()}`,
+    });
     const { exitCode, signal } = await child;
     return { exitCode, signal, reason: readFileSync(terminationLog, 'utf8'), output: output() };
   };
@@ -196,11 +197,11 @@ export function startContainer(
         lastWaitReason = waiting === null ? '' : `${waiting.for}; ${waiting.remedy}`;
         return pattern.test(lastWaitReason) && lastWaitReason;
       };
-      return pollUntil(
-        check,
-        () => `${pattern} in "${lastWaitReason}" of:\n${output()}`,
-        () => hasExited,
-      );
+      return poll(check, {
+        ...POLLING,
+        describe: () => `${pattern} in "${lastWaitReason}" of:\n${output()}`,
+        isHopeless: () => hasExited,
+      });
     },
     waitForExit,
     stop(signal = 'SIGTERM') {
@@ -213,24 +214,7 @@ export function startContainer(
   };
 }
 
-/** Calls a function, and turns a synchronous exception into a rejected promise. */
-const callAsync = async <T>(check: () => T | Promise<T>) => check();
-
-/** Polls until the check returns a truthy value. Fails on timeout, or once the process has exited. */
-async function pollUntil<T>(
-  check: () => T | null | undefined | false | Promise<T | null | undefined | false>,
-  describe: () => string,
-  hasExited = () => false,
-): Promise<T> {
-  const deadlineMs = performance.now() + 300_000;
-  for (;;) {
-    const isLastAttempt = hasExited() || performance.now() > deadlineMs;
-    const found = await callAsync(check).catch(() => undefined);
-    if (found) return found;
-    if (isLastAttempt) throw new Error(`gave up waiting for ${describe()}`);
-    await sleep(10);
-  }
-}
+const POLLING = { timeoutMs: 300_000, intervalMs: 10, retriesErrors: true };
 
 /** Checks whether a process exists and is not a zombie. */
 export function isRunning(pid: number): boolean {
@@ -266,10 +250,10 @@ export function listTestProcesses(directory: string): number[] {
 
 /** Waits for the exit of one process (given a pid) or of all processes of a test (given its directory). */
 export const waitUntilExited = (target: number | string) =>
-  pollUntil(
-    () => (typeof target === 'number' ? !isRunning(target) : listTestProcesses(target).length === 0),
-    () => `the exit of ${target}`,
-  );
+  poll(() => (typeof target === 'number' ? !isRunning(target) : listTestProcesses(target).length === 0), {
+    ...POLLING,
+    describe: () => `the exit of ${target}`,
+  });
 
 function killAll(directory: string): void {
   for (const pid of listTestProcesses(directory)) {

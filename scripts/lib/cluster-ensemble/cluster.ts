@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import { retryAssertions } from '../poll.ts';
 
 export const REPOSITORY = join(import.meta.dirname, '../../..');
 
@@ -39,14 +39,6 @@ export async function setNodePower(node: string, state: 'on' | 'off'): Promise<v
  * Retries `check` until it no longer throws, and returns its result. After STEP_TIMEOUT_MS, throws the last
  * error.
  */
-export async function eventually<T>(check: () => T | Promise<T>, intervalMs = 2_000): Promise<T> {
-  const deadlineMs = performance.now() + STEP_TIMEOUT_MS;
-  for (;;) {
-    try {
-      return await check();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-      await sleep(intervalMs);
-    }
-  }
+export function eventually<T>(check: () => T | Promise<T>, intervalMs = 2_000): Promise<T> {
+  return retryAssertions(check, { timeoutMs: STEP_TIMEOUT_MS, intervalMs });
 }

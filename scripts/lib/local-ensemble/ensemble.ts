@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../poll.ts';
 import type { Launcher, LocalMemberAddress } from './launch.ts';
 import { LocalMember } from './member.ts';
 import { reservePortBlock } from './ports.ts';
@@ -135,14 +135,16 @@ export async function waitUntilServing(
   waitOptions: ServingWaitOptions,
 ): Promise<MemberRoles> {
   const { timeoutMs, members = allMembers, onPoll } = waitOptions;
-  const deadlineMs = Date.now() + timeoutMs;
-  for (;;) {
-    const roles = await queryRoles(members);
+  let roles: MemberRoles = new Map();
+  const attempt = async () => {
+    roles = await queryRoles(members);
     onPoll?.(roles);
-    if (![...roles.values()].includes('-')) return roles;
-    if (Date.now() > deadlineMs) throw new Error(formatTimeoutError(roles, timeoutMs));
-    await sleep(POLL_INTERVAL_MS);
-  }
+    return ![...roles.values()].includes('-') && roles;
+  };
+  const otherwise = () => {
+    throw new Error(formatTimeoutError(roles, timeoutMs));
+  };
+  return poll(attempt, { timeoutMs, intervalMs: POLL_INTERVAL_MS, otherwise });
 }
 
 function formatTimeoutError(roles: MemberRoles, timeoutMs: number): string {

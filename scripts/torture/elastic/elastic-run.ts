@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { poll } from '../../lib/poll.ts';
 import type { Violation } from '../checker/violation.ts';
 import { getFault } from '../faults/all.ts';
 import { createSeededRandom, pickRandom, type RandomGenerator } from '../plan/random.ts';
@@ -246,19 +247,23 @@ export class ElasticRun {
   async #waitForVoters(size: number): Promise<void> {
     const { cluster } = this.#options;
     const expectedVoterIds = Array.from({ length: size }, (_, index) => index + 1).join();
-    const deadlineMs = Date.now() + this.#convergeTimeoutMs;
     let reportedVoters: string[] = [];
-    while (Date.now() < deadlineMs) {
+    const haveConverged = async () => {
       reportedVoters = await Promise.all(cluster.membersWithPods.map(queryVoters));
       const configVersions = new Set(reportedVoters.map((voters) => voters.split(' ')[0]));
-      if (
-        configVersions.size === 1 &&
-        reportedVoters.every((voters) => voters.endsWith(` ${expectedVoterIds}`))
-      ) {
-        await cluster.waitUntilAllReady(Date.now());
-        return;
-      }
-      await sleep(200);
+      return (
+        configVersions.size === 1 && reportedVoters.every((voters) => voters.endsWith(` ${expectedVoterIds}`))
+      );
+    };
+    if (
+      await poll(haveConverged, {
+        timeoutMs: this.#convergeTimeoutMs,
+        intervalMs: 200,
+        otherwise: () => false,
+      })
+    ) {
+      await cluster.waitUntilAllReady(Date.now());
+      return;
     }
     const text = cluster.membersWithPods
       .map(({ name }, index) => `${name}: ${reportedVoters[index]}`)

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
+import { poll } from '../../lib/poll.ts';
 import { pickRandom } from '../plan/random.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';
@@ -63,11 +63,10 @@ export async function runCommandOrThrow(member: ClusterMember, ...args: readonly
 }
 
 async function waitUntilOnHold(member: ClusterMember): Promise<void> {
-  const deadlineMs = Date.now() + HOLD_TIMEOUT_MS;
-  for (;;) {
-    const { message } = await member.pod.probe('/readyz');
-    if (message.includes('held')) return;
-    if (Date.now() > deadlineMs) throw new Error(`${member.name} is not on hold: ${message}`);
-    await sleep(100);
-  }
+  const isOnHold = async () => (await member.pod.probe('/readyz')).message.includes('held');
+  await poll(isOnHold, {
+    timeoutMs: HOLD_TIMEOUT_MS,
+    intervalMs: 100,
+    describe: () => `the hold of ${member.name}`,
+  });
 }

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sendSignal } from '../../lib/local-ensemble/processes.ts';
+import { poll } from '../../lib/poll.ts';
 import type { ContainerExit } from './container-exit.ts';
 import type { PipedMember } from './piped-member.ts';
 
@@ -82,8 +83,11 @@ export class Container {
 
   /** Kills the processes that outlive the supervisor, and returns their names. */
   async #killLeakedProcesses(): Promise<string[]> {
-    const deadlineMs = Date.now() + PROCESS_EXIT_WAIT_MS;
-    while (this.#member.processes().length > 0 && Date.now() < deadlineMs) await sleep(POLL_INTERVAL_MS);
+    await poll(() => this.#member.processes().length === 0, {
+      timeoutMs: PROCESS_EXIT_WAIT_MS,
+      intervalMs: POLL_INTERVAL_MS,
+      otherwise: () => false,
+    });
     const leakedProcesses = this.#member.processes().filter(({ pid }) => !isGoneOrWaitingForDisk(pid));
     while (this.#member.processes().length > 0) {
       this.#killAll();

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../lib/poll.ts';
 import { Container } from './container.ts';
 import type { ContainerExit } from './container-exit.ts';
 import type { PipedMember } from './piped-member.ts';
@@ -52,7 +52,7 @@ export class Pod {
   async restart(): Promise<void> {
     const container = this.#container;
     await container?.stop(STOP_REASON_DELETED);
-    while (container !== undefined && this.#container === container) await sleep(20);
+    await poll(() => container === undefined || this.#container !== container, { intervalMs: 20 });
   }
 
   /** Deletes the pod and waits until its processes have exited. Call `create` to start the pod again. */
@@ -163,7 +163,7 @@ export class Pod {
   }
 
   async #waitForNextProbe(container: Container): Promise<void> {
-    for (let waitedMs = 0; waitedMs < PROBE_PERIOD_MS && container.isRunning; waitedMs += 50) await sleep(50);
+    await poll(() => !container.isRunning, { timeoutMs: PROBE_PERIOD_MS, otherwise: () => false });
   }
 
   #sleepUntilWoken(ms: number): Promise<void> {

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { waitUntilServing } from '../../lib/local-ensemble/ensemble.ts';
+import { poll } from '../../lib/poll.ts';
 import { EXIT_REFUSED } from '../checker/check-exits.ts';
 import type { Violation } from '../checker/violation.ts';
 import type { ContainerExit } from '../kubelet/container-exit.ts';
@@ -25,7 +25,6 @@ const WRITE_PROGRESS_TIMEOUT_MS = 30_000;
  * so an earlier probe could pass just before the member becomes unready.
  */
 const SETTLE_DELAY_MS = 600;
-const POLL_INTERVAL_MS = 50;
 
 interface TestClusterOptions {
   /** The number of members that get a pod immediately. The other members start scaled down. */
@@ -253,11 +252,6 @@ export class TestCluster {
 }
 
 /** Polls until the condition is true. Returns false after the timeout. */
-export async function waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-  const deadlineMs = Date.now() + timeoutMs;
-  while (!condition()) {
-    if (Date.now() > deadlineMs) return false;
-    await sleep(POLL_INTERVAL_MS);
-  }
-  return true;
+export function waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+  return poll(condition, { timeoutMs, otherwise: () => false });
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../../scripts/lib/poll.ts';
 
 /**
  * Runs Apache Curator clients during a rolling update in which each pod has its own network namespace and gets a new IP address.
@@ -77,11 +77,11 @@ async function isReady(member: number): Promise<boolean> {
 }
 
 async function waitUntilReady(member: number): Promise<void> {
-  const deadlineMs = performance.now() + READY_TIMEOUT_MS;
-  while (!(await isReady(member))) {
-    if (performance.now() > deadlineMs) throw new Error(`${hostOf(member)} did not become ready in time`);
-    await sleep(200);
-  }
+  await poll(() => isReady(member), {
+    timeoutMs: READY_TIMEOUT_MS,
+    intervalMs: 200,
+    describe: () => `${hostOf(member)} to be ready`,
+  });
 }
 
 function startClients() {

@@ -3,8 +3,8 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Answer, decode, encode } from 'dns-packet';
+import { poll } from '../../../scripts/lib/poll.ts';
 import { runSystemCommand } from '../../../scripts/torture/machine/command.ts';
 
 /**
@@ -102,9 +102,6 @@ async function isServing({ ipv4 }: Pod): Promise<boolean> {
 createNetwork();
 await startDnsServer();
 for (const pod of PODS) startPod(pod);
-const deadlineMs = performance.now() + READY_TIMEOUT_MS;
-while (!(await Promise.all(PODS.map(isServing))).every(Boolean)) {
-  if (performance.now() > deadlineMs) process.exit(1);
-  await sleep(500);
-}
+const areAllServing = async () => (await Promise.all(PODS.map(isServing))).every(Boolean);
+await poll(areAllServing, { timeoutMs: READY_TIMEOUT_MS, intervalMs: 500, otherwise: () => process.exit(1) });
 process.exit(0);

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { poll } from '../../../scripts/lib/poll.ts';
 import { checkWrites } from '../../../scripts/torture/checker/check-writes.ts';
 import { readTree } from '../../../scripts/torture/checker/read-tree.ts';
 import type { ZnodeTree } from '../../../scripts/torture/checker/tree.ts';
@@ -100,12 +100,11 @@ export async function migrate(
 }
 
 async function waitForWrites(history: WriteHistory): Promise<void> {
-  const deadline = Date.now() + SERVING_TIMEOUT.timeoutMs;
   const target = history.acknowledgedCount + WRITES_PER_STEP;
-  while (history.acknowledgedCount < target) {
-    if (Date.now() > deadline) throw new Error('no member acknowledges writes');
-    await sleep(50);
-  }
+  await poll(() => history.acknowledgedCount >= target, {
+    ...SERVING_TIMEOUT,
+    describe: () => 'acknowledged writes',
+  });
 }
 
 function getMember({ members }: { readonly members: readonly LocalMember[] }, id: number): LocalMember {

@@ -12,6 +12,7 @@ import {
   stop,
   write,
 } from '../../../../scripts/lib/local-ensemble/member-actions.ts';
+import { poll } from '../../../../scripts/lib/poll.ts';
 import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-client.ts';
 import { isAtLeast } from '../../../../src/zookeeper/version.ts';
 import {
@@ -240,7 +241,7 @@ async function createFixture(size: number, values: number): Promise<Fixture> {
     for (const peer of members) peer.start();
     await ensemble.waitUntilServing(SERVING_TIMEOUT);
     if (start < values) await write(member, `/kept${start}`, 'kept value');
-    while (readMemberStateFile(member).members.length < size) await sleep(50);
+    await poll(() => readMemberStateFile(member).members.length >= size);
     await cutPower(...members);
   }
   // Remove the recorded reach, which would report some of the damage before ZooKeeper sees it.

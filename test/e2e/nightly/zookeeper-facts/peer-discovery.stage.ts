@@ -3,6 +3,7 @@ import { mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import { poll } from '../../../../scripts/lib/poll.ts';
 import { interpretSrvrResult } from '../../../../src/zookeeper/four-letter/responses.ts';
 import { sendFourLetterCommand } from '../../../../src/zookeeper/io/four-letter-client.ts';
 
@@ -89,13 +90,8 @@ async function queryMode(member: number): Promise<string | undefined> {
 const isServing = async (member: number) => (await queryMode(member)) !== undefined;
 const isLeader = async (member: number) => (await queryMode(member)) === 'leader';
 
-async function waitUntil(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  while (!(await condition())) {
-    if (performance.now() > deadlineMs) throw new Error(`timed out waiting for ${condition}`);
-    await sleep(100);
-  }
-}
+const waitUntil = (condition: () => boolean | Promise<boolean>) =>
+  poll(condition, { timeoutMs: TIMEOUT_MS, intervalMs: 100 });
 
 async function kill(member: number): Promise<void> {
   process.kill(-(pods[member]?.pid ?? 0), 'SIGKILL');

@@ -2,8 +2,8 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { poll } from '../../../../scripts/lib/poll.ts';
 import { createNamespaceNetwork, removeNetwork } from '../../../../scripts/torture/machine/network.ts';
 import { TestCertificateAuthority } from '../../../support/mounted-secret.ts';
 import { getTestJavaHome, getTestZooKeeperHome } from '../../../support/real-members.ts';
@@ -139,12 +139,12 @@ function startServers(kind: string, keys: readonly string[]): void {
 
 /** Waits until all members serve or the time is up, and returns how many serve. */
 async function countServing(withinMs: number): Promise<number> {
-  const deadlineMs = performance.now() + withinMs;
-  for (;;) {
-    const modes = IDS.map(queryMode).filter((mode) => mode !== undefined);
-    if (modes.length === IDS.length || performance.now() > deadlineMs) return modes.length;
-    await sleep(500);
-  }
+  const count = () => IDS.map(queryMode).filter((mode) => mode !== undefined).length;
+  return poll(() => count() === IDS.length && IDS.length, {
+    timeoutMs: withinMs,
+    intervalMs: 500,
+    otherwise: count,
+  });
 }
 
 function queryMode(id: number): string | undefined {
