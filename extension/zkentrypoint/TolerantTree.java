@@ -8,21 +8,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.jute.InputArchive;
+import org.apache.jute.Record;
 import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.KeeperException.NodeExistsException;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.txn.MultiTxn;
+import org.apache.zookeeper.txn.Txn;
+import org.apache.zookeeper.txn.TxnHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A data tree that loads two kinds of intact snapshot that ZooKeeper writes but cannot load. */
+/** A data tree that loads intact snapshots and transactions that ZooKeeper writes but cannot load. */
 class TolerantTree extends DataTree {
   private static final Logger LOG = LoggerFactory.getLogger(TolerantTree.class);
   /** Stands in for an ACL that the snapshot lacks. An empty list would allow everything (ZooKeeperServer.checkACL). */
   private static final List<ACL> NO_ACCESS = List.of(new ACL(0, new Id("world", "anyone")));
+  /** ZOOKEEPER-4026 added both that class and the support. */
+  private static final boolean HAS_CREATE2_IN_MULTI = DataTree.class.getResource("/org/apache/zookeeper/CreateOptions.class") != null;
 
   /** The znodes that were given NO_ACCESS when the snapshot was loaded. */
   private final Set<String> danglingPaths = new HashSet<>();
@@ -90,6 +97,18 @@ class TolerantTree extends DataTree {
       if (lacksAcl(path)) replaceAcl(path, acl);
       throw error;
     }
+  }
+
+  /**
+   * ZooKeeper 3.9 logs and replicates a create2 within a multi, and 3.8 silently drops the rest of such a multi (ZOOKEEPER-4026). A create
+   * has the same effect on the data.
+   */
+  @Override
+  public ProcessTxnResult processTxn(TxnHeader header, Record txn, boolean isSubTxn) {
+    if (!HAS_CREATE2_IN_MULTI && txn instanceof MultiTxn) {
+      for (Txn part : ((MultiTxn) txn).getTxns()) if (part.getType() == OpCode.create2) part.setType(OpCode.create);
+    }
+    return super.processTxn(header, txn, isSubTxn);
   }
 
   /** Names the znodes whose ACL is not in the transaction log either, because a server without this class had lost it earlier. */

@@ -116,7 +116,9 @@ export function torture(options: RunOptions & (RandomRun | ScriptedRun)): Promis
       clientCount: CLIENT_COUNT,
       history,
       seed,
-      hasApplication: true,
+      // ZooKeeper 3.4 has no container or TTL znodes.
+      hasApplication: ![environment.zkHome, environment.otherZkHome].some((home) => home?.includes('-3.4.')),
+      hasPlainMembers: options.isMixed === true || options.isPlain === true,
       ballastBytes: options.hasFullHeap ? FULL_HEAP_SHARE * HEAP_MIB * MIB : 0,
     });
     return new FaultRun({ cluster, history, workload, plan, print, workspace, seed, isHealthy }).execute();

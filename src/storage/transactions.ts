@@ -67,6 +67,13 @@ export function omitsEphemerals(bytes: Uint8Array): boolean {
   return bytes.length < TXN_HEADER_BYTES + 4 || toDataView(bytes).getInt32(TXN_HEADER_BYTES) > 0;
 }
 
+/** Checks whether a transaction is a successful multi that only ZooKeeper 3.9 or later applies completely. */
+export function hasCreate2InMulti(bytes: Uint8Array): boolean {
+  if (readTxnHeader(bytes).type !== OpCode.multi) return false;
+  const reader = new TransactionReader(bytes, bytes.length);
+  return reader.read() === 'complete' && reader.hasCreate2 && !reader.hasFailed;
+}
+
 /** What may follow the fields of a transaction: its digest, and room for fields of later versions. */
 const MAX_TRAILING_BYTES = 65_536;
 
@@ -84,6 +91,7 @@ export function mayHaveLength(bytes: Uint8Array, length: number): boolean {
 class TransactionReader {
   readonly changes: ZnodeChange[] = [];
   hasFailed = false;
+  hasCreate2 = false;
   position = TYPE_OFFSET;
   readonly #bytes: Uint8Array;
   readonly #length: number;
@@ -108,6 +116,7 @@ class TransactionReader {
     for (let left = this.#readInt(); left > 0 && !this.#problem; left -= 1) {
       const type = this.#readInt();
       const end = this.#readLength() + this.position;
+      this.hasCreate2 ||= type === OpCode.create2;
       this.#readOperation(type);
       this.position = end;
     }

@@ -7,6 +7,7 @@ import {
   parseZooKeeperVersion,
   type ZooKeeperVersion,
 } from '../zookeeper/version.ts';
+import { formatZxid } from '../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from './data-files.ts';
 import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';
 import { checkMountPersistence, isAnonymousVolume, type MountedDirectory } from './mounts.ts';
@@ -43,6 +44,8 @@ export interface VolumeValidationOptions {
   readonly consents: ConsentChecker | undefined;
   /** True if a server without peers, from which it could get missing data, starts on a volume without a state file. */
   readonly isSoleMigration?: boolean;
+  /** The zxid of a multi in the transaction log that this server would apply only in part. */
+  readonly newerMulti?: bigint | undefined;
 }
 
 /** The ZooKeeper version and the transaction log directory of the last startup, from the state file. */
@@ -93,6 +96,7 @@ export function validateVolume(volume: VolumeObservation, options: VolumeValidat
           ]
         : []),
       ...checkDowngrade(lastStart, version, listing),
+      ...checkNewerMulti(options, listing),
     ],
     consents,
   );
@@ -182,6 +186,23 @@ function checkDowngrade(
       subject: data.path,
       problem: `the data was last used by ZooKeeper ${formatZooKeeperVersion(previousVersion)}, but this image has the older version ${formatZooKeeperVersion(version)}`,
       remedy: `use ZooKeeper ${formatZooKeeperVersion(previousVersion)} or later`,
+    },
+  ];
+}
+
+function checkNewerMulti(
+  { newerMulti, version }: VolumeValidationOptions,
+  { log }: VolumeListing,
+): OverridableError[] {
+  if (newerMulti === undefined) return [];
+  return [
+    {
+      kind: 'downgrade',
+      code: 'ZK-VOLUME-014',
+      subject: log.path,
+      problem: `ZooKeeper ${formatZooKeeperVersion(version)} would apply only a part of the multi at zxid ${formatZxid(newerMulti)}, which ZooKeeper 3.9 has written`,
+      remedy:
+        'use ZooKeeper 3.9, or the Java extension in an ensemble; to downgrade a single server, first stop its clients and restart it with 3.9, which writes a snapshot',
     },
   ];
 }

@@ -66,6 +66,12 @@ export function createEntrypointLaunch(env: Readonly<Record<string, string>> = {
   return createLauncher(resolveInRepository('bin/zk-entrypoint'), getTestZooKeeperHome(), env);
 }
 
+/** Like `createEntrypointLaunch`, but with a given ZooKeeper release, whichever is under test. */
+export function createReleaseLaunch(release: string): Launcher {
+  const zkHome = runProjectScript('fetch-zookeeper', '--release', release);
+  return createLauncher(resolveInRepository('bin/zk-entrypoint'), zkHome, {});
+}
+
 /**
  * Returns a function that builds the command to start a member with zk-entrypoint from an earlier commit, and
  * with the Java extension of that commit. Throws if the git clone does not have that commit.

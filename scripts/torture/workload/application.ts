@@ -1,7 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientAddress } from '../../../src/zookeeper/client-types.ts';
 import { pickRandom, type RandomGenerator } from '../plan/random.ts';
-import { type AclEntry, OPEN_ACL, type RawRequest, requests, ZNODE_KINDS } from './requests.ts';
+import {
+  type AclEntry,
+  OPEN_ACL,
+  type RawRequest,
+  requests,
+  ZNODE_KINDS,
+  type ZnodeKind,
+} from './requests.ts';
 import { WorkloadSession } from './session.ts';
 
 /** The root of the znodes that come and go. Their writes are not recorded, so only the members are compared. */
@@ -25,9 +32,12 @@ const ALL_EXCEPT_WRITE = 29;
 export class ApplicationClient {
   readonly #addresses: readonly ClientAddress[];
   readonly #random: RandomGenerator;
+  readonly #multiKinds: readonly ZnodeKind[];
   #isStopped = false;
 
-  constructor(addresses: readonly ClientAddress[], random: RandomGenerator) {
+  constructor(addresses: readonly ClientAddress[], random: RandomGenerator, hasPlainMembers: boolean) {
+    // Without the extension, ZooKeeper 3.8 cannot apply a multi with a create2 (ZOOKEEPER-4026).
+    this.#multiKinds = ZNODE_KINDS.filter((kind) => !hasPlainMembers || kind !== 'persistent with stat');
     this.#addresses = addresses;
     this.#random = random;
   }
@@ -66,19 +76,18 @@ export class ApplicationClient {
     const choice = this.#random();
     if (choice < 0.02) return this.#drawQuotaChange();
     if (choice < 0.15) return requests.setAcl(this.#drawPath(), this.#drawAcl(), this.#drawVersion());
-    if (choice > 0.3) return this.#drawWrite(this.#drawValue());
+    if (choice > 0.3) return this.#drawWrite(this.#drawValue(), ZNODE_KINDS);
     const guard = choice < 0.2 ? [requests.check(this.#drawPath(), this.#drawVersion())] : [];
     return requests.multi([
-      this.#drawWrite(this.#drawValue()),
+      this.#drawWrite(this.#drawValue(), this.#multiKinds),
       ...guard,
-      this.#drawWrite(Buffer.from('last')),
+      this.#drawWrite(Buffer.from('last'), this.#multiKinds),
     ]);
   }
 
-  #drawWrite(value: Buffer): RawRequest {
+  #drawWrite(value: Buffer, kinds: readonly ZnodeKind[]): RawRequest {
     const [choice, path] = [this.#random(), this.#drawPath()];
-    if (choice < 0.4)
-      return requests.create(path, value, this.#drawAcl(), pickRandom(this.#random, ZNODE_KINDS));
+    if (choice < 0.4) return requests.create(path, value, this.#drawAcl(), pickRandom(this.#random, kinds));
     return choice < 0.7
       ? requests.delete(path, this.#drawVersion())
       : requests.setData(path, value, this.#drawVersion());

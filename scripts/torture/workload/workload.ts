@@ -18,6 +18,8 @@ interface WorkloadOptions {
   readonly seed: number;
   /** True to add a client that uses the whole API. The members must have APPLICATION_CONFIG. */
   readonly hasApplication?: boolean;
+  /** True if some members run without the extension. */
+  readonly hasPlainMembers?: boolean;
   /** How much heap to fill with znodes before the first phase. */
   readonly ballastBytes?: number;
 }
@@ -37,7 +39,7 @@ export class Workload {
     this.#options = options;
     const { addresses, clientCount, history, seed } = options;
     this.#application = options.hasApplication
-      ? new ApplicationClient(addresses, createSeededRandom(seed))
+      ? new ApplicationClient(addresses, createSeededRandom(seed), options.hasPlainMembers === true)
       : undefined;
     this.#clients = Array.from(
       { length: clientCount },

@@ -27,11 +27,12 @@ import { findPeerConflicts, findSignatureProblems } from '../../quorum/startup/p
 import { validateVolumeIdentity } from '../../quorum/startup/volume-identity.ts';
 import { type ConsentState, createConsentChecker, deriveConsent } from '../../storage/consent-token.ts';
 import { createAccessFinding, observeVolumeLayout } from '../../storage/io/check-volume.ts';
+import { findNewerMulti } from '../../storage/io/find-newer-multi.ts';
 import type { ConsentChecker, OverrideResult } from '../../storage/overridable-errors.ts';
 import type { VolumeContents } from '../../storage/snapshot-findings.ts';
 import { type LastStart, validateVolume } from '../../storage/validate-volume.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
-import { formatPatchedVersions } from '../../zookeeper/features.ts';
+import { formatPatchedVersions, hasFeature } from '../../zookeeper/features.ts';
 import { formatZooKeeperVersion } from '../../zookeeper/version.ts';
 import { excludeFormerMembers, getValidatedPeers, isSoleMember, type Observation } from '../observation.ts';
 import { buildMemberStatus } from '../status-for-peers.ts';
@@ -56,8 +57,15 @@ export function checkVolumeFiles(
   const { plan, settings, ensemble, distribution } = config;
   const myidPath = plan.files.find((file) => file.onlyIfAbsent)?.path as string;
   const volumeDetails = observeVolumeLayout(contents, settings, lastStart?.dataLogDir);
+  const { version } = distribution;
+  // The extension applies such a multi itself, and a downgrade to a version before 3.6 is refused anyway.
+  const mayMisreadMulti =
+    hasFeature(version, 'digestsInFiles') &&
+    !hasFeature(version, 'create2InMulti') &&
+    config.input.extension?.jar === undefined;
   const dataCheck = validateVolume(volumeDetails, {
-    version: distribution.version,
+    version,
+    newerMulti: mayMisreadMulti ? findNewerMulti(contents.listing) : undefined,
     lastStart,
     consents,
     isSoleMigration,

@@ -23,6 +23,12 @@ describe.runIf(isAtLeast(getTestZooKeeperVersion(), '3.8.0'))("the extension's d
     expect(await run('throwingTransactions')).toBe(expected);
   });
 
+  it('applies all of a multi that ZooKeeper 3.9 has logged, which 3.8 by itself does not', async () => {
+    const isSupported = isAtLeast(getTestZooKeeperVersion(), '3.9.0');
+    expect(await run('multiWithCreate2', 'plain')).toBe(isSupported ? '3 3' : '1 1');
+    expect(await run('multiWithCreate2')).toBe('3 3');
+  });
+
   it('uses a snapshot if reading the log throws', async () => {
     expect(await run('unreadableLog')).toBe('SNAP false');
   });

@@ -1,5 +1,6 @@
 package zkentrypoint;
 
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -12,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -25,7 +27,9 @@ import org.apache.zookeeper.server.persistence.TxnLog.TxnIterator;
 import org.apache.zookeeper.server.quorum.Leader.Proposal;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.txn.CreateTxn;
+import org.apache.zookeeper.txn.MultiTxn;
 import org.apache.zookeeper.txn.SetDataTxn;
+import org.apache.zookeeper.txn.Txn;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /**
@@ -158,6 +162,22 @@ public final class DatabaseScenarios {
     boolean isAppended = start(() -> database.append(setData("/a", 2))).get(HANG_SECONDS, TimeUnit.SECONDS);
     isWritten.countDown();
     return isAppended + " " + check.get();
+  }
+
+  /** A multi as ZooKeeper 3.9 logs it is applied, and then replayed from the log. */
+  String multiWithCreate2() throws Exception {
+    List<Txn> parts = new ArrayList<>();
+    for (int type : List.of(OpCode.create, OpCode.create2, OpCode.create)) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      new CreateTxn("/" + parts.size(), new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, false, -1).serialize(BinaryOutputArchive.getArchive(bytes), "");
+      parts.add(new Txn(type, bytes.toByteArray()));
+    }
+    int emptyCount = database.getNodeCount();
+    apply(propose(OpCode.multi, new MultiTxn(parts)));
+    int appliedCount = database.getNodeCount() - emptyCount;
+    database.clear();
+    database.loadDataBase();
+    return appliedCount + " " + (database.getNodeCount() - emptyCount);
   }
 
   /** Returns a zxid that is no longer in the commit log. */
