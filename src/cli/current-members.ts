@@ -44,7 +44,7 @@ async function identifyNewPods(
   const { healthPort: port } = settings;
   const identify = async (pod: string) => {
     const host = ensemble.self.host.replace(/^[^.]*/, pod);
-    const id = (await fetchVerboseStatus({ host, port, timeoutMs }, settings))?.myid;
+    const id = (await fetchVerboseStatus({ host, port, timeoutMs }, settings))?.entrypoint.myid;
     if (id === undefined || known.some((member) => member.id === id)) return [];
     return [{ name: host, id, host, port: settings.clientPort, votes: false, healthPort: port }];
   };

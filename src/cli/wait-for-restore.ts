@@ -95,7 +95,10 @@ async function queryProgress(settings: Settings, plan: RestorePlan): Promise<Res
   const participants = plan.members.filter(({ id }) => plan.pods.some((pod) => pod.id === id));
   // A member that has not restarted yet still serves the data from before the restore, so it is counted as not serving.
   const peers = (await queryPeers(participants, settings, PEER_TIMEOUT_MS)).map(
-    (peer): Peer => (peer.mode !== undefined && isRestored(peer.zxid) ? peer : { ...peer, mode: undefined }),
+    (peer): Peer =>
+      peer.mode !== undefined && isRestored(peer.report?.zookeeper?.zxid)
+        ? peer
+        : { ...peer, mode: undefined },
   );
   const quorum = countQuorum(listVoterIds(plan.members), peers);
   return {

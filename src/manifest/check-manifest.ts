@@ -1,12 +1,12 @@
 import type { VersionAssumption } from '../config/sources.ts';
 import type { Finding } from '../findings/finding.ts';
 import { checkDisruptions } from './checks/disruptions.ts';
-import { checkPodsAgainstServerList } from './checks/ensemble.ts';
 import { checkGracePeriod } from './checks/grace-period.ts';
 import { checkPermissions } from './checks/permissions.ts';
 import { checkProbes } from './checks/probes.ts';
 import { checkResources } from './checks/resources.ts';
 import { checkRestoreJob } from './checks/restore-job.ts';
+import { checkPodsAgainstServerList } from './checks/server-list.ts';
 import { checkServiceMesh } from './checks/service-mesh.ts';
 import { checkCertificateDnsNames, checkHeadlessService, checkSharedServices } from './checks/services.ts';
 import { checkDataVolumes } from './checks/volumes.ts';

@@ -1,7 +1,7 @@
 /** Tab completion. kubectl runs `kubectl_complete-zk` with the words after `zk`, and reads cobra's format. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { listWorkloads, listZooKeeperSets } from './ensemble.ts';
 import { getName, getOwner } from './resources.ts';
+import { listWorkloads, listZooKeeperSets } from './select-ensemble.ts';
 import type { Session } from './session.ts';
 
 /** The last line tells the shell whether to offer file names (ShellCompDirective). */

@@ -1,14 +1,17 @@
 /** Asks a member who is in the ensemble. */
 import * as v from 'valibot';
-import type { QuorumPeer } from '../quorum/count-quorum.ts';
-import { StallReportSchema } from '../quorum/stall-report.ts';
+import type { EnsembleStatus } from '../health/ensemble/ensemble-status.ts';
+import { countQuorum, type Quorum, type QuorumPeer, toQuorumPeer } from '../quorum/count-quorum.ts';
+import { StatusSchema } from '../quorum/status-schema.ts';
 import { parseJson } from '../util/json.ts';
-import { lenient } from '../util/schema.ts';
-import { type Ensemble, listRunningPods } from './ensemble.ts';
 import { getName } from './resources.ts';
+import { type Ensemble, listRunningPods } from './select-ensemble.ts';
 import type { Session } from './session.ts';
 
-const StatusSchema = v.object({
+type FieldsOf<Printed> = { readonly [Key in keyof Printed]?: v.GenericSchema };
+
+/** The part of `status --output json` that the plugin reads. The pod may run an earlier version. */
+const StatusOutputSchema = v.object({
   quorum: v.object({ exists: v.boolean() }),
   members: v.array(
     v.object({
@@ -19,14 +22,13 @@ const StatusSchema = v.object({
       removed: v.optional(v.boolean(), false),
       mode: v.optional(v.string()),
       stops: v.optional(v.boolean(), false),
-      stall: lenient(StallReportSchema),
-      dataMark: v.optional(v.unknown()),
+      ...v.pick(StatusSchema, ['stall', 'dataMark']).entries,
       reported: v.nullish(v.object({ changes: v.optional(v.string()) })),
       waiting: v.nullish(v.object({ kind: v.string() })),
-    }),
+    } satisfies FieldsOf<EnsembleStatus['members'][number]>),
   ),
   membership: v.optional(v.object({ voters: v.array(v.number()), observers: v.array(v.number()) })),
-});
+} satisfies FieldsOf<EnsembleStatus>);
 
 /** The members as one of them sees them. */
 export interface Membership {
@@ -45,11 +47,21 @@ export interface Membership {
     readonly isOnHold: boolean;
     /** True if it has dynamic membership, but has not switched from its static server list yet. */
     readonly hasStaticList: boolean;
-    /** True if its data is known to differ from the majority's. */
-    readonly isMarked: boolean;
     /** For `countQuorum`. */
     readonly peer: QuorumPeer;
   }[];
+}
+
+export function listVoters({ members }: Membership): Membership['members'] {
+  return members.filter(({ role }) => role === 'voter');
+}
+
+/** Counts the quorum of `voters`, to which only `counted` can contribute. */
+export function countVoters(voters: Membership['members'], counted = voters): Quorum {
+  return countQuorum(
+    voters.map(({ id }) => id),
+    counted.map(({ peer }) => peer),
+  );
 }
 
 /** Returns undefined if no member answers. `onFailure` gets the reason for each. */
@@ -62,14 +74,14 @@ export async function queryMembership(
   for (const pod of listRunningPods(session, ensemble).map(getName)) {
     const command = ['zk-entrypoint', 'status', '--output=json'];
     const { stdout, stderr } = await session.cluster.exec(pod, command, { timeoutMs });
-    const { success, output } = v.safeParse(StatusSchema, parseJson(stdout));
+    const { success, output } = v.safeParse(StatusOutputSchema, parseJson(stdout));
     if (!success) {
       onFailure?.(`${pod}: ${stderr || 'no answer'}`);
       continue;
     }
     const { membership } = output;
     const members = output.members.map((member) => {
-      const { name, id = -1, votes, serves, removed, waiting, mode, stops, stall, reported } = member;
+      const { name, id = -1, votes, serves, removed, waiting, mode, reported } = member;
       const [podName = ''] = name.toLowerCase().split('.');
       const isVoter = membership?.voters.includes(id) ?? votes;
       const isObserver = membership?.observers.includes(id) ?? !votes;
@@ -83,14 +95,18 @@ export async function queryMembership(
         serves,
         removed,
         isOnHold,
-        isMarked: Boolean(member.dataMark),
         hasStaticList: reported?.changes === 'later' || reported?.changes === 'soon',
         peer: {
-          member: { id, host: podName },
-          mode: serves ? (mode ?? 'follower') : undefined,
-          isStopping: stops,
+          ...toQuorumPeer(
+            {
+              ...member,
+              name: podName,
+              mode: serves ? (mode ?? 'follower') : undefined,
+              reported: undefined,
+            },
+            id,
+          ),
           isOnHold,
-          stall,
         },
       } as const;
     });

@@ -1,6 +1,7 @@
 /** Tells which pods do not have the current pod template. */
-import type { Ensemble } from './ensemble.ts';
+
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from './resources.ts';
+import type { Ensemble } from './select-ensemble.ts';
 import { formatCommand, type Session } from './session.ts';
 
 /** On the Jobs of an upgrade and their pods. Its value is the StatefulSet of the voters. */

@@ -2,9 +2,10 @@
  * Carries out the steps that a member chooses for `restart` and `replace-volume`. Each step follows from the state of the
  * cluster, so these commands can be interrupted at any time.
  */
+
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { sortByPreference } from '../util/sort.ts';
 import { createWaitReporter } from './announce.ts';
-import { type Ensemble, getService, listRunningPods } from './ensemble.ts';
 import { formatPodRecord, formatRecord, formatSetRecord } from './pod-listing.ts';
 import { describeFailedNode, findFailedNodes } from './pod-report.ts';
 import { runsZooKeeper } from './recognize.ts';
@@ -17,6 +18,7 @@ import {
   type Resources,
   type ResourceType,
 } from './resources.ts';
+import { type Ensemble, getService, listRunningPods } from './select-ensemble.ts';
 import { ForbiddenError, InterruptedError, RejectedError, type Session } from './session.ts';
 
 const POLL_INTERVAL_MS = 1_000;
@@ -162,9 +164,8 @@ async function askPlanners(
     'end\n',
   ].join('\n');
   const members = pods.filter((pod) => getService(pod) === ensemble.service && !isTerminating(pod));
-  const candidates = listRunningPods(session, { ...ensemble, namedPod: undefined, pods: members }).toSorted(
-    (a, b) => +isReady(b) - +isReady(a) || +(getName(b) === planner.pod) - +(getName(a) === planner.pod),
-  );
+  const running = listRunningPods(session, { ...ensemble, namedPod: undefined, pods: members });
+  const candidates = sortByPreference(running, isReady, (pod) => getName(pod) === planner.pod);
   const ownStep = candidates.length === 0 ? procedure.planWithoutMembers?.(input) : undefined;
   if (ownStep !== undefined) return ownStep;
   let message = 'no pod is running';

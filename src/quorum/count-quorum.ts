@@ -3,17 +3,41 @@ import { isVotingMode } from '../zookeeper/four-letter/responses.ts';
 import type { MemberStatus } from './member-status.ts';
 import type { Peer } from './peer.ts';
 import { formatStalledPaths } from './stall-report.ts';
+import type { Status } from './status-schema.ts';
 
 /** The part of a peer's status that decides whether it counts toward the quorum. */
 export interface QuorumPeer
   extends Partial<
-    Pick<Peer, 'mode' | 'isStopping' | 'isOnHold' | 'isElecting' | 'stall' | 'noStatusReason' | 'dataMark'>
+    Pick<
+      Peer,
+      | 'mode'
+      | 'isStopping'
+      | 'isOnHold'
+      | 'isElecting'
+      | 'noStatusReason'
+      | 'isTimedOut'
+      | 'isHealthPortBlocked'
+    >
   > {
   readonly member: Pick<Member, 'id' | 'host'>;
   readonly status?:
     | (Pick<MemberStatus, 'id' | 'voters' | 'isRemoved'> &
         Partial<Pick<MemberStatus, 'volume' | 'history' | 'timeline' | 'restored'>>)
     | undefined;
+  readonly report?: Pick<Status, 'stall' | 'dataMark'> | undefined;
+}
+
+/** The part of a member in `status --output json` that decides whether it counts toward the quorum. */
+interface SummarizedMember extends NonNullable<QuorumPeer['report']> {
+  readonly name: string;
+  readonly mode?: string | undefined;
+  readonly stops: boolean;
+  readonly reported?: QuorumPeer['status'];
+}
+
+export function toQuorumPeer(summary: SummarizedMember, id: number): QuorumPeer {
+  const { name, mode, stops, reported } = summary;
+  return { member: { id, host: name }, mode, isStopping: stops, status: reported, report: summary };
 }
 
 /** The result of counting the available voters. */
@@ -37,11 +61,12 @@ export interface Quorum {
  */
 export function explainMissingVote(peer: QuorumPeer): string | undefined {
   const { member, status, mode } = peer;
+  const stall = peer.report?.stall;
   if (status !== undefined && status.id !== member.id) return `answers as member ${status.id}`;
   if (peer.isOnHold) return 'is on hold';
   if (peer.isStopping) return 'is stopping';
-  if (peer.stall?.volumes.length)
-    return `has a stalled volume (no write to ${formatStalledPaths(peer.stall)} completes)`;
+  if (stall?.volumes.length)
+    return `has a stalled volume (no write to ${formatStalledPaths(stall)} completes)`;
   if (peer.isElecting) return 'is waiting for a leader election';
   if (mode === undefined) return peer.noStatusReason || 'is not serving';
   if (mode === 'observer') return 'runs as an observer';

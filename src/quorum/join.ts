@@ -9,9 +9,8 @@ import { CONFLICT_KINDS, type ConflictKind, compareCopies } from '../storage/dat
 import type { History } from '../storage/history.ts';
 import type { Timeline } from '../storage/timeline.ts';
 import { isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
-import { epochOfZxid } from '../zookeeper/zxid.ts';
 import { type HistoryInput, isHeldByMajority, listVotersWithData } from './history.ts';
-import type { Peer } from './peer.ts';
+import { getLeaderEpoch, type Peer } from './peer.ts';
 
 export interface JoinInput extends HistoryInput {
   readonly host: string;
@@ -77,7 +76,7 @@ function isEstablished(history: History, input: JoinInput): boolean {
  */
 function isServingOlderEpoch({ peers, voters, epoch }: JoinInput): boolean {
   return (
-    peers.some(({ mode, zxid }) => mode === 'leader' && zxid && epochOfZxid(BigInt(zxid)) < epoch) &&
+    peers.some((peer) => (getLeaderEpoch(peer) ?? epoch) < epoch) &&
     peers.filter(({ mode }) => isVotingMode(mode)).length >= quorumSize(voters.length)
   );
 }

@@ -1,10 +1,10 @@
 /** The rules that keep a leader whose data is marked as wrong from spreading it. */
 
-import type { Peer } from './peer.ts';
+import { isMarked, type Peer } from './peer.ts';
 
 /** Returns the leader if its data is marked. No member may accept a snapshot from it. */
 export function findMarkedLeader(peers: readonly Peer[]): Peer | undefined {
-  return peers.find(({ mode, dataMark }) => mode === 'leader' && dataMark !== undefined);
+  return peers.find((peer) => peer.mode === 'leader' && isMarked(peer));
 }
 
 /**
@@ -13,6 +13,6 @@ export function findMarkedLeader(peers: readonly Peer[]): Peer | undefined {
  */
 export function listUnmarkedElectors(peers: readonly Peer[]): Peer[] {
   return peers
-    .filter(({ status, dataMark }) => status?.volume === 'data' && dataMark === undefined)
+    .filter((peer) => peer.status?.volume === 'data' && !isMarked(peer))
     .map((peer) => (peer.isElecting ? { ...peer, isElecting: false, mode: 'follower' } : peer));
 }

@@ -1,11 +1,11 @@
 import type { CommittedConfiguration } from '../config/ensemble/dynamic-config.ts';
 import { type EnsembleName, formatEnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { type Member, quorumSize } from '../config/ensemble/member.ts';
-import type { DataMark } from '../storage/data-mark.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
-import type { MemberStatus, PendingStop } from './member-status.ts';
-import type { StallReport } from './stall-report.ts';
+import { epochOfZxid } from '../zookeeper/zxid.ts';
+import type { MemberStatus } from './member-status.ts';
+import type { Status } from './status-schema.ts';
 
 /**
  * The result of querying another member. The decisions whether this member may start or stop are based on a
@@ -13,10 +13,9 @@ import type { StallReport } from './stall-report.ts';
  */
 export interface Peer {
   readonly member: Member;
-  /**
-   * The status that the peer's supervisor reported. Undefined if there was no response, or if the response is
-   * not trusted.
-   */
+  /** The peer's /status response. Undefined if there was none, or if it is not trusted. */
+  readonly report?: Status | undefined;
+  /** The `member` object of that response, which older versions lack. */
   readonly status?: MemberStatus | undefined;
   /**
    * Why the peer reported no status. Messages print this text after the host name, as in `zk-2 does not
@@ -32,20 +31,10 @@ export interface Peer {
   readonly committed?: CommittedConfiguration | undefined;
   /** True if the peer is stopping or has announced that it wants to stop. */
   readonly isStopping?: boolean | undefined;
-  readonly pendingStop?: PendingStop | undefined;
   /** True if an operator has stopped the peer's ZooKeeper server with the `hold` command. */
   readonly isOnHold?: boolean | undefined;
   /** True if the peer's server is running and waiting for a leader election. */
   readonly isElecting?: boolean | undefined;
-  /** A sentence that says how far the peer's server has loaded or synced its data. */
-  readonly activity?: string;
-  /** True while the peer waits to move its corrupt data aside and sync from the leader (ZK_REPAIR). */
-  readonly isRepairing?: boolean;
-  /** What keeps the peer from committing writes, if anything. */
-  readonly stall?: StallReport | undefined;
-  /** Set while the peer's data is known to differ from the majority's. */
-  readonly dataMark?: DataMark | undefined;
-  readonly zxid?: string | undefined;
   /**
    * True if there is no status because a query timed out. The peer's state is unknown: its host may be down, or either
    * host may be overloaded.
@@ -126,6 +115,17 @@ const MAX_NAME_LENGTH = 200;
  */
 export function formatReportedEnsemble(status: MemberStatus): string {
   return escapeControlChars(formatEnsembleName(getReportedEnsembleName(status)), MAX_NAME_LENGTH);
+}
+
+/** Returns the epoch of a peer that leads. Its zxid has the new epoch from the election on, even before the first write. */
+export function getLeaderEpoch({ mode, report }: Peer): bigint | undefined {
+  const zxid = report?.zookeeper?.zxid;
+  return mode === 'leader' && zxid !== undefined ? epochOfZxid(BigInt(zxid)) : undefined;
+}
+
+/** Checks whether the peer reports that its data differs from the majority's. */
+export function isMarked({ report }: { readonly report?: Pick<Status, 'dataMark'> | undefined }): boolean {
+  return report?.dataMark !== undefined;
 }
 
 /** Checks whether the peer's server is serving clients, either standalone or as part of a quorum. */

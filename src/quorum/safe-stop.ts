@@ -40,7 +40,8 @@ export function mayStop(input: StopInput): boolean {
   if (countQuorum(voters, otherPeers).available.length === 0) return true;
   // Members that shut down at the same time stop in a fixed order (see `stopsBefore`). A peer that is later
   // in that order keeps running while it checks the quorum, so it counts as available.
-  const waitsForThisMember = (peer: Peer) => peer.pendingStop === 'shutdown' && !stopsBefore(peer, input);
+  const waitsForThisMember = (peer: Peer) =>
+    peer.report?.entrypoint.pendingStop === 'shutdown' && !stopsBefore(peer, input);
   return countQuorumWithout(myid, voters, clearStoppingFlags(otherPeers, waitsForThisMember)).margin >= 0;
 }
 
@@ -71,7 +72,7 @@ export function decideHold(input: StopInput & { readonly isServing: boolean }): 
   );
   const countRemainingVoters = (peers: readonly Peer[], keepsRunning: (peer: Peer) => boolean) =>
     countQuorumWithout(myid, voters, clearStoppingFlags(peers, keepsRunning));
-  const hasPendingHold = (peer: Peer) => peer.pendingStop === 'hold';
+  const hasPendingHold = (peer: Peer) => peer.report?.entrypoint.pendingStop === 'hold';
 
   const quorum = countRemainingVoters(isServing ? input.peers : peersAfterElection, () => false);
   const isOnlyVoter = voters.length === 1 && voters.includes(myid);

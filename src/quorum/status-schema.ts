@@ -8,6 +8,7 @@ import * as v from 'valibot';
 import { DataMarkSchema } from '../storage/data-mark.ts';
 import { TimelineSchema } from '../storage/timeline.ts';
 import { hasControlChars } from '../util/escape.ts';
+import { parseJson } from '../util/json.ts';
 import { CountSchema, lenient, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 import { MemberStatusSchema } from './member-status.ts';
 import { ReplicaSampleSchema } from './replica-sample.ts';
@@ -152,3 +153,20 @@ export const StatusSchema = v.object({
 });
 
 export type Status = v.InferOutput<typeof StatusSchema>;
+export type Waiting = v.InferOutput<typeof WaitingSchema>;
+
+/** Parses the body of a /status response. Returns undefined if it does not come from zk-entrypoint. */
+export function parseStatus(body: string): Status | undefined {
+  const result = v.safeParse(StatusSchema, parseJson(body), { abortEarly: true });
+  return result.success ? result.output : undefined;
+}
+
+/** Returns the server id of the member that has sent a status. */
+export function getReportedId(status: Status | undefined): number | undefined {
+  return status?.member?.id ?? status?.entrypoint.myid;
+}
+
+/** Checks whether a member is stopping, or has announced that it wants to stop. */
+export function isAboutToStop({ entrypoint: { state, pendingStop } }: Status): boolean {
+  return state === 'stopping' || state === 'stopped' || pendingStop !== undefined;
+}

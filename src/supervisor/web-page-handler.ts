@@ -14,7 +14,7 @@ import { queryMemberStatus, waitForFreshStatus } from '../health/io/query-member
 import { cacheWithTtl } from '../health/request-handler.ts';
 import type { HealthResponse } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
-import { parsePeerStatus } from '../quorum/peer-status.ts';
+import { parseStatus } from '../quorum/status-schema.ts';
 
 /**
  * How long the status page is cached. Even under a flood of page requests, each peer is queried only once in this
@@ -91,7 +91,7 @@ async function queryEnsembleForPage(
   config: LocalEnsembleConfig | undefined,
   queryMember: MemberQuery,
 ): Promise<EnsembleStatus> {
-  const localReport = parsePeerStatus(localStatus);
+  const localReport = parseStatus(localStatus);
   const localResponses: MemberResponses = {
     address: undefined,
     report: localReport,

@@ -1,4 +1,4 @@
-import type { PeerStatus } from '../../../src/quorum/peer-status.ts';
+import type { Status } from '../../../src/quorum/status-schema.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import { ENSEMBLE_FAULT_DEFAULTS, type Fault, nothingToUndo } from './fault.ts';
 import { loseOtherVolumes, waitForStatus } from './survivor.ts';
@@ -33,6 +33,6 @@ async function startEmpty(members: readonly ClusterMember[]): Promise<void> {
   }
 }
 
-function findToken({ waiting }: PeerStatus): string | undefined {
+function findToken({ entrypoint: { waiting } }: Status): string | undefined {
   return /zk-entrypoint consent (\w+)/.exec(waiting?.remedy ?? '')?.[1];
 }

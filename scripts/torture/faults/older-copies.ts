@@ -1,7 +1,7 @@
 /** Faults that put back older copies of volumes, as an operator does with VolumeSnapshots. */
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PeerStatus } from '../../../src/quorum/peer-status.ts';
+import type { Status } from '../../../src/quorum/status-schema.ts';
 import { getLastCommitted } from '../../../src/storage/timeline.ts';
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
@@ -43,9 +43,9 @@ export const olderCopyFaults: readonly Fault[] = [
 ];
 
 const getCopyPath = ({ directory }: ClusterMember): string => join(directory, 'volume-copy');
-const getZxid = ({ server }: PeerStatus): bigint => BigInt(server?.zxid ?? 0);
+const getZxid = ({ zookeeper }: Status): bigint => BigInt(zookeeper?.zxid ?? 0);
 /** Without the extension, a server that loses its quorum cannot tell its supervisor what it has committed last. */
-const getKnownZxid = (status: PeerStatus): bigint =>
+const getKnownZxid = (status: Status): bigint =>
   status.member?.extension ? getZxid(status) : getLastCommitted(status.member?.timeline);
 
 /** Copies the volume while its pod is stopped, and waits until all members have committed later writes. */
@@ -54,7 +54,7 @@ async function copyVolume(cluster: TestCluster, member: ClusterMember): Promise<
   rmSync(getCopyPath(member), { recursive: true, force: true });
   cpSync(member.volume.path, getCopyPath(member), { recursive: true, preserveTimestamps: true });
   member.pod.create();
-  const joinedAt = getZxid(await waitForStatus(member, ({ mode }) => mode !== undefined));
+  const joinedAt = getZxid(await waitForStatus(member, ({ zookeeper }) => zookeeper?.mode !== undefined));
   for (const peer of cluster.members) await waitForStatus(peer, (status) => getKnownZxid(status) > joinedAt);
 }
 

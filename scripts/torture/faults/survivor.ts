@@ -1,9 +1,10 @@
 /** The steps that are shared by the faults after which only one member has all acknowledged writes. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
-import type { PeerStatus } from '../../../src/quorum/peer-status.ts';
+import type { Status } from '../../../src/quorum/status-schema.ts';
+import { poll } from '../../lib/poll.ts';
 import type { TestCluster } from '../runner/cluster.ts';
 import type { ClusterMember } from '../runner/cluster-member.ts';
 import { holdMembers, restoreIntoHeldMembers, runCommandOrThrow } from './restore.ts';
@@ -30,15 +31,15 @@ export async function loseOtherVolumes(
   const originalEnvs = others.map(({ extraEnv }) => extraEnv);
   for (const member of others) member.extraEnv = { ...member.extraEnv, ZK_CLIENT_PORT: OTHER_CLIENT_PORT };
   await startOthers(others);
-  for (const member of others) await waitForStatus(member, ({ mode }) => mode !== undefined);
+  for (const member of others) await waitForStatus(member, ({ zookeeper }) => zookeeper?.mode !== undefined);
 
   survivor.pod.create();
-  const { waiting } = await waitForStatus(
+  const { entrypoint } = await waitForStatus(
     survivor,
-    (it) => it.mode !== undefined || isWaitingForOperator(it),
+    (it) => it.zookeeper?.mode !== undefined || isWaitingForOperator(it),
   );
   const { exitCode } = await survivor.run(['status']);
-  if (waiting === undefined || exitCode === 0) {
+  if (entrypoint.waiting === undefined || exitCode === 0) {
     const text = `${survivor.name} did not wait for the operator although the others lack its writes; status exited with ${exitCode}`;
     cluster.violations.push({ guarantee: 'not refused', text });
     return;
@@ -54,21 +55,18 @@ export async function loseOtherVolumes(
   rmSync(archive);
 }
 
-function isWaitingForOperator({ waiting }: PeerStatus): boolean {
+function isWaitingForOperator({ entrypoint: { waiting } }: Status): boolean {
   return waiting?.remedy.includes('restore --join') === true;
 }
 
 export async function waitForStatus(
   member: ClusterMember,
-  isDone: (status: PeerStatus) => boolean,
-): Promise<PeerStatus> {
-  for (
-    const deadlineMs = Date.now() + STEP_TIMEOUT_MS;
-    Date.now() < deadlineMs;
-    await sleep(POLL_INTERVAL_MS)
-  ) {
+  isDone: (status: Status) => boolean,
+): Promise<Status> {
+  const attempt = async () => {
     const status = await fetchVerboseStatus({ host: member.host, port: member.healthPort, timeoutMs: 2_000 });
-    if (status !== undefined && isDone(status)) return status;
-  }
-  throw new Error(`${member.name} did not reach the expected state:\n${member.readLogTail()}`);
+    return status !== undefined && isDone(status) && status;
+  };
+  const describe = () => `the expected state of ${member.name}:\n${member.readLogTail()}`;
+  return poll(attempt, { timeoutMs: STEP_TIMEOUT_MS, intervalMs: POLL_INTERVAL_MS, describe });
 }

@@ -1,8 +1,9 @@
 /** What an operator does. Each action runs one command, or a few that belong together. */
+
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalMember } from '../../lib/local-ensemble/member.ts';
 import { wipeMemberVolume } from '../../lib/local-ensemble/member-actions.ts';
+import { poll } from '../../lib/poll.ts';
 import { pickRandom, shuffle } from '../plan/random.ts';
 import { coversTime } from './coverage.ts';
 import { describeDifference, exactly, ViolationError } from './model.ts';
@@ -53,12 +54,10 @@ function chooseInterruption({ random, pods }: Operator): string | undefined {
 }
 
 async function waitUntil(description: string, condition: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = Date.now() + WAIT_TIMEOUT_MS;
-  while (!(await condition())) {
-    if (Date.now() > deadlineMs)
-      throw new ViolationError('not converged', `gave up waiting until ${description}`);
-    await sleep(500);
-  }
+  const otherwise = () => {
+    throw new ViolationError('not converged', `gave up waiting until ${description}`);
+  };
+  await poll(condition, { timeoutMs: WAIT_TIMEOUT_MS, intervalMs: 500, otherwise });
 }
 
 function takeBackup(operator: Operator, flags: readonly string[], mayBeRefused = false) {
@@ -166,7 +165,7 @@ async function holdAndRelease(operator: Operator): Promise<void> {
     await operator.run('hold', () => pods.kubectlZk(['hold', first.name]));
     await waitUntil(
       `${first.name} is on hold`,
-      async () => (await pods.fetchStatus(first))?.waiting?.kind === 'held',
+      async () => (await pods.fetchStatus(first))?.entrypoint.waiting?.kind === 'held',
     );
     await waitUntil(
       'the others serve',
@@ -282,7 +281,9 @@ async function consentEverywhere(operator: Operator): Promise<void> {
   await operator.run('delete two volumes', () => wipe(operator, lost).then(() => DONE));
   for (const member of lost) {
     const findToken = async () =>
-      /zk-entrypoint consent (\w{8})/.exec((await pods.fetchStatus(member))?.waiting?.remedy ?? '')?.[1];
+      /zk-entrypoint consent (\w{8})/.exec(
+        (await pods.fetchStatus(member))?.entrypoint.waiting?.remedy ?? '',
+      )?.[1];
     await waitUntil(`${member.name} offers a token`, async () => (await findToken()) !== undefined);
     const args = ['consent', (await findToken()) ?? '', member.name];
     const mayBeRefused = member !== lost[0];

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalMember } from '../../lib/local-ensemble/member.ts';
 import { write } from '../../lib/local-ensemble/member-actions.ts';
 import { Writer } from '../../lib/local-ensemble/writer.ts';
+import { poll } from '../../lib/poll.ts';
 import { readTree } from '../checker/read-tree.ts';
 import { digestTree, type ZnodeTree } from '../checker/tree.ts';
 import type { RandomGenerator } from '../plan/random.ts';
@@ -162,7 +163,7 @@ export class Operator {
       if (tree !== undefined) return tree;
       const advice: string[] = [];
       for (const member of this.pods.members.filter((candidate) => !serving.includes(candidate))) {
-        const { waiting } = (await this.pods.fetchStatus(member)) ?? {};
+        const { waiting } = (await this.pods.fetchStatus(member))?.entrypoint ?? {};
         advice.push(
           `${member.name}: ${waiting ? `${waiting.for}; ${waiting.remedy}` : member.readLogTail()}`,
         );
@@ -200,12 +201,8 @@ export class Operator {
 
   /** Returns false if no member serves within the time that a start and an election take. */
   async waitForAnyServing(): Promise<boolean> {
-    const deadlineMs = Date.now() + ELECTION_TIMEOUT_MS;
-    while ((await this.pods.listServing()).length === 0) {
-      if (Date.now() > deadlineMs) return false;
-      await sleep(500);
-    }
-    return true;
+    const isAnyServing = async () => (await this.pods.listServing()).length > 0;
+    return poll(isAnyServing, { timeoutMs: ELECTION_TIMEOUT_MS, intervalMs: 500, otherwise: () => false });
   }
 
   /** The manual allows a consent only while the members that have started are no majority, and some have data. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Member } from '../../config/ensemble/member.ts';
 import { findSupervisor } from '../../quorum/io/find-supervisor.ts';
-import type { PeerStatus } from '../../quorum/peer-status.ts';
+import type { Status } from '../../quorum/status-schema.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { describeHeldData, isHeldWithSameData } from '../../storage/held-data.ts';
 import { readHoldFile } from '../../storage/io/marker-files.ts';
@@ -16,10 +16,7 @@ function listPeers({ members, config }: LocalMember): Member[] {
   return members.filter(({ id }) => id !== config.ensemble.myid);
 }
 
-async function queryPeer(
-  { config: { settings } }: LocalMember,
-  peer: Member,
-): Promise<PeerStatus | undefined> {
+async function queryPeer({ config: { settings } }: LocalMember, peer: Member): Promise<Status | undefined> {
   const options = { port: settings.healthPort, timeoutMs: PEER_TIMEOUT_MS, verbose: true };
   return (await findSupervisor(peer, options, settings)).report;
 }
@@ -34,7 +31,7 @@ export async function assertPeersOnHold(localMember: LocalMember, without: reado
   const problems = peers.flatMap((peer, index) => {
     const report = reports[index];
     if (report === undefined) return [`${getMemberPodName(peer)} is unreachable`];
-    return report.waiting?.kind === 'held' || report.member?.volume === 'empty'
+    return report.entrypoint.waiting?.kind === 'held' || report.member?.volume === 'empty'
       ? []
       : [`${getMemberPodName(peer)} is not on hold`];
   });
@@ -64,7 +61,8 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
   if (settings.healthPort === 0) return;
   const epoch = parseCurrentEpoch(localMember.contents.epochs);
   const ownData = { ...describeHeldData(localMember.stateData, epoch), epoch };
-  const hasSameData = (report: PeerStatus | undefined) => isHeldWithSameData(report?.waiting?.data, ownData);
+  const hasSameData = (report: Status | undefined) =>
+    isHeldWithSameData(report?.entrypoint.waiting?.data, ownData);
   const queryPeersWithData = async () =>
     (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(mayHaveData);
   let peersWithData = await queryPeersWithData();
@@ -89,9 +87,9 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
     );
 }
 
-function mayHaveData(report: PeerStatus | undefined): boolean {
+function mayHaveData(report: Status | undefined): boolean {
   // Older versions of zk-entrypoint do not report `hasData` for a member that the `hold` command has stopped.
   // If the field is missing, assume that the member has data.
-  if (report?.waiting?.kind === 'held') return report.waiting.hasData !== false;
-  return report?.mode !== undefined || report?.member?.volume === 'data';
+  if (report?.entrypoint.waiting?.kind === 'held') return report.entrypoint.waiting.hasData !== false;
+  return report?.zookeeper?.mode !== undefined || report?.member?.volume === 'data';
 }

@@ -219,7 +219,7 @@ async function waitForSupervisor({ config: { settings } }: LocalMember): Promise
  */
 async function assertNotRunning({ config: { settings } }: LocalMember): Promise<void> {
   const isRunning = (await queryLocalServer(settings, 'ruok')).kind !== 'refused';
-  const { waiting } = (await queryLocalSupervisor(settings)) ?? {};
+  const { waiting } = (await queryLocalSupervisor(settings))?.entrypoint ?? {};
   if (!isRunning && waiting?.kind === 'lock') throw createVolumeInUseError();
   // The restore may proceed if the `hold` command has stopped ZooKeeper, or if the supervisor is still
   // waiting to start it. No JVM runs in either case.

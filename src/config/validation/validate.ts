@@ -4,12 +4,6 @@ import { checkCredentials } from './auth/credentials.ts';
 import { checkDigestAlgorithm, checkEnforcedSchemes, checkJaasFile } from './auth/sasl.ts';
 import { checkDependentSettings } from './dependent-settings.ts';
 import { checkDistribution } from './distribution.ts';
-import {
-  checkDynamicMembership,
-  checkMemberAddresses,
-  checkQuorumGroups,
-  checkVoterCount,
-} from './ensemble.ts';
 import { checkCommitLogCount, checkDependentKeys, checkExtraConfig } from './extra-config.ts';
 import type { ValidationInput } from './input.ts';
 import {
@@ -20,6 +14,12 @@ import {
   checkZooKeeperProperties,
 } from './jvm/flags.ts';
 import { checkHeapFitsMemory, checkInitialHeap } from './jvm/heap.ts';
+import {
+  checkDynamicMembership,
+  checkMemberAddresses,
+  checkQuorumGroups,
+  checkVoterCount,
+} from './membership.ts';
 import {
   checkAdminServerExposure,
   checkHealthAddress,

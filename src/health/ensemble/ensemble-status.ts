@@ -1,4 +1,4 @@
-import { findLeastTolerantQuorum } from '../../quorum/count-quorum.ts';
+import { findLeastTolerantQuorum, toQuorumPeer } from '../../quorum/count-quorum.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { compareMembers, type DataSummary, summarizeData } from '../replicas/compare-members.ts';
 import {
@@ -6,7 +6,6 @@ import {
   type MemberSummary,
   type MemberTarget,
   summarizeMember,
-  toQuorumPeer,
 } from './member-summary.ts';
 import { isCommittedMember, type MemberTargets } from './members.ts';
 import { type Scaling, summarizeMembership } from './membership.ts';

@@ -1,4 +1,3 @@
-import type { MemberDetails } from '../../quorum/peer-status.ts';
 import { estimateHeapBytes } from '../../storage/contents/tree-summary.ts';
 import { formatCount } from '../../util/text-table.ts';
 import { formatSize, MIB } from '../../util/units.ts';
@@ -7,6 +6,7 @@ import {
   MIN_COMMIT_LOG_COUNT,
   NOTABLE_COMMIT_LOG_SHARE,
 } from '../../zookeeper/commit-log.ts';
+import type { MemberDetails } from './member-details.ts';
 
 /**
  * The serial collector, which small heaps use, runs only full collections once the live data exceeds its old generation

@@ -1,9 +1,9 @@
 import type { EnsembleName } from '../../config/ensemble/ensemble-name.ts';
-import { explainMissingVote, type QuorumPeer } from '../../quorum/count-quorum.ts';
+import { explainMissingVote, toQuorumPeer } from '../../quorum/count-quorum.ts';
 import type { MemberStatus } from '../../quorum/member-status.ts';
 import { explainWrongIdentity } from '../../quorum/peer.ts';
-import type { MemberDetails, PeerStatus } from '../../quorum/peer-status.ts';
 import { describeStalledVolumes, type StallReport } from '../../quorum/stall-report.ts';
+import { getReportedId, isAboutToStop, type Status, type Waiting } from '../../quorum/status-schema.ts';
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { RequestResult } from '../../util/request-result.ts';
@@ -16,6 +16,7 @@ import {
 import type { DataVerdict } from '../replicas/compare.ts';
 import type { ReplicaReading } from '../replicas/sample.ts';
 import { isServerInSync, readQuorumUptimeSeconds } from '../status-json.ts';
+import { type MemberDetails, selectDetails } from './member-details.ts';
 
 /**
  * The identity and addresses of a member that the `status` command queries. The field names are part of `status
@@ -48,14 +49,14 @@ export interface MemberResponses {
   readonly srvr?: RequestResult | undefined;
   readonly mntr?: RequestResult | undefined;
   /** The parsed /status response of the member's supervisor. */
-  readonly report?: PeerStatus | undefined;
+  readonly report?: Status | undefined;
   /** The state of the data, if it was read from ZooKeeper because no supervisor reported it. */
   readonly reading?: ReplicaReading | undefined;
 }
 
 /** What a ZooKeeper server reports about itself, directly or through its supervisor. */
 type ServerStats = Pick<
-  NonNullable<PeerStatus['server']>,
+  NonNullable<Status['zookeeper'] & Status['survey']>,
   'zxid' | 'connections' | 'latencyMs' | 'synced' | 'version' | 'uptimeSeconds'
 >;
 
@@ -76,13 +77,13 @@ interface ObservedState extends Partial<ServerStats> {
   /** True if the JVM has just been started, and does not respond yet. */
   readonly starts?: true;
   /** What the supervisor is waiting for before it starts ZooKeeper, if anything. */
-  readonly waiting?: PeerStatus['waiting'];
+  readonly waiting?: Waiting | undefined;
   /** The reasons why the member is unhealthy. It is empty for a healthy member. */
   readonly problems: readonly string[];
 }
 
 /** The state of one member. An unknown value is undefined. The field names are part of `status --output json`. */
-export interface MemberSummary extends MemberTarget, ObservedState {
+export interface MemberSummary extends MemberTarget, ObservedState, Pick<Status, 'dataMark' | 'stall'> {
   readonly address: string | undefined;
   /** How long the member has been without quorum, if its supervisor reports it. */
   readonly withoutQuorumSeconds?: number | undefined;
@@ -104,11 +105,7 @@ export interface MemberSummary extends MemberTarget, ObservedState {
   readonly lag?: number | undefined;
   /** How the member's data compares with the others'. Undefined if it is the only member or is not serving. */
   readonly data?: DataVerdict | undefined;
-  /** Set while the member remembers that its data was confirmed to differ from the majority's. */
-  readonly dataMark?: PeerStatus['dataMark'];
   readonly details: MemberDetails | undefined;
-  /** What keeps the member from committing writes, if anything. */
-  readonly stall?: StallReport | undefined;
   /** Whether the server runs with the Java extension, if its supervisor reports that. */
   readonly extension?: boolean;
 }
@@ -152,7 +149,7 @@ export function summarizeMember(
     ...member,
     address: responses.address,
     removed: memberStatus?.isRemoved === true,
-    stops: report?.isStopping === true,
+    stops: report !== undefined && isAboutToStop(report),
     reported: memberStatus && {
       id: memberStatus.id,
       voters: memberStatus.voters,
@@ -162,10 +159,10 @@ export function summarizeMember(
     },
     configuration: memberStatus?.committed?.version,
     ...(report?.dataMark && { dataMark: report.dataMark }),
-    details: report?.details,
+    details: report && selectDetails(report),
     ...(report?.stall && { stall: report.stall }),
     ...(memberStatus?.extension !== undefined && { extension: memberStatus.extension }),
-    withoutQuorumSeconds: report?.server?.withoutQuorumSeconds,
+    withoutQuorumSeconds: report?.zookeeper?.withoutQuorumSeconds,
     ...DEFAULT_OBSERVED_STATE,
     ...observedState,
   };
@@ -198,7 +195,7 @@ function addMissingVoteProblem(state: MemberSummary): MemberSummary {
   // counts as a voter if it currently votes.
   const votes =
     state.id === undefined
-      ? explainMissingVote({ ...peer, isStopping: false, stall: undefined }) === undefined
+      ? explainMissingVote({ ...peer, isStopping: false, report: undefined }) === undefined
       : state.votes;
   const missingVoteReason = votes ? explainMissingVote(peer) : undefined;
   const problems =
@@ -206,13 +203,6 @@ function addMissingVoteProblem(state: MemberSummary): MemberSummary {
       ? []
       : [`the member is listed as a voter, but ${missingVoteReason}, so it does not count toward the quorum`];
   return { ...state, votes, problems: [...state.problems, ...problems] };
-}
-
-export function toQuorumPeer(
-  { name, mode, stops: isStopping, reported, stall }: MemberSummary,
-  id: number,
-): QuorumPeer {
-  return { member: { id, host: name }, mode, isStopping, stall, status: reported };
 }
 
 /**
@@ -231,9 +221,9 @@ export function isSupervisorReportSufficient(
  * is recognized by its server id. A member that was specified with --connect has no id, so it is recognized by its
  * client port.
  */
-function getMatchingReport({ id, port }: MemberTarget, { report }: MemberResponses): PeerStatus | undefined {
-  const reportedId = report?.member?.id ?? report?.myid;
-  const isSameMember = reportedId === id || (id === undefined && report?.server?.clientPort === port);
+function getMatchingReport({ id, port }: MemberTarget, { report }: MemberResponses): Status | undefined {
+  const isSameMember =
+    getReportedId(report) === id || (id === undefined && report?.survey?.clientPort === port);
   return isSameMember ? report : undefined;
 }
 
@@ -249,14 +239,16 @@ function readSupervisorState(
   const srvr = responses.srvr && interpretSrvrResult(responses.srvr);
   // A direct response from ZooKeeper takes precedence over the report.
   if (srvr?.serving === true || srvr?.cause === 'no-quorum') return undefined;
-  const { waiting, mode, server, entrypoint } = getMatchingReport(member, responses) ?? {};
+  const { entrypoint, zookeeper, survey } = getMatchingReport(member, responses) ?? {};
+  const waiting = entrypoint?.waiting;
   if (waiting !== undefined) {
     const { since, for: reason, remedy } = waiting;
     return { waiting, problems: [`waiting since ${since}: ${reason}; ${remedy}`] };
   }
-  if (server === undefined) return undefined;
+  if (zookeeper === undefined) return undefined;
+  const server = { ...survey, ...zookeeper };
+  const { mode, version } = server;
   if (mode !== undefined) return buildRunningServerState(mode, server, ensembleSize);
-  const { version } = server;
   const isWithoutQuorum = server.withoutQuorumSeconds !== undefined;
   const problem = server.problem ?? (isWithoutQuorum ? WITHOUT_QUORUM_MESSAGE : undefined);
   if (problem === undefined) return undefined;

@@ -1,6 +1,5 @@
 import { bracketIPv6 } from '../../config/settings/types/server-list.ts';
 import { formatProblem } from '../../findings/finding.ts';
-import type { MemberDetails } from '../../quorum/peer-status.ts';
 import { formatCount } from '../../util/text-table.ts';
 import { formatMilliseconds, formatSize, formatTimeSpan, pluralize } from '../../util/units.ts';
 import type { ReportedFinding } from '../supervisor-state.ts';
@@ -8,6 +7,7 @@ import { addPodToCommands, addTarget } from './commands.ts';
 import { diagnose, type NextStep, type StatusContext } from './diagnosis.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import { describeHeapPressure } from './heap-warning.ts';
+import type { MemberDetails } from './member-details.ts';
 import type { MemberSummary } from './member-summary.ts';
 import { describeScaling } from './membership.ts';
 import { getPodName } from './pod-states.ts';

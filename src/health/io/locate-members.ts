@@ -42,7 +42,7 @@ async function findPorts(member: Member, { settings }: LocalEnsembleConfig, time
   if (isResponseFrom(member, supervisor))
     return {
       healthPort: supervisor.port,
-      port: member.clientPort ?? supervisor.report?.server?.clientPort ?? port,
+      port: member.clientPort ?? supervisor.report?.survey?.clientPort ?? port,
     };
   // The peer's supervisor did not respond, so the peer's client port is only a guess. If the local server listens on
   // that port, a query would reach the local server and make the stopped peer look healthy. In that case use port 0,

@@ -75,7 +75,7 @@ function keepDifferences(earlier: RoundResult, later: RoundResult): RoundResult 
 
 /** An older supervisor reports no sample, but it does pass on the zxid and the znode count. */
 function getReportedSample({ report }: MemberResponses): ReplicaSample | undefined {
-  const { zxid, nodeCount } = report?.server ?? {};
+  const { zxid, nodeCount } = report?.zookeeper ?? {};
   if (report?.replica !== undefined || zxid === undefined || nodeCount === undefined) return report?.replica;
   return { zxid, nodeCount, digests: [] };
 }

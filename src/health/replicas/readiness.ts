@@ -20,7 +20,7 @@ export function mayTurnClientsAway(
 /** Checks whether the clients of a stalled member have another one to go to. */
 export function hasSoundPeer(peers: readonly Peer[]): boolean {
   return peers.some((peer) =>
-    isSound({ ...peer, serves: isPeerServing(peer), stops: peer.isStopping === true }),
+    isSound({ ...peer.report, serves: isPeerServing(peer), stops: peer.isStopping === true }),
   );
 }
 

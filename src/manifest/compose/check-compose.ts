@@ -31,10 +31,10 @@ import { findShellAssignments } from '../pods/shell-line.ts';
 import { isWithin } from '../pods/volumes.ts';
 import { buildCheckResult, buildSkippedResult, type CheckResult } from '../result.ts';
 import { checkDirectoryPermissions, checkUnmountedData } from './directories.ts';
-import { checkMissingServerList, checkPeerConnectivity, findPeers } from './ensemble.ts';
 import { checkHealthcheck } from './healthcheck.ts';
 import { interpolate } from './interpolate.ts';
 import { listMounts } from './mounts.ts';
+import { checkMissingServerList, checkPeerConnectivity, findPeers } from './peers.ts';
 import type { ComposeContext, ComposeFile, ComposeService } from './service.ts';
 
 /** A placeholder for the container id, which Docker uses as the default host name. */

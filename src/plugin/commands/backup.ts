@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
-import { type Ensemble, listRunningPods, loadEnsemble } from '../ensemble.ts';
 import { getName } from '../resources.ts';
+import { type Ensemble, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
 import type { DataFile, Session } from '../session.ts';
 import { formatFlags, SCAN_TIMEOUT_MS, selectMember } from './member.ts';
 

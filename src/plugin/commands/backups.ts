@@ -3,8 +3,8 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatSize } from '../../util/units.ts';
 import { withProgress } from '../announce.ts';
 import { createClaimReader, findBackupJob, withBackupPod } from '../backup-job.ts';
-import { findEnsemble, listWorkloads, selectEnsemble } from '../ensemble.ts';
 import { getName, listPodNames } from '../resources.ts';
+import { findEnsemble, listWorkloads, selectEnsemble } from '../select-ensemble.ts';
 import type { Session } from '../session.ts';
 
 export interface BackupsFlags {

@@ -1,9 +1,9 @@
 /** Runs `zk-entrypoint inspect` in a member, or in a temporary pod if the member's container keeps exiting. */
 import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
 import { type BackupJob, CONTAINER, withBackupPod } from '../backup-job.ts';
-import { isRunning, listRunningPods, loadEnsemble } from '../ensemble.ts';
 import { findServerContainer } from '../recognize.ts';
 import { getName, getOwner, type Pod } from '../resources.ts';
+import { isRunning, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
 import { addOutcome, type ExecResult, InterruptedError, type Session } from '../session.ts';
 import { SCAN_TIMEOUT_MS } from './member.ts';
 

@@ -1,9 +1,15 @@
 /** The commands that run one `zk-entrypoint` command in one member. */
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
-import { type Ensemble, isRunning, listRunningPods, loadEnsemble, selectEnsemble } from '../ensemble.ts';
 import { logPodReport } from '../pod-report.ts';
 import { getName, getOwner } from '../resources.ts';
+import {
+  type Ensemble,
+  isRunning,
+  listRunningPods,
+  loadEnsemble,
+  selectEnsemble,
+} from '../select-ensemble.ts';
 import {
   addOutcome,
   type ExecResult,

@@ -1,8 +1,8 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
-import { findEnsemble } from '../ensemble.ts';
 import { formatRecord, formatVolumeRecords } from '../pod-listing.ts';
 import { getName } from '../resources.ts';
+import { findEnsemble } from '../select-ensemble.ts';
 import { addOutcome, awaitAll, formatCommand, ignoreFailure, type Session } from '../session.ts';
 import { runSteps } from '../step-loop.ts';
 

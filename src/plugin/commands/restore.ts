@@ -2,7 +2,6 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceLoss, announceTarget, type ChangeFlags, withProgress } from '../announce.ts';
 import { findBackupJob, withBackupPod } from '../backup-job.ts';
-import { type Ensemble, loadEnsemble } from '../ensemble.ts';
 import {
   assertReported,
   collectReports,
@@ -15,6 +14,7 @@ import {
   type StepFlags,
 } from '../restore-steps.ts';
 import { runRestore } from '../restore-transaction.ts';
+import { type Ensemble, loadEnsemble } from '../select-ensemble.ts';
 import { addOutcome, awaitAll, type DataFile, type Session } from '../session.ts';
 import { SCAN_TIMEOUT_MS } from './member.ts';
 

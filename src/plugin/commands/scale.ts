@@ -1,19 +1,11 @@
-import { countQuorum, formatQuorum } from '../../quorum/count-quorum.ts';
+import { findDataRisk } from '../../quorum/copies.ts';
+import { formatQuorum } from '../../quorum/count-quorum.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from '../announce.ts';
-import {
-  type Ensemble,
-  findEnsemble,
-  isObserverSet,
-  isRunning,
-  listRunningPods,
-  listWorkloads,
-  selectEnsemble,
-} from '../ensemble.ts';
 import { checkHelmHandover, describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
-import { type Membership, queryMembership } from '../membership.ts';
+import { countVoters, listVoters, type Membership, queryMembership } from '../membership.ts';
 import { diagnosePod, logPodReport } from '../pod-report.ts';
 import {
   getName,
@@ -24,6 +16,15 @@ import {
   needsOwnNode,
   type StatefulSet,
 } from '../resources.ts';
+import {
+  type Ensemble,
+  findEnsemble,
+  isObserverSet,
+  isRunning,
+  listRunningPods,
+  listWorkloads,
+  selectEnsemble,
+} from '../select-ensemble.ts';
 import {
   addOutcome,
   awaitAll,
@@ -224,15 +225,12 @@ async function selectTarget(session: Session, name: string | undefined) {
 }
 
 /** Predicts `planNextRemoval`: the highest id leaves first, and only if the remaining voters have a quorum with the right data. */
-export function assertQuorumRemains({ members }: Membership, leaving: readonly string[]): void {
-  let voters = members.filter(({ role }) => role === 'voter');
-  const removesVoter = voters.some(({ pod }) => leaving.includes(pod));
-  for (const voter of voters.filter(({ pod }) => leaving.includes(pod)).toSorted((a, b) => b.id - a.id)) {
+export function assertQuorumRemains(membership: Membership, leaving: readonly string[]): void {
+  let voters = listVoters(membership);
+  const leavingVoters = voters.filter(({ pod }) => leaving.includes(pod)).toSorted((a, b) => b.id - a.id);
+  for (const voter of leavingVoters) {
     voters = voters.filter((other) => other !== voter);
-    const quorum = countQuorum(
-      voters.map(({ id }) => id),
-      voters.map(({ peer }) => peer),
-    );
+    const quorum = countVoters(voters);
     const down = voters.filter(({ id }) => !quorum.available.includes(id)).map(({ pod }) => pod);
     if (quorum.margin < 0)
       throw new CliError(
@@ -240,15 +238,17 @@ export function assertQuorumRemains({ members }: Membership, leaving: readonly s
         `the other voters would have no quorum without ${voter.pod} (${formatQuorum(quorum)}); bring ${down.join(', ')} back first`,
       );
   }
-  const marked = voters.find(({ isMarked }) => isMarked);
-  const unmarked = countQuorum(
-    voters.map(({ id }) => id),
-    voters.flatMap(({ isMarked, peer }) => (isMarked ? [] : peer)),
-  );
-  if (removesVoter && marked !== undefined && unmarked.margin < 0)
+  if (leavingVoters.length === 0) return;
+  const [marked] =
+    findDataRisk(
+      voters.map(({ id }) => id),
+      voters.map(({ peer }) => peer),
+      undefined,
+    )?.lesserCopies ?? [];
+  if (marked !== undefined)
     throw new CliError(
       ExitCode.noAnswer,
-      `the data of ${marked.pod} differs from the majority's, and no majority of the remaining voters would have the right data; first run kubectl zk replace-volume ${marked.pod}`,
+      `the data of ${marked.member.host} differs from the majority's, and no majority of the remaining voters would have the right data; first run kubectl zk replace-volume ${marked.member.host}`,
     );
 }
 

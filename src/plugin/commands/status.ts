@@ -4,7 +4,6 @@ import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatScreen } from '../../util/fit-screen.ts';
 import { parseJson } from '../../util/json.ts';
-import { type Ensemble, listRunningPods, loadEnsemble } from '../ensemble.ts';
 import { describeOutdatedPods } from '../outdated-pods.ts';
 import {
   diagnosePod,
@@ -14,6 +13,7 @@ import {
   type PodDiagnosis,
 } from '../pod-report.ts';
 import { getName } from '../resources.ts';
+import { type Ensemble, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
 import { type ExecResult, formatCommand, InterruptedError, ignoreFailure, type Session } from '../session.ts';
 import { describeUpgrade } from '../upgrade/step-state.ts';
 

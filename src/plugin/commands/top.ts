@@ -12,8 +12,8 @@ import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatScreen } from '../../util/fit-screen.ts';
 import { parseJson } from '../../util/json.ts';
-import { type Ensemble, isRunning, loadEnsemble } from '../ensemble.ts';
 import { getName, type Pod } from '../resources.ts';
+import { type Ensemble, isRunning, loadEnsemble } from '../select-ensemble.ts';
 import { awaitAll, InterruptedError, ignoreFailure, type Session } from '../session.ts';
 
 export interface TopFlags {

@@ -1,8 +1,8 @@
 import packageJson from '../../../package.json' with { type: 'json' };
 import { escapeControlChars, stringifyEscapedJson } from '../../util/escape.ts';
-import { listRunningPods, loadEnsemble } from '../ensemble.ts';
 import { findServerContainer } from '../recognize.ts';
 import { getName } from '../resources.ts';
+import { listRunningPods, loadEnsemble } from '../select-ensemble.ts';
 import { awaitAll, type Session } from '../session.ts';
 
 export const VERSION: string = packageJson.version;

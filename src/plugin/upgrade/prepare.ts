@@ -1,10 +1,9 @@
 /** The Job that runs before a managed upgrade changes the StatefulSets. */
-import { countQuorum } from '../../quorum/count-quorum.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { assertQuorumRemains, isStaticMembership, removeMembers } from '../commands/scale.ts';
-import { type Ensemble, findEnsemble } from '../ensemble.ts';
-import { type Membership, queryMembership } from '../membership.ts';
+import { countVoters, listVoters, type Membership, queryMembership } from '../membership.ts';
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
+import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
 import { formatCommand, type Session } from '../session.ts';
 import { getObserverSetName, QUERY_TIMEOUT_MS } from './release.ts';
 
@@ -128,17 +127,6 @@ function hasStaticList(workload: StatefulSet['spec']['template'] | undefined): b
   );
 }
 
-function listVoters({ members }: Membership): Membership['members'] {
-  return members.filter(({ role }) => role === 'voter');
-}
-
-function countVoters(voters: Membership['members'], counted = voters) {
-  return countQuorum(
-    voters.map(({ id }) => id),
-    counted.map(({ peer }) => peer),
-  );
-}
-
 function assertOneStep({ group, from, to }: Resize, membership: Membership | undefined): void {
   // After an unfinished upgrade, the members have another list than the StatefulSet.
   const listed = (membership && listVoters(membership).filter(({ set }) => set === group).length) || from;
@@ -162,19 +150,15 @@ function assertOthersServe({ group, to }: Resize, membership: Membership): void 
       ExitCode.noAnswer,
       `${down.reason}, so no other voter may go, and nothing was changed. Bring it back (kubectl zk status), and run the upgrade again.`,
     );
+  assertQuorumRemains(membership, [`${group}-${to}`]);
 }
 
 /** Voters leave as their pods stop. If they cannot, the roll-out removes them, but it needs a quorum without them for that. */
 async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Promise<void> {
   const { group, to, ensemble, membership, leaving } = scaleDown;
   const voters = listVoters(membership);
-  if (
-    countVoters(
-      voters,
-      voters.filter((voter) => !leaving.includes(voter)),
-    ).margin >= 0
-  )
-    return;
+  const staying = voters.filter((voter) => !leaving.includes(voter));
+  if (countVoters(voters, staying).margin >= 0) return;
   const refuse = (reason: string): never => {
     throw new CliError(
       ExitCode.refused,

@@ -1,5 +1,5 @@
-import { type Ensemble, findEnsemble } from '../ensemble.ts';
 import { getName, type StatefulSet } from '../resources.ts';
+import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
 import type { Session } from '../session.ts';
 
 export const QUERY_TIMEOUT_MS = 30_000;

@@ -3,9 +3,9 @@ import { countQuorum } from '../../quorum/count-quorum.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { restart } from '../commands/restart.ts';
 import { isStaticMembership, removeMembers } from '../commands/scale.ts';
-import { queryMembership } from '../membership.ts';
+import { listVoters, type Membership, queryMembership } from '../membership.ts';
 import { isOutdated } from '../outdated-pods.ts';
-import { getName, listPodNames } from '../resources.ts';
+import { getName, listPodNames, type StatefulSet } from '../resources.ts';
 import { addOutcome, formatCommand, InterruptedError, type Session } from '../session.ts';
 import { getObserverSetName, loadRelease, QUERY_TIMEOUT_MS, type Release } from './release.ts';
 import { watchForStuckPods } from './stuck-pods.ts';
@@ -93,7 +93,8 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
   const name = getName(voters);
   const pods = sets.flatMap((set) => listPodNames(set));
   const held = members.filter(({ pod, isOnHold }) => isOnHold && pods.includes(pod)).map(({ pod }) => pod);
-  if (held.length > 0 && (!membership.hasQuorum || ensemble.pods.some((pod) => isOutdated(pod, sets))))
+  const needsEveryMember = !membership.hasQuorum || ensemble.pods.some((pod) => isOutdated(pod, sets));
+  if (held.length > 0 && needsEveryMember)
     throw new CliError(
       ExitCode.noAnswer,
       `${held[0]} is on hold. To release it, run: ${formatCommand(session, `kubectl zk release ${held[0]}`)}`,
@@ -103,7 +104,10 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
   const removed = members.filter(({ pod, removed }) => removed && pods.includes(pod)).map(({ pod }) => pod);
   if (!isStatic && membership.hasQuorum) {
     for (const group of [name, getObserverSetName(name)]) {
-      if (!members.some(({ set, role, pod }) => set === group && role && !pods.includes(pod))) continue;
+      const hasMemberWithoutPod = members.some(
+        ({ set, role, pod }) => set === group && role && !pods.includes(pod),
+      );
+      if (!hasMemberWithoutPod) continue;
       const replicas = sets.find((set) => getName(set) === group)?.spec.replicas ?? 0;
       await removeMembers(
         session,
@@ -120,17 +124,22 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
     }
   }
 
-  const listed = members.filter(({ role }) => role === 'voter');
-  const running = listed.filter(({ set }) => set !== name).length + voters.spec.replicas;
-  // Until every pod is replaced, an old static list still counts a voter that was scaled away, and not one that was added.
-  const isTooSmall = isStatic
-    ? listed.length === 2 || needsEveryPod(running, Math.max(listed.length, running))
-    : needsEveryPod(running, running);
   return {
     isConfirmed: membership.hasQuorum && removed.length === 0,
-    withoutQuorum: held.length === 0 && isTooSmall,
+    withoutQuorum: held.length === 0 && isTooSmall(membership, voters, isStatic),
     held,
   };
+}
+
+/** Checks whether the ensemble has too few voters to keep its quorum while their pods are replaced. */
+function isTooSmall(membership: Membership, voterSet: StatefulSet, isStatic: boolean): boolean {
+  const listedCount = listVoters(membership).length;
+  const externalCount = listVoters(membership).filter(({ set }) => set !== getName(voterSet)).length;
+  const runningCount = externalCount + voterSet.spec.replicas;
+  if (!isStatic) return needsEveryPod(runningCount, runningCount);
+  // Until every pod is replaced, an old static list still counts a voter that was scaled away, and not one that was added.
+  const hasOldListOfTwo = listedCount === 2;
+  return hasOldListOfTwo || needsEveryPod(runningCount, Math.max(listedCount, runningCount));
 }
 
 /** Checks whether a restart costs the quorum even while all pods are healthy. The planner accepts that for a single pod. */

@@ -1,6 +1,5 @@
 /** Explains why a step of a managed upgrade has failed or cannot start, which the step may be unable to say itself. */
 import { escapeControlChars } from '../../util/escape.ts';
-import type { Ensemble } from '../ensemble.ts';
 import { isOutdated, UPGRADE_LABEL } from '../outdated-pods.ts';
 import {
   findCondition,
@@ -12,6 +11,7 @@ import {
   type Resources,
   type StatefulSet,
 } from '../resources.ts';
+import type { Ensemble } from '../select-ensemble.ts';
 import { formatCommand, ignoreFailure, type Session } from '../session.ts';
 
 /** Lets the kubelet try again, and a node reconnect. */

@@ -1,6 +1,7 @@
 import type { Member } from '../../config/ensemble/member.ts';
 import { getFallbackHealthPort } from '../../config/health-port.ts';
 import { mayUseFallbackHealthPort, resolvesToThisHost } from '../../config/io/shared-host.ts';
+import { getReportedId } from '../status-schema.ts';
 import {
   fetchSignedStatus,
   type PeerKeySettings,
@@ -57,7 +58,7 @@ export async function findSupervisor(
 
 /** Checks whether a response reports the server id of the given member. */
 export function isResponseFrom({ id }: Pick<Member, 'id'>, { report }: StatusResult): boolean {
-  return (report?.member?.id ?? report?.myid) === id;
+  return getReportedId(report) === id;
 }
 
 /**

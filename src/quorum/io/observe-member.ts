@@ -3,7 +3,7 @@
 import { monotonicMs, withTimeout } from '../../platform/clock.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import { fetchMntr, sendFourLetterCommand } from '../../zookeeper/io/four-letter-client.ts';
-import type { PeerStatus } from '../peer-status.ts';
+import type { Status } from '../status-schema.ts';
 import { findSupervisor, isResponseFrom } from './find-supervisor.ts';
 import { fetchSignedStatus, type PeerKeySettings, type StatusResult } from './supervisor-client.ts';
 
@@ -38,12 +38,12 @@ export interface MemberAddresses {
  */
 export type QueryPurpose =
   | { readonly kind: 'decide'; readonly requestsReconfig: boolean }
-  | { readonly kind: 'display'; isSufficient(report: PeerStatus): boolean };
+  | { readonly kind: 'display'; isSufficient(report: Status): boolean };
 
 /** The results of querying one member. */
 export interface MemberObservation {
   /** The parsed /status response, if there is one that can be trusted. */
-  readonly report?: PeerStatus | undefined;
+  readonly report?: Status | undefined;
   /** How the supervisor responded, and on which port. Undefined if it was not queried. */
   readonly supervisor?: (StatusResult & { readonly port: number }) | undefined;
   /** Undefined if ZooKeeper was not queried. */

@@ -9,8 +9,8 @@ import { hasLocalAddress, lookUpAddresses } from '../../platform/network/hostnam
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
 import { type Peer, verifyPeerIdentity } from '../peer.ts';
-import type { PeerStatus } from '../peer-status.ts';
 import { describeSignatureProblem } from '../startup/peer-findings.ts';
+import { getReportedId, isAboutToStop, type Status } from '../status-schema.ts';
 import { type MemberObservation, observeMember, requiresSignature } from './observe-member.ts';
 
 /** How long a background task waits for a peer. */
@@ -77,14 +77,12 @@ async function queryPeer(
     // A valid signature shows only that some member sent the response. If the response has a different server
     // id, it says nothing about the queried member, so its mode is ignored.
     const isFromOtherMember =
-      requiresSignature(settings) &&
-      member.id >= 0 &&
-      (report.member?.id ?? report.myid ?? member.id) !== member.id;
+      requiresSignature(settings) && member.id >= 0 && (getReportedId(report) ?? member.id) !== member.id;
     // If `srvr` reports that there is no quorum, ignore the mode in /status. The supervisor caches /status
     // briefly, so that mode may be outdated.
-    const currentMode = isFromOtherMember || hasNoQuorum ? undefined : (report.mode ?? mode);
+    const currentMode = isFromOtherMember || hasNoQuorum ? undefined : (report.zookeeper?.mode ?? mode);
     const isElecting =
-      currentMode === undefined && (hasNoQuorum || report.server?.withoutQuorumSeconds !== undefined);
+      currentMode === undefined && (hasNoQuorum || report.zookeeper?.withoutQuorumSeconds !== undefined);
     return {
       ...toPeer(member, report),
       mode: currentMode,
@@ -110,8 +108,9 @@ async function queryPeer(
  * Converts a /status response to a `Peer`. The response has no member status if the supervisor is an older
  * version, or if it has refused to start ZooKeeper.
  */
-function toPeer(member: Member, report: PeerStatus): Peer {
-  const { member: status, waiting, isStopping, pendingStop, server, stall, dataMark } = report;
+function toPeer(member: Member, report: Status): Peer {
+  const { member: status, entrypoint } = report;
+  const { waiting } = entrypoint;
   const reason =
     waiting === undefined
       ? 'runs an older zk-entrypoint version that does not report the data on its volume'
@@ -119,18 +118,13 @@ function toPeer(member: Member, report: PeerStatus): Peer {
   const { committed } = status ?? {};
   return {
     member,
+    report,
     status,
     noStatusReason: status === undefined ? reason : '',
     // Version 0 does not count as a committed configuration, because it is only the initial server list.
     committed: committed && committed.version !== '0' ? parseReportedConfig(committed) : undefined,
-    isStopping,
-    ...(pendingStop && { pendingStop }),
-    ...(stall && { stall }),
-    ...(report.details?.activity && { activity: report.details.activity.description }),
-    ...(dataMark && { dataMark }),
+    isStopping: isAboutToStop(report),
     isOnHold: waiting?.kind === 'held',
-    isRepairing: waiting?.kind === 'repair',
-    zxid: server?.zxid,
   };
 }
 

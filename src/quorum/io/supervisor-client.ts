@@ -2,7 +2,7 @@ import type { Settings } from '../../config/settings/table.ts';
 import { sendTcpRequest, type TcpRequest } from '../../platform/network/tcp-request.ts';
 import { parseQueryString } from '../../util/query-string.ts';
 import type { RequestResult } from '../../util/request-result.ts';
-import { parsePeerStatus } from '../peer-status.ts';
+import { parseStatus } from '../status-schema.ts';
 
 /**
  * A fixed prefix of all signed data. It ensures that an HMAC computed with the same key for another purpose
@@ -121,7 +121,7 @@ export async function fetchSignedStatus(
     return { answer: response, signature: undefined, report: undefined };
   const signature = peerKey && verifySignatures(peerKey, { ...response, nonce });
   const isTrusted = signature === undefined || signature === 'right' || peerAuth === 'want';
-  return { answer: response, signature, report: isTrusted ? parsePeerStatus(response.body) : undefined };
+  return { answer: response, signature, report: isTrusted ? parseStatus(response.body) : undefined };
 }
 
 /** Requests the verbose /status. Returns undefined if there is no trusted response. */

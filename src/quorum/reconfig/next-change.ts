@@ -5,7 +5,7 @@ import {
   listConfigVoterIds,
 } from '../../config/ensemble/dynamic-config.ts';
 import type { Ensemble, Member } from '../../config/ensemble/member.ts';
-import { discountLesserCopies } from '../copies.ts';
+import { findDataRisk } from '../copies.ts';
 import { countQuorum, formatQuorum, type QuorumPeer } from '../count-quorum.ts';
 
 /**
@@ -122,15 +122,10 @@ export function planNextRemoval(
     const reason = `must wait until more voters are synced (without member ${leavingId}: ${formatQuorum(quorum)})`;
     return { kind: 'wait', reason };
   }
-  const keptCopies = discountLesserCopies(
-    peers,
-    peers.find(({ member }) => member.id === leavingId),
-  );
-  const isLesser = (id: number) => keptCopies.some((peer) => peer.member.id === id && !peers.includes(peer));
-  const stayingVoters = remainingVoters.filter(shouldStay);
-  const risk = countQuorum(stayingVoters, keptCopies);
-  if (risk.margin < 0 && stayingVoters.some(isLesser)) {
-    const reason = `must wait until a majority of the remaining voters has the right data (${formatQuorum(risk)})`;
+  const leaving = peers.find(({ member }) => member.id === leavingId);
+  const risk = findDataRisk(remainingVoters.filter(shouldStay), peers, leaving);
+  if (risk !== undefined) {
+    const reason = `must wait until a majority of the remaining voters has the right data (${formatQuorum(risk.quorum)})`;
     return { kind: 'wait', reason };
   }
   const remainingMembers = committed.members.filter(({ id }) => id !== leavingId);

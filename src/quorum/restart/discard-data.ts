@@ -5,8 +5,8 @@ import { toDataCopy } from '../../storage/held-data.ts';
 import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { countQuorumWithout, formatQuorum } from '../count-quorum.ts';
 import { isPeerServing, type Peer } from '../peer.ts';
-import type { PeerStatus } from '../peer-status.ts';
 import { UNCONFIRMED_DIFFERENCE } from '../replica-sample.ts';
+import type { Waiting } from '../status-schema.ts';
 import { hasNoServer, type RestartTarget } from './plan.ts';
 import type { ListedClaim } from './volume-listing.ts';
 
@@ -15,7 +15,7 @@ const BOOTSTRAP_ALLOWANCE_MS = 300_000;
 
 /** The part of a member's state in the `status` command that the decision needs. */
 export interface MemberData {
-  readonly waiting?: PeerStatus['waiting'];
+  readonly waiting?: Waiting | undefined;
   readonly synced?: boolean | undefined;
   /** How the data compares with the others'. `isOdd` is true if a majority of the voters agree on other data. */
   readonly data?:
@@ -49,7 +49,7 @@ export function explainDataAtRisk(
 }
 
 function explainRestore({ peers }: DiscardInput): string | undefined {
-  const leaderZxid = peers.find(({ mode }) => mode === 'leader')?.zxid;
+  const leaderZxid = peers.find(({ mode }) => mode === 'leader')?.report?.zookeeper?.zxid;
   const isAheadOfLeader = (epoch = 0) => leaderZxid !== undefined && epoch > epochOfZxid(BigInt(leaderZxid));
   const restoring = peers.find(({ status }) => status?.isRestorePending || isAheadOfLeader(status?.restored));
   return (

@@ -275,7 +275,8 @@ export function explainNotRejoined(
   if (pod === undefined) return 'has not been created yet';
   if (pod.isTerminating || !set.podNames.includes(name)) return 'is terminating';
   const downReason = explainWhyDown(target, voters);
-  const { activity, mode, noStatusReason } = target.peer ?? {};
+  const { report, mode, noStatusReason } = target.peer ?? {};
+  const activity = report?.zookeeper?.activity?.description;
   // A closed health port hints at a wrong setting only once the pod is Ready.
   const isPortClosed = mode === undefined && noStatusReason?.startsWith('does not listen');
   if (isPortClosed && pod.readySinceMs === undefined && !pod.notRunningReason) return 'is starting';

@@ -4,10 +4,9 @@ import type { StateFileData } from '../../storage/state-file.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import { hasFeature } from '../../zookeeper/features.ts';
 import { parseZooKeeperVersion } from '../../zookeeper/version.ts';
-import { epochOfZxid } from '../../zookeeper/zxid.ts';
 import { countQuorum, formatQuorum, type QuorumPeer } from '../count-quorum.ts';
 import type { MemberStatus } from '../member-status.ts';
-import type { Peer } from '../peer.ts';
+import { getLeaderEpoch, type Peer } from '../peer.ts';
 import { sameVoters } from '../voter-sets.ts';
 
 /**
@@ -120,15 +119,14 @@ export function decideRepair({
   const [leader] = leaders;
   if (leader === undefined || leaders.length > 1)
     return waitBecause(`${leaders.length} of the other members report that they are the leader`);
-  // Read the leader's epoch from its zxid. The zxid contains the new epoch as soon as the leader is elected,
-  // even before the first write.
-  if (epochOfZxid(BigInt(leader.zxid ?? -1)) < BigInt(epoch))
+  if ((getLeaderEpoch(leader) ?? -1) < epoch)
     return waitBecause(
       `${leader.member.host} is the leader of an epoch older than this member's epoch ${epoch}`,
     );
   // Wait for every voter that is not serving, because it may be in the middle of its own repair. The
   // exception is a voter with a higher id that is waiting for its turn to be repaired.
-  const repairsAfterThisMember = (peer: Peer) => peer.isRepairing === true && peer.member.id > self.id;
+  const repairsAfterThisMember = (peer: Peer) =>
+    peer.report?.entrypoint.waiting?.kind === 'repair' && peer.member.id > self.id;
   const blockingPeer = otherVoters.find(
     (peer) => !servingVoters.includes(peer) && !repairsAfterThisMember(peer),
   );

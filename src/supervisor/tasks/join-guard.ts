@@ -5,7 +5,7 @@ import { getErrorMessage } from '../../platform/errors.ts';
 import { queryLocalSrvr } from '../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { findConflict, type JoinInput } from '../../quorum/join.ts';
-import type { Peer } from '../../quorum/peer.ts';
+import { isMarked, type Peer } from '../../quorum/peer.ts';
 import type { ConflictKind } from '../../storage/data-copy.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
 import { saveLogTail } from '../../storage/io/save-log-tail.ts';
@@ -54,7 +54,7 @@ export class JoinGuard implements QuestionHandler {
     this.#findingStore = findingStore;
     const blockedPeers = context.state.observation.responses.filter((peer) => peer.isHealthPortBlocked);
     this.#silentIds = new Set(blockedPeers.map(({ member }) => member.id));
-    const markedPeers = getValidatedPeers(context.state.observation).filter((peer) => peer.dataMark);
+    const markedPeers = getValidatedPeers(context.state.observation).filter(isMarked);
     this.#markedPeers = new Map(markedPeers.map((peer) => [peer.member.id, peer]));
   }
 
@@ -103,7 +103,7 @@ export class JoinGuard implements QuestionHandler {
   async #queryMark(member: Member): Promise<JoinInput> {
     const input = await this.#query([member]);
     const [peer] = input.peers;
-    if (peer?.dataMark !== undefined) this.#markedPeers.set(member.id, peer);
+    if (peer !== undefined && isMarked(peer)) this.#markedPeers.set(member.id, peer);
     else if (peer?.status !== undefined) this.#markedPeers.delete(member.id);
     return input;
   }

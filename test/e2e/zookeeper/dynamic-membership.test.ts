@@ -131,7 +131,7 @@ describe.skipIf(isZooKeeper34)('dynamic membership', () => {
     await stop(three, two, one);
     start(5, [four, five], 'third');
     for (const member of [four, five]) {
-      await expect.poll(async () => (await fetchStatus(member))?.waiting).toBeDefined();
+      await expect.poll(async () => (await fetchStatus(member))?.entrypoint.waiting).toBeDefined();
       expect(await queryMemberProbe(member, '/readyz')).toMatch(/^503 /);
       expect(await queryMemberProbe(member, '/livez')).toMatch(/^200 /);
       expect(member.jvmPid()).toBeUndefined();

@@ -27,7 +27,7 @@ import {
 
 const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
   fetchVerboseStatus({ host, port, timeoutMs: 10_000 });
-const fetchWait = async (member: LocalMember) => (await fetchStatus(member))?.waiting;
+const fetchWait = async (member: LocalMember) => (await fetchStatus(member))?.entrypoint.waiting;
 
 async function startWithOldData(launch = createEntrypointLaunch()) {
   const ensemble = await startMembers({ size: 3, launch });

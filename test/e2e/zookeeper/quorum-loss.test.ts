@@ -24,7 +24,7 @@ const fetchStatus = ({ host, healthPort: port }: LocalMember) =>
 
 async function waitForToken(member: LocalMember): Promise<string> {
   const findToken = async () =>
-    /zk-entrypoint consent (\w{8})/.exec((await fetchStatus(member))?.waiting?.remedy ?? '')?.[1];
+    /zk-entrypoint consent (\w{8})/.exec((await fetchStatus(member))?.entrypoint.waiting?.remedy ?? '')?.[1];
   await expect.poll(findToken).toBeDefined();
   return (await findToken()) ?? '';
 }
@@ -142,7 +142,7 @@ describe.skipIf(isZooKeeper34)('quorum loss after scaling', () => {
       member.start();
     }
     for (const member of [one, two])
-      await expect.poll(async () => (await fetchStatus(member))?.waiting).toBeDefined();
+      await expect.poll(async () => (await fetchStatus(member))?.entrypoint.waiting).toBeDefined();
 
     const advice = `--without ${three.host}`;
     expect(await kubectlZk(['recover'])).toEqual({ exitCode: 78, output: expect.stringContaining(advice) });

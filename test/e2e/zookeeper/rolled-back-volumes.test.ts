@@ -66,7 +66,7 @@ async function startAndCopy() {
 
 async function expectToWait({ host, healthPort: port }: LocalMember): Promise<void> {
   await expect
-    .poll(async () => (await fetchVerboseStatus({ host, port, timeoutMs: 10_000 }))?.waiting?.for)
+    .poll(async () => (await fetchVerboseStatus({ host, port, timeoutMs: 10_000 }))?.entrypoint.waiting?.for)
     .toMatch(/has committed writes that are missing .* rolled back/);
 }
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { summarizeQuorum } from '../../../src/health/ensemble/ensemble-status.ts';
+import { selectDetails } from '../../../src/health/ensemble/member-details.ts';
 import type { MemberSummary } from '../../../src/health/ensemble/member-summary.ts';
 import { buildStatusView } from '../../../src/health/ensemble/status-view.ts';
 import { html } from '../../../src/health/ensemble/web-page.ts';
-import { type PeerStatus, parsePeerStatus } from '../../../src/quorum/peer-status.ts';
+import { parseStatus, type Status } from '../../../src/quorum/status-schema.ts';
 import { formatStateFile, parseStateFile, type StateFileData } from '../../../src/storage/state-file.ts';
 import { assertInvariant, fuzz } from './harness.ts';
 import { textLike } from './inputs.ts';
@@ -88,7 +89,8 @@ const isListOf = (value: unknown, isItem: (item: unknown) => boolean) =>
   Array.isArray(value) && value.length <= 256 && value.every(isItem);
 
 /** Checks the fields that the sample response contains, without using the parser's own validators. */
-function assertMatchesSchema({ member, mode, waiting }: PeerStatus): void {
+function assertMatchesSchema({ member, zookeeper, entrypoint: { waiting } }: Status): void {
+  const mode = zookeeper?.mode;
   assertInvariant(mode === undefined || (typeof mode === 'string' && /^[a-z-]{1,32}$/.test(mode)), mode);
   if (waiting !== undefined)
     assertInvariant([waiting.for, waiting.since, waiting.remedy].every(isLine), waiting);
@@ -122,13 +124,13 @@ describe('parsing randomly corrupted JSON', () => {
 
   it('the /status response of a peer is accepted only if it matches the schema', () => {
     const read = (text: string) => {
-      const parsed = parsePeerStatus(text);
+      const parsed = parseStatus(text);
       if (parsed !== undefined) assertMatchesSchema(parsed);
     };
-    expect(parsePeerStatus(JSON.stringify(peerStatus))).toMatchObject({
+    expect(parseStatus(JSON.stringify(peerStatus))).toMatchObject({
       member,
-      mode: 'leader',
-      waiting: peerStatus.entrypoint.waiting,
+      zookeeper: { mode: 'leader' },
+      entrypoint: { waiting: peerStatus.entrypoint.waiting },
     });
     // Random corruption rarely leaves valid JSON, so each field is also replaced with values of other types.
     const replacements = [undefined, null, true, -1, 1.5, 256, '\0', 'x'.repeat(1_025), {}, [null], [256]];
@@ -143,8 +145,9 @@ describe('parsing randomly corrupted JSON', () => {
 
   it('the status page shows a peer’s warnings and resource usage without NaN, undefined or unescaped HTML', () => {
     const read = (text: string) => {
-      const parsed = parsePeerStatus(text)?.details;
-      if (parsed === undefined) return;
+      const status = parseStatus(text);
+      if (status === undefined) return;
+      const parsed = selectDetails(status);
       const member = {
         name: 'zk-0',
         host: 'zk-0',

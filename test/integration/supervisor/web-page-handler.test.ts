@@ -6,7 +6,7 @@ import type { LocalEnsembleConfig } from '../../../src/health/ensemble/members.t
 import { cacheWithTtl, createHealthHandler } from '../../../src/health/request-handler.ts';
 import { RequestCounters } from '../../../src/health/supervisor-state.ts';
 import type { MemberStatus } from '../../../src/quorum/member-status.ts';
-import type { PeerStatus } from '../../../src/quorum/peer-status.ts';
+import type { Status } from '../../../src/quorum/status-schema.ts';
 import { createWebPageHandler } from '../../../src/supervisor/web-page-handler.ts';
 import type { FourLetterCommand } from '../../../src/zookeeper/four-letter/query-result.ts';
 import { createWaitingMember, follower } from '../../unit/health/ensemble/members.ts';
@@ -114,7 +114,7 @@ describe('the status page on the health port', () => {
 
   it('rendering the page queries only the configured members, even if a peer’s response names another host', async () => {
     const committed = { version: 'ffff', servers: ['server.9=evil.example:2888:3888:participant;2181'] };
-    const report = { ...(createWaitingMember(2).report as PeerStatus) };
+    const report = { ...(createWaitingMember(2).report as Status) };
     const forgedReport = { ...report, member: { ...(report.member as MemberStatus), committed } };
     const { get, queriedPeers, advanceClock } = createEndpoint('on', () => ({
       ...follower,

@@ -162,7 +162,9 @@ class Voters {
         serves: serving.includes(id),
         ...(serving.includes(id) && { mode: 'follower' }),
         stops: this.pods[id]?.state === 'stopping',
-        ...(id === this.markedId && { dataMark: { basis: 'digest' } }),
+        ...(id === this.markedId && {
+          dataMark: { zxid: '0x90', basis: 'digest', detail: 'another digest' },
+        }),
         reported: { changes: this.reconfigState },
         ...(this.pods[id]?.state === 'stalled' && {
           stall: { volumes: [{ name: 'data', path: '/data', hasLog: true, seconds: 30 }] },
@@ -395,6 +397,12 @@ describe('the Job before a managed upgrade', () => {
 
   it('refuses to keep only a copy that is known to be wrong, because the other pods would go anyway', async () => {
     await expect(check(Object.assign(healthy(3), { markedId: 0 }), 1)).rejects.toThrow('replace-volume zk-0');
+  });
+
+  it('refuses that with a static server list too, but lets the wrong copy itself go', async () => {
+    const createVoters = (markedId: number) => Object.assign(healthy(3), { markedId, isStatic: true });
+    await expect(check(createVoters(0), 2)).rejects.toThrow('replace-volume zk-0');
+    await expect(check(createVoters(2), 2)).resolves.toBeUndefined();
   });
 
   it('does not report a missing quorum if no member answers', async () => {

@@ -28,7 +28,7 @@ const peer = (id: number, status: object, mode?: string, zxid?: string) =>
   ({
     member: { id, host: `zk-${id}` },
     mode,
-    zxid,
+    report: { entrypoint: {}, zookeeper: { zxid } },
     status: { id, volume: 'data', waiting: false, servers: ['1=zk-1:2888:3888'], ...status },
   }) as unknown as Peer;
 const waiting = (id: number, status: object) => peer(id, { ...status, waiting: true });

@@ -14,11 +14,11 @@ const STATES: Readonly<Record<string, Partial<Peer>>> = {
    * The peer was asked to shut down. It keeps its server running until the other members have a quorum
    * without it.
    */
-  waits: { mode: 'follower', isStopping: true, pendingStop: 'shutdown' },
+  waits: { mode: 'follower', isStopping: true, report: { entrypoint: { pendingStop: 'shutdown' } } },
   /** The peer has finished waiting for the other members and is about to stop its server. */
   stops: { mode: 'follower', isStopping: true },
-  holds: { mode: 'follower', isStopping: true, pendingStop: 'hold' },
-  'elects-and-holds': { isElecting: true, isStopping: true, pendingStop: 'hold' },
+  holds: { mode: 'follower', isStopping: true, report: { entrypoint: { pendingStop: 'hold' } } },
+  'elects-and-holds': { isElecting: true, isStopping: true, report: { entrypoint: { pendingStop: 'hold' } } },
 };
 
 interface LocalState {

@@ -7,9 +7,8 @@ import type { LocalMember } from '../../../backup/local-member.ts';
 import { isOtherEnsemble } from '../../../config/ensemble/ensemble-name.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../../config/resolve.ts';
 import { findLeastTolerantQuorum } from '../../../quorum/count-quorum.ts';
-import type { Peer } from '../../../quorum/peer.ts';
+import { getLeaderEpoch, type Peer } from '../../../quorum/peer.ts';
 import { findHighestEpoch } from '../../../storage/epochs.ts';
-import { epochOfZxid } from '../../../zookeeper/zxid.ts';
 import {
   getRestoreEpoch,
   getValidatedPeers,
@@ -85,8 +84,7 @@ export function createRestoreGate(onDiverged: () => void): Gate {
  */
 function checkPeersAreRestored(observation: Observation, restoreEpoch: number): StartupWait | undefined {
   const peers = getValidatedPeers(observation);
-  const isLeaderOfRestoredData = ({ mode, zxid }: Peer) =>
-    mode === 'leader' && zxid !== undefined && epochOfZxid(BigInt(zxid)) >= restoreEpoch;
+  const isLeaderOfRestoredData = (peer: Peer) => (getLeaderEpoch(peer) ?? -1) >= restoreEpoch;
   if (observation.volume.epoch > restoreEpoch || peers.some(isLeaderOfRestoredData)) return undefined;
   // A member that was excluded from the restore is not waited for, because nobody will switch it.
   const takesPart = (id: number) => observation.volume.stateData?.restore?.members?.includes(id) ?? true;
@@ -165,9 +163,7 @@ function getNewestEpoch({ volume }: Observation): number {
 
 /** Returns the host of a leader whose last zxid belongs to an earlier epoch than the given one. */
 function findLeaderBeforeEpoch(epoch: number, responses: readonly Peer[]): string | undefined {
-  const leader = responses.find(
-    ({ mode, zxid }) => mode === 'leader' && zxid && epochOfZxid(BigInt(zxid)) < epoch,
-  );
+  const leader = responses.find((peer) => (getLeaderEpoch(peer) ?? epoch) < epoch);
   return leader?.member.host;
 }
 

@@ -219,9 +219,11 @@ async function planRemovalStep(
   const self = {
     member: state.member.self,
     mode: srvr.serving ? srvr.mode : undefined,
-    stall: state.stall,
-    // A stalled member does not count anyway, and its volume may hang.
-    dataMark: state.stall?.volumes.length ? undefined : await readDataMark(settings.dataDir),
+    report: {
+      stall: state.stall,
+      // A stalled member does not count anyway, and its volume may hang.
+      dataMark: state.stall?.volumes.length ? undefined : await readDataMark(settings.dataDir),
+    },
     status: { ...buildMemberStatus(state.observation), voters: listConfigVoterIds(committed) },
   };
   // When this member leaves during its shutdown, peers that are also shutting down still count toward the quorum. A

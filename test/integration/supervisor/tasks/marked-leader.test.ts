@@ -99,7 +99,9 @@ describe('a member that needs a snapshot', () => {
 
   it('refuses it from a silent leader that was marked during the startup', async () => {
     const { name: ensemble, domain } = (await createMember()).ensembleName;
-    const { context, world } = await createContext([createPeer(2, { ensemble, domain }, { dataMark: MARK })]);
+    const { context, world } = await createContext([
+      createPeer(2, { ensemble, domain }, { report: { entrypoint: {}, dataMark: MARK } }),
+    ]);
     const guard = createGuard(context);
     world.answers[2] = 'silent';
     await guard.mayFollow(2);

@@ -7,7 +7,7 @@ import { summarizeMembership } from '../../../../src/health/ensemble/membership.
 import { parsePluginContext, parsePodStates } from '../../../../src/health/ensemble/pod-states.ts';
 import { formatCompactStatus } from '../../../../src/health/ensemble/status-text.ts';
 import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
-import { parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
+import { parseStatus } from '../../../../src/quorum/status-schema.ts';
 import {
   collectFakeStatus,
   connectionRefused,
@@ -34,7 +34,7 @@ function report(id: number, member: object | null, waiting?: object, more: objec
     zookeeper: waiting ? {} : { withoutQuorumSeconds: 5 },
     ...more,
   };
-  return { report: parsePeerStatus(JSON.stringify(status)) };
+  return { report: parseStatus(JSON.stringify(status)) };
 }
 const survivor = (id: number, known = [1, 2, 3]) => report(id, { volume: 'data', known });
 const empty = (id: number, more: object = {}) =>

@@ -6,7 +6,6 @@ import {
 import type { MemberResponses, MemberSummary } from '../../../../src/health/ensemble/member-summary.ts';
 import { summarizeMembership } from '../../../../src/health/ensemble/membership.ts';
 import { areAllMembersHealthy } from '../../../../src/health/ensemble/quorum-verdict.ts';
-import type { MemberDetails } from '../../../../src/quorum/peer-status.ts';
 import {
   collectFakeStatus,
   connectionRefused,
@@ -18,7 +17,6 @@ import {
   forBothCommands,
   leader,
   loadResponses,
-  parseDetails,
   readOnly,
   responseTimeout,
   standalone,
@@ -101,9 +99,9 @@ it.each<[string, Verdict, string[], number?]>([
 it('if there is no quorum while a member is writing a snapshot, the ensemble status advises waiting rather than checking the network ports', async () => {
   const description = 'ZooKeeper has been writing a snapshot for 9 s';
   const electing = createElectingMember(1, 9);
-  const details = parseDetails({ zookeeper: { activity: { phase: 'writing', description } } });
+  const zookeeper = { ...electing.report?.zookeeper, activity: { phase: 'writing', description } };
   const { quorum, members } = await collectFakeStatus([
-    { ...electing, report: electing.report && { ...electing.report, details: details as MemberDetails } },
+    { ...electing, report: electing.report && { ...electing.report, zookeeper } },
     ...parseMemberStates('no quorum, down'),
   ]);
   expect(members[0]?.problems).toEqual([description]);
@@ -237,8 +235,8 @@ describe('the number of failures that the ensemble tolerates', () => {
       }));
       const status = await collectEnsembleStatus({ members }, async ({ port }) => {
         const { srvr, report } = createSupervisedMember(port + 1, modes[port] ?? '', { voters });
-        const server = report?.server && { ...report.server, clientPort: port };
-        return { address: '10.0.0.1', srvr, report: report && { ...report, server } };
+        const survey = { ...report?.survey, clientPort: port };
+        return { address: '10.0.0.1', srvr, report: report && { ...report, survey } };
       });
       expect(status.quorum).toMatchObject(quorum);
     },

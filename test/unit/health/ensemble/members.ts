@@ -1,11 +1,12 @@
 import { collectEnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
+import { selectDetails } from '../../../../src/health/ensemble/member-details.ts';
 import type { MemberResponses, MemberTarget } from '../../../../src/health/ensemble/member-summary.ts';
 import type { CommittedMembers } from '../../../../src/health/ensemble/members.ts';
 import { readReplica } from '../../../../src/health/replicas/sample.ts';
 import { respondToRequest } from '../../../../src/health/routes.ts';
 import type { SupervisorPhase, WaitingStatus } from '../../../../src/health/supervisor-state.ts';
 import type { MemberStatus } from '../../../../src/quorum/member-status.ts';
-import { type PeerStatus, parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
+import { parseStatus, type Status } from '../../../../src/quorum/status-schema.ts';
 import type { RequestResult } from '../../../../src/util/request-result.ts';
 import { readRecordedResponse } from '../recorded-responses.ts';
 import { createCommandResult, createRouteInput, SERVING_SUPERVISOR } from '../route-input.ts';
@@ -60,7 +61,7 @@ export function createElectingMember(id: number, seconds: number): Omit<MemberRe
     { ruok: 'imok', srvr: readRecordedResponse('3.9.6-no-quorum-srvr') },
   );
   const { body } = respondToRequest({ method: 'GET', url: '/status' }, facts);
-  return { report: parsePeerStatus(body) };
+  return { report: parseStatus(body) };
 }
 
 /** Returns the responses of a member whose supervisor reports that ZooKeeper is serving in the given mode. */
@@ -76,12 +77,12 @@ export function createSupervisedMember(
     { method: 'GET', url: '/status' },
     createRouteInput({ member, phase }, { ruok: 'imok', srvr }),
   );
-  return { srvr: createCommandResult(srvr), report: parsePeerStatus(body) };
+  return { srvr: createCommandResult(srvr), report: parseStatus(body) };
 }
 
 /** Returns the parsed /status response of a member that is waiting to start ZooKeeper. */
 export const createWaitingReport = (id: number) =>
-  parsePeerStatus(
+  parseStatus(
     respondToRequest(
       { method: 'GET', url: '/status' },
       createRouteInput({
@@ -91,7 +92,7 @@ export const createWaitingReport = (id: number) =>
         waiting: WAITING,
       }),
     ).body,
-  ) as PeerStatus;
+  ) as Status;
 
 /**
  * Returns the responses of a member that is waiting to start ZooKeeper: its client port is closed, but /status
@@ -144,4 +145,4 @@ export function collectFakeStatus(
 
 /** Parses a /status response that has only the given top-level fields, and returns the parts that are displayed. */
 export const parseDetails = (fields: object) =>
-  parsePeerStatus(JSON.stringify({ entrypoint: {}, ...fields }))?.details;
+  selectDetails(parseStatus(JSON.stringify({ entrypoint: {}, ...fields })) as Status);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { respondToRequest } from '../../../../src/health/routes.ts';
-import { parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
+import { parseStatus } from '../../../../src/quorum/status-schema.ts';
 import { readRecordedResponse } from '../recorded-responses.ts';
 import { createRouteInput, SERVING_SUPERVISOR } from '../route-input.ts';
 import { collectFakeStatus } from './members.ts';
@@ -35,7 +35,7 @@ describe('members that run different zk-entrypoint versions', () => {
   ])(
     'a peer is shown as being in a leader election if its /status indicates a lost quorum (case: it sends %s)',
     async (_case, survey) => {
-      const report = parsePeerStatus(JSON.stringify({ ...fetchStatusWithoutQuorum(), survey }));
+      const report = parseStatus(JSON.stringify({ ...fetchStatusWithoutQuorum(), survey }));
       const { members } = await collectFakeStatus([{ report }]);
       expect(members[0]).toMatchObject({ elects: true, problems: [expect.any(String)] });
     },
@@ -50,7 +50,7 @@ describe('members that run different zk-entrypoint versions', () => {
   ])(
     'a peer is not shown as being in a leader election if its /status reports a problem other than a lost quorum (case: it sends %s)',
     async (_case, survey) => {
-      const report = parsePeerStatus(JSON.stringify({ ...fetchStatusWithoutQuorum(), survey }));
+      const report = parseStatus(JSON.stringify({ ...fetchStatusWithoutQuorum(), survey }));
       const { members } = await collectFakeStatus([{ report }]);
       expect(members[0]).toMatchObject({ elects: false, problems: [expect.any(String)] });
     },

@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { EnsembleStatus } from '../../../../src/health/ensemble/ensemble-status.ts';
+import { type MemberDetails, selectDetails } from '../../../../src/health/ensemble/member-details.ts';
 import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
 import { escapeHtml, html, renderStatusPage } from '../../../../src/health/ensemble/web-page.ts';
-import { type MemberDetails, parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
+import { parseStatus } from '../../../../src/quorum/status-schema.ts';
 import { arbitraryUnicodeText } from '../../../support/hostile-strings.ts';
 import { collectFakeStatus, connectionRefused, forBothCommands, leader, parseDetails } from './members.ts';
 
@@ -80,7 +81,8 @@ describe('parsing the /status response of another member', () => {
       '{"probes":{"live":{"ok":"yes"}},"findings":[1,{"code":2}],"resources":{"volumes":[{"name":"x"}]}}',
     ],
   ])('a malformed /status response is ignored without an error (case: %s)', (_case, body) => {
-    const details = parsePeerStatus(body)?.details;
+    const status = parseStatus(body);
+    const details = status && selectDetails(status);
     expect([details?.alive, details?.findings ?? [], details?.resources?.volumes ?? []]).toEqual([
       undefined,
       [],

@@ -4,7 +4,7 @@ import type { MemberTarget } from '../../../../src/health/ensemble/member-summar
 import { formatCompactStatus } from '../../../../src/health/ensemble/status-text.ts';
 import { buildStatusView } from '../../../../src/health/ensemble/status-view.ts';
 import { renderStatusPage } from '../../../../src/health/ensemble/web-page.ts';
-import { parsePeerStatus } from '../../../../src/quorum/peer-status.ts';
+import { parseStatus } from '../../../../src/quorum/status-schema.ts';
 
 const MEMBERS = [1, 2, 3].map(
   (id): MemberTarget => ({ name: `zk-${id - 1}`, id, host: 'zk', port: 2181, votes: true, healthPort: 8090 }),
@@ -18,7 +18,7 @@ async function collectRounds(...rounds: readonly (number | undefined)[]) {
     const zookeeper = { mode: id === 1 ? 'leader' : 'follower', zxid: '0x100000005', nodeCount };
     return {
       address: '10.0.0.1',
-      report: parsePeerStatus(JSON.stringify({ entrypoint: { myid: id }, zookeeper })),
+      report: parseStatus(JSON.stringify({ entrypoint: { myid: id }, zookeeper })),
     };
   };
   const status = await collectEnsembleStatus({ members: MEMBERS }, query, async () => {});

@@ -22,10 +22,15 @@ it.each([
 it.each<[string, Partial<Peer>, boolean]>([
   ['serves', {}, true],
   ['is down', { mode: undefined }, false],
-  ['is marked', { dataMark: marked.dataMark }, false],
+  ['is marked', { report: { entrypoint: {}, dataMark: marked.dataMark } }, false],
   [
     'is stalled too',
-    { stall: { volumes: [{ name: 'log', path: '/log', hasLog: true, seconds: 10 }] } },
+    {
+      report: {
+        entrypoint: {},
+        stall: { volumes: [{ name: 'log', path: '/log', hasLog: true, seconds: 10 }] },
+      },
+    },
     false,
   ],
 ])('whether the clients of a stalled member can go to a peer that %s', (_name, peer, expected) => {

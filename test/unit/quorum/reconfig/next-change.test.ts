@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Peer } from '../../../../src/quorum/peer.ts';
 import {
   awaitsPromotion,
   describeReconfigRejection,
@@ -96,12 +97,28 @@ describe('a scale-down of members whose data differs', () => {
   ])('with a mark on %s', (_, size, replicas, marked, kind) => {
     const voters = Array.from({ length: size }, (_, index) => index + 1);
     const peers = voters.map((id) =>
-      createPeer(id, { voters }, { mode: 'follower', dataMark: marked.includes(id) ? mark : undefined }),
+      createPeer(
+        id,
+        { voters },
+        { mode: 'follower', report: { entrypoint: {}, dataMark: marked.includes(id) ? mark : undefined } },
+      ),
     );
     const reason = expect.stringMatching(/zk-\d has data that is marked as wrong/);
     expect(planNextRemoval(createConfiguration(voters, 10n), peers, (id) => id <= replicas)).toMatchObject(
       kind === 'wait' ? { kind, reason } : { kind },
     );
+  });
+
+  it.each<[string, Partial<Peer>, string]>([
+    ['has not answered in time', { isTimedOut: true }, 'wait'],
+    ['is behind a firewall', { isTimedOut: true, isHealthPortBlocked: true }, 'change'],
+    ['is not zk-entrypoint', {}, 'change'],
+  ])('if the supervisor of the only remaining voter %s', (_, fields, kind) => {
+    const peers = [
+      createPeer(1, undefined, { mode: 'follower', ...fields }),
+      ...[2, 3].map((id) => createPeer(id, { voters: [1, 2, 3] }, { mode: 'follower' })),
+    ];
+    expect(planNextRemoval(three, peers, (id) => id === 1).kind).toBe(kind);
   });
 
   it.each([

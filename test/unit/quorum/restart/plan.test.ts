@@ -19,7 +19,9 @@ const RESPONSES: Readonly<Record<string, Partial<Peer>>> = {
   closed: { status: undefined, noStatusReason: 'does not listen on port 8090' },
   silent: { status: undefined, noStatusReason: 'does not answer' },
   stopping: { isStopping: true },
-  marked: { dataMark: { zxid: '0x90', basis: 'digest', detail: 'another digest' } },
+  marked: {
+    report: { entrypoint: {}, dataMark: { zxid: '0x90', basis: 'digest', detail: 'another digest' } },
+  },
 };
 
 interface Options extends Partial<RestartInput> {

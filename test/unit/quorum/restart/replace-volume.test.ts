@@ -20,7 +20,7 @@ const timeline = (committed: string, parent?: string) => ({
 
 /** What a member reports for each word in the description of a pod. */
 const WORDS: Record<string, { peer?: Partial<Peer>; status?: Partial<MemberStatus>; data?: MemberData }> = {
-  leader: { peer: { mode: 'leader', zxid: '0x500000001' } },
+  leader: { peer: { mode: 'leader', report: { entrypoint: {}, zookeeper: { zxid: '0x500000001' } } } },
   follower: { peer: { mode: 'follower' } },
   observer: { peer: { mode: 'observer' } },
   standalone: { peer: { mode: 'standalone' } },

@@ -31,12 +31,18 @@ function buildPeer(id: number, self: number, size: number, state: State, leads: 
   const known = state === 'served without this member' ? all.filter((each) => each !== self) : all;
   const status = { known, voters: state === 'different voters' ? [...all, size + 1] : all };
   if (state === 'waiting' || state === 'repairing')
-    return createPeer(id, status, { isRepairing: state === 'repairing' });
+    return createPeer(
+      id,
+      status,
+      state === 'repairing'
+        ? { report: { entrypoint: { waiting: { kind: 'repair', for: '', since: '', remedy: '' } } } }
+        : {},
+    );
   const epoch = state === 'old epoch' ? EPOCH - 1 : EPOCH;
   const zxid = `0x${((BigInt(epoch) << 32n) + 7n).toString(16)}`;
   return createPeer(id, status, {
     mode: leads ? 'leader' : 'follower',
-    zxid,
+    report: { entrypoint: {}, zookeeper: { zxid } },
     isStopping: state === 'stopping',
   });
 }

@@ -43,8 +43,14 @@ it.each([
     } as const;
     const responses = arePeersServing
       ? [
-          createPeer(2, status, { mode: 'leader', zxid: '0x100000005' }),
-          createPeer(3, status, { mode: 'follower', zxid: '0x100000005' }),
+          createPeer(2, status, {
+            mode: 'leader',
+            report: { entrypoint: {}, zookeeper: { zxid: '0x100000005' } },
+          }),
+          createPeer(3, status, {
+            mode: 'follower',
+            report: { entrypoint: {}, zookeeper: { zxid: '0x100000005' } },
+          }),
         ]
       : [createPeer(2), createPeer(3)];
     const volume = createVolume(member, { record: { id: 1, members: voters, reached } });

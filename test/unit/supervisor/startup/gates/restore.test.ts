@@ -15,7 +15,11 @@ const WAITS_WITH_OLD_DATA = expect.stringContaining('this member still has the d
 const WAITS_FOR_OLD_PEERS = expect.stringContaining('the others serve the data from before the restore');
 
 const createPeerInEpoch = (mode: string, epoch: number, volume: 'data' | 'empty' = 'data') =>
-  createPeer(2, { volume }, { mode, zxid: `0x${epoch.toString(16)}00000000` });
+  createPeer(
+    2,
+    { volume },
+    { mode, report: { entrypoint: {}, zookeeper: { zxid: `0x${epoch.toString(16)}00000000` } } },
+  );
 
 /**
  * Creates a member whose data is from the given epoch. Its state file records that the ensemble was restored

@@ -1,5 +1,7 @@
 /** Decides which ensemble a command applies to, and in which pods it can run. */
+
 import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { sortByPreference } from '../util/sort.ts';
 import { findServerContainer, hasZooKeeperLabel, looksLikeObservers, runsZooKeeper } from './recognize.ts';
 import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 import { ForbiddenError, formatCommand, ignoreFailure, type Session } from './session.ts';
@@ -55,7 +57,7 @@ export function listZooKeeperSets(pods: readonly Pod[], statefulSets: readonly S
     ...pods.map((pod) => ({ name: getOwner(pod), service: getService(pod), workload: pod, isIdle: false })),
   ].filter(({ name, workload }) => name !== '' && runsZooKeeper(workload));
   const active = workloads.filter(({ isIdle }) => !isIdle).map(({ service }) => service);
-  return workloads
+  const sets = workloads
     .filter((set) => set === workloads.find(({ name }) => name === set.name))
     .map(({ name, service, workload }) => ({
       name,
@@ -64,13 +66,13 @@ export function listZooKeeperSets(pods: readonly Pod[], statefulSets: readonly S
       isObservers: looksLikeObservers(workload.spec, name),
       isUnlabeled: !hasZooKeeperLabel(workload),
     }))
-    .toSorted(
-      (a, b) =>
-        +a.isIdle - +b.isIdle ||
-        +a.isObservers - +b.isObservers ||
-        +a.isUnlabeled - +b.isUnlabeled ||
-        (a.name < b.name ? -1 : 1),
-    );
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return sortByPreference(
+    sets,
+    ({ isIdle }) => !isIdle,
+    ({ isObservers }) => !isObservers,
+    ({ isUnlabeled }) => !isUnlabeled,
+  );
 }
 
 /** Without a name, returns the first ensemble of `listZooKeeperSets`. It may have no pods. */
@@ -197,12 +199,16 @@ export function isRunning(session: Session, pod: Pod): boolean {
  * Among these, Ready pods come first, and then the containers that have run longest.
  */
 export function listRunningPods(session: Session, { pods, namedPod, statefulSet }: Ensemble): Pod[] {
-  const rank = (pod: Pod) =>
-    [
-      +(getName(pod) !== namedPod),
-      +(getOwner(pod) !== statefulSet),
-      +isTerminating(pod),
-      isReady(pod) ? 0 : `1${findContainerState(session, pod)?.running?.startedAt}`,
-    ].join('');
-  return pods.filter((pod) => isRunning(session, pod)).toSorted((a, b) => rank(a).localeCompare(rank(b)));
+  const getStartTime = (pod: Pod) =>
+    isReady(pod) ? '' : (findContainerState(session, pod)?.running?.startedAt ?? 'unknown');
+  const oldestFirst = pods
+    .filter((pod) => isRunning(session, pod))
+    .toSorted((a, b) => getStartTime(a).localeCompare(getStartTime(b)));
+  return sortByPreference(
+    oldestFirst,
+    (pod) => getName(pod) === namedPod,
+    (pod) => getOwner(pod) === statefulSet,
+    (pod) => !isTerminating(pod),
+    isReady,
+  );
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parsePeerStatus } from '../../../src/quorum/peer-status.ts';
+import { isAboutToStop, parseStatus, type Status } from '../../../src/quorum/status-schema.ts';
 
 const WAITING = { for: 'this member waits', since: '2026-01-02T03:04:05.678Z', remedy: 'start zk-1' };
 const member = {
@@ -15,14 +15,19 @@ const member = {
 };
 
 const parseWith = (overrides: object) =>
-  parsePeerStatus(
+  parseStatus(
     JSON.stringify({ entrypoint: { waiting: WAITING }, zookeeper: { mode: null }, member, ...overrides }),
   );
 
 describe('parsing the /status response of a peer', () => {
   it('the parser returns the status of the peer, why it is waiting, and whether it is stopping', () => {
-    expect(parseWith({})).toMatchObject({ mode: undefined, member, waiting: WAITING, isStopping: false });
-    expect(parseWith({ entrypoint: { state: 'stopping' } })?.isStopping).toBe(true);
+    expect(parseWith({})).toMatchObject({
+      zookeeper: { mode: undefined },
+      member,
+      entrypoint: { waiting: WAITING },
+    });
+    expect(isAboutToStop(parseWith({}) as Status)).toBe(false);
+    expect(isAboutToStop(parseWith({ entrypoint: { state: 'stopping' } }) as Status)).toBe(true);
   });
 
   it.each<[string, unknown]>([
@@ -35,7 +40,7 @@ describe('parsing the /status response of a peer', () => {
   ])(
     'the parser drops the peer’s explanation of why it is waiting if that explanation is malformed or unsafe to print (case: it is %s)',
     (_what, waiting) => {
-      expect(parseWith({ entrypoint: { waiting } })?.waiting).toBeUndefined();
+      expect(parseWith({ entrypoint: { waiting } })?.entrypoint.waiting).toBeUndefined();
     },
   );
 
@@ -60,7 +65,7 @@ describe('parsing the /status response of a peer', () => {
   it.each(['', 'well', '[]', 'null', '{"status":"UP"}', '{"entrypoint":1}'])(
     'the parser rejects a response body that does not come from zk-entrypoint (body: %j)',
     (body) => {
-      expect(parsePeerStatus(body)).toBeUndefined();
+      expect(parseStatus(body)).toBeUndefined();
     },
   );
 });
