@@ -75,6 +75,7 @@ const contentByPath = {
   'chart/files/defaults.json': generateChartDefaults(valuesYaml),
   'chart/README.md': rewriteChartReadme(
     updateChartReadme(readText('chart/README.md'), ...chartReferenceInputs),
+    readText('docs/install.md'),
     release,
   ),
   'chart/Chart.yaml': chart.toString(),

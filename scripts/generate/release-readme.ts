@@ -21,8 +21,8 @@ export function replaceRequiredText(text: string, search: string | RegExp, repla
   return result;
 }
 
-function rewriteCommands(readme: string, { image, chartRepository, version }: Release): string {
-  return replaceRequiredText(readme, /^(scripts\/build-image|docker push|kind load)\b.*\n/gm, '')
+function useRelease(text: string, { image, chartRepository, version }: Release): string {
+  return text
     .replaceAll(' --set image.registry=registry.example', '')
     .replaceAll(
       /(helm (?:install|upgrade) zk) chart\b/g,
@@ -33,22 +33,24 @@ function rewriteCommands(readme: string, { image, chartRepository, version }: Re
 
 export function rewriteProjectReadme(readme: string, release: Release): string {
   const withoutBuild = replaceRequiredText(readme, /^\*\*No image is published yet\*\*.*\n\n/gm, '');
-  return rewriteCommands(withoutBuild, release).replace(', three nodes and a registry.', ' and three nodes.');
+  return useRelease(
+    replaceRequiredText(withoutBuild, /^(scripts\/build-image|kind load)\b.*\n/gm, ''),
+    release,
+  );
 }
 
-export function rewriteChartReadme(readme: string, release: Release): string {
+/** The packaged chart also gets the first commands of `installGuide`, because its README is all that a chart registry shows. */
+export function rewriteChartReadme(readme: string, installGuide: string, release: Release): string {
   const { chartRepository, version, filesUrl } = release;
+  const [commands = ''] = /^```sh\nhelm install.*?^```$/ms.exec(installGuide) ?? [];
   const replacements = [
-    [
-      /Run these commands in the root of this repository, with a registry that\sthe nodes can pull from\. /g,
-      '',
-    ],
+    ['## Install\n', `## Install\n\n${useRelease(commands, release)}\n`],
     [/version: \S+, repository: "file:[^"]+"/g, `version: ${version}, repository: "${chartRepository}"`],
     // The packaged chart does not contain the manual.
     ['](../', `](${filesUrl}/`],
   ] as const;
   return replacements.reduce(
     (text, [search, replacement]) => replaceRequiredText(text, search, replacement),
-    rewriteCommands(readme, release),
+    useRelease(readme, release),
   );
 }

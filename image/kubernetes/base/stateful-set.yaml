@@ -4,7 +4,7 @@ metadata:
   name: zk
 spec:
   serviceName: zk-headless
-  replicas: 3 # Must equal ZK_REPLICAS at bootstrap. To scale later, change only this (docs/operations.md).
+  replicas: 3 # Must equal ZK_REPLICAS at bootstrap. To scale later, change only this (docs/kustomize.md).
   # Members need each other to become ready, so they start in parallel. Rolling updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:

@@ -7,9 +7,9 @@ import {
 } from '../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 
-it('the commands in the installation guide start a three-member ensemble that loses no write during a rolling restart', async () => {
+it('the commands for kustomize start a three-member ensemble that loses no write during a rolling restart', async () => {
   const namespace = await useNamespace('readme');
-  await namespace.shell(readDocumentedBlocks('docs/install.md', 'Install with kustomize').join(''));
+  await namespace.shell(readDocumentedBlocks('docs/kustomize.md', 'Install').join(''));
 
   const ensemble = new Ensemble(namespace);
   await ensemble.waitUntilHealthy();
@@ -44,10 +44,11 @@ it("the README's laptop cluster runs on one node, without a registry", async () 
   );
 });
 
-it("the README's production install starts three members", async () => {
+it('the commands in the installation guide start three members', async () => {
   const namespace = await useNamespace('production');
   stubRegistry(namespace);
-  expect(await namespace.shell(readDocumentedCommands('README.md', 'Production with Helm'))).toContain(
-    '3 of 3 voters',
-  );
+  await namespace.shell(readDocumentedCommands('docs/install.md', 'Build the image'));
+  const output = await namespace.shell(readDocumentedCommands('docs/install.md', 'Install with Helm'));
+  expect(output).toMatch(/^Phase:\s+Succeeded$/m);
+  expect(output).toContain('3 of 3 voters');
 });

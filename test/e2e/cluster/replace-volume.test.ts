@@ -44,9 +44,9 @@ it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a 
   ).items[0];
   const storageClass = { metadata: { name: 'fast' }, provisioner, volumeBindingMode };
   await namespace.apply({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', ...storageClass });
-  const move = readDocumentedBlocks('docs/operations.md', 'Move to another StorageClass')
-    .filter((block) => !block.includes('apply -k'))
-    .join('\n');
+  const recreation = readDocumentedCommands('docs/operations.md', 'Change an immutable field');
+  await namespace.shell(recreation.replace('persistence.size=40Gi', 'persistence.storageClass=fast'));
+  const move = readDocumentedBlocks('docs/operations.md', 'Move to another StorageClass').join('\n');
   expect(await namespace.shell(move)).toContain('Healthy: 3 of 3');
   expect(await listClaims('spec.storageClassName')).toBe('fast fast fast');
   await writer.waitForWrites();

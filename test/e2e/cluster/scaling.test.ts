@@ -10,7 +10,10 @@ it('the commands in docs/operations.md scale an ensemble from 3 to 5 members and
   const namespace = await useNamespace('scaling');
   const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
   const writer = await useWriter(ensemble);
-  const [scaleUp = '', scaleDown = ''] = readDocumentedCommands('docs/operations.md', 'Scale').split('\n');
+  const [scaleUp = '', scaleDown = ''] = readDocumentedCommands(
+    'docs/operations.md',
+    'Scale with the plugin',
+  ).split('\n');
 
   await namespace.shell(scaleUp);
   await ensemble.waitUntilHealthy(5);

@@ -28,7 +28,7 @@ const stub = (...names: readonly string[]) =>
 /** Runs the `prepare-release` step of the release workflow. The step edits files, so it runs on a copy of them. */
 async function prepareRelease(IMAGE: string, VERSION: string) {
   const cwd = createTempDirectory();
-  for (const path of ['chart', 'image/monitoring', 'package.json', 'README.md'])
+  for (const path of ['chart', 'image/monitoring', 'package.json', 'README.md', 'docs/install.md'])
     cpSync(join(root, path), join(cwd, path), { recursive: true });
   const chartFile = join(cwd, 'chart/Chart.yaml');
   writeFileSync(chartFile, readFileSync(chartFile, 'utf8').replace(CHART_VERSION, VERSION));

@@ -1,5 +1,5 @@
 # A verified backup every night to S3, or to any other storage of rclone. The Secret zk-backup holds rclone's configuration, and the
-# overlay sets REMOTE in the ConfigMap zk-backup. overlays/backup-s3 is an example; see docs/backup.md.
+# overlay sets REMOTE in the ConfigMap zk-backup. overlays/backup-s3 is an example; see docs/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:

@@ -2,7 +2,7 @@
 # with one that has kubectl and sh.
 #
 # Warning: this component includes the PVC, so `kubectl delete -k` deletes the archives. Use backup-s3 or backup-pvc instead, which build
-# on this one. See docs/backup.md.
+# on this one. See docs/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,5 +1,5 @@
 # Lets the Job zk-upgrade replace the outdated pods, one at a time while the others have a quorum. Add leave-by-itself too,
-# because kubectl cannot run a Job before a scale-down. See "Change the ensemble" in docs/operations.md.
+# because kubectl cannot run a Job before a scale-down. See "Change the ensemble" in docs/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

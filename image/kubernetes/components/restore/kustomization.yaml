@@ -1,6 +1,6 @@
 # Bootstraps a new ensemble from the archive that RESTORE_FROM in the ConfigMap zk-backup names. This component leaves
 # the data of an existing ensemble alone. List it after backup-s3 or backup-pvc, because it copies the pod template of their
-# backup job. See docs/recovery.md.
+# backup job. See docs/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# A template for three members with a nightly backup to S3. docs/backup.md has the steps.
+# A template for three members with a nightly backup to S3. docs/kustomize.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

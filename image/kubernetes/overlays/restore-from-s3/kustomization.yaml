@@ -1,4 +1,4 @@
-# A template for the ensemble of overlays/backup-s3, bootstrapped from its newest archive. docs/recovery.md has the steps.
+# A template for the ensemble of overlays/backup-s3, bootstrapped from its newest archive. docs/kustomize.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

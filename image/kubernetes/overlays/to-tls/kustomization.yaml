@@ -1,5 +1,5 @@
 # Migrates three members to TLS without downtime. Clients can use plaintext or TLS during the migration.
-# "From plain text to TLS" in docs/security.md has the steps. When you finish, keep only `components`.
+# docs/kustomize.md#tls-sasl-and-the-peer-key has the steps. When you finish, keep only `components`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { syncLikeArgoCd } from '../../../support/cluster/argo-cd.ts';
-import { readDocumentedBlocks } from '../../../support/cluster/documentation.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { MANAGED_FLAGS, ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
@@ -33,10 +33,7 @@ it('in the order of Argo CD, the chart installs, delivers the fix for a crashing
 it('with the components of the production overlay, the documented commands change a setting, fail with their Job, and scale down', async () => {
   const namespace = await useNamespace('managed-kustomize');
   const components = ['own-pods', 'leave-by-itself', 'managed-upgrades'];
-  const commands =
-    readDocumentedBlocks('docs/operations.md', 'Change the ensemble').find((block) =>
-      block.includes('apply -k'),
-    ) ?? 'false';
+  const commands = readDocumentedCommands('docs/kustomize.md', 'Change the ensemble');
   const release = new ManagedRelease(namespace, 'zk-client');
   namespace.writeOverlay({ components }, 'mine');
   await namespace.shell(commands);

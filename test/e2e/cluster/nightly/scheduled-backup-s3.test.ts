@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import type { Namespace } from '../../../../scripts/lib/cluster-ensemble/namespace.ts';
-import { fetchNewestArchive, runBackupJob, runDocumented } from '../../../support/cluster/backup-job.ts';
+import { fetchNewestArchive, runBackupJob } from '../../../support/cluster/backup-job.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { expectRestoredState, recordWritesAroundBackup, restore } from '../../../support/cluster/restore.ts';
 import { useS3Server } from '../../../support/cluster/s3.ts';
@@ -16,16 +17,28 @@ async function readBackupMetrics(namespace: Namespace, pod: string): Promise<str
 }
 
 const TOOLS = [
-  { tool: 'Helm', install: '3a. Enable the job with Helm', service: 'zk' },
-  { tool: 'kustomize', install: '3b. Enable the job with kustomize', service: 'zk-client' },
+  {
+    tool: 'Helm',
+    service: 'zk',
+    install:
+      readDocumentedCommands('docs/install.md', 'Install with Helm') +
+      readDocumentedCommands('docs/backup.md', '3. Enable the job'),
+    restoreCommands: readDocumentedCommands('docs/recovery.md', 'Restore from S3 with Helm'),
+  },
+  {
+    tool: 'kustomize',
+    service: 'zk-client',
+    install: readDocumentedCommands('docs/kustomize.md', 'Schedule backups'),
+    restoreCommands: readDocumentedCommands('docs/kustomize.md', 'Restore into a new ensemble'),
+  },
 ];
 
 it.each(TOOLS)(
   'a backup that the backup job stored in S3 while one member was down can be restored into a new namespace (installed with $tool)',
-  async ({ tool, install, service }) => {
+  async ({ install, restoreCommands, service }) => {
     const [s3, old] = await Promise.all([useS3Server(), useNamespace('backup-s3')]);
     await s3.storeCredentials(old);
-    await runDocumented(old, install);
+    await old.shell(install);
     const oldEnsemble = new Ensemble(old, { service });
     await oldEnsemble.waitUntilHealthy();
     const oldWriter = await useWriter(oldEnsemble);
@@ -55,7 +68,7 @@ it.each(TOOLS)(
 
     const namespace = await useNamespace('restore-s3');
     await s3.storeCredentials(namespace);
-    await runDocumented(namespace, `Restore from S3 with ${tool}`);
+    await namespace.shell(restoreCommands);
     const ensemble = new Ensemble(namespace, { service });
     await ensemble.waitUntilHealthy();
     const writer = await useWriter(ensemble);

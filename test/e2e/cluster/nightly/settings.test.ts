@@ -38,17 +38,16 @@ it('with Helm, the upgrade check keeps a bad setting from every pod, and without
     'zk',
     'chart',
     ...CHART_IMAGE_FLAGS,
-    '--set=extraEnvVarsCM=more,maxClientCnxns=50',
+    '--set=fullnameOverride=zk,upgradeCheck.enabled=true,extraEnvVarsCM=more,maxClientCnxns=50',
   );
-  const ensemble = new Ensemble(namespace, { name: 'zk-zookeeper', service: 'zk-zookeeper' });
+  const ensemble = new Ensemble(namespace, { service: 'zk' });
   await ensemble.waitUntilHealthy();
-  expect(await namespace.exec('zk-zookeeper-0', 'printenv', 'ZK_MAX_CLIENT_CNXNS')).toBe('70');
+  expect(await namespace.exec('zk-0', 'printenv', 'ZK_MAX_CLIENT_CNXNS')).toBe('70');
   const writer = await useWriter(ensemble);
   const pods = await ensemble.pods();
 
   const commands = readDocumentedCommands('docs/operations.md', 'Check new settings before a rollout');
-  const [enableCheck = '', badUpgrade = '', showReason = ''] = commands.split('\n');
-  await namespace.shell(enableCheck);
+  const [badUpgrade = '', showReason = ''] = commands.split('\n');
   await expect(namespace.shell(badUpgrade)).rejects.toThrow('pre-upgrade hooks failed');
   expect(await namespace.shell(showReason)).toMatch(/error ZK-CONFIG-001.*snapCount/);
 
@@ -83,8 +82,7 @@ it('with Helm, the upgrade check keeps a bad setting from every pod, and without
 
 it('with kustomize, a bad setting reaches only the updated pod', async () => {
   const namespace = await useNamespace('settings');
-  const commands = readDocumentedCommands('docs/operations.md', 'Without managed upgrades');
-  const [apply = ''] = commands.split('\n');
+  const apply = 'kubectl apply -k image/kubernetes/overlays/mine';
   const ensemble = new Ensemble(namespace);
   // A new installation has no quorum, so the corrected setting reaches the first two pods only when they are deleted.
   namespace.writeOverlay({ settings: { ZK_EXTRA_CONFIG: 'snapCount=few' } }, 'mine');
@@ -104,7 +102,7 @@ it('with kustomize, a bad setting reaches only the updated pod', async () => {
   await waitForRefusal(ensemble, 'zk-1');
 
   namespace.writeOverlay({}, 'mine');
-  await namespace.shell(commands);
+  await namespace.shell(`${apply}\nkubectl rollout status statefulset/zk`);
   await ensemble.waitUntilHealthy();
   await writer.verifyNoWriteLost();
 });
