@@ -133,7 +133,7 @@ jvmFlags: ""
 # The length of a tick, ZooKeeper's basic time unit, in milliseconds. The default is 2000.
 # schema: {type: [integer, "null"], minimum: 1}
 tickTime: null
-# How many ticks a follower may take to connect to the leader and synchronize. The default is 10.
+# How many ticks a follower may take to connect to the leader and synchronize. By default, it is 10 and grows with the data.
 # schema: {type: [integer, "null"], minimum: 1}
 initLimit: null
 # How many ticks a follower may lag behind the leader. The default is 5.
@@ -150,7 +150,7 @@ minSessionTimeout: null
 maxSessionTimeout: null
 # Comma-separated four-letter commands to allow in addition to `ruok`, `srvr`, `mntr`, `conf` and `hash`.
 fourlwCommandsWhitelist: ""
-# Binds the quorum and election ports to all addresses. A service mesh requires this.
+# Binds the quorum and election ports to all addresses, for a service mesh that forwards connections to localhost.
 listenOnAllIPs: false
 # Runs ZooKeeper with the Java extension, which shortens leader changes and restarts (ZK_EXTENSION).
 extension: true

@@ -100,8 +100,8 @@ class TolerantTree extends DataTree {
   }
 
   /**
-   * ZooKeeper 3.9 logs and replicates a create2 within a multi, and 3.8 silently drops the rest of such a multi (ZOOKEEPER-4026). A create
-   * has the same effect on the data.
+   * From 3.8.2 on, ZooKeeper logs and replicates a create2 within a multi. Earlier versions silently drop the rest of such a multi
+   * (ZOOKEEPER-4026). A create has the same effect on the data.
    */
   @Override
   public ProcessTxnResult processTxn(TxnHeader header, Record txn, boolean isSubTxn) {

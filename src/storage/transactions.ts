@@ -67,7 +67,7 @@ export function omitsEphemerals(bytes: Uint8Array): boolean {
   return bytes.length < TXN_HEADER_BYTES + 4 || toDataView(bytes).getInt32(TXN_HEADER_BYTES) > 0;
 }
 
-/** Checks whether a transaction is a successful multi that only ZooKeeper 3.9 or later applies completely. */
+/** Checks whether a transaction is a successful multi that only ZooKeeper 3.8.2 or later applies completely. */
 export function hasCreate2InMulti(bytes: Uint8Array): boolean {
   if (readTxnHeader(bytes).type !== OpCode.multi) return false;
   const reader = new TransactionReader(bytes, bytes.length);

@@ -200,9 +200,9 @@ function checkNewerMulti(
       kind: 'downgrade',
       code: 'ZK-VOLUME-014',
       subject: log.path,
-      problem: `ZooKeeper ${formatZooKeeperVersion(version)} would apply only a part of the multi at zxid ${formatZxid(newerMulti)}, which ZooKeeper 3.9 has written`,
+      problem: `ZooKeeper ${formatZooKeeperVersion(version)} would apply only a part of the multi at zxid ${formatZxid(newerMulti)}, which a newer version has written`,
       remedy:
-        'use ZooKeeper 3.9, or the Java extension in an ensemble; to downgrade a single server, first stop its clients and restart it with 3.9, which writes a snapshot',
+        'use ZooKeeper 3.8.2 or later; to downgrade a single server anyway, first stop its clients and restart it with the newer version, which writes a snapshot',
     },
   ];
 }

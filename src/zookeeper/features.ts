@@ -41,7 +41,7 @@ export const FEATURES = {
   /** FIPS mode is on unless fips-mode is false (X509Util.getFipsMode, ZOOKEEPER-4393). */
   fipsByDefault: ['3.9.0'],
   /** A multi in the transaction log may contain a create2. Older versions silently stop applying it there (ZOOKEEPER-4026). */
-  create2InMulti: ['3.9.0'],
+  create2InMulti: ['3.7.2', '3.8.2', '3.9.0'],
   /** In FIPS mode, members and clients may not use DIGEST-MD5 for outgoing connections (ZOOKEEPER-4889). */
   fipsForbidsDigestWhereConnecting: ['3.8.5', '3.9.4'],
   /** In FIPS mode, servers reject clients that use DIGEST-MD5 (ZOOKEEPER-5043). */

@@ -36,7 +36,7 @@ export class ApplicationClient {
   #isStopped = false;
 
   constructor(addresses: readonly ClientAddress[], random: RandomGenerator, hasPlainMembers: boolean) {
-    // Without the extension, ZooKeeper 3.8 cannot apply a multi with a create2 (ZOOKEEPER-4026).
+    // Without the extension, ZooKeeper 3.8.0 cannot apply a multi with a create2 (ZOOKEEPER-4026).
     this.#multiKinds = ZNODE_KINDS.filter((kind) => !hasPlainMembers || kind !== 'persistent with stat');
     this.#addresses = addresses;
     this.#random = random;

@@ -72,7 +72,7 @@ export const securityCodes = {
     title: 'The certificate has expired or is not yet valid',
     cause:
       'The certificate in a key store is outside its validity period, so clients and members would reject it during the TLS handshake.',
-    fix: "Renew the certificate. If it is not yet valid, check the node's clock.",
+    fix: "Renew the certificate, as docs/security.md describes. If it is not yet valid, check the node's clock.",
   },
   'ZK-TLS-005': {
     severity: 'error',
@@ -160,6 +160,6 @@ export const securityCodes = {
     title: 'The members reject a certificate',
     cause:
       'This member has no quorum, and the TLS handshake with a peer fails. A certificate has expired, does not name its host, or comes from a CA that the other side does not trust.',
-    fix: 'Correct the certificate or the CA bundle of the member that has changed. To change the CA, follow the rotation in docs/security.md.',
+    fix: 'Renew an expired certificate. Otherwise, correct the certificate or the CA bundle that was changed last. docs/security.md describes the renewal, and how to change the CA.',
   },
 } satisfies CodeDefinitions;

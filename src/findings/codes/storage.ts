@@ -70,7 +70,7 @@ export const storageCodes = {
     severity: 'error',
     title: 'The data is too new for this ZooKeeper version',
     cause:
-      'The data was last used by ZooKeeper 3.6 or later, but the installed version is older than 3.6. The older version cannot read all of that data (ZOOKEEPER-3114). Or the transaction log has a multi from ZooKeeper 3.9 that an older version without the Java extension would apply only in part (ZOOKEEPER-4026).',
+      'The data was last used by ZooKeeper 3.6 or later, but the installed version is older than 3.6. The older version cannot read all of that data (ZOOKEEPER-3114). Or the transaction log has a multi from ZooKeeper 3.8.2 or later that an older version without the Java extension would apply only in part (ZOOKEEPER-4026).',
     fix: 'Run the version that the message names, or a later one. To downgrade anyway, take a backup and then override this check: set `ZK_CONSENT` to the `downgrade` token that the message shows.',
   },
   'ZK-VOLUME-017': {

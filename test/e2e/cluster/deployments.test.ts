@@ -11,10 +11,10 @@ import { useNamespace } from '../../support/cluster/fixtures.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 const DEPLOYMENTS = [
-  { name: "the tutorial's first manifest", install: installOldTutorial },
   { name: "the tutorial's present manifest", install: installCurrentTutorial, crashes: true },
   ...(isLongTestRun
     ? [
+        { name: "the tutorial's first manifest", install: installOldTutorial },
         { name: 'a StatefulSet of the Bitnami kind', install: installBitnamiKind },
         { name: "a StatefulSet of the official image's kind", install: installOfficialKind },
         {

@@ -6,7 +6,7 @@ import { createReleaseLaunch, startMembers, waitForServingMembers } from '../../
 
 const CREATE2 = 15;
 
-it('a single server is downgraded to 3.8 only if that would replay all of its transaction log', async () => {
+it('a single server is downgraded to 3.8.0 only if that would replay all of its transaction log', async () => {
   const [newer, older] = [createReleaseLaunch('3.9'), createReleaseLaunch('3.8.0')];
   const ensemble = await startMembers({ size: 1, launch: newer });
   onTestFinished(() => ensemble.close());

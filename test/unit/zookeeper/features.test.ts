@@ -21,6 +21,7 @@ describe('features that depend on the ZooKeeper version', () => {
     ['fipsForbidsDigestWhereConnecting', '3.9.4'],
     ['fipsForbidsDigestWhereConnecting', '3.10.0'],
     ['fipsComparesNames', '3.8.7'],
+    ['create2InMulti', '3.8.2'],
   ])(
     'a feature counts as available from the version that introduced it onward (feature %s, version %s)',
     (feature, text) => {
@@ -33,6 +34,7 @@ describe('features that depend on the ZooKeeper version', () => {
     ['fipsForbidsDigestWhereConnecting', '3.8.4'],
     ['fipsForbidsDigestWhereConnecting', '3.9.3'],
     ['fipsComparesNames', '3.9.5'],
+    ['create2InMulti', '3.8.1'],
   ])(
     'a feature counts as unavailable in patch releases before the one that introduced it (feature %s, version %s)',
     (feature, text) => {
