@@ -59,7 +59,7 @@ image:
 # schema: {enum: [dynamic, static]}
 membership: dynamic
 # The number of voting members. Lower it only with `managedUpgrades.enabled`, or after `kubectl zk scale`. See "Scale" in
-# the chart's README.
+# docs/operations.md.
 # schema: {minimum: 1, maximum: 99}
 replicaCount: 3
 observers:
@@ -539,7 +539,7 @@ networkPolicy:
   # Additional ingress rules.
   # schema: {items: {type: object}}
   extraIngress: []
-  # Additional egress rules. They require `allowExternalEgress: false`. With `rbac.create`, one must allow the
+  # Additional egress rules. They require `allowExternalEgress: false`. With `rbac.create` or managed upgrades, one must allow the
   # Kubernetes API.
   # schema: {items: {type: object}}
   extraEgress: []
