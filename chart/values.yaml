@@ -371,8 +371,8 @@ persistence:
 persistentVolumeClaimRetentionPolicy:
   # Whether to set a PVC retention policy on the StatefulSet. If false, PVCs are always kept.
   enabled: false
-  # What happens to the PVCs of a member that a scale-down removes. `Delete` prevents a later scale-up from reusing a
-  # stale volume.
+  # What happens to the PVCs of a member that a scale-down removes. With a static server list, `Delete` prevents a later
+  # scale-up from reusing a stale volume.
   # schema: {enum: [Retain, Delete]}
   whenScaled: Retain
   # What happens to the PVCs when the release is uninstalled. `Delete` destroys the data.
