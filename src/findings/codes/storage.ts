@@ -202,7 +202,7 @@ export const storageCodes = {
     title: 'The transaction logs have a gap',
     cause:
       'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. The state file records how far the volume had reached, so this includes the newest log. ZooKeeper would start without the missing transactions, and this member could then become the leader.',
-    fix: "If the log volume was replaced, attach the original, and if a file was moved away, put it back. If the other members have quorum, empty this member's volume so that it syncs from them (`ZK_REPAIR=quorum` does that automatically). If they do not, restore a backup. If only the last transactions are missing, the message has a `ZK_CONSENT` token with which you can start without them.",
+    fix: "If the log volume was replaced, attach the original, and if a file was moved away, put it back. If the other members have quorum, empty this member's volume so that it syncs from them (`ZK_REPAIR=quorum` does that automatically). If they do not, first start the members whose data is intact, and restore a backup only if they are too few. If only the last transactions are missing, the message has a `ZK_CONSENT` token with which you can start without them.",
   },
   'ZK-VOLUME-057': {
     severity: 'error',
