@@ -80,7 +80,7 @@ describe('requesting the signed status of another member', () => {
     const { nonces, target } = await startSigningServer((nonce) => signWithPeerKeys([OLD_KEY], nonce, body));
     for (const _time of [1, 2])
       expect((await fetchSignedStatus(target, requireKeys(OLD_KEY))).report).toMatchObject({
-        mode: 'follower',
+        zookeeper: { mode: 'follower' },
       });
     expect(new Set(nonces).size).toBe(2);
     expect(nonces.every((nonce) => nonce.length === 32)).toBe(true);
@@ -105,7 +105,7 @@ describe('requesting the signed status of another member', () => {
         report: undefined,
       });
       const lenient = await fetchSignedStatus(target, { peerKey: [OLD_KEY], peerAuth: 'want' });
-      expect(lenient).toMatchObject({ signature, report: { mode: 'follower' } });
+      expect(lenient).toMatchObject({ signature, report: { zookeeper: { mode: 'follower' } } });
     },
   );
 
@@ -113,7 +113,7 @@ describe('requesting the signed status of another member', () => {
     const { nonces, target } = await startSigningServer(() => undefined);
     expect(await fetchSignedStatus(target, { peerKey: undefined, peerAuth: undefined })).toMatchObject({
       signature: undefined,
-      report: { mode: 'follower' },
+      report: { zookeeper: { mode: 'follower' } },
     });
     expect(nonces).toEqual(['']);
   });
