@@ -73,6 +73,10 @@
 {{- if and (gt (int $needed.replicaCount) 1) (not $isSpread) (not $values.affinity) (eq (toString $values.podAntiAffinityPreset) "hard") }}
 {{- $_ := set $needed "podAntiAffinityPreset" "soft" }}
 {{- end }}
+{{- /* Bitnami's members cache the address of a replaced pod for 30 s (networkaddress.cache.ttl), and cannot follow it until then. */}}
+{{- if and (gt (int $needed.replicaCount) 1) (lt (int $values.minReadySeconds) 30) }}
+{{- $_ := set $needed "minReadySeconds" 30 }}
+{{- end }}
 {{- /* Without a memory limit, the data may need the whole heap, and the default of this chart is smaller. */}}
 {{- if and (get $env "ZOO_HEAP_SIZE") (not $values.heapSize) (not (($container.resources).limits).memory) }}
 {{- $_ := set $needed "heapSize" (get $env "ZOO_HEAP_SIZE" | int) }}
@@ -109,7 +113,7 @@ the StatefulSet {{ $name }} comes from Bitnami's chart. Nothing has been changed
 {{- $_ := set $parent (last (splitList "." $path)) $value }}
 {{- end }}
   1. {{ if .hasProblems }}Correct the values above{{ if $missing }}, and add{{ end }}{{ else }}Add{{ end }}
-{{- if $missing }} these values, which describe the running members:
+{{- if $missing }} these values, which the running members need:
 {{ ternary $nested (dict .root.Chart.Name $nested) .root.Chart.IsRoot | toYaml | nindent 7 }}
 {{ else }}.
 {{- end }}

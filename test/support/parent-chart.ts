@@ -23,5 +23,5 @@ export function createParentChart(values: Values, dependencyPath = CHART_PATH): 
 
 /** Returns the values that the chart prints when it refuses the switch from Bitnami's chart. */
 export function readSwitchValues(stderr: string): Values {
-  return parse(/describe the running members:\n(.*?)\n +2\. /s.exec(stderr)?.[1] ?? '{}') as Values;
+  return parse(/the running members need:\n(.*?)\n +2\. /s.exec(stderr)?.[1] ?? '{}') as Values;
 }

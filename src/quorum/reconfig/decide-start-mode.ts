@@ -204,7 +204,12 @@ export function findSurvivorsConfig(
  */
 export function createMembershipWaitFinding(reason: WaitReason, peers: readonly Peer[]): Finding {
   const unreachableReasons = peers.filter((peer) => peer.status === undefined).map(describeMissingStatus);
-  const { problem, remedy } = WAIT_MESSAGES[reason];
+  const { problem, remedy: usualRemedy } = WAIT_MESSAGES[reason];
+  // A rolling update does not replace that pod while this one is not Ready.
+  const oldServer = peers.find(({ status, mode }) => status === undefined && mode === 'standalone');
+  const remedy = oldServer
+    ? `${oldServer.member.host} still runs as a single server from another image; restart it with the new image and settings, in Kubernetes by deleting its pod`
+    : usualRemedy;
   const fullProblem =
     unreachableReasons.length === 0 ? problem : `${problem}: ${unreachableReasons.join(', ')}`;
   return createFinding('ZK-MEMBERSHIP-007', { subject: 'ZK_MEMBERSHIP', problem: fullProblem, remedy });

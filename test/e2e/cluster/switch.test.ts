@@ -1,7 +1,7 @@
 /** Replaces a dependency that has the shape of Bitnami's chart with this chart, in a running parent release. */
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { IMAGE } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { eventually, IMAGE } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { measureGaps } from '../../../scripts/lib/cluster-ensemble/gaps.ts';
 import type { Writer } from '../../../scripts/lib/cluster-ensemble/writer.ts';
@@ -80,6 +80,10 @@ if (isLongTestRun)
     };
     await reportGaps('switch from 1 to 3', writer, async () => {
       await apply(createParentChart({ zookeeper }));
+      await eventually(async () =>
+        expect(await namespace.kubectl('logs', 'shop-zookeeper-1')).toContain('by deleting its pod'),
+      );
+      await namespace.kubectl('delete', 'pod', 'shop-zookeeper-0');
       await ensemble.waitUntilHealthy();
     });
     expect(await namespace.kubectl('logs', 'shop-zookeeper-0')).toContain('starts as the only voter');

@@ -33,12 +33,12 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
 
   it.each<[string, Values, Values, Values, Change[]?]>([
     ['one member', {}, {}, { replicaCount: 1 }],
-    ['three members', { replicaCount: 3 }, {}, { podAntiAffinityPreset: 'soft' }],
+    ['three members', { replicaCount: 3 }, {}, { podAntiAffinityPreset: 'soft', minReadySeconds: 30 }],
     [
       'five members that were scaled to 0',
       { replicaCount: 5, minServerId: 11 },
       {},
-      { replicaCount: 5, minServerId: 11, podAntiAffinityPreset: 'soft' },
+      { replicaCount: 5, minServerId: 11, podAntiAffinityPreset: 'soft', minReadySeconds: 30 },
       [['StatefulSet spec.replicas', 0]],
     ],
     [

@@ -11,6 +11,7 @@ import {
   getStatefulSetName,
   type ScaleCommandStatus,
 } from '../../../../src/quorum/reconfig/scaling.ts';
+import { createPeer } from '../peer.ts';
 import { createConfiguration } from './model.ts';
 
 function member(id: number, host: string, role: Member['role'] = 'participant'): Member {
@@ -102,4 +103,11 @@ it('if a new member cannot join because its peers use a static server list, it a
   expect(createMembershipWaitFinding('static-list', []).remedy).toContain(
     'delete the other pods one at a time',
   );
+});
+
+it('if a single server from another image keeps the new members waiting, they advise replacing its pod', () => {
+  const getRemedy = (mode?: string) =>
+    createMembershipWaitFinding('peer-unreachable', [createPeer(1, undefined, { mode })]).remedy;
+  expect(getRemedy('standalone')).toMatch(/^zk-0 still runs as a single server.*deleting its pod/);
+  expect(getRemedy()).toContain('start all initial members');
 });
