@@ -49,6 +49,7 @@ jobs:
           - test:long
           - torture -- --faults 300
           - torture -- --elastic --faults 200
+          - torture -- --full-heap
           - torture -- --low-limits
           - torture -- --low-limits --mixed
           - torture -- --self-test

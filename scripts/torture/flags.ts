@@ -38,7 +38,7 @@ Runs an ensemble under zk-entrypoint and a simulated kubelet, injects faults whi
 acknowledged write is lost. As root, it gives each member its own network namespace and volume. Faults that this
 machine does not support are skipped and listed.
 
-  --faults N     the number of faults, about six seconds each (default: 100)
+  --faults N     the number of faults, about 17 seconds each on two cores (default: 100)
   --each-kind    inject every kind of fault once, in an order that depends on the seed
   --seed N       the seed of the plan (default: a new seed, which is printed)
   --members N    the size of the ensemble, 3 or 5 (default: 3)

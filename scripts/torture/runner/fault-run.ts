@@ -38,10 +38,9 @@ const ROUNDS_PER_BACKUP = 4;
 /** The number of writes before the first fault, so that there is data to corrupt. */
 const INITIAL_WRITE_COUNT = 50;
 /**
- * The time limit of a run is `base` for startup and the final checks, plus `perFault` for each fault. A fault
- * takes six seconds on average.
+ * The time limit of a run is `base` for startup and the final checks, plus `perFault` for each fault.
  */
-const TIME_LIMIT_MS = { base: 180_000, perFault: 12_000 };
+const TIME_LIMIT_MS = { base: 180_000, perFault: 30_000 };
 
 /**
  * Matches the names of zk-entrypoint's temporary files. Such a file remains only if zk-entrypoint is killed
