@@ -71,6 +71,10 @@ export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   const checks = [{ name: 'not-stopping', problem: stoppingProblem }, checkJvm(input)];
   if (listFailedChecks(checks).length === 0)
     checks.push(requiresQuorum ? { name: 'serving', problem: explainUnready(input) } : checkRuok(input));
+  // A Ready pod counts toward the PodDisruptionBudget, which would then allow the eviction of a voter too many. But with
+  // ruok, the StatefulSet may be OrderedReady, and would not finish a scale-down while two of its pods are not Ready.
+  if (input.isRemoved && (requiresQuorum || input.isPodKept))
+    checks.push({ name: 'member', problem: 'this member was removed from the ensemble' });
   if (input.turnsClientsAway)
     checks.push({
       name: 'data',
@@ -121,8 +125,6 @@ export function explainNotServing(srvr: SrvrResult | undefined): string | undefi
  * the reason describes that activity.
  */
 function explainUnready(input: ProbeInput): string | undefined {
-  // A Ready pod would count toward the PodDisruptionBudget, which would then allow the eviction of a voter too many.
-  if (input.isRemoved) return 'this member was removed from the ensemble';
   // A stalled member still serves reads, which is better than a Service without endpoints.
   if (isLogStalled(input.stall) && input.hasSoundPeer) return describeStalledVolumes(input.stall);
   const reason = explainNotServing(input.srvr);

@@ -85,6 +85,8 @@ export interface SupervisorSnapshot {
   readonly turnsClientsAway?: boolean;
   /** True if this member was removed from the ensemble. Its server goes on following the leader. */
   readonly isRemoved?: boolean | undefined;
+  /** True if the Kubernetes API confirms that the StatefulSet still includes the pod of this removed member. */
+  readonly isPodKept?: boolean | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -172,6 +174,7 @@ export interface ProbeInput
     | 'hasSoundPeer'
     | 'turnsClientsAway'
     | 'isRemoved'
+    | 'isPodKept'
     | 'nowMs'
   > {
   readonly ruok?: RuokResult | undefined;

@@ -43,6 +43,8 @@ interface TrackerOptions {
 
 /** Tracks how dynamic reconfiguration affects the local member while its server runs. */
 export class MembershipTracker implements MembershipStatus {
+  /** The latest result of `isRemovedPodKept`. */
+  isPodKept = false;
   readonly #state: MemberState;
   readonly #options: TrackerOptions;
   #hasJoined = false;

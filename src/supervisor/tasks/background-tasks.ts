@@ -40,6 +40,7 @@ const TLS_RELOAD_INTERVAL_MS = 10_000;
 const PASSWORD_CHECK_INTERVAL_MS = 10_000;
 const CONFIG_SAVE_INTERVAL_MS = 30_000;
 const SCALE_DOWN_CHECK_INTERVAL_MS = 30_000;
+const REMOVED_POD_CHECK_INTERVAL_MS = 5_000;
 
 /**
  * Starts the background tasks of the supervisor, and exposes what the disk, certificate and sync monitors have
@@ -234,9 +235,13 @@ export class BackgroundTasks {
     void runner.run('ensemble join', () => joinEnsemble(member));
     const { hasServiceAccountToken } = await import('../../platform/network/kubernetes-api.ts');
     if (!hasServiceAccountToken(process.env)) return;
-    const { removeScaledAwayMembers } = await import('./reconfig/remove-scaled-away.ts');
+    const { isRemovedPodKept, removeScaledAwayMembers } = await import('./reconfig/remove-scaled-away.ts');
     void runner.runPeriodically('scale-down check', SCALE_DOWN_CHECK_INTERVAL_MS, () =>
       removeScaledAwayMembers(member),
     );
+    if (member.state.member.config.settings.readiness === 'ruok')
+      void runner.runPeriodically('removed member check', REMOVED_POD_CHECK_INTERVAL_MS, async () => {
+        member.membership.isPodKept = await isRemovedPodKept(member);
+      });
   }
 }

@@ -182,8 +182,13 @@ it('a stalled member is unready only if a sound member serves', () => {
 
 // With ruok, a StatefulSet may be OrderedReady, and then does not scale down past a pod that is not Ready.
 it.each([
-  ['serving', false],
-  ['ruok', true],
-] as const)('with ZK_READINESS=%s, the readiness of a removed member is %s', (readiness, ok) => {
-  expect(evaluateReadiness({ ...healthy, readiness, isRemoved: true }).ok).toBe(ok);
-});
+  ['serving', true, false, false],
+  ['ruok', true, false, true],
+  ['ruok', true, true, false],
+  ['ruok', false, true, true],
+] as const)(
+  'with ZK_READINESS=%s, the readiness of a member (removed: %s, pod kept: %s) is %s',
+  (readiness, isRemoved, isPodKept, ok) => {
+    expect(evaluateReadiness({ ...healthy, readiness, isRemoved, isPodKept }).ok).toBe(ok);
+  },
+);

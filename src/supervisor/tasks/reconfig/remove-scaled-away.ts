@@ -5,6 +5,7 @@ import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../../quorum/io/query-peers.ts';
 import { getStatefulSetName, isLocal, isScaledAway } from '../../../quorum/reconfig/scaling.ts';
 import type { MemberContext } from '../../context.ts';
+import { isRemovedMember } from '../../status-for-peers.ts';
 import { removeMembers } from './commit-change.ts';
 
 const API_TIMEOUT_MS = 3_000;
@@ -47,4 +48,14 @@ export async function isPodGone(
 ): Promise<boolean> {
   if (size === undefined || 'problem' in size || !isScaledAway(member, size)) return false;
   return size.isDeleted !== true || (await probe(member.host)) === 'missing';
+}
+
+/** Checks whether this member was removed although its StatefulSet keeps its pod, as after an interrupted scale-down. */
+export async function isRemovedPodKept({ state, membership }: MemberContext): Promise<boolean> {
+  const { self } = state.member;
+  const name = getStatefulSetName(self);
+  if (name === undefined || !isRemovedMember(state.observation, membership.wasMember)) return false;
+  const size = await readStatefulSetSize(name, process.env, API_TIMEOUT_MS);
+  if (size === undefined || 'problem' in size) return membership.isPodKept;
+  return size.replicas > 0 && !isScaledAway(self, size);
 }
