@@ -162,6 +162,7 @@
 {{- with include "zk-entrypoint.findBitnamiStatefulSet" . | fromJson }}
 {{- $problems = append $problems (include "zk-entrypoint.describeSwitch" (dict "root" $ "live" . "hasProblems" $problems)) }}
 {{- else }}
+{{- $problems = append $problems (include "zk-entrypoint.describeRename" .) }}
 {{- $name := include "zookeeper.fullname" . }}
 {{- range $set := list $name (and $values.observers.replicaCount (print $name "-observer")) | compact }}
 {{- $problems = append $problems (include "zk-entrypoint.describeImmutableChange" (dict "root" $ "name" $set)) }}

@@ -94,3 +94,32 @@
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{- /* The voters' StatefulSet, as a JSON list. If none has that name, the list has those with the release's labels instead. */}}
+{{- define "zk-entrypoint.findStatefulSets" -}}
+{{- $candidates := list (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zookeeper.fullname" .)) | compact }}
+{{- if and (not $candidates) .Release.IsUpgrade (include "zk-entrypoint.mayList" .) }}
+{{- $labels := include "zk-entrypoint.releaseLabels" . | fromYaml }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- $live := pick (.metadata.labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+{{- /* nameOverride may have changed too. But in a parent chart, another name can belong to a second ensemble. */}}
+{{- if or (deepEqual $labels $live) (and $.Chart.IsRoot (eq (get $live "app.kubernetes.io/instance") $.Release.Name)) }}
+{{- $candidates = append $candidates . }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $candidates }}
+{{- end }}
+
+{{- /* Describes an upgrade that would replace the StatefulSet with one of another name, as after a forgotten --reuse-values. */}}
+{{- define "zk-entrypoint.describeRename" -}}
+{{- $name := include "zookeeper.fullname" . }}
+{{- range include "zk-entrypoint.findStatefulSets" . | fromJsonArray }}
+{{- $old := .metadata.name }}
+{{- if and (ne $old $name) (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" .) "zookeeper") -}}
+this upgrade would rename the StatefulSet {{ $old }} to {{ $name }}{{ if not $.Values.persistence.existingClaim }}, so the members would start on other PVCs, without their data{{ end }}.
+  To keep the name, pass --reuse-values or your values files, and set {{ include "zk-entrypoint.valuePrefix" $ }}fullnameOverride={{ $old }}.
+  To rename it anyway, first run: kubectl -n {{ $.Release.Namespace }} delete statefulset {{ $old }}
+{{- end }}
+{{- end }}
+{{- end }}

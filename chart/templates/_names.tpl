@@ -117,3 +117,8 @@ imagePullSecrets:
 storageClassName: {{ ternary "\"\"" . (eq . "-") }}
 {{- end }}
 {{- end }}
+
+{{- /* What precedes the name of a value in `--set`, if this chart is a dependency. */}}
+{{- define "zk-entrypoint.valuePrefix" -}}
+{{- if not .Chart.IsRoot }}{{ .Chart.Name }}.{{ end }}
+{{- end }}

@@ -13,6 +13,11 @@
 {{- include "zk-entrypoint.checkUnfinishedUpgrade" . }}
 {{- end }}
 {{- end }}
+{{- if and (eq .component "zookeeper") (ne $values.membership "static") }}
+{{- with $size := include "zk-entrypoint.staticListSize" $root }}
+{{- $_ := set $annotations "zk-entrypoint/static-list-size" $size }}
+{{- end }}
+{{- end }}
 {{- $selector := include "zk-entrypoint.selectorLabels" (dict "root" $root "component" .component) }}
 {{- $evaluated := dict }}
 {{- range $key := list "podLabels" "podAnnotations" "commonLabels" "commonAnnotations" "affinity" "nodeSelector" }}

@@ -4,17 +4,8 @@
 
 {{- /* The release's StatefulSet from Bitnami's chart, as JSON. It is empty if there is none. */}}
 {{- define "zk-entrypoint.findBitnamiStatefulSet" -}}
-{{- $candidates := list (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zookeeper.fullname" .)) | compact }}
-{{- if and (not $candidates) .Release.IsUpgrade (include "zk-entrypoint.mayList" .) }}
-{{- $labels := include "zk-entrypoint.releaseLabels" . | fromYaml }}
-{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
-{{- if deepEqual $labels (pick (.metadata.labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance") }}
-{{- $candidates = append $candidates . }}
-{{- end }}
-{{- end }}
-{{- end }}
 {{- $found := dict }}
-{{- range $set := $candidates }}
+{{- range $set := include "zk-entrypoint.findStatefulSets" . | fromJsonArray }}
 {{- $container := first $set.spec.template.spec.containers }}
 {{- range $container.volumeMounts }}
 {{- if and (eq .mountPath "/bitnami/zookeeper") (not (has "zk-entrypoint" ($container.command | default list))) }}

@@ -92,40 +92,6 @@ spec:
 {{- toJson $pods }}
 {{- end }}
 
-{{- /* Refuses to delete half of the voters or more if their pods cannot leave the ensemble as they stop. The prepare Job asks
-       the members themselves, but Helm can skip it. */}}
-{{- define "zk-entrypoint.checkScaleDown" -}}
-{{- $name := include "zookeeper.fullname" . }}
-{{- $wanted := int .Values.replicaCount }}
-{{- $policy := .Values.networkPolicy }}
-{{- if .Release.IsUpgrade }}
-{{- /* The pods outlive a StatefulSet that was deleted with --cascade=orphan. */}}
-{{- $limit := int (dig "spec" "replicas" 9 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name)) }}
-{{- $voters := $wanted }}
-{{- $isStatic := eq .Values.membership "static" }}
-{{- $reason := "" }}
-{{- range untilStep $wanted $limit 1 }}
-{{- $pod := lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) }}
-{{- if and $pod (not $pod.metadata.deletionTimestamp) }}
-{{- $voters = add1 . }}
-{{- $isStatic = or $isStatic (contains `"name":"ZK_MEMBERSHIP","value":"static"` (toJson $pod.spec.containers)) }}
-{{- if not $pod.spec.automountServiceAccountToken }}
-{{- $reason = printf "%s was created without access to the Kubernetes API" $pod.metadata.name }}
-{{- else if and $policy.enabled (not $policy.allowExternalEgress) (not $policy.extraEgress) }}
-{{- $reason = "networkPolicy.allowExternalEgress: false blocks the Kubernetes API" }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- if and $wanted (le (mul 2 $wanted) $voters) }}
-{{- if $isStatic }}
-{{- fail (printf "a static server list cannot change from %d to %d voters in a rolling restart: set membership=dynamic in an upgrade of its own, and then run kubectl zk scale %d %s -n %s" $voters $wanted $wanted $name .Release.Namespace) }}
-{{- else if $reason }}
-{{- fail (printf "replicaCount=%d would end the quorum, because the other voters cannot leave the ensemble by themselves (%s): first run kubectl zk scale %d %s -n %s" $wanted $reason $wanted $name .Release.Namespace) }}
-{{- end }}
-{{- end }}
-{{- end }}
-{{- end }}
-
 {{- /* Refuses to turn managedUpgrades off while pods are outdated, because a rolling update would replace them without a check.
        Arguments: root, name. */}}
 {{- define "zk-entrypoint.checkUnfinishedUpgrade" -}}

@@ -21,6 +21,9 @@ it('a managed upgrade fails while a voter is on hold, then completes with one el
     output: expect.stringMatching(`${follower} is on hold.*kubectl zk release ${follower}`),
   });
   expect([await release.uids(), await release.epoch()]).toEqual([uids, epoch]);
+  const [logCommand = ''] =
+    (await namespace.helm('get', 'notes', 'zk')).match(/kubectl .* logs --tail.*/) ?? [];
+  expect(await namespace.shell(logCommand)).toContain(`${follower} is on hold`);
   const status = await release.describe();
   expect(status).toMatch(/zk-0, zk-1, zk-2 have an outdated pod template, and no Job is replacing them/);
   expect(status).toMatch(new RegExp(`has failed in the Job zk-rollout-\\w+:\\s+${follower} is on hold`));

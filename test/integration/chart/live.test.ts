@@ -177,9 +177,35 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
       'the StatefulSet was deleted first',
       {},
       { 'persistence.size': '40Gi' },
-      [['StatefulSet metadata.name', 'other']],
+      [['StatefulSet metadata', { name: 'other' }]],
     ],
   ])('is accepted if %s', async (_, before, after, changes) => {
     expect(await upgrade(before, after, ...changes)).toMatchObject({ exitCode: 0, stderr: '' });
   });
 });
+
+it.skipIf(HELM_PATH === '').each<[Values, Values, string]>([
+  [{ fullnameOverride: 'zk' }, {}, 'set fullnameOverride=zk'],
+  [{ observers: { replicaCount: 1 } }, { fullnameOverride: 'zk' }, 'set fullnameOverride=zoo-zookeeper.'],
+  [{}, { fullnameOverride: 'zoo-zookeeper' }, ''],
+  [{ nameOverride: 'zk' }, {}, 'set fullnameOverride=zoo-zk.'],
+])('an upgrade from %j to %j keeps the members on their PVCs: "%s"', async (before, after, refusal) => {
+  const extraArgs = await useUpgradeFlags(parseYamlDocuments(await renderChartTemplates(before)));
+  expect(await tryRenderChart(after, { extraArgs })).toMatchObject({
+    exitCode: refusal === '' ? 0 : 1,
+    stderr: expect.stringContaining(refusal),
+  });
+});
+
+it.skipIf(HELM_PATH === '')(
+  'a parent chart may add a second ensemble, but not rename the first',
+  async () => {
+    const extraArgs = await useUpgradeFlags(parseYamlDocuments(await renderChartTemplates({})));
+    const upgrade = async (zookeeper: Values) =>
+      (await tryRenderChart({}, { chartPath: createParentChart({ zookeeper }), extraArgs })).stderr;
+    expect(await upgrade({ nameOverride: 'second' })).toBe('');
+    expect(await upgrade({ fullnameOverride: 'zk' })).toContain(
+      'set zookeeper.fullnameOverride=zoo-zookeeper.',
+    );
+  },
+);

@@ -19,12 +19,15 @@ async function renderWith(live: readonly object[], values: Values): Promise<Kube
   return extractObjects(parseYamlDocuments(stdout));
 }
 
-const createPod = (ordinal: number, automountServiceAccountToken = true) => ({
+const createPod = (ordinal: number, automountServiceAccountToken = true, ready = true) => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: `zoo-zookeeper-${ordinal}` },
   spec: { automountServiceAccountToken, containers: [{ name: 'zookeeper', image: 'running' }] },
-  status: { containerStatuses: [{ name: 'zookeeper', ready: true }] },
+  status: {
+    conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
+    containerStatuses: [{ name: 'zookeeper', ready }],
+  },
 });
 
 describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
@@ -121,6 +124,11 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     [3, 1, false, {}, 'without access to the Kubernetes API'],
     [4, 2, true, { networkPolicy: { allowExternalEgress: false } }, 'blocks the Kubernetes API'],
     [3, 1, true, { membership: 'static' }, 'cannot change from 3 to 1'],
+    [5, 3, true, { membership: 'static' }, 'cannot change from 5 to 3'],
+    [4, 3, true, { membership: 'static' }, ''],
+    [3, 1, true, { rbac: { create: true } }, 'changes the ServiceAccount'],
+    [3, 1, true, { serviceAccount: { name: 'default' } }, ''],
+    [5, 3, true, { rbac: { create: true } }, ''],
   ])(
     'from %d pods to %d (token: %s) with %j, also without a StatefulSet: "%s"',
     async (from, replicaCount, hasToken, values, refusal) => {
@@ -133,6 +141,69 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
           stderr: expect.stringContaining(refusal),
         });
       }
+    },
+  );
+
+  it('remembers that members keep their static server list, until the number of voters changes', async () => {
+    const findSet = (objects: KubernetesObject[]) =>
+      find(objects, 'StatefulSet', 'zoo-zookeeper') as { spec: object };
+    const upgrade = async (set: object, values: Values) => findSet(await renderWith([set], values));
+    const scaleDown = async (set: object) => {
+      const live = extractObjects([set, createPod(0), createPod(1), createPod(2)]);
+      const extraArgs = [...(await useApiServer(live)), '--is-upgrade'];
+      return (await tryRenderChart({ ...MANAGED, replicaCount: 1 }, { extraArgs })).stderr;
+    };
+    const switched = await upgrade(
+      await upgrade(findSet(await render({ membership: 'static' })), {}),
+      MANAGED,
+    );
+    expect(await scaleDown(switched)).toMatch(/static server list.*first run kubectl zk scale 1/);
+    expect(await scaleDown({ ...switched, spec: { ...switched.spec, replicas: 1 } })).toBe('');
+    const grown = await upgrade(switched, { ...MANAGED, replicaCount: 5 });
+    expect(await scaleDown(findSet(await renderWith([grown, createPod(3)], { replicaCount: 5 })))).toBe('');
+    // No member has joined or left in any of these.
+    const stopped = { ...switched, spec: { ...switched.spec, replicas: 0 } };
+    for (const set of [grown, stopped, findSet(await render({ restore: { from: 'upload' } }))])
+      expect(await scaleDown(await upgrade(set, MANAGED))).toContain('static server list');
+  });
+
+  it('counts a voter whose pod is being replaced', async () => {
+    const set = find(await render({ replicaCount: 4 }), 'StatefulSet', 'zoo-zookeeper') as object;
+    const pods = [0, 1, 2].map((ordinal) => createPod(ordinal, false));
+    await expect(renderWith([set, ...pods], { ...MANAGED, replicaCount: 2 })).rejects.toThrow(
+      'would end the quorum',
+    );
+  });
+
+  const DELETES_CLAIMS = { persistentVolumeClaimRetentionPolicy: { enabled: true, whenScaled: 'Delete' } };
+  const BLOCKS_API = { networkPolicy: { allowExternalEgress: false } };
+  it.each<[string, number, Values, string]>([
+    ['-++', 1, {}, 'Not Ready: zoo-zookeeper-0.'],
+    [' ++', 1, {}, 'Not Ready: zoo-zookeeper-0.'],
+    ['-+-++', 3, {}, 'Not Ready: zoo-zookeeper-0, zoo-zookeeper-2.'],
+    ['-++++', 3, BLOCKS_API, 'Not Ready: zoo-zookeeper-0.'],
+    ['-+++', 3, { membership: 'static' }, 'Not Ready: zoo-zookeeper-0.'],
+    ['---', 1, DELETES_CLAIMS, 'whenScaled=Retain'],
+    ['+--', 1, { ...DELETES_CLAIMS, readiness: 'ruok' }, 'whenScaled=Retain'],
+    ['+--', 1, DELETES_CLAIMS, ''],
+    ['-++++', 3, DELETES_CLAIMS, ''],
+    ['+-+', 1, DELETES_CLAIMS, ''],
+    ['+++--', 3, BLOCKS_API, ''],
+    ['--+', 3, DELETES_CLAIMS, ''],
+    ['--+', 5, DELETES_CLAIMS, ''],
+    // An ensemble that has never formed, for lack of nodes, has nothing to lose.
+    ['---', 1, {}, ''],
+  ])(
+    'without hooks, from the pods "%s" (+ is Ready) to %d with %j: "%s"',
+    async (states, replicaCount, values, refusal) => {
+      const pods = [...states].flatMap((state, ordinal) =>
+        state === ' ' ? [] : createPod(ordinal, true, state === '+'),
+      );
+      const extraArgs = [...(await useApiServer(extractObjects(pods))), '--is-upgrade', '--no-hooks'];
+      expect(await tryRenderChart({ ...MANAGED, ...values, replicaCount }, { extraArgs })).toMatchObject({
+        exitCode: refusal === '' ? 0 : 1,
+        stderr: expect.stringContaining(refusal),
+      });
     },
   );
 
@@ -218,5 +289,23 @@ it.skipIf(KUBECTL_PATH === '')(
     );
     const pods = Array.from({ length: 7 }, (_, ordinal) => `zk-prod-${ordinal}`);
     expect(names).toEqual([...pods, ...pods, 'zk-upgrade-prod']);
+  },
+);
+
+it.skipIf(KUBECTL_PATH === '')(
+  'the backup and restore Jobs of an overlay have a deadline and no mesh sidecar',
+  () => {
+    const objects = buildOverlay({ resources: ['overlays/restore-from-s3'] });
+    const metadata = {
+      labels: { 'sidecar.istio.io/inject': 'false' },
+      annotations: { 'linkerd.io/inject': 'disabled' },
+    };
+    for (const job of [
+      valueAt(find(objects, 'CronJob', 'zk-backup'), 'spec', 'jobTemplate'),
+      find(objects, 'Job', 'zk-restore'),
+    ])
+      expect(job).toMatchObject({
+        spec: { activeDeadlineSeconds: expect.any(Number), template: { metadata } },
+      });
   },
 );

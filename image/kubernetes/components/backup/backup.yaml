@@ -16,6 +16,10 @@ spec:
       # A job that hangs would otherwise block all later ones.
       activeDeadlineSeconds: 21600
       template:
+        # The sidecar of a service mesh would keep the pod running.
+        metadata:
+          labels: { sidecar.istio.io/inject: "false", kuma.io/sidecar-injection: disabled }
+          annotations: { linkerd.io/inject: disabled, consul.hashicorp.com/connect-inject: "false" }
         spec:
           restartPolicy: Never
           enableServiceLinks: false

@@ -12,10 +12,10 @@ patches:
     patch: |
       - { op: add, path: /data/RESTORE_FROM, value: latest }
 replacements:
-  - source: { kind: CronJob, name: zk-backup, fieldPath: spec.jobTemplate.spec.template.spec }
+  - source: { kind: CronJob, name: zk-backup, fieldPath: spec.jobTemplate.spec.template }
     targets:
       - select: { kind: Job, name: zk-restore }
-        fieldPaths: [spec.template.spec]
+        fieldPaths: [spec.template]
   - source: { kind: Job, name: zk-restore, fieldPath: metadata.annotations.zk-job-action }
     targets:
       - select: { kind: Job, name: zk-restore }

@@ -3,6 +3,13 @@ import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts'
 import { useWriter } from '../../../support/cluster/fixtures.ts';
 import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
+function expectOneHealthyPod({ namespace }: ManagedRelease): Promise<void> {
+  return eventually(async () => {
+    const budget = await namespace.get<{ status: object }>('poddisruptionbudget', 'zk');
+    expect(budget.status).toMatchObject({ currentHealthy: 1, disruptionsAllowed: 0 });
+  });
+}
+
 it('a managed upgrade scales from 3 to 5 to 1, also together with a new setting and by rollback', async () => {
   const release = await ManagedRelease.create('managed-scale');
   const writer = await useWriter(release);
@@ -32,10 +39,7 @@ it('a managed upgrade restarts a single server and two voters, and brings back a
 
   // As after an interrupted `kubectl zk scale`. The pod must not count toward the disruption budget.
   await release.namespace.exec('zk-0', 'zk-entrypoint', 'scale', '1');
-  await eventually(async () => {
-    const budget = await release.namespace.get<{ status: object }>('poddisruptionbudget', 'zk');
-    expect(budget.status).toMatchObject({ currentHealthy: 1, disruptionsAllowed: 0 });
-  });
+  await expectOneHealthyPod(release);
   expect(await release.describe()).toContain('A scale-down is incomplete: zk-1 is no longer in the ensemble');
   await release.upgrade();
   await release.expectComplete(2);
@@ -55,5 +59,30 @@ it('with static membership, a managed upgrade changes one voter at a time, and r
     await release.upgrade(`--set=replicaCount=${replicas}`);
     await release.expectComplete(replicas);
   }
+  await writer.verifyNoWriteLost();
+});
+
+it('with OrderedReady and readiness: ruok, removed members leave the disruption budget, and do not block the scale-down', async () => {
+  const release = await ManagedRelease.create(
+    'managed-ordered',
+    3,
+    '--set=podManagementPolicy=OrderedReady,readiness=ruok',
+  );
+  const { namespace } = release;
+  const writer = await useWriter(release);
+
+  await release.hold('zk-0');
+  await namespace.kubectl('wait', 'pod/zk-0', '--for=condition=Ready=false', '--timeout=5m');
+  expect(await release.tryUpgrade('--no-hooks', '--set=replicaCount=1')).toEqual({
+    isDone: false,
+    output: expect.stringContaining('Not Ready: zk-0'),
+  });
+  await namespace.kubectl('zk', 'release', 'zk-0');
+  await release.waitUntilHealthy();
+
+  await namespace.exec('zk-0', 'zk-entrypoint', 'scale', '1');
+  await expectOneHealthyPod(release);
+  await release.upgrade('--set=replicaCount=1');
+  await release.expectComplete(1);
   await writer.verifyNoWriteLost();
 });
