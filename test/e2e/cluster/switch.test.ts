@@ -32,6 +32,10 @@ it.each([
   expect(await helm('install', 'shop', before)).toMatchObject({ exitCode: 0 });
   const ensemble = new Ensemble(namespace, NAMES);
   await ensemble.waitUntilReady(members);
+  // These pods are Ready before they have joined.
+  const srvr = 'exec 3<>/dev/tcp/127.0.0.1/2181; echo srvr >&3; grep Mode: <&3';
+  for (const { name } of await ensemble.pods())
+    await eventually(() => namespace.exec(name, 'bash', '-c', srvr));
   const writer = await useWriter(ensemble, { measureQuorum: true });
   const listKept = () =>
     namespace.kubectl('get', 'pvc,service', '--output=jsonpath={.items[*].metadata.uid}');
@@ -46,7 +50,16 @@ it.each([
   const upgrade = (...flags: readonly string[]) =>
     helm('upgrade', 'shop', after, '--values=switch.yaml', ...flags);
   await reportGaps(`switch of ${members} with ${tool}`, writer, async () => {
+    // In one run, the first pod to be replaced has lost its data.
+    const emptyPod = tool === 'helm3' ? 'shop-zookeeper-2' : undefined;
+    if (emptyPod) await namespace.exec(emptyPod, 'rm', '-r', '/bitnami/zookeeper/data/version-2');
     expect(await upgrade()).toMatchObject({ exitCode: 0 });
+    if (emptyPod) {
+      await eventually(async () =>
+        expect(await namespace.kubectl('logs', emptyPod)).toContain('membership: static'),
+      );
+      expect(await upgrade('--set=zookeeper.membership=static')).toMatchObject({ exitCode: 0 });
+    }
     await ensemble.waitUntilHealthy(members);
   });
   expect(await listKept()).toBe(kept);
@@ -60,6 +73,17 @@ it.each([
   else if (tool === 'helm') {
     expect(await helm('rollback', 'shop', '1')).toMatchObject({ exitCode: 0 });
     await ensemble.waitUntilReady();
+  } else {
+    const managed = [
+      '--timeout=7m',
+      '--set=zookeeper.managedUpgrades.enabled=true,zookeeper.minReadySeconds=0',
+    ];
+    expect(await upgrade(...managed)).toMatchObject({ exitCode: 0 });
+    const scaleDown = () => upgrade(...managed, '--no-hooks', '--set=zookeeper.replicaCount=1');
+    const [, advice = 'false'] = (await scaleDown()).stderr.match(/static server list.*first run (.*)/) ?? [];
+    await namespace.shell(advice);
+    expect(await scaleDown()).toMatchObject({ exitCode: 0 });
+    await ensemble.waitUntilHealthy(1);
   }
   await writer.verifyNoWriteLost();
 });
