@@ -48,6 +48,14 @@ it('with the components of the production overlay, the documented commands chang
   expect(await release.epoch()).toBe(epoch + 1n);
   expect(await namespace.exec('zk-0', 'printenv', 'ZK_LOG_LEVEL')).toBe('WARN');
 
+  const rejected = JSON.stringify([{ op: 'replace', path: '/spec/serviceName', value: 'other' }]);
+  namespace.writeOverlay(
+    { components, settings, patches: [{ target: { kind: 'StatefulSet' }, patch: rejected }] },
+    'mine',
+  );
+  // A user's shell goes on after a command has failed.
+  expect(await namespace.tryRun('bash', '-c', commands)).toMatchObject({ exitCode: 1 });
+
   await release.hold('zk-2');
   namespace.writeOverlay({ components }, 'mine');
   await expect(namespace.shell(commands)).rejects.toThrow('zk-2 is on hold');
