@@ -28,6 +28,15 @@ it.each(HELM_VERSIONS)(
       isDone: false,
       output: expect.stringContaining('first run kubectl zk scale 1 zk'),
     });
+    // The hooks of the earlier revision fail while a member is down, so docs/upgrading.md rolls back without them.
+    const follower = await release.follower();
+    await release.hold(follower);
+    expect(await release.tryUpgrade('--atomic')).toMatchObject({ isDone: false });
+    await namespace.helm('rollback', 'zk', '1', '--no-hooks');
+    expect(await release.helmStatus()).toBe('deployed');
+    await namespace.kubectl('zk', 'release', follower);
+    await release.waitUntilHealthy();
+
     // One run keeps the earlier image, and the other changes it together with the chart.
     const newImage = `--set-string=image.tag=${IMAGE.tag}`;
     await release.upgrade('--wait', ...(version === 3 ? [newImage] : []));
