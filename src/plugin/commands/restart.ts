@@ -4,7 +4,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceTarget, type ChangeFlags } from '../announce.ts';
 import { queryMembership } from '../membership.ts';
 import { looksLikeObservers, runsZooKeeper } from '../recognize.ts';
-import { getName, getOwner, isReady, isTerminating, type Pod } from '../resources.ts';
+import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
 import { type Ensemble, getService, selectEnsemble } from '../select-ensemble.ts';
 import { addOutcome, type Session } from '../session.ts';
 import { runSteps } from '../step-loop.ts';
@@ -17,6 +17,8 @@ export interface RestartFlags extends ChangeFlags {
   readonly envFile?: readonly string[];
   readonly timeout: number;
   readonly patienceMs?: number;
+  /** Called before each pod is deleted. If it returns true, the restart ends there, without an error. */
+  readonly shouldEnd?: (sets: readonly StatefulSet[]) => boolean;
 }
 
 const TYPES = ['pods', 'statefulsets'] as const;
@@ -91,10 +93,11 @@ export async function restart(
       });
       return { names: 'pod' in step ? [step.pod] : [], remaining: Number.NaN, ...step };
     },
-    async perform(step, { pods }, timeoutMs) {
+    async perform(step, { pods, statefulsets }, timeoutMs) {
       const [pod = ''] = step.names;
       if (step.kind === 'done') return finish(step.message);
       if (step.kind === 'restart') {
+        if (flags.shouldEnd?.(statefulsets)) return 'done';
         const target = pods.find((candidate) => getName(candidate) === pod);
         const isSelected = (namedPod ?? pod) === pod && !without.includes(pod);
         if (target === undefined || !isSelected || !(await isMember(session, ensemble, target)))

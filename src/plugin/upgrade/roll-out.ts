@@ -38,24 +38,32 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
       await watchingSession.sleep(RETRY_DELAY_MS);
     let { withoutQuorum, held } = await reconcileMembers(session, release);
     for (let attempts = 0; ; ) {
+      const initialSets = release.sets;
+      // `restart` replaces each pod only once. If a second upgrade changes the template, it has to start over, or the leader
+      // would go before followers that are outdated again, and cause an extra election.
+      let hasNewTemplate = false;
+      const detectNewTemplate = (sets: readonly StatefulSet[]) => {
+        hasNewTemplate ||= initialSets.some((set) => hasOtherRevision(set, sets));
+        return hasNewTemplate;
+      };
       await restart(watchingSession, name, {
+        shouldEnd: detectNewTemplate,
         outdated: true,
         without: held,
         timeout: timeoutMs,
         patienceMs: PATIENCE_MS,
         ...(withoutQuorum && { withoutQuorum }),
       });
-      const previous = release;
       release = await load();
+      detectNewTemplate(release.sets);
       const outdated = release.ensemble.pods.find((pod) => isOutdated(pod, release.sets));
-      // `restart` replaces each pod only once, so a second upgrade that has changed the template needs another round.
-      if (outdated !== undefined && listRevisions(release) === listRevisions(previous))
+      if (outdated !== undefined && !hasNewTemplate)
         throw new CliError(ExitCode.noAnswer, `${getName(outdated)} still has an earlier pod template`);
       const members = await reconcileMembers(session, release);
       // `restart` has not waited for a member that was released meanwhile.
       const isReleased = held.some((pod) => !members.held.includes(pod));
       ({ withoutQuorum, held } = members);
-      if (outdated !== undefined) continue;
+      if (hasNewTemplate) continue;
       if (members.isConfirmed && !isReleased) break;
       attempts += 1;
       if (attempts === MAX_CONFIRMATIONS)
@@ -77,8 +85,9 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
   }
 }
 
-function listRevisions({ sets }: Release): string {
-  return sets.map(({ status }) => status.updateRevision).join();
+function hasOtherRevision(set: StatefulSet, currentSets: readonly StatefulSet[]): boolean {
+  const current = currentSets.find((candidate) => getName(candidate) === getName(set));
+  return current?.status.updateRevision !== set.status.updateRevision;
 }
 
 /**

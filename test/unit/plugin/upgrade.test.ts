@@ -284,6 +284,8 @@ describe('the Job after a managed upgrade', () => {
     };
     await rollOut(voters.session, 'zk', TIMEOUT_MS);
     expect(voters.pods.map(({ revision }) => revision)).toEqual(['newer', 'newer', 'newer']);
+    // The leader still goes last.
+    expect(voters.changes).toEqual(deletions(1, 1, 2, 0));
   });
 
   it.each([
