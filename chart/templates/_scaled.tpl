@@ -30,7 +30,8 @@
 {{- $voters := $wanted }}
 {{- $isStatic := eq .Values.membership "static" }}
 {{- $reason := "" }}
-{{- if gt (include "zk-entrypoint.staticListSize" . | int) $wanted }}
+{{- $hasStaticList := gt (include "zk-entrypoint.staticListSize" . | int) $wanted }}
+{{- if $hasStaticList }}
 {{- $reason = "they may still have a static server list" }}
 {{- end }}
 {{- $account := include "zk-entrypoint.serviceAccountName" . | default "default" }}
@@ -58,10 +59,13 @@
 {{- end }}
 {{- if and $wanted (lt $wanted $voters) }}
 {{- $deletesHalf := le (mul 2 $wanted) $voters }}
-{{- if and $isStatic (or $deletesHalf (and $readyLeaving (gt (sub $voters $wanted) 1))) }}
-{{- fail (printf "a static server list cannot change from %d to %d voters in a rolling restart: set %smembership=dynamic in an upgrade of its own, and then run kubectl zk scale %d %s -n %s" $voters $wanted (include "zk-entrypoint.valuePrefix" .) $wanted $name .Release.Namespace) }}
-{{- else if and $deletesHalf $reason }}
-{{- fail (printf "replicaCount=%d would end the quorum, because the other voters cannot leave the ensemble by themselves (%s): first run kubectl zk scale %d %s -n %s" $wanted $reason $wanted $name .Release.Namespace) }}
+{{- /* Members leave a static list by restarting one at a time, which needs one voter to spare. */}}
+{{- $cannotSwitch := and $hasStaticList $readyLeaving (ne .Values.membership "static") (le (mul 2 (sub $wanted 1)) $voters) }}
+{{- if and $isStatic (or $deletesHalf $cannotSwitch (and $readyLeaving (gt (sub $voters $wanted) 1))) }}
+{{- fail (printf "a static server list cannot change from %d to %d voters in a rolling restart: set %smembership=dynamic in an upgrade of its own, and then run kubectl zk scale %d %s -n %s%s" $voters $wanted (include "zk-entrypoint.valuePrefix" .) $wanted $name .Release.Namespace (ternary ". Or keep membership=static, and remove one voter per upgrade" "" (gt $wanted 1))) }}
+{{- else if or $cannotSwitch (and $deletesHalf $reason) }}
+{{- $recreate := ternary (printf "upgrade with replicaCount=%d to create the StatefulSet, and then " $voters) "" (empty $set) }}
+{{- fail (printf "replicaCount=%d would end the quorum, because the other voters cannot leave the ensemble by themselves (%s): first %srun kubectl zk scale %d %s -n %s" $wanted $reason $recreate $wanted $name .Release.Namespace) }}
 {{- end }}
 {{- $unready := list }}
 {{- range until $wanted }}
@@ -101,7 +105,7 @@
 {{- $replicas | default (int .Values.replicaCount) }}
 {{- else if $recorded }}
 {{- $hasShrunk := and $replicas (lt $replicas $recorded) }}
-{{- $hasGrown := and (gt $replicas $recorded) (include "zk-entrypoint.isReady" (lookup "v1" "Pod" .Release.Namespace (printf "%s-%d" $name $recorded))) }}
+{{- $hasGrown := gt (int (dig "status" "readyReplicas" 0 $set)) $recorded }}
 {{- if not (or $hasShrunk $hasGrown) }}{{ $recorded }}{{ end }}
 {{- end }}
 {{- end }}

@@ -13,8 +13,8 @@
 {{- include "zk-entrypoint.checkUnfinishedUpgrade" . }}
 {{- end }}
 {{- end }}
-{{- if and (eq .component "zookeeper") (ne $values.membership "static") }}
-{{- with $size := include "zk-entrypoint.staticListSize" $root }}
+{{- if eq .component "zookeeper" }}
+{{- with $size := ternary (toString (int .replicas)) (include "zk-entrypoint.staticListSize" $root) (eq $values.membership "static") }}
 {{- $_ := set $annotations "zk-entrypoint/static-list-size" $size }}
 {{- end }}
 {{- end }}

@@ -158,15 +158,17 @@ async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Pro
   const { group, to, ensemble, membership, leaving } = scaleDown;
   const voters = listVoters(membership);
   const staying = voters.filter((voter) => !leaving.includes(voter));
-  if (countVoters(voters, staying).margin >= 0) return;
+  const { margin } = countVoters(voters, staying);
   const refuse = (reason: string): never => {
     throw new CliError(
       ExitCode.refused,
       `replicaCount=${to} would end the quorum, because ${reason}. Nothing was changed. First run: ${formatCommand(session, `kubectl zk scale ${to} ${group}`)}`,
     );
   };
-  if (voters.some(({ hasStaticList }) => hasStaticList))
+  // Members with a static list must each restart before a voter can be removed, which needs one voter to spare.
+  if (margin < 1 && voters.some(({ hasStaticList }) => hasStaticList))
     refuse('the members keep their static server list until one is added or removed');
+  if (margin >= 0) return;
   for (const { pod } of leaving.filter(({ role, serves }) => role === 'voter' && serves)) {
     const command = ['zk-entrypoint', 'upgrade-step', 'read-size', group];
     const { exitCode, stdout, stderr } = await session.cluster.exec(pod, command, {

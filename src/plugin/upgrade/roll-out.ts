@@ -36,7 +36,7 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
       release = await load()
     )
       await watchingSession.sleep(RETRY_DELAY_MS);
-    let { withoutQuorum, held } = await reconcileMembers(session, release);
+    let { withoutQuorum, held } = await reconcileMembers(session, release, timeoutMs);
     for (let attempts = 0; ; ) {
       const initialSets = release.sets;
       // `restart` replaces each pod only once. If a second upgrade changes the template, it has to start over, or the leader
@@ -59,7 +59,7 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
       const outdated = release.ensemble.pods.find((pod) => isOutdated(pod, release.sets));
       if (outdated !== undefined && !hasNewTemplate)
         throw new CliError(ExitCode.noAnswer, `${getName(outdated)} still has an earlier pod template`);
-      const members = await reconcileMembers(session, release);
+      const members = await reconcileMembers(session, release, timeoutMs);
       // `restart` has not waited for a member that was released meanwhile.
       const isReleased = held.some((pod) => !members.held.includes(pod));
       ({ withoutQuorum, held } = members);
@@ -95,7 +95,7 @@ function hasOtherRevision(set: StatefulSet, currentSets: readonly StatefulSet[])
  * it now does, and `withoutQuorum` if the ensemble is too small to keep its quorum during a restart. `held` has the
  * pods on hold, which are accepted only if no pod has to be replaced.
  */
-async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release) {
+async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release, timeoutMs: number) {
   const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
   if (membership === undefined) return { isConfirmed: false, withoutQuorum: false, held: [] };
   const { members } = membership;
@@ -123,7 +123,8 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
         ensemble,
         group,
         replicas,
-        { wait: true },
+        // Members with a static list first restart one at a time.
+        { wait: true, ...(members.some(({ hasStaticList }) => hasStaticList) && { timeout: timeoutMs }) },
         `${group} still has members without a pod`,
       );
     }

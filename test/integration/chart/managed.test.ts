@@ -121,7 +121,7 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     [3, 1, true, {}, ''],
     [5, 3, false, {}, ''],
     [3, 3, false, {}, ''],
-    [3, 1, false, {}, 'without access to the Kubernetes API'],
+    [3, 1, false, {}, 'without access to the Kubernetes API): first upgrade with replicaCount=3'],
     [4, 2, true, { networkPolicy: { allowExternalEgress: false } }, 'blocks the Kubernetes API'],
     [3, 1, true, { membership: 'static' }, 'cannot change from 3 to 1'],
     [5, 3, true, { membership: 'static' }, 'cannot change from 5 to 3'],
@@ -148,19 +148,25 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     const findSet = (objects: KubernetesObject[]) =>
       find(objects, 'StatefulSet', 'zoo-zookeeper') as { spec: object };
     const upgrade = async (set: object, values: Values) => findSet(await renderWith([set], values));
-    const scaleDown = async (set: object) => {
+    const scaleDown = async (set: object, replicaCount = 1) => {
       const live = extractObjects([set, createPod(0), createPod(1), createPod(2)]);
       const extraArgs = [...(await useApiServer(live)), '--is-upgrade'];
-      return (await tryRenderChart({ ...MANAGED, replicaCount: 1 }, { extraArgs })).stderr;
+      return (await tryRenderChart({ ...MANAGED, replicaCount }, { extraArgs })).stderr;
     };
     const switched = await upgrade(
       await upgrade(findSet(await render({ membership: 'static' })), {}),
       MANAGED,
     );
     expect(await scaleDown(switched)).toMatch(/static server list.*first run kubectl zk scale 1/);
+    expect(await scaleDown(switched, 2)).toMatch(/static server list.*first run kubectl zk scale 2/);
+    // These members get ZK_MEMBERSHIP from a ConfigMap.
+    const hidden = findSet(await render({ membership: 'static', extraEnvVarsCM: 'extra' }));
+    expect(await scaleDown(hidden)).toContain('static server list');
     expect(await scaleDown({ ...switched, spec: { ...switched.spec, replicas: 1 } })).toBe('');
     const grown = await upgrade(switched, { ...MANAGED, replicaCount: 5 });
-    expect(await scaleDown(findSet(await renderWith([grown, createPod(3)], { replicaCount: 5 })))).toBe('');
+    expect(
+      await scaleDown(await upgrade({ ...grown, status: { readyReplicas: 4 } }, { replicaCount: 5 })),
+    ).toBe('');
     // No member has joined or left in any of these.
     const stopped = { ...switched, spec: { ...switched.spec, replicas: 0 } };
     for (const set of [grown, stopped, findSet(await render({ restore: { from: 'upload' } }))])

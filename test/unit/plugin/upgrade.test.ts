@@ -378,7 +378,8 @@ describe('the Job before a managed upgrade', () => {
     [3, 1, { markedId: 2 }],
     [5, 3, { markedId: 0 }],
     [3, 1, { readSizeCode: 64 }],
-    [5, 3, { readSizeCode: 69, reconfigState: 'later' }],
+    [5, 3, { readSizeCode: 69 }],
+    [5, 4, { reconfigState: 'later' }],
     [3, 5, { readSizeCode: 69 }],
   ])('lets %d voters become %d with %j, and changes nothing', async (from, to, fields) => {
     const voters = Object.assign(healthy(from), fields);
@@ -394,6 +395,16 @@ describe('the Job before a managed upgrade', () => {
   ])('refuses to delete a majority that would not leave (%j)', async (fields, reason) => {
     await expect(check(Object.assign(healthy(3), fields), 1)).rejects.toThrow(
       new RegExp(`${reason}.*kubectl zk scale 1 zk -n db`),
+    );
+  });
+
+  it.each([
+    [5, 3],
+    [4, 3],
+    [3, 2],
+  ])('refuses %d to %d voters that would have to restart to leave their static list', async (from, to) => {
+    await expect(check(Object.assign(healthy(from), { reconfigState: 'later' }), to)).rejects.toThrow(
+      `First run: kubectl zk scale ${to} zk`,
     );
   });
 

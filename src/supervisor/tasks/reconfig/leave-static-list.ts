@@ -8,6 +8,7 @@ import { isWaitingToJoin, type ReconfigRequester } from '../../../quorum/reconfi
 import { isInQuorum } from '../../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../../context.ts';
 import type { MemberDescription } from '../../observation.ts';
+import { listScaledAwayIds } from './remove-scaled-away.ts';
 import { serveScaleRequests } from './scale-requests.ts';
 
 /** How often the peers are polled once a reconfig has been requested. */
@@ -64,13 +65,16 @@ export async function leaveStaticListOnRequest(
     if (!membership.isReconfigRequested || signal.aborted) continue;
     const isLeader = srvr.serving && srvr.mode === 'leader';
     const isServing = srvr.serving && isInQuorum(srvr.mode);
+    // If a scale-down has left a bare majority, each restart interrupts the quorum. But the deleted voters can be removed
+    // in no other way, and until they are, the loss of any member ends the quorum.
+    const goneIds = await listScaledAwayIds(state.member.self, responses);
     if (
       maySwitchToDynamicConfig({
         myid: ensemble.myid,
         isLeader,
         isServing,
-        voters,
-        peers: recentlySeenPeers,
+        voters: voters.filter((id) => !goneIds.includes(id)),
+        peers: recentlySeenPeers.filter(({ member }) => !goneIds.includes(member.id)),
       })
     )
       return restartServer();

@@ -3,6 +3,7 @@ import { probeName } from '../../../platform/network/cluster-dns.ts';
 import { readStatefulSetSize } from '../../../platform/network/kubernetes-api.ts';
 import { queryLocalSrvr } from '../../../quorum/io/local-server.ts';
 import { PEER_TIMEOUT_MS, queryPeers } from '../../../quorum/io/query-peers.ts';
+import type { Peer } from '../../../quorum/peer.ts';
 import { getStatefulSetName, isLocal, isScaledAway } from '../../../quorum/reconfig/scaling.ts';
 import type { MemberContext } from '../../context.ts';
 import { isRemovedMember } from '../../status-for-peers.ts';
@@ -22,19 +23,25 @@ export async function removeScaledAwayMembers(context: MemberContext): Promise<v
   const srvr = await queryLocalSrvr(config.settings);
   if (!srvr.serving || srvr.mode !== 'leader') return;
   const localPeers = peers.filter((peer) => isLocal(peer, self));
-  const gone: Member[] = [];
-  for (const { member, status, mode } of await queryPeers(localPeers, config.settings, PEER_TIMEOUT_MS)) {
-    const name = getStatefulSetName(member);
-    if (name === undefined || status !== undefined || mode !== undefined) continue;
-    const size = await readStatefulSetSize(name, process.env, API_TIMEOUT_MS);
-    if (await isPodGone(member, size)) gone.push(member);
-  }
+  const gone = await listScaledAwayIds(self, await queryPeers(localPeers, config.settings, PEER_TIMEOUT_MS));
   if (gone.length === 0) return;
   await removeMembers(context, {
-    createKeepFilter: () => (id) => !gone.some((member) => member.id === id),
+    createKeepFilter: () => (id) => !gone.includes(id),
     signal: AbortSignal.any([context.signal, AbortSignal.timeout(REMOVAL_TIMEOUT_MS)]),
     reportProgress: (message) => log.write('info', `after a scale-down, ${message}`),
   });
+}
+
+/** Returns the ids of the peers that do not respond because a scale-down has deleted their pods. */
+export async function listScaledAwayIds(self: Member, responses: readonly Peer[]): Promise<number[]> {
+  const ids: number[] = [];
+  for (const { member, status, mode } of responses) {
+    const name = getStatefulSetName(member);
+    if (name === undefined || !isLocal(member, self) || status !== undefined || mode !== undefined) continue;
+    const size = await readStatefulSetSize(name, process.env, API_TIMEOUT_MS);
+    if (await isPodGone(member, size)) ids.push(member.id);
+  }
+  return ids;
 }
 
 /**

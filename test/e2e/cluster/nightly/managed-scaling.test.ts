@@ -62,6 +62,21 @@ it('with static membership, a managed upgrade changes one voter at a time, and r
   await writer.verifyNoWriteLost();
 });
 
+it('members that still have a static list after a switch to dynamic membership complete a scale-down without hooks', async () => {
+  const release = await ManagedRelease.create('managed-list', 3, '--set=membership=static');
+  const writer = await useWriter(release);
+  await release.upgrade('--set=membership=dynamic');
+  const refusal = { isDone: false, output: expect.stringMatching(/static server list.*kubectl zk scale 2/) };
+  expect(await release.tryUpgrade('--no-hooks', '--set=replicaCount=2')).toEqual(refusal);
+
+  // As after `kubectl zk restore`, the chart does not know of the list, so only the hook refuses.
+  await release.namespace.kubectl('annotate', 'statefulset/zk', 'zk-entrypoint/static-list-size-');
+  expect(await release.tryUpgrade('--set=replicaCount=2')).toEqual(refusal);
+  await release.upgrade('--no-hooks', '--set=replicaCount=2');
+  await release.waitUntilComplete(2);
+  await writer.verifyNoWriteLost();
+});
+
 it('with OrderedReady and readiness: ruok, removed members leave the disruption budget, and do not block the scale-down', async () => {
   const release = await ManagedRelease.create(
     'managed-ordered',
