@@ -12,8 +12,6 @@ export interface WriterOptions extends Partial<Omit<ConnectionOptions, 'service'
    * measure the time without quorum.
    */
   readonly measureQuorum?: boolean;
-  /** Frequent writes keep the JIT compilers busy, which slows down all tests on a small machine. */
-  readonly writesOften?: boolean;
 }
 
 const SERVICE_CLIENT_COUNT = 3;
@@ -43,11 +41,12 @@ export class Writer {
   }
 
   private constructor(ensemble: Ensemble, options: WriterOptions) {
-    const { measureQuorum = false, writesOften = measureQuorum, port = 2181, tls, user } = options;
+    const { measureQuorum = false, port = 2181, tls, user } = options;
     this.#ensemble = ensemble;
     this.#program = this.#spawnKubectl(WRITER_COMMAND, (line) => this.#receive(JSON.parse(line)));
     const connection = { service: ensemble.service, port, tls, user };
-    const pauseMs = writesOften ? 50 : 300;
+    // Frequent writes keep the JIT compilers busy, which slows down all tests on a small machine.
+    const pauseMs = measureQuorum ? 50 : 300;
     this.#send({ type: 'start', connection, serviceClients: SERVICE_CLIENT_COUNT, pauseMs });
     if (measureQuorum) this.#followMemberAddresses();
   }

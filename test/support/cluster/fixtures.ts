@@ -2,7 +2,6 @@ import { onTestFinished } from 'vitest';
 import type { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { Namespace, type NamespaceOptions } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { Writer, type WriterOptions } from '../../../scripts/lib/cluster-ensemble/writer.ts';
-import { isLongTestRun } from '../long.ts';
 
 /**
  * Creates a namespace that is deleted after the current test. If the test failed, the namespace's pods,
@@ -22,7 +21,7 @@ export async function useNamespace(prefix: string, options?: NamespaceOptions): 
  * writer.verifyNoWriteLost()`.
  */
 export async function useWriter(ensemble: Ensemble, options?: WriterOptions): Promise<Writer> {
-  const writer = await Writer.start(ensemble, { ...(isLongTestRun && { writesOften: true }), ...options });
+  const writer = await Writer.start(ensemble, options);
   onTestFinished(() => writer.close());
   return writer;
 }
