@@ -37,6 +37,11 @@ export async function sendFourLetterCommand({
  * about 14,000 lines.
  */
 const MAX_MNTR_BYTES = 16_777_216;
+/**
+ * If the connection is closed, ZooKeeper logs a stack trace for each part of the `mntr` response that it cannot send. On a
+ * server that is short of CPU, that work makes the next request time out too, and finally the liveness probe.
+ */
+const MNTR_DRAIN_MS = 30_000;
 
 /**
  * Sends `mntr`. If the response exceeds `maxBytes`, its per-namespace lines are removed and the result has
@@ -50,6 +55,7 @@ export async function fetchMntr({ maxBytes, ...server }: ServerTarget): Promise<
     command: 'mntr',
     waitForClose: true,
     maxBytes: MAX_MNTR_BYTES,
+    drainMs: MNTR_DRAIN_MS,
   });
   if (result.kind !== 'answer' || result.text.length <= maxBytes) return result;
   return { ...result, text: removePerNamespaceLines(result.text), shortened: true };

@@ -1,7 +1,11 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { describe, expect, it } from 'vitest';
 import { formatMetricsResponse } from '../../../../src/health/metrics/metrics.ts';
 import { fetchMntr } from '../../../../src/zookeeper/io/four-letter-client.ts';
-import { startTcpServer } from '../../../support/tcp-servers.ts';
+import { listenForTest, startTcpServer } from '../../../support/tcp-servers.ts';
 import { createRouteInput } from '../../../unit/health/route-input.ts';
 
 const FIRST_LINES = 'zk_version\t3.9.6\nzk_server_state\tfollower\n';
@@ -34,4 +38,15 @@ describe('a metrics scrape during which ZooKeeper pauses in the middle of its mn
     );
     expect(await scrape(server.port, 600)).toMatch(/^zookeeper_up 0$/m);
   });
+});
+
+it('a server that answers mntr after the timeout can still send all of its response', async () => {
+  const connections = createServer({ allowHalfOpen: true });
+  await using server = await listenForTest(connections);
+  const accepted = once(connections, 'connection');
+  expect(await scrape(server.port, 300)).toMatch(/^zookeeper_up 0$/m);
+  const [socket] = await accepted;
+  // This is more than the kernel buffers, so the client has to read it.
+  const response = Readable.from(Array(100).fill(FIRST_LINES.repeat(10_000)));
+  await expect(pipeline(response, socket.resume())).resolves.toBeUndefined();
 });
