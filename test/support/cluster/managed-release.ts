@@ -17,6 +17,8 @@ export function useHelm(namespace: Namespace, version: 3 | 4): void {
 export const MANAGED_FLAGS = [
   ...CHART_IMAGE_FLAGS,
   '--set=fullnameOverride=zk,managedUpgrades.enabled=true,podAntiAffinityPreset=soft,resources.requests.cpu=100m',
+  // The optimizing compiler takes a third of the CPU time of a server that runs for only a few minutes.
+  '--set=jvmFlags=-XX:TieredStopAtLevel=1',
 ];
 
 /** The release `zk` of the chart, with `managedUpgrades.enabled`. */
