@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
-import { collectWrites, expectRestoredState } from '../../support/cluster/restore.ts';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { collectWrites, expectRestoredState } from '../../../support/cluster/restore.ts';
 
 it('a time before a rolling restart under load can be restored, and `kubectl zk recover` works after scaling', async () => {
   const namespace = await useNamespace('recovery');

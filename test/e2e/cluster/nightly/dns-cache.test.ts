@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 
 it('by the time a replacement pod is ready, another member already resolves its DNS name to the new IP address', async () => {
   const namespace = await useNamespace('dns-cache');
