@@ -15,7 +15,7 @@ load_test_image() { # CLUSTER IMAGE
 # Builds and loads the image of the backup job, and fetches the S3 server and Helm 3, which the tests cannot do inside the cluster's network.
 load_backup_image() { # CLUSTER IMAGE
   scripts/fetch-tool rclone >/dev/null &&
-    { [ -z "${ZK_ENTRYPOINT_TEST_LONG-}" ] || scripts/fetch-tool helm3 >/dev/null; } &&
+    scripts/fetch-tool helm3 >/dev/null &&
     scripts/build-image --target backup --tag "$2-backup" >/dev/null &&
     scripts/cluster --name "$1" load "$2-backup" registry.example/zk-entrypoint:3.9-backup
 }
