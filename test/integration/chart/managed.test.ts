@@ -121,7 +121,7 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     [3, 1, true, {}, ''],
     [5, 3, false, {}, ''],
     [3, 3, false, {}, ''],
-    [3, 1, false, {}, 'without access to the Kubernetes API): first upgrade with replicaCount=3'],
+    [3, 1, false, {}, 'without access to the Kubernetes API'],
     [4, 2, true, { networkPolicy: { allowExternalEgress: false } }, 'blocks the Kubernetes API'],
     [3, 1, true, { membership: 'static' }, 'cannot change from 3 to 1'],
     [5, 3, true, { membership: 'static' }, 'cannot change from 5 to 3'],
@@ -171,6 +171,13 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     const stopped = { ...switched, spec: { ...switched.spec, replicas: 0 } };
     for (const set of [grown, stopped, findSet(await render({ restore: { from: 'upload' } }))])
       expect(await scaleDown(await upgrade(set, MANAGED))).toContain('static server list');
+  });
+
+  it('advises to create a deleted StatefulSet before kubectl zk scale, which needs one', async () => {
+    const pods = [0, 1, 2].map((ordinal) => createPod(ordinal, false));
+    await expect(renderWith(pods, { ...MANAGED, replicaCount: 1 })).rejects.toThrow(
+      'first upgrade with replicaCount=3',
+    );
   });
 
   it('counts a voter whose pod is being replaced', async () => {
