@@ -17,8 +17,8 @@ export interface TcpRequest {
    * connection. ZooKeeper 3.8 and later can leave the connection open when it responds during its startup.
    */
   readonly mayNotClose?: true;
-  /** If set, a response that comes after the timeout is read and discarded for this long, so the server can finish writing it. */
-  readonly drainMs?: number;
+  /** If set, this function gets the open socket when the response times out, and must close it. */
+  readonly onOverdue?: (socket: Socket) => void;
 }
 
 /** How long to wait for more data after the response `imok`, if the server does not close the connection. */
@@ -38,7 +38,7 @@ const OUT_OF_SOCKETS_CODES: readonly string[] = ['EMFILE', 'ENFILE', 'EADDRNOTAV
  * always released.
  */
 export function sendTcpRequest(request: TcpRequest): Promise<RequestResult> {
-  const { host, port, payload, timeoutMs, maxBytes, mayNotClose, drainMs } = request;
+  const { host, port, payload, timeoutMs, maxBytes, mayNotClose, onOverdue } = request;
   const startedAtMs = monotonicMs();
   return new Promise((resolve) => {
     let stage: 'connect' | 'answer' = 'connect';
@@ -52,7 +52,7 @@ export function sendTcpRequest(request: TcpRequest): Promise<RequestResult> {
     const finishRequest = (outcome: RequestOutcome) => {
       for (const timer of [deadlineTimer, halfCloseTimer, endOfResponseTimer]) clearTimeout(timer);
       const isAnswerOverdue = outcome.kind === 'timeout' && stage === 'answer' && !socket.destroyed;
-      if (isAnswerOverdue && drainMs !== undefined) drain(socket, drainMs);
+      if (isAnswerOverdue && onOverdue) onOverdue(socket);
       else socket.destroy();
       resolve({ ...outcome, tookMs: monotonicMs() - startedAtMs });
     };
@@ -101,14 +101,4 @@ export function sendTcpRequest(request: TcpRequest): Promise<RequestResult> {
     // frozen JVM stays silent.
     const halfCloseTimer = setTimeout(() => stage === 'answer' && socket.end(), timeoutMs / 2);
   });
-}
-
-/** Discards the rest of a response. The socket does not keep the process running. */
-function drain(socket: Socket, limitMs: number): void {
-  const timer = setTimeout(() => socket.destroy(), limitMs).unref();
-  socket
-    .removeAllListeners('data')
-    .on('close', () => clearTimeout(timer))
-    .resume()
-    .unref();
 }

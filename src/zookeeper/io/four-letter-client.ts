@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { sendTcpRequest, type TcpRequest } from '../../platform/network/tcp-request.ts';
 import type { RequestResult } from '../../util/request-result.ts';
 import { removePerNamespaceLines } from '../four-letter/mntr.ts';
@@ -37,11 +38,21 @@ export async function sendFourLetterCommand({
  * about 14,000 lines.
  */
 const MAX_MNTR_BYTES = 16_777_216;
-/**
- * If the connection is closed, ZooKeeper logs a stack trace for each part of the `mntr` response that it cannot send. On a
- * server that is short of CPU, that work makes the next request time out too, and finally the liveness probe.
- */
 const MNTR_DRAIN_MS = 30_000;
+
+/**
+ * Discards a late response, without keeping the process running. If the connection were closed, ZooKeeper would log a stack
+ * trace for each part that it cannot send. On a server that is short of CPU, that work makes the next request time out
+ * too, and finally the liveness probe.
+ */
+function drainMntr(socket: Socket): void {
+  const timer = setTimeout(() => socket.destroy(), MNTR_DRAIN_MS).unref();
+  socket
+    .removeAllListeners('data')
+    .on('close', () => clearTimeout(timer))
+    .resume()
+    .unref();
+}
 
 /**
  * Sends `mntr`. If the response exceeds `maxBytes`, its per-namespace lines are removed and the result has
@@ -55,7 +66,7 @@ export async function fetchMntr({ maxBytes, ...server }: ServerTarget): Promise<
     command: 'mntr',
     waitForClose: true,
     maxBytes: MAX_MNTR_BYTES,
-    drainMs: MNTR_DRAIN_MS,
+    onOverdue: drainMntr,
   });
   if (result.kind !== 'answer' || result.text.length <= maxBytes) return result;
   return { ...result, text: removePerNamespaceLines(result.text), shortened: true };
