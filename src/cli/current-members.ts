@@ -4,6 +4,7 @@ import {
   findNewestConfiguration,
   findUnlistedMembers,
   listConfiguredMembers,
+  listDiscoveredConfigurations,
   listMemberTargets,
 } from '../health/ensemble/members.ts';
 import { findStartingPods, type PodStates } from '../health/ensemble/pod-states.ts';
@@ -62,7 +63,10 @@ async function listMembers(config: ResolvedConfig, timeoutMs: number) {
   ]);
   const membership = listMemberTargets(
     config,
-    findNewestConfiguration(reports.flatMap((report) => report?.member?.committed ?? [])),
+    findNewestConfiguration([
+      ...reports.flatMap((report) => report?.member?.committed ?? []),
+      ...listDiscoveredConfigurations(config, discoveredPeers),
+    ]),
   );
   return {
     ...membership,

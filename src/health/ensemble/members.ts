@@ -13,6 +13,7 @@ import { getReportedHost, type Peer } from '../../quorum/peer.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { getLocalConnectAddress } from '../../util/loopback.ts';
 import type { Platform } from '../../util/mounts.ts';
+import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberTarget } from './member-summary.ts';
 import type { PodStates } from './pod-states.ts';
 
@@ -96,10 +97,12 @@ export function findUnlistedMembers(
 ) {
   return discoveredPeers.flatMap(({ member, status }) => {
     const { id, servers = [] } = status ?? {};
-    const listsKnownMember = knownMembers.some((entry) =>
-      servers.some((line) => line.startsWith(`${entry.id}=${entry.host}:`)),
-    );
-    if (id === undefined || !listsKnownMember || knownMembers.some((entry) => entry.id === id)) return [];
+    if (
+      id === undefined ||
+      !listsKnownMember(servers, knownMembers) ||
+      knownMembers.some((entry) => entry.id === id)
+    )
+      return [];
     const name = getReportedHost({ id, servers });
     const ensemble = { ...config.ensemble, members: [{ ...member, id }] };
     return listConfiguredMembers({ ...config, ensemble }).map((entry) => ({
@@ -108,6 +111,32 @@ export function findUnlistedMembers(
       votes: false,
     }));
   });
+}
+
+function listsKnownMember(
+  servers: readonly string[],
+  knownMembers: readonly Pick<MemberTarget, 'id' | 'host'>[],
+): boolean {
+  return knownMembers.some(({ id, host }) => servers.some((line) => line.startsWith(`${id}=${host}:`)));
+}
+
+/**
+ * Returns the committed configurations of the discovered pods of this ensemble. After a scale-up, all members in the
+ * local settings may be down while the new ones serve. A pod that does not serve is ignored, because its volume may predate
+ * a restore. So is one that would direct the queries to another DNS domain.
+ */
+export function listDiscoveredConfigurations(
+  { ensemble }: LocalEnsembleConfig,
+  discoveredPeers: readonly Peer[],
+): SerializedDynamicConfig[] {
+  const getDomain = ({ host }: Member) => host.slice(host.indexOf('.') + 1);
+  const isTrusted = (member: Member) =>
+    getDomain(member) === getDomain(ensemble.self) ||
+    ensemble.members.some(({ host }) => host === member.host);
+  return discoveredPeers
+    .filter(({ mode, committed }) => isInQuorum(mode) && committed?.members.every(isTrusted))
+    .filter(({ status }) => listsKnownMember(status?.servers ?? [], ensemble.members))
+    .flatMap(({ status }) => status?.committed ?? []);
 }
 
 /** Returns the newest valid configuration among those that members have reported. */
