@@ -84,12 +84,17 @@
 {{- end }}
 {{- /* With ruok, a pod is Ready even without a quorum. */}}
 {{- $mayLackQuorum := and (eq .Values.readiness "ruok") (le (mul 2 (add $ready $readyLeaving)) $voters) }}
-{{- $retention := .Values.persistentVolumeClaimRetentionPolicy }}
-{{- if and (or $hasTooFew $mayLackQuorum) ($retention).enabled (eq ($retention).whenScaled "Delete") }}
+{{- if and (or $hasTooFew $mayLackQuorum) (include "zk-entrypoint.deletesScaledClaims" .) }}
 {{- fail (printf "too few voters are Ready, so replicaCount=%d would delete PVCs that may have the only copies of some writes. %s, or set %spersistentVolumeClaimRetentionPolicy.whenScaled=Retain" $wanted $advice (include "zk-entrypoint.valuePrefix" .)) }}
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* Returns `true` if a scale-down deletes the PVCs of the removed pods. */}}
+{{- define "zk-entrypoint.deletesScaledClaims" -}}
+{{- $retention := .Values.persistentVolumeClaimRetentionPolicy }}
+{{- if and ($retention).enabled (eq ($retention).whenScaled "Delete") }}true{{ end }}
 {{- end }}
 
 {{- /* Returns the number of voters if the members have a static server list. After a restore, or a switch from static membership or

@@ -37,10 +37,11 @@ spec:
 
 {{- $deletion := dict "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- /* Argo CD has no cluster access and no rollback, and would take this hook and the Job for duplicates. */}}
-{{- if lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}
+{{- $canRollBack := lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}
+{{- if $canRollBack }}
 ---
 # A failed upgrade can leave the Job above in place, so a rollback to this revision deletes it first. A hook that fails would
-# leave the release in pending-rollback, so this one runs no pod, and a rollback has no hook that does.
+# leave the release in pending-rollback, so this one runs no pod.
 {{- /* Without a namespace, a post-renderer does not see a duplicate. */}}
 apiVersion: batch/v1
 kind: Job
@@ -52,12 +53,18 @@ spec:
   {{- $spec | nindent 2 }}
 {{- end }}
 
+{{- /* A check can leave the release in pending-rollback, which is worth the risk only if the rollback can delete data. */}}
+{{- $checksRollback := and $canRollBack (include "zk-entrypoint.deletesScaledClaims" .) }}
+
 {{- /* The hooks only check and wait. Their permissions are hooks too, because the first upgrade needs them before Helm applies anything. */}}
 {{- $account = printf "%s-upgrade" $set }}
 {{- $labels = include "zk-entrypoint.jobLabels" (dict "root" . "component" "upgrade") | fromYaml }}
 {{- $preflight := printf "%s-preflight" $set }}
 {{- $mayStop := dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (list $preflight) "verbs" (list "patch") }}
 {{- $hook := merge (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-3") $deletion }}
+{{- if $checksRollback }}
+{{- $_ := set $hook "helm.sh/hook" "pre-upgrade,pre-rollback" }}
+{{- end }}
 ---
 {{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "annotations" $hook "rule" $mayStop) }}
 {{- $_ := set $deletion "helm.sh/hook-output-log-policy" "hook-failed" }}
@@ -91,17 +98,22 @@ spec:
   {{- toYaml $pod.spec | nindent 2 }}
 {{- end }}
 
-{{- /* An earlier image ignores UPGRADE_STEP, and runs the step in the arguments, which reaches the same result. The check follows
+{{- /* An earlier image ignores UPGRADE_STEP, and runs the step in the arguments, as its own chart did. The check follows
        the hooks of a parent chart, and the wait precedes them. */}}
-{{- range list
-  (dict "name" (printf "%s-prepare" $set) "account" $account "labels" (merge (dict) $labels $step) "deadline" 270
+{{- $prepare := dict "name" (printf "%s-prepare" $set) "account" $account "labels" (merge (dict) $labels $step) "deadline" 270
     "args" (list "prepare" $set (printf "--replicas=%d" (int $values.replicaCount)) (printf "--observers=%d" (int $values.observers.replicaCount)))
     "env" (list (dict "name" "UPGRADE_STEP" "value" "check"))
-    "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "999"))
+    "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "999") }}
+{{- $jobs := list $prepare
   (dict "name" (printf "%s-upgrade" $set) "account" (printf "%s-rollout" $set) "deadline" (add 60 $deadline) "args" $rollOut
     "labels" (include "zk-entrypoint.jobLabels" (dict "root" . "component" "rollout") | fromYaml)
     "env" (list (dict "name" "UPGRADE_STEP" "value" "wait") (dict "name" "UPGRADE_JOB" "value" $job))
     "hook" (dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-weight" "-999")) }}
+{{- if $checksRollback }}
+{{- $env := list (dict "name" "UPGRADE_STEP" "value" "check-rollback") (dict "name" "UPGRADE_RELEASE" "value" .Release.Name) }}
+{{- $jobs = append $jobs (merge (dict "name" (printf "%s-rollback" $set) "env" $env "hook" (dict "helm.sh/hook" "pre-rollback")) $prepare) }}
+{{- end }}
+{{- range $jobs }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -23,7 +23,9 @@ const StatusOutputSchema = v.object({
       mode: v.optional(v.string()),
       stops: v.optional(v.boolean(), false),
       ...v.pick(StatusSchema, ['stall', 'dataMark']).entries,
-      reported: v.nullish(v.object({ changes: v.optional(v.string()) })),
+      reported: v.nullish(
+        v.object({ changes: v.optional(v.string()), voters: v.optional(v.array(v.number())) }),
+      ),
       waiting: v.nullish(v.object({ kind: v.string() })),
     } satisfies FieldsOf<EnsembleStatus['members'][number]>),
   ),
@@ -35,6 +37,8 @@ export interface Membership {
   /** The pod that has answered. */
   readonly pod: string;
   readonly hasQuorum: boolean;
+  /** False if a serving member has a voter that `members` does not count, as when the pod has missed a scale-up. */
+  readonly hasAllVoters: boolean;
   /** True if the status confirms dynamic membership. False does not prove that it is static. */
   readonly isDynamic: boolean;
   readonly members: readonly {
@@ -113,6 +117,10 @@ export async function queryMembership(
     return {
       pod,
       hasQuorum: output.quorum.exists,
+      hasAllVoters: output.members
+        .filter(({ serves, removed }) => serves && !removed)
+        .flatMap(({ reported }) => reported?.voters ?? [])
+        .every((voterId) => members.some(({ id, role }) => id === voterId && role === 'voter')),
       isDynamic:
         membership !== undefined ||
         output.members.every(({ reported }) => (reported?.changes ?? 'never') !== 'never'),

@@ -3,7 +3,7 @@ import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
 import { readApiAccess, readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { connectFromPod } from '../../plugin/io/api-cluster.ts';
 import { type Cluster, InterruptedError, ignoreFailure, type Session } from '../../plugin/session.ts';
-import { checkUpgrade, prepareUpgrade } from '../../plugin/upgrade/prepare.ts';
+import { checkRollback, checkUpgrade, prepareUpgrade } from '../../plugin/upgrade/prepare.ts';
 import { rollOut } from '../../plugin/upgrade/roll-out.ts';
 import { waitForImage, waitForJob } from '../../plugin/upgrade/wait.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
@@ -19,7 +19,7 @@ const print = (text: string) => printLines(text.split('\n'));
 
 /**
  * Runs `zk-entrypoint upgrade-step`, which is the code of `kubectl zk` in a Job. The chart must also work with earlier
- * images, so it selects the steps `check` and `wait` with a variable, which those images ignore.
+ * images, so it selects the steps `check`, `check-rollback` and `wait` with a variable, which those images ignore.
  */
 export async function upgradeStep(
   step: 'prepare' | 'roll-out' | 'watch-image' | 'read-size',
@@ -29,7 +29,7 @@ export async function upgradeStep(
   if (step === 'read-size') return printSize(name);
   if (step === 'prepare' && replicas === undefined)
     throw new CliError(ExitCode.wrongFlags, 'prepare needs --replicas');
-  const { UPGRADE_STEP: variant, UPGRADE_JOB: job = '' } = process.env;
+  const { UPGRADE_STEP: variant, UPGRADE_JOB: job = '', UPGRADE_RELEASE: release = '' } = process.env;
   const controller = new AbortController();
   const { signal } = controller;
   for (const name of ['SIGTERM', 'SIGINT']) process.on(name, () => controller.abort());
@@ -46,6 +46,7 @@ export async function upgradeStep(
     if (step === 'watch-image') await waitForImage(session, preflightPod);
     else if (variant === 'wait') await waitForJob(session, job);
     else if (variant === 'check') await checkUpgrade(session, name, wanted);
+    else if (variant === 'check-rollback') await checkRollback(session, name, wanted, release);
     else if (step === 'prepare') await prepareUpgrade(session, name, wanted);
     else await rollOut(session, name, timeout);
     return 0;

@@ -1,10 +1,10 @@
-/** The Job that runs before a managed upgrade changes the StatefulSets. */
+/** The Jobs that run before a managed upgrade or a rollback changes the StatefulSets. */
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { assertQuorumRemains, isStaticMembership, removeMembers } from '../commands/scale.ts';
 import { countVoters, listVoters, type Membership, queryMembership } from '../membership.ts';
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
 import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
-import { formatCommand, type Session } from '../session.ts';
+import { addOutcome, formatCommand, type Session } from '../session.ts';
 import { getObserverSetName, QUERY_TIMEOUT_MS } from './release.ts';
 
 interface Sizes {
@@ -32,6 +32,31 @@ export async function checkUpgrade(session: Session, name: string, wanted: Sizes
   session.print('the new number of members is safe');
 }
 
+/**
+ * Refuses a rollback that would delete the PVCs of voters that the ensemble still needs. Helm leaves the release pending
+ * after a failed pre-rollback hook, so the members' state matters only if voters are removed.
+ */
+export async function checkRollback(
+  session: Session,
+  name: string,
+  wanted: Sizes,
+  helmRelease: string,
+): Promise<void> {
+  const removesVoters = ({ group, from, to }: Resize) => group === name && to < from;
+  try {
+    for (const scaleDown of await planScaleDowns(session, name, wanted, removesVoters))
+      await assertVotersCanLeave(session, scaleDown);
+  } catch (error) {
+    // Helm would compare the next rollback with this record, instead of with the revision that is deployed.
+    const cancel = `kubectl delete secret -l owner=helm,name=${helmRelease},status=pending-rollback`;
+    throw addOutcome(
+      error,
+      `The rollback was refused, because it could delete PVCs that have the only copies of some writes (whenScaled: Delete). Cancel it before you roll back or upgrade again: ${formatCommand(session, cancel)}`,
+    );
+  }
+  session.print('the rollback deletes no PVC that the ensemble needs');
+}
+
 /** For the chart of 945e3505, whose members do not leave by themselves: removes those whose pods the upgrade will delete. */
 export async function prepareUpgrade(session: Session, name: string, wanted: Sizes): Promise<void> {
   for (const { ensemble, group, from, to } of await planScaleDowns(session, name, wanted))
@@ -46,7 +71,12 @@ export async function prepareUpgrade(session: Session, name: string, wanted: Siz
 }
 
 /** @throws CliError if the ensemble cannot get the wanted size safely */
-async function planScaleDowns(session: Session, name: string, wanted: Sizes): Promise<ScaleDown[]> {
+async function planScaleDowns(
+  session: Session,
+  name: string,
+  wanted: Sizes,
+  shouldCheck: (resize: Resize) => boolean = () => true,
+): Promise<ScaleDown[]> {
   const { pods: listed, statefulsets } = await session.cluster.get(['statefulsets', 'pods']);
   const groups = [
     { group: name, to: wanted.voters, firstOrdinal: 0 },
@@ -71,7 +101,8 @@ async function planScaleDowns(session: Session, name: string, wanted: Sizes): Pr
       const from = findSet(group)?.spec.replicas ?? Math.max(0, ...running.map(getName).map(countUpTo));
       return { group, from, to, isLeaving: (pod: string) => countUpTo(pod) > to };
     })
-    .filter(({ from, to }) => from !== to && from > 0);
+    .filter(({ from, to }) => from !== to && from > 0)
+    .filter(shouldCheck);
   if (resizes.length === 0) return [];
 
   let silenceReason = '';
@@ -103,6 +134,11 @@ async function planScaleDowns(session: Session, name: string, wanted: Sizes): Pr
     .filter(({ from, to }) => to < from)
     .map((resize) => {
       const membership = requireQuorum(resize);
+      if (resize.group === name && !membership.hasAllVoters)
+        throw new CliError(
+          ExitCode.noAnswer,
+          `${membership.pod} does not know all current voters, so nothing was changed. Try again when kubectl zk status shows it as serving.`,
+        );
       const leaving = membership.members.filter(
         ({ set, pod }) => set === resize.group && resize.isLeaving(pod),
       );
@@ -158,6 +194,8 @@ async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Pro
   const { group, to, ensemble, membership, leaving } = scaleDown;
   const voters = listVoters(membership);
   const staying = voters.filter((voter) => !leaving.includes(voter));
+  // The pods of a failed scale-up may never have joined.
+  if (staying.length === voters.length) return;
   const { margin } = countVoters(voters, staying);
   const refuse = (reason: string): never => {
     throw new CliError(

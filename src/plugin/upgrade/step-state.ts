@@ -185,8 +185,10 @@ export async function describeUpgrade(
     ensemble.pods.every((pod) => isReady(pod) && !isOutdated(pod, statefulSets)) &&
     statefulSets.every((set) => !names.includes(getName(set)) || set.status.replicas >= set.spec.replicas);
   if (isRollOut && problem.kind === 'failed' && isSettled) return [];
+  const isRollback = getName(step).startsWith(`${step.metadata.labels[UPGRADE_LABEL]}-rollback`);
   return [
-    `The last upgrade ${problem.kind === 'failed' ? 'has failed in' : 'cannot start'} the ${step.kind === 'Job' ? 'Job' : 'pod'} ${getName(step)}:`,
+    `The last ${isRollback ? 'rollback' : 'upgrade'} ${problem.kind === 'failed' ? 'has failed in' : 'cannot start'} the ${step.kind === 'Job' ? 'Job' : 'pod'} ${getName(step)}:`,
     ...problem.lines.map((line) => `  ${line}`),
+    ...(isRollback ? ['  Before you run Helm again, see docs/operations.md#if-a-rollback-is-refused'] : []),
   ];
 }

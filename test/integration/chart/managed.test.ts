@@ -60,6 +60,20 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     ]);
   });
 
+  it.each([
+    [{ enabled: true, whenScaled: 'Delete' }, true],
+    [{ enabled: false, whenScaled: 'Delete' }, false],
+    [{ enabled: true, whenDeleted: 'Delete' }, false],
+  ])('with the PVC retention policy %j, a rollback is checked: %s', async (policy, isChecked) => {
+    const objects = await renderWith([], { ...MANAGED, persistentVolumeClaimRetentionPolicy: policy });
+    const readHook = (kind: string, suffix: string) =>
+      stringAt(find(objects, kind, `zoo-zookeeper-${suffix}`), 'metadata', 'annotations', 'helm.sh/hook');
+    expect(readHook('Job', 'rollback')).toBe(isChecked ? 'pre-rollback' : undefined);
+    expect(readHook('Job', 'prepare')).toBe('pre-upgrade');
+    for (const kind of ['ServiceAccount', 'Role', 'RoleBinding'])
+      expect(readHook(kind, 'upgrade')).toBe(isChecked ? 'pre-upgrade,pre-rollback' : 'pre-upgrade');
+  });
+
   it('every pod that is no member has the pull Secrets, security context, placement and priority of the members', async () => {
     const values = {
       ...MANAGED,

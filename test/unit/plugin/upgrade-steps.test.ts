@@ -165,3 +165,10 @@ it('a failed check names the chart values, which all exist', () => {
   const values = parse(readFileSync(new URL('../../../chart/values.yaml', import.meta.url), 'utf8'));
   for (const path of Object.values(CHART_VALUES)) expect(values).toHaveProperty(path);
 });
+
+it('status says how to cancel a rollback whose check cannot start, because Helm refuses upgrades until then', async () => {
+  const check = { ...job(), metadata: createMetadata('zk-rollback', 'upgrade') };
+  expect(await describeStatus([check, { ...QUOTA, involvedObject: { name: 'zk-rollback' } }])).toMatch(
+    /^The last rollback cannot start.*exceeded quota.*operations.md#if-a-rollback-is-refused/s,
+  );
+});

@@ -3,7 +3,7 @@ import { restart } from '../../../src/plugin/commands/restart.ts';
 import { describeOutdatedPods } from '../../../src/plugin/outdated-pods.ts';
 import { parseResources } from '../../../src/plugin/resources.ts';
 import type { Cluster, Session } from '../../../src/plugin/session.ts';
-import { checkUpgrade, prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
+import { checkRollback, checkUpgrade, prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
 import { loadRelease } from '../../../src/plugin/upgrade/release.ts';
 import { rollOut } from '../../../src/plugin/upgrade/roll-out.ts';
 import { planRestart } from '../../../src/quorum/restart/plan.ts';
@@ -39,6 +39,8 @@ class Voters {
   readonly changes: string[] = [];
   /** How many more times `status` gets no answer. */
   silentQueries = 0;
+  /** The voters according to a `status` that has missed a scale-up. */
+  countedIds: number[] | undefined;
   /** Serves with a static list that includes it, while the others' lists do not. */
   newVoter: number | undefined;
   /** Replaces the pods' own PVCs. */
@@ -155,17 +157,18 @@ class Voters {
     }
     if (command === 'status') {
       if (this.silentQueries-- > 0) return '';
+      const voterIds = this.countedIds ?? this.ids;
       const members = [...new Set([...this.ids, ...this.pods.keys()])].map((id) => ({
         id,
         name: `zk-${id}.zk`,
-        votes: this.ids.includes(id),
+        votes: voterIds.includes(id),
         serves: serving.includes(id),
         ...(serving.includes(id) && { mode: 'follower' }),
         stops: this.pods[id]?.state === 'stopping',
         ...(id === this.markedId && {
           dataMark: { zxid: '0x90', basis: 'digest', detail: 'another digest' },
         }),
-        reported: { changes: this.reconfigState },
+        reported: { changes: this.reconfigState, voters: this.ids },
         ...(this.pods[id]?.state === 'stalled' && {
           stall: { volumes: [{ name: 'data', path: '/data', hasLog: true, seconds: 30 }] },
         }),
@@ -366,6 +369,41 @@ describe('pods whose data is deleted with them', () => {
   });
 });
 
+describe('the Job before a rollback that can delete PVCs', () => {
+  const check = (voters: Voters, count: number) =>
+    checkRollback(voters.session, 'zk', { voters: count, observers: 0 }, 'shop');
+
+  it.each<[string, State[], number, Partial<Voters>]>([
+    ['a healthy scale-down', ['serving', 'serving', 'serving'], 1, {}],
+    ['the removal of a crashing voter', ['serving', 'serving', 'crashing'], 1, {}],
+    ['the same size without a quorum', ['crashing', 'crashing', 'crashing'], 3, {}],
+    ['more voters on a static list', ['crashing', 'crashing', 'crashing'], 5, { isStatic: true }],
+    [
+      'the removal of pods that never joined',
+      ['serving', 'pending', 'pending'],
+      1,
+      { ids: [0], reconfigState: 'later' },
+    ],
+  ])('allows %s', async (_, states, count, fields) => {
+    const voters = Object.assign(new Voters(states), fields);
+    await check(voters, count);
+    expect(voters.changes).toEqual([]);
+  });
+
+  it.each<[State[], Partial<Voters>, string]>([
+    [['held', 'serving', 'serving'], {}, 'bring zk-0 back'],
+    [['held', 'serving', 'serving'], { isOrphaned: true }, 'bring zk-0 back'],
+    [['serving', 'crashing', 'crashing'], {}, 'only while the ensemble has a quorum'],
+    [['serving', 'serving', 'serving'], { markedId: 0 }, 'replace-volume zk-0'],
+    [['serving', 'serving', 'serving'], { readSizeCode: 69 }, 'would not leave'],
+    [['serving', 'serving', 'serving'], { isStatic: true }, 'cannot change from 3 to 1'],
+  ])('refuses to keep only the first of %j with %j', async (states, fields, reason) => {
+    await expect(check(Object.assign(new Voters(states), fields), 1)).rejects.toThrow(
+      new RegExp(`${reason}.*name=shop,status=pending-rollback -n db`, 's'),
+    );
+  });
+});
+
 describe('the Job before a managed upgrade', () => {
   const prepare = (voters: Voters, count: number, name = 'zk') =>
     prepareUpgrade(voters.session, name, { voters: count, observers: 0 });
@@ -417,6 +455,18 @@ describe('the Job before a managed upgrade', () => {
     await expect(check(createVoters(0), 2)).rejects.toThrow('replace-volume zk-0');
     await expect(check(createVoters(2), 2)).resolves.toBeUndefined();
   });
+
+  it.each<[State[], number[], string]>([
+    [['held', 'serving', 'serving'], [0], 'now'],
+    [['held', 'serving', 'serving'], [0], 'later'],
+    [['held', 'serving', 'serving', 'crashing', 'serving'], [0, 1, 2], 'now'],
+  ])(
+    'refuses to scale down %j if the status counts only %j (%s)',
+    async (states, countedIds, reconfigState) => {
+      const voters = Object.assign(new Voters(states), { countedIds, reconfigState });
+      await expect(check(voters, countedIds.length)).rejects.toThrow('does not know all current voters');
+    },
+  );
 
   it('does not report a missing quorum if no member answers', async () => {
     const voters = Object.assign(healthy(3), { silentQueries: 3 });
