@@ -120,6 +120,16 @@ export function requireValidConfig(resolution: ConfigResolution, level: 'parsed'
   );
 }
 
+export async function loadBackupConfig(flags: ConfigFlags = {}): Promise<ResolvedConfig> {
+  const { resolution } = await loadLocalConfig(flags);
+  return requireValidConfig(resolution, allowsBackup(resolution) ? 'parsed' : 'valid');
+}
+
+/** A backup does not depend on TLS, whose certificates can expire or be replaced while the server keeps running. */
+export function allowsBackup({ findings }: ConfigResolution): boolean {
+  return !hasErrors(findings.filter(({ code }) => !code.startsWith('ZK-TLS-')));
+}
+
 /** Returns the configuration for a command that connects to the members. An invalid configuration exits with code 78. */
 export async function loadClientConfig(flags: ConfigFlags): Promise<ResolvedConfig> {
   const { config, findings } = await resolveConfigWithServerList(flags);

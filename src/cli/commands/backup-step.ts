@@ -25,13 +25,11 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { formatArchiveSummary } from '../describe-archive.ts';
-import { loadLocalConfig, requireValidConfig } from '../load-config.ts';
+import { loadBackupConfig } from '../load-config.ts';
 import { printLines, printToStderr } from '../output.ts';
 import { buildManifest, describeOrigin, describeVolume } from '../write-archive.ts';
 
 type Flags = FlagsOf<'backup-step'>;
-
-const loadConfig = async () => requireValidConfig((await loadLocalConfig({})).resolution, 'valid');
 
 const STEPS = {
   /** Does nothing. An earlier version of zk-entrypoint fails, because it lacks the command. */
@@ -49,13 +47,13 @@ const STEPS = {
     const takenAt = new Date(taken);
     if (Number.isNaN(takenAt.getTime()))
       throw new CliError(ExitCode.wrongFlags, '--taken needs an RFC 3339 time');
-    recordBackupTime((await loadConfig()).settings, takenAt);
+    recordBackupTime((await loadBackupConfig()).settings, takenAt);
     return [];
   },
   /** With --upload, it checks that choice instead. Earlier versions ignore the flag. */
   async latest({ upload }: Flags) {
     if (upload !== undefined) return checkSelection(upload);
-    const { name, skipped } = selectLatest(await readCatalog(), describeOrigin(await loadConfig()));
+    const { name, skipped } = selectLatest(await readCatalog(), describeOrigin(await loadBackupConfig()));
     if (skipped.length > 0)
       printToStderr(
         `warning: "latest" skips ${skipped.join(', ')}, taken after the ensemble had lost the data in ${name}`,
@@ -79,7 +77,7 @@ async function readCatalog(): Promise<Catalog> {
 /** Saves the upload of an archive that would be refused, and frees the space that interrupted uploads take. */
 async function checkBeforeUpload({ upload = '' }: Flags): Promise<string[]> {
   const catalog = await readCatalog();
-  const config = await loadConfig();
+  const config = await loadBackupConfig();
   const openSource = async () => openBackupSource(describeVolume(config));
   const source = await openSource().catch((error: unknown) => {
     if (!(error instanceof BackupRefusedError)) throw error;
@@ -105,7 +103,7 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
   const archive = selectIdentified(catalog.partials).find(({ name }) => name === upload);
   if (archive === undefined)
     throw new CliError(ExitCode.noAnswer, `the storage does not have the archive ${upload}`);
-  const verdict = await judge(catalog, archive.manifest, await loadConfig());
+  const verdict = await judge(catalog, archive.manifest, await loadBackupConfig());
   if ('refusal' in verdict) return verdict.refusal;
   const partials = verdict.isConfirmed ? listOwnUploads(catalog, archive.manifest) : [];
   return [
@@ -134,7 +132,7 @@ function judge(catalog: Catalog, manifest: Manifest, config: ResolvedConfig) {
 /** Checks the archive that the restore job is about to upload, together with this member's ZK_RESTORE_AT. */
 async function checkSelection(name: string): Promise<string[]> {
   const catalog = await readCatalog();
-  const config = await loadConfig();
+  const config = await loadBackupConfig();
   const problem = explainStaleSelection(
     listOwnArchives(catalog, describeOrigin(config)),
     selectIdentified(catalog.archives).find((archive) => archive.name === name),

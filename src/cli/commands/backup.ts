@@ -8,7 +8,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatCaveats, readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { formatArchiveDetails, formatArchiveSummary, formatContentNotes } from '../describe-archive.ts';
-import { type ConfigFlags, loadLocalConfig, requireValidConfig } from '../load-config.ts';
+import { allowsBackup, type ConfigFlags, loadBackupConfig, loadLocalConfig } from '../load-config.ts';
 import { queryLocalSupervisor } from '../local-supervisor.ts';
 import { printLines, printToStderr } from '../output.ts';
 import { readTimeFlag } from '../time-flag.ts';
@@ -51,7 +51,7 @@ export async function backup({
     untilText === undefined || untilText === 'gap' ? untilText : readTimeFlag('--until', untilText);
   if (typeof until === 'number' && until < (sinceMs ?? until))
     throw new CliError(ExitCode.wrongFlags, '--until is earlier than --since');
-  const config = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
+  const config = await loadBackupConfig(flags);
   printToStderr(
     formatArchiveSummary(
       await writeArchive(config, to, () => openBackupSource({ ...describeVolume(config), sinceMs, until })),
@@ -66,9 +66,11 @@ export async function backup({
  * schedule, so `kubectl zk backup` sets ZK_BACKUP_SCHEDULED=false, which records it where that member does not look.
  */
 async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Promise<void> {
-  const { settings, config } = (await loadLocalConfig(flags)).resolution;
+  const { resolution } = await loadLocalConfig(flags);
+  const { settings, unvalidatedConfig: config } = resolution;
   if (
     config === undefined ||
+    !allowsBackup(resolution) ||
     isOtherEnsemble(deriveEnsembleName(settings, config.ensemble), manifest.ensemble)
   )
     return;
@@ -77,7 +79,7 @@ async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Pro
 }
 
 async function confirmNewHistory(token: string, flags: ConfigFlags): Promise<number> {
-  const { settings } = requireValidConfig((await loadLocalConfig(flags)).resolution, 'valid');
+  const { settings } = await loadBackupConfig(flags);
   if (!confirmRequest(settings.dataDir, token.toLowerCase()))
     throw new CliError(
       ExitCode.refused,

@@ -22,6 +22,20 @@ const HEALTHY: Files = {
 };
 
 describe('the backup command', () => {
+  it('an unusable certificate does not prevent a backup, but another invalid setting does', async () => {
+    const member = await createStoppedMember(HEALTHY);
+    for (const name of ['ca.crt', 'tls.crt', 'tls.key'])
+      writeFileSync(join(member.directory, name), 'truncated');
+    const tls = `ZK_CLIENT_TLS=both ZK_TLS_DIR=${member.directory}`;
+    expect((await member.shell(`${tls} $ZK check 2>&1`)).stdout).toContain('error ZK-TLS-');
+    expect(await member.shell(`${tls} $ZK backup --to - | $ZK backup --verify -`)).toMatchObject({
+      exitCode: 0,
+    });
+    expect(
+      await member.shell(`${tls} ZK_EXTRA_CONFIG=dataDir=/elsewhere $ZK backup --to zk.tar`),
+    ).toMatchObject({ exitCode: 78 });
+  });
+
   it('a slow reader of standard output receives the whole archive', async () => {
     const member = await createStoppedMember({
       'snapshot.100000001': encodeSnapshot(buildTxns(1, 1, 1), { dataBytes: 21_000 }),

@@ -17,3 +17,18 @@ export function issueCertificate(namespace: Namespace) {
   for (const file of ['ca.crt', 'tls.crt', 'tls.key']) namespace.writeFile(file, openssl.text(file));
   return { ca: openssl.text('ca.crt'), cert: openssl.text('tls.crt'), key: openssl.text('tls.key') };
 }
+
+/** Replaces the tls.crt of `issueCertificate` with one that expires at the given time. Only `openssl ca` can set a time of day. */
+export function shortenCertificate(namespace: Namespace, expiry: Date): void {
+  openssl.write('index', '');
+  openssl.write(
+    'ca.cnf',
+    '[ca]\ndatabase=index\nserial=serial\ncopy_extensions=copy\npolicy=names\n[names]\ncommonName=supplied\n',
+  );
+  openssl.openssl('x509 -x509toreq -copy_extensions copy -in tls.crt -key tls.key -out tls.csr');
+  const endDate = expiry.toISOString().replace(/[-:T]|\.\d+/g, '');
+  openssl.openssl(
+    `ca -batch -notext -config ca.cnf -name ca -rand_serial -md sha256 -outdir . -cert ca.crt -keyfile ca.key -enddate ${endDate} -in tls.csr -out tls.crt`,
+  );
+  namespace.writeFile('tls.crt', openssl.text('tls.crt'));
+}

@@ -1,0 +1,64 @@
+/** Follows the manual's procedures for incidents, on the recommended installation. */
+import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
+import { issueCertificate, shortenCertificate } from '../../../support/cluster/certificates.ts';
+import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
+import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
+import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
+
+it('a deleted subtree can be read from a second release, while the ensemble keeps its later writes', async () => {
+  const release = await ManagedRelease.create('subtree');
+  const { namespace } = release;
+  const writer = await useWriter(release);
+  const since = new Date().toISOString();
+  await namespace.exec('zk-0', 'zkCli.sh', 'create', '/app');
+  await namespace.exec('zk-0', 'zkCli.sh', 'create', '/app/config', 'old-value');
+  const at = new Date().toISOString();
+  await namespace.exec('zk-0', 'zkCli.sh', 'deleteall', '/app');
+
+  expect(await namespace.kubectl('zk', 'inspect', '/app/config', '--history')).toMatch(/delete/);
+  await namespace.shell(`kubectl zk backup --since ${since} > zk.tar`);
+  const commands = readDocumentedCommands('docs/recovery.md', 'Restore beside a running ensemble');
+  await namespace.shell(commands.replace(/--at \S+/, `--at ${at}`));
+  expect(await namespace.exec('zk-0', 'zkCli.sh', '-server', 'zk-copy:2181', 'get', '/app/config')).toContain(
+    'old-value',
+  );
+
+  await namespace.shell('helm uninstall zk-copy && kubectl delete pvc data-zk-copy-0');
+  await writer.verifyNoWriteLost();
+});
+
+it('after an expired certificate has ended the quorum, renewing it in the Secret is enough', async () => {
+  const namespace = await useNamespace('expiry');
+  issueCertificate(namespace);
+  await namespace.shell(readDocumentedCommands('docs/security.md', 'TLS'));
+  const release = await ManagedRelease.installIn(
+    namespace,
+    3,
+    '--set=tls.quorum.enabled=true,tls.quorum.existingSecret=zk-tls',
+  );
+  const writer = await useWriter(release);
+  const renew = readDocumentedCommands('docs/security.md', 'Certificate renewal and expiry');
+
+  // The members must load the certificate while it is valid, and the kubelet needs up to 90 s to deliver it.
+  const expiry = new Date(Date.now() + 180_000);
+  shortenCertificate(namespace, expiry);
+  await namespace.shell(renew);
+  for (const { name } of await release.pods())
+    await eventually(async () => expect(await namespace.kubectl('logs', name)).toContain('has changed'));
+  const leader = await release.leader();
+  await eventually(() => expect(Date.now()).toBeGreaterThan(expiry.getTime()));
+  await namespace.shell('kubectl zk backup > zk.tar');
+  await namespace.kubectl('delete', 'pod', leader.name);
+  await eventually(async () =>
+    expect((await release.pods()).map(({ isReady }) => isReady)).toEqual([false, false, false]),
+  );
+  const { stdout, stderr } = await namespace.tryRun('kubectl', 'zk', 'status');
+  expect(stdout + stderr).toContain('ZK-TLS-003');
+
+  // This replaces the CA too.
+  issueCertificate(namespace);
+  await namespace.shell(renew);
+  await release.waitUntilHealthy();
+  await writer.verifyNoWriteLost();
+});
