@@ -1,7 +1,7 @@
 /** Applies a network fault to an ensemble that has clients on every member, and records what they see. */
-import { vi } from 'vitest';
 import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
 import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
+import { retryAssertions } from '../../scripts/lib/poll.ts';
 import type { Anomaly } from '../../scripts/torture/clients/check-clients.ts';
 import { startClients } from '../../scripts/torture/clients/clients.ts';
 import type { ClientEvent, ClientSpec } from '../../scripts/torture/clients/history.ts';
@@ -40,14 +40,15 @@ const LONG_SESSION_MS = 18_000;
 async function findRoles(ensemble: NetworkedEnsemble): Promise<Roles & { epoch: bigint }> {
   const { members, memberAddresses } = ensemble;
   await waitForServingMembers(...members);
-  return vi.waitFor(async () => {
+  const queryRoles = async () => {
     const leader = await ensemble.leader();
     const srvr = await leader.querySrvr();
     if (!srvr.serving || srvr.zxid === undefined) throw new Error('the leader does not serve');
     const observers = members.filter((_, index) => memberAddresses[index]?.isObserver);
     const followers = members.filter((member) => member !== leader && !observers.includes(member));
     return { leader, followers, observers, epoch: BigInt(srvr.zxid) >> 32n };
-  }, PATIENCE_MS);
+  };
+  return retryAssertions(queryRoles, { timeoutMs: PATIENCE_MS });
 }
 
 function countClients(history: readonly ClientEvent[], type: ClientEvent['type'], roams: boolean): number {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
   cutPower,
@@ -12,6 +12,7 @@ import {
   stop,
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { poll } from '../../../scripts/lib/poll.ts';
 import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
 import { FILE_HEADER_BYTES } from '../../../src/storage/snapshot-header.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
@@ -39,7 +40,7 @@ function listLogs({ directory }: LocalMember): string[] {
 async function writeToLog(member: LocalMember, path: string): Promise<string> {
   await write(member, path, 'kept');
   const findLog = () => listLogs(member).find((log) => readFileSync(log).includes(path));
-  return (await vi.waitUntil(findLog, { interval: 250, timeout: 300_000 })) as string;
+  return poll(findLog, { intervalMs: 250, timeoutMs: 300_000 });
 }
 
 /** Asserts that `check` predicts a refusal and that `start` refuses. Returns the consent token, if one is offered. */

@@ -1,6 +1,5 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createLocalEnsemble, type LocalEnsemble } from '../../../../scripts/lib/local-ensemble/ensemble.ts';
@@ -299,12 +298,12 @@ async function startAndReadFailure({ ensemble, member }: Fixture): Promise<strin
   void member.exited.then(() => {
     hasExited = true;
   });
-  while (!hasExited) {
+  const hasLoaded = async () => {
     const { host, port } = member;
     const response = await sendFourLetterCommand({ host, port, command, timeoutMs: 1_000, maxBytes: 4_096 });
-    if (JSON.stringify(response).includes(expectedResponse)) return undefined;
-    await sleep(50);
-  }
+    return JSON.stringify(response).includes(expectedResponse);
+  };
+  if (await poll(hasLoaded, { isHopeless: () => hasExited, otherwise: () => false })) return undefined;
   expect((await member.exited).status).toBe(78);
   const message = readFileSync(log, 'utf8');
   expect(member.readLog().trimEnd().split('\n').at(-1)).toContain(message.trim());

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { retryAssertions } from '../../../../scripts/lib/poll.ts';
 import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import type { ConsentChecker } from '../../../../src/storage/overridable-errors.ts';
 import { findIgnoredTransactions } from '../../../../src/storage/recovery-chain.ts';
@@ -71,10 +72,11 @@ describe('startup with a corrupt newest transaction log', () => {
   it('startup is refused if the log becomes corrupt after an earlier check passed', async () => {
     const directory = createVolume(createLog());
     expect(validate(directory)).toEqual([]);
-    await vi.waitFor(() => {
+    const expectRefusal = () => {
       writeDataFile(join(directory, 'version-2', LOG_NAME), zeroedBlock());
       expect(validate(directory)).toHaveLength(1);
-    });
+    };
+    await retryAssertions(expectRefusal, { timeoutMs: 1_000 });
   });
 
   it('startup continues if the operator has accepted the data loss in the ZK_CONSENT variable', () => {
