@@ -169,7 +169,7 @@ export const ensembleCodes = {
     strict: 'never',
     title: 'The other members do not continue the data of this member',
     cause:
-      'Other voters have data that does not continue the data of this member. Usually they lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this volume is left over from an earlier installation. ZooKeeper would overwrite one side with the other, or mix them, so this member does not join.',
+      'The data of this member conflicts with that of other voters. Usually they lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this volume is left over from an earlier installation. ZooKeeper would overwrite one set of data with the other, or mix the two, so this member does not join.',
     fix: 'Decide which data to keep. To keep the data of this member, back it up with `zk-entrypoint backup` and restore that archive into the ensemble. To discard it, run `zk-entrypoint restore --join` in this member, which moves it to the quarantine directory.',
   },
   'ZK-PEER-017': {
@@ -186,6 +186,6 @@ export const ensembleCodes = {
     title: 'The member to sync from has wrong data',
     cause:
       "The leader's data was confirmed to differ from the majority's, and a snapshot from it would give this member the same data. With the Java extension, such a leader gives way as soon as the other voters can elect one of their own. With `observerMasterPort`, an observer refuses such a follower too, and tries the next one.",
-    fix: 'Replace the data of a follower with `kubectl zk replace-volume`. If most voters have the right data, put the leader on hold with `zk-entrypoint hold --without-quorum`. Otherwise, back up a member that has the right data and restore that archive. To accept the data of the leader, delete `version-2/zk-entrypoint.differs` in its data directory.',
+    fix: 'If the member with the wrong data is a follower, replace its data with `kubectl zk replace-volume`. If it is the leader and most voters have the right data, put the leader on hold with `zk-entrypoint hold --without-quorum`. If too few voters have the right data, back up a member that has the right data and restore that archive. To accept the data of the leader, delete `version-2/zk-entrypoint.differs` in its data directory.',
   },
 } satisfies CodeDefinitions;

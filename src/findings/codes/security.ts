@@ -72,7 +72,7 @@ export const securityCodes = {
     title: 'The certificate has expired or is not yet valid',
     cause:
       'The certificate in a key store is outside its validity period, so clients and members would reject it during the TLS handshake.',
-    fix: "Renew the certificate, as docs/security.md describes. If it is not yet valid, check the node's clock.",
+    fix: "Renew the certificate, as docs/troubleshooting.md#a-certificate-has-expired describes. If it is not yet valid, check the node's clock.",
   },
   'ZK-TLS-005': {
     severity: 'error',

@@ -1,5 +1,11 @@
 import type { CodeDefinitions } from './definition.ts';
 
+const REPLACE_DATA =
+  'If the other members have quorum, give this member an empty volume, so that it syncs from them. In Kubernetes, `kubectl zk replace-volume POD` does that safely. If they have no quorum, keep every volume and start the members whose data is intact. Restore a backup only if those members are too few for a quorum.';
+
+const AUTOMATIC_REPAIR =
+  'With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.';
+
 /** Codes about the volumes, snapshots and transaction logs. */
 export const storageCodes = {
   'ZK-FILE-001': {
@@ -36,28 +42,28 @@ export const storageCodes = {
     title: 'There are transaction logs but no snapshot',
     cause:
       'The volume has transaction logs but no snapshot, so ZooKeeper would exit with "No snapshot found, but there are log entries" (ZOOKEEPER-3056). Either the snapshots were lost, or the data comes from ZooKeeper 3.4, which can run without ever writing a snapshot.',
-    fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. If you are sure that this server never wrote a snapshot, you can override this check. To do so, set `ZK_CONSENT` to the `trust-empty-snapshots` token that the message shows.",
+    fix: `${REPLACE_DATA} If you are sure that this server never wrote a snapshot, you can override this check. To do so, set \`ZK_CONSENT\` to the \`trust-empty-snapshots\` token that the message shows.`,
   },
   'ZK-VOLUME-005': {
     severity: 'error',
     title: 'No usable snapshot is left',
     cause:
       'ZooKeeper cannot rebuild its data from the snapshots on this volume. Either every snapshot is corrupt ("Not able to find valid snapshots"), or only an older snapshot is intact and some of the transaction logs after it are missing.',
-    fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
+    fix: `${REPLACE_DATA} ${AUTOMATIC_REPAIR}`,
   },
   'ZK-VOLUME-007': {
     severity: 'error',
     title: 'A transaction log has a corrupt header',
     cause:
       'A transaction log that ZooKeeper must replay has no valid header, so ZooKeeper would exit with "invalid magic number" or an `EOFException` (ZOOKEEPER-2332).',
-    fix: "If the message says that the file has no transactions, move only that file away. Otherwise, check whether the other members have quorum. If they do, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
+    fix: `If the message says that the file has no transactions, move only that file away. Otherwise, the data must be replaced. ${REPLACE_DATA} ${AUTOMATIC_REPAIR}`,
   },
   'ZK-VOLUME-010': {
     severity: 'error',
     title: 'The epoch files are corrupt or inconsistent',
     cause:
       'The file `currentEpoch` or `acceptedEpoch` in the data directory is unreadable, or does not match the snapshots and transaction logs. ZooKeeper exits with a message such as "The current epoch is older than the last zxid" (ZOOKEEPER-1653).',
-    fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. Edit an epoch file only as the message describes, because a wrong epoch can let stale data win an election.",
+    fix: `${REPLACE_DATA} Edit an epoch file only as the message describes, because a wrong epoch can let stale data win an election.`,
   },
   'ZK-VOLUME-013': {
     severity: 'error',
@@ -70,7 +76,7 @@ export const storageCodes = {
     severity: 'error',
     title: 'The data is too new for this ZooKeeper version',
     cause:
-      'The data was last used by ZooKeeper 3.6 or later, but the installed version is older than 3.6. The older version cannot read all of that data (ZOOKEEPER-3114). Or the transaction log has a multi from ZooKeeper 3.8.2 or later that an older version without the Java extension would apply only in part (ZOOKEEPER-4026).',
+      'The installed ZooKeeper version cannot read all of the data that a newer version wrote. This happens in two cases. A version before 3.6 cannot read all data of 3.6 or later (ZOOKEEPER-3114). A version before 3.8.2 that runs without the Java extension would apply only part of some multi transactions from 3.8.2 or later (ZOOKEEPER-4026).',
     fix: 'Run the version that the message names, or a later one. To downgrade anyway, take a backup and then override this check: set `ZK_CONSENT` to the `downgrade` token that the message shows.',
   },
   'ZK-VOLUME-017': {
@@ -180,7 +186,7 @@ export const storageCodes = {
     title: 'A transaction log is corrupt',
     cause:
       'A record that ZooKeeper must replay at startup is corrupt ("CRC check failed", "Unreasonable length"), or transactions are missing within an epoch. Typical causes are a disk fault, a full disk (ZOOKEEPER-2332) and the ZooKeeper bug ZOOKEEPER-4712.',
-    fix: "If the other members have quorum, empty this member's volume so that it syncs from them. If they do not, restore a backup. With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.",
+    fix: `${REPLACE_DATA} ${AUTOMATIC_REPAIR}`,
   },
   'ZK-VOLUME-052': {
     severity: 'warning',
@@ -201,8 +207,8 @@ export const storageCodes = {
     severity: 'error',
     title: 'The transaction logs have a gap',
     cause:
-      'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. The state file records how far the volume had reached, so this includes the newest log. ZooKeeper would start without the missing transactions, and this member could then become the leader.',
-    fix: "If the log volume was replaced, attach the original, and if a file was moved away, put it back. If the other members have quorum, empty this member's volume so that it syncs from them (`ZK_REPAIR=quorum` does that automatically). If they do not, first start the members whose data is intact, and restore a backup only if they are too few. If only the last transactions are missing, the message has a `ZK_CONSENT` token with which you can start without them.",
+      'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. ZooKeeper would start without the missing transactions, and this member could then become the leader. zk-entrypoint also notices if only the newest transactions are missing, because it records the latest zxid on the volume.',
+    fix: `If the log volume was replaced, attach the original, and if a file was moved away, put it back. ${REPLACE_DATA} ${AUTOMATIC_REPAIR} If only the last transactions are missing, the message has a \`ZK_CONSENT\` token with which you can start without them.`,
   },
   'ZK-VOLUME-057': {
     severity: 'error',
@@ -236,14 +242,14 @@ export const storageCodes = {
     severity: 'error',
     title: 'The data does not match the digest in the transaction log',
     cause:
-      'At the start of an epoch, the data differs from what the leader of that epoch had. Either this volume has lost a transaction log, or the leader had. The volume has no record that shows which, so `ZK_REPAIR` does not replace its data.',
+      "The leader records a digest (checksum) of its data with each transaction. At the start of one epoch, this member's data does not match that digest, so either this member or the leader of that epoch has lost a transaction log. zk-entrypoint cannot tell which of them has the right data, so `ZK_REPAIR` does not replace the data.",
     fix: 'Check with a client that the other members have all data. If they do, give this member an empty volume. If not, add `digest.enabled=false` to `ZK_EXTRA_CONFIG` to start it with its data as it is.',
   },
   'ZK-VOLUME-076': {
     severity: 'error',
     title: 'ZooKeeper cannot read an intact snapshot',
     cause:
-      'The newest snapshot has a correct checksum, but ZooKeeper rejects it. Without the extension, ZooKeeper 3.9 does that if the snapshot was written with another value of `digest.enabled`. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
+      "The newest snapshot has a correct checksum, but ZooKeeper rejects it. Without zk-entrypoint's Java extension, ZooKeeper 3.9 does that if the snapshot was written with another value of `digest.enabled`. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.",
     fix: 'Add `digest.enabled=false` and `serializeLastProcessedZxid.enabled=false` to `ZK_EXTRA_CONFIG`. Once the server has written a new snapshot, you can change both again. For any other cause, see "problem reading snap file" in the log.',
   },
   'ZK-VOLUME-077': {
@@ -257,14 +263,15 @@ export const storageCodes = {
     severity: 'warning',
     strict: 'never',
     title: 'A volume that ignores chmod exposes secrets',
-    cause: 'As for `ZK-VOLUME-077`, but the volume accepts `chmod` without an effect.',
+    cause:
+      'A generated file in this directory contains a password or a private key, but every user can read it. The volume accepts `chmod` without changing the mode of the file.',
     fix: 'Mount the volume with the options `uid=` (the user of the container), `file_mode=0600` and `dir_mode=0700`, or use another volume for that directory.',
   },
   'ZK-VOLUME-079': {
     severity: 'error',
     title: 'A snapshot lacks an ACL',
     cause:
-      'ZooKeeper leaves an ACL out of a snapshot if it comes into use while the snapshot is written, and then fails to load the data (ZOOKEEPER-4689). The extension tolerates that. Without it, zk-entrypoint rewrites the snapshot at startup. Here, the rewrite has failed, or Java could not load the extension. The data is intact, so `ZK_REPAIR=quorum` does not move it aside.',
+      "ZooKeeper cannot load the snapshot, because a znode refers to an ACL that the snapshot lacks (ZOOKEEPER-4689). This happens if the ACL was first used while the snapshot was being written. Normally, zk-entrypoint's Java extension loads such a snapshot anyway, or zk-entrypoint rewrites the snapshot if the extension is off. On this member, Java could not load the extension, or the rewrite failed. The data is intact, so `ZK_REPAIR=quorum` does not move it aside.",
     fix: 'Make room for a copy of the newest snapshot on the data volume, and start once with `ZK_EXTENSION=false`. That also works for a single server.',
   },
 } satisfies CodeDefinitions;
