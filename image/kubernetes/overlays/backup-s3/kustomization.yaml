@@ -14,5 +14,5 @@ patches:
       kind: ConfigMap
       metadata: { name: zk-backup }
       data:
-        REMOTE: store:zk-backups/zk # REMOTE:BUCKET/DIRECTORY; every ensemble needs its own directory
+        REMOTE: store:zk-backups/zk # REMOTE:BUCKET/DIRECTORY
         KEEP: "30"
