@@ -25,9 +25,11 @@ load_previous_image() { # CLUSTER
   ZK_ENTRYPOINT_TEST_PREVIOUS=$(scripts/earlier-image "$previous_commit") &&
     export ZK_ENTRYPOINT_TEST_PREVIOUS &&
     scripts/cluster --name "$1" load "zk-entrypoint:$previous_commit" registry.example/zk-entrypoint:previous || return
-  # The first version with managed upgrades, for a nightly test.
-  [ -z "${ZK_ENTRYPOINT_TEST_LONG-}" ] || {
-    scripts/earlier-image 945e3505 >/dev/null &&
-      scripts/cluster --name "$1" load zk-entrypoint:945e3505 registry.example/zk-entrypoint:945e3505
-  }
+  [ -n "${ZK_ENTRYPOINT_TEST_LONG-}" ] || return 0
+  # The nightly tests also need the last version without plan-restart, and the first one with managed upgrades.
+  local commit
+  for commit in 9e4596ff 945e3505; do
+    scripts/earlier-image "$commit" >/dev/null &&
+      scripts/cluster --name "$1" load "zk-entrypoint:$commit" "registry.example/zk-entrypoint:$commit" || return
+  done
 }

@@ -4,7 +4,9 @@ import { CHART_IMAGE_FLAGS, Ensemble } from '../../../../scripts/lib/cluster-ens
 import type { Namespace } from '../../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 
-const PREVIOUS_IMAGE = `${IMAGE.registry}/${IMAGE.repository}:previous`;
+/** The last version without `zk-entrypoint plan-restart`. scripts/lib/cluster/suite.sh loads its image. */
+const OLD_TAG = '9e4596ff';
+const OLD_IMAGE = `${IMAGE.registry}/${IMAGE.repository}:${OLD_TAG}`;
 
 /** Runs `kubectl zk restart`, and returns the pods in the order in which it restarted them. */
 async function restart(namespace: Namespace, ...args: readonly string[]): Promise<string[]> {
@@ -51,7 +53,7 @@ it('`kubectl zk restart` can finish an image upgrade once one pod has been upgra
   const ensemble = await installChart(
     'restart-upgrade',
     '--set=updateStrategy.type=OnDelete',
-    '--set-string=image.tag=previous',
+    `--set-string=image.tag=${OLD_TAG}`,
   );
   const { namespace } = ensemble;
   await ensemble.waitUntilHealthy();
@@ -66,9 +68,9 @@ it('`kubectl zk restart` can finish an image upgrade once one pod has been upgra
   expect(await restart(namespace, '--outdated')).toHaveLength(2);
   expect(await images()).toEqual(Array(3).fill(IMAGE_NAME));
 
-  await namespace.kubectl('set', 'image', 'statefulset/zk', `zookeeper=${PREVIOUS_IMAGE}`);
+  await namespace.kubectl('set', 'image', 'statefulset/zk', `zookeeper=${OLD_IMAGE}`);
   expect(await restart(namespace)).toHaveLength(3);
-  expect(await images()).toEqual(Array(3).fill(PREVIOUS_IMAGE));
+  expect(await images()).toEqual(Array(3).fill(OLD_IMAGE));
   await writer.verifyNoWriteLost();
 });
 
