@@ -33,7 +33,7 @@ const EXIT_CODE_MEANINGS = new Map<number, string>([
   [127, '`java`, or a library or program that it needs, was not found.'],
   [
     137,
-    'The JVM received SIGKILL: from zk-entrypoint after `ZK_STOP_TIMEOUT`, or from outside, usually because it was OOMKilled.',
+    'The JVM received SIGKILL. Either zk-entrypoint sent it, because the JVM had not exited within `ZK_STOP_TIMEOUT` during a shutdown, or it came from outside, usually from the OOM killer.',
   ],
 ]);
 
@@ -74,20 +74,21 @@ A finding is a problem that zk-entrypoint detected. It is printed as one line:
 \`severity CODE subject: problem; remedy\`. A code never changes its meaning, so you can search for it and alert on it.
 
 - An **error** prevents startup. The container exits with code 78, and the pod goes into CrashLoopBackOff. Errors cannot be
-  ignored. Some errors that protect data print a one-time consent token: setting it in \`ZK_CONSENT\` overrides the check,
-  and may lose data.
-- A **warning** or a **note** is only reported. To ignore some, set \`ZK_IGNORE_FINDINGS=CODE,CODE\`.
+  ignored. However, some errors that protect data print a one-time code, called a [consent token](concepts.md#consent-token).
+  If you accept the risk of losing data, set \`ZK_CONSENT\` to that token, and the member starts despite the error.
+- A **warning** or a **note** is only reported. To hide one, add its code to the comma-separated list in \`ZK_IGNORE_FINDINGS\`.
 
 \`ZK_STRICT\` turns warnings that you have not ignored into errors. Each warning below says which value does so.
 
 | \`ZK_STRICT\` | Warnings that become errors |
 |---|---|
 | \`false\` | None. This is the default. |
-| \`true\` | A fixed set, so that upgrading zk-entrypoint never stops a pod that starts today. |
+| \`true\` | A fixed set of warnings. Future versions add none to it, so upgrading zk-entrypoint never stops a pod that starts today. |
 | \`all\` | All configuration warnings, including those that future versions add. Use it in CI and for new installations. |
 
-Two kinds of warning never become errors: those that are based on the response of a single peer, and those that report an
-event such as a full disk.`;
+Two kinds of warning never become errors. The first kind is based on the response of a single other member, which must not be able to
+keep this member from starting. The second kind reports an event or a temporary state, such as a full disk, where refusing to start
+would keep the member from recovering.`;
 
 /** Renders docs/errors.md. */
 export function renderErrorsPage(): string {
@@ -177,8 +178,9 @@ function renderExitCodes(): string {
   });
   return `## Exit codes
 
-${renderAnchor('exit-statuses')}\`live\` and \`ready\` exit with 0 or 1. \`status\` exits with 1 if the ensemble has quorum but a member is
-unhealthy. Otherwise, commands use these exit codes:
+${renderAnchor('exit-statuses')}The probe commands \`zk-entrypoint live\` and \`zk-entrypoint ready\` exit with 0 if the check passes, and with 1
+if it fails. \`zk-entrypoint status\` exits with 1 if the ensemble has quorum but a member is unhealthy. Apart from that, all commands use the
+following exit codes, including \`start\`, which is the container's command:
 
 | Exit code | Meaning |
 |---|---|

@@ -31,7 +31,7 @@ export const configurationCodes = {
     title: 'A zoo.cfg value is invalid',
     cause:
       'ZooKeeper would misread a zoo.cfg value, or would exit because of it. For example, it silently ignores a number with a unit (`snapCount=100k`) and uses the default. The error also appears if a key works only together with a second key that is not set. Other causes are `group.N` lines that do not match the voters, an unknown digest algorithm, and a `jute.maxbuffer` below 1024 bytes.',
-    fix: 'Correct the key that the message names, in `ZK_EXTRA_CONFIG` or in the JVM flags. Write numbers without units, and put comments on their own lines.',
+    fix: 'Correct the key that the message names, in `ZK_EXTRA_CONFIG` or in the JVM flags. Write numbers without units, give `jute.maxbuffer` in bytes, and put comments on their own lines. If the key needs a second key, set that one too. If you use `group.N` lines, list each voter in exactly one group. As the digest algorithm, use SHA1, SHA-256, SHA-512 or SHA3-256.',
   },
   'ZK-CONFIG-002': {
     severity: 'error',
@@ -54,7 +54,7 @@ export const configurationCodes = {
     title: 'ACL checks are disabled',
     cause:
       'With `skipACL=yes`, anyone who can reach the client port can read, change and delete every znode.',
-    fix: 'Remove `skipACL=yes` from `ZK_EXTRA_CONFIG`, or `-Dzookeeper.skipACL=yes` from `JVMFLAGS`. To repair an ACL, use a superuser instead (`ZK_SUPER_USER`). `skipACL` on one server does not help, because the leader checks writes.',
+    fix: 'Remove `skipACL=yes` from `ZK_EXTRA_CONFIG`, or `-Dzookeeper.skipACL=yes` from `JVMFLAGS`. If you disabled the checks in order to repair a wrong ACL, name a superuser in `ZK_SUPER_USER` instead, and make the repair as that user, who bypasses all ACLs. Setting `skipACL` only on the server that you connect to would not allow the repair, because the leader checks the ACLs for writes.',
   },
   'ZK-CONFIG-005': {
     severity: 'error',
@@ -68,14 +68,14 @@ export const configurationCodes = {
     title: 'The Prometheus metrics provider is not installed',
     cause:
       '`metricsProvider.className` selects the Prometheus provider, but the ZooKeeper distribution has no zookeeper-prometheus-metrics jar, so ZooKeeper would exit.',
-    fix: 'Remove `metricsProvider.className` and scrape `/metrics` on `ZK_HEALTH_PORT`. To keep scraping port 7000, set `ZK_METRICS_PORTS=7000`. Alternatively, add the zookeeper-prometheus-metrics jar to the image.',
+    fix: 'Remove `metricsProvider.className`, and scrape the metrics that zk-entrypoint itself serves at `/metrics` on `ZK_HEALTH_PORT` (8090 by default). If Prometheus should keep scraping port 7000, which the provider uses, set `ZK_METRICS_PORTS=7000`. Alternatively, add the zookeeper-prometheus-metrics jar to the image.',
   },
   'ZK-CONFIG-009': {
     severity: 'error',
     title: 'FIPS mode conflicts with the authentication settings',
     cause:
       'ZooKeeper runs in FIPS mode, which does not allow SASL DIGEST-MD5 or hostname verification of client certificates. The configuration uses one of these two features. The server would start, but would reject the clients or members that depend on that feature.',
-    fix: 'Add `fips-mode=false` to `ZK_EXTRA_CONFIG`. If your clients use DIGEST-MD5 and version 3.9.4 or later, also start them with `-Dzookeeper.fips-mode=false`. To stay in FIPS mode instead, authenticate with Kerberos or TLS certificates, and remove `ssl.clientHostnameVerification`.',
+    fix: "Add `fips-mode=false` to `ZK_EXTRA_CONFIG`. If your clients authenticate with DIGEST-MD5 and use version 3.9.4 or later of ZooKeeper's client library, also start them with `-Dzookeeper.fips-mode=false`. To stay in FIPS mode instead, authenticate with Kerberos or TLS certificates, and remove `ssl.clientHostnameVerification`.",
   },
   'ZK-CONFIG-013': {
     severity: 'error',
@@ -118,22 +118,22 @@ export const configurationCodes = {
     title: 'A setting has an invalid value',
     cause:
       'The value of a variable is out of range or has the wrong type, as in `ZK_TICK_TIME=2s`. The error also appears if a value contains an unexpanded reference such as `$(NAME)`, or if both `NAME` and `NAME_FILE` are set. Another cause is a malformed line in the file that you pass to `--env-file`.',
-    fix: 'Correct the variable that the message names. `zk-entrypoint settings` shows the type and default of every setting.',
+    fix: 'Correct the variable, or the line of the `--env-file` file, that the message names. If both `NAME` and `NAME_FILE` are set, remove one of them. `zk-entrypoint settings` shows the type and default of every setting.',
   },
   'ZK-SETTING-003': {
     severity: 'error',
     title: 'The file that a _FILE variable points to cannot be read',
     cause:
-      'A `NAME_FILE` variable points to a file that is missing, unreadable or not UTF-8 text. The error also appears if a password file or key file is empty.',
-    fix: "Mount the Secret or ConfigMap at that path, or correct the path. Check that the container's user can read the file (`defaultMode`, `fsGroup`).",
+      'A variable whose name ends in `_FILE`, such as `ZK_PEER_KEY_FILE`, tells zk-entrypoint to read a setting from a file. That file is missing, unreadable or not UTF-8 text. The error also appears if a password file or key file is empty.',
+    fix: "Mount the Secret or ConfigMap at that path, or correct the path. Check that the container's user can read the file (see the volume's `defaultMode` and the pod's `fsGroup`), and that the file contains the value as UTF-8 text.",
   },
   'ZK-SETTING-004': {
     severity: 'warning',
     strict: 'always',
     title: 'Unknown ZK_* variable',
     cause:
-      'A variable starts with `ZK_` but is not a zk-entrypoint setting, so it has no effect. Usually its name is misspelled. The warning also appears if `ZK_SERVER_HEAP` has an invalid value.',
-    fix: 'Rename the variable as the message suggests, or remove it. `zk-entrypoint settings` lists all settings.',
+      "A variable starts with `ZK_` but is not a zk-entrypoint setting, so it has no effect. Usually its name is misspelled. This code also covers one special case: `ZK_SERVER_HEAP`, the variable with which ZooKeeper's own scripts set the heap size. zk-entrypoint accepts that variable if its value is a plain number of MiB, but ignores and reports any other value, such as `2g`. `ZK_STRICT` does not turn the warning about `ZK_SERVER_HEAP` into an error.",
+    fix: 'Rename the variable as the message suggests, or remove it. `zk-entrypoint settings` lists all settings. If the warning is about `ZK_SERVER_HEAP`, set it to a number of MiB without a unit, such as 2048, or replace it with `ZK_HEAP_SIZE`, which accepts sizes such as `2G`.',
   },
   'ZK-SETTING-005': {
     severity: 'warning',
@@ -161,7 +161,7 @@ export const configurationCodes = {
     severity: 'note',
     title: 'ZooKeeper ignores a low commitLogCount',
     cause: 'ZooKeeper caches at least its last 500 transactions, so a lower `commitLogCount` saves no heap.',
-    fix: 'Remove the key. If large writes fill the heap, raise `ZK_HEAP_SIZE`. In an ensemble, the Java extension limits this cache by itself.',
+    fix: "Remove `commitLogCount`. If you lowered it because large writes fill the heap, raise `ZK_HEAP_SIZE` instead. Members of an ensemble normally run with zk-entrypoint's Java extension, an add-on to the ZooKeeper server, which drops the oldest transactions from the cache when they take up too much of the heap.",
   },
   'ZK-SETTING-009': {
     severity: 'warning',
@@ -213,8 +213,8 @@ export const configurationCodes = {
     strict: 'never',
     title: 'A sync with the leader takes almost as long as initLimit allows',
     cause:
-      "A follower must sync with the leader within `initLimit`. Writing, transferring or storing a snapshot took more than half of that time, or a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
-    fix: 'Raise `ZK_INIT_LIMIT` on all members, or give them a faster volume or more CPU. Restart the leader too, because the leader enforces its own limit on the followers. If your writes are small, raising `commitLogCount` lets a restarted member rejoin without a snapshot. If the sync was aborted because the leader failed, no change is needed.',
+      "A follower must sync with the leader within `initLimit`. This warning appears if a sync took more than half of that time, which includes writing, transferring and storing a snapshot, or if a long sync was aborted. If a sync exceeds `initLimit`, the leader drops the follower and the transfer starts over, so the follower may never catch up. By default, each member derives `initLimit` from the size of its snapshot at startup. If the data has grown since the leader started, the leader's limit can be too low.",
+    fix: 'Raise `ZK_INIT_LIMIT` on all members, or give them a faster volume or more CPU. Restart the leader too, because the leader enforces its own limit on the followers. If your writes are small, you can also raise `commitLogCount`, the number of recent transactions that the leader keeps in memory, so that a restarted member can catch up from those and needs no snapshot. If the sync was aborted because the leader failed, no change is needed.',
   },
   'ZK-TIMING-007': {
     severity: 'warning',

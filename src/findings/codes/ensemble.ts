@@ -29,7 +29,7 @@ export const ensembleCodes = {
     title: 'This server does not match the server list',
     cause:
       "The server list has no entry that matches this server's id, name and role, or the list is inconsistent. A common cause is scaling up the StatefulSet without raising `ZK_REPLICAS`. Other causes are an id outside 0 to 255, a server list that contains only observers, and a `ZK_REPLICAS` that disagrees with `ZK_ENSEMBLE`.",
-    fix: 'Correct the setting that the message names, and use the same server list on every member.',
+    fix: "Correct the setting that the message names, and use the same server list on every member. If you have scaled up the StatefulSet, raise `ZK_REPLICAS` to match. If an id is out of range, change `ZK_MYID_OFFSET`, the number that is added to the pod's ordinal to get its id. If the list has only observers, make at least one member a voter. If `ZK_REPLICAS` and `ZK_ENSEMBLE` disagree, remove one of them.",
   },
   'ZK-IDENTITY-003': {
     severity: 'error',
@@ -49,7 +49,7 @@ export const ensembleCodes = {
     severity: 'error',
     title: 'A setting is incompatible with dynamic membership',
     cause:
-      '`ZK_MEMBERSHIP=dynamic` is set, but the ZooKeeper version is too old or a zoo.cfg key conflicts with dynamic membership. Old versions are refused because they cannot restrict the `reconfig` command to an authenticated user. The conflicting zoo.cfg entries are `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, a super user digest, `group.N` and `weight.N`.',
+      '`ZK_MEMBERSHIP=dynamic` is set, but the ZooKeeper version is too old or a zoo.cfg key conflicts with dynamic membership. Old versions are refused because they cannot restrict the `reconfig` command to an authenticated user. The conflicting zoo.cfg entries are `reconfigEnabled=false`, `standaloneEnabled=true`, `skipACL=yes`, `dynamicConfigFile`, `DigestAuthenticationProvider.superDigest`, `group.N` and `weight.N`.',
     fix: 'Remove the key that the message names, or upgrade to ZooKeeper 3.8 or 3.9. If you need the key, set `ZK_MEMBERSHIP=static`.',
   },
   'ZK-MEMBERSHIP-004': {
@@ -78,7 +78,7 @@ export const ensembleCodes = {
     severity: 'note',
     title: 'This member is waiting to join the ensemble',
     cause:
-      'With `ZK_MEMBERSHIP=dynamic`, the running ensemble must add each new member to its server list. This member has not been added yet. It waits until the other members have quorum, because only a quorum can change the list. This is normal while you scale up. A member that was removed does not start voting again automatically.',
+      'With `ZK_MEMBERSHIP=dynamic`, the running ensemble must add each new member to its server list. This member has not been added yet. It waits until the other members have quorum, because only a quorum can change the list. This is normal while you scale up. A member that was removed from the ensemble earlier does not become a voter again automatically.',
     fix: 'If the wait does not end, run `zk-entrypoint status` and start the members that are down. The message says what this member is waiting for.',
   },
   'ZK-PEER-001': {
@@ -169,15 +169,15 @@ export const ensembleCodes = {
     strict: 'never',
     title: 'The other members do not continue the data of this member',
     cause:
-      'The data of this member conflicts with that of other voters. Usually they lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this volume is left over from an earlier installation. ZooKeeper would overwrite one set of data with the other, or mix the two, so this member does not join.',
-    fix: 'Decide which data to keep. To keep the data of this member, back it up with `zk-entrypoint backup` and restore that archive into the ensemble. To discard it, run `zk-entrypoint restore --join` in this member, which moves it to the quarantine directory.',
+      "This member's data and the data of the other voters do not come from the same sequence of writes, so neither is simply a newer version of the other. There are three usual causes: the other voters lost their volumes and began again with an empty database, some volumes were rolled back to older copies, or this member's volume is left over from an earlier installation. If this member joined, ZooKeeper would overwrite one set of data with the other, or mix the two. It therefore does not join until you choose which data to keep.",
+    fix: "To keep this member's data, back it up with `zk-entrypoint backup`, and restore that archive into the ensemble. To keep the data of the other voters instead, run `zk-entrypoint restore --join` in this member's container. That command moves this member's data to the directory zk-entrypoint.set-aside on its volume (the quarantine), so that the member can sync from the others. If ZooKeeper is already running in this member, stop it first with `zk-entrypoint hold --without-quorum`, and start it again afterwards with `zk-entrypoint release`.",
   },
   'ZK-PEER-017': {
     severity: 'warning',
     strict: 'never',
     title: 'The sync from the leader keeps failing',
     cause:
-      'This member finds a leader, but each attempt to fetch its data ends in an error. ZooKeeper keeps trying. Usually the connection is reset, or the sync takes longer than `initLimit` allows.',
+      "This member finds a leader, but each attempt to fetch the leader's data ends in an error. ZooKeeper keeps trying. Usually the connection is reset, or the sync takes longer than `initLimit` allows.",
     fix: 'Look for the cause in the logs of this member and of the leader. Raise `ZK_INIT_LIMIT` on all members if the sync takes too long.',
   },
   'ZK-PEER-018': {
@@ -185,7 +185,7 @@ export const ensembleCodes = {
     strict: 'never',
     title: 'The member to sync from has wrong data',
     cause:
-      "The leader's data was confirmed to differ from the majority's, and a snapshot from it would give this member the same data. With the Java extension, such a leader gives way as soon as the other voters can elect one of their own. With `observerMasterPort`, an observer refuses such a follower too, and tries the next one.",
-    fix: 'If the member with the wrong data is a follower, replace its data with `kubectl zk replace-volume`. If it is the leader and most voters have the right data, put the leader on hold with `zk-entrypoint hold --without-quorum`. If too few voters have the right data, back up a member that has the right data and restore that archive. To accept the data of the leader, delete `version-2/zk-entrypoint.differs` in its data directory.',
+      "The members regularly compare their data, and a member whose data differs from the majority's marks its own data as wrong. This member refuses to sync from such a server, because a snapshot from it would copy the wrong data. Usually that server is the leader. If it runs with zk-entrypoint's Java extension (an add-on to the ZooKeeper server that is on by default), it steps down as soon as the other voters can elect a leader among themselves. The server can also be a follower, if observers sync from followers (`observerMasterPort`). The observer then tries the next follower.",
+    fix: "The message names the member with the wrong data. If it is a follower, give it an empty volume with `kubectl zk replace-volume POD`. If it is the leader and most voters have the right data, run `zk-entrypoint hold --without-quorum` in the leader's container, which stops ZooKeeper there so that the others can elect a new leader. If too few voters have the right data, back up one that has it, and restore that archive into the ensemble. If you decide to accept the leader's data instead, remove the mark by deleting the file `version-2/zk-entrypoint.differs` in the leader's data directory.",
   },
 } satisfies CodeDefinitions;

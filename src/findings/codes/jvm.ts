@@ -6,7 +6,7 @@ export const jvmCodes = {
     severity: 'error',
     title: 'ZooKeeper is not installed in ZK_HOME',
     cause:
-      'There is no zookeeper-VERSION.jar in `ZK_HOME` or in its lib/ directory. The error also appears if the jar names do not show which version is installed.',
+      'There is no zookeeper-VERSION.jar in `ZK_HOME` or in its lib/ directory. The error also appears if zk-entrypoint cannot tell which version is installed, because there are several server jars or because the name of the jar has no version.',
     fix: 'Set `ZK_HOME` to a directory that contains exactly one ZooKeeper version.',
   },
   'ZK-DISTRIBUTION-004': {
@@ -42,8 +42,8 @@ export const jvmCodes = {
     severity: 'note',
     title: 'ZooKeeper runs without the Java extension',
     cause:
-      'The extension is missing, was compiled for another build of ZooKeeper, or was not tested with this version. The data is as safe as with it. With much data, however, a leader change stops writes for longer, and a restarted member needs a full snapshot.',
-    fix: "Use the zk-entrypoint image. For your own installation of ZooKeeper 3.8 or 3.9, run `scripts/build-extension ZK_HOME` in a clone of zk-entrypoint's repository. Set `ZK_EXTENSION=false` to run without the extension and without this note.",
+      'zk-entrypoint normally loads its Java extension, an add-on to the ZooKeeper server that shortens leader changes and restarts. On this member it does not, because the extension is missing, was compiled for another build of ZooKeeper, or was not tested with this ZooKeeper version. The extension is also left out if Java is older than version 11, or if a JVM flag replaces the class path. Your data is as safe as it is with the extension. If there is a lot of data, however, a leader change stops writes for longer, and a restarted member needs a full snapshot to catch up.',
+    fix: "Use the zk-entrypoint image, which includes the extension. To build the extension for your own installation of ZooKeeper 3.8 or 3.9, run `scripts/build-extension ZK_HOME` in a clone of zk-entrypoint's repository, replacing `ZK_HOME` with the directory of that installation. If the message names Java or the class path, upgrade Java or remove the flag. To run without the extension and without this note, set `ZK_EXTENSION=false`.",
   },
   'ZK-JVM-003': {
     severity: 'error',
@@ -64,7 +64,7 @@ export const jvmCodes = {
     title: 'A ZooKeeper system property has no effect',
     cause:
       'A `-Dzookeeper.*` or `-Djute.maxbuffer` flag has no effect. Either zoo.cfg overrides the flag, or ZooKeeper cannot parse its value, as in `-Djute.maxbuffer=4m`.',
-    fix: 'Replace the flag with the variable or zoo.cfg key that the message names. Write sizes in bytes, for example `-Djute.maxbuffer=4194304`.',
+    fix: 'If zoo.cfg overrides the flag, replace the flag with the variable or zoo.cfg key that the message names. If ZooKeeper cannot parse the value, write it in the form that the message describes. Sizes must be in bytes, for example `-Djute.maxbuffer=4194304`.',
   },
   'ZK-JVM-007': {
     severity: 'warning',
@@ -120,7 +120,7 @@ export const jvmCodes = {
     strict: 'never',
     title: 'The previous container was probably OOMKilled',
     cause:
-      "The previous container exited without recording a reason. After that container started, the kernel's OOM killer killed a process on this node. In Kubernetes 1.28 and later, an OOM kill stops all processes of the container at once, so zk-entrypoint cannot write a termination message.",
+      "The previous container of this pod exited without recording a reason, and the kernel's OOM killer has killed a process on this node since that container started. Together, these facts suggest that the container exceeded its memory limit. In Kubernetes 1.28 and later, an OOM kill stops all processes of the container at once, so zk-entrypoint cannot write a termination message.",
     fix: 'Confirm the cause with `kubectl describe pod`. Then raise `resources.limits.memory` or lower `ZK_HEAP_SIZE`, as the message suggests.',
   },
 } satisfies CodeDefinitions;

@@ -104,7 +104,7 @@ export const manifestCodes = {
     title: "The previous image's data is not on a volume",
     cause:
       'The ZooKeeper image that you are migrating from keeps its data in a directory that the manifest does not mount. A new container would start without that data.',
-    fix: 'Before you change the image, copy the data to a volume and mount it at that path. In an ensemble, you can instead replace the members one at a time, so that each syncs from the others.',
+    fix: 'Before you change the image, copy the data to a volume, and mount that volume at the directory that the message names. In an ensemble, you can instead replace the members one at a time, so that each syncs from the others.',
   },
   'ZK-MANIFEST-034': {
     severity: 'note',
@@ -159,8 +159,8 @@ export const manifestCodes = {
     severity: 'error',
     title: 'The members of a Compose ensemble cannot query each other',
     cause:
-      'Before a new ensemble starts for the first time, each member asks the others whether they have data. These queries would fail because of the port, address or peer key settings of the services, so the members would wait forever.',
-    fix: 'Change the setting that the message names. Use the same `ZK_HEALTH_PORT` on all members, and do not set `ZK_HEALTH_ADDRESS` to a loopback address.',
+      "Before a new ensemble starts for the first time, each member asks the others whether they have data. With this Compose file, those queries would not get through, so the members would wait forever. For example, a service does not publish a port on which members on other hosts can query it, services on the host network cannot reach each other's `ZK_HEALTH_PORT`, or the server list names a service that does not exist. If the health port is unreachable, the members can normally ask on the client port instead, but not if `ZK_HEALTH_ADDRESS` or `ZK_PEER_KEY` is set.",
+    fix: 'Make the change that the message describes: publish the health port, add the missing service, or correct the server list. On the host network, remove `ZK_HEALTH_PORT` from all members, so that each picks a free port. Otherwise, use the same `ZK_HEALTH_PORT` on all members. Do not set `ZK_HEALTH_ADDRESS` to a loopback address.',
   },
   'ZK-MANIFEST-046': {
     severity: 'warning',
@@ -180,35 +180,35 @@ export const manifestCodes = {
     severity: 'error',
     title: 'The members would not wait for the restore Job',
     cause:
-      'The manifest has a restore Job, but `ZK_RESTORE_FROM` is not set in the members. They would start as an empty ensemble, and the Job would restore nothing.',
-    fix: 'Set `ZK_RESTORE_FROM=upload`. If your overlay replaces the `envFrom` of the members, keep the ConfigMap `zk-config` in it.',
+      'The manifest has a restore Job, which sends a backup archive to the members of a new ensemble. The members wait for that archive only if they have `ZK_RESTORE_FROM=upload`, but the variable is not set. They would start as an empty ensemble, and the Job would restore nothing.',
+    fix: "Set `ZK_RESTORE_FROM=upload` in the members' container, or remove the Job. With kustomize, the component `restore` sets this variable in the ConfigMap `zk-config`, so if your overlay replaces the container's `envFrom` list, keep `zk-config` in that list.",
   },
   'ZK-MANIFEST-049': {
     severity: 'warning',
     title: 'A Service selects the pods of two ensembles',
     cause:
-      'The clients of the Service would reach either ensemble, and see different data on each connection.',
-    fix: 'Select a label that only one ensemble has. With kustomize, add the component `own-pods`.',
+      'The selector of a Service matches the pods of two different ensembles. A client of that Service could reach either ensemble, and so see different data from one connection to the next.',
+    fix: "Add a label to the Service's selector that only the pods of one ensemble have. If you use zk-entrypoint's kustomize base, add the component `own-pods` to your overlay, which does that for you.",
   },
   'ZK-MANIFEST-050': {
     severity: 'note',
     title: 'All clients share the address of a sidecar',
     cause:
-      'The proxy of a service mesh forwards every client connection from one address, so the limit per address applies to all clients together. If that address is 127.0.0.1, they can also lock out the probes.',
-    fix: 'Set `ZK_MAX_CLIENT_CNXNS` above the number of all clients, or to 0 for no limit.',
+      'The pods have a service mesh sidecar, whose proxy forwards every client connection to ZooKeeper from the same IP address. `ZK_MAX_CLIENT_CNXNS`, the limit on connections per client address, therefore applies to all clients of a member together. If the proxy connects from 127.0.0.1, as the probes do, the clients can also use up the connections that the probes need.',
+    fix: 'Set `ZK_MAX_CLIENT_CNXNS` higher than the total number of clients, or to 0 for no limit.',
   },
   'ZK-MANIFEST-051': {
     severity: 'error',
     title: 'A resource request is above its limit',
     cause:
-      'Kubernetes may accept the StatefulSet, but it rejects the pods. A rolling update would delete a member that cannot be created again.',
+      "The pod or one of its containers requests more of a resource than its limit allows. Kubernetes may accept such a StatefulSet, but it refuses to create the pods. A rolling update would therefore delete a member's pod, and then be unable to replace it.",
     fix: 'Lower the request, or raise the limit.',
   },
   'ZK-MANIFEST-052': {
     severity: 'error',
     title: 'The image does not contain zk-entrypoint',
     cause:
-      "The container runs `zk-entrypoint` in another project's ZooKeeper image. This happens when a parent chart still sets the image of its previous dependency.",
-    fix: 'Use the zk-entrypoint image. In a parent chart, remove or replace the `image` values under `zookeeper`.',
+      "The container's command is `zk-entrypoint`, but its image is another project's ZooKeeper image, which does not contain that program. This happens if your own Helm chart now depends on the zk-entrypoint chart, but still sets the `image` values for the ZooKeeper chart that it used before.",
+    fix: 'Use the zk-entrypoint image. If the zk-entrypoint chart is a dependency of your chart, remove or replace the `image` values under the key `zookeeper`. If the image is your own build of the zk-entrypoint image, pass its name to `check` with `--image`.',
   },
 } satisfies CodeDefinitions;

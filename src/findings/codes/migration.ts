@@ -6,22 +6,22 @@ export const migrationCodes = {
     severity: 'error',
     title: 'Variables of two different images are set',
     cause:
-      "The environment mixes variables of two ZooKeeper images, such as Bitnami's `ZOO_SERVER_ID` and the official image's `ZOO_MY_ID`. zk-entrypoint applies only the variables of the image that you are migrating from, because that image ignored the others. It cannot tell from the volume path or the server list which image you used.",
+      "The environment mixes variables of two ZooKeeper images, such as Bitnami's `ZOO_SERVER_ID` and the official image's `ZOO_MY_ID`. Your previous image read only its own variables, so zk-entrypoint must know which image that was in order to apply the same ones. It can usually tell from the path of the data volume or from the server list, but here neither identifies the image.",
     fix: 'Remove the variables that your previous image did not read.',
   },
   'ZK-DIALECT-002': {
     severity: 'warning',
     title: 'A variable or volume of another image is ignored',
     cause:
-      'A variable of the Bitnami, Confluent or official ZooKeeper image is ignored, because a `ZK_*` variable overrides it or because its value cannot be used. The warning also appears if a volume is mounted at the data path of one of those images, but the existing data is in /var/lib/zookeeper. zk-entrypoint then uses the existing data and ignores the volume.',
-    fix: 'If the message is about a variable, remove the variable that you no longer need. If it is about a volume, move the data to that volume with `zk-entrypoint backup` and `zk-entrypoint restore`. Do that before you remove the container.',
+      'zk-entrypoint ignores a variable or volume that was meant for the Bitnami, Confluent or official ZooKeeper image. A variable is ignored if a `ZK_*` variable overrides it, or if its value cannot be used. A volume is ignored if it is mounted at the data path of one of those images but is empty, while /var/lib/zookeeper already contains data. zk-entrypoint then keeps using the data in /var/lib/zookeeper. For the same reason, it ignores a variable such as `ZOO_DATA_DIR` that names a directory without data while /var/lib/zookeeper has data.',
+    fix: 'If the message is about a variable, remove the variable that you no longer need. If it is about a volume, move the data from /var/lib/zookeeper to that volume with `zk-entrypoint backup` and `zk-entrypoint restore`. Take the backup before you remove the container, because the existing data is not on a volume that you mounted.',
   },
   'ZK-DIALECT-005': {
     severity: 'warning',
     title: 'A variable of another image has no effect or behaves differently',
     cause:
       "A variable meant for the Bitnami, Confluent or official ZooKeeper image is misspelled, is not supported, is overridden by a mounted zoo.cfg, or holds a JVM flag that the installed Java rejects. This warning also appears for `ZOO_ENABLE_AUTH`, which is stricter in zk-entrypoint. With that variable, zk-entrypoint requires every client to authenticate, whereas Bitnami's image also accepts unauthenticated clients.",
-    fix: 'Use the replacement that the message names, or remove the variable. To keep accepting unauthenticated clients, set `ZK_CLIENT_LOGIN=accept`.',
+    fix: 'Correct the variable, use the replacement that the message names, or remove the variable. If a mounted zoo.cfg overrides it, remove either the variable or the mount. If Java rejects one of its flags, correct or remove that flag. If the warning is about `ZOO_ENABLE_AUTH` and you want to keep accepting unauthenticated clients, set `ZK_CLIENT_LOGIN=accept`.',
   },
   'ZK-DIALECT-008': {
     severity: 'error',
@@ -34,8 +34,8 @@ export const migrationCodes = {
     severity: 'error',
     title: 'A mounted zoo.cfg cannot be used',
     cause:
-      'A mounted zoo.cfg is missing, empty or unreadable, or is in a directory where zk-entrypoint would overwrite it. The error also appears if the dynamic configuration file is unreadable, or if a java.env file in the same directory as zoo.cfg is unreadable. Without the server list from zoo.cfg, each member would run standalone with its own data.',
-    fix: "Mount the file at /conf/zoo.cfg and make it readable by the container's user. Alternatively, remove the mount and list the members in `ZK_ENSEMBLE`.",
+      'A mounted zoo.cfg is missing, empty or unreadable, or is in a directory where zk-entrypoint would overwrite it. The error also appears if zk-entrypoint cannot read a file that goes with zoo.cfg: the file that its `dynamicConfigFile` key names, or a java.env in the same directory. zk-entrypoint refuses to start because these files may be needed for the server list, without which each member would run standalone with its own data.',
+    fix: "Mount your zoo.cfg at /conf/zoo.cfg, where it is not overwritten, and make sure that the container's user can read the file that the message names. Alternatively, remove the mount and list the members in `ZK_ENSEMBLE`.",
   },
   'ZK-DIALECT-011': {
     severity: 'warning',
@@ -55,7 +55,7 @@ export const migrationCodes = {
     severity: 'error',
     title: 'A server list would be ignored',
     cause:
-      'A variable or a mounted file describes several members, but this server would be the only member. The variable may be misspelled, belong to another image than the other variables, or be overridden by a mounted zoo.cfg or by `ZK_REPLICAS=1`. Every container with these settings would accept writes on its own (split brain).',
+      'A variable or a mounted file lists several members, but that list is not in effect, so this server would run standalone. This happens if the name of the variable is misspelled, if the variable is meant for a different ZooKeeper image than your other variables, or if a mounted zoo.cfg or `ZK_REPLICAS=1` overrides the list. Every container with these settings would accept writes on its own (split brain).',
     fix: 'To run an ensemble, list its members in `ZK_ENSEMBLE`, and remove `ZK_REPLICAS=1`. If the servers have already run separately, their data differs: back up the one that you want to keep, and restore it into the ensemble on new volumes. To run a single server, remove the list that the message names.',
   },
 } satisfies CodeDefinitions;

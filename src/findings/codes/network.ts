@@ -21,7 +21,7 @@ export const networkCodes = {
     title: 'A metrics port cannot be opened',
     cause:
       'zk-entrypoint cannot listen on a port in `ZK_METRICS_PORTS`. The user is not permitted to open the port, or another process such as an exporter sidecar already uses it. The member starts anyway, but serves no metrics on that port.',
-    fix: 'Remove the port from `ZK_METRICS_PORTS`, or remove the sidecar. `/metrics` is also served on `ZK_HEALTH_PORT`.',
+    fix: 'If another process uses the port, stop it, for example by removing the exporter sidecar. If the user is not permitted to open the port, choose a port of 1024 or higher. You can also remove the port from `ZK_METRICS_PORTS`, because `/metrics` is served on `ZK_HEALTH_PORT` anyway.',
   },
   'ZK-NETWORK-004': {
     severity: 'warning',

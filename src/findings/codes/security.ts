@@ -13,8 +13,8 @@ export const securityCodes = {
     severity: 'error',
     title: 'A step was skipped while enabling or disabling quorum authentication',
     cause:
-      'A change of `ZK_QUORUM_LOGIN` skipped a step. To enable authentication, the steps are `off`, `accept`, `both` and `require`. To disable it, the order is reversed. Restarted members would be unable to connect to the members that still have the old value, and the ensemble would lose quorum.',
-    fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. A member that only missed steps while it was down starts as soon as enough running voters agree with its value.',
+      'In a running ensemble, `ZK_QUORUM_LOGIN` must go through its values one step at a time, because two members can connect only if they are at most one step apart. To enable authentication, the steps are `off`, `accept`, `both` and `require`. To disable it, the order is reversed. Either this member has skipped a step, or it has taken a step before enough of the other voters have taken the previous one. Members that restart with the new value would be unable to connect to those that still have the old value, and the ensemble would lose quorum.',
+    fix: 'Change `ZK_QUORUM_LOGIN` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. If this member was merely down while the others went through the steps, it does not have to repeat them. It starts as soon as enough voters are running to form a quorum with it, and all of them have a value that is compatible with its own.',
   },
   'ZK-LOGIN-004': {
     severity: 'error',
@@ -49,23 +49,23 @@ export const securityCodes = {
     strict: 'never',
     title: "The other members reject this member's SASL credentials",
     cause:
-      'This member has no quorum, and its peers refuse its login. Usually the password was changed in the Secret, and this member has restarted while the others still use the previous one.',
-    fix: 'Put the previous password back, and restart this member. To change the password, follow the rotation in docs/security.md.',
+      'This member cannot join a quorum, because the other members reject its SASL password or Kerberos identity. Usually the password was changed in the Secret, and this member has restarted with the new password while the others still use the previous one.',
+    fix: "If the password was changed, put the previous one back in the Secret, and restart this member. To change the password safely, follow the steps in docs/security.md#rotate-a-password. If the members use Kerberos, check this member's principal and keytab.",
   },
   'ZK-LOGIN-009': {
     severity: 'warning',
     strict: 'never',
     title: 'A password file has changed while the server runs',
     cause:
-      'ZooKeeper reads SASL passwords only at startup. A member that restarts with a changed quorum password is rejected by the members that still use the previous one.',
-    fix: 'Restart the members one at a time. If the quorum password was changed without the rotation in docs/security.md, put the previous one back instead.',
+      'A file with SASL passwords has changed, but ZooKeeper reads passwords only at startup, so the server still uses the previous ones. This is a risk if the file is `ZK_QUORUM_PASSWORD_FILE`, which holds the password with which this member logs in to the others. After a restart, this member would send the new password, and members that know only the previous one would reject it.',
+    fix: 'If `ZK_QUORUM_PASSWORD_FILE` has changed, and you are not following the steps in docs/security.md#rotate-a-password, put the previous password back before any member restarts. In all other cases, restart the members one at a time to apply the change.',
   },
   'ZK-TLS-002': {
     severity: 'error',
     title: 'A key store or trust store cannot be used',
     cause:
       'A key store or trust store that TLS needs is not configured, is missing, or cannot be used. For example, it has an unknown type, does not open with the password, or lacks a key or certificate. ZooKeeper might still start, but every TLS handshake would fail.',
-    fix: 'Mount the store and correct its `location`, `type` and `password` keys in `ZK_EXTRA_CONFIG`. Alternatively, mount PEM files and set `ZK_TLS_DIR`.',
+    fix: 'Mount the store and correct its `location`, `type` and `password` keys, such as `ssl.keyStore.location`, in `ZK_EXTRA_CONFIG`. Alternatively, mount PEM files and set `ZK_TLS_DIR`.',
   },
   'ZK-TLS-003': {
     severity: 'error',
@@ -79,7 +79,7 @@ export const securityCodes = {
     title: "The quorum certificate does not match this member's name",
     cause:
       "Hostname verification between members would fail, because the certificate's subject alternative names (SANs) are incomplete. Either the member's IP address or its DNS name from the server list is missing. The other members verify the IP address when they accept a connection from this member.",
-    fix: "Reissue the certificate with the member's DNS name, or with a wildcard for the headless Service. If only the IP address is missing, set `ssl.quorum.clientHostnameVerification=false` on all members (ZooKeeper 3.9.4 or later).",
+    fix: "Reissue the certificate with the member's DNS name, or with a wildcard for the headless Service. If only the IP address is missing, either include it in the certificate, or turn off the check of incoming connections by adding `ssl.quorum.clientHostnameVerification=false` to `ZK_EXTRA_CONFIG` on all members (ZooKeeper 3.9.4 or later).",
   },
   'ZK-TLS-008': {
     severity: 'warning',
@@ -116,14 +116,14 @@ export const securityCodes = {
     title: 'The TLS settings are inconsistent',
     cause:
       'With these settings, TLS would fail or the server would use plaintext. Usually two TLS settings conflict: for example, `ZK_QUORUM_TLS=tls` is set without a certificate directory. A TLS setting can also conflict with `ZK_EXTRA_CONFIG` or with the ZooKeeper version. Another cause is a ZooKeeper installation without the netty-codec jar.',
-    fix: 'Change the setting that the message names. docs/security.md describes the supported combinations.',
+    fix: 'Change the setting that the message names, or add the netty-codec jar to the ZooKeeper installation if it is missing. docs/security.md describes the supported combinations.',
   },
   'ZK-TLS-017': {
     severity: 'error',
     title: 'A step was skipped while enabling or disabling quorum TLS',
     cause:
-      'A change of `ZK_QUORUM_TLS` skipped a step. To enable TLS, the steps are `plain`, `accept`, `both` and `tls`. To disable it, the order is reversed. Restarted members would be unable to connect to the members that still have the old value, and the ensemble would lose quorum.',
-    fix: 'Change `ZK_QUORUM_TLS` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. A member that only missed steps while it was down starts as soon as enough running voters agree with its value.',
+      'In a running ensemble, `ZK_QUORUM_TLS` must go through its values one step at a time, because two members can connect only if they are at most one step apart. To enable TLS, the steps are `plain`, `accept`, `both` and `tls`. To disable it, the order is reversed. Either this member has skipped a step, or it has taken a step before enough of the other voters have taken the previous one. Members that restart with the new value would be unable to connect to those that still have the old value, and the ensemble would lose quorum.',
+    fix: 'Change `ZK_QUORUM_TLS` one step at a time, with a complete rolling update after each step. If the change was not intended, for example after a reinstall, use your previous value. If this member was merely down while the others went through the steps, it does not have to repeat them. It starts as soon as enough voters are running to form a quorum with it, and all of them have a value that is compatible with its own.',
   },
   'ZK-TLS-019': {
     severity: 'warning',
@@ -159,7 +159,7 @@ export const securityCodes = {
     strict: 'never',
     title: 'The members reject a certificate',
     cause:
-      'This member has no quorum, and the TLS handshake with a peer fails. A certificate has expired, does not name its host, or comes from a CA that the other side does not trust.',
+      "This member cannot join a quorum, because the TLS handshake with another member fails. The message says whether the other member rejects this member's certificate, or the other way round. The rejected certificate has expired, does not include the host name of its member, or comes from a CA that the other side does not trust.",
     fix: 'Renew an expired certificate. Otherwise, correct the certificate or the CA bundle that was changed last. docs/security.md describes the renewal, and how to change the CA.',
   },
 } satisfies CodeDefinitions;

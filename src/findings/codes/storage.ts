@@ -4,7 +4,7 @@ const REPLACE_DATA =
   'If the other members have quorum, give this member an empty volume, so that it syncs from them. In Kubernetes, `kubectl zk replace-volume POD` does that safely. If they have no quorum, keep every volume and start the members whose data is intact. Restore a backup only if those members are too few for a quorum.';
 
 const AUTOMATIC_REPAIR =
-  'With `ZK_REPAIR=quorum`, zk-entrypoint moves the corrupt data aside and syncs from the other members automatically.';
+  'To have the data replaced automatically, set `ZK_REPAIR=quorum`. zk-entrypoint then moves the corrupt data aside and lets this member sync from the others, provided that they have quorum without it.';
 
 /** Codes about the volumes, snapshots and transaction logs. */
 export const storageCodes = {
@@ -21,21 +21,21 @@ export const storageCodes = {
     title: 'The disk is almost full',
     cause:
       'A data volume is running out of space or inodes. To free space, zk-entrypoint purges old snapshots and transaction logs ahead of schedule. As a last resort, it deletes its reserve file, which holds disk space for such emergencies (see `ZK_DISK_RESERVE`). If the disk fills up ("No space left on device"), the member stops, and starts again when there is space.',
-    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Without its `before-restore-*` subdirectories, a restore cannot be undone. Do not delete snapshots or transaction logs by hand.',
+    fix: 'Expand the PVC, or delete files that ZooKeeper does not need. For example, check the zk-entrypoint.set-aside directory, which holds old data that zk-entrypoint has moved aside. Its `before-restore-*` subdirectories hold the data from before a restore, so keep them if you may want to undo that restore. Do not delete snapshots or transaction logs by hand.',
   },
   'ZK-VOLUME-001': {
     severity: 'error',
     title: 'The volume belongs to another member',
     cause:
       "The server id that is stored on the volume differs from this member's id, or the `myid` file is unreadable. The id is stored in `myid` and in the state file, zk-entrypoint.json. Running with another member's data can lose writes.",
-    fix: 'Attach the PVC that belongs to this member, and do not edit `myid`. If the volumes come from a chart whose ids start at 0, set `ZK_MYID_OFFSET=0`. If the PVC is the right one and only `myid` is damaged, `kubectl zk replace-volume POD` gives the member a new volume.',
+    fix: "Attach the PVC that belongs to this member, and do not edit `myid`. By default, a member's id is its pod ordinal plus 1, so if the volumes come from a Helm chart whose server ids start at 0, set `ZK_MYID_OFFSET=0`. If the PVC is the right one and only `myid` is damaged, `kubectl zk replace-volume POD` gives the member a new volume.",
   },
   'ZK-VOLUME-003': {
     severity: 'error',
     title: 'A directory is not writable',
     cause:
       'The user that runs ZooKeeper cannot write to a directory that it needs, or cannot access files on the volume ("Permission denied", "Read-only file system").',
-    fix: "Set `fsGroup` in the pod's security context, or chown the directory to the uid in the message. With `readOnlyRootFilesystem`, mount a volume at that path.",
+    fix: "Set `fsGroup` in the pod's security context, or chown the directory to the uid in the message. If the directory is read-only because of `readOnlyRootFilesystem`, mount a volume at the directory that the message names.",
   },
   'ZK-VOLUME-004': {
     severity: 'error',
@@ -76,7 +76,7 @@ export const storageCodes = {
     severity: 'error',
     title: 'The data is too new for this ZooKeeper version',
     cause:
-      'The installed ZooKeeper version cannot read all of the data that a newer version wrote. This happens in two cases. A version before 3.6 cannot read all data of 3.6 or later (ZOOKEEPER-3114). A version before 3.8.2 that runs without the Java extension would apply only part of some multi transactions from 3.8.2 or later (ZOOKEEPER-4026).',
+      "The installed ZooKeeper version cannot read all of the data that a newer version wrote. This happens in two cases. A version before 3.6 cannot read all data of 3.6 or later (ZOOKEEPER-3114). A version before 3.8.2 that runs without zk-entrypoint's Java extension (an add-on to the ZooKeeper server) would apply only part of some `multi` transactions that 3.8.2 or later wrote (ZOOKEEPER-4026).",
     fix: 'Run the version that the message names, or a later one. To downgrade anyway, take a backup and then override this check: set `ZK_CONSENT` to the `downgrade` token that the message shows.',
   },
   'ZK-VOLUME-017': {
@@ -99,7 +99,7 @@ export const storageCodes = {
     title: 'The volume belongs to another ensemble',
     cause:
       'The volume was last used by an ensemble with a different name or DNS domain. zk-entrypoint reads these from the state file (zk-entrypoint.json) or the dynamic configuration file on the volume. This happens when a PVC is cloned, or when the StatefulSet, Service or namespace is renamed.',
-    fix: 'Attach the right volume. If only the name has changed and the members keep their host names, set `ZK_CLUSTER_NAME` to the name that is recorded on the volume. To take the data to another namespace or ensemble, see docs/recovery.md#move-to-another-namespace.',
+    fix: "Attach the right volume. If this is the right volume, and only the ensemble's name has changed while the members keep their host names, set `ZK_CLUSTER_NAME` to the name that is recorded on the volume. To take the data to another namespace or ensemble, see docs/recovery.md#move-to-another-namespace.",
   },
   'ZK-VOLUME-023': {
     severity: 'error',
@@ -208,70 +208,70 @@ export const storageCodes = {
     title: 'The transaction logs have a gap',
     cause:
       'Some transactions are in neither the snapshots nor the transaction logs on this volume. A log is truncated or missing, a needed snapshot was deleted, or the log volume was replaced. ZooKeeper would start without the missing transactions, and this member could then become the leader. zk-entrypoint also notices if only the newest transactions are missing, because it records the latest zxid on the volume.',
-    fix: `If the log volume was replaced, attach the original, and if a file was moved away, put it back. ${REPLACE_DATA} ${AUTOMATIC_REPAIR} If only the last transactions are missing, the message has a \`ZK_CONSENT\` token with which you can start without them.`,
+    fix: `If the log volume was replaced, attach the original, and if a file was moved away, put it back. ${REPLACE_DATA} ${AUTOMATIC_REPAIR} If only the newest transactions are missing and you accept losing them, you can override this check: set \`ZK_CONSENT\` to the one-time token that the message shows.`,
   },
   'ZK-VOLUME-057': {
     severity: 'error',
     title: 'The data contains a record larger than jute.maxbuffer',
     cause:
-      'ZooKeeper exits with "Unreasonable length", because `jute.maxbuffer` was lowered, or because a session with very many ephemeral znodes was closed in one large transaction. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.',
-    fix: 'Raise `jute.maxbuffer` on all members, for example with `JVMFLAGS=-Djute.maxbuffer=8388608`.',
+      'A transaction or znode on the volume is larger than `jute.maxbuffer` allows, so ZooKeeper cannot load it, and exits with "Unreasonable length". Either `jute.maxbuffer` was lowered after the record was written, or a session with very many ephemeral znodes was closed in one large transaction. The data is not corrupt, so the automatic repair (`ZK_REPAIR=quorum`) does not replace it.',
+    fix: 'Raise `jute.maxbuffer` on all members, for example with `JVMFLAGS=-Djute.maxbuffer=8388608`. The message gives a value that is large enough for the record. If you lowered the limit, go back to at least its previous value.',
   },
   'ZK-VOLUME-058': {
     severity: 'error',
     title: 'The archive in ZK_RESTORE_FROM cannot be restored',
     cause:
       '`ZK_RESTORE_FROM` tells a new ensemble to start from a backup, but the archive that it names is missing, corrupt or unsuitable. The member does not fall back to starting empty.',
-    fix: 'Provide an archive that `zk-entrypoint backup --verify` accepts, or unset `ZK_RESTORE_FROM` to start with no data.',
+    fix: 'If the message names a setting that prevents the restore, change that setting. Otherwise, provide an archive that `zk-entrypoint backup --verify` accepts, or unset `ZK_RESTORE_FROM` to start with no data.',
   },
   'ZK-VOLUME-070': {
     severity: 'error',
     title: 'A migrated server has a snapshot but no transaction log',
     cause:
-      'A server without peers is starting for the first time on data from another image, and the transaction logs are missing. The writes since the last snapshot would be lost. The official image keeps the logs in `/datalog`, which is an anonymous volume unless you mounted one there, and Docker Compose may not reattach it when the image changes.',
-    fix: 'Find the volume with the `version-2/log.*` files (`docker volume ls --filter dangling=true`), mount it, and set `ZK_DATA_LOG_DIR` to its path. If the snapshot is all you have, set the `ZK_CONSENT` token from the message. The token depends on the host name, so give a Docker container a fixed `hostname` first.',
+      'A standalone server is starting under zk-entrypoint for the first time, on data that another ZooKeeper image wrote. It has found a snapshot, but no transaction logs. The writes since the last snapshot would be lost. The official image keeps the logs in `/datalog`, which is an anonymous volume unless you mounted one there, and Docker Compose may not reattach it when the image changes.',
+    fix: 'Find the volume with the `version-2/log.*` files (`docker volume ls --filter dangling=true`), mount it, and set `ZK_DATA_LOG_DIR` to its path. If the logs are gone and you accept losing the writes since the snapshot, override this check: set `ZK_CONSENT` to the one-time token that the message shows. The token is valid only for the host name that it was issued for. In Docker, where a new container gets a new host name, first give the container a fixed `hostname`, and then use the token from its next start.',
   },
   'ZK-VOLUME-071': {
     severity: 'warning',
     title: 'A migrated server has only an empty snapshot',
     cause:
-      'A server without peers is starting for the first time on a volume from another image that has only `snapshot.0`. That is normal if the previous server never had a client. Otherwise all its data is in transaction logs on another volume, and this server starts empty.',
+      "A standalone server is starting under zk-entrypoint for the first time, on a volume that another ZooKeeper image used. The volume has no transaction logs, and its only snapshot is the empty `snapshot.0`. That is normal if the previous server never had a client. Otherwise, all of the previous server's data is in transaction logs on another volume, and this server starts without that data.",
     fix: 'If the previous server had data, stop this one before clients write to it. Mount the volume with the `version-2/log.*` files, and set `ZK_DATA_LOG_DIR` to its path.',
   },
   'ZK-VOLUME-072': {
     severity: 'error',
     title: 'The data does not match the digest in the transaction log',
     cause:
-      "The leader records a digest (checksum) of its data with each transaction. At the start of one epoch, this member's data does not match that digest, so either this member or the leader of that epoch has lost a transaction log. zk-entrypoint cannot tell which of them has the right data, so `ZK_REPAIR` does not replace the data.",
-    fix: 'Check with a client that the other members have all data. If they do, give this member an empty volume. If not, add `digest.enabled=false` to `ZK_EXTRA_CONFIG` to start it with its data as it is.',
+      "The leader records a digest (checksum) of its data with each transaction. At the start of one epoch, this member's data does not match that digest, so either this member or the leader of that epoch has lost a transaction log. zk-entrypoint cannot tell which of them has the right data, so the automatic repair (`ZK_REPAIR=quorum`) does not replace this member's data.",
+    fix: "Connect to the other members with a ZooKeeper client, and check that they have all the data that you expect. If they do, give this member an empty volume, so that it syncs from them. If they do not, keep this member's volume, and add `digest.enabled=false` to `ZK_EXTRA_CONFIG`. That turns off the digest check, so that this member starts with the data that it has.",
   },
   'ZK-VOLUME-076': {
     severity: 'error',
     title: 'ZooKeeper cannot read an intact snapshot',
     cause:
-      "The newest snapshot has a correct checksum, but ZooKeeper rejects it. Without zk-entrypoint's Java extension, ZooKeeper 3.9 does that if the snapshot was written with another value of `digest.enabled`. The data is not corrupt, so `ZK_REPAIR=quorum` does not move it aside.",
-    fix: 'Add `digest.enabled=false` and `serializeLastProcessedZxid.enabled=false` to `ZK_EXTRA_CONFIG`. Once the server has written a new snapshot, you can change both again. For any other cause, see "problem reading snap file" in the log.',
+      "The newest snapshot has a correct checksum, but ZooKeeper cannot read it. Usually `digest.enabled` has changed since the snapshot was written. ZooKeeper 3.9 rejects such a snapshot unless it runs with zk-entrypoint's Java extension, an add-on to the ZooKeeper server. The data is not corrupt, so the automatic repair (`ZK_REPAIR=quorum`) does not replace it.",
+    fix: 'Add `digest.enabled=false` and `serializeLastProcessedZxid.enabled=false` to `ZK_EXTRA_CONFIG`. Once the server has written a new snapshot, you can give both keys the values that you want. If the server still cannot read the snapshot, the cause is a different one: search the log for "problem reading snap file" to see ZooKeeper\'s error.',
   },
   'ZK-VOLUME-077': {
     severity: 'error',
     title: 'A volume that refuses chmod would expose secrets',
     cause:
-      'The volume gives each file the same owner and mode, as an SMB share does, and every user may read them. That is harmless for the data, but a generated file in this directory would contain a password or a private key.',
-    fix: 'Mount the volume with the options `uid=` (the user of the container), `file_mode=0600` and `dir_mode=0700`, or use another volume for that directory.',
+      "zk-entrypoint must write a file that contains a password or a private key to the directory that the message names. The volume there refuses `chmod` and gives every file the same owner and mode, as an SMB share does, and that mode lets every user read the file. Such a volume is harmless for ZooKeeper's data, but would expose the secret.",
+    fix: "Mount the volume with the options `uid=UID`, `file_mode=0600` and `dir_mode=0700`, where UID is the uid of the container's user. In Kubernetes, these go in the `mountOptions` of the StorageClass or PersistentVolume. Alternatively, use another volume for the directory that the message names.",
   },
   'ZK-VOLUME-078': {
     severity: 'warning',
     strict: 'never',
     title: 'A volume that ignores chmod exposes secrets',
     cause:
-      'A generated file in this directory contains a password or a private key, but every user can read it. The volume accepts `chmod` without changing the mode of the file.',
-    fix: 'Mount the volume with the options `uid=` (the user of the container), `file_mode=0600` and `dir_mode=0700`, or use another volume for that directory.',
+      "zk-entrypoint writes a file that contains a password or a private key to the directory that the message names. The volume there accepts `chmod` but does not change the file's mode, so every user can read the secret.",
+    fix: "Mount the volume with the options `uid=UID`, `file_mode=0600` and `dir_mode=0700`, where UID is the uid of the container's user. In Kubernetes, these go in the `mountOptions` of the StorageClass or PersistentVolume. Alternatively, use another volume for the directory that the message names.",
   },
   'ZK-VOLUME-079': {
     severity: 'error',
     title: 'A snapshot lacks an ACL',
     cause:
-      "ZooKeeper cannot load the snapshot, because a znode refers to an ACL that the snapshot lacks (ZOOKEEPER-4689). This happens if the ACL was first used while the snapshot was being written. Normally, zk-entrypoint's Java extension loads such a snapshot anyway, or zk-entrypoint rewrites the snapshot if the extension is off. On this member, Java could not load the extension, or the rewrite failed. The data is intact, so `ZK_REPAIR=quorum` does not move it aside.",
-    fix: 'Make room for a copy of the newest snapshot on the data volume, and start once with `ZK_EXTENSION=false`. That also works for a single server.',
+      'ZooKeeper cannot load the snapshot, because a znode refers to an ACL that the snapshot lacks (ZOOKEEPER-4689). This happens if the ACL was first used while the snapshot was being written. zk-entrypoint normally handles this in one of two ways. Its Java extension, an add-on to the ZooKeeper server, can load such a snapshot. If the extension is off, zk-entrypoint instead rewrites the snapshot at startup, and adds the missing ACL from the transaction log. On this member, either Java could not load the extension, or the rewrite failed. The data is intact, so the automatic repair (`ZK_REPAIR=quorum`) does not replace it.',
+    fix: 'Make sure that the data volume has room for a copy of the newest snapshot. Then start the member once with `ZK_EXTENSION=false`, which makes zk-entrypoint rewrite the snapshot with the missing ACL. This fix needs no other member, so it also works for a standalone server.',
   },
 } satisfies CodeDefinitions;
