@@ -62,3 +62,27 @@ it('after an expired certificate has ended the quorum, renewing it in the Secret
   await release.waitUntilHealthy();
   await writer.verifyNoWriteLost();
 });
+
+it('the data of deleted PVCs can still be saved, and restored into a new ensemble with the saved values', async () => {
+  const { namespace: old } = await ManagedRelease.create('deleted-claims');
+  await old.exec('zk-0', 'zkCli.sh', 'create', '/app', 'kept');
+  expect(await old.exec('zk-0', 'sh', '-c', 'echo conf | nc localhost 2181')).toContain('server.3=');
+  await old.kubectl('delete', 'pvc', '--all', '--wait=false');
+
+  const namespace = await useNamespace('new-ensemble');
+  await old.shell(`kubectl zk backup > ${namespace.directory}/zk.tar`);
+  namespace.writeFile('values.yaml', await old.helm('get', 'values', 'zk', '--output=yaml'));
+  const install = readDocumentedCommands('docs/recovery.md', 'Restore a local archive into a new ensemble');
+  await namespace.shell(install.replace('zk chart', 'zk chart -f values.yaml'));
+  await eventually(async () => {
+    const { stderr } = await namespace.tryRun('kubectl', 'zk', 'restore', 'zk.tar');
+    expect(stderr).toContain('--of zk');
+  });
+  await eventually(() => namespace.kubectl('zk', 'restore', 'zk.tar', '--of=zk', '--dry-run'));
+  await namespace.kubectl('zk', 'restore', 'zk.tar', '--of=zk');
+
+  const release = new ManagedRelease(namespace);
+  await release.upgrade('--set=managedUpgrades.enabled=true');
+  await release.expectComplete();
+  expect(await namespace.exec('zk-2', 'zkCli.sh', 'get', '/app')).toContain('kept');
+});

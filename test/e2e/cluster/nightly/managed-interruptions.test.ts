@@ -1,7 +1,8 @@
+import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { useWriter } from '../../../support/cluster/fixtures.ts';
-import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
+import { HELM_VERSIONS, ManagedRelease, useHelm } from '../../../support/cluster/managed-release.ts';
 
 /** Waits until the Job has deleted a member's pod, and returns the name of the Job's own pod. */
 function waitForFirstRestart({ namespace }: ManagedRelease): Promise<string> {
@@ -91,3 +92,26 @@ it('with rbac.create, turning managed upgrades on or off restarts no pod, and th
   expect(await release.uids()).toEqual(uids);
   await writer.verifyNoWriteLost();
 });
+
+it.each(HELM_VERSIONS)(
+  'after Ctrl-C in Helm %i, the next upgrade is accepted and completes',
+  async (version) => {
+    const release = await ManagedRelease.create('managed-ctrl-c');
+    const { namespace } = release;
+    useHelm(namespace, version);
+    const writer = await useWriter(release);
+
+    const args = ['upgrade', 'zk', 'chart', '--reuse-values', '--timeout=7m', '--set=maxClientCnxns=61'];
+    const helm = execa('helm', args, { ...namespace.processOptions, reject: false });
+    await waitForFirstRestart(release);
+    helm.kill('SIGINT');
+    await helm;
+    expect(await release.helmStatus()).toBe('failed');
+    const selector = '--selector=app.kubernetes.io/instance=zk,app.kubernetes.io/component=rollout';
+    expect(await namespace.kubectl('logs', '--tail=-1', selector)).toContain('restarting zk-');
+
+    await release.upgrade('--set=maxClientCnxns=62');
+    await release.expectComplete();
+    await writer.verifyNoWriteLost();
+  },
+);
