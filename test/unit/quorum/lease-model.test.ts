@@ -1,14 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { isLongTestRun } from '../../support/long.ts';
-import { findViolation, type ModelEnsemble, RULE, type Rule } from './lease-model.ts';
+import { findViolation, type ModelEnsemble, measureWaitOnLateLinks, RULE, type Rule } from './lease-model.ts';
 
 const THREE = { size: 3, voters: [0, 1, 2], leavers: [1, 2] };
 const OBSERVED = { ...THREE, size: 4 };
 const FIVE = { size: 5, voters: [0, 1, 2, 3, 4], leavers: [1, 2, 3] };
+const LONG_SESSIONS = { ...THREE, hasLongSessions: true };
 const SHRINKING = { ...FIVE, leavers: [1, 2], nextVoters: [0, 1, 2] };
 
 const ENSEMBLES: Record<string, ModelEnsemble> = {
   'three voters': THREE,
+  'three voters and long sessions': LONG_SESSIONS,
   'three voters and an observer': OBSERVED,
   'four voters': { size: 4, voters: [0, 1, 2, 3], leavers: [1, 2, 3] },
   'five voters': FIVE,
@@ -38,14 +40,24 @@ describe("the leader's lease", { timeout: 600_000 }, () => {
     expect(findViolation(ensemble, { faults, restarts: false })).toBeUndefined();
   });
 
+  it.each([THREE, FIVE])(
+    'answers a sync if every packet is later than the lease ($size voters)',
+    (ensemble) => {
+      // A sync that does not wait would mean that the lease is held, and so that the links are not late enough.
+      expect(measureWaitOnLateLinks(ensemble)).toBeGreaterThan(0);
+    },
+  );
+
   const controls: [keyof Rule, ModelEnsemble, string][] = [
     ['outwaitsLease', THREE, 'stale read'],
     ['countsFromPing', THREE, 'stale read'],
     ['ignoresClosedConnections', THREE, 'stale read'],
     ['followsReconfig', SHRINKING, 'stale read'],
-    ['holdsRequests', THREE, 'stale read'],
+    ['holdsSyncs', THREE, 'stale read'],
     ['holdsRevalidations', FIVE, 'two holders'],
     ['disconnectsClients', FIVE, 'two holders'],
+    ['disconnectsReturningClients', THREE, 'two holders'],
+    ['allowsForClientTimeout', LONG_SESSIONS, 'two holders'],
     ['reportsLeaseAge', OBSERVED, 'two holders'],
     ['needsPermission', MIXED_ENSEMBLES['a leader without the extension'], 'stale read'],
     ['checksLearners', MIXED_ENSEMBLES['a follower without the extension'], 'two holders'],

@@ -11,12 +11,16 @@ export const RULE = {
   countsFromPing: true,
   ignoresClosedConnections: true,
   followsReconfig: true,
-  /** Without the lease, the leader answers no request. */
-  holdsRequests: true,
-  /** Without the lease, the leader confirms no returning session, on any member. */
+  /** The leader answers a sync once it knows that it held the lease at some time after the sync arrived. */
+  holdsSyncs: true,
+  /** The same goes for a returning session, on any member. */
   holdsRevalidations: true,
   /** A member disconnects a client when the lease was last confirmed a session timeout ago. */
   disconnectsClients: true,
+  /** That includes a client which is still waiting to resume its session. */
+  disconnectsReturningClients: true,
+  /** A long session is disconnected sooner, in case its client notices only by its own timeout. */
+  allowsForClientTimeout: true,
   /** A ping tells how long ago that was. */
   reportsLeaseAge: true,
   /** A follower leaves early only if the leader's pings permit it. */
@@ -41,6 +45,7 @@ export interface ModelEnsemble {
   readonly plain?: readonly number[];
   /** The followers that have an observer behind them, which serves for as long as they follow. */
   readonly observerMasters?: readonly number[];
+  readonly hasLongSessions?: boolean;
 }
 
 export interface ModelOptions {
@@ -54,10 +59,10 @@ export interface ModelOptions {
 
 /** Durations, in steps. */
 const LEASE = 2;
-const SESSION_TIMEOUT = 3;
+const SESSION_TIMEOUTS = { short: 3, long: 9 };
 const GRACE = 2;
-/** All longer ages are alike. */
-const MAX_AGE = LEASE + GRACE + SESSION_TIMEOUT + 1;
+/** How long a packet takes on a late link, in each direction. Every answer then arrives after its lease has ended. */
+const DELAY = 3;
 const NONE = -1;
 
 /** A learner and its connection. Of the packets in one queue, only the newest matters. The numbers are ages. */
@@ -65,6 +70,7 @@ interface Learner {
   /** Whether packets are held up on their way to the learner, and to the leader. */
   isCutIn: boolean;
   isCutOut: boolean;
+  isLate: boolean;
   isPaused: boolean;
   hasLeft: boolean;
   /** Whether the leader has seen the connection close. */
@@ -79,6 +85,9 @@ interface Learner {
   answered: number;
   silence: number;
   leaseAge: number;
+  /** The packets that a late link carries, oldest first. A ping has its own age and that of the lease in it. */
+  latePings: readonly (readonly [number, number])[];
+  lateAnswers: readonly number[];
 }
 
 interface State {
@@ -87,6 +96,8 @@ interface State {
   isReconfigured: boolean;
   leaseAge: number;
   successorAge: number;
+  /** The first sync that the leader has read since the successor's election. Later ones wait at least as long. */
+  syncAge: number;
 }
 
 type Fault = readonly [name: string, apply: (state: State) => void];
@@ -118,8 +129,20 @@ export function findViolation(ensemble: ModelEnsemble, options: ModelOptions): s
   return explore(createHealthyState(ensemble.size), options.faults, '');
 }
 
+/** Returns for how many steps a sync waits if all links have long been late, or undefined if it is never answered. */
+export function measureWaitOnLateLinks(ensemble: ModelEnsemble): number | undefined {
+  const model = new Model({ ...ensemble, leavers: [], hasLongSessions: true }, { faults: 0 });
+  const state = createHealthyState(ensemble.size);
+  for (const learner of state.learners) learner.isLate = true;
+  for (let step = 0; step < 4 * DELAY; step += 1) model.step(state);
+  for (let waited = 0; waited < 4 * DELAY; waited += 1, model.step(state))
+    if (model.wasLeaseHeld(state, waited)) return waited;
+  return undefined;
+}
+
 function createHealthyState(size: number): State {
-  const flags = { isCutIn: false, isCutOut: false, isPaused: false, hasLeft: false, isClosed: false };
+  const faults = { isCutIn: false, isCutOut: false, isLate: false, isPaused: false };
+  const flags = { ...faults, hasLeft: false, isClosed: false };
   const queues = { unreadPing: NONE, unreadLeaseAge: NONE, sentAnswer: NONE, unreadAnswer: NONE };
   return {
     learners: Array.from({ length: size - 1 }, () => ({
@@ -128,11 +151,14 @@ function createHealthyState(size: number): State {
       answered: 0,
       silence: 0,
       leaseAge: 0,
+      latePings: [],
+      lateAnswers: [],
     })),
     isLeaderPaused: false,
     isReconfigured: false,
     leaseAge: 0,
     successorAge: NONE,
+    syncAge: NONE,
   };
 }
 
@@ -141,7 +167,9 @@ const copy = (state: State): State => ({ ...state, learners: state.learners.map(
 function encode({ learners, ...leader }: State): string {
   const codes: number[] = [];
   for (const part of [leader, ...learners])
-    for (const value of Object.values(part)) codes.push(Number(value) + 1);
+    for (const value of Object.values(part))
+      if (Array.isArray(value)) codes.push(value.length, ...value.flat().map((age) => age + 1));
+      else codes.push(Number(value) + 1);
   return String.fromCharCode(...codes);
 }
 
@@ -154,7 +182,8 @@ function listFaults({ size, leavers, nextVoters }: ModelEnsemble): Fault[] {
     cut: (learner) => Object.assign(learner, { isCutIn: true, isCutOut: true }),
     'cut inbound': (learner) => Object.assign(learner, { isCutIn: true }),
     'cut outbound': (learner) => Object.assign(learner, { isCutOut: true }),
-    heal: (learner) => Object.assign(learner, { isCutIn: false, isCutOut: false }),
+    delay: (learner) => Object.assign(learner, { isLate: true }),
+    heal: (learner) => Object.assign(learner, { isCutIn: false, isCutOut: false, isLate: false }),
     'pause or resume': (learner) => Object.assign(learner, { isPaused: !learner.isPaused }),
     // The leader's kernel learns of it at once. A member that restarts behind a cut takes longer than the lease.
     restart: (learner) => learner.isCutOut || Object.assign(learner, { hasLeft: true, isClosed: true }),
@@ -180,25 +209,41 @@ function listFaults({ size, leavers, nextVoters }: ModelEnsemble): Fault[] {
   return faults;
 }
 
-const grow = (age: number) => (age === NONE ? NONE : Math.min(MAX_AGE, age + 1));
 const isQuorum = (voters: readonly number[], isMember: (id: number) => boolean) =>
   2 * voters.filter(isMember).length > voters.length;
+
+/** Removes the packets that have crossed the link, and returns the newest of them. */
+function takeArrived<T>(packets: T[], { isLate }: Learner, getTravelTime: (packet: T) => number) {
+  return packets.splice(0, packets.filter((it) => !isLate || getTravelTime(it) >= DELAY).length).at(-1);
+}
 
 class Model {
   readonly #ensemble: ModelEnsemble;
   readonly #rule: Rule;
   readonly #boundsDelay: boolean;
+  readonly #sessionTimeout: number;
+  /** All longer ages are alike. */
+  readonly #maxAge: number;
 
   constructor(ensemble: ModelEnsemble, { rule, boundsDelay = true }: ModelOptions) {
     this.#ensemble = ensemble;
     this.#rule = { ...RULE, ...rule };
     this.#boundsDelay = boundsDelay;
+    this.#sessionTimeout = SESSION_TIMEOUTS[ensemble.hasLongSessions ? 'long' : 'short'];
+    this.#maxAge = LEASE + GRACE + this.#sessionTimeout + 1;
+  }
+
+  /** Checks whether the leader knows that it held the lease at some time in the last `steps` steps. */
+  wasLeaseHeld({ leaseAge }: State, steps: number): boolean {
+    return leaseAge < Math.min(this.#maxAge, steps + LEASE);
   }
 
   /** Advances the state by one step, and returns the guarantee that it breaks. */
   step(state: State): 'stale read' | 'two holders' | 'assumed away' | undefined {
+    const grow = (age: number) => (age === NONE ? NONE : Math.min(this.#maxAge, age + 1));
     state.leaseAge = grow(state.leaseAge);
     state.successorAge = grow(state.successorAge);
+    state.syncAge = grow(state.syncAge);
     for (const [index, learner] of state.learners.entries()) {
       for (const age of [
         'unreadPing',
@@ -209,31 +254,45 @@ class Model {
         'leaseAge',
       ] as const)
         learner[age] = grow(learner[age]);
-      const readsLastPing = !learner.isPaused && (learner.isCutIn || state.isLeaderPaused);
-      if (this.#boundsDelay && readsLastPing && learner.unreadPing > LEASE + GRACE) return 'assumed away';
-      this.#exchangePackets(state, learner, index + 1);
+      learner.latePings = learner.latePings.map(([age, leaseAge]) => [grow(age), leaseAge]);
+      learner.lateAnswers = learner.lateAnswers.map(grow);
+      this.#deliverPing(state, learner);
+      if (this.#boundsDelay && !learner.isPaused && learner.unreadPing > LEASE + GRACE) return 'assumed away';
+      this.#answerPing(state, learner, index + 1);
     }
+    const ageBefore = state.leaseAge;
     if (!state.isLeaderPaused) this.#renewLease(state);
     const hasLeft = (id: number) => state.learners[id - 1]?.hasLeft === true;
     if (state.successorAge === NONE && isQuorum(this.#getVoters(state), hasLeft)) state.successorAge = 0;
-    if (state.successorAge !== NONE && this.#answersSync(state)) return 'stale read';
-    const expiresAt = SESSION_TIMEOUT + (this.#rule.givesGrace ? GRACE : 0);
-    return state.successorAge >= expiresAt && this.#confirmsSession(state) ? 'two holders' : undefined;
+    if (state.successorAge !== NONE && !state.isLeaderPaused) {
+      state.syncAge = Math.max(0, state.syncAge);
+      const waits = this.#rule.holdsSyncs && this.#keepsRule(0) && !this.wasLeaseHeld(state, state.syncAge);
+      if (!waits) return 'stale read';
+    }
+    return this.#hasTwoHolders(state, state.leaseAge < ageBefore) ? 'two holders' : undefined;
   }
 
-  #exchangePackets(state: State, learner: Learner, id: number): void {
-    if (!state.isLeaderPaused && !learner.isCutIn && !learner.hasLeft) {
-      learner.unreadPing = 0;
-      learner.unreadLeaseAge = this.#rule.reportsLeaseAge ? state.leaseAge : 0;
-    }
+  #deliverPing(state: State, learner: Learner): void {
+    const leaseAge = this.#rule.reportsLeaseAge ? state.leaseAge : 0;
+    const pings = [...learner.latePings];
+    if (!state.isLeaderPaused && !learner.isCutIn) pings.push([0, leaseAge]);
+    const arrived = learner.hasLeft ? undefined : takeArrived(pings, learner, ([age]) => age);
+    if (arrived && !learner.isCutIn) [learner.unreadPing, learner.unreadLeaseAge] = arrived;
+    learner.latePings = learner.hasLeft ? [] : pings;
+  }
+
+  #answerPing(state: State, learner: Learner, id: number): void {
     if (!learner.isPaused && learner.unreadPing !== NONE) {
       learner.sentAnswer = learner.unreadPing;
       learner.leaseAge = learner.unreadLeaseAge;
       learner.silence = 0;
       learner.unreadPing = learner.unreadLeaseAge = NONE;
     }
-    if (!learner.isCutOut && learner.sentAnswer !== NONE) {
-      learner.unreadAnswer = learner.sentAnswer;
+    if (!learner.isCutOut) {
+      const answers = [...learner.lateAnswers];
+      if (learner.sentAnswer !== NONE) answers.push(learner.sentAnswer);
+      learner.unreadAnswer = takeArrived(answers, learner, (age) => age - DELAY) ?? learner.unreadAnswer;
+      learner.lateAnswers = answers;
       learner.sentAnswer = NONE;
     }
     if (!state.isLeaderPaused && learner.unreadAnswer !== NONE) {
@@ -271,26 +330,29 @@ class Model {
     state.leaseAge = age;
   }
 
-  #answersSync({ isLeaderPaused, leaseAge }: State): boolean {
-    return !isLeaderPaused && (leaseAge < LEASE || !this.#rule.holdsRequests || !this.#keepsRule(0));
-  }
-
   #keepsRule(id: number): boolean {
     return !this.#ensemble.plain?.includes(id);
   }
 
-  /** Checks whether any member still tells a client that its session is alive. */
-  #confirmsSession(state: State): boolean {
+  /** Checks whether a client can believe that its session is alive after the successor has expired it. */
+  #hasTwoHolders(state: State, isRenewed: boolean): boolean {
+    const { holdsRevalidations, disconnectsReturningClients, allowsForClientTimeout } = this.#rule;
+    const timeout = this.#sessionTimeout;
+    const expiresIn = timeout + (this.#rule.givesGrace ? GRACE : 0) - state.successorAge;
+    const limit = allowsForClientTimeout ? Math.min(timeout, GRACE + timeout / 3) : timeout;
     const keepsClient = (id: number, leaseAge: number) =>
-      leaseAge < SESSION_TIMEOUT || !this.#rule.disconnectsClients || !this.#keepsRule(id);
-    const revalidates = !state.isLeaderPaused && !this.#rule.holdsRevalidations;
-    return (
-      (!state.isLeaderPaused && keepsClient(0, state.leaseAge)) ||
-      state.learners.some(({ hasLeft, isPaused, isCutIn, isCutOut, leaseAge }, index) => {
-        if (hasLeft) return false;
-        if (this.#ensemble.observerMasters?.includes(index + 1)) return true;
-        return !isPaused && (keepsClient(index + 1, leaseAge) || (revalidates && !isCutIn && !isCutOut));
-      })
-    );
+      leaseAge < limit || !this.#rule.disconnectsClients || !this.#keepsRule(id);
+    // The leader's node may vanish after any answer. Its clients then wait for two thirds of their timeout.
+    if (state.successorAge === NONE || expiresIn > (2 * timeout) / 3) return false;
+    if (!state.isLeaderPaused && keepsClient(0, state.leaseAge)) return true;
+    if (expiresIn > 0) return false;
+    // A late answer releases the sessions that have waited since its ping was sent.
+    if (isRenewed && !disconnectsReturningClients) return true;
+    const revalidates = !state.isLeaderPaused && !holdsRevalidations;
+    return state.learners.some(({ hasLeft, isPaused, isCutIn, isCutOut, leaseAge }, index) => {
+      if (hasLeft) return false;
+      if (this.#ensemble.observerMasters?.includes(index + 1)) return true;
+      return !isPaused && (keepsClient(index + 1, leaseAge) || (revalidates && !isCutIn && !isCutOut));
+    });
   }
 }
