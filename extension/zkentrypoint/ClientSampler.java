@@ -9,9 +9,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -129,22 +129,17 @@ public final class ClientSampler {
     for (Map.Entry<String, Long> opened : OPENED_BY_ADDRESS.entrySet()) {
       out.write("opened " + opened.getKey() + " " + opened.getValue() + "\n");
     }
-    List<WatchTable> watchTables = findWatchTables(server.getZKDatabase().getDataTree());
     for (ZKMBeanInfo bean : beans) {
       if (bean instanceof ConnectionBean) {
-        writeConnection(out, (ServerCnxn) read(ConnectionBean.class, "connection", bean), watchTables);
+        writeConnection(out, (ServerCnxn) read(ConnectionBean.class, "connection", bean), server.getZKDatabase().getDataTree());
       }
     }
   }
 
-  private static void writeConnection(Writer out, ServerCnxn connection, List<WatchTable> watchTables) throws IOException {
+  private static void writeConnection(Writer out, ServerCnxn connection, DataTree tree) throws IOException {
     InetSocketAddress remote = connection.getRemoteSocketAddress();
     if (remote == null) {
       return;
-    }
-    long watches = watchTables.isEmpty() ? -1 : 0;
-    for (WatchTable table : watchTables) {
-      watches += table.count(connection);
     }
     Object[] fields = {
       Long.toHexString(connection.getSessionId()),
@@ -152,54 +147,35 @@ public final class ClientSampler {
       remote.getPort(),
       connection.getPacketsReceived(),
       connection.getOutstandingRequests(),
-      watches,
+      countWatches(tree, connection),
       connection.getLastOperation()
     };
-    out.write("connection");
-    for (Object field : fields) {
-      out.write(" " + field);
-    }
-    out.write("\n");
+    out.write(String.format(Locale.ROOT, "connection %s %s %d %d %d %d %s\n", fields));
   }
 
-  /** Returns nothing with WatchManagerOptimized, which does not keep the watches by connection. */
-  private static List<WatchTable> findWatchTables(DataTree tree) {
-    List<WatchTable> tables = new ArrayList<>();
+  /**
+   * Counts watches in place. ZooKeeper's own report copies them all, which could exhaust a heap that they have filled. Returns -1 with
+   * WatchManagerOptimized, which does not keep the watches by connection.
+   */
+  private static long countWatches(DataTree tree, ServerCnxn connection) {
+    long count = 0;
     try {
       for (String name : List.of("dataWatches", "childWatches")) {
         Object manager = read(DataTree.class, name, tree);
-        tables.add(new WatchTable(manager, (Map<?, ?>) read(manager.getClass(), "watch2Paths", manager)));
+        synchronized (manager) {
+          Object paths = ((Map<?, ?>) read(manager.getClass(), "watch2Paths", manager)).get(connection);
+          if (paths != null) count += paths instanceof Map ? ((Map<?, ?>) paths).size() : ((Collection<?>) paths).size();
+        }
       }
+      return count;
     } catch (ReflectiveOperationException error) {
-      tables.clear();
+      return -1;
     }
-    return tables;
   }
 
   private static Object read(Class<?> type, String name, Object instance) throws ReflectiveOperationException {
     Field field = type.getDeclaredField(name);
     field.setAccessible(true);
     return field.get(instance);
-  }
-
-  /** Counts watches in place. ZooKeeper's own report copies them all, which could exhaust a heap that they have filled. */
-  private static final class WatchTable {
-    private final Object lock;
-    private final Map<?, ?> pathsByWatcher;
-
-    WatchTable(Object lock, Map<?, ?> pathsByWatcher) {
-      this.lock = lock;
-      this.pathsByWatcher = pathsByWatcher;
-    }
-
-    int count(ServerCnxn connection) {
-      synchronized (lock) {
-        Object paths = pathsByWatcher.get(connection);
-        if (paths instanceof Map) {
-          return ((Map<?, ?>) paths).size();
-        }
-        return paths instanceof Collection ? ((Collection<?>) paths).size() : 0;
-      }
-    }
   }
 }
