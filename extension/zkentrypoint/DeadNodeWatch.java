@@ -46,11 +46,6 @@ final class DeadNodeWatch implements Runnable {
     this.peer = peer;
   }
 
-  void recordPacket() {
-    Link current = newestLink;
-    if (current != null && Thread.currentThread() == peer) current.recordPacket();
-  }
-
   @Override
   public void run() {
     while (IS_ON) {
@@ -85,11 +80,16 @@ final class DeadNodeWatch implements Runnable {
     LOG.warn("Disconnecting from server {}, because it is silent and its host {} does not answer", link.id, link.socket.getInetAddress());
   }
 
-  /** Disconnects the clients whose sessions a successor could soon expire. */
+  /** How long the timeouts of the sessions are put off after an early election: syncLimit, but at most its default. */
+  int getGraceMs() {
+    return Math.min(peer.getSyncLimit(), 5) * peer.getTickTime();
+  }
+
+  /** Disconnects the clients whose sessions a successor could soon expire. A client that misses this waits for 2/3 of its timeout. */
   private void disconnectClients(long leaseAgeMs) {
     if (leaseAgeMs < Lease.DURATION_MS) return;
     server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
-      if (leaseAgeMs < timeoutMs) return;
+      if (leaseAgeMs < Math.min(timeoutMs, getGraceMs() + timeoutMs / 3)) return;
       for (ServerCnxnFactory clients : new ServerCnxnFactory[] {server.getServerCnxnFactory(), server.getSecureServerCnxnFactory()}) {
         if (clients != null) clients.closeSession(session, DisconnectReason.CONNECTION_CLOSE_FORCED);
       }

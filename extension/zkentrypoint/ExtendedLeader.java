@@ -1,31 +1,32 @@
 package zkentrypoint;
 
 import java.io.IOException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.apache.zookeeper.KeeperException.SessionExpiredException;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.server.DataTree.ProcessTxnResult;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
-import org.apache.zookeeper.server.quorum.LearnerSyncRequest;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 import org.apache.zookeeper.server.quorum.StateSummary;
 
-/** A leader that answers only while it holds its {@link Lease}, and that can serve without writing a snapshot first. */
+/** A leader that confirms its {@link Lease} for sync and for returning sessions, and that can serve without writing a snapshot first. */
 final class ExtendedLeader extends Leader {
+  /** Returning sessions wait in one queue, because an ObserverMaster expects the answers in order, and the last one sets the owner. */
+  private static final Object RETURNING = new Object();
+
   final Lease lease;
-  private final TrackedDatabase database;
-  /** One thread at most, because an ObserverMaster expects the answers in order. It ends when it is idle. */
-  private final Executor revalidations = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+  private final Server server;
 
   ExtendedLeader(ExtendedServer.Peer peer, Server server) throws IOException {
     super(peer, server);
-    database = server.database;
+    this.server = server;
     lease = server.lease;
   }
 
@@ -35,7 +36,7 @@ final class ExtendedLeader extends Leader {
     super.waitForEpochAck(id, learner);
     if (!(Thread.currentThread() instanceof LearnerHandler)) return;
     lease.addLearner(id, (LearnerHandler) Thread.currentThread());
-    database.prepareDiff(learner.getLastZxid());
+    server.database.prepareDiff(learner.getLastZxid());
   }
 
   /** The last step of a LearnerHandler before it tells its learner that the sync is complete. */
@@ -43,6 +44,7 @@ final class ExtendedLeader extends Leader {
   public void waitForStartup() throws InterruptedException {
     super.waitForStartup();
     lease.updateLearner(Thread.currentThread(), false);
+    if (DeadNodeWatch.IS_ON) Ping.send((LearnerHandler) Thread.currentThread(), lease::stampPing);
   }
 
   @Override
@@ -51,31 +53,33 @@ final class ExtendedLeader extends Leader {
     super.removeLearnerHandler(handler);
   }
 
+  @Override
+  public void commit(long zxid) {
+    server.committedZxid = zxid;
+    super.commit(zxid);
+  }
+
   /** The new voters are in effect, and the followers are about to learn of them. */
   @Override
   public void commitAndActivate(long zxid, long designatedLeader) {
+    server.committedZxid = zxid;
     lease.renew();
     super.commitAndActivate(zxid, designatedLeader);
   }
 
-  /** Only LearnerHandler.ping calls this, for the zxid of the packet. */
+  /** Only LearnerHandler.ping calls this, for a zxid that the stamp replaces. The watch must not wait for this leader's lock. */
   @Override
   public long getLastProposed() {
-    return DeadNodeWatch.IS_ON ? lease.stampPing() : super.getLastProposed();
+    return DeadNodeWatch.IS_ON ? 0 : super.getLastProposed();
   }
 
-  /** ZooKeeper answers the sync of a learner's client without asking a quorum. */
-  @Override
-  public void processSync(LearnerSyncRequest request) {
-    if (lease.await()) super.processSync(request);
-  }
-
-  /** The same goes for a returning client. The LearnerHandler itself must not wait, because its packets renew the lease. */
   @Override
   public void revalidateSession(QuorumPacket request, LearnerHandler handler) {
-    revalidations.execute(() -> {
+    ByteBuffer fields = ByteBuffer.wrap(request.getData());
+    server.checkIfValidGlobalSession(fields.getLong(), fields.getInt());
+    lease.waiting.add(RETURNING, lease.heldFromNow(), () -> {
       try {
-        if (lease.await()) super.revalidateSession(request, handler);
+        super.revalidateSession(request, handler);
       } catch (IOException malformed) {
         handler.shutdown();
       }
@@ -83,12 +87,10 @@ final class ExtendedLeader extends Leader {
   }
 
   static final class Server extends LeaderZooKeeperServer {
-    /** The default syncLimit. */
-    private static final int MAX_GRACE_TICKS = 5;
-
     private final ExtendedServer.Peer peer;
     private final TrackedDatabase database;
     private final Lease lease;
+    private volatile long committedZxid;
 
     Server(FileTxnSnapLog files, ExtendedServer.Peer peer, TrackedDatabase database) throws IOException {
       super(files, peer, database);
@@ -100,24 +102,66 @@ final class ExtendedLeader extends Leader {
     /** After an early election, the clients get as long to find this leader as they would have had after syncLimit. */
     @Override
     protected void startSessionTracker() {
-      if (peer.deadNodeWatch.hasLeftEarly) lease.giveGrace(Math.min(peer.getSyncLimit(), MAX_GRACE_TICKS) * getTickTime());
+      int graceMs = peer.deadNodeWatch.getGraceMs();
+      if (peer.deadNodeWatch.hasLeftEarly) database.getSessionWithTimeOuts().forEach((id, timeoutMs) -> touch(id, timeoutMs + graceMs));
       super.startSessionTracker();
       lease.renew();
     }
 
-    /** Every request of this server's own clients passes here, also their pings. A write is answered by a quorum anyway. */
+    /** ZooKeeper answers the sync of this server's own client without asking a quorum, and ahead of commits that it has yet to apply. */
     @Override
     public void submitRequestNow(Request request) {
-      boolean isWrite = request.isQuorum() && request.type != OpCode.sync;
-      if (isWrite || lease.await()) super.submitRequestNow(request);
-      else requestFinished(request);
+      if (request.type == OpCode.ping || (request.type != OpCode.sync && !lease.waiting.has(request.sessionId))) {
+        super.submitRequestNow(request);
+        return;
+      }
+      // A waiting request keeps its session alive, and counts toward globalOutstandingLimit.
+      Integer timeoutMs = database.getSessionWithTimeOuts().get(request.sessionId);
+      if (timeoutMs != null) touch(request.sessionId, timeoutMs);
+      incInProcess();
+      BooleanSupplier wasHeld = lease.heldFromNow();
+      long zxid = committedZxid;
+      BooleanSupplier isReady = () -> request.type != OpCode.sync || (wasHeld.getAsBoolean() && getLastProcessedZxid() >= zxid);
+      lease.waiting.add(request.sessionId, isReady, () -> {
+        super.submitRequestNow(request);
+        decInProcess();
+      });
     }
 
-    /** This runs in a thread that other clients share, so the client is sent away instead of waiting. */
+    /** A learner expects its syncs and writes to complete in the order in which it sent them (CommitProcessor.queuedWriteRequests). */
     @Override
-    protected void revalidateSession(ServerCnxn client, long session, int timeoutMs) throws IOException {
-      if (lease.isHeld()) super.revalidateSession(client, session, timeoutMs);
-      else client.close(ServerCnxn.DisconnectReason.CONNECTION_CLOSE_FORCED);
+    public void submitLearnerRequest(Request request) {
+      Runnable submit = () -> super.submitLearnerRequest(request);
+      if (request.type == OpCode.sync) lease.waiting.add(request.getOwner(), lease.heldFromNow(), submit);
+      else if (lease.waiting.has(request.getOwner())) lease.waiting.add(request.getOwner(), () -> true, submit);
+      else submit.run();
+    }
+
+    @Override
+    public ProcessTxnResult processTxn(Request request) {
+      ProcessTxnResult result = super.processTxn(request);
+      if (request.getHdr() != null) lease.waiting.releaseAll();
+      return result;
+    }
+
+    /** Unlike ZooKeeper's method, this sets the owner before it answers, because the client's next request arrives in another thread. */
+    @Override
+    protected void revalidateSession(ServerCnxn client, long session, int timeoutMs) {
+      touch(session, timeoutMs);
+      lease.waiting.add(RETURNING, lease.heldFromNow(), () -> {
+        try {
+          setOwner(session, ServerCnxn.me);
+          finishSessionInit(client, touch(session, timeoutMs));
+        } catch (SessionExpiredException expired) {
+          finishSessionInit(client, false);
+        }
+      });
+    }
+
+    @Override
+    public void dumpMonitorValues(BiConsumer<String, Object> response) {
+      super.dumpMonitorValues(response);
+      response.accept("lease_lapse_ms", lease.getReportedLapseMs());
     }
 
     /** ZooKeeper's method sets the zxid, deletes ephemeral znodes that have no session, and writes a snapshot. */

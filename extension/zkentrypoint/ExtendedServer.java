@@ -97,26 +97,11 @@ public final class ExtendedServer extends QuorumPeerMain {
       super.setZabState(state);
     }
 
-    /** Leader.shutdown calls this before it joins the threads that may be waiting for the lease. */
-    @Override
-    public void closeAllConnections() {
-      Lease current = lease;
-      if (current != null) current.end();
-      super.closeAllConnections();
-    }
-
     /** This is the zxid in the server's vote (FastLeaderElection.getInitLastLoggedZxid). */
     @Override
     public long getLastLoggedZxid() {
       long zxid = super.getLastLoggedZxid();
       return stepDown.yieldsTies && zxid > 0 ? zxid - 1 : zxid;
-    }
-
-    /** A learner calls this between any two packets from the leader (Follower.followLeader, Observer.observeLeader). */
-    @Override
-    public boolean isRunning() {
-      deadNodeWatch.recordPacket();
-      return super.isRunning();
     }
 
     /** Replaces the new, empty database that QuorumPeerMain.runFromConfig passes. */

@@ -5,9 +5,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,11 +18,14 @@ import org.slf4j.LoggerFactory;
  * and test/unit/quorum/lease-model.ts checks it.
  */
 final class Lease {
+  private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
   static final long DURATION_MS = 1_000;
-  private static final int PING_STEPS = 200 / Link.STEP_MS;
+  /** A shorter lapse, as in a garbage collection, is not reported. */
+  private static final long REPORTED_LAPSE_MS = 2_000;
   /** The default syncLimit, and the two ticks that a leader may take to notice that it has passed. */
   private static final long RECENT_TICKS = 7;
 
+  final WaitingRequests waiting = new WaitingRequests();
   private final ExtendedServer.Peer peer;
   private final LeaderZooKeeperServer server;
   private final long originMs = Time.currentElapsedTime();
@@ -29,11 +34,9 @@ final class Lease {
   private final Set<Long> plainLearners = ConcurrentHashMap.newKeySet();
   /** When the last ping was sent that enough voters have answered. */
   private volatile long confirmedMs;
-  private volatile boolean hasEnded;
-  private volatile long graceEndsMs;
   private long steps;
   /** Counted in steps of the watch, so that a pause of this JVM does not end its leadership. */
-  private long lapsedMs;
+  private volatile long lapsedMs;
 
   Lease(ExtendedServer.Peer peer, LeaderZooKeeperServer server) {
     this.peer = peer;
@@ -48,27 +51,14 @@ final class Lease {
     return Math.max(0, now() - confirmedMs);
   }
 
-  boolean isHeld() {
-    return !DeadNodeWatch.IS_ON || getAgeMs() < DURATION_MS;
+  long getReportedLapseMs() {
+    return lapsedMs < REPORTED_LAPSE_MS ? 0 : lapsedMs;
   }
 
-  /** Waits until the lease is held. Returns false if the leadership ends first. */
-  boolean await() {
-    if (isHeld()) return true;
-    synchronized (this) {
-      try {
-        while (!isHeld() && !hasEnded) wait();
-      } catch (InterruptedException error) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
-      return !hasEnded;
-    }
-  }
-
-  synchronized void end() {
-    hasEnded = true;
-    notifyAll();
+  /** Returns a check that passes once this leader knows that it held the lease at some time from now on. */
+  BooleanSupplier heldFromNow() {
+    long sinceMs = now();
+    return () -> !DeadNodeWatch.IS_ON || confirmedMs > sinceMs - DURATION_MS;
   }
 
   long stampPing() {
@@ -89,6 +79,7 @@ final class Lease {
       // The handler of an earlier connection may have been added last.
       contacts.put(id, contact);
       renew();
+      waiting.releaseAll();
       return stamp;
     });
   }
@@ -113,7 +104,6 @@ final class Lease {
       if (answeredMs > newestMs && !couldElect(listAnswered(answeredMs, false))) newestMs = answeredMs;
     }
     confirmedMs = newestMs;
-    notifyAll();
   }
 
   /** Checks whether the other voters are a quorum without the loyal ones. */
@@ -134,32 +124,17 @@ final class Lease {
 
   /** Called at each step of the watch. */
   void step() {
-    if (steps++ % PING_STEPS == 0) {
+    if (steps++ % (Ping.INTERVAL_MS / Link.STEP_MS) == 0) {
       for (Contact contact : contacts.values()) if (!contact.isClosed) contact.handler.ping();
     }
-    lapsedMs = isHeld() ? 0 : lapsedMs + Link.STEP_MS;
-    if (lapsedMs == 0) return;
-    // The pings of these clients may be waiting for the lease. Their sessions must still be there if the followers return.
-    long ageMs = getAgeMs();
-    touchSessions(2 * ageMs);
-    // Such a leader serves nobody. With the syncLimit of the Kubernetes tutorial, it would stay for an hour.
-    if (Math.min(lapsedMs, ageMs) < server.getMaxSessionTimeout()) return;
-    LoggerFactory.getLogger(Lease.class).warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
+    waiting.releaseAll();
+    lapsedMs = getAgeMs() < DURATION_MS ? 0 : lapsedMs + Link.STEP_MS;
+    if (lapsedMs == REPORTED_LAPSE_MS) LOG.warn("No quorum has confirmed this leader in time, so sync and returning sessions have to wait");
+    // Such a leader has disconnected every client. With the syncLimit of the Kubernetes tutorial, it would stay for an hour.
+    if (Math.min(lapsedMs, getAgeMs()) < server.getMaxSessionTimeout()) return;
+    LOG.warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
     for (Contact contact : contacts.values()) DeadNodeWatch.abort(contact.handler.getSocket());
-    lapsedMs = 0;
-  }
-
-  /** Lets the timeouts of all sessions begin only after {@code graceMs}. */
-  void giveGrace(int graceMs) {
-    graceEndsMs = now() + graceMs;
-    touchSessions(Long.MAX_VALUE);
-  }
-
-  private void touchSessions(long maxTimeoutMs) {
-    int graceMs = (int) Math.max(0, graceEndsMs - now());
-    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
-      if (timeoutMs <= maxTimeoutMs) server.touch(session, timeoutMs + graceMs);
-    });
+    lapsedMs = REPORTED_LAPSE_MS;
   }
 
   /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that no follower could reach. */

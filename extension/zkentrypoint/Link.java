@@ -16,7 +16,7 @@ final class Link {
   /** A round sends one probe per step. The first go to the health port, because ZooKeeper logs a warning for each that it gets. */
   static final int PROBES = 16;
   private static final int HEALTH_PROBES = 4;
-  /** A silence of this length starts a round. A leader with a lease sends five pings a second. */
+  /** A silence of this length starts a round. A leader with a lease sends five pings a second, whatever the load. */
   private static final int SILENT_STEPS = 500 / STEP_MS;
   /** Allows for clocks that run at different rates. */
   private static final long LEASE_MARGIN_MS = 300;
@@ -26,11 +26,11 @@ final class Link {
   private final int healthPort;
   private final int[] serverPorts;
   private final SocketChannel[] probes = new SocketChannel[PROBES];
-  private volatile boolean hasNewPacket;
-  /** Whether only a packet can tell anything new. More probes would fill the accept backlog of a paused server. */
-  private boolean awaitsPacket;
+  private volatile boolean hasNewPing;
+  /** Whether only a ping can tell anything new. More probes would fill the accept backlog of a paused server. */
+  private boolean awaitsPing;
   private int silentSteps;
-  /** The number of probes since the last packet or answer. */
+  /** The number of probes since the last ping or answer. */
   int unansweredProbes;
   /** The last stamp from the leader, or 0 if it keeps no lease. */
   private long stamp;
@@ -43,12 +43,9 @@ final class Link {
     this.serverPorts = serverPorts;
   }
 
-  /** Called by the thread that reads the connection, as is {@link #recordPing}. All other methods are called by the watch. */
-  void recordPacket() {
-    if (!hasNewPacket) hasNewPacket = true;
-  }
-
+  /** Called by the thread that reads the connection. All other methods are called by the watch. */
   synchronized void recordPing(long newStamp) {
+    hasNewPing = true;
     stamp = newStamp;
     stampReadMs = Time.currentElapsedTime();
   }
@@ -70,18 +67,18 @@ final class Link {
 
   void step() {
     silentSteps++;
-    if (hasNewPacket) {
-      hasNewPacket = awaitsPacket = false;
+    if (hasNewPing) {
+      hasNewPing = awaitsPing = false;
       silentSteps = 0;
       cancelProbes();
     }
-    if (awaitsPacket || silentSteps < SILENT_STEPS || !mayLeave()) return;
+    if (awaitsPing || silentSteps < SILENT_STEPS || !mayLeave()) return;
     int answered = findAnsweredProbe();
     if (answered < 0) answered = sendProbe(unansweredProbes++ % PROBES);
     if (answered < 0) return;
     cancelProbes();
     if (isHealthProbe(answered)) silentSteps = 0;
-    else awaitsPacket = true;
+    else awaitsPing = true;
   }
 
   private boolean isHealthProbe(int index) {

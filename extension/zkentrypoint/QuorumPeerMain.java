@@ -1,7 +1,11 @@
 package zkentrypoint;
 
+import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 
 /**
  * Starts ZooKeeper with the extension, or without it if the extension cannot be loaded.
@@ -11,48 +15,21 @@ import java.util.Arrays;
  * class of the extension or of ZooKeeper directly, so it always links.
  */
 public final class QuorumPeerMain {
-  private static final String[] CLASSES = {
-    "BoundedDatabase",
-    "BoundedDatabase$Entry",
-    "ContinuousLog",
-    "DeadNodeWatch",
-    "ElectionWatch",
-    "ExtendedLeader",
-    "ExtendedLeader$Server",
-    "ExtendedServer",
-    "ExtendedServer$Peer",
-    "HeapBudget",
-    "HeapBudget$Claim",
-    "HeapBudget$Meter",
-    "Lease",
-    "Lease$Contact",
-    "Link",
-    "LogDiff",
-    "LoggedTransactions",
-    "PacedTree",
-    "Ping",
-    "Ping$1",
-    "StepDown",
-    "Supervisor",
-    "Supervisor$1",
-    "TolerantTree",
-    "TrackedDatabase",
-  };
-
   private QuorumPeerMain() {}
 
   public static void main(String[] args) throws Throwable {
     String mainClass = "zkentrypoint.ExtendedServer";
-    try {
-      for (String name : CLASSES) {
+    try (JarFile jar = new JarFile(new File(QuorumPeerMain.class.getProtectionDomain().getCodeSource().getLocation().toURI()))) {
+      for (JarEntry entry : Collections.list(jar.entries())) {
         // Listing the methods makes the JVM link the class now, before the server starts. It must not be initialized yet,
         // because its superclass may read system properties that QuorumPeerConfig sets only when it parses zoo.cfg.
-        load("zkentrypoint.".concat(name)).getDeclaredMethods();
+        if (entry.getName().endsWith(".class")) load(entry.getName().replace(".class", "").replace('/', '.')).getDeclaredMethods();
       }
-      // Ping.listen replaces these fields.
+      // Ping replaces these fields.
       load("org.apache.zookeeper.server.quorum.Learner").getDeclaredField("leaderIs");
       load("org.apache.zookeeper.server.quorum.LearnerHandler").getDeclaredField("ia");
-    } catch (ReflectiveOperationException | LinkageError error) {
+      load("org.apache.zookeeper.server.quorum.LearnerHandler").getDeclaredField("oa");
+    } catch (Exception | LinkageError error) {
       // The supervisor looks for this line (src/config/extension.ts).
       System.err.println("the zk-entrypoint extension was not loaded: " + error);
       mainClass = args[0];

@@ -83,6 +83,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
       restore: supervisor.restore,
       lastBackup:
         supervisor.lastBackupMs === undefined ? undefined : new Date(supervisor.lastBackupMs).toISOString(),
+      leaseLapseSeconds: Math.floor(Number(mntr.get('zk_lease_lapse_ms')) / 1_000) || undefined,
       certificates: supervisor.certificates?.map(({ name, expiresAtMs }) => ({
         name,
         expiresAt: new Date(expiresAtMs).toJSON(),

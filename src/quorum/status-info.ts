@@ -16,6 +16,8 @@ export const StatusInfoSchema = v.object({
   ),
   /** The time of the newest archive that this member has verified. */
   lastBackup: lenient(TimestampSchema),
+  /** For how long no quorum has confirmed this leader in time. Present only with `?verbose`, while that lasts. */
+  leaseLapseSeconds: lenient(CountSchema),
   /** When each key store and trust store expires. `name` is its ZooKeeper property. */
   certificates: lenient(
     listOf(v.object({ name: textMatching(/^[\w.]{1,64}$/), expiresAt: TimestampSchema }), MAX_STORES),

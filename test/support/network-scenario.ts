@@ -18,6 +18,8 @@ export interface Scenario {
   readonly title: string;
   /** Whether a quorum of voters can reach each other but not the leader. Only then may they replace it early. */
   readonly isLeaderCutOff: boolean;
+  /** Whether the links are only slow. All clients are then counted. */
+  readonly isSlow?: boolean;
   /** A fault that is still there afterwards lasts until a write has been acknowledged in spite of it. */
   inject(ensemble: NetworkedEnsemble, roles: Roles): Promise<unknown>;
 }
@@ -25,7 +27,7 @@ export interface Scenario {
 export interface Outcome {
   readonly keepsServing: boolean;
   readonly hadElection: boolean;
-  /** Both numbers count long sessions only. What happens to one of 4 s depends on where in a tick the fault begins. */
+  /** Where a link fails, both numbers count long sessions only. The fate of one of 4 s depends on where in a tick that happens. */
   readonly disconnectedClients: number;
   /** Counts the clients that can move to another member. */
   readonly expiredSessions: number;
@@ -51,9 +53,9 @@ async function findRoles(ensemble: NetworkedEnsemble): Promise<Roles & { epoch: 
   return retryAssertions(queryRoles, { timeoutMs: PATIENCE_MS });
 }
 
-function countClients(history: readonly ClientEvent[], type: ClientEvent['type'], roams: boolean): number {
+function countClients(history: readonly ClientEvent[], type: ClientEvent['type'], isSlow = false): number {
   const isCounted = (client: ClientSpec) =>
-    client.roams === roams && client.sessionTimeoutMs >= LONG_SESSION_MS;
+    isSlow || (client.roams === (type === 'expired') && client.sessionTimeoutMs >= LONG_SESSION_MS);
   return new Set(
     history
       .filter((event) => event.type === type)
@@ -65,7 +67,7 @@ function countClients(history: readonly ClientEvent[], type: ClientEvent['type']
 /** Injects the fault, repairs the network, and waits until every client is served again. */
 export async function runScenario(
   ensemble: NetworkedEnsemble,
-  scenario: Pick<Scenario, 'inject'>,
+  scenario: Pick<Scenario, 'inject' | 'isSlow'>,
 ): Promise<Outcome> {
   await waitForServingMembers(...ensemble.members);
   const { members: addresses, directory } = ensemble;
@@ -79,8 +81,8 @@ export async function runScenario(
     return {
       keepsServing,
       hadElection: (await findRoles(ensemble)).epoch !== roles.epoch,
-      disconnectedClients: countClients(clients.history, 'disconnected', false),
-      expiredSessions: countClients(clients.history, 'expired', true),
+      disconnectedClients: countClients(clients.history, 'disconnected', scenario.isSlow),
+      expiredSessions: countClients(clients.history, 'expired', scenario.isSlow),
       anomalies,
     };
   } finally {

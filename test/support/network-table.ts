@@ -14,7 +14,11 @@ import { type Outcome, runScenario, type Scenario } from './network-scenario.ts'
 import { createEntrypointLaunch, getTestJavaHome, getTestZooKeeperHome } from './real-members.ts';
 
 const TICK_MS = 2_000;
-const DEFAULT_SETTINGS = { ZK_TICK_TIME: String(TICK_MS) };
+/** Enough for the large writes on slow links. */
+const HEAP_MIB = 512;
+const DEFAULT_SETTINGS = { ZK_TICK_TIME: String(TICK_MS), ZK_HEAP_SIZE: `${HEAP_MIB}m` };
+/** Twice the default syncLimit. */
+const SAFE_SESSION_TIMEOUT_MS = 20_000;
 
 const LAUNCHERS = {
   'with the default timeouts': (): Launcher => createEntrypointLaunch(DEFAULT_SETTINGS),
@@ -44,11 +48,16 @@ const describeIdeal = ({ isLeaderCutOff }: Scenario): Outcome => ({
 
 /** ZooKeeper rounds its timeouts to ticks, so the same window differs by up to one tick between two runs. */
 function isWorseThanPlain({ guarantee, fromMs, toMs }: Anomaly, plain: Outcome): boolean {
-  if (guarantee !== 'two lock holders' && guarantee !== 'stale read') return true;
   const plainWindows = plain.anomalies
     .filter((it) => it.guarantee === guarantee)
     .map((it) => it.toMs - it.fromMs);
   return toMs - fromMs > Math.max(0, ...plainWindows) + TICK_MS;
+}
+
+/** Checks an anomaly against the wording of docs/clients.md, whatever plain ZooKeeper does. */
+function breaksGuarantee({ guarantee, client }: Anomaly, variant: Table['variant']): boolean {
+  if (guarantee === 'stale read') return variant !== 'of which every second runs without the extension';
+  return guarantee !== 'two lock holders' || client.sessionTimeoutMs >= SAFE_SESSION_TIMEOUT_MS;
 }
 
 export function describeNetworkTable({ voters, observers, variant, scenarios }: Table): void {
@@ -62,7 +71,7 @@ export function describeNetworkTable({ voters, observers, variant, scenarios }: 
         ourEnsemble = await startNetworkedMembers(voters + observers, LAUNCHERS[variant](), observers);
         if (variant === "with the tutorial's syncLimit") return;
         const installation = { zkHome: getTestZooKeeperHome(), javaHome: getTestJavaHome() };
-        const launch = launchPlainServer(installation, 128, {
+        const launch = launchPlainServer(installation, HEAP_MIB, {
           JVMFLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
         });
         plainEnsemble = await startNetworkedMembers(voters + observers, launch, observers);
@@ -76,8 +85,10 @@ export function describeNetworkTable({ voters, observers, variant, scenarios }: 
             runScenario(ourEnsemble, scenario),
             plainEnsemble ? runScenario(plainEnsemble, scenario) : describeIdeal(scenario),
           ]);
-          const worseAnomalies = ours.anomalies.filter((anomaly) => isWorseThanPlain(anomaly, plain));
-          expect(worseAnomalies.map(({ text }) => text)).toEqual([]);
+          const violations = ours.anomalies.filter(
+            (anomaly) => breaksGuarantee(anomaly, variant) || isWorseThanPlain(anomaly, plain),
+          );
+          expect(violations.map(({ text }) => text)).toEqual([]);
           expect(ours.keepsServing || !plain.keepsServing, 'keeps serving').toBe(true);
           expect(ours.expiredSessions, 'expired sessions').toBeLessThanOrEqual(plain.expiredSessions);
           if (scenario.isLeaderCutOff || plain.hadElection) return;

@@ -19,6 +19,7 @@ export const request = {
   exists: (path: string, watches = false) => build(3, text(path), Buffer.of(Number(watches))),
   setData: (path: string, data: string, version = -1) => build(5, text(path), text(data), int(version)),
   setAcl: (path: string) => build(7, text(path), OPEN_ACL, int(-1)),
+  sync: (path: string) => build(9, text(path)),
   getChildren: (path: string) => build(12, text(path), Buffer.of(0)),
   check: (path: string) => build(13, text(path), int(-1)),
   multi: (parts: readonly Operation[]) =>

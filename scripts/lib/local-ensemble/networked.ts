@@ -36,10 +36,12 @@ export async function createNetworkedEnsemble(options: {
   });
   const watchdogScript = new URL('../../torture/machine/watchdog.ts', import.meta.url);
   const stopWatchdog = startWatchdog(ensemble.directory, watchdogScript, String(runId));
-  const changeRule = ({ id }: LocalMember, change: '-A' | '-D', rule: string) => {
-    const [file = '', ...args] = network.wrapCommand(id, `iptables -w ${change} INPUT ${rule}`.split(' '));
+  const configure = ({ id }: LocalMember, command: string): void => {
+    const [file = '', ...args] = network.wrapCommand(id, command.split(' '));
     runSystemCommand(file, ...args);
   };
+  const changeRule = (member: LocalMember, change: '-A' | '-D', rule: string) =>
+    configure(member, `iptables -w ${change} INPUT ${rule}`);
   const changeLinks = (change: '-A' | '-D', ...sides: [Members, Members]) => {
     for (const [receivers, senders] of [sides, [sides[1], sides[0]]] as const)
       for (const member of senders.length > 0 ? receivers : [])
@@ -47,6 +49,8 @@ export async function createNetworkedEnsemble(options: {
   };
   return {
     ...ensemble,
+    /** Runs a command such as `tc` in the member's network namespace. */
+    configure,
     /** Adds an iptables rule to the member's INPUT chain. */
     filter: (member: LocalMember, rule: string): void => changeRule(member, '-A', rule),
     /** Drops all packets between two groups of members, but not those of this process. */

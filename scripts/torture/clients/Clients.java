@@ -3,6 +3,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -21,6 +22,9 @@ import org.apache.zookeeper.client.HostProvider;
  */
 public final class Clients {
   private static final long PAUSE_MS = 250;
+  private static final int BURST_WRITES = 100;
+  /** The end of a burst ends every pause, so that the clients read while their members may still be applying it. */
+  private static final Object PAUSE = new Object();
   private static final double ORIGIN_MS = System.currentTimeMillis() - System.nanoTime() / 1e6;
   private static volatile boolean isStopping;
 
@@ -46,6 +50,12 @@ public final class Clients {
     return ORIGIN_MS + System.nanoTime() / 1e6;
   }
 
+  private static void pause() throws InterruptedException {
+    synchronized (PAUSE) {
+      PAUSE.wait(PAUSE_MS);
+    }
+  }
+
   private static final class Session implements Watcher {
     private final int client;
     private final String root;
@@ -67,13 +77,16 @@ public final class Clients {
         synchronized (this) {
           server = new ZooKeeper(spec[2], Integer.parseInt(spec[1]), this, false, new Servers(spec));
         }
-        for (; !isStopping && !hasExpired; Thread.sleep(PAUSE_MS)) {
+        for (; !isStopping && !hasExpired; pause()) {
           if (!isConnected) continue;
           if (!hasLock) lock();
           else if (spec[0].equals("write")) write();
+          else if (spec[0].equals("burst")) writeBurst();
+          else if (spec[0].equals("watch")) watchEveryWrite();
           else if (spec[0].equals("sync")) syncAndRead();
           else read("read", now());
           done.acquire();
+          if (spec[0].equals("reconnect")) server.getTestable().closeSocket();
         }
         server.close();
       } catch (Exception error) {
@@ -98,6 +111,21 @@ public final class Clients {
         if (code == 0) print("write", startMs, stat.getVersion());
         done.release();
       }, null);
+    }
+
+    private void writeBurst() throws InterruptedException {
+      Thread.sleep(PAUSE_MS);
+      for (int count = 0; count < BURST_WRITES; count++) write();
+      done.acquire(BURST_WRITES);
+      synchronized (PAUSE) {
+        PAUSE.notifyAll();
+      }
+      done.release();
+    }
+
+    /** The notifications only keep the member busy. */
+    private void watchEveryWrite() {
+      server.addWatch(root, event -> {}, AddWatchMode.PERSISTENT, (code, path, context) -> read("read", now()), null);
     }
 
     private void syncAndRead() {

@@ -9,7 +9,9 @@ import { waitUntil } from '../runner/cluster.ts';
 import { type Anomaly, checkClients, findOrphanedLocks } from './check-clients.ts';
 import { type ClientEvent, type ClientSpec, parseClientEvent } from './history.ts';
 
-const CLIENTS_OF_A_MEMBER: readonly Omit<ClientSpec, 'member'>[] = [
+export type ClientKind = Omit<ClientSpec, 'member'>;
+
+const CLIENTS_OF_A_MEMBER: readonly ClientKind[] = [
   { task: 'write', sessionTimeoutMs: 40_000, roams: false },
   { task: 'sync', sessionTimeoutMs: 30_000, roams: false },
   { task: 'read', sessionTimeoutMs: 18_000, roams: false },
@@ -27,6 +29,8 @@ interface ClientsOptions {
   /** The ensemble's directory, whose cleanup also stops the clients. */
   readonly directory: string;
   readonly javaHome: string;
+  /** The clients to start on the member with that index, instead of the usual six. */
+  listKinds?(member: number): readonly ClientKind[];
 }
 
 export interface Clients {
@@ -40,10 +44,10 @@ export interface Clients {
 
 let runCount = 0;
 
-/** Starts six clients on each member, and waits until all of them work. */
+/** Starts clients on each member, and waits until all of them work. */
 export async function startClients(options: ClientsOptions): Promise<Clients> {
-  const { addresses, directory, javaHome } = options;
-  const specs = addresses.flatMap((_, member) => CLIENTS_OF_A_MEMBER.map((spec) => ({ ...spec, member })));
+  const { addresses, directory, javaHome, listKinds = () => CLIENTS_OF_A_MEMBER } = options;
+  const specs = addresses.flatMap((_, member) => listKinds(member).map((spec) => ({ ...spec, member })));
   const flags = [
     ...['-Xmx96m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Dzookeeper.sasl.client=false'],
     ...['-cp', await compileClients(options)],
@@ -82,7 +86,7 @@ export async function startClients(options: ClientsOptions): Promise<Clients> {
     throw new Error(`some clients get no response on a healthy network\n${(await jvm).stderr}`);
   };
   await waitForAll();
-  const writers = specs.filter(({ task }) => task === 'write');
+  const writers = specs.filter(({ task }) => task === 'write' || task === 'burst');
   return {
     history,
     waitForWrites: (memberCount, timeoutMs) => waitForResponses(writers, memberCount, timeoutMs),

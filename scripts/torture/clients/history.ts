@@ -1,8 +1,12 @@
 /** What the clients of Clients.java have seen. */
 
 export interface ClientSpec {
-  /** A client that only reads never waits for the leader, so it stays connected for as long as its member answers. */
-  readonly task: 'write' | 'sync' | 'read';
+  /**
+   * A client that only reads never waits for the leader, so it stays connected for as long as its member answers. With
+   * `reconnect`, it drops its connection after each read, and with `watch`, it is notified of every write.
+   * A `burst` is a hundred writes at once.
+   */
+  readonly task: 'write' | 'burst' | 'sync' | 'read' | 'reconnect' | 'watch';
   readonly sessionTimeoutMs: number;
   /** The index of the member to which the client connects first. */
   readonly member: number;

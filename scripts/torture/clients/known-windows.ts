@@ -8,6 +8,9 @@ export interface WindowContext {
   readonly plainMembers: readonly string[];
 }
 
+/** docs/clients.md guarantees locks from a session timeout of twice syncLimit. */
+const SAFE_SESSION_TIMEOUT_MS = 6_000;
+
 /** The faults that keep a running member from hearing the others, or from being heard. */
 const SILENCING_FAULT_PATTERN = /^network |STOP|cut off|hangs|hung/;
 
@@ -16,7 +19,14 @@ const KNOWN_WINDOWS: Record<
   (anomaly: Anomaly, silenced: readonly string[], context: WindowContext) => boolean
 > = {
   'a follower that is cut off confirms sessions until it notices': ({ guarantee, client }, silenced) =>
-    guarantee === 'two lock holders' && silenced.length === 1 && silenced.includes(`zk-${client.member}`),
+    guarantee === 'two lock holders' &&
+    client.sessionTimeoutMs < SAFE_SESSION_TIMEOUT_MS &&
+    silenced.join() === `zk-${client.member}`,
+  'a leader without the extension answers sync before it has applied every commit': (
+    { guarantee, client, fromMs, toMs },
+    _,
+    { plainMembers },
+  ) => guarantee === 'stale read' && plainMembers.includes(`zk-${client.member}`) && toMs - fromMs < 1_000,
   'a leader without the extension answers sync until it notices that it has been replaced': (
     { guarantee },
     silenced,

@@ -291,6 +291,11 @@ function listMemberProblems(
 
 function describeProblems({ problems, details }: MemberSummary): string[] {
   const messages = [...problems];
+  if (details?.leaseLapseSeconds) {
+    messages.push(
+      `no quorum has confirmed the leader within 1 s for the last ${formatTimeSpan(details.leaseLapseSeconds * 1_000)}, so sync and reconnecting clients have to wait; check the followers for pauses, and the network between the members`,
+    );
+  }
   // Show rejected connections as a warning that does not make the member unhealthy. The count covers the whole time
   // since the server started, so the problem may have ended long ago.
   if (details?.rejectedConnections) {

@@ -48,15 +48,28 @@ describe('the checker of what clients see', () => {
   it.each([
     ['jvm STOP', 0, ['zk-0'], true],
     ['jvm STOP', 0, [], false],
-    ['jvm STOP', 10, ['zk-0'], false],
+    ['jvm STOP', 3_000, ['zk-0'], false],
     ['leader KILL', 0, ['zk-0'], false],
   ])(
-    'excuses a stale read during "%s" from %i ms with the plain members %j: %s',
+    'excuses a read that is 2 s stale during "%s" from %i ms with the plain members %j: %s',
     (kind, fromMs, plainMembers, isExcused) => {
-      const times = { fromMs, healedMs: 20, toMs: 20, readyMs: 0 };
+      const times = { fromMs, healedMs: 4_000, toMs: 4_000, readyMs: 0 };
       const faults = [{ kind, members: ['zk-0'], mayExit: true, killsSupervisor: false, ...times }];
-      const windows = check('write b 0 1 5; synced-read a 2 3 4').map((it) =>
+      const windows = check('write b 0 1 5; synced-read a 2000 2001 4').map((it) =>
         findKnownWindow(it, { faults, plainMembers }),
+      );
+      expect(windows.map((name) => name !== undefined)).toEqual([isExcused]);
+    },
+  );
+
+  it.each([
+    [['zk-0'], true],
+    [['zk-1'], false],
+  ])(
+    'excuses a briefly stale read on zk-0 without a fault, with the plain members %j: %s',
+    (plainMembers, isExcused) => {
+      const windows = check('write b 0 1 5; synced-read a 2 3 4').map((it) =>
+        findKnownWindow(it, { faults: [], plainMembers }),
       );
       expect(windows.map((name) => name !== undefined)).toEqual([isExcused]);
     },
