@@ -1,6 +1,7 @@
 package zkentrypoint;
 
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Queue;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.ZKDatabase;
@@ -14,8 +15,8 @@ abstract class BoundedDatabase extends ZKDatabase {
   private static final int COPIES = IS_BEFORE_3_9_4 ? 2 : 1;
 
   final HeapBudget budget = new HeapBudget(this::estimateTreeBytes);
-  /** Mirrors the commit log, whose entries have different accessors in each version. Guarded by logLock. */
-  private final Queue<Entry> entries = new ArrayDeque<>();
+  /** The zxid and the size of each transaction in the commit log, whose entries have different accessors in each version. Guarded by logLock. */
+  private final Queue<Map.Entry<Long, Long>> entries = new ArrayDeque<>();
   private long totalBytes;
 
   BoundedDatabase(FileTxnSnapLog files) {
@@ -30,7 +31,7 @@ abstract class BoundedDatabase extends ZKDatabase {
     // The request also refers to the client's connection and message, which is large even if the transaction only records an error.
     Request transaction = new Request(request.sessionId, request.cxid, request.type, request.getHdr(), request.getTxn(), request.zxid);
     transaction.setTxnDigest(request.getTxnDigest());
-    Entry entry = new Entry(request.zxid, COPIES * HeapBudget.measure(request.getTxn()));
+    long bytes = COPIES * HeapBudget.measure(request.getTxn());
     logLock.writeLock().lock();
     try {
       // Newer versions ignore a transaction that they already have.
@@ -38,26 +39,16 @@ abstract class BoundedDatabase extends ZKDatabase {
       int count = committedLog.size();
       super.addCommittedProposal(transaction);
       if (committedLog.size() == count && committedLog.peek() == oldest) return;
-      entries.add(entry);
-      totalBytes += entry.bytes;
-      while (entries.size() > committedLog.size()) totalBytes -= entries.remove().bytes;
+      entries.add(Map.entry(request.zxid, bytes));
+      totalBytes += bytes;
+      while (entries.size() > committedLog.size()) totalBytes -= entries.remove().getValue();
       while (!budget.resizeCommitLog(totalBytes) && entries.size() > 1) {
-        totalBytes -= entries.remove().bytes;
+        totalBytes -= entries.remove().getValue();
         committedLog.remove();
-        minCommittedLog = entries.element().zxid;
+        minCommittedLog = entries.element().getKey();
       }
     } finally {
       logLock.writeLock().unlock();
-    }
-  }
-
-  private static final class Entry {
-    final long zxid;
-    final long bytes;
-
-    Entry(long zxid, long bytes) {
-      this.zxid = zxid;
-      this.bytes = bytes;
     }
   }
 }

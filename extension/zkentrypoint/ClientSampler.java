@@ -52,9 +52,7 @@ public final class ClientSampler {
   private ClientSampler() {}
 
   public static void agentmain(String directory) {
-    if (!IS_RUNNING.compareAndSet(false, true)) {
-      return;
-    }
+    if (!IS_RUNNING.compareAndSet(false, true)) return;
     Thread thread = new Thread(() -> serve(Path.of(directory)), "zk-entrypoint-top");
     thread.setDaemon(true);
     thread.start();
@@ -92,9 +90,7 @@ public final class ClientSampler {
 
   /** A short connection falls between two samples, but it registers a bean too (ServerCnxnFactory.registerConnection). */
   private static void countConnection(Notification notification) {
-    if (!MBeanServerNotification.REGISTRATION_NOTIFICATION.equals(notification.getType())) {
-      return;
-    }
+    if (!MBeanServerNotification.REGISTRATION_NOTIFICATION.equals(notification.getType())) return;
     Matcher name = CONNECTION_NAME.matcher(((MBeanServerNotification) notification).getMBeanName().toString());
     if (name.find() && (OPENED_BY_ADDRESS.size() < MAX_ADDRESSES || OPENED_BY_ADDRESS.containsKey(name.group(1)))) {
       OPENED_BY_ADDRESS.merge(name.group(1), 1L, Long::sum);
@@ -121,9 +117,7 @@ public final class ClientSampler {
         server = (ZooKeeperServer) read(ZooKeeperServerBean.class, "zks", bean);
       }
     }
-    if (server == null || !server.isRunning()) {
-      return;
-    }
+    if (server == null || !server.isRunning()) return;
     long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     out.write("server " + nowMs + " " + server.serverStats().getPacketsReceived() + "\n");
     for (Map.Entry<String, Long> opened : OPENED_BY_ADDRESS.entrySet()) {
@@ -138,19 +132,10 @@ public final class ClientSampler {
 
   private static void writeConnection(Writer out, ServerCnxn connection, DataTree tree) throws IOException {
     InetSocketAddress remote = connection.getRemoteSocketAddress();
-    if (remote == null) {
-      return;
-    }
-    Object[] fields = {
-      Long.toHexString(connection.getSessionId()),
-      remote.getAddress().getHostAddress(),
-      remote.getPort(),
-      connection.getPacketsReceived(),
-      connection.getOutstandingRequests(),
-      countWatches(tree, connection),
-      connection.getLastOperation()
-    };
-    out.write(String.format(Locale.ROOT, "connection %s %s %d %d %d %d %s\n", fields));
+    if (remote == null) return;
+    out.write(String.format(Locale.ROOT, "connection %x %s %d %d %d %d %s\n", connection.getSessionId(), remote.getAddress().getHostAddress(),
+        remote.getPort(), connection.getPacketsReceived(), connection.getOutstandingRequests(), countWatches(tree, connection),
+        connection.getLastOperation()));
   }
 
   /**
