@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.ServerCnxn.DisconnectReason;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -39,8 +40,8 @@ final class DeadNodeWatch implements Runnable {
   private final Set<Long> reachable = ConcurrentHashMap.newKeySet();
   /** The number of unanswered probes at which this learner leaves, or 0 while no quorum is within reach. */
   private int leavesAt;
-  /** Whether this server left its last leader before syncLimit had passed. */
-  volatile boolean hasLeftEarly;
+  /** Until then, a leader that this server has left early would have served in plain ZooKeeper. */
+  private volatile long leftEarlyUntilMs = Long.MIN_VALUE;
 
   DeadNodeWatch(ExtendedServer.Peer peer) {
     this.peer = peer;
@@ -66,18 +67,22 @@ final class DeadNodeWatch implements Runnable {
     Lease lease = peer.lease;
     if (lease != null) {
       lease.step();
-      disconnectClients(lease.getAgeMs());
+      disconnectClients(lease.getAgeMs(), 0);
     }
     if (link == null || link.socket.isClosed()) return;
-    disconnectClients(link.getLeaseAgeMs());
     link.step();
+    disconnectClients(link.getLeaseAgeMs(), link.getSilenceMs());
     int probes = link.unansweredProbes;
     if (probes < HALF_ROUND) leavesAt = 0;
     else if (leavesAt == 0 && probes % Link.PROBES == HALF_ROUND) askVoters();
     else if (leavesAt == 0 && isQuorum(peer, reachable)) leavesAt = probes + (probes <= Link.PROBES ? HALF_ROUND : PROBES_AFTER_OUTAGE);
     if (leavesAt == 0 || probes < leavesAt || probes <= Link.PROBES || !link.leave()) return;
-    hasLeftEarly = true;
+    leftEarlyUntilMs = Time.currentElapsedTime() + getGraceMs();
     LOG.warn("Disconnecting from server {}, because it is silent and its host {} does not answer", link.id, link.socket.getInetAddress());
+  }
+
+  boolean hasLeftEarly() {
+    return Time.currentElapsedTime() < leftEarlyUntilMs;
   }
 
   /** How long the timeouts of the sessions are put off after an early election: syncLimit, but at most its default. */
@@ -85,11 +90,11 @@ final class DeadNodeWatch implements Runnable {
     return Math.min(peer.getSyncLimit(), 5) * peer.getTickTime();
   }
 
-  /** Disconnects the clients whose sessions a successor could soon expire. A client that misses this waits for 2/3 of its timeout. */
-  private void disconnectClients(long leaseAgeMs) {
+  /** Disconnects the clients whose sessions the leader or a successor could soon expire. One that misses this waits 2/3 of its timeout. */
+  private void disconnectClients(long leaseAgeMs, long silenceMs) {
     if (leaseAgeMs < Lease.DURATION_MS) return;
     server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> {
-      if (leaseAgeMs < Math.min(timeoutMs, getGraceMs() + timeoutMs / 3)) return;
+      if (silenceMs < timeoutMs && leaseAgeMs < getGraceMs() + timeoutMs / 3) return;
       for (ServerCnxnFactory clients : new ServerCnxnFactory[] {server.getServerCnxnFactory(), server.getSecureServerCnxnFactory()}) {
         if (clients != null) clients.closeSession(session, DisconnectReason.CONNECTION_CLOSE_FORCED);
       }
@@ -98,7 +103,6 @@ final class DeadNodeWatch implements Runnable {
 
   /** Called when this server begins to serve. An observer may have synced from a follower, whose pings have no stamp. */
   void recordStartOfService() {
-    hasLeftEarly = false;
     server = peer.getActiveServer();
     Learner learner = peer.follower != null ? peer.follower : peer.observer;
     Socket socket = learner == null ? null : learner.getSocket();
@@ -107,9 +111,9 @@ final class DeadNodeWatch implements Runnable {
     Link next = new Link(leader.id, socket, HEALTH_PORT, leader.electionAddr.getOne().getPort(), socket.getPort());
     // The observers behind an ObserverMaster learn nothing about the lease.
     long promise = peer.follower != null && peer.getObserverMasterPort() > 0 ? 0 : Ping.KEEPS_LEASE;
-    Ping.listen(learner, Learner.class, "leaderIs", stamp -> {
+    Ping.listen(learner, Learner.class, "leaderIs", () -> next.hasNewPacket = true, stamp -> {
       next.recordPing(stamp);
-      return stamp | promise;
+      return stamp | promise | (hasLeftEarly() ? Ping.LEFT_EARLY : 0);
     });
     newestLink = next;
   }

@@ -21,13 +21,11 @@ final class ExtendedLeader extends Leader {
   /** Returning sessions wait in one queue, because an ObserverMaster expects the answers in order, and the last one sets the owner. */
   private static final Object RETURNING = new Object();
 
-  final Lease lease;
-  private final Server server;
+  final Server server;
 
   ExtendedLeader(ExtendedServer.Peer peer, Server server) throws IOException {
     super(peer, server);
     this.server = server;
-    lease = server.lease;
   }
 
   /** The last step of a LearnerHandler before it syncs its learner, and the first in which the learner's zxid is known. */
@@ -35,7 +33,7 @@ final class ExtendedLeader extends Leader {
   public void waitForEpochAck(long id, StateSummary learner) throws IOException, InterruptedException {
     super.waitForEpochAck(id, learner);
     if (!(Thread.currentThread() instanceof LearnerHandler)) return;
-    lease.addLearner(id, (LearnerHandler) Thread.currentThread());
+    server.lease.addLearner(id, (LearnerHandler) Thread.currentThread());
     server.database.prepareDiff(learner.getLastZxid());
   }
 
@@ -43,13 +41,13 @@ final class ExtendedLeader extends Leader {
   @Override
   public void waitForStartup() throws InterruptedException {
     super.waitForStartup();
-    lease.updateLearner(Thread.currentThread(), false);
-    if (DeadNodeWatch.IS_ON) Ping.send((LearnerHandler) Thread.currentThread(), lease::stampPing);
+    server.lease.updateLearner(Thread.currentThread(), false);
+    if (DeadNodeWatch.IS_ON) Ping.send((LearnerHandler) Thread.currentThread(), server.lease::stampPing);
   }
 
   @Override
   public void removeLearnerHandler(LearnerHandler handler) {
-    lease.updateLearner(handler, true);
+    server.lease.updateLearner(handler, true);
     super.removeLearnerHandler(handler);
   }
 
@@ -63,7 +61,7 @@ final class ExtendedLeader extends Leader {
   @Override
   public void commitAndActivate(long zxid, long designatedLeader) {
     server.committedZxid = zxid;
-    lease.renew();
+    server.lease.renew();
     super.commitAndActivate(zxid, designatedLeader);
   }
 
@@ -77,7 +75,7 @@ final class ExtendedLeader extends Leader {
   public void revalidateSession(QuorumPacket request, LearnerHandler handler) {
     ByteBuffer fields = ByteBuffer.wrap(request.getData());
     server.checkIfValidGlobalSession(fields.getLong(), fields.getInt());
-    lease.waiting.add(RETURNING, lease.heldFromNow(), () -> {
+    server.lease.waiting.add(RETURNING, server.lease.heldFromNow(), () -> {
       try {
         super.revalidateSession(request, handler);
       } catch (IOException malformed) {
@@ -89,7 +87,7 @@ final class ExtendedLeader extends Leader {
   static final class Server extends LeaderZooKeeperServer {
     private final ExtendedServer.Peer peer;
     private final TrackedDatabase database;
-    private final Lease lease;
+    final Lease lease;
     private volatile long committedZxid;
 
     Server(FileTxnSnapLog files, ExtendedServer.Peer peer, TrackedDatabase database) throws IOException {
@@ -99,11 +97,9 @@ final class ExtendedLeader extends Leader {
       lease = new Lease(peer, this);
     }
 
-    /** After an early election, the clients get as long to find this leader as they would have had after syncLimit. */
     @Override
     protected void startSessionTracker() {
-      int graceMs = peer.deadNodeWatch.getGraceMs();
-      if (peer.deadNodeWatch.hasLeftEarly) database.getSessionWithTimeOuts().forEach((id, timeoutMs) -> touch(id, timeoutMs + graceMs));
+      if (peer.deadNodeWatch.hasLeftEarly()) lease.giveGrace();
       super.startSessionTracker();
       lease.renew();
     }
@@ -131,10 +127,9 @@ final class ExtendedLeader extends Leader {
     /** A learner expects its syncs and writes to complete in the order in which it sent them (CommitProcessor.queuedWriteRequests). */
     @Override
     public void submitLearnerRequest(Request request) {
-      Runnable submit = () -> super.submitLearnerRequest(request);
-      if (request.type == OpCode.sync) lease.waiting.add(request.getOwner(), lease.heldFromNow(), submit);
-      else if (lease.waiting.has(request.getOwner())) lease.waiting.add(request.getOwner(), () -> true, submit);
-      else submit.run();
+      boolean isSync = request.type == OpCode.sync;
+      if (!isSync && !lease.waiting.has(request.getOwner())) super.submitLearnerRequest(request);
+      else lease.waiting.add(request.getOwner(), isSync ? lease.heldFromNow() : () -> true, () -> super.submitLearnerRequest(request));
     }
 
     @Override
@@ -161,7 +156,7 @@ final class ExtendedLeader extends Leader {
     @Override
     public void dumpMonitorValues(BiConsumer<String, Object> response) {
       super.dumpMonitorValues(response);
-      response.accept("lease_lapse_ms", lease.getReportedLapseMs());
+      response.accept("lease_lapse_ms", lease.lapsedMs);
     }
 
     /** ZooKeeper's method sets the zxid, deletes ephemeral znodes that have no session, and writes a snapshot. */

@@ -84,7 +84,7 @@ public final class ExtendedServer extends QuorumPeerMain {
     @Override
     protected synchronized void setLeader(Leader newLeader) {
       if (lease != null) stepDown.recordEndOfLeadership(lease);
-      lease = newLeader == null ? null : ((ExtendedLeader) newLeader).lease;
+      lease = newLeader == null ? null : ((ExtendedLeader) newLeader).server.lease;
       super.setLeader(newLeader);
     }
 

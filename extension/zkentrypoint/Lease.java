@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 final class Lease {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
   static final long DURATION_MS = 1_000;
-  /** A shorter lapse, as in a garbage collection, is not reported. */
-  private static final long REPORTED_LAPSE_MS = 2_000;
+  /** A shorter lapse, as in a garbage collection, is not logged. */
+  private static final long LOGGED_LAPSE_MS = 2_000;
   /** The default syncLimit, and the two ticks that a leader may take to notice that it has passed. */
   private static final long RECENT_TICKS = 7;
 
@@ -34,9 +34,10 @@ final class Lease {
   private final Set<Long> plainLearners = ConcurrentHashMap.newKeySet();
   /** When the last ping was sent that enough voters have answered. */
   private volatile long confirmedMs;
+  private boolean hasGivenGrace;
   private long steps;
   /** Counted in steps of the watch, so that a pause of this JVM does not end its leadership. */
-  private volatile long lapsedMs;
+  volatile long lapsedMs;
 
   Lease(ExtendedServer.Peer peer, LeaderZooKeeperServer server) {
     this.peer = peer;
@@ -49,10 +50,6 @@ final class Lease {
 
   long getAgeMs() {
     return Math.max(0, now() - confirmedMs);
-  }
-
-  long getReportedLapseMs() {
-    return lapsedMs < REPORTED_LAPSE_MS ? 0 : lapsedMs;
   }
 
   /** Returns a check that passes once this leader knows that it held the lease at some time from now on. */
@@ -72,10 +69,11 @@ final class Lease {
     contact.answeredMs = now() + (long) peer.getInitLimit() * peer.getTickTime() - DURATION_MS;
     contacts.put(id, contact);
     renew();
-    Ping.listen(handler, LearnerHandler.class, "ia", stamp -> {
+    Ping.listen(handler, LearnerHandler.class, "ia", () -> {}, stamp -> {
+      if ((stamp & Ping.LEFT_EARLY) != 0) giveGrace();
       if ((stamp & Ping.KEEPS_LEASE) == 0) plainLearners.add(id);
       else plainLearners.remove(id);
-      contact.answeredMs = Ping.getSentMs(stamp);
+      contact.answeredMs = stamp & Ping.SENT_MS_MASK;
       // The handler of an earlier connection may have been added last.
       contacts.put(id, contact);
       renew();
@@ -129,12 +127,21 @@ final class Lease {
     }
     waiting.releaseAll();
     lapsedMs = getAgeMs() < DURATION_MS ? 0 : lapsedMs + Link.STEP_MS;
-    if (lapsedMs == REPORTED_LAPSE_MS) LOG.warn("No quorum has confirmed this leader in time, so sync and returning sessions have to wait");
+    if (lapsedMs == LOGGED_LAPSE_MS) LOG.warn("No quorum has confirmed this leader in time, so sync and returning sessions have to wait");
     // Such a leader has disconnected every client. With the syncLimit of the Kubernetes tutorial, it would stay for an hour.
     if (Math.min(lapsedMs, getAgeMs()) < server.getMaxSessionTimeout()) return;
     LOG.warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
     for (Contact contact : contacts.values()) DeadNodeWatch.abort(contact.handler.getSocket());
-    lapsedMs = REPORTED_LAPSE_MS;
+    lapsedMs = LOGGED_LAPSE_MS;
+  }
+
+  /** After an early election, the clients get as long to find this leader as they would have had after syncLimit. */
+  synchronized void giveGrace() {
+    int graceMs = peer.deadNodeWatch.getGraceMs();
+    // A learner that returns to an older leader has ended no leadership.
+    if (hasGivenGrace || now() > graceMs) return;
+    hasGivenGrace = true;
+    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> server.touch(session, timeoutMs + graceMs));
   }
 
   /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that no follower could reach. */

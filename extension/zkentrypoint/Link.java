@@ -16,7 +16,7 @@ final class Link {
   /** A round sends one probe per step. The first go to the health port, because ZooKeeper logs a warning for each that it gets. */
   static final int PROBES = 16;
   private static final int HEALTH_PROBES = 4;
-  /** A silence of this length starts a round. A leader with a lease sends five pings a second, whatever the load. */
+  /** A silence of this length starts a round. A leader with a lease sends five pings a second. */
   private static final int SILENT_STEPS = 500 / STEP_MS;
   /** Allows for clocks that run at different rates. */
   private static final long LEASE_MARGIN_MS = 300;
@@ -26,11 +26,13 @@ final class Link {
   private final int healthPort;
   private final int[] serverPorts;
   private final SocketChannel[] probes = new SocketChannel[PROBES];
-  private volatile boolean hasNewPing;
-  /** Whether only a ping can tell anything new. More probes would fill the accept backlog of a paused server. */
-  private boolean awaitsPing;
+  /** Set by the thread that reads the connection. */
+  volatile boolean hasNewPacket;
+  /** Whether only a packet can tell anything new. More probes would fill the accept backlog of a paused server. */
+  private boolean awaitsPacket;
   private int silentSteps;
-  /** The number of probes since the last ping or answer. */
+  private long heardMs = Time.currentElapsedTime();
+  /** The number of probes since the last packet or answer. */
   int unansweredProbes;
   /** The last stamp from the leader, or 0 if it keeps no lease. */
   private long stamp;
@@ -45,13 +47,16 @@ final class Link {
 
   /** Called by the thread that reads the connection. All other methods are called by the watch. */
   synchronized void recordPing(long newStamp) {
-    hasNewPing = true;
     stamp = newStamp;
     stampReadMs = Time.currentElapsedTime();
   }
 
   synchronized long getLeaseAgeMs() {
     return stamp == 0 ? 0 : Ping.getLeaseAgeMs(stamp) + Time.currentElapsedTime() - stampReadMs;
+  }
+
+  synchronized long getSilenceMs() {
+    return stamp == 0 ? 0 : Time.currentElapsedTime() - heardMs;
   }
 
   synchronized boolean mayLeave() {
@@ -67,18 +72,19 @@ final class Link {
 
   void step() {
     silentSteps++;
-    if (hasNewPing) {
-      hasNewPing = awaitsPing = false;
+    if (hasNewPacket) {
+      hasNewPacket = awaitsPacket = false;
+      heardMs = Time.currentElapsedTime();
       silentSteps = 0;
       cancelProbes();
     }
-    if (awaitsPing || silentSteps < SILENT_STEPS || !mayLeave()) return;
+    if (awaitsPacket || silentSteps < SILENT_STEPS || !mayLeave()) return;
     int answered = findAnsweredProbe();
     if (answered < 0) answered = sendProbe(unansweredProbes++ % PROBES);
     if (answered < 0) return;
     cancelProbes();
     if (isHealthProbe(answered)) silentSteps = 0;
-    else awaitsPing = true;
+    else awaitsPacket = true;
   }
 
   private boolean isHealthProbe(int index) {

@@ -23,11 +23,14 @@ final class Ping {
   static final long MAY_LEAVE = 1L << 62;
   /** Set in the answer: this learner disconnects its clients when the lease no longer covers them. */
   static final long KEEPS_LEASE = 1L << 61;
+  /** Set in the answer: this learner has just left another leader early, which may still have clients. */
+  static final long LEFT_EARLY = 1L << 60;
   /** Leader.PING is not public. */
   private static final int TYPE = 5;
-  /** The low bits hold the time of sending, which lasts for 34 years, and the next ones the age of the lease, up to 58 hours. */
+  /** The low bits hold the time of sending, which lasts for 34 years, and the next ones the age of the lease, up to 29 hours. */
   private static final int TIME_BITS = 40;
-  private static final long MAX_AGE = (1 << 21) - 1;
+  static final long SENT_MS_MASK = (1L << TIME_BITS) - 1;
+  private static final long MAX_AGE = (1 << 20) - 1;
   private static final long AGE_UNIT_MS = 100;
 
   private Ping() {}
@@ -36,20 +39,17 @@ final class Ping {
     return Long.MIN_VALUE | Math.min(MAX_AGE, leaseAgeMs / AGE_UNIT_MS) << TIME_BITS | sentMs;
   }
 
-  static long getSentMs(long stamp) {
-    return stamp & (1L << TIME_BITS) - 1;
-  }
-
   static long getLeaseAgeMs(long stamp) {
     return (stamp >> TIME_BITS & MAX_AGE) * AGE_UNIT_MS;
   }
 
-  /** Passes each stamp that {@code reader} receives through {@code listener}. */
-  static void listen(Object reader, Class<?> type, String fieldName, LongUnaryOperator listener) {
+  /** Passes each stamp that {@code reader} receives through {@code listener}, and reports every packet. */
+  static void listen(Object reader, Class<?> type, String fieldName, Runnable onPacket, LongUnaryOperator listener) {
     wrap(reader, type, fieldName, archive -> new BinaryInputArchive(null) {
       @Override
       public void readRecord(Record record, String tag) throws IOException {
         ((InputArchive) archive).readRecord(record, tag);
+        onPacket.run();
         QuorumPacket packet = (QuorumPacket) record;
         if (packet.getType() == TYPE && packet.getZxid() < 0) packet.setZxid(listener.applyAsLong(packet.getZxid()));
       }

@@ -23,6 +23,9 @@ type UnsentKeys<Read, Sent, Key = never> = Read extends readonly (infer Item)[]
       ? Key
       : never;
 
+/** The extension logs a lapse of the leader's lease after this long (Lease.java). */
+const REPORTED_LAPSE_MS = 2_000;
+
 /**
  * Builds the JSON object that `/status` returns. An unknown value is null. The `status` command and members that run
  * other versions of zk-entrypoint parse this object, so its field names must not change.
@@ -32,6 +35,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
   const srvr = probeInput.srvr?.serving === true ? probeInput.srvr : undefined;
   const srvrFailure = probeInput.srvr?.serving === false ? probeInput.srvr : undefined;
   const mntr = parseMntr(commandResults.mntr?.kind === 'answer' ? commandResults.mntr.text : '');
+  const leaseLapseMs = Number(mntr.get('zk_lease_lapse_ms'));
   const status = {
     entrypoint: {
       version: supervisor.entrypointVersion,
@@ -83,7 +87,7 @@ export function buildStatusJson({ supervisor, commandResults, replica }: RouteIn
       restore: supervisor.restore,
       lastBackup:
         supervisor.lastBackupMs === undefined ? undefined : new Date(supervisor.lastBackupMs).toISOString(),
-      leaseLapseSeconds: Math.floor(Number(mntr.get('zk_lease_lapse_ms')) / 1_000) || undefined,
+      leaseLapseSeconds: leaseLapseMs >= REPORTED_LAPSE_MS ? Math.floor(leaseLapseMs / 1_000) : undefined,
       certificates: supervisor.certificates?.map(({ name, expiresAtMs }) => ({
         name,
         expiresAt: new Date(expiresAtMs).toJSON(),

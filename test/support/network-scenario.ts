@@ -18,7 +18,7 @@ export interface Scenario {
   readonly title: string;
   /** Whether a quorum of voters can reach each other but not the leader. Only then may they replace it early. */
   readonly isLeaderCutOff: boolean;
-  /** Whether the links are only slow. All clients are then counted. */
+  /** Whether the links are only slow. All clients are then counted, except those of a member that is restarted. */
   readonly isSlow?: boolean;
   /** A fault that is still there afterwards lasts until a write has been acknowledged in spite of it. */
   inject(ensemble: NetworkedEnsemble, roles: Roles): Promise<unknown>;
@@ -53,9 +53,11 @@ async function findRoles(ensemble: NetworkedEnsemble): Promise<Roles & { epoch: 
   return retryAssertions(queryRoles, { timeoutMs: PATIENCE_MS });
 }
 
-function countClients(history: readonly ClientEvent[], type: ClientEvent['type'], isSlow = false): number {
-  const isCounted = (client: ClientSpec) =>
-    isSlow || (client.roams === (type === 'expired') && client.sessionTimeoutMs >= LONG_SESSION_MS);
+function countClients(
+  history: readonly ClientEvent[],
+  type: ClientEvent['type'],
+  isCounted: (client: ClientSpec) => boolean,
+): number {
   return new Set(
     history
       .filter((event) => event.type === type)
@@ -74,6 +76,11 @@ export async function runScenario(
   const clients = await startClients({ addresses, directory, javaHome: getTestJavaHome() });
   try {
     const roles = await findRoles(ensemble);
+    const pids = addresses.map(({ pid }) => pid);
+    const select = (roams: boolean) => (client: ClientSpec) =>
+      scenario.isSlow
+        ? addresses[client.member]?.pid === pids[client.member]
+        : client.roams === roams && client.sessionTimeoutMs >= LONG_SESSION_MS;
     await scenario.inject(ensemble, roles);
     const keepsServing = await clients.waitForWrites(1, PATIENCE_MS);
     ensemble.heal();
@@ -81,8 +88,8 @@ export async function runScenario(
     return {
       keepsServing,
       hadElection: (await findRoles(ensemble)).epoch !== roles.epoch,
-      disconnectedClients: countClients(clients.history, 'disconnected', scenario.isSlow),
-      expiredSessions: countClients(clients.history, 'expired', scenario.isSlow),
+      disconnectedClients: countClients(clients.history, 'disconnected', select(false)),
+      expiredSessions: countClients(clients.history, 'expired', select(true)),
       anomalies,
     };
   } finally {

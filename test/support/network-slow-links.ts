@@ -12,21 +12,24 @@ interface Load {
   readonly writeKb: number;
   /** The number of writes in flight. */
   readonly count: number;
+  /** How long a packet can wait in the link's own queue. */
+  readonly queueMs?: number;
 }
 
 const LOADS: readonly Load[] = [
   { mbitPerSecond: 100, writeKb: 100, count: 300 },
   { mbitPerSecond: 50, writeKb: 900, count: 20 },
   { mbitPerSecond: 20, writeKb: 10, count: 400 },
+  { mbitPerSecond: 40, writeKb: 100, count: 100, queueMs: 1_000 },
 ];
 const LOAD_MS = 20_000;
-const SNAPSHOT_ZNODES = 40;
+const SNAPSHOT_ZNODES = 15;
 
 /** Limits what each member sends, and keeps writes in flight through `entries` while `action` runs. */
 async function saturateLinks(
   ensemble: NetworkedEnsemble,
   entries: readonly LocalMember[],
-  { mbitPerSecond, writeKb, count }: Load,
+  { mbitPerSecond, writeKb, count, queueMs = 50 }: Load,
   action: () => Promise<unknown>,
 ): Promise<void> {
   const clients = await Promise.all(entries.map((member) => connectRawClient(member)));
@@ -34,7 +37,7 @@ async function saturateLinks(
   for (const member of ensemble.members)
     ensemble.configure(
       member,
-      `tc qdisc add dev eth0 root tbf rate ${mbitPerSecond}mbit burst 128kb latency 50ms`,
+      `tc qdisc add dev eth0 root tbf rate ${mbitPerSecond}mbit burst 128kb latency ${queueMs}ms`,
     );
   const update = request.setData('/load', 'x'.repeat(writeKb * 1_000));
   let isDone = false;

@@ -18,6 +18,7 @@ import {
   write,
 } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import type { NetworkedEnsemble } from '../../../scripts/lib/local-ensemble/networked.ts';
+import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import {
   DISCONNECT_MESSAGE,
   expectFailover,
@@ -240,6 +241,33 @@ describeWatch('the watch for dead nodes', () => {
         expect(await session.get('/')).toMatchObject({ kind: 'done' });
       },
     );
+  });
+
+  it('gives the sessions their grace period if a follower other than the winner has left early', async () => {
+    const ensemble = await startForTest(3, createEntrypointLaunch(PATIENT_SETTINGS));
+    const leader = await ensemble.leader();
+    const [leaver, winner] = ensemble.members.filter((member) => member !== leader) as [
+      LocalMember,
+      LocalMember,
+    ];
+    const holder = await connectToMember({ host: leader.host, port: leader.port, timeoutMs: 4_000 });
+    if (holder.kind === 'failed') throw new Error('the leader refuses a session');
+    onTestFinished(() => holder.close());
+    await holder.create({ path: '/lock', value: '', ephemeral: true });
+    await read(winner, '/lock');
+    await cutPower(winner);
+    // The leaver finds no quorum until the other follower is back, which has the same zxid and a higher id.
+    ensemble.isolate(leader);
+    winner.start();
+    await expect.poll(() => leaver.readLog()).toContain(DISCONNECT_MESSAGE);
+    const leftMs = performance.now();
+    await waitForNewLeader([leaver, winner]);
+    expect(await winner.querySrvr()).toMatchObject({ mode: 'leader' });
+    const rival = await openMemberSession(winner);
+    onTestFinished(() => rival.close());
+    await expect.poll(() => rival.get('/lock')).toMatchObject({ reason: 'no-node' });
+    // The grace period and the session timeout are 10 s each. A slow machine can only make this longer.
+    expect(performance.now() - leftMs).toBeGreaterThan(18_000);
   });
 
   it('is turned off by ZK_DEAD_NODE_DETECTION=false', async () => {

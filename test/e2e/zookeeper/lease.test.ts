@@ -1,4 +1,5 @@
 /** What waits for the leader's lease and what does not, and the guarantees of docs/clients.md on a healthy ensemble. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import {
@@ -117,6 +118,15 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an obs
     await expect
       .poll(async () => (await leader.run(['status'])).stdout)
       .not.toContain('No quorum has confirmed');
+  });
+
+  it('keep a short session on the leader connected through a longer pause of the followers', async () => {
+    const leader = await ensemble.leader();
+    const shortSession = { ...kind('read'), sessionTimeoutMs: 4_000 };
+    const clients = await start((member) => (ensemble.members[member] === leader ? [shortSession] : []));
+    const followers = ensemble.members.slice(0, 3).filter((member) => member !== leader);
+    await pause(followers, 'JVM', () => sleep(5_000));
+    expect(clients.history.filter(({ type }) => type === 'disconnected')).toEqual([]);
   });
 
   it('answer sync and resume sessions on links where every answer is older than the lease', async () => {

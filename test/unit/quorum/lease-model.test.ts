@@ -74,7 +74,8 @@ describe("the leader's lease", { timeout: 600_000 }, () => {
     expect(new Set(controls.map(([part]) => part))).toEqual(new Set(Object.keys(RULE)));
   });
 
-  it('relies on the last ping that a learner reads not being older than the lease and the grace', () => {
-    expect(findViolation(OBSERVED, { faults: 3, boundsDelay: false })).toContain('two holders');
-  });
+  if (isLongTestRun)
+    it('relies on the last ping that a learner reads not being too old', () => {
+      expect(findViolation(OBSERVED, { faults: 3, boundsDelay: false })).toContain('two holders');
+    });
 });

@@ -15,11 +15,11 @@ export const RULE = {
   holdsSyncs: true,
   /** The same goes for a returning session, on any member. */
   holdsRevalidations: true,
-  /** A member disconnects a client when the lease was last confirmed a session timeout ago. */
+  /** A member disconnects a client when the lease was last confirmed so long ago that a successor could expire it. */
   disconnectsClients: true,
   /** That includes a client which is still waiting to resume its session. */
   disconnectsReturningClients: true,
-  /** A long session is disconnected sooner, in case its client notices only by its own timeout. */
+  /** It does so early enough for a client that notices only by its own timeout. */
   allowsForClientTimeout: true,
   /** A ping tells how long ago that was. */
   reportsLeaseAge: true,
@@ -27,7 +27,7 @@ export const RULE = {
   needsPermission: true,
   /** The leader permits it only if every learner keeps the rule. */
   checksLearners: true,
-  /** A successor that was elected early starts the session timers late. */
+  /** A successor starts the session timers late. Without a follower that left early, the old leader ends as in plain ZooKeeper. */
   givesGrace: true,
 };
 
@@ -51,7 +51,7 @@ export interface ModelEnsemble {
 export interface ModelOptions {
   readonly faults: number;
   readonly rule?: Partial<Rule>;
-  /** False to drop the assumption that the last ping which a learner reads was delayed by no more than the lease and the grace. */
+  /** False to drop the assumption that the last ping which a learner reads is no later than the lease and 2/3 of a session timeout. */
   readonly boundsDelay?: boolean;
   /** False to leave out the restarts of learners. */
   readonly restarts?: boolean;
@@ -60,7 +60,7 @@ export interface ModelOptions {
 /** Durations, in steps. */
 const LEASE = 2;
 const SESSION_TIMEOUTS = { short: 3, long: 9 };
-const GRACE = 2;
+const GRACE = 3;
 /** How long a packet takes on a late link, in each direction. Every answer then arrives after its lease has ended. */
 const DELAY = 3;
 const NONE = -1;
@@ -257,7 +257,8 @@ class Model {
       learner.latePings = learner.latePings.map(([age, leaseAge]) => [grow(age), leaseAge]);
       learner.lateAnswers = learner.lateAnswers.map(grow);
       this.#deliverPing(state, learner);
-      if (this.#boundsDelay && !learner.isPaused && learner.unreadPing > LEASE + GRACE) return 'assumed away';
+      const isTooLate = !learner.isPaused && learner.unreadPing > LEASE + (2 * this.#sessionTimeout) / 3;
+      if (this.#boundsDelay && isTooLate) return 'assumed away';
       this.#answerPing(state, learner, index + 1);
     }
     const ageBefore = state.leaseAge;
@@ -339,7 +340,7 @@ class Model {
     const { holdsRevalidations, disconnectsReturningClients, allowsForClientTimeout } = this.#rule;
     const timeout = this.#sessionTimeout;
     const expiresIn = timeout + (this.#rule.givesGrace ? GRACE : 0) - state.successorAge;
-    const limit = allowsForClientTimeout ? Math.min(timeout, GRACE + timeout / 3) : timeout;
+    const limit = GRACE + (allowsForClientTimeout ? timeout / 3 : timeout);
     const keepsClient = (id: number, leaseAge: number) =>
       leaseAge < limit || !this.#rule.disconnectsClients || !this.#keepsRule(id);
     // The leader's node may vanish after any answer. Its clients then wait for two thirds of their timeout.
