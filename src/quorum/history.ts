@@ -89,11 +89,12 @@ export function agreeOnHistory(
 }
 
 /** A server in a quorum has data, although its supervisor may report an empty volume for up to a second longer. */
+export function reportsData({ status, mode }: Peer): boolean {
+  return status?.volume === 'data' || (status !== undefined && isInQuorum(mode));
+}
+
 export function listVotersWithData({ peers, voters }: HistoryInput): Peer[] {
-  return peers.filter(
-    ({ member, status, mode }) =>
-      voters.includes(member.id) && (status?.volume === 'data' || (status !== undefined && isInQuorum(mode))),
-  );
+  return peers.filter((peer) => voters.includes(peer.member.id) && reportsData(peer));
 }
 
 export function isHeldByMajority({ id }: History, input: HistoryInput): boolean {

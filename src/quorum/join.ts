@@ -9,7 +9,7 @@ import { CONFLICT_KINDS, type ConflictKind, compareCopies } from '../storage/dat
 import type { History } from '../storage/history.ts';
 import type { Timeline } from '../storage/timeline.ts';
 import { isInQuorum, isVotingMode } from '../zookeeper/four-letter/responses.ts';
-import { type HistoryInput, isHeldByMajority, listVotersWithData } from './history.ts';
+import { type HistoryInput, isHeldByMajority, listVotersWithData, reportsData } from './history.ts';
 import { getLeaderEpoch, type Peer } from './peer.ts';
 
 export interface JoinInput extends HistoryInput {
@@ -41,8 +41,9 @@ export function findConflict(input: JoinInput): Conflict | undefined {
   return { kind, peers: [...first, ...others] };
 }
 
-function compareData(peer: Peer, input: JoinInput): ConflictKind | undefined {
-  const status = listVotersWithData(input).includes(peer) ? peer.status : undefined;
+/** Returns how the data of a peer conflicts with this member's, if it does. */
+export function compareData(peer: Peer, input: JoinInput): ConflictKind | undefined {
+  const status = reportsData(peer) ? peer.status : undefined;
   // A provisional identity may still be replaced, so it proves nothing.
   const isSettled = status?.history && (status.isHistoryConfirmed || isEstablished(status.history, input));
   const history = isSettled ? status.history : undefined;
@@ -88,7 +89,7 @@ function isServingOlderEpoch({ peers, voters, epoch }: JoinInput): boolean {
 export function mustWaitToStart(input: JoinInput, { peers }: Conflict): boolean {
   const { own, voters, myid, host } = input;
   if (peers.length >= quorumSize(voters.length)) return true;
-  // A host that has been reused for another ensemble takes no part in this one's elections.
+  // A host with another server list takes no part in this one's elections. See second-quorum.ts for that case.
   const rivals = peers.filter(({ status }) => status?.servers.some((it) => it.includes(`=${host}:`)) ?? true);
   if (rivals.some(({ mode }) => mode === 'leader')) return true;
   // A restore stops and switches the members itself, and its epoch wins against any member that was left out.

@@ -67,6 +67,10 @@ export const MemberStatusSchema = v.object({
   hasStandaloneData: v.optional(v.boolean()),
   /** True while the supervisor waits and has not started ZooKeeper yet. */
   waiting: v.boolean(),
+  /** True once the server has served since it was started. Absent in older versions. */
+  hasServed: v.optional(v.boolean()),
+  /** The peer with other data because of which this member does not start. */
+  rivalId: v.optional(ServerIdSchema),
   /** Whether a member without data votes. It is `pending` while the member checks an operator's consent to do so. */
   emptyVote: v.optional(v.picklist(['pending', 'yes', 'no'])),
   /** The first epoch after the last restore of the ensemble. Absent if the ensemble was never restored. */

@@ -26,6 +26,10 @@ const StartupVotersSchema = v.object({
    * zk-entrypoint replaces this object at the next start, after which a leader may truncate the log.
    */
   ended: v.optional(HexZxidSchema),
+  /** Set from the time that the server accepts a snapshot until it is recorded: the newest snapshot before it. */
+  syncedAfter: v.optional(HexZxidSchema),
+  /** The peer with other data that this member has waited for since that start (quorum/second-quorum.ts). */
+  rivalId: v.optional(ServerIdSchema),
 });
 
 /**

@@ -81,6 +81,8 @@ export interface Observation {
   readonly desiredEnsemble?: Ensemble | undefined;
   /** True if the JVM could not load the Java extension, and has started ZooKeeper without it. */
   readonly hasExtensionFailed?: boolean;
+  /** See `MemberStatus.hasServed`. */
+  readonly hasServed?: boolean;
   /** See `MemberStatus.dataMounts`. */
   readonly dataMounts?: string[] | undefined;
 }

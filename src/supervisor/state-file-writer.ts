@@ -82,6 +82,16 @@ export class StateFileWriter {
   }
 
   /**
+   * Records that a peer leads other data, so that this member also waits while that peer is down.
+   * @throws WriteFailure
+   */
+  recordRival(rivalId: number): void {
+    const { stateData } = this.#state.volume;
+    if (stateData?.begun !== undefined && !this.#scope.signal.aborted)
+      this.#writeSync({ ...stateData, begun: { ...stateData.begun, rivalId } });
+  }
+
+  /**
    * Records that the server is about to start. For a bootstrap, it also writes ZooKeeper's `initialize` marker file.
    * @throws WriteFailure
    */

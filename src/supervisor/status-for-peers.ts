@@ -29,6 +29,7 @@ export function buildMemberStatus(
   const { ensemble, input } = member.config;
   const restoreEpoch = getOwnRestoreEpoch(volume.stateData, volume.epoch);
   const isRemoved = isRemovedMember(observation, wasMember);
+  const rivalId = volume.stateData?.begun?.rivalId;
   return {
     id: ensemble.myid,
     instance,
@@ -43,6 +44,8 @@ export function buildMemberStatus(
     known: getLastServedVoters(observation),
     ...(volume.standaloneId !== undefined && { hasStandaloneData: true }),
     waiting: isWaiting,
+    hasServed: observation.hasServed === true,
+    ...(rivalId !== undefined && { rivalId }),
     ...(observation.emptyVote && hasNoEnsembleData(volume) && { emptyVote: observation.emptyVote }),
     ...describeMembership(observation, reconfigAvailability),
     ...readSecuritySteps(buildZooCfgEntries(input)),

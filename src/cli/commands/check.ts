@@ -24,6 +24,7 @@ import { checkVolumeFiles, checkVulnerabilities } from '../../supervisor/startup
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { checkHistory } from '../../supervisor/startup/gates/history.ts';
 import { predictRepair } from '../../supervisor/startup/gates/repair.ts';
+import { checkSecondQuorum } from '../../supervisor/startup/gates/second-quorum.ts';
 import { readInitialObservation } from '../../supervisor/startup/initial-observation.ts';
 import { queryPeersWithRetry } from '../../supervisor/startup/observe-peers.ts';
 import { runPreflight } from '../../supervisor/startup/preflight.ts';
@@ -185,7 +186,7 @@ async function checkVolumeAndPeers(
     reportsLoadFailure: true,
     appliesToStart,
   });
-  const historyConflict = checkHistory(state.observation);
+  const historyConflict = checkHistory(state.observation) ?? checkSecondQuorum(state.observation);
   if (historyConflict !== undefined) resolution.findingStore.report([historyConflict]);
   if (repairableCorruption.length > 0 && !resolution.findingStore.refusesStartup)
     resolution.findingStore.report(predictRepair(state.observation, repairableCorruption));

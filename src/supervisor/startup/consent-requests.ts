@@ -1,4 +1,4 @@
-/** Passes the token of `zk-entrypoint consent` to the vote gate, and the gate's decision back to the command. */
+/** Passes the token of `zk-entrypoint consent` to the gate that waits for it, and the gate's decision back to the command. */
 import * as v from 'valibot';
 import type { ConsentKind } from '../../config/settings/types/consent-list.ts';
 import { withTimeout } from '../../platform/clock.ts';
@@ -46,7 +46,7 @@ export class ConsentRequests {
         return reply({ say: 'this member is not waiting for the token', isUnavailable: true });
       if (allowsEmptyMajority && kind !== 'empty-volume')
         return reply({
-          say: 'this member waits because its voter list has changed, not because it has no data; omit --allow-empty-majority',
+          say: 'this member waits because it could form a second quorum, not because it has no data; omit --allow-empty-majority',
           status: ExitCode.wrongFlags,
         });
       if (this.#decide !== undefined)

@@ -13,6 +13,7 @@ import {
   joinRestoredEnsemble,
   wasLeftOutOfRestore,
 } from './gates/restore.ts';
+import { createSecondQuorumGate } from './gates/second-quorum.ts';
 import { createSlowPeersGate } from './gates/slow-peers.ts';
 import { createVoteGate } from './gates/vote.ts';
 import type { MemberResolver } from './initial-observation.ts';
@@ -42,6 +43,7 @@ export async function listGates(
     createSlowPeersGate(services),
     createJoinRestoreGate(config, resolution, host),
     createRestoreGate(() => stateFile.recordDivergence()),
+    createSecondQuorumGate(services, (id) => stateFile.recordRival(id)),
     createHistoryGate((kind) => stateFile.recordDivergence(kind)),
   ];
   if (settings.restoreFrom !== undefined && hasNoEnsembleData(state.volume)) {

@@ -8,12 +8,8 @@ import {
 import type { StartMode } from '../../config/ensemble/start-mode.ts';
 import type { Peer } from '../../quorum/peer.ts';
 import { findServingConfig } from '../../quorum/reconfig/decide-start-mode.ts';
-import {
-  describeMemberInMode,
-  getValidatedPeers,
-  type MemberDescription,
-  type Observation,
-} from '../observation.ts';
+import { describeMemberInMode, type MemberDescription, type Observation } from '../observation.ts';
+import { getCompatiblePeers } from './gates/history.ts';
 
 /**
  * Lets a member with ZK_MEMBERSHIP=static work in an ensemble that has committed a dynamic configuration earlier.
@@ -40,7 +36,7 @@ export function adoptCommittedConfiguration(observation: Observation): MemberDes
 export function findPreviousConfiguration(observation: Observation): CommittedConfiguration | undefined {
   const { settings, ensemble } = observation.member.config;
   if (settings.membership === 'dynamic') return undefined;
-  const peers = getValidatedPeers(observation);
+  const peers = getCompatiblePeers(observation);
   const configuredIds = ensemble.members.map(({ id }) => id);
   const configsWithSameMembers = peers
     .flatMap(({ committed }) => committed ?? [])

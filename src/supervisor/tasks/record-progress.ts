@@ -57,6 +57,7 @@ export async function waitUntilServing({ signal, state }: ProgressContext): Prom
     state.updateVolume({
       membership: committed ? { kind: 'committed', configuration: committed } : { kind: 'none' },
     });
+    if (isServing) state.updateObservation({ hasServed: true });
     return isServing;
   });
 }

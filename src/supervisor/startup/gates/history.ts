@@ -7,6 +7,7 @@ import { tryOrUndefined } from '../../../platform/errors.ts';
 import { type HistoryInput, type HistoryRecord, recordEmptyStart } from '../../../quorum/history.ts';
 import {
   type Conflict,
+  compareData,
   findConflict,
   isConflictUnsettled,
   type JoinInput,
@@ -66,7 +67,7 @@ function findReasonToWait(
 ): { finding: Finding; kind?: ConflictKind; isReady?: boolean } | undefined {
   const { member, volume } = observation;
   const { settings, input: configInput } = member.config;
-  const input = { ...getJoinInput(observation), lastJoinedMs: readLastJoinedMs(volume) };
+  const input = getStartupJoinInput(observation);
   const isEmpty = hasNoEnsembleData(volume);
   const conflict = isEmpty ? undefined : findConflict(input);
   if (conflict !== undefined && mustWaitToStart(input, conflict)) {
@@ -140,6 +141,17 @@ export function getHistoryAtStart(observation: Observation, isBootstrapping: boo
   return isEmpty
     ? recordEmptyStart(input, { isBootstrapping, instance: member.instance }, createHistory)
     : { ...input.own, ...(volume.stateData === undefined && { isHistoryConfirmed: false }) };
+}
+
+/** Returns the peers without those whose data conflicts with this member's. Their configuration is not its own. */
+export function getCompatiblePeers(observation: Observation): readonly Peer[] {
+  const input = getJoinInput(observation);
+  if (hasNoEnsembleData(observation.volume)) return input.peers;
+  return input.peers.filter((peer) => compareData(peer, input) === undefined);
+}
+
+export function getStartupJoinInput(observation: Observation): JoinInput {
+  return { ...getJoinInput(observation), lastJoinedMs: readLastJoinedMs(observation.volume) };
 }
 
 export function getJoinInput(observation: Observation): JoinInput {

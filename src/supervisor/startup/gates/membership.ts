@@ -16,6 +16,7 @@ import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../../ob
 import { formatMemberIds, type MemberResolver } from '../initial-observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
+import { getCompatiblePeers } from './history.ts';
 
 const SERVICE_QUERY_TIMEOUT_MS = 2_000;
 
@@ -62,7 +63,7 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
     const isToBePromoted =
       'configuration' in startMode &&
       awaitsPromotion(startMode.configuration, ensemble) &&
-      !getValidatedPeers(updatedObservation).some(
+      !getCompatiblePeers(updatedObservation).some(
         ({ committed }) =>
           committed !== undefined &&
           committed.version >= startMode.configuration.version &&
@@ -70,7 +71,7 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
       );
     const wasMember =
       !isToBePromoted &&
-      ((!hasYetToJoin && isMembershipConfirmed(startMode, getValidatedPeers(updatedObservation))) ||
+      ((!hasYetToJoin && isMembershipConfirmed(startMode, getCompatiblePeers(updatedObservation))) ||
         wasMemberInThisPod(updatedObservation));
     const reconfigAvailability = startMode.kind === 'bootstrap' ? 'now' : undefined;
     return { kind: 'pass', observed, decided: { wasMember, reconfigAvailability } };
@@ -88,7 +89,7 @@ export function chooseStartMode(observation: Observation, desiredEnsemble: Ensem
     myid: desiredEnsemble.myid,
     localConfig: configuration,
     hasNeverServed: hasNoEnsembleData(volume),
-    peers: getValidatedPeers(observation),
+    peers: getCompatiblePeers(observation),
   };
   const initialIds = listVotingMembers(desiredEnsemble).map(({ id }) => id);
   if (volume.standaloneId !== undefined) {

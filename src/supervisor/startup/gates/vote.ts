@@ -1,11 +1,9 @@
-import type { ConsentKind } from '../../../config/settings/types/consent-list.ts';
 import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { mayHaveData } from '../../../quorum/reconfig/grow-single-server.ts';
 import { type BootstrapDecision, decideBootstrap } from '../../../quorum/startup/bootstrap.ts';
 import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
-import { deriveConsent, formatConsentHint, includesConsent } from '../../../storage/consent-token.ts';
-import { createConsentUsedFinding } from '../../../storage/overridable-errors.ts';
+import { deriveConsent, formatConsentHint } from '../../../storage/consent-token.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
 import {
   excludeFormerMembers,
@@ -21,6 +19,7 @@ import {
 import type { Gate, GateResult } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 import type { StartupWait } from '../waiting.ts';
+import { findGivenConsent, formatConsentAdvice, recordConsent } from './consent.ts';
 
 const EMPTY_VOTE_WARNING =
   'if most volumes are lost, run kubectl zk recover; otherwise read "Recover from quorum loss" in the manual first, because all data can be lost if a majority of the voters start empty';
@@ -145,36 +144,6 @@ function awaitConsentToVote(
   };
 }
 
-/** Returns the first kind for which ZK_CONSENT or the `consent` command has supplied the token. */
-function findGivenConsent(
-  kinds: readonly ConsentKind[],
-  { member, volume }: Observation,
-  services: StartupServices,
-): ConsentKind | undefined {
-  const token = services.consents.takeToken();
-  return kinds.find((kind) => {
-    const consent = deriveConsent(kind, services.getConsentState(volume));
-    return token === consent.token || includesConsent(member.config.settings.consents, consent);
-  });
-}
-
-/** Reports that an operator has overridden a safety check, and adds the consent to the observation. */
-function recordConsent(
-  kind: ConsentKind,
-  effectDescription: string,
-  observation: Observation,
-  services: StartupServices,
-): Observation {
-  const consent = deriveConsent(kind, services.getConsentState(observation.volume));
-  const findings = [createConsentUsedFinding(kind, effectDescription)];
-  // The notice that the token was used stays as long as ZK_CONSENT has a token for this pod, to remind the user to
-  // remove it. A token from the `consent` command needs no reminder.
-  const isConfigured = observation.member.config.settings.consents.some(({ pod }) => pod === consent.pod);
-  services.findingStore.recordCheck(kind, findings, () => (isConfigured ? findings : []));
-  services.consents.answer();
-  return { ...observation, usedConsents: [...observation.usedConsents, consent] };
-}
-
 function formatEmptyMajorityAdvice(
   reason: string,
   { volume }: Observation,
@@ -184,11 +153,6 @@ function formatEmptyMajorityAdvice(
   const hint = formatConsentHint(deriveConsent('empty-majority', state));
   const command = `zk-entrypoint consent ${deriveConsent('empty-volume', state).token} --allow-empty-majority`;
   return `start a member that has data, because with this member a majority could vote without data, and all data can be lost (${reason}); ${hint}, or run in this container: ${command}`;
-}
-
-function formatConsentAdvice(kind: ConsentKind, { volume }: Observation, services: StartupServices): string {
-  const consent = deriveConsent(kind, services.getConsentState(volume));
-  return `${formatConsentHint(consent)}, or run in this container: zk-entrypoint consent ${consent.token}`;
 }
 
 /**

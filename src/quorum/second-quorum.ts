@@ -1,0 +1,61 @@
+/**
+ * The rule that keeps two quorums with different data from serving the same clients. The join rule cannot do that: a
+ * server with another server list takes no part in this member's elections, but it shares the Service.
+ */
+
+import { quorumSize } from '../config/ensemble/member.ts';
+import type { ConflictKind } from '../storage/data-copy.ts';
+import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
+import { type HistoryRecord, listVotersWithData } from './history.ts';
+import { compareData, type JoinInput } from './join.ts';
+import type { Peer } from './peer.ts';
+
+/** A peer whose data conflicts with this member's, and that can serve without this member. */
+export interface Rival {
+  readonly peer: Peer;
+  /** Undefined if the peer does not respond. */
+  readonly kind: ConflictKind | undefined;
+  /** True if the peer leads, or goes first. It then remains a rival while it is down. */
+  readonly isLasting: boolean;
+}
+
+/**
+ * Finds the peer that this member must not start beside. `rivalId` is the lasting rival that it has found since its
+ * last start. A member of a running quorum has no rival, because it forms no new quorum.
+ */
+export function findRival(input: JoinInput, rivalId: number | undefined): Rival | undefined {
+  const { own, peers } = input;
+  const others = peers.filter((peer) => compareData(peer, input) !== undefined);
+  const isAlly = (peer: Peer) => !others.includes(peer) && peer.status?.history?.id === own.history?.id;
+  if (listVotersWithData(input).filter(isAlly).some(keepsQuorum)) return undefined;
+  const leader =
+    others.find(({ mode }) => mode === 'leader' || mode === 'standalone') ??
+    peers.find((peer) => peer.member.id === rivalId && (others.includes(peer) || !peer.status));
+  const peer = leader ?? others.find((other) => isAboutToLead(other, others, input));
+  if (peer === undefined) return undefined;
+  const isLasting = leader !== undefined || isLater(peer.status ?? {}, own);
+  return { peer, kind: compareData(peer, input), isLasting };
+}
+
+/** A quorum without a spare voter pauses while one of them restarts. Earlier versions do not report `hasServed`. */
+function keepsQuorum({ mode, isElecting, status }: Peer): boolean {
+  return isInQuorum(mode) || (isElecting === true && status?.hasServed !== false);
+}
+
+/**
+ * Checks whether a majority of a peer's own voters is up. If both sides have yet to start, they must not wait for each
+ * other, so the later history goes first. Both compare the same recorded times, so a wrong clock does no harm.
+ */
+function isAboutToLead({ status }: Peer, others: readonly Peer[], { own }: JoinInput): boolean {
+  if (status === undefined) return false;
+  const voters = others
+    .flatMap((other) => other.status ?? [])
+    .filter(({ id, history }) => status.voters.includes(id) && history?.id === status.history?.id)
+    .filter((voter) => voter.rivalId === undefined && (!voter.waiting || isLater(voter, own)));
+  return voters.length >= quorumSize(status.voters.length);
+}
+
+function isLater(one: HistoryRecord, other: HistoryRecord): boolean {
+  const rank = ({ history }: HistoryRecord) => `${history?.since ?? ''} ${history?.id ?? ''}`;
+  return rank(one) > rank(other);
+}

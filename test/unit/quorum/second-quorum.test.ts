@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import type { Peer } from '../../../src/quorum/peer.ts';
+import { findRival } from '../../../src/quorum/second-quorum.ts';
+
+const createRecord = (id: string, since: string) => ({
+  history: { id, origin: 'empty' as const, since },
+  isHistoryConfirmed: true,
+});
+const OWN = createRecord('a', '2026-01-02T00:00:00.000Z');
+const NEWER = { ...createRecord('b', '2026-01-03T00:00:00.000Z'), voters: [1] };
+const OLDER = { ...createRecord('c', '2026-01-01T00:00:00.000Z'), voters: [1] };
+
+const peer = (id: number, status: object, mode?: string) =>
+  ({
+    member: { id },
+    mode: mode === 'electing' ? undefined : mode,
+    isElecting: mode === 'electing',
+    status: {
+      id,
+      volume: 'data',
+      waiting: mode === undefined,
+      voters: [1, 2, 3],
+      hasServed: false,
+      ...status,
+    },
+  }) as unknown as Peer;
+const down = (id: number) => ({ member: { id } }) as Peer;
+const leader = peer(1, NEWER, 'leader');
+const ally = peer(3, OWN);
+
+it.each<[string, boolean, Peer[], number?]>([
+  ['a single voter leads another history', true, [leader, ally]],
+  ['a standalone server has an older one', true, [peer(1, OLDER, 'standalone'), ally]],
+  ['the leader is no voter here', true, [down(1), ally, peer(4, NEWER, 'leader')]],
+  ['another leftover has started, but never served', true, [leader, peer(3, OWN, 'electing')]],
+  ['an observer with its data has served', true, [leader, peer(4, { ...OWN, hasServed: true }, 'electing')]],
+  ['the single voter is about to lead', true, [peer(1, OLDER, 'electing'), ally]],
+  ['both sides start, and the other is newer', true, [peer(1, NEWER), ally]],
+  ['the leader that it has seen is down', true, [down(1), ally], 1],
+  ['that leader now follows', true, [peer(1, { ...NEWER, voters: [1, 4, 5] }, 'follower'), ally], 1],
+  ['both sides start, and the other is older', false, [peer(1, OLDER), ally]],
+  ['the newer side waits for this one', false, [peer(1, { ...NEWER, rivalId: 3 }), ally]],
+  ['the leader that it has seen has been emptied', false, [peer(1, { volume: 'empty' }), ally], 1],
+  ['that leader is no longer configured', false, [ally], 1],
+  ['its own quorum runs', false, [leader, peer(3, OWN, 'follower')], 1],
+  ['its own quorum waits for its restart', false, [leader, peer(3, { ...OWN, hasServed: true }, 'electing')]],
+  [
+    'that quorum runs an earlier version',
+    false,
+    [leader, peer(3, { ...OWN, hasServed: undefined }, 'electing')],
+  ],
+  ['a peer is merely down', false, [down(1), ally]],
+  ['its own history was scaled down to one voter', false, [peer(1, { ...OWN, voters: [1] }, 'leader'), ally]],
+  ['a reused host follows elsewhere', false, [peer(1, { ...NEWER, voters: [1, 2, 3] }, 'follower'), ally]],
+  ['a minority with other data waits', false, [peer(1, { ...NEWER, voters: [1, 2, 3] }), ally]],
+])('whether a member could form a second quorum if %s: %s', (_, expected, peers, rivalId = undefined) => {
+  const input = { myid: 2, host: 'zk-2', voters: [1, 2, 3], epoch: 1, timeline: undefined, own: OWN, peers };
+  expect(findRival(input, rivalId) !== undefined).toBe(expected);
+});
