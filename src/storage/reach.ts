@@ -2,7 +2,7 @@
  * The state file records how far the volume has reached. The data files cannot show that themselves: a volume that has
  * lost its newest log, or the log of a whole epoch, looks like one that never had it.
  */
-import { epochOfZxid, isEpochStart, parseZxid } from '../zookeeper/zxid.ts';
+import { epochOfZxid, isEpochStart, makeZxid, parseZxid } from '../zookeeper/zxid.ts';
 import type { ConflictKind } from './data-copy.ts';
 import type { StateFileData } from './state-file.ts';
 import { EMPTY_TIMELINE, type Timeline } from './timeline.ts';
@@ -18,6 +18,10 @@ export interface Reach {
   readonly end?: bigint | undefined;
   /** The last transaction that the server has reported as committed. It is stored in the timeline. */
   readonly committed?: bigint | undefined;
+  /** The last zxid before each epoch of the timeline, by the zxid at which that epoch starts. */
+  readonly parents?: ReadonlyMap<bigint, bigint>;
+  /** A snapshot after this zxid may have come from the leader, although `zxids` do not show that yet. */
+  readonly syncedAfter?: bigint | undefined;
 }
 
 export const NO_REACH: Reach = { zxids: [] };
@@ -30,7 +34,33 @@ export function readReach(stateData: RecordedReach | undefined): Reach {
   return {
     zxids: compactZxids(readValidRecord(stateData)?.zxids.map(parseZxid) ?? []),
     end: begun?.ended === undefined ? undefined : parseZxid(begun.ended),
+    parents: new Map(
+      readTimeline(stateData).epochs.map((it) => [makeZxid(it.epoch, 0), parseZxid(it.parent)]),
+    ),
+    syncedAfter: begun?.syncedAfter === undefined ? undefined : parseZxid(begun.syncedAfter),
   };
+}
+
+/** Checks whether `zxids` show that the volume once had the transactions up to `zxid`. */
+export function coversZxid(zxids: readonly bigint[], zxid: bigint): boolean {
+  return zxids.includes(zxid) || !compactZxids([...zxids, zxid]).includes(zxid);
+}
+
+/**
+ * Checks whether the volume never depended on a snapshot. One from the leader gets its name only once it is complete
+ * (Learner.syncWithLeader), and is then recorded. Any other unfinished snapshot is one that the member began to write
+ * itself, until a crash or a full disk stopped it.
+ */
+export function wasNeverNeeded(snapshotZxid: bigint, { zxids, syncedAfter }: Reach): boolean {
+  return (
+    zxids.length > 0 && !coversZxid(zxids, snapshotZxid) && snapshotZxid <= (syncedAfter ?? snapshotZxid)
+  );
+}
+
+/** Returns the last transaction up to a zxid. The start of an epoch is none, so the timeline must name it. */
+export function findLastTransaction(zxid: bigint, reach: Reach): bigint {
+  const parent = reach.parents?.get(zxid) ?? zxid;
+  return parent < zxid ? findLastTransaction(parent, reach) : zxid;
 }
 
 function readValidRecord(stateData: RecordedReach | undefined): RecordedReach['reached'] {
@@ -90,7 +120,10 @@ export function formatReach(
         ...(timeline && { timeline }),
       },
     }),
-    ...(begun !== undefined && end !== undefined && { begun: { ...begun, ended: end.toString(16) } }),
+    ...(begun !== undefined &&
+      (zxids.length > 0 || end !== undefined) && {
+        begun: { ...begun, syncedAfter: undefined, ...(end !== undefined && { ended: end.toString(16) }) },
+      }),
   };
 }
 

@@ -15,7 +15,7 @@ import {
   maxZxid,
 } from '../zookeeper/zxid.ts';
 import type { DataFile } from './data-files.ts';
-import { NO_REACH, type Reach } from './reach.ts';
+import { findLastTransaction, NO_REACH, type Reach } from './reach.ts';
 import { FILE_HEADER_BYTES } from './snapshot-header.ts';
 import type { SnapshotSummary } from './snapshot-scanner.ts';
 import {
@@ -314,7 +314,13 @@ export class RecoveryChainBuilder {
   openLog(file: DataFile): { write(chunk: Uint8Array): boolean; end(): void } {
     const { endZxid = file.zxid } = this.#options;
     if (this.#damagedLog !== undefined && !this.#isDone() && this.#lastZxid < endZxid) {
-      if (file.zxid > this.#lastZxid + 1n) this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });
+      // A full disk cuts off only unacknowledged writes. If a new epoch follows, the reach shows whether more is missing.
+      const isLeftToReach =
+        this.#damagedLog.ending === 'truncated' &&
+        isEpochStart(file.zxid - 1n) &&
+        (this.#options.reach?.zxids.length ?? 0) > 0;
+      if (file.zxid > this.#lastZxid + 1n && !isLeftToReach)
+        this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });
       this.#damagedLog = undefined;
     }
     const parser = new LogParser((record) => this.#addRecord(file, record));
@@ -406,7 +412,7 @@ export class RecoveryChainBuilder {
     const startsEpoch = epochOfZxid(zxid) > epochOfZxid(this.#lastZxid) && isEpochStart(zxid - 1n);
     if (!startsEpoch) return this.#recordGap({ kind: 'missing-transactions', file, next: zxid });
     // At an epoch change, the zxids cannot show whether transactions are missing, but the recorded reach can.
-    const needed = this.#recordedZxids.findLast((recorded) => recorded > this.#lastZxid && recorded < zxid);
+    const needed = this.#recordedZxids.findLast((recorded) => recorded < zxid && !this.#hasReached(recorded));
     if (needed !== undefined) return this.#recordGap({ kind: 'lost-transactions', needed, isAtEnd: false });
     if (this.#options.reach?.zxids.includes(this.#lastZxid)) return true;
     // Older archives and copied data files have no recorded reach. Their digests show a gap if the new epoch starts
@@ -433,11 +439,20 @@ export class RecoveryChainBuilder {
       const { file, lastApplied } = nextSnapshot;
       if (zxid !== undefined && file.zxid >= zxid) break;
       const isReached =
-        file.zxid <= this.#lastZxid || (isEpochStart(file.zxid) && lastApplied === this.#lastZxid);
+        this.#hasReached(file.zxid) || (isEpochStart(file.zxid) && lastApplied === this.#lastZxid);
       if (!isReached) return this.#recordGap({ kind: 'unreached-snapshot', file, isAtEnd });
       this.#unreachedSnapshots.shift();
     }
     return true;
+  }
+
+  /** The logs lead up to the start of an epoch if they end exactly where the timeline says that it began. */
+  #hasReached(zxid: bigint): boolean {
+    const { reach = NO_REACH } = this.#options;
+    return (
+      zxid <= this.#lastZxid ||
+      findLastTransaction(zxid, reach) === findLastTransaction(this.#lastZxid, reach)
+    );
   }
 
   #recordLastTransaction(record: LogRecord): void {
@@ -469,7 +484,7 @@ export class RecoveryChainBuilder {
       ...[...this.#recordedZxids, reach?.end ?? 0n].filter((zxid) => zxid <= (endZxid ?? zxid)),
     );
     return (
-      needed <= this.#lastZxid ||
+      this.#hasReached(needed) ||
       this.#recordGap({ kind: 'lost-transactions', needed, isAtEnd: !this.#isComplete })
     );
   }

@@ -7,7 +7,7 @@ import type { DataDirListing, DataFile, VolumeListing } from '../../storage/data
 import { findHighestEpoch } from '../../storage/epochs.ts';
 import { readEpochs } from '../../storage/io/read-data-files.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
-import type { Reach } from '../../storage/reach.ts';
+import { NO_REACH, type Reach, wasNeverNeeded } from '../../storage/reach.ts';
 import {
   describeGap,
   findConsistentZxid,
@@ -226,7 +226,7 @@ export async function findZxidAt(
   const base = data.snapshots.find(({ zxid }) => zxid < beforeZxid);
   if (base === undefined) return undefined;
   const logs = log.logs.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
-  const laterSnapshots = await readLaterSnapshots(base, data, isSoleMember);
+  const laterSnapshots = await readLaterSnapshots(base, data, isSoleMember, reach);
   const chain = findRecoveryChain(logs, { base: base.zxid, laterSnapshots, reach, endTimeMs: timeMs });
   return chain.gap === undefined ? chain.lastZxid : undefined;
 }
@@ -283,7 +283,7 @@ async function readChainFromSnapshot(
         base.summary,
         committedZxid ?? makeZxid(epoch + 1, 0),
       ),
-      laterSnapshots: await readLaterSnapshots(base.file, listing.data, options.isSoleMember),
+      laterSnapshots: await readLaterSnapshots(base.file, listing.data, options.isSoleMember, reach),
       reach,
       endZxid: committedZxid,
       endTimeMs: options.until === 'gap' ? undefined : options.until,
@@ -302,14 +302,18 @@ async function readLaterSnapshots(
   baseSnapshot: DataFile,
   directory: DataDirListing,
   isSoleMember: boolean,
+  reach = NO_REACH,
 ): Promise<LaterSnapshot[]> {
   const laterSnapshots: LaterSnapshot[] = [];
   for (const file of directory.snapshots) {
     if (file.zxid <= baseSnapshot.zxid || !mayComeFromLeader(file, isSoleMember)) continue;
-    const summary = isEpochStart(file.zxid)
-      ? await scanSnapshot(file, readChunks(join(directory.path, file.name)))
-      : undefined;
-    laterSnapshots.push({ file, lastApplied: summary?.lastApplied });
+    const mayBeLeftOver = wasNeverNeeded(file.zxid, reach);
+    const summary =
+      isEpochStart(file.zxid) || mayBeLeftOver
+        ? await scanSnapshot(file, readChunks(join(directory.path, file.name)))
+        : undefined;
+    if (summary !== undefined || !mayBeLeftOver)
+      laterSnapshots.push({ file, lastApplied: summary?.lastApplied });
   }
   return laterSnapshots;
 }

@@ -4,7 +4,7 @@ import { tryOrUndefined } from '../../platform/errors.ts';
 import { readChunks, readHeadAndTail } from '../../platform/fs/read.ts';
 import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
-import { NO_REACH, type Reach } from '../reach.ts';
+import { NO_REACH, type Reach, wasNeverNeeded } from '../reach.ts';
 import {
   type ChainGap,
   FIRST_EPOCH_ZXID,
@@ -28,27 +28,30 @@ export function findStartupGap(
   isSoleMember: boolean,
   reach = NO_REACH,
 ): ChainGap | undefined {
-  const gap = scanChain(listing, baseSnapshot, isSoleMember, reach);
+  // ZooKeeper could not load these snapshots.
+  const newerSnapshots = listing.data.snapshots.filter(
+    (file) =>
+      baseSnapshot !== undefined &&
+      file.zxid > maxZxid(baseSnapshot.zxid, FIRST_EPOCH_ZXID) &&
+      mayComeFromLeader(file, isSoleMember) &&
+      !wasNeverNeeded(file.zxid, reach),
+  );
+  const gap = scanChain(listing, baseSnapshot, newerSnapshots, reach);
   // If the files themselves show a gap, report that one, because it names the file.
-  return gap && (scanChain(listing, baseSnapshot, isSoleMember, NO_REACH) ?? gap);
+  const fileReach = { ...reach, zxids: [], end: undefined };
+  return gap && (scanChain(listing, baseSnapshot, newerSnapshots, fileReach) ?? gap);
 }
 
 function scanChain(
-  { data, log }: VolumeListing,
+  { log }: VolumeListing,
   baseSnapshot: DataFile | undefined,
-  isSoleMember: boolean,
+  newerSnapshots: readonly DataFile[],
   reach: Reach,
 ): ChainGap | undefined {
   const [newestLog] = log.logs;
   const reachedZxid = maxZxid(reach.end ?? 0n, ...reach.zxids);
   // A volume with a recorded reach but no snapshot needs all its logs.
   const baseZxid = baseSnapshot?.zxid ?? (reachedZxid > 0n ? 0n : (log.logs.at(-1)?.zxid ?? 1n) - 1n);
-  const newerSnapshots = data.snapshots.filter(
-    (file) =>
-      baseSnapshot !== undefined &&
-      file.zxid > maxZxid(baseZxid, FIRST_EPOCH_ZXID) &&
-      mayComeFromLeader(file, isSoleMember),
-  );
   const endZxid = maxZxid(newestLog?.zxid ?? 0n, reachedZxid, ...newerSnapshots.map(({ zxid }) => zxid));
   const logFiles = selectLogsAfterSnapshot(log.logs, baseZxid);
   const gap = tryOrUndefined(() =>
@@ -57,6 +60,7 @@ function scanChain(
         baseZxid,
         reach.zxids,
         reach.end,
+        ...(reach.parents ?? []),
         ...newerSnapshots.map(({ name }) => name),
         ...fingerprintFiles(log, logFiles, newerSnapshots.length > 0 || reachedZxid > 0n),
       ],

@@ -12,7 +12,7 @@ import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
 import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
-import { readReach } from '../../storage/reach.ts';
+import { type Reach, readReach } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import { createGapFinding } from '../../storage/snapshot-findings.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
@@ -73,7 +73,11 @@ export async function detectLostTransactions(
 ): Promise<Finding | undefined> {
   const [, zxid] = DIGEST_MISMATCH_PATTERN.exec(errorLog) ?? [];
   if (zxid === undefined) return undefined;
-  return (await checkEpochStart(observation, BigInt(zxid))) ?? (await checkSnapshotFallback(observation));
+  // After a mismatch, a corrupt snapshot counts even if the state file does not record it.
+  const reach = { ...readReach(observation.volume.stateData), zxids: [] };
+  return (
+    (await checkEpochStart(observation, BigInt(zxid))) ?? (await checkSnapshotFallback(observation, reach))
+  );
 }
 
 /**
@@ -84,18 +88,21 @@ export async function checkCompressedSnapshot(observation: Observation): Promise
   const { listing, gap, accessError } = observation.volume.contents;
   const compression = findNewestCompleteSnapshot(listing.data)?.file.compression ?? 'plain';
   if (compression === 'plain' || gap !== undefined || accessError !== undefined) return [];
-  const finding = await checkSnapshotFallback(observation);
+  const finding = await checkSnapshotFallback(observation, readReach(observation.volume.stateData));
   return finding === undefined ? [] : [finding];
 }
 
 /** Reports a gap after the older snapshot that ZooKeeper falls back to if the newest ones are corrupt. */
-async function checkSnapshotFallback({ volume, member }: Observation): Promise<Finding | undefined> {
+async function checkSnapshotFallback(
+  { volume, member }: Observation,
+  reach: Reach,
+): Promise<Finding | undefined> {
   const { listing } = volume.contents;
   const snapshots = listing.data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
   const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
   for (const [index, snapshot] of snapshots.slice(0, -1).entries()) {
     if ((await summarizeSnapshot(listing.data, snapshot)) !== undefined) return undefined;
-    const gap = findStartupGap(listing, snapshots[index + 1], isSole);
+    const gap = findStartupGap(listing, snapshots[index + 1], isSole, reach);
     if (gap !== undefined) return createGapFinding(listing, gap);
   }
   return undefined;

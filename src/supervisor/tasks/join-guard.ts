@@ -92,6 +92,7 @@ export class JoinGuard implements QuestionHandler {
     const markedSender = this.#markedPeers.get(senderId);
     if (markedSender === undefined) {
       state.hasAcceptedSnapshot = true;
+      await this.#reachRecorder.expectSnapshot();
       return true;
     }
     // An observer that has refused a follower tries the next one (QuorumPeer.nextObserverMaster).

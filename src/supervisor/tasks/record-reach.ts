@@ -7,8 +7,9 @@ import type { DataDirListing, VolumeListing } from '../../storage/data-files.ts'
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { flushSnapshot, LogFollower } from '../../storage/io/durable-zxids.ts';
 import { listVolumeAsync } from '../../storage/io/list-data-files.ts';
+import { looksCompleteAsync } from '../../storage/io/read-data-files.ts';
 import { enqueueVolumeTask } from '../../storage/io/volume-queue.ts';
-import { compactZxids, formatReach, type Reach, readReach } from '../../storage/reach.ts';
+import { compactZxids, coversZxid, formatReach, type Reach, readReach } from '../../storage/reach.ts';
 import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
 import { epochOfZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
@@ -70,6 +71,14 @@ export class ReachRecorder {
     if (!isEpochStart(zxid)) this.#committedZxid = maxZxid(zxid, this.#committedZxid ?? 0n);
   }
 
+  /** Records that a snapshot from the leader is about to arrive, in case the power fails before the next record. */
+  expectSnapshot(): Promise<void> {
+    const { signal, state, stateFile } = this.#context;
+    const syncedAfter = (state.volume.contents.listing.data.snapshots[0]?.zxid ?? 0n).toString(16);
+    if (signal.aborted) return Promise.resolve();
+    return stateFile.update(({ begun }) => (begun ? { begun: { ...begun, syncedAfter } } : {}));
+  }
+
   /** Asks the server for its last zxid before it is stopped, in case it is writing to a log that has been removed. */
   async prepareStop(): Promise<void> {
     await this.#queryCommittedZxid(STOP_QUERY_TIMEOUT_MS);
@@ -91,7 +100,13 @@ export class ReachRecorder {
   async findLastZxidBefore(epoch: number): Promise<bigint | undefined> {
     const start = makeZxid(epoch, 0);
     const { data, log } = await this.#listVolume();
-    const snapshotZxids = data.snapshots.map(({ zxid }) => zxid).filter((zxid) => zxid < start);
+    const snapshotZxids: bigint[] = [];
+    for (const file of data.snapshots.filter(({ name, zxid }) => zxid < start && !name.endsWith('.tmp'))) {
+      if (snapshotZxids.length > 0) break;
+      // The server has not loaded an unfinished snapshot.
+      if (await enqueueVolumeTask('read', () => looksCompleteAsync(data.path, file)))
+        snapshotZxids.push(file.zxid);
+    }
     if (snapshotZxids.length === 0 && data.snapshots.length > 0) return undefined;
     const recordedZxids = readReach(this.#context.state.volume.stateData).zxids;
     const from = maxZxid(0n, ...snapshotZxids, ...recordedZxids.filter((zxid) => zxid < start));
@@ -138,9 +153,8 @@ export class ReachRecorder {
     const snapshotZxids: bigint[] = [];
     for (const file of data.snapshots) {
       const { zxid } = file;
-      const isCovered = zxids.includes(zxid) || !compactZxids([...zxids, zxid]).includes(zxid);
       // A snapshot of a later epoch belongs to an unfinished sync, which the next start would discard.
-      if (isCovered || epochOfZxid(zxid) > epoch || zxid === FIRST_EPOCH_ZXID) continue;
+      if (coversZxid(zxids, zxid) || epochOfZxid(zxid) > epoch || zxid === FIRST_EPOCH_ZXID) continue;
       if (mayComeFromLeader(file, isSole) && (await flushSnapshot(data, file))) snapshotZxids.push(zxid);
     }
     return snapshotZxids;

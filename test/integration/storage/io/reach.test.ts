@@ -94,11 +94,14 @@ describe('the record in the state file', () => {
   const stopped = { ...started, ...formatReach(reach, started) };
 
   it('is read as it was written', () => {
-    expect(readReach(stopped)).toEqual(reach);
+    expect(readReach(stopped)).toEqual({ ...reach, parents: new Map() });
   });
 
   it('loses the possibly uncommitted end when any version starts the server', () => {
-    expect(readReach({ ...stopped, begun: started.begun })).toEqual({ zxids: EPOCH_ENDS });
+    expect(readReach({ ...stopped, begun: started.begun })).toEqual({
+      zxids: EPOCH_ENDS,
+      parents: new Map(),
+    });
   });
 
   it.each([

@@ -79,8 +79,9 @@ async function createContext(startupResponses: readonly Peer[] = []) {
 }
 
 describe('a member that needs a snapshot', () => {
+  const REACH_RECORDER = { expectSnapshot: async () => undefined } as never;
   const createGuard = (context: MemberContext) =>
-    new JoinGuard(context, { recordCheck: () => undefined } as never, {} as never);
+    new JoinGuard(context, { recordCheck: () => undefined } as never, REACH_RECORDER);
 
   it.each<[readonly Answer[], boolean]>([
     [['marked'], false],
