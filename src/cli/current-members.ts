@@ -1,5 +1,5 @@
 import type { ResolvedConfig } from '../config/resolve.ts';
-import type { MemberTarget } from '../health/ensemble/member-summary.ts';
+import { type MemberTarget, reportsConflict } from '../health/ensemble/member-summary.ts';
 import {
   findNewestConfiguration,
   findUnlistedMembers,
@@ -61,10 +61,13 @@ async function listMembers(config: ResolvedConfig, timeoutMs: number) {
       port === 0 ? undefined : fetchVerboseStatus({ host: healthHost, port, timeoutMs }, settings),
     ),
   ]);
+  // The configuration on a leftover volume says nothing about the ensemble that serves.
+  const isServing = reports.some((report) => report?.zookeeper?.mode !== undefined);
+  const currentReports = reports.filter((report) => !isServing || !reportsConflict(report));
   const membership = listMemberTargets(
     config,
     findNewestConfiguration([
-      ...reports.flatMap((report) => report?.member?.committed ?? []),
+      ...currentReports.flatMap((report) => report?.member?.committed ?? []),
       ...listDiscoveredConfigurations(config, discoveredPeers),
     ]),
   );

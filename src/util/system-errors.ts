@@ -55,3 +55,11 @@ export const systemErrors: Readonly<
     'Structure needs cleaning',
   ],
 };
+
+/** Checks whether a message of zk-entrypoint or the JVM says that a volume is full. */
+export function mentionsFullVolume(message: string): boolean {
+  return ['ENOSPC', 'EDQUOT'].some((code) => {
+    const [description, , strerror] = systemErrors[code] ?? [];
+    return [description, strerror].some((text) => text !== undefined && message.includes(text));
+  });
+}

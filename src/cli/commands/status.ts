@@ -3,7 +3,12 @@ import { styleText } from 'node:util';
 import type { StatusContext } from '../../health/ensemble/diagnosis.ts';
 import { collectEnsembleStatus, type EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
 import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
-import { type PodStates, parsePluginContext, parsePodStates } from '../../health/ensemble/pod-states.ts';
+import {
+  getPodName,
+  type PodStates,
+  parsePluginContext,
+  parsePodStates,
+} from '../../health/ensemble/pod-states.ts';
 import { areAllMembersHealthy } from '../../health/ensemble/quorum-verdict.ts';
 import {
   type Colorize,
@@ -14,7 +19,9 @@ import {
 import { buildStatusView, type StatusView } from '../../health/ensemble/status-view.ts';
 import { queryMemberStatus, waitForFreshStatus } from '../../health/io/query-member.ts';
 import { detectPlatform } from '../../platform/detect-platform.ts';
+import { findFullDirectory } from '../../storage/io/free-space.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
+import { mentionsFullVolume } from '../../util/system-errors.ts';
 import { listCurrentMembers } from '../current-members.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { loadClientConfig } from '../load-config.ts';
@@ -43,14 +50,19 @@ export async function status(flags: FlagsOf<'status'>): Promise<number> {
     isBackupScheduled: config?.settings.isBackupScheduled,
   };
   const { pods } = context;
+  const hasFullPod = (member: MemberTarget) =>
+    (context.causes ?? []).some(({ pod, cause }) => pod === getPodName(member) && mentionsFullVolume(cause));
   const fetchStatus = async () => {
     // The member list is read on every refresh, because members can join or leave during --watch.
     const members =
       config === undefined
         ? { members: toQueryTargets(connect) }
         : await listCurrentMembers(config, timeoutMs, pods);
+    const isOwnVolumeFull = config && (await findFullDirectory(config.settings)) !== undefined;
+    const isVolumeFull = (member: MemberTarget) =>
+      hasFullPod(member) || (isOwnVolumeFull === true && member.id === config?.ensemble.myid);
     return collectEnsembleStatus(
-      { ...members, pods, platform, nowMs: Date.now() },
+      { ...members, pods, isVolumeFull, platform, nowMs: Date.now() },
       (member) => queryMemberStatus(member, config?.settings ?? {}, timeoutMs),
       waitForFreshStatus,
     );

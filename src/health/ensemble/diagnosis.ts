@@ -2,7 +2,7 @@
 import type { Platform } from '../../util/mounts.ts';
 import { pluralize } from '../../util/units.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
-import type { MemberSummary } from './member-summary.ts';
+import { hasConflictingData, type MemberSummary } from './member-summary.ts';
 import { getPodName, type PluginContext, type PodStates } from './pod-states.ts';
 import { findFirstStart, findRestore } from './transitions.ts';
 
@@ -34,12 +34,16 @@ const EMPTY_START_NOTICE_MS = 86_400_000;
 export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: number): Diagnosis {
   const hasKubectl = context.platform !== 'container';
   const podCause = context.causes?.[0];
-  const hasFault = podCause !== undefined || status.members.some(({ stall }) => stall !== undefined);
+  const hasFault =
+    podCause !== undefined ||
+    status.members.some((member) => member.stall !== undefined || hasConflictingData(member));
   const transition =
     findRestore(status.members, nowMs) ??
     (hasFault ? undefined : findFirstStart(status.members, context.pods ?? new Map(), nowMs));
   if (transition?.label !== undefined && !hasFault) return { ...transition, explainsAll: true };
   const fault: Diagnosis | undefined =
+    diagnoseTwoHistories(status) ??
+    diagnoseFullVolumes(status) ??
     diagnoseSingleServerData(status) ??
     diagnoseLostVolumes(status, hasKubectl) ??
     diagnoseMissingReplicas(status, context.pods) ??
@@ -55,6 +59,31 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
 }
 
 const hasData = ({ details, waiting }: MemberSummary) => details?.volume === 'data' || waiting?.hasData;
+
+/** Recognizes two quorums that have formed while they could not reach each other. */
+function diagnoseTwoHistories({ members }: EnsembleStatus): Diagnosis | undefined {
+  const leaders = members.filter(
+    ({ mode, details }) => (mode === 'leader' || mode === 'standalone') && details?.history,
+  );
+  if (new Set(leaders.map(({ details }) => details?.history?.id)).size < 2) return undefined;
+  const names = leaders.map(({ name, details }) => `${name} (since ${details?.history?.since})`);
+  return {
+    cause: `${names.join(' and ')} lead unrelated data, and both accept writes.`,
+    next: {
+      text: 'choose the data to keep; see "ZooKeeperNotOneLeader" in docs/runbook.md',
+      commands: [],
+    },
+  };
+}
+
+function diagnoseFullVolumes({ members }: EnsembleStatus): Diagnosis | undefined {
+  const names = members.filter(({ isVolumeFull }) => isVolumeFull).map(({ name }) => name);
+  if (names.length === 0 || members.every(({ problems }) => problems.length === 0)) return undefined;
+  return {
+    cause: `There is no space left on the ${names.length === 1 ? 'volume' : 'volumes'} of ${names.join(', ')}.`,
+    next: { text: 'expand each full volume, after which its member starts again by itself', commands: [] },
+  };
+}
 
 /** Recognizes a single server's volume that cannot grow into an ensemble, because some of the new members are missing. */
 function diagnoseSingleServerData({ members }: EnsembleStatus): Diagnosis | undefined {

@@ -30,7 +30,7 @@ export interface EnsembleStatus {
  * and never reject. If the members' data seems to differ, they are queried again after `waitForFreshStatus`.
  */
 export async function collectEnsembleStatus(
-  { members, name, committed, configuredIds, pods, platform, nowMs }: MemberTargets,
+  { members, name, committed, configuredIds, pods, isVolumeFull, platform, nowMs }: MemberTargets,
   queryMember: (member: MemberTarget) => Promise<MemberResponses>,
   waitForFreshStatus?: () => Promise<void>,
 ): Promise<EnsembleStatus> {
@@ -51,6 +51,7 @@ export async function collectEnsembleStatus(
   const leaderZxid = currentMembers.find(({ mode }) => mode === 'leader')?.zxid;
   const membersWithLag = currentMembers.map((member) => ({
     ...member,
+    ...(!member.details?.resources && isVolumeFull?.(member) && { isVolumeFull: true as const }),
     lag: countTransactionsBehind(leaderZxid, member.zxid),
   }));
   const membership =

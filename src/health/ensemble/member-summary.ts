@@ -4,6 +4,7 @@ import type { MemberStatus } from '../../quorum/member-status.ts';
 import { explainWrongIdentity } from '../../quorum/peer.ts';
 import { describeStalledVolumes, type StallReport } from '../../quorum/stall-report.ts';
 import { getReportedId, isAboutToStop, type Status, type Waiting } from '../../quorum/status-schema.ts';
+import { classifyDiskPressure } from '../../storage/disk-space.ts';
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import type { RequestResult } from '../../util/request-result.ts';
@@ -108,6 +109,8 @@ export interface MemberSummary extends MemberTarget, ObservedState, Pick<Status,
   readonly details: MemberDetails | undefined;
   /** Whether the server runs with the Java extension, if its supervisor reports that. */
   readonly extension?: boolean;
+  /** True if a volume of the member is known to be full. */
+  readonly isVolumeFull?: true;
 }
 
 const USUAL_START_SECONDS = 60;
@@ -162,6 +165,7 @@ export function summarizeMember(
     details: report && selectDetails(report),
     ...(report?.stall && { stall: report.stall }),
     ...(memberStatus?.extension !== undefined && { extension: memberStatus.extension }),
+    ...(hasFullVolume(report) && { isVolumeFull: true }),
     withoutQuorumSeconds: report?.zookeeper?.withoutQuorumSeconds,
     ...DEFAULT_OBSERVED_STATE,
     ...observedState,
@@ -173,6 +177,22 @@ export function summarizeMember(
   const state = addMissingVoteProblem({ ...memberState, problems });
   // A stalled member also drops out of the quorum, or stops in the middle of a sync. Those are symptoms too.
   return { ...state, problems: listStallProblems(state.stall) ?? state.problems };
+}
+
+function hasFullVolume(report: Status | undefined): boolean {
+  if (report?.resources === undefined) return false;
+  const { volumes, snapshots } = report.resources;
+  const snapshotBytes = snapshots.bytes / Math.max(1, snapshots.count);
+  return volumes.some((volume) => classifyDiskPressure({ ...volume, snapshotBytes }) === 'full');
+}
+
+export function reportsConflict(report: Pick<Status, 'findings'> | undefined): boolean {
+  return (report?.findings ?? []).some(({ code }) => code === 'ZK-PEER-016');
+}
+
+/** Checks whether a member waits for the operator, because its data conflicts with that of another. */
+export function hasConflictingData({ waiting, details }: MemberSummary): boolean {
+  return waiting !== undefined && reportsConflict(details);
 }
 
 function listStallProblems(stall: StallReport | undefined): string[] | undefined {

@@ -39,6 +39,8 @@ export interface MemberTargets {
   /** The server ids in the local settings. Undefined if the members were specified with --connect. */
   readonly configuredIds?: ReturnType<typeof groupIdsByRole> | undefined;
   readonly pods?: PodStates;
+  /** Tells whether the volume of a member is full, for a member that is down and cannot report that. */
+  readonly isVolumeFull?: (member: MemberTarget) => boolean;
   readonly nowMs?: number;
 }
 

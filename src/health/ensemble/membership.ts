@@ -3,7 +3,7 @@ import { findScaleDowns, formatScaleCommand } from '../../quorum/reconfig/scalin
 import type { Platform } from '../../util/mounts.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
-import type { MemberSummary } from './member-summary.ts';
+import { hasConflictingData, type MemberSummary } from './member-summary.ts';
 import { type CommittedMembers, isCommittedMember } from './members.ts';
 import { findStartingPods, hasPod, type PodStates } from './pod-states.ts';
 
@@ -110,7 +110,14 @@ function compareMembers(
   const isStuck = ({ waiting }: MemberSummary) =>
     waiting !== undefined &&
     (waiting.kind === 'held' || nowMs - Date.parse(waiting.since) > MAX_JOIN_WAIT_MS);
-  const joiningMembers = membersOutsideConfiguration.filter((member) => !member.removed && !isStuck(member));
+  const history = members.find((member) => member.serves && isCommittedMember(committed, member))?.details
+    ?.history;
+  const hasOtherData = (member: MemberSummary) =>
+    hasConflictingData(member) ||
+    (member.serves && history !== undefined && (member.details?.history ?? history).id !== history.id);
+  const joiningMembers = membersOutsideConfiguration.filter(
+    (member) => !member.removed && !isStuck(member) && !hasOtherData(member),
+  );
   const willJoinAsVoter = ({ id = 0, reported }: MemberSummary) => {
     if (reported?.joinsAs !== undefined) return reported.joinsAs === 'participant';
     // An older zk-entrypoint does not report whether it joins as a voter or an observer, so infer the role from the

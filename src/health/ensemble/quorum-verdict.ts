@@ -1,7 +1,7 @@
 import { formatProblem } from '../../findings/finding.ts';
 import { isLogStalled } from '../../quorum/stall-report.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
-import type { MemberSummary } from './member-summary.ts';
+import { hasConflictingData, type MemberSummary } from './member-summary.ts';
 import type { Scaling } from './membership.ts';
 
 const FIRST_ELECTION_SECONDS = 180;
@@ -55,6 +55,29 @@ export function describeQuorum(
   members: readonly MemberSummary[],
   counts: QuorumCounts,
   scaling?: Scaling,
+): QuorumVerdict {
+  const verdict = describeVoters(members, counts, scaling);
+  const cause = describeLastingCause(members);
+  // These states are more urgent than their cause, or are no fault.
+  if (cause === undefined || /^(healthy|possible split brain)/.test(verdict.headline)) return verdict;
+  const state = verdict.headline.replace(/:.*/, '').replace(/^scaling/, 'degraded');
+  return { ...verdict, headline: `${state}: ${cause}; ${formatServingVoters(counts)}` };
+}
+
+/** Names a fault that lasts until the operator acts. */
+function describeLastingCause(members: readonly MemberSummary[]): string | undefined {
+  const conflictCount = members.filter(hasConflictingData).length;
+  if (conflictCount > 0)
+    return `${conflictCount === 1 ? 'a member has' : `${conflictCount} members have`} conflicting data`;
+  const fullCount = members.filter(({ isVolumeFull }) => isVolumeFull).length;
+  if (fullCount === 0) return undefined;
+  return fullCount === 1 ? 'a volume is full' : `${fullCount} volumes are full`;
+}
+
+function describeVoters(
+  members: readonly MemberSummary[],
+  counts: QuorumCounts,
+  scaling: Scaling | undefined,
 ): QuorumVerdict {
   if (counts.isBlocked) return describeBlockedWrites(members, counts);
   if (members.length === 1) return { headline: describeSingleMember(members, counts), advice: [] };

@@ -4,6 +4,7 @@ import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatScreen } from '../../util/fit-screen.ts';
 import { parseJson } from '../../util/json.ts';
+import { mentionsFullVolume } from '../../util/system-errors.ts';
 import { describeOutdatedPods } from '../outdated-pods.ts';
 import {
   diagnosePod,
@@ -153,8 +154,12 @@ async function printStatus(
   // Without a failed pod, the error of kubectl or of the settings is the cause.
   if (result !== undefined && diagnoses.every(({ lines }) => lines.length === 0)) return result.exitCode;
   const cause = diagnoses.find((diagnosis) => diagnosis.cause)?.cause;
+  const fullPods = diagnoses.filter((it) => mentionsFullVolume(it.cause?.cause ?? '')).map((it) => it.name);
+  const fullText = fullPods.length === 0 ? '' : `; no space is left on ${fullPods.join(', ')}`;
   if (!isJson)
-    session.print(`Quorum unknown: no member could be queried\n${cause ? `${cause.cause}\n` : ''}`);
+    session.print(
+      `Quorum unknown: no member could be queried${fullText}\n${cause ? `${cause.cause}\n` : ''}`,
+    );
   if (report !== '') printReport(report);
   if (cause === undefined) throw new CliError(ExitCode.noAnswer, 'no member can be reached');
   printReport(`\nNext step\n  ${formatCommand(session, cause.next)}`);

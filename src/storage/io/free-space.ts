@@ -1,6 +1,7 @@
 import { promises } from 'node:fs';
 import { join } from 'node:path';
-import { readFileSystemSpace } from '../../platform/fs/paths.ts';
+import { withTimeout } from '../../platform/clock.ts';
+import { readFileSystemSpace, toFileSystemSpace } from '../../platform/fs/paths.ts';
 import { formatSize, pluralize } from '../../util/units.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { DataDirListing, DataDirs, DataFile } from '../data-files.ts';
@@ -11,6 +12,8 @@ import type { LockedVolume } from './volume-lock.ts';
 
 /** A placeholder file that is deleted to free space when the volume is full. */
 export const RESERVE_FILE = 'zk-entrypoint.reserve';
+
+const STATFS_TIMEOUT_MS = 500;
 
 /** Returns the disk space that is allocated to a file, or 0 if the file does not exist. */
 async function readAllocatedBytes(path: string): Promise<number> {
@@ -124,4 +127,14 @@ export function findFullDirectories({ dataDir, dataLogDir }: DataDirs): string[]
   return [...new Set([dataDir, dataLogDir])].filter(
     (directory) => classifyDiskPressure({ ...readFileSystemSpace(directory), snapshotBytes: 0 }) === 'full',
   );
+}
+
+/** Returns a directory whose volume is full. A volume that hangs or cannot be read does not count. */
+export async function findFullDirectory({ dataDir, dataLogDir }: DataDirs): Promise<string | undefined> {
+  for (const directory of new Set([dataDir, dataLogDir])) {
+    const query = promises.statfs(directory).then(toFileSystemSpace, () => undefined);
+    const space = await withTimeout(STATFS_TIMEOUT_MS, query, undefined);
+    if (space && classifyDiskPressure({ ...space, snapshotBytes: 0 }) === 'full') return directory;
+  }
+  return undefined;
 }

@@ -16,6 +16,7 @@ import { isListening } from '../../platform/network/is-listening.ts';
 import { getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { isRepairableCorruption } from '../../quorum/startup/repair.ts';
 import { measureCommitLog } from '../../storage/io/commit-log-size.ts';
+import { findFullDirectory } from '../../storage/io/free-space.ts';
 import { listDataDir } from '../../storage/io/list-data-files.ts';
 import { waitUntilVolumeResponds } from '../../storage/io/volume-queue.ts';
 import { ExitCode } from '../../util/exit-codes.ts';
@@ -60,6 +61,19 @@ export async function diagnoseJvmExit(
   reason: ExitReason,
   exit: JvmExit,
 ): Promise<ExitReason> {
+  const explained = await findCause(evidence, reason, exit);
+  // A full volume makes ZooKeeper fail in many ways, and may keep it from logging the error.
+  const directory = await findFullDirectory(evidence.member.state.member.config.settings);
+  if (directory === undefined) return explained;
+  const [description, remedy = ''] = systemErrors['ENOSPC'] ?? [];
+  return {
+    ...explained,
+    explanation: [`${directory} ${description}`, explained.explanation].filter(Boolean).join('; '),
+    remedy: [...new Set([remedy, explained.remedy ?? remedy])].join('; '),
+  };
+}
+
+async function findCause(evidence: ExitEvidence, reason: ExitReason, exit: JvmExit): Promise<ExitReason> {
   const { resolution, member, fatalErrorMonitor, oomKillsAtStart } = evidence;
   const config = member.state.member.config;
   if (fatalErrorMonitor.fatalLine !== undefined)

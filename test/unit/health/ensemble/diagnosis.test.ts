@@ -52,6 +52,19 @@ async function render(responses: Responses[], context: StatusContext = {}, commi
 describe('the cause and the next step', () => {
   const five = [1, 2, 3, 4, 5];
 
+  it('the first line names full volumes, although a pod reports another error', async () => {
+    const files = { count: 1, bytes: 1 };
+    const volumes = [{ name: 'data', freeBytes: 0, sizeBytes: 1e9 }];
+    const resources = { volumes, snapshots: files, logs: files, memory: { heapLimitBytes: 1 } };
+    const full = (id: number) => report(id, { volume: 'data' }, undefined, { resources });
+    const lines = await render([down, full(2), full(3)], { causes: [{ pod: 'zk-0', cause: 'an error' }] });
+    expect(lines.slice(0, 3)).toEqual([
+      'No quorum: 2 volumes are full; 0 of 3 voters are serving',
+      'an error',
+      'There is no space left on the volumes of zk-1, zk-2.',
+    ]);
+  });
+
   it.each([
     ['2 of 3', [empty(1), empty(2), survivor(3)]],
     ['2 of 3', [empty(1), empty(2), held(3)]],
