@@ -1,5 +1,6 @@
 import type { MissingCapabilities } from '../machine/capabilities.ts';
 import type { Fault } from './fault.ts';
+import { fullVolumesFault } from './full-volumes.ts';
 import { laggingFault } from './lagging.ts';
 import { leaderFaults } from './leaders.ts';
 import { membershipFaults } from './membership.ts';
@@ -16,6 +17,7 @@ export const randomFaults: readonly Fault[] = [
   ...processFaults,
   ...leaderFaults,
   ...volumeFaults,
+  fullVolumesFault,
   ...networkFaults,
   laggingFault,
   ...rolloutFaults,

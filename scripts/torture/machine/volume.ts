@@ -1,5 +1,15 @@
-import { closeSync, ftruncateSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  closeSync,
+  cpSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statfsSync,
+} from 'node:fs';
+import { basename, join } from 'node:path';
+import { RESERVE_FILE } from '../../../src/storage/io/free-space.ts';
 import { runSystemCommand, tryRunSystemCommand } from './command.ts';
 
 /**
@@ -35,6 +45,42 @@ export class Volume {
     this.hasBeenFull = true;
     // Ask for more space than is free. fallocate fails, but only after it has filled the volume.
     tryRunSystemCommand('fallocate', '-l', String(VOLUME_SIZE_BYTES), join(this.path, FILLER_FILE));
+  }
+
+  /**
+   * Moves the files to a tmpfs that has room for only `freeBytes` more. Unlike ext4, it can grow while it is in use without
+   * CAP_SYS_RESOURCE. The volume must not be in use.
+   */
+  shrink(freeBytes: number): void {
+    this.hasBeenFull = true;
+    this.#moveFiles(() => runSystemCommand('mount', '-t', 'tmpfs', 'tmpfs', this.path));
+    const { blocks, bfree, bsize } = statfsSync(this.path);
+    this.#resize((blocks - bfree) * bsize + freeBytes);
+  }
+
+  /** Expands the volume after `shrink`, as a storage provider does while it is in use. */
+  enlarge(): void {
+    this.#resize(VOLUME_SIZE_BYTES);
+  }
+
+  /** Moves the files back to the ext4 image. The volume must not be in use. */
+  endShrink(): void {
+    this.#moveFiles(() => runSystemCommand('umount', this.path));
+  }
+
+  #resize(bytes: number): void {
+    runSystemCommand('mount', '-o', `remount,size=${bytes}`, this.path);
+  }
+
+  /** The reserve file is left out, because its size depends on that of the volume. */
+  #moveFiles(changeMount: () => void): void {
+    const copyPath = `${this.path}.copy`;
+    const options = { recursive: true, preserveTimestamps: true };
+    cpSync(this.path, copyPath, { ...options, filter: (path) => basename(path) !== RESERVE_FILE });
+    this.wipe();
+    changeMount();
+    cpSync(copyPath, this.path, options);
+    rmSync(copyPath, { recursive: true });
   }
 
   freeSpace(): void {
