@@ -165,6 +165,7 @@ export class Lifecycle {
    */
   async #stopJvm(jvm: Jvm, stop: StopState): Promise<void> {
     const { stopWaitMs, stopDelayMs, stopTimeoutMs } = this.#timeouts;
+    const startMs = this.#deps.nowMs();
     const hasExited = () => this.phase === 'stopped';
     // A restore skips all waiting, because it stops all members at once. So does a server that must not join its
     // peers. The wait for the peers is also skipped if the
@@ -172,15 +173,19 @@ export class Lifecycle {
     const isGraceful = stop.cause !== 'restore' && stop.cause !== 'history';
     if (isGraceful && stopWaitMs > 0 && this.#firstResponseAtMs !== undefined)
       await this.#deps.waitForPeers(stopWaitMs, stop.cause);
+    // Leaving the ensemble may take longer than ZK_STOP_WAIT. The JVM then gets less time, so that the grace period holds.
+    const overrunMs = Math.max(0, Math.floor((this.#deps.nowMs() - startMs - stopWaitMs) / 1_000) * 1_000);
+    const timeoutMs = Math.max(0, stopTimeoutMs - overrunMs);
+    this.#timeouts = { ...this.#timeouts, stopTimeoutMs: timeoutMs };
     if (isGraceful && stopDelayMs > 0 && !hasExited()) await this.#deps.sleep(stopDelayMs);
     if (isGraceful && this.#deps.beforeSigterm && this.#firstResponseAtMs !== undefined && !hasExited())
       await this.#deps.beforeSigterm();
     if (hasExited()) return;
-    const timeoutText = formatTimeSpan(stopTimeoutMs);
+    const timeoutText = formatTimeSpan(timeoutMs);
     jvm.send('SIGTERM');
     stop.progress = 'SIGTERM sent';
     this.#deps.log('info', `SIGTERM sent to the JVM, which has ${timeoutText} to stop`);
-    await this.#deps.sleep(stopTimeoutMs);
+    await this.#deps.sleep(timeoutMs);
     if (hasExited()) return;
     jvm.killGroup();
     stop.progress = 'SIGKILL sent';

@@ -68,6 +68,11 @@ it.each([
     `TERM >wait 5000 timer ${SIGTERM_SENT}`,
   ],
   [
+    'gives the JVM less time if leaving the ensemble took longer than the wait',
+    'answered, TERM, USR1, USR1, USR1, USR1, timer, timer',
+    'answered TERM >others 3000 USR1 USR1 USR1 USR1 timer >wait 5000 timer >SIGTERM while stopping >wait 18000',
+  ],
+  [
     'waits for the peers, then for the delay, and then sends SIGTERM',
     'answered, TERM, timer, timer',
     `answered TERM >others 3000 timer >wait 5000 timer ${SIGTERM_SENT}`,
