@@ -1,4 +1,4 @@
-# `npm run docs` generates values.schema.json, files/defaults.json and the reference in chart/README.md from this file. A
+# `npm run docs` generates values.schema.json, files/defaults.json, files/keys.json and the reference in chart/README.md. A
 # line that starts with ## is a section heading, the comment above a value is its description, and a "schema" comment
 # adds JSON Schema constraints.
 

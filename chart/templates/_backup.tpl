@@ -35,7 +35,7 @@
        the PVC gets bound. Arguments: root, action, mountsClaim. */}}
 {{- define "zk-entrypoint.backupPod" -}}
 {{- $labels := include "zk-entrypoint.backupLabels" .root | fromYaml }}
-{{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" $labels "overrides" .root.Values.backup "spec" (include "zk-entrypoint.backupPodSpec" .)) }}
+{{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" $labels "overrides" .root.Values.backup "copiesOverrides" true "spec" (include "zk-entrypoint.backupPodSpec" .)) }}
 {{- end }}
 
 {{- define "zk-entrypoint.backupPodSpec" -}}

@@ -6,20 +6,22 @@
 {{- if not $values.enabled }}
 {{- $problems = append $problems "enabled is false, which has an effect only in a parent chart with `condition: zookeeper.enabled`" }}
 {{- end }}
-{{- range $key := keys $values | sortAlpha }}
-{{- if and $.Chart.IsRoot (regexMatch "^(client|node|zk)?([Uu]r[il]|[Pp]ort|[Aa]ddress|[Ee]ndpoint|[Pp]ath|[Cc]hroot|[Qq]uorum|([Hh]ost(s|[Nn]ame)?|[Ll]ist)$)|^(external|connect|deploy|install|create|(server|name|namespace|serviceName)$)" $key) }}
-{{- $problems = append $problems (printf "%s has no effect: it is allowed only when a parent chart reads it" $key) }}
+{{- /* A parent chart may keep values of its own among those of this chart. */}}
+{{- if .Chart.IsRoot }}
+{{- range include "zk-entrypoint.listUnknownKeys" (dict "values" $values "known" (.Files.Get "files/keys.json" | fromJson) "prefix" "") | splitList "\n" | compact }}
+{{- $problems = append $problems (print . " is not a value of this chart") }}
 {{- end }}
 {{- end }}
 {{- if include "zk-entrypoint.isOtherImage" . }}
 {{- $problems = append $problems (printf "image.repository is %s, but this chart needs a zk-entrypoint image: remove image.registry, image.repository and image.tag, or point them to a zk-entrypoint image" $values.image.repository) }}
 {{- end }}
-{{- $resources := dict "managedUpgrades.resources" $values.managedUpgrades.resources "backup.resources" $backup.resources }}
-{{- range $path, $given := dict "resources" $values.resources "observers.resources" $values.observers.resources }}
+{{- $hasBackupJobs := or $backup.enabled $values.restore.from }}
+{{- $resources := dict "managedUpgrades.resources" (and (or $values.managedUpgrades.enabled $values.upgradeCheck.enabled) $values.managedUpgrades.resources) "backup.resources" (and $hasBackupJobs $backup.resources) }}
+{{- range $path, $given := dict "resources" $values.resources "observers.resources" (and $values.observers.replicaCount $values.observers.resources) }}
 {{- $_ := set $resources $path (include "zk-entrypoint.resources" (dict "root" $ "resources" $given) | fromYaml) }}
 {{- end }}
 {{- range $path, $each := $resources }}
-{{- range $name := include "zk-entrypoint.listExcessRequests" $each | splitList " " | compact }}
+{{- range $name := include "zk-entrypoint.listExcessRequests" ($each | default dict) | splitList " " | compact }}
 {{- $problems = append $problems (printf "%s.requests.%s is %v, which is above the limit of %v, so Kubernetes would reject the pods: lower it, or raise %s.limits.%s" $path $name (get $each.requests $name) (get $each.limits $name) $path $name) }}
 {{- end }}
 {{- end }}
@@ -37,7 +39,7 @@
 {{- if not (or $values.persistence.dataLogDir.enabled $values.extraVolumeMounts (hasPrefix "/var/lib/zookeeper/" (include "zk-entrypoint.dataLogDir" . | trim))) }}
 {{- $problems = append $problems (printf "dataLogDir is %s, which is not on a mounted volume: set persistence.dataLogDir.enabled: true, or remove dataLogDir" $values.dataLogDir) }}
 {{- end }}
-{{- if and (or $backup.enabled ($values.restore).from) $values.image.digest (not $backup.image) }}
+{{- if and $hasBackupJobs $values.image.digest (not $backup.image) }}
 {{- $problems = append $problems "image.digest is set, so the image of the backup job cannot be derived from it: set backup.image" }}
 {{- end }}
 {{- if gt (len (compact (list $backup.remote $backup.save $backup.existingClaim))) 1 }}
@@ -46,11 +48,11 @@
 {{- if and $backup.enabled (not $backup.save) (lt (int $backup.keep) 1) }}
 {{- $problems = append $problems "backup.keep is 0, which would delete every archive: set it to at least 1" }}
 {{- end }}
-{{- if and ($values.restore).at (not $values.restore.from) }}
+{{- if and $values.restore.at (not $values.restore.from) }}
 {{- $problems = append $problems "restore.at has no effect without restore.from" }}
 {{- end }}
 {{- /* Every pod reads restore.at, whatever its revision. zk-entrypoint accepts several formats, which all match this pattern. */}}
-{{- if and ($values.restore).at (not (regexMatch `(?i)\d:\d\d[\d:.,]*(\s*[ap]m)?(\s+\d{4})?\s*(z|utc|gmt|[+-]\d\d)` $values.restore.at)) }}
+{{- if and $values.restore.at (not (regexMatch `(?i)\d:\d\d[\d:.,]*(\s*[ap]m)?(\s+\d{4})?\s*(z|utc|gmt|[+-]\d\d)` $values.restore.at)) }}
 {{- $problems = append $problems (printf "restore.at is %s, which is not a time with a time zone: use RFC 3339, for example 2026-01-31T03:00:00Z" $values.restore.at) }}
 {{- end }}
 {{- if ne (empty $backup.save) (empty $backup.load) }}
@@ -156,7 +158,7 @@
 {{- end }}
 {{- if .Release.IsInstall }}
 {{- with include "zk-entrypoint.describeForeignService" . }}
-{{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set nameOverride=%s-helm,fullnameOverride=%s" . $.Chart.Name (include "zookeeper.fullname" $)) }}
+{{- $problems = append $problems (printf "%s. Add the kustomize component own-pods to that ensemble, or give this release other labels with --set %[2]snameOverride=%[3]s-helm,%[2]sfullnameOverride=%[4]s" . (include "zk-entrypoint.valuePrefix" $) $.Chart.Name (include "zookeeper.fullname" $)) }}
 {{- end }}
 {{- end }}
 {{- with include "zk-entrypoint.findBitnamiStatefulSet" . | fromJson }}
@@ -174,13 +176,23 @@
 {{- end }}
 {{- end }}
 
-{{- /* Returns `true` if the image is a public ZooKeeper image of another project. A repository that is only named `zookeeper`
-       counts on Docker Hub alone, because users may give their own build that name. */}}
+{{- /* Lists the paths of the values that `known` lacks, one per line. Arguments: values, known, prefix. */}}
+{{- define "zk-entrypoint.listUnknownKeys" -}}
+{{- range $key, $value := .values }}
+{{- if not (hasKey $.known $key) }}
+{{ $.prefix }}{{ $key }}
+{{- else if kindIs "map" (get $.known $key) }}
+{{- include "zk-entrypoint.listUnknownKeys" (dict "values" $value "known" (get $.known $key) "prefix" (print $.prefix $key ".")) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Returns `true` for Bitnami's image, and for other projects' images on Docker Hub. Any other name, including a plain
+       `zookeeper`, may be that of a user's own build. */}}
 {{- define "zk-entrypoint.isOtherImage" -}}
-{{- $repository := lower .Values.image.repository }}
-{{- $isVendor := regexMatch `bitnami|(^|/)(signoz|pravega|wurstmeister|debezium|31z4|library)/zookeeper$|(^|/)cp-zookeeper$` $repository }}
-{{- $isOfficial := regexMatch `^((index\.|registry-1\.)?docker\.io/)?zookeeper[:@]` (include "zk-entrypoint.image" .) }}
-{{- if or $isVendor $isOfficial }}true{{ end }}
+{{- $hub := `((index\.|registry-1\.)?docker\.io/)` }}
+{{- $pattern := printf `^(%[1]s?((signoz|pravega|wurstmeister|debezium|31z4|library)/|confluentinc/cp-)|%[1]s)zookeeper[:@]` $hub }}
+{{- if or (contains "bitnami" (lower .Values.image.repository)) (regexMatch $pattern (include "zk-entrypoint.image" .)) }}true{{ end }}
 {{- end }}
 
 {{- define "zk-entrypoint.mayList" -}}
@@ -191,7 +203,7 @@
 {{- define "zk-entrypoint.describeForeignService" -}}
 {{- $selector := dict "app.kubernetes.io/name" (.Values.nameOverride | default .Chart.Name) }}
 {{- $description := "" }}
-{{- range $service := (and (include "zk-entrypoint.mayList" .) (lookup "v1" "Service" .Release.Namespace "") | default dict).items }}
+{{- range $service := (and .Values.listObjects (lookup "v1" "Service" .Release.Namespace "") | default dict).items }}
 {{- if and (not $description) (deepEqual (dig "spec" "selector" dict $service) $selector) }}
 {{- range (lookup "apps/v1" "StatefulSet" $.Release.Namespace "").items }}
 {{- if deepEqual (dig "spec" "selector" "matchLabels" dict .) $selector }}

@@ -11,6 +11,7 @@ app.kubernetes.io/component: {{ .component }}
        - root, labels
        - spec: the rest of the pod, as YAML. Its fields, and those of its containers, take precedence.
        - overrides: values with the keys podLabels and podAnnotations
+       - copiesOverrides: whether those are plain text, and not templates
        - copiesMetadata: whether the pod also gets the members' podLabels and podAnnotations */}}
 {{- define "zk-entrypoint.jobPod" -}}
 {{- $root := .root }}
@@ -21,15 +22,18 @@ app.kubernetes.io/component: {{ .component }}
 {{- end }}
 {{- $members := dict }}
 {{- range $key := list "podAnnotations" "podLabels" "commonLabels" "nodeSelector" "affinity" }}
-{{- $_ := set $members $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (index $values $key | default dict)) | fromYaml) }}
+{{- $_ := set $members $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (index $values $key)) | fromYaml) }}
 {{- end }}
 {{- /* The sidecar of a service mesh would keep the pod running. */}}
 {{- $metadata := dict
   "podLabels" (dict "sidecar.istio.io/inject" "false" "kuma.io/sidecar-injection" "disabled")
   "podAnnotations" (dict "linkerd.io/inject" "disabled" "consul.hashicorp.com/connect-inject" "false") }}
 {{- range $key := keys $metadata }}
-{{- $overrides := include "zk-entrypoint.renderValue" (dict "root" $root "value" (get ($.overrides | default dict) $key | default dict)) | fromYaml }}
-{{- $_ := set $metadata $key (merge $overrides (get $metadata $key) (ternary (get $members $key) dict (not (empty $.copiesMetadata)))) }}
+{{- $overrides := get $.overrides $key }}
+{{- if not $.copiesOverrides }}
+{{- $overrides = include "zk-entrypoint.renderValue" (dict "root" $root "value" $overrides) | fromYaml }}
+{{- end }}
+{{- $_ := set $metadata $key (merge (dict) $overrides (get $metadata $key) (ternary (get $members $key) dict (not (empty $.copiesMetadata)))) }}
 {{- end }}
 
 {{- $spec := merge (dict "restartPolicy" "Never" "enableServiceLinks" false) (include "zk-entrypoint.pullSecrets" $root | fromYaml) }}

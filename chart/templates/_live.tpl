@@ -71,11 +71,19 @@
 {{- define "zk-entrypoint.describeImmutableChange" -}}
 {{- $namespace := .root.Release.Namespace }}
 {{- with lookup "apps/v1" "StatefulSet" $namespace .name }}
-{{- with include "zk-entrypoint.findImmutableValues" (dict "root" $.root "live" .) | fromYaml }}
+{{- $kept := include "zk-entrypoint.findImmutableValues" (dict "root" $.root "live" .) | fromYaml }}
+{{- /* Where a value has its default, a post-renderer or an admission policy may set the field, and nothing would change. */}}
+{{- range $path, $_ := omit $kept "persistence.enabled" "persistence.existingClaim" "persistence.dataLogDir.enabled" }}
+{{- $default := include "zk-entrypoint.valueAt" (dict "in" ($.root.Files.Get "files/defaults.json" | fromJson) "path" $path) }}
+{{- if eq $default (include "zk-entrypoint.valueAt" (dict "in" $.root.Values "path" $path)) }}
+{{- $_ := unset $kept $path }}
+{{- end }}
+{{- end }}
+{{- with $kept }}
 {{- $paths := keys . | sortAlpha | join ", " -}}
 {{ $paths }} would change immutable fields of the StatefulSet {{ $.name }}. To leave them as they are, set:
 {{- range $path, $value := . }}
-    {{ $path }}: {{ toJson $value }}
+    {{ include "zk-entrypoint.valuePrefix" $.root }}{{ $path }}: {{ toJson $value }}
 {{- end }}
 {{- if regexMatch `\.(enabled|existingClaim)` $paths }}
   The members' data would not move to the other volumes. To change them, take a backup, and restore it into a new release (docs/backup.md).
@@ -98,7 +106,7 @@
 {{- /* The voters' StatefulSet, as a JSON list. If none has that name, the list has those with the release's labels instead. */}}
 {{- define "zk-entrypoint.findStatefulSets" -}}
 {{- $candidates := list (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zookeeper.fullname" .)) | compact }}
-{{- if and (not $candidates) .Release.IsUpgrade (include "zk-entrypoint.mayList" .) }}
+{{- if and (not $candidates) .Release.IsUpgrade .Values.listObjects }}
 {{- $labels := include "zk-entrypoint.releaseLabels" . | fromYaml }}
 {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
 {{- $live := pick (.metadata.labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
@@ -116,8 +124,9 @@
 {{- $name := include "zookeeper.fullname" . }}
 {{- range include "zk-entrypoint.findStatefulSets" . | fromJsonArray }}
 {{- $old := .metadata.name }}
-{{- if and (ne $old $name) (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" .) "zookeeper") -}}
-this upgrade would rename the StatefulSet {{ $old }} to {{ $name }}{{ if not $.Values.persistence.existingClaim }}, so the members would start on other PVCs, without their data{{ end }}.
+{{- $hasClaims := or .spec.volumeClaimTemplates (and $.Values.persistence.enabled (not $.Values.persistence.existingClaim)) }}
+{{- if and (ne $old $name) $hasClaims (eq (dig "metadata" "labels" "app.kubernetes.io/component" "" .) "zookeeper") -}}
+this upgrade would rename the StatefulSet {{ $old }} to {{ $name }}, so the members would not keep their PVCs.
   To keep the name, pass --reuse-values or your values files, and set {{ include "zk-entrypoint.valuePrefix" $ }}fullnameOverride={{ $old }}.
   To rename it anyway, first run: kubectl -n {{ $.Release.Namespace }} delete statefulset {{ $old }}
 {{- end }}

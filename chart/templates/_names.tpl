@@ -65,7 +65,7 @@ annotations:
 {{- end }}
 
 {{- define "zk-entrypoint.image" -}}
-{{- $registry := (.Values.global).imageRegistry | default .Values.image.registry }}
+{{- $registry := .Values.global.imageRegistry | default .Values.image.registry }}
 {{- $name := ternary .Values.image.repository (printf "%s/%s" $registry .Values.image.repository) (empty $registry) }}
 {{- if .Values.image.digest }}
 {{- printf "%s@%s" $name .Values.image.digest }}
@@ -76,7 +76,7 @@ annotations:
 
 {{- define "zk-entrypoint.pullSecrets" -}}
 {{- $names := list }}
-{{- range concat ((.Values.global).imagePullSecrets | default list) .Values.image.pullSecrets }}
+{{- range concat (.Values.global.imagePullSecrets | default list) .Values.image.pullSecrets }}
 {{- $names = append $names (ternary . (get (ternary (dict) . (kindIs "string" .)) "name") (kindIs "string" .)) }}
 {{- end }}
 {{- with uniq $names }}
@@ -97,7 +97,7 @@ imagePullSecrets:
 
 {{- /* Returns `true` if OpenShift assigns the user and group IDs. */}}
 {{- define "zk-entrypoint.platformAssignsIds" -}}
-{{- $mode := dig "compatibility" "openshift" "adaptSecurityContext" "auto" (.Values.global | default dict) }}
+{{- $mode := dig "compatibility" "openshift" "adaptSecurityContext" "auto" .Values.global }}
 {{- $isOpenShift := .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
 {{- if or (eq $mode "force") (and (eq $mode "auto") $isOpenShift) }}true{{ end }}
 {{- end }}
@@ -118,7 +118,7 @@ storageClassName: {{ ternary "\"\"" . (eq . "-") }}
 {{- end }}
 {{- end }}
 
-{{- /* What precedes the name of a value in `--set`, if this chart is a dependency. */}}
+{{- /* What precedes the name of a value in `--set`, if this chart is a dependency. The path is like `a/charts/b/templates`. */}}
 {{- define "zk-entrypoint.valuePrefix" -}}
-{{- if not .Chart.IsRoot }}{{ .Chart.Name }}.{{ end }}
+{{- range dir .Template.BasePath | splitList "/charts/" | rest }}{{ . }}.{{ end }}
 {{- end }}

@@ -26,8 +26,13 @@
 {{- range $container.env }}
 {{- $_ := set $env .name (.value | default "") }}
 {{- end }}
-{{- /* The old pods can neither take part in a change of the members nor answer the Jobs. */}}
-{{- $needed := dict "observers.replicaCount" 0 "managedUpgrades.enabled" false }}
+{{- /* The old pods can neither take part in a change of the members nor in a managed upgrade. The check runs the new image
+       before any server is stopped for it. */}}
+{{- $needed := dict "observers.replicaCount" 0 "managedUpgrades.enabled" false "upgradeCheck.enabled" true }}
+{{- /* Bitnami's custom probes come with the standard ones turned off. */}}
+{{- range $probe, $_ := pick $container "startupProbe" "livenessProbe" "readinessProbe" }}
+{{- $_ := set $needed (print $probe ".enabled") true }}
+{{- end }}
 {{- /* A StatefulSet that was scaled to 0 still has its server list. */}}
 {{- $servers := regexFindAll `[^\s,]+` (get $env "ZOO_SERVERS") -1 }}
 {{- $_ := set $needed "replicaCount" (int .live.spec.replicas | default (len $servers) | default $values.replicaCount) }}
@@ -96,6 +101,7 @@
 the StatefulSet {{ $name }} comes from Bitnami's chart. Nothing has been changed. To switch to this chart and keep the data:
 {{- $nested := dict }}
 {{- range $path, $value := $missing }}
+{{- $path = print (include "zk-entrypoint.valuePrefix" $.root) $path }}
 {{- $parent := $nested }}
 {{- range initial (splitList "." $path) }}
 {{- $_ := set $parent . (get $parent . | default dict) }}
@@ -105,14 +111,15 @@ the StatefulSet {{ $name }} comes from Bitnami's chart. Nothing has been changed
 {{- end }}
   1. {{ if .hasProblems }}Correct the values above{{ if $missing }}, and add{{ end }}{{ else }}Add{{ end }}
 {{- if $missing }} these values, which the running members need:
-{{ ternary $nested (dict .root.Chart.Name $nested) .root.Chart.IsRoot | toYaml | nindent 7 }}
+{{ toYaml $nested | nindent 7 }}
 {{ else }}.
 {{- end }}
-  2. Run this upgrade again, without --reuse-values. It replaces one pod at a time.
-  3. Wait until the ensemble is Healthy:
+  2. Make sure that the nodes can pull {{ include "zk-entrypoint.image" .root }}, or set {{ include "zk-entrypoint.valuePrefix" .root }}image.registry.
+  3. Run this upgrade again, without --reuse-values. It runs the new image in a Job, and then replaces one pod at a time.
+  4. Wait until the ensemble is Healthy:
        kubectl -n {{ $namespace }} rollout status statefulset/{{ $name }}
        kubectl -n {{ $namespace }} exec {{ $name }}-0 -- zk-entrypoint status
-  4. Change replicaCount or enable managedUpgrades only in a later upgrade.
+  5. Change replicaCount or enable managedUpgrades only in a later upgrade.
   See "From the Bitnami chart" in the chart's README.
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-import { parse } from 'yaml';
+import { Document, parse } from 'yaml';
 
 /** A chart value, with its path in values.yaml, its description and its schema. */
 export interface ChartValue {
@@ -115,13 +115,11 @@ function inferType(defaultValue: unknown, schema: JsonSchema): JsonSchema {
 
 interface ObjectSchema {
   readonly type: 'object';
-  readonly additionalProperties: false;
   readonly properties: Record<string, ObjectSchema | JsonSchema>;
 }
 
 const createObjectSchema = (): ObjectSchema => ({
   type: 'object',
-  additionalProperties: false,
   properties: {},
 });
 
@@ -153,17 +151,22 @@ export const parseOtherChartValues = (text: string): readonly OtherChartValue[] 
 const describeReplacement = ({ is, use = `\`${is}\`` }: OtherChartValue) => use;
 
 /**
- * Matches keys that a parent chart may add when it uses this chart as a subchart. Parent charts often put
- * their own settings, such as `url`, among the subchart's values. chart/templates/_guards.tpl has the same
- * pattern, and rejects these keys if there is no parent chart.
+ * Generates files/keys.json, with which the templates reject unknown keys. The schema cannot do that, because it also
+ * applies to a dependency, whose parent may add keys of its own.
  */
-const PARENT_CHART_KEY_PATTERN =
-  '^(client|node|zk)?([Uu]r[il]|[Pp]ort|[Aa]ddress|[Ee]ndpoint|[Pp]ath|[Cc]hroot|[Qq]uorum|([Hh]ost(s|[Nn]ame)?|[Ll]ist)$)|^(external|connect|deploy|install|create|(server|name|namespace|serviceName)$)';
+export function generateChartKeys(
+  values: readonly ChartValue[],
+  otherChartValues: readonly OtherChartValue[],
+): string {
+  const tree = new Document({});
+  for (const { path } of [...values, ...otherChartValues]) {
+    const keys = path.split('.');
+    if (!keys.some((_, index) => tree.getIn(keys.slice(0, index)) === true)) tree.setIn(keys, true);
+  }
+  return `${JSON.stringify(tree.toJS(), null, 2)}\n`;
+}
 
-/**
- * Generates values.schema.json. The schema rejects unknown keys. It accepts the keys of other ZooKeeper
- * charts, because the chart's templates check those keys.
- */
+/** Generates values.schema.json. It includes the keys of other ZooKeeper charts, which the templates check. */
 export function generateChartSchema(
   values: readonly ChartValue[],
   otherChartValues: readonly OtherChartValue[],
@@ -196,8 +199,7 @@ export function generateChartSchema(
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'Values of the chart zookeeper',
   };
-  const patternProperties = { [PARENT_CHART_KEY_PATTERN]: { description: 'Read by a parent chart' } };
-  return `${JSON.stringify({ ...schemaHeader, ...allowNull(rootSchema), type: 'object', patternProperties }, null, 2)}\n`;
+  return `${JSON.stringify({ ...schemaHeader, ...allowNull(rootSchema), type: 'object' }, null, 2)}\n`;
 }
 
 /** Returns a schema that also accepts null, at every level. The templates treat null as unset. */

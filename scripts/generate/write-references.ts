@@ -4,6 +4,7 @@ import { generateRuleCopies } from './alert-rules.ts';
 import {
   generateChartDashboard,
   generateChartDefaults,
+  generateChartKeys,
   generateChartSchema,
   parseChartValues,
   parseOtherChartValues,
@@ -25,6 +26,7 @@ const generatedFiles = {
   'docs/retired-codes.md': renderRetiredCodesPage(),
   'chart/values.schema.json': generateChartSchema(chartValues, otherChartValues),
   'chart/files/defaults.json': generateChartDefaults(valuesYaml),
+  'chart/files/keys.json': generateChartKeys(chartValues, otherChartValues),
   'chart/files/dashboard.json': generateChartDashboard(
     readFileSync(resolveInRepository('image/monitoring/zookeeper-dashboard.json'), 'utf8'),
   ),

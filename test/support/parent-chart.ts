@@ -8,11 +8,11 @@ import { createTempDirectory } from './run-program.ts';
 export const PREVIOUS_DEPENDENCY_PATH = join(import.meta.dirname, '../fixtures/chart/previous-dependency');
 
 /** Creates a parent chart that has a ZooKeeper chart in its charts/ directory, as after `helm dependency build`. */
-export function createParentChart(values: Values, dependencyPath = CHART_PATH): string {
+export function createParentChart(values: Values, dependencyPath = CHART_PATH, name = 'zookeeper'): string {
   const directory = createTempDirectory();
   mkdirSync(join(directory, 'templates'));
-  cpSync(dependencyPath, join(directory, 'charts/zookeeper'), { recursive: true });
-  const dependencies = [{ name: 'zookeeper', version: '>=0.0.0-0', condition: 'zookeeper.enabled' }];
+  cpSync(dependencyPath, join(directory, 'charts', name), { recursive: true });
+  const dependencies = [{ name, version: '>=0.0.0-0', condition: `${name}.enabled` }];
   writeFileSync(
     join(directory, 'Chart.yaml'),
     stringify({ apiVersion: 'v2', name: 'search', version: '1.0.0', dependencies }),

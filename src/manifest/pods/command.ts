@@ -79,12 +79,22 @@ export function detectOtherImage(container: YamlValue): (typeof OTHER_IMAGE_PATT
   return OTHER_IMAGE_PATTERNS.find(([pattern]) => pattern.test(name))?.[1];
 }
 
+/** Checks whether the image is zk-entrypoint, or one that it can replace. wurstmeister's has no variables to translate. */
+export function isKnownImage(container: YamlValue): boolean {
+  const isWurstmeister = /(^|\/)wurstmeister\/zookeeper$/.test(getImageName(container));
+  return isEntrypointImage(container) || isWurstmeister || detectOtherImage(container) !== undefined;
+}
+
+/** Other projects' images on Docker Hub. Any other name, including a plain `zookeeper`, may be that of a user's own build. */
+const PUBLIC_IMAGE_PATTERN =
+  /^((docker\.io\/)?((bitnami\w*|signoz|pravega|wurstmeister|debezium|31z4|library)\/|confluentinc\/cp-)|docker\.io\/)zookeeper$/;
+
 /** Checks whether the container runs `zk-entrypoint` from its PATH, in a public image that does not have it. */
 export function lacksEntrypoint(container: YamlValue): boolean {
-  const isOtherImage =
-    detectOtherImage(container) !== undefined ||
-    /(^|\/)(pravega|wurstmeister|debezium|31z4)\/zookeeper$/.test(getImageName(container));
-  return isOtherImage && stringsAt(container, 'command')[0] === 'zk-entrypoint';
+  return (
+    PUBLIC_IMAGE_PATTERN.test(getImageName(container)) &&
+    stringsAt(container, 'command')[0] === 'zk-entrypoint'
+  );
 }
 
 /** Guesses from its name or its image name whether a container or service is meant to run ZooKeeper. */
@@ -106,10 +116,7 @@ export function getCommandLine(container: YamlValue): string {
 export function startsZooKeeperServer(container: YamlValue): boolean {
   const commandLine = getCommandLine(container);
   if (SERVER_COMMAND_PATTERN.test(commandLine)) return true;
-  return (
-    (isEntrypointImage(container) || detectOtherImage(container) !== undefined) &&
-    (commandLine === '' || LAUNCH_SCRIPT_PATTERN.test(commandLine))
-  );
+  return isKnownImage(container) && (commandLine === '' || LAUNCH_SCRIPT_PATTERN.test(commandLine));
 }
 
 /** Splits a simple shell command line into arguments and removes the quotes. A trailing backslash continues the line. */

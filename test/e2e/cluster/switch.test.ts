@@ -49,6 +49,15 @@ it.each([
   namespace.writeFile('switch.yaml', stringify(readSwitchValues(refusal.stderr)));
   const upgrade = (...flags: readonly string[]) =>
     helm('upgrade', 'shop', after, '--values=switch.yaml', ...flags);
+  const readPodUid = async () =>
+    await namespace.kubectl('get', 'pod', 'shop-zookeeper-0', '--output=jsonpath={.metadata.uid}');
+  const podUid = await readPodUid();
+  const missingImage = [
+    '--set=zookeeper.image.tag=missing,zookeeper.image.pullPolicy=Never',
+    '--timeout=10s',
+  ];
+  expect((await upgrade(...missingImage)).stderr).toContain('pre-upgrade');
+  expect(await readPodUid()).toBe(podUid);
   await reportGaps(`switch of ${members} with ${tool}`, writer, async () => {
     // In one run, the first pod to be replaced has lost its data.
     const emptyPod = tool === 'helm3' ? 'shop-zookeeper-2' : undefined;

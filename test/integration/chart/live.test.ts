@@ -24,6 +24,7 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
     persistence: { size: '8Gi' },
     podSecurityContext: { runAsUser: 1001, fsGroup: 1001 },
     serviceAccount: { create: true },
+    upgradeCheck: { enabled: true },
   };
 
   async function useBitnami(values: Values, ...changes: readonly Change[]): Promise<string[]> {
@@ -67,6 +68,12 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
       [[`${CONTAINER}.resources`, undefined]],
     ],
     [
+      'a custom probe in place of the standard one',
+      {},
+      { replicaCount: 1, readinessProbe: { enabled: false } },
+      { readinessProbe: { enabled: true } },
+    ],
+    [
       'authentication',
       { env: { ZOO_ENABLE_AUTH: 'yes' } },
       { replicaCount: 1, auth: { client: { existingSecret: 'users' } } },
@@ -87,13 +94,26 @@ describe.skipIf(HELM_PATH === '')("an upgrade from Bitnami's chart", () => {
     },
   );
 
+  it('prints the values at the path of a nested dependency, and names the image', async () => {
+    const extraArgs = await useBitnami({});
+    const chartPath = createParentChart({}, createParentChart({}), 'search');
+    const { stderr } = await tryRenderChart({}, { chartPath, extraArgs });
+    const printed = readSwitchValues(stderr);
+    expect(printed).toEqual({ search: { zookeeper: { ...ALWAYS, replicaCount: 1 } } });
+    expect(stderr).toMatch(/can pull zk-entrypoint:.*, or set search\.zookeeper\.image\.registry/);
+    const { stdout } = await tryRenderChart(printed, { chartPath, extraArgs });
+    expect(stdout).toMatch(/helm\.sh\/hook: pre-upgrade/);
+  });
+
   it('prints the procedure after any other problem, also in a release of its own', async () => {
     const extraArgs = await useBitnami({});
     const image = { repository: 'bitnami/zookeeper' };
     const { stderr } = await tryRenderChart({ image }, { extraArgs });
     expect(readSwitchValues(stderr)).toEqual({ ...ALWAYS, replicaCount: 1 });
     const second = await tryRenderChart({ ...readSwitchValues(stderr), image }, { extraArgs });
-    expect(second.stderr).toMatch(/image.repository is bitnami.*1\. Correct the values above\.\n +2\. Run/s);
+    expect(second.stderr).toMatch(
+      /image.repository is bitnami.*1\. Correct the values above\.\n +2\. Make sure/s,
+    );
   });
 });
 
@@ -108,7 +128,7 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
 
   it.each<[Values, Values, string, string]>([
     [{}, { 'persistence.size': '40Gi' }, 'persistence.size: "20Gi"', 'Expand a volume'],
-    [{}, { 'global.defaultStorageClass': 'fast' }, 'persistence.storageClass: ""', '--cascade=orphan'],
+    [{}, { 'persistence.storageClass': 'fast' }, 'persistence.storageClass: ""', '--cascade=orphan'],
     [
       { 'persistence.storageClass': '-' },
       { 'persistence.storageClass': 'a' },
@@ -161,6 +181,19 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
       ],
     ],
     [
+      'a post-renderer has set fields whose values have their defaults',
+      {},
+      { logLevel: 'WARN' },
+      [
+        [`${CLAIM}.spec.storageClassName`, 'fast'],
+        [`${CLAIM}.spec.accessModes`, ['ReadWriteOncePod']],
+        [`${CLAIM}.spec.selector`, { matchLabels: { a: 'b' } }],
+        [`${CLAIM}.spec.resources.requests.storage`, '50Gi'],
+        ['StatefulSet spec.podManagementPolicy', 'OrderedReady'],
+        ['StatefulSet spec.selector.matchLabels', { 'app.kubernetes.io/name': 'shop' }],
+      ],
+    ],
+    [
       'the class moves to a global value',
       { 'persistence.storageClass': 'a' },
       { 'persistence.storageClass': '', 'global.storageClass': 'a' },
@@ -188,6 +221,7 @@ it.skipIf(HELM_PATH === '').each<[Values, Values, string]>([
   [{ fullnameOverride: 'zk' }, {}, 'set fullnameOverride=zk'],
   [{ observers: { replicaCount: 1 } }, { fullnameOverride: 'zk' }, 'set fullnameOverride=zoo-zookeeper.'],
   [{}, { fullnameOverride: 'zoo-zookeeper' }, ''],
+  [{ persistence: { enabled: false } }, { persistence: { enabled: false }, fullnameOverride: 'zk' }, ''],
   [{ nameOverride: 'zk' }, {}, 'set fullnameOverride=zoo-zk.'],
 ])('an upgrade from %j to %j keeps the members on their PVCs: "%s"', async (before, after, refusal) => {
   const extraArgs = await useUpgradeFlags(parseYamlDocuments(await renderChartTemplates(before)));

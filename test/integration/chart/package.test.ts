@@ -46,17 +46,12 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
     );
   });
 
-  it('when it is a subchart, the chart renders nothing with zookeeper.enabled=false and rejects unknown values', async () => {
+  it('when it is a subchart, the chart renders nothing with zookeeper.enabled=false', async () => {
     const without = await tryRenderChart(
       {},
       { chartPath: createParentChart({ zookeeper: { enabled: false } }) },
     );
     expect([without.exitCode, without.stdout.trim()]).toEqual([0, '']);
-    const { exitCode, stderr } = await tryRenderChart(
-      {},
-      { chartPath: createParentChart({ zookeeper: { replicas: 5 } }) },
-    );
-    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("'replicas'")]);
   });
 
   it('the chart renders the same objects when a parent chart defines its own templates named zookeeper.*', async () => {
@@ -77,7 +72,7 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
     expect(await tryRenderChart({}, { chartPath: directory })).toMatchObject({ stdout, stderr: '' });
   });
 
-  it('connection values that only a parent chart reads, such as url and port, are accepted in a subchart but rejected in a direct installation', async () => {
+  it('values that only a parent chart reads, such as url and port, are accepted in a subchart but rejected in a direct installation', async () => {
     const address = {
       url: '',
       urlOverride: 'zk:2181/a',
@@ -86,6 +81,7 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
       server: 'zk',
       nodeList: 'zk-0,zk-1',
       deploy: { enabled: true },
+      anyOtherKey: 5,
     };
     const { exitCode, stderr } = await tryRenderChart(
       {},
@@ -93,7 +89,7 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
     );
     expect(exitCode, stderr).toBe(0);
     const standalone = await tryRenderChart(address);
-    expect([...standalone.stderr.matchAll(/^- (\w+) has no effect/gm)].map(([, name]) => name)).toEqual(
+    expect([...standalone.stderr.matchAll(/^- (\w+) is not a value/gm)].map(([, name]) => name)).toEqual(
       Object.keys(address).toSorted(),
     );
   });

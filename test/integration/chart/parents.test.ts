@@ -56,6 +56,8 @@ const PARENTS: readonly (readonly [kind: string, values: Values, members: number
     {
       zookeeper: {
         urlOverride: 'zk:2181/shop',
+        image: { PullPolicy: 'IfNotPresent' },
+        env: { ZK_HEAP_SIZE: '256M' },
         replicaCount: 1,
         heapSize: '900',
         jvmFlags: '-Djute.maxbuffer=2000000',
@@ -163,16 +165,42 @@ describe.skipIf(HELM_PATH === '')('the values of a user', () => {
 
   it.each([
     ['', 'signoz/zookeeper', true],
-    ['mirror.example', 'confluentinc/cp-zookeeper', true],
-    ['', 'zookeeper', true],
+    ['', 'confluentinc/cp-zookeeper', true],
+    ['docker.io', 'zookeeper', true],
+    ['mirror.example', 'bitnami/zookeeper', true],
+    ['', 'zookeeper', false],
+    ['', 'registry.example/library/zookeeper', false],
+    ['registry.example', 'signoz/zookeeper', false],
     ['docker.io', 'library/zookeeper', true],
     ['registry.example', 'zookeeper', false],
     ['', 'registry.example/team/zookeeper', false],
   ])(
     'the image "%s" "%s" is refused as that of another project: %s',
     async (registry, repository, isRefused) => {
-      const { stderr } = await tryRenderChart({ image: { registry, repository } });
+      const { stdout, stderr } = await tryRenderChart({ image: { registry, repository } });
       expect(stderr).toEqual(isRefused ? expect.stringContaining('needs a zk-entrypoint image') : '');
+      const results = await checkManifestDocuments(parseYamlDocuments(stdout));
+      expect(
+        results.flatMap(({ findings }) => findings).filter(({ severity }) => severity === 'error'),
+      ).toEqual([]);
     },
   );
+
+  it('the labels and annotations of the backup pods are not evaluated', async () => {
+    const podAnnotations = {
+      'vault.example/template': '{{ with secret "kv/store" }}{{ .Data.conf }}{{ end }}',
+    };
+    const objects = parseYamlDocuments(
+      await renderChartTemplates({ backup: { enabled: true, podAnnotations } }),
+    );
+    const cronJob = objects.find((each) => stringAt(each, 'kind') === 'CronJob');
+    const metadata = valueAt(cronJob, 'spec', 'jobTemplate', 'spec', 'template', 'metadata');
+    expect(valueAt(metadata, 'annotations')).toMatchObject(podAnnotations);
+  });
+
+  it('resources that no pod has are not checked', async () => {
+    const resources = { requests: { cpu: 3 }, limits: { cpu: '2500m' } };
+    const { stderr } = await tryRenderChart({ backup: { resources }, observers: { resources } });
+    expect(stderr).toBe('');
+  });
 });

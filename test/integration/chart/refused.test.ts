@@ -3,14 +3,11 @@ import { buildValuesFromPaths, HELM_PATH, tryRenderChart, type Values } from '..
 
 /** Values that the schema rejects, each for a different reason. */
 const invalidValues: Readonly<Record<string, unknown>> = {
-  replicas: 3,
   replicaCount: 2.5,
   heapSize: 'lots',
-  ticktime: 2000,
   tickTime: '2s',
   syncLimit: 0,
   'autopurge.snapRetainCount': 1,
-  'autopurge.purgeIntervall': 1,
   logLevel: 'verbose',
   dataLogDir: 'log',
   stopDelay: 'five',
@@ -48,6 +45,17 @@ function parseRejectedPaths(stderr: string): string[] {
  */
 const conflictingValues: readonly (readonly [title: string, values: Values, expectedPaths: string])[] = [
   [
+    'unknown keys',
+    {
+      replicas: 3,
+      ticktime: 2000,
+      'autopurge.purgeIntervall': 1,
+      'podLabels.team': 'a',
+      'image.PullPolicy': null,
+    },
+    'autopurge.purgeIntervall replicas ticktime',
+  ],
+  [
     'authentication without its Secrets',
     { 'auth.client.enabled': true, 'auth.quorum.enabled': true, 'auth.quorum.user': 'zk' },
     'auth.client.enabled auth.quorum.user',
@@ -68,6 +76,7 @@ const conflictingValues: readonly (readonly [title: string, values: Values, expe
     'requests above their limits',
     {
       resources: { requests: { memory: '4Gi' }, limits: { memory: '3G' } },
+      'observers.replicaCount': 1,
       'observers.resources': { requests: { cpu: 3 }, limits: { cpu: '2500m' } },
     },
     'observers.resources.requests.cpu resources.requests.memory',

@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import {
   generateChartDashboard,
   generateChartDefaults,
+  generateChartKeys,
   generateChartSchema,
   parseChartValues,
   parseOtherChartValues,
@@ -24,7 +25,8 @@ describe('the documentation of the Helm chart values', () => {
     expect(readme).toBe(updateChartReadme(readme, values, aliases));
   });
 
-  it('the copies of the defaults and the dashboard are up to date (run npm run docs)', () => {
+  it('the copies of the defaults, the keys and the dashboard are up to date (run npm run docs)', () => {
+    expect(readRepoFile('chart/files/keys.json')).toBe(generateChartKeys(values, aliases));
     expect(readRepoFile('chart/files/defaults.json')).toBe(generateChartDefaults(valuesText));
     expect(readRepoFile('chart/files/dashboard.json')).toBe(
       generateChartDashboard(readRepoFile('image/monitoring/zookeeper-dashboard.json')),

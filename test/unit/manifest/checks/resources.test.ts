@@ -31,11 +31,14 @@ it('the requests of an init container and of the pod are checked too', async () 
 it.each([
   ['signoz/zookeeper:3.7.1', true],
   ['docker.io/bitnamilegacy/zookeeper:3.9', true],
-  ['zookeeper:3.9', true],
+  ['docker.io/library/zookeeper:3.9', true],
+  ['zookeeper:3.9', false],
+  ['registry.example/library/zookeeper:3.9', false],
   ['pravega/zookeeper:0.2.15', true],
   ['registry.example/team/zookeeper:3.9', false],
 ])('running zk-entrypoint in the image %s is an error: %s', async (image, isError) => {
-  expect(await findWith(`${CONTAINER}.image`, image)).toEqual(
+  const findings = await findWith(`${CONTAINER}.image`, image);
+  expect(findings.filter((finding) => !finding.startsWith('note'))).toEqual(
     isError ? ['error ZK-MANIFEST-052 StatefulSet/zk image'] : [],
   );
 });
