@@ -5,13 +5,7 @@ import { settingEntries } from '../config/settings/table.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { applyFindingPolicy } from '../findings/store.ts';
 import { stringAt, type YamlValue } from './objects/yaml-value.ts';
-import {
-  detectOtherImage,
-  getCommandLine,
-  isEntrypointImage,
-  isKnownCommand,
-  lacksEntrypoint,
-} from './pods/command.ts';
+import { getCommandLine, isKnownCommand, isKnownImage, lacksEntrypoint } from './pods/command.ts';
 import type { ResolvedPod } from './pods/resolve-pod.ts';
 import { findZkServerCall } from './pods/zk-server.ts';
 
@@ -165,13 +159,13 @@ function mergePodFindings(pods: readonly ResolvedPod[]): PodFinding[] {
 
 /** Builds the result for a workload or service that is not checked, with a note that gives the reason. */
 export function buildSkippedResult(title: string, container: YamlValue): CheckResult {
-  const isKnownImage = isEntrypointImage(container) || detectOtherImage(container) !== undefined;
+  const isKnown = isKnownImage(container);
   const note = createFinding('ZK-MANIFEST-001', {
     subject: title,
-    problem: isKnownImage
+    problem: isKnown
       ? 'the container is not checked, because its command is not known to start a ZooKeeper server'
       : 'the container is not checked, because its image and command are not recognized',
-    remedy: isKnownImage
+    remedy: isKnown
       ? 'if it should run ZooKeeper, set the command to zk-entrypoint start'
       : 'if it should run ZooKeeper, specify its image with --image',
   });

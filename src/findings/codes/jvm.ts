@@ -63,7 +63,7 @@ export const jvmCodes = {
     severity: 'warning',
     title: 'A ZooKeeper system property has no effect',
     cause:
-      'A `-Dzookeeper.*` or `-Djute.maxbuffer` flag has no effect. Either zoo.cfg overrides the flag, or ZooKeeper cannot parse its value, as in `-Djute.maxbuffer=4m`.',
+      'A `-Dzookeeper.*` or `-Djute.maxbuffer` flag has no effect. Either its name is misspelled, zoo.cfg overrides the flag, or ZooKeeper cannot parse its value, as in `-Djute.maxbuffer=4m`.',
     fix: 'If zoo.cfg overrides the flag, replace the flag with the variable or zoo.cfg key that the message names. If ZooKeeper cannot parse the value, write it in the form that the message describes. Sizes must be in bytes, for example `-Djute.maxbuffer=4194304`.',
   },
   'ZK-JVM-007': {

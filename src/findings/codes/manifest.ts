@@ -211,4 +211,11 @@ export const manifestCodes = {
       "The container's command is `zk-entrypoint`, but its image is another project's ZooKeeper image, which does not contain that program. This happens if your own Helm chart now depends on the zk-entrypoint chart, but still sets the `image` values for the ZooKeeper chart that it used before.",
     fix: 'Use the zk-entrypoint image. If the zk-entrypoint chart is a dependency of your chart, remove or replace the `image` values under the key `zookeeper`. If the image is your own build of the zk-entrypoint image, pass its name to `check` with `--image`.',
   },
+  'ZK-MANIFEST-053': {
+    severity: 'warning',
+    title: 'The stop grace period of a Compose service is too short',
+    cause:
+      'Before it stops ZooKeeper, a member waits up to `ZK_STOP_WAIT` for a quorum without it, and then for `ZK_STOP_DELAY`. If `stop_grace_period` ends first, Docker kills the container, which exits with code 137.',
+    fix: 'Raise `stop_grace_period` to the value in the message, or lower `ZK_STOP_WAIT` and `ZK_STOP_DELAY`.',
+  },
 } satisfies CodeDefinitions;

@@ -31,6 +31,7 @@ import { findShellAssignments } from '../pods/shell-line.ts';
 import { isWithin } from '../pods/volumes.ts';
 import { buildCheckResult, buildSkippedResult, type CheckResult } from '../result.ts';
 import { checkDirectoryPermissions, checkUnmountedData } from './directories.ts';
+import { checkStopGracePeriod } from './grace-period.ts';
 import { checkHealthcheck } from './healthcheck.ts';
 import { interpolate } from './interpolate.ts';
 import { listMounts } from './mounts.ts';
@@ -148,6 +149,7 @@ function checkService(
   findings.push(
     ...checkDirectoryPermissions(service, context),
     ...checkHealthcheck(service, peers),
+    ...checkStopGracePeriod(service),
     ...checkPeerConnectivity(service, peers, context),
     ...checkMissingServerList(service, services),
   );

@@ -24,7 +24,7 @@ export function* checkHealthcheck(
     yield createFinding('ZK-MANIFEST-026', {
       subject,
       problem: `the healthcheck uses ${target}, but ${failureReason}, so the service never becomes healthy`,
-      remedy: 'use test: [CMD, zk-ready]',
+      remedy: 'use test: [CMD, zk-ready], and set ZK_READINESS=serving so that it passes only with a quorum',
     });
   const dependentService = peers.find(({ tree }) =>
     entriesAt(tree, 'depends_on').some(

@@ -27,7 +27,7 @@ function getImageName(container: YamlValue): string {
   return /^[^@]+?(?=(:[^/]*)?(@.*)?$)/.exec(stringAt(container, 'image') ?? '')?.[0] ?? '';
 }
 
-export function isEntrypointImage(container: YamlValue): boolean {
+function isEntrypointImage(container: YamlValue): boolean {
   return (stringAt(container, 'image') ?? '').includes('zk-entrypoint');
 }
 

@@ -164,9 +164,16 @@ export function* checkZooKeeperProperties(input: ValidationInput): Generator<Fin
   }
 }
 
-/** Reports a jute.maxbuffer value that ZooKeeper cannot parse, or that is too small for any client. */
+/** Reports a jute.maxbuffer flag that is misspelled, that ZooKeeper cannot parse, or that is too small for any client. */
 export function* checkJuteMaxBuffer(input: ValidationInput): Generator<Finding> {
   const maxBuffer = getSystemProperty(input, 'jute.maxbuffer');
+  const misspelled = listJvmArguments(input).find(({ argument }) => /^-Djute\.maxbuffer=/i.test(argument));
+  if (maxBuffer === undefined && misspelled !== undefined)
+    yield createFinding('ZK-JVM-005', {
+      subject: getSourceVariable(misspelled),
+      problem: `${misspelled.argument.split('=', 1)[0]} has no effect, because the names of properties are case-sensitive`,
+      remedy: 'write -Djute.maxbuffer',
+    });
   const maxBufferBytes = Number(maxBuffer?.value || Number.NaN);
   // jute.maxbuffer is in bytes. A value below 1024 was almost certainly meant as KiB or MiB, since even a client's
   // connect request takes 45 bytes.

@@ -57,6 +57,34 @@ describe('Compose variable interpolation', () => {
 
 describe('check --manifest on a Compose service', () => {
   it.each([
+    [3, 'stop_grace_period: 5s', true],
+    [3, 'stop_grace_period: 6500ms', true],
+    [3, 'stop_grace_period: 1m5s', false],
+    [3, 'stop_grace_period: $GRACE', false],
+    [3, '', false],
+    [1, 'stop_grace_period: 1s', false],
+  ])('with %i members, "%s" ends before the member has stopped: %s', async (count, line, expected) => {
+    const servers = ['zk', 'two', 'three']
+      .slice(0, count)
+      .map((host, index) => `server.${index + 1}=${host}:2888:3888`);
+    const environment = `environment: {ZOO_MY_ID: 1, ZOO_SERVERS: "${servers.join(' ')}"}`;
+    const result = await checkService(`image: zk-entrypoint:3.9\n${environment}\n${line}`);
+    expect(listCodes(result).includes('ZK-MANIFEST-053')).toBe(expected);
+  });
+
+  it("wurstmeister's image is recognized, with its data directory", async () => {
+    const result = await checkService(
+      'image: wurstmeister/zookeeper\nvolumes: [d:/opt/zookeeper-3.4.13/data]',
+    );
+    expect(result).toMatchObject({ checked: true, findings: [] });
+  });
+
+  it('the advice for a healthcheck that cannot pass makes it wait for a quorum', async () => {
+    const { findings } = await checkService('image: zookeeper:3.9\nhealthcheck: {test: curl localhost:8080}');
+    expect(findings.find(({ code }) => code === 'ZK-MANIFEST-026')?.remedy).toContain('ZK_READINESS=serving');
+  });
+
+  it.each([
     ['environment: {ZOO_TICK_TIME: 2500}', '2500', undefined],
     ['environment: [ZOO_TICK_TIME=2500, "ZOO_INIT_LIMIT=${A:-${B:-4}}"]', '2500', '4'],
     ['environment: ["ZOO_TICK_TIME=$TICK"]', '2600', undefined],
@@ -208,7 +236,7 @@ describe('check --manifest on a Compose service', () => {
   it.each([
     'image: zk-entrypoint\ncommand: sleep infinity',
     'image: zookeeper:3.9\ncommand: zkCli.sh -server zoo1',
-    'image: wurstmeister/zookeeper',
+    'image: pravega/zookeeper',
     'build: ./zookeeper',
   ])(
     'a service with an unsupported image or a non-server command is not treated as a ZooKeeper server (case: %j)',

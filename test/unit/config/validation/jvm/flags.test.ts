@@ -112,6 +112,7 @@ describe('ZooKeeper properties that are set as JVM flags', () => {
     ['-Dzookeeper.requireClientAuthScheme=sasl', 'ZK-JVM-005', 'enforce.auth.schemes=sasl'],
     ['-Dzookeeper.preAllocSize=64m', 'ZK-JVM-005', 'integer'],
     ['-Dzookeeper.forceSync=false', 'ZK-JVM-005', 'yes or no'],
+    ['-Djute.maxBuffer=4194304', 'ZK-JVM-005', 'write -Djute.maxbuffer'],
     ['-Djute.maxbuffer=4m', 'ZK-JVM-005', 'bytes'],
     ['-Djute.maxbuffer=9999999999', 'ZK-JVM-005', 'bytes'],
     ['-Dzookeeper.serverCnxnFactory=Netty', 'ZK-CONFIG-001', 'NettyServerCnxnFactory'],
