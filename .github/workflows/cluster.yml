@@ -1,4 +1,4 @@
-# The end-to-end tests on kind. The nightly run adds the longer cases.
+# The end-to-end tests on kind. The nightly run and a release add the longer cases.
 name: cluster
 on:
   pull_request:
@@ -7,16 +7,20 @@ on:
   schedule:
     - cron: "47 3 * * *"
   workflow_dispatch:
+    inputs:
+      long: { description: Also run the long tests, type: boolean, default: true }
   workflow_call: # release.yml
+    inputs:
+      long: { description: Also run the long tests, type: boolean, required: true }
 permissions:
   contents: read
 concurrency:
-  group: cluster-${{ github.ref }}-${{ github.event_name }}
+  group: cluster-${{ github.workflow }}-${{ github.ref }}-${{ github.event_name }}
   cancel-in-progress: true
 jobs:
   kind:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -31,7 +35,7 @@ jobs:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
       # The runner image includes kind, Docker and podman.
       - run: scripts/cluster --name kind:ci up
-      - if: github.event_name != 'schedule'
+      - if: github.event_name != 'schedule' && !inputs.long
         run: scripts/test --cluster=kind:ci
-      - if: github.event_name == 'schedule'
+      - if: github.event_name == 'schedule' || inputs.long
         run: scripts/test --cluster=kind:ci --long

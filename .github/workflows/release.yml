@@ -53,9 +53,13 @@ jobs:
   test:
     needs: version
     uses: ./.github/workflows/test.yml
+    with:
+      long: true
   cluster:
     needs: version
     uses: ./.github/workflows/cluster.yml
+    with:
+      long: true
   binary:
     needs: version
     strategy:

@@ -1,5 +1,5 @@
-# Runs the full test suite with real processes, ZooKeeper servers and containers. The nightly run adds the long tests
-# and covers every supported ZooKeeper version.
+# Runs the full test suite with real processes, ZooKeeper servers and containers. The nightly run and a release add
+# the long tests, and cover every supported ZooKeeper version.
 name: test
 on:
   pull_request:
@@ -8,11 +8,16 @@ on:
   schedule:
     - cron: "17 3 * * *"
   workflow_dispatch:
+    inputs:
+      long: { description: Also run the long tests, type: boolean, default: true }
   workflow_call: # release.yml
+    inputs:
+      long: { description: Also run the long tests, type: boolean, required: true }
 permissions:
   contents: read
 concurrency:
-  group: test-${{ github.ref }}
+  # A called workflow has the name, the event and the ref of its caller.
+  group: test-${{ github.workflow }}-${{ github.ref }}-${{ github.event_name }}
   cancel-in-progress: true
 jobs:
   test:
@@ -35,7 +40,7 @@ jobs:
       - run: sh .github/delegate-cgroups.sh
       - run: .ci/run --no-cluster # cluster.yml runs those tests on kind
   long:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    if: github.event_name == 'schedule' || inputs.long
     runs-on: ubuntu-24.04
     container:
       image: node:20-bookworm

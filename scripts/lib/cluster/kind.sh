@@ -38,6 +38,22 @@ list_nodes() { kind get nodes --name "$kind_name"; }
 
 run_on_node() { docker exec --interactive "$@"; } # NODE COMMAND...
 
-# A frozen node keeps its IP address and closes no connection, so its peers see silence, as after a power failure.
-power_off() { docker pause "$1" >/dev/null; }
-power_on() { docker unpause "$1" >/dev/null; }
+# The kernel of a frozen node still accepts connections, so its packets are dropped too, as after a power failure.
+power_off() { # NODE
+  ! is_frozen "$1" || return 0
+  change_drop_rules --insert "$1"
+  docker pause "$1" >/dev/null
+}
+
+power_on() { # NODE
+  is_frozen "$1" || return 0
+  docker unpause "$1" >/dev/null
+  change_drop_rules --delete "$1"
+}
+
+is_frozen() { [ "$(docker inspect --format '{{.State.Paused}}' "$1")" = true ]; } # NODE
+
+change_drop_rules() { # --insert|--delete NODE
+  docker exec "$2" iptables --wait --table mangle "$1" PREROUTING --in-interface eth0 --jump DROP
+  docker exec "$2" iptables --wait --table mangle "$1" POSTROUTING --out-interface eth0 --jump DROP
+}

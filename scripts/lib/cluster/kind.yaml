@@ -6,3 +6,4 @@ nodes:
   - { role: worker, image: *image }
   - { role: worker, image: *image }
   - { role: worker, image: *image }
+  - { role: worker, image: *image }

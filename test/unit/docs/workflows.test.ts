@@ -11,14 +11,14 @@ const workflows = readdirSync(DIRECTORY);
 const FALSE_POSITIVES =
   /^label "ubuntu-24\.04(-arm)?" is unknown|^undefined variable "vars"|scope "attestations"/;
 
-const lint = await createLinter();
-const findLintErrors = (text: string, name: string) =>
-  lint(text, `.github/workflows/${name}`)
+/** Each file gets a new linter, because one that is used again can run out of memory. */
+const findLintErrors = async (text: string, name: string) =>
+  (await createLinter())(text, `.github/workflows/${name}`)
     .map(({ line, message }) => `${line}: ${message}`)
     .filter((error) => !FALSE_POSITIVES.test(error.replace(/^\d+: /, '')));
 
-it.each(workflows)('the GitHub workflow %s passes actionlint', (name) => {
-  expect(findLintErrors(readFileSync(join(DIRECTORY, name), 'utf8'), name)).toEqual([]);
+it.each(workflows)('the GitHub workflow %s passes actionlint', async (name) => {
+  expect(await findLintErrors(readFileSync(join(DIRECTORY, name), 'utf8'), name)).toEqual([]);
 });
 
 it.each(workflows)(
@@ -48,4 +48,11 @@ it('every job that runs in a container installs the packages of .ci/install-pack
     .filter(({ container }) => container !== undefined);
   expect(jobs).not.toEqual([]);
   for (const job of jobs) expect(JSON.stringify(job)).toMatch(/"run":"\.ci\/(run|install-packages)/);
+});
+
+it.each(['test', 'cluster'])('a release and a manual run include the long tests of %s.yml', (name) => {
+  const read = (workflow: string) => readFileSync(join(DIRECTORY, `${workflow}.yml`), 'utf8');
+  expect(parse(read('release')).jobs[name].with).toEqual({ long: true });
+  expect(parse(read(name)).on.workflow_dispatch.inputs.long.default).toBe(true);
+  expect(read(name)).toContain("if: github.event_name == 'schedule' || inputs.long");
 });
