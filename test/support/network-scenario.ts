@@ -4,7 +4,7 @@ import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/network
 import { retryAssertions } from '../../scripts/lib/poll.ts';
 import type { Anomaly } from '../../scripts/torture/clients/check-clients.ts';
 import { startClients } from '../../scripts/torture/clients/clients.ts';
-import type { ClientEvent, ClientSpec } from '../../scripts/torture/clients/history.ts';
+import { type ClientEvent, type ClientSpec, describeClient } from '../../scripts/torture/clients/history.ts';
 import { getTestJavaHome, waitForServingMembers } from './real-members.ts';
 
 export interface Roles {
@@ -27,10 +27,10 @@ export interface Scenario {
 export interface Outcome {
   readonly keepsServing: boolean;
   readonly hadElection: boolean;
-  /** Where a link fails, both numbers count long sessions only. The fate of one of 4 s depends on where in a tick that happens. */
-  readonly disconnectedClients: number;
-  /** Counts the clients that can move to another member. */
-  readonly expiredSessions: number;
+  /** Where a link fails, both lists have long sessions only. The fate of one of 4 s depends on where in a tick that happens. */
+  readonly disconnectedClients: readonly string[];
+  /** Where a link fails, only the clients that can move to another member. */
+  readonly expiredSessions: readonly string[];
   readonly anomalies: readonly Anomaly[];
 }
 
@@ -53,17 +53,18 @@ async function findRoles(ensemble: NetworkedEnsemble): Promise<Roles & { epoch: 
   return retryAssertions(queryRoles, { timeoutMs: PATIENCE_MS });
 }
 
-function countClients(
+function listClients(
   history: readonly ClientEvent[],
   type: ClientEvent['type'],
   isCounted: (client: ClientSpec) => boolean,
-): number {
-  return new Set(
+): string[] {
+  const clients = new Set(
     history
       .filter((event) => event.type === type)
       .map(({ client }) => client)
       .filter(isCounted),
-  ).size;
+  );
+  return [...clients].map(describeClient);
 }
 
 /** Injects the fault, repairs the network, and waits until every client is served again. */
@@ -76,6 +77,7 @@ export async function runScenario(
   const clients = await startClients({ addresses, directory, javaHome: getTestJavaHome() });
   try {
     const roles = await findRoles(ensemble);
+    const firstEvent = clients.history.length;
     const pids = addresses.map(({ pid }) => pid);
     const select = (roams: boolean) => (client: ClientSpec) =>
       scenario.isSlow
@@ -85,11 +87,12 @@ export async function runScenario(
     const keepsServing = await clients.waitForWrites(1, PATIENCE_MS);
     ensemble.heal();
     const anomalies = await clients.finish();
+    const history = clients.history.slice(firstEvent);
     return {
       keepsServing,
       hadElection: (await findRoles(ensemble)).epoch !== roles.epoch,
-      disconnectedClients: countClients(clients.history, 'disconnected', select(false)),
-      expiredSessions: countClients(clients.history, 'expired', select(true)),
+      disconnectedClients: listClients(history, 'disconnected', select(false)),
+      expiredSessions: listClients(history, 'expired', select(true)),
       anomalies,
     };
   } finally {

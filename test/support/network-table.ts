@@ -38,13 +38,13 @@ interface Table {
  * With the tutorial's syncLimit, plain ZooKeeper would not react to a split for an hour. The reference is then a server that
  * tells nothing untrue and always fails over. Only the clients of a learner that is cut off from a working leader lose their sessions.
  */
-const describeIdeal = ({ isLeaderCutOff }: Scenario): Outcome => ({
+const IDEAL: Outcome = {
   keepsServing: true,
   hadElection: false,
-  disconnectedClients: Number.POSITIVE_INFINITY,
-  expiredSessions: isLeaderCutOff ? 0 : Number.POSITIVE_INFINITY,
+  disconnectedClients: [],
+  expiredSessions: [],
   anomalies: [],
-});
+};
 
 /** ZooKeeper rounds its timeouts to ticks, so the same window differs by up to one tick between two runs. */
 function isWorseThanPlain({ guarantee, fromMs, toMs }: Anomaly, plain: Outcome): boolean {
@@ -83,19 +83,21 @@ export function describeNetworkTable({ voters, observers, variant, scenarios }: 
         async (_, scenario) => {
           const [ours, plain] = await Promise.all([
             runScenario(ourEnsemble, scenario),
-            plainEnsemble ? runScenario(plainEnsemble, scenario) : describeIdeal(scenario),
+            plainEnsemble ? runScenario(plainEnsemble, scenario) : IDEAL,
           ]);
           const violations = ours.anomalies.filter(
             (anomaly) => breaksGuarantee(anomaly, variant) || isWorseThanPlain(anomaly, plain),
           );
           expect(violations.map(({ text }) => text)).toEqual([]);
           expect(ours.keepsServing || !plain.keepsServing, 'keeps serving').toBe(true);
-          expect(ours.expiredSessions, 'expired sessions').toBeLessThanOrEqual(plain.expiredSessions);
+          const expectNoMore = (key: 'expiredSessions' | 'disconnectedClients') =>
+            expect(ours[key].length, `${key}: ${ours[key].join('; ')}`).toBeLessThanOrEqual(
+              plain[key].length,
+            );
+          if (plainEnsemble || scenario.isLeaderCutOff) expectNoMore('expiredSessions');
           if (scenario.isLeaderCutOff || plain.hadElection) return;
           expect(ours.hadElection, 'holds an extra election').toBe(false);
-          expect(ours.disconnectedClients, 'disconnected clients').toBeLessThanOrEqual(
-            plain.disconnectedClients,
-          );
+          if (plainEnsemble) expectNoMore('disconnectedClients');
         },
       );
     },

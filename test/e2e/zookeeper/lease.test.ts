@@ -122,10 +122,10 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an obs
 
   it('keep a short session on the leader connected through a longer pause of the followers', async () => {
     const leader = await ensemble.leader();
-    const shortSession = { ...kind('read'), sessionTimeoutMs: 4_000 };
+    const shortSession = { ...kind('read'), sessionTimeoutMs: 6_000 };
     const clients = await start((member) => (ensemble.members[member] === leader ? [shortSession] : []));
     const followers = ensemble.members.slice(0, 3).filter((member) => member !== leader);
-    await pause(followers, 'JVM', () => sleep(5_000));
+    await pause(followers, 'JVM', () => sleep(8_000));
     expect(clients.history.filter(({ type }) => type === 'disconnected')).toEqual([]);
   });
 

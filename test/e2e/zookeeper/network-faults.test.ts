@@ -1,7 +1,6 @@
 /** A sample of the table of network faults. test/e2e/nightly/network-*.test.ts run all of it. */
 import { expect, it } from 'vitest';
 import { FAULT_SCENARIOS } from '../../support/network-faults.ts';
-import { SLOW_LINK_SCENARIOS } from '../../support/network-slow-links.ts';
 import { listSplitScenarios } from '../../support/network-splits.ts';
 import { describeNetworkTable } from '../../support/network-table.ts';
 
@@ -12,9 +11,8 @@ const SAMPLE = [
   'dropped connects on all members, and a pause of the followers',
   'dropped connects on the leader, and a pause of the leader',
   'a split that leaves the leader with 0 of the followers and the observer',
-  'links of 100 Mbit/s, with 30 MB of writes of 100 kB in flight through the followers',
 ];
-const scenarios = [...FAULT_SCENARIOS, ...listSplitScenarios(3), ...SLOW_LINK_SCENARIOS].filter(({ title }) =>
+const scenarios = [...FAULT_SCENARIOS, ...listSplitScenarios(3)].filter(({ title }) =>
   SAMPLE.includes(title),
 );
 
