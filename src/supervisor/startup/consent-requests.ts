@@ -10,7 +10,7 @@ import { ExitCode } from '../../util/exit-codes.ts';
 const ConsentRequestSchema = v.object({ consent: v.string(), allowsEmptyMajority: v.boolean() });
 
 /** The safety checks that make a supervisor wait. The others fail the startup, so only ZK_CONSENT overrides them. */
-const AWAITED_KINDS = ['empty-volume', 'other-list'] as const satisfies ConsentKind[];
+const AWAITED_KINDS = ['empty-volume', 'other-list', 'second-quorum'] as const satisfies ConsentKind[];
 const DECISION_TIMEOUT_MS = 60_000;
 const ACCEPTED = 'consented: the token was accepted, and startup continues within a few seconds';
 

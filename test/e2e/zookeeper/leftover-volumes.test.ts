@@ -113,62 +113,63 @@ it.each(isLongTestRun ? layouts : layouts.slice(0, 1))(
   },
 );
 
-describe.runIf(isLongTestRun && supportsDynamicMembership())('leftover volumes', () => {
-  it('serve their data again once the volume of the new installation is emptied', async () => {
-    const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
-    for (const member of leftovers) member.start();
-    await expectToWait(leftovers, /belongs to the history/);
-    await stop(first);
-    wipeMemberVolume(first);
-    first.start();
-    await waitForServingMembers(first, ...leftovers);
-    expect(await read(first, '/old')).toBe('kept');
-  });
+if (isLongTestRun)
+  describe.runIf(supportsDynamicMembership())('leftover volumes', () => {
+    it('serve their data again once the volume of the new installation is emptied', async () => {
+      const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
+      for (const member of leftovers) member.start();
+      await expectToWait(leftovers, /belongs to the history/);
+      await stop(first);
+      wipeMemberVolume(first);
+      first.start();
+      await waitForServingMembers(first, ...leftovers);
+      expect(await read(first, '/old')).toBe('kept');
+    });
 
-  it('start with consent if the new installation is gone for good', async () => {
-    const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
-    for (const member of leftovers) member.start();
-    await expectToWait(leftovers, /belongs to the history/);
-    await stop(first);
-    await expectToWait(leftovers, /does not respond/);
-    for (const member of leftovers) {
-      const [, token = ''] =
-        /zk-entrypoint consent (\w+)/.exec((await fetchWait(member))?.remedy ?? '') ?? [];
-      await runMemberCommand(member, 'consent', token);
-    }
-    await waitForServingMembers(...leftovers);
-    expect(await read(leftovers[0] as LocalMember, '/old')).toBe('kept');
-  });
+    it('start with consent if the new installation is gone for good', async () => {
+      const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
+      for (const member of leftovers) member.start();
+      await expectToWait(leftovers, /belongs to the history/);
+      await stop(first);
+      await expectToWait(leftovers, /does not respond/);
+      for (const member of leftovers) {
+        const [, token = ''] =
+          /zk-entrypoint consent (\w+)/.exec((await fetchWait(member))?.remedy ?? '') ?? [];
+        await runMemberCommand(member, 'consent', token);
+      }
+      await waitForServingMembers(...leftovers);
+      expect(await read(leftovers[0] as LocalMember, '/old')).toBe('kept');
+    });
 
-  it('that start together with the new installation leave only one quorum', async () => {
-    const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
-    await stop(first);
-    for (const member of [first, ...leftovers]) member.start();
-    const countLeaders = async () => {
-      const responses = await Promise.all([first, ...leftovers].map((member) => member.querySrvr()));
-      return responses.filter((srvr) => srvr.serving && srvr.mode === 'leader').length;
-    };
-    await expect.poll(countLeaders).toBeGreaterThan(0);
-    await expect.poll(async () => (await first.run(['status'])).stdout).toContain('conflicting data');
-    expect(await countLeaders()).toBe(1);
-  });
+    it('that start together with the new installation leave only one quorum', async () => {
+      const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
+      await stop(first);
+      for (const member of [first, ...leftovers]) member.start();
+      const countLeaders = async () => {
+        const responses = await Promise.all([first, ...leftovers].map((member) => member.querySrvr()));
+        return responses.filter((srvr) => srvr.serving && srvr.mode === 'leader').length;
+      };
+      await expect.poll(countLeaders).toBeGreaterThan(0);
+      await expect.poll(async () => (await first.run(['status'])).stdout).toContain('conflicting data');
+      expect(await countLeaders()).toBe(1);
+    });
 
-  it('keep a quorum that they formed while the new installation was down, which then waits', async () => {
-    const { first, newList, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
-    await stop(first);
-    for (const member of leftovers) member.start();
-    await waitForServingMembers(...leftovers);
-    const jvmPids = leftovers.map((member) => member.jvmPid());
-    first.start();
-    await expectToWait([first], /belongs to the history/);
+    it('keep a quorum that they formed while the new installation was down, which then waits', async () => {
+      const { first, newList, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
+      await stop(first);
+      for (const member of leftovers) member.start();
+      await waitForServingMembers(...leftovers);
+      const jvmPids = leftovers.map((member) => member.jvmPid());
+      first.start();
+      await expectToWait([first], /belongs to the history/);
 
-    // Without the others in its settings, it cannot know of them. Both quorums then keep running.
-    await restartMemberAndWait(first, newList);
-    expect((await leftovers[0]?.run(['status']))?.stdout).toMatch(/^Possible split brain.*unrelated data/s);
-    expect(leftovers.map((member) => member.jvmPid())).toEqual(jvmPids);
-    for (const member of leftovers) {
-      await restartMemberAndWait(member);
-      expect(await read(member, '/old')).toBe('kept');
-    }
+      // Without the others in its settings, it cannot know of them. Both quorums then keep running.
+      await restartMemberAndWait(first, newList);
+      expect((await leftovers[0]?.run(['status']))?.stdout).toMatch(/^Possible split brain.*unrelated data/s);
+      expect(leftovers.map((member) => member.jvmPid())).toEqual(jvmPids);
+      for (const member of leftovers) {
+        await restartMemberAndWait(member);
+        expect(await read(member, '/old')).toBe('kept');
+      }
+    });
   });
-});

@@ -9,6 +9,7 @@ export const consentKinds = [
   'downgrade',
   'other-list',
   'empty-majority',
+  'second-quorum',
 ] as const;
 export type ConsentKind = (typeof consentKinds)[number];
 

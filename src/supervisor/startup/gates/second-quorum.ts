@@ -30,12 +30,12 @@ export function createSecondQuorumGate(services: StartupServices, rememberRival:
     }
     // The next gate then waits, and records the conflict.
     if (checkHistory(observation) !== undefined) return PASS;
-    if (findGivenConsent(['other-list'], observation, services) !== undefined) {
+    if (findGivenConsent(['second-quorum'], observation, services) !== undefined) {
       const effect = `this member starts although ${rival.peer.member.host} has other data`;
-      return { kind: 'pass', observed: recordConsent('other-list', effect, observation, services) };
+      return { kind: 'pass', observed: recordConsent('second-quorum', effect, observation, services) };
     }
     const finding = describeRival(observation, input, rival);
-    const remedy = `${finding.remedy}; only if ${rival.peer.member.host} is gone for good or serves other clients: ${formatConsentAdvice('other-list', observation, services)}`;
+    const remedy = `${finding.remedy}; only if ${rival.peer.member.host} is gone for good or serves other clients: ${formatConsentAdvice('second-quorum', observation, services)}`;
     services.consents.answer(remedy);
     // With OrderedReady, a rival that is down may be created only once this member is Ready.
     const isReady = rival.kind === undefined;
@@ -66,7 +66,7 @@ function getInput(observation: Observation): JoinInput {
 }
 
 function findCurrentRival({ volume, usedConsents }: Observation, input: JoinInput): Rival | undefined {
-  if (usedConsents.some(({ kind }) => kind === 'other-list')) return undefined;
+  if (usedConsents.some(({ kind }) => kind === 'second-quorum')) return undefined;
   return findRival(input, volume.stateData?.begun?.rivalId);
 }
 
