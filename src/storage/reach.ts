@@ -47,9 +47,9 @@ export function coversZxid(zxids: readonly bigint[], zxid: bigint): boolean {
 }
 
 /**
- * Checks whether the volume never depended on a snapshot. One from the leader gets its name only once it is complete
- * (Learner.syncWithLeader), and is then recorded. Any other unfinished snapshot is one that the member began to write
- * itself, until a crash or a full disk stopped it.
+ * Checks whether the volume never depended on a snapshot. One from a sync with the leader is covered by `syncedAfter`
+ * until it is flushed and recorded. Any other unfinished snapshot is one that the member began to write by itself,
+ * until a crash or a full disk stopped it.
  */
 export function wasNeverNeeded(snapshotZxid: bigint, { zxids, syncedAfter }: Reach): boolean {
   return (
@@ -105,7 +105,7 @@ export function rememberConflict(
 
 /** Returns the keys of the state file that store `reach`, and the last transaction that is known to be committed. */
 export function formatReach(
-  { zxids, end, committed }: Reach,
+  { zxids, end, committed, syncedAfter }: Reach,
   stateData: RecordedReach,
 ): Partial<StateFileData> {
   const { begun, consents } = stateData;
@@ -122,7 +122,11 @@ export function formatReach(
     }),
     ...(begun !== undefined &&
       (zxids.length > 0 || end !== undefined) && {
-        begun: { ...begun, syncedAfter: undefined, ...(end !== undefined && { ended: end.toString(16) }) },
+        begun: {
+          ...begun,
+          syncedAfter: syncedAfter?.toString(16),
+          ...(end !== undefined && { ended: end.toString(16) }),
+        },
       }),
   };
 }

@@ -298,3 +298,7 @@ export function getValidatedPeers({ member, responses }: Observation): readonly 
 export function excludeFormerMembers({ peers }: MemberDescription, responses: readonly Peer[]): Peer[] {
   return responses.filter(({ member }) => peers.some(({ id }) => id === member.id));
 }
+
+export function isExtensionActive({ member, hasExtensionFailed }: Observation): boolean {
+  return member.config.input.extension?.jar !== undefined && !hasExtensionFailed;
+}

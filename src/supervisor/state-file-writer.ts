@@ -23,6 +23,7 @@ import {
   getValidatedPeers,
   getVoterSets,
   hasVoterSetChanged,
+  isExtensionActive,
   type MemberDescription,
   type Observation,
   readVolumeState,
@@ -191,7 +192,12 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
     // Always store the voters with which this member last served. Otherwise the next start would infer them from the
     // server list, which may have grown by then.
     members: shouldDiscardVoters ? [] : getLastServedVoters(observation),
-    begun: { voters: member.voters, epoch: volume.epoch, hosts: hostsByVoterId },
+    begun: {
+      voters: member.voters,
+      epoch: volume.epoch,
+      hosts: hostsByVoterId,
+      ...(!isExtensionActive(observation) && { syncedAfter: '0' }),
+    },
     promised: [],
     ...(volume.standaloneId !== undefined &&
       getValidatedPeers(observation).some(mayHaveData) && { hasOtherCopies: true }),

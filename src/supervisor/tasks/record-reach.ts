@@ -13,7 +13,7 @@ import { compactZxids, coversZxid, formatReach, type Reach, readReach } from '..
 import { FIRST_EPOCH_ZXID, mayComeFromLeader } from '../../storage/recovery-chain.ts';
 import { epochOfZxid, isEpochStart, makeZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { MemberContext } from '../context.ts';
-import { isSoleMember } from '../observation.ts';
+import { isExtensionActive, isSoleMember } from '../observation.ts';
 
 /** How often the data directories are listed. A new log or snapshot is recorded at once, before it can get lost. */
 export const REACH_POLL_INTERVAL_MS = 1_000;
@@ -71,7 +71,7 @@ export class ReachRecorder {
     if (!isEpochStart(zxid)) this.#committedZxid = maxZxid(zxid, this.#committedZxid ?? 0n);
   }
 
-  /** Records that a snapshot from the leader is about to arrive, in case the power fails before the next record. */
+  /** Records that a SNAP or TRUNC sync is about to write a snapshot, in case the power fails before the next record. */
   expectSnapshot(): Promise<void> {
     const { signal, state, stateFile } = this.#context;
     const syncedAfter = (state.volume.contents.listing.data.snapshots[0]?.zxid ?? 0n).toString(16);
@@ -142,6 +142,8 @@ export class ReachRecorder {
       zxids: compactZxids([...zxids, ...snapshotZxids], data.snapshots.at(-1)?.zxid),
       end: hasExited ? lastLoggedZxid : undefined,
       committed: this.#committedZxid,
+      // Without the extension, a sync can begin at any time without notice.
+      syncedAfter: hasExited || isExtensionActive(this.#context.state.observation) ? undefined : 0n,
     };
   }
 

@@ -83,33 +83,35 @@ it.runIf(takesSnapshotAtStart()).each(STATE_FILES)(
   },
 );
 
-it.runIf(isLongTestRun && takesSnapshotAtStart())(
-  'a member refuses to start without a snapshot that it received from the leader just before a power failure',
-  async () => {
-    const ensemble = await startWithData({
-      JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true',
-    });
-    const [receiver, ...others] = ensemble.members;
-    await stop(receiver);
-    await waitForServingMembers(...others);
-    await write(others[0], '/missed', 'kept');
-    await stop(...others);
-    for (const member of others) member.start();
-    await waitForServingMembers(...others);
-    const epoch = readFileSync(join(others[0].directory, 'data/version-2/currentEpoch'), 'utf8');
-    const path = getSnapshotPath(receiver, `${epoch}00000000`);
-    const epochPath = join(receiver.directory, 'data/version-2/currentEpoch');
-    receiver.start();
-    await expect
-      .poll(() => existsSync(path) && readFileSync(epochPath, 'utf8') === epoch, { interval: 5 })
-      .toBe(true);
-    await cutPower(receiver);
-    cutInHalf(path);
-    expect(await receiver.run(['backup', '--to', join(receiver.directory, 'backup.tar')])).toMatchObject({
-      stderr: expect.stringContaining('SNAP sync'),
-    });
-    receiver.start();
-    expect((await receiver.waitForExit()).status).toBe(78);
-    expect(receiver.readLog()).toContain('ZK-VOLUME-005');
-  },
-);
+if (isLongTestRun)
+  it.runIf(takesSnapshotAtStart()).each(['true', 'false'])(
+    'a member refuses to start without a snapshot that it received from the leader just before a power failure (extension: %s)',
+    async (extension) => {
+      const ensemble = await startWithData({
+        ZK_EXTENSION: extension,
+        JVMFLAGS: '-Dzookeeper.forceSnapshotSync=true',
+      });
+      const [receiver, ...others] = ensemble.members;
+      await stop(receiver);
+      await waitForServingMembers(...others);
+      await write(others[0], '/missed', 'kept');
+      await stop(...others);
+      for (const member of others) member.start();
+      await waitForServingMembers(...others);
+      const epoch = readFileSync(join(others[0].directory, 'data/version-2/currentEpoch'), 'utf8');
+      const path = getSnapshotPath(receiver, `${epoch}00000000`);
+      const epochPath = join(receiver.directory, 'data/version-2/currentEpoch');
+      receiver.start();
+      await expect
+        .poll(() => existsSync(path) && readFileSync(epochPath, 'utf8') === epoch, { interval: 5 })
+        .toBe(true);
+      await cutPower(receiver);
+      cutInHalf(path);
+      expect(await receiver.run(['backup', '--to', join(receiver.directory, 'backup.tar')])).toMatchObject({
+        stderr: expect.stringContaining('SNAP sync'),
+      });
+      receiver.start();
+      expect((await receiver.waitForExit()).status).toBe(78);
+      expect(receiver.readLog()).toContain('ZK-VOLUME-005');
+    },
+  );

@@ -98,6 +98,18 @@ describe('a member that needs a snapshot', () => {
     expect(await guard.mayReceiveSnapshot()).toBe(isAccepted);
   });
 
+  it('records that a TRUNC sync will write one, before it allows the sync', async () => {
+    const { context } = await createContext();
+    const expectSnapshot = vi.fn(async () => undefined);
+    const guard = new JoinGuard(
+      context,
+      { recordCheck: () => undefined } as never,
+      { expectSnapshot } as never,
+    );
+    expect(await guard.mayTruncate(0x1_0000_0005n)).toBe(true);
+    expect(expectSnapshot).toHaveBeenCalledOnce();
+  });
+
   it('refuses it from a silent leader that was marked during the startup', async () => {
     const { name: ensemble, domain } = (await createMember()).ensembleName;
     const { context, world } = await createContext([
