@@ -315,17 +315,25 @@ export const commandDefinitions = {
 
   'upgrade-step': () =>
     createCommand('upgrade-step', {
-      summary: 'run one Job of a managed upgrade',
+      summary: 'run the controller or a Job of managed upgrades',
       description:
-        'The Jobs of the chart value managedUpgrades.enabled run this command before and after the StatefulSets change.',
+        'With the chart value managedUpgrades.enabled, this command checks an upgrade and replaces the outdated pods.',
       example: 'helm upgrade zk chart --reuse-values --set managedUpgrades.enabled=true',
     })
       .addArgument(
-        new Argument('<step>').choices(['prepare', 'roll-out', 'watch-image', 'read-size'] as const),
+        new Argument('<step>').choices([
+          'prepare',
+          'roll-out',
+          'control',
+          'watch-image',
+          'read-size',
+        ] as const),
       )
       .argument('<statefulset>', 'the StatefulSet of the voters')
       .addOption(createReplicasOption('--replicas', 'with prepare: the new number of voters', 1))
-      .addOption(createReplicasOption('--observers', 'with prepare: the new number of observers', 0))
+      .addOption(
+        createReplicasOption('--observers', 'with prepare or control: the new number of observers', 0),
+      )
       .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
 
   'plan-replace-volume': () =>

@@ -3,9 +3,17 @@
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 import type { Ensemble } from './select-ensemble.ts';
 import { formatCommand, type Session } from './session.ts';
+import { getControllerName } from './upgrade/release.ts';
 
-/** On the Jobs of an upgrade and their pods. Its value is the StatefulSet of the voters. */
+/** On the controller, the Jobs of an upgrade, and their pods. Its value is the StatefulSet of the voters. */
 export const UPGRADE_LABEL = 'zk-upgrade-of';
+
+export function isControllerPod({ metadata }: Pod, statefulSet: string): boolean {
+  return (
+    metadata.labels[UPGRADE_LABEL] === statefulSet &&
+    metadata.ownerReferences.some(({ kind }) => kind === 'ReplicaSet')
+  );
+}
 
 function findSet(pod: Pod, sets: readonly StatefulSet[]): StatefulSet | undefined {
   return sets.find((set) => getName(set) === getOwner(pod));
@@ -26,6 +34,16 @@ export function describeOutdatedPods(
   if (outdated.length === 0) return [];
   const [verb, pronoun] = outdated.length === 1 ? ['has', 'it'] : ['have', 'them'];
   const fact = `${outdated.map(getName).join(', ')} ${verb} an outdated pod template`;
+  const managedSet = ensemble.pods
+    .map(getOwner)
+    .find((set) => pods.some((pod) => isControllerPod(pod, set) && pod.status.phase === 'Running'));
+  if (managedSet !== undefined) {
+    const name = getControllerName(managedSet);
+    return [
+      `${fact}, and the Deployment ${name} will replace ${pronoun}. To follow it, run:`,
+      `  ${formatCommand(session, `kubectl logs -f deployment/${name}`)}`,
+    ];
+  }
   const job = pods.find(
     (pod) =>
       ensemble.pods.some((member) => getOwner(member) === pod.metadata.labels[UPGRADE_LABEL]) &&
@@ -46,7 +64,7 @@ export function describeOutdatedPods(
   });
   if (isAutomatic) return [`${fact}, and a rolling update is replacing ${pronoun}.`];
   return [
-    `${fact}, and no Job is replacing ${pronoun}. To replace ${pronoun} safely, run:`,
+    `${fact}, and nothing is replacing ${pronoun}. To replace ${pronoun} safely, run:`,
     `  ${formatCommand(session, `kubectl zk restart ${ensemble.statefulSet} --outdated`)}`,
   ];
 }

@@ -2,10 +2,7 @@
 import { EPHEMERAL_VOLUME_TYPES } from '../manifest/pods/volume-types.ts';
 import type { PodStorage } from '../quorum/restart/pod-listing.ts';
 import { ExitCode } from '../util/exit-codes.ts';
-import { findCondition, isReady, type Pod } from './resources.ts';
-
-/** Kubernetes rounds timestamps to seconds. */
-const ROUNDING_MS = 1_000;
+import { type Pod, wasNeverReady } from './resources.ts';
 
 const isEphemeralVolume = (volume: object) => EPHEMERAL_VOLUME_TYPES.some((type) => type in volume);
 
@@ -39,12 +36,9 @@ function hasNeverStarted({ status }: Pod): boolean {
 
 /** Checks whether the server refuses to start in a pod that has never been Ready. */
 function wasAlwaysRefused(pod: Pod): boolean {
-  const { startTime, containerStatuses } = pod.status;
-  // The kubelet sets both times in its first update of the status (updateStatusInternal).
-  const readinessChangedMs = Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '');
+  const { containerStatuses } = pod.status;
   return (
-    !isReady(pod) &&
-    Math.abs(readinessChangedMs - Date.parse(startTime)) <= ROUNDING_MS &&
+    wasNeverReady(pod) &&
     containerStatuses.length > 0 &&
     containerStatuses.every(
       ({ state, lastState }) =>

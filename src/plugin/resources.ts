@@ -118,6 +118,13 @@ const JobSchema = v.object({
   status: v.nullish(v.object({ conditions }), {}),
 });
 
+const DeploymentSchema = v.object({
+  kind: v.literal('Deployment'),
+  metadata,
+  spec: v.object({ replicas: count }),
+  status: v.nullish(v.object({ conditions }), {}),
+});
+
 const claimSpec = v.nullish(v.object({ storageClassName: text }), {});
 
 const StatefulSetSchema = v.object({
@@ -158,6 +165,8 @@ const ResourceSchema = v.variant('kind', [
   PodSchema,
   StatefulSetSchema,
   JobSchema,
+  DeploymentSchema,
+  v.object({ kind: v.literal('ConfigMap'), metadata, data: textMap }),
   v.object({ kind: v.literal('PersistentVolumeClaim'), metadata, spec: claimSpec }),
   v.object({ kind: v.literal('StorageClass'), metadata }),
   v.object({ kind: v.literal('CronJob'), metadata, spec: v.object({ jobTemplate: JobTemplateSchema }) }),
@@ -177,6 +186,7 @@ type Resource = v.InferOutput<typeof ResourceSchema>;
 export type Pod = v.InferOutput<typeof PodSchema>;
 export type StatefulSet = v.InferOutput<typeof StatefulSetSchema>;
 export type Job = v.InferOutput<typeof JobSchema>;
+export type Deployment = v.InferOutput<typeof DeploymentSchema>;
 export type JobTemplate = v.InferOutput<typeof JobTemplateSchema>;
 export type Resources = ReturnType<typeof parseResources>;
 export type ResourceType = keyof Resources;
@@ -196,6 +206,8 @@ export function parseResources(output: unknown) {
     persistentvolumeclaims: select('PersistentVolumeClaim'),
     storageclasses: select('StorageClass'),
     jobs: select('Job'),
+    deployments: select('Deployment'),
+    configmaps: select('ConfigMap'),
     cronjobs: select('CronJob'),
     nodes: select('Node'),
     events: select('Event'),
@@ -217,6 +229,17 @@ export function findCondition({ status }: { status: Pick<Pod['status'], 'conditi
 
 export function isReady(pod: Pod): boolean {
   return findCondition(pod, 'Ready')?.status === 'True';
+}
+
+/** Kubernetes rounds timestamps to seconds. */
+const ROUNDING_MS = 1_000;
+
+export function wasNeverReady(pod: Pod): boolean {
+  const ready = findCondition(pod, 'Ready');
+  if (ready === undefined) return pod.status.phase === 'Pending';
+  // The kubelet sets both times in its first update of the status (updateStatusInternal).
+  const sinceStartMs = Date.parse(ready.lastTransitionTime) - Date.parse(pod.status.startTime);
+  return ready.status !== 'True' && Math.abs(sinceStartMs) <= ROUNDING_MS;
 }
 
 export function isTerminating({ metadata }: Pod): boolean {

@@ -51,6 +51,11 @@ export interface ChangeOptions {
   readonly timeoutMs?: number;
 }
 
+interface DeleteOptions extends ChangeOptions {
+  /** Spares an object that has replaced the one with this uid. kubectl has no flag for that, and ignores it. */
+  readonly uid?: string;
+}
+
 /**
  * One namespace of one cluster. Every call has a deadline. All of them throw a `ForbiddenError` if a permission is missing,
  * and an `InterruptedError` after Ctrl-C. `exec` returns its other failures, and the rest throw a `CliError`.
@@ -66,7 +71,7 @@ export interface Cluster {
   delete(
     type: 'pods' | 'persistentvolumeclaims' | 'jobs',
     names: readonly string[],
-    options?: ChangeOptions,
+    options?: DeleteOptions,
   ): Promise<void>;
   scale(statefulSet: string, replicas: number, options?: ChangeOptions): Promise<void>;
   patch(statefulSet: string, jsonPatch: readonly object[], options?: ChangeOptions): Promise<void>;

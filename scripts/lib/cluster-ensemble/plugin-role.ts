@@ -17,6 +17,8 @@ export const PLUGIN_RULES: readonly PolicyRule[] = [
   ...EXEC_RULES,
   { apiGroups: [''], resources: ['pods'], verbs: ['delete'] },
   { apiGroups: [''], resources: ['events'], verbs: ['list'] },
+  { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] },
+  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['get'] },
   { apiGroups: [''], resources: ['persistentvolumeclaims'], verbs: ['list', 'delete'] },
   { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get', 'list', 'patch'] },
   { apiGroups: ['apps'], resources: ['statefulsets/scale'], verbs: ['patch'] },

@@ -1,3 +1,4 @@
+import { isRestoreUnderWay } from '../../backup/io/restore-activity.ts';
 import { approveStop } from '../../quorum/io/announce-stop.ts';
 import { queryMembers } from '../../quorum/io/query-pods.ts';
 import { planRestart } from '../../quorum/restart/plan.ts';
@@ -20,6 +21,7 @@ export async function printRestartStep(flags: FlagsOf<'plan-restart'>): Promise<
     withoutQuorum: flags.withoutQuorum === true,
     voters: member.voters,
     ...(await queryMembers(member, listing)),
+    isRestoring: isRestoreUnderWay(member.config.settings.dataDir, Date.now()),
     nowMs: Date.now(),
   };
   let step = planRestart(input);

@@ -1,11 +1,15 @@
+import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
 import { readApiAccess, readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { connectFromPod } from '../../plugin/io/api-cluster.ts';
 import { type Cluster, InterruptedError, ignoreFailure, type Session } from '../../plugin/session.ts';
+import { runController } from '../../plugin/upgrade/controller.ts';
 import { checkRollback, checkUpgrade, prepareUpgrade } from '../../plugin/upgrade/prepare.ts';
+import { getControllerName } from '../../plugin/upgrade/release.ts';
 import { rollOut } from '../../plugin/upgrade/roll-out.ts';
-import { waitForImage, waitForJob } from '../../plugin/upgrade/wait.ts';
+import { formatRecordPatch } from '../../plugin/upgrade/roll-out-record.ts';
+import { waitForController, waitForImage, waitForJob } from '../../plugin/upgrade/wait.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { printLines } from '../output.ts';
@@ -13,16 +17,18 @@ import { printLines } from '../output.ts';
 const API_TIMEOUT_MS = 5_000;
 /** Keeps the log of the kustomize Job, which is otherwise deleted within minutes so that it can run again. */
 const FAILED_JOB_TTL_SECONDS = 86_400;
+/** The startup probe of the controller looks for this file. */
+const READY_FILE = '/dev/shm/ready';
 
 /** One stream keeps the lines of the Job's log in order. */
 const print = (text: string) => printLines(text.split('\n'));
 
 /**
- * Runs `zk-entrypoint upgrade-step`, which is the code of `kubectl zk` in a Job. The chart must also work with earlier
- * images, so it selects the steps `check`, `check-rollback` and `wait` with a variable, which those images ignore.
+ * Runs `zk-entrypoint upgrade-step`, which is the code of `kubectl zk` in a pod. The chart must also work with earlier
+ * images, so it selects the steps of its hooks with a variable, whose new values those images ignore.
  */
 export async function upgradeStep(
-  step: 'prepare' | 'roll-out' | 'watch-image' | 'read-size',
+  step: 'prepare' | 'roll-out' | 'control' | 'watch-image' | 'read-size',
   name: string,
   { replicas, observers = 0, timeout }: FlagsOf<'upgrade-step'>,
 ): Promise<number> {
@@ -44,6 +50,17 @@ export async function upgradeStep(
   const wanted = { voters: replicas ?? 0, observers };
   try {
     if (step === 'watch-image') await waitForImage(session, preflightPod);
+    else if (step === 'control')
+      await runController(session, {
+        name,
+        checksum: process.env['UPGRADE_CHECKSUM'] ?? '',
+        hasObservers: observers > 0,
+        timeoutMs: timeout,
+        writeRecord: (record) =>
+          cluster.mergePatch('configmaps', getControllerName(name), formatRecordPatch(record)),
+        markReady: () => writeFileSync(READY_FILE, ''),
+      });
+    else if (variant === 'wait-for-controller') await waitForController(session, name);
     else if (variant === 'wait') await waitForJob(session, job);
     else if (variant === 'check') await checkUpgrade(session, name, wanted);
     else if (variant === 'check-rollback') await checkRollback(session, name, wanted, release);
@@ -58,10 +75,12 @@ export async function upgradeStep(
     if (error instanceof InterruptedError) return error.exitCode;
     // The other container would keep the pod Pending. Unlike a deleted pod, one that exceeds its deadline keeps its log.
     if (step === 'watch-image')
-      await cluster.patchSpec('pods', preflightPod, { activeDeadlineSeconds: 1 }).catch(ignoreFailure);
+      await cluster
+        .mergePatch('pods', preflightPod, { spec: { activeDeadlineSeconds: 1 } })
+        .catch(ignoreFailure);
     else if (variant === undefined && job !== '')
       await cluster
-        .patchSpec('jobs', job, { ttlSecondsAfterFinished: FAILED_JOB_TTL_SECONDS })
+        .mergePatch('jobs', job, { spec: { ttlSecondsAfterFinished: FAILED_JOB_TTL_SECONDS } })
         .catch(ignoreFailure);
     return error.exitCode;
   }

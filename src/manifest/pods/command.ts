@@ -99,6 +99,8 @@ export function lacksEntrypoint(container: YamlValue): boolean {
 
 /** Guesses from its name or its image name whether a container or service is meant to run ZooKeeper. */
 export function looksLikeZooKeeper(container: YamlValue, name: string): boolean {
+  // The controller of managed upgrades has the members' image.
+  if (getCommandLine(container).includes('zk-entrypoint upgrade-step')) return false;
   return (
     /(^|[/_-])(zookeeper|zk)\b/.test(getImageName(container)) || /^(zk|zoo(keeper)?)([-_\d]|$)/i.test(name)
   );

@@ -4,7 +4,7 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { announceTarget, type ChangeFlags } from '../announce.ts';
 import { queryMembership } from '../membership.ts';
 import { looksLikeObservers, runsZooKeeper } from '../recognize.ts';
-import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
+import { getName, getOwner, isReady, isTerminating, type Pod, type Resources } from '../resources.ts';
 import { type Ensemble, getService, selectEnsemble } from '../select-ensemble.ts';
 import { addOutcome, type Session } from '../session.ts';
 import { runSteps } from '../step-loop.ts';
@@ -16,13 +16,16 @@ export interface RestartFlags extends ChangeFlags {
   readonly withoutQuorum?: true;
   readonly envFile?: readonly string[];
   readonly timeout: number;
-  readonly patienceMs?: number;
+  /** Set by a managed upgrade, which has no user who could try again or add a flag. */
+  readonly isUnattended?: true;
   /** Called before each pod is deleted. If it returns true, the restart ends there, without an error. */
-  readonly shouldEnd?: (sets: readonly StatefulSet[]) => boolean;
+  readonly shouldEnd?: (pod: string, resources: Resources) => boolean;
 }
 
 const TYPES = ['pods', 'statefulsets'] as const;
 const QUERY_TIMEOUT_MS = 30_000;
+/** Members may be starting or leaving as an upgrade begins, and their nodes may be busy. */
+const UNATTENDED_PATIENCE_MS = 120_000;
 const UPGRADE_ADVICE = `To upgrade with updateStrategy OnDelete, replace the first pod yourself:
   1. Run kubectl zk status. Continue only if every voter is a leader or a follower, and the ensemble survives a failure.
   2. Delete the pod of one follower, and wait until it is Ready again.
@@ -35,7 +38,7 @@ export async function restart(
   flags: RestartFlags,
 ): Promise<number> {
   const { cluster, print } = session;
-  const { outdated, without = [], withoutQuorum, envFile, dryRun } = flags;
+  const { outdated, without = [], withoutQuorum, envFile, dryRun, isUnattended } = flags;
   const initial = await cluster.get(TYPES);
   const ensemble = selectEnsemble(session, {
     name,
@@ -71,10 +74,13 @@ export async function restart(
     deleted,
     types: TYPES,
     timeoutMs: flags.timeout,
-    patienceMs: flags.patienceMs,
+    patienceMs: isUnattended && UNATTENDED_PATIENCE_MS,
     blockedReason: 'the next pod is not safe to restart yet',
-    timeoutAdvice: 'See kubectl describe pod and kubectl logs; --without POD skips a pod.',
-    describe: () => ({ args, records: dryRun ? ['dry-run'] : [] }),
+    timeoutAdvice: `See kubectl describe pod and kubectl logs${isUnattended ? '' : '; --without POD skips a pod'}.`,
+    describe: () => ({
+      args,
+      records: [...(dryRun ? ['dry-run'] : []), ...(isUnattended ? ['unattended'] : [])],
+    }),
     // If every member crashes, the new template may be the fix. The planner needs no member for pods that run no server.
     planWithoutMembers(input) {
       const listing = parsePodListing(input);
@@ -93,11 +99,12 @@ export async function restart(
       });
       return { names: 'pod' in step ? [step.pod] : [], remaining: Number.NaN, ...step };
     },
-    async perform(step, { pods, statefulsets }, timeoutMs) {
+    async perform(step, resources, timeoutMs) {
+      const { pods } = resources;
       const [pod = ''] = step.names;
       if (step.kind === 'done') return finish(step.message);
       if (step.kind === 'restart') {
-        if (flags.shouldEnd?.(statefulsets)) return 'done';
+        if (flags.shouldEnd?.(pod, resources)) return 'done';
         const target = pods.find((candidate) => getName(candidate) === pod);
         const isSelected = (namedPod ?? pod) === pod && !without.includes(pod);
         if (target === undefined || !isSelected || !(await isMember(session, ensemble, target)))
@@ -114,7 +121,7 @@ export async function restart(
         print(`restarting ${pod} (${step.message})`);
         deleted.push(pod);
         remaining = step.remaining;
-        await cluster.delete('pods', [pod], { timeoutMs });
+        await cluster.delete('pods', [pod], { timeoutMs, uid: target.metadata.uid });
         return 'changed';
       }
       if (step.kind === 'wait' && dryRun)

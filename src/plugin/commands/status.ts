@@ -16,6 +16,7 @@ import {
 import { getName } from '../resources.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
 import { type ExecResult, formatCommand, InterruptedError, ignoreFailure, type Session } from '../session.ts';
+import { describeController } from '../upgrade/controller-state.ts';
 import { describeUpgrade } from '../upgrade/step-state.ts';
 
 export interface StatusFlags {
@@ -123,6 +124,7 @@ async function printStatus(
     formatPodReport(diagnose(await findEvictions(session, ensemble.pods)), [
       ...describeOutdatedPods(session, ensemble, ensemble.workloads),
       ...(await describeUpgrade(session, ensemble, ensemble.workloads)),
+      ...(await describeController(session, ensemble.statefulSet, ensemble.workloads)),
     ]);
   const diagnoses = diagnose();
   // kubectl exec is slow to fail if the node is down.

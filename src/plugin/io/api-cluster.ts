@@ -1,4 +1,4 @@
-/** Implements `Cluster` for the upgrade Jobs, whose image has no kubectl. It has only the calls that their Role allows. */
+/** Implements `Cluster` for the controller and the upgrade Jobs, whose image has no kubectl. It has only the calls that their Role allows. */
 import * as v from 'valibot';
 import { randomHexDigits } from '../../platform/crypto.ts';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
@@ -24,6 +24,8 @@ const TYPES: Partial<Record<ResourceType, { readonly api: string; readonly kind:
   pods: { api: '/api/v1', kind: 'Pod' },
   statefulsets: { api: '/apis/apps/v1', kind: 'StatefulSet' },
   jobs: { api: '/apis/batch/v1', kind: 'Job' },
+  deployments: { api: '/apis/apps/v1', kind: 'Deployment' },
+  configmaps: { api: '/api/v1', kind: 'ConfigMap' },
   events: { api: '/api/v1', kind: 'Event' },
 };
 const ListSchema = v.object({
@@ -41,7 +43,7 @@ interface ApiOptions {
 }
 
 interface ApiCluster extends Cluster {
-  patchSpec(type: 'pods' | 'jobs', name: string, spec: object): Promise<void>;
+  mergePatch(type: 'pods' | 'jobs' | 'configmaps', name: string, patch: object): Promise<void>;
 }
 
 /** Observers have a StatefulSet of their own, and can also have their own headless Service. */
@@ -80,10 +82,12 @@ export function connectFromPod({
   const send = async (request: ApiRequest) => {
     const response = await requestApi(requireAccess(), request);
     const { status, body } = response;
-    if (status < 300 || (status === 404 && request.method === 'DELETE')) return response;
+    // With 409, the object has another uid.
+    const isGone = request.method === 'DELETE' && (status === 404 || status === 409);
+    if (status < 300 || isGone) return response;
     const parsed = parseJson(body);
     const message = v.is(v.object({ message: v.string() }), parsed) ? parsed.message : body.trim();
-    if (status === 401) throw new RejectedError(ExitCode.noAnswer, 'the ServiceAccount of this Job is gone');
+    if (status === 401) throw new RejectedError(ExitCode.noAnswer, 'the ServiceAccount of this pod is gone');
     if (ADMISSION_DENIAL.test(message)) throw new RejectedError(ExitCode.noAnswer, message);
     if (status === 403) throw new ForbiddenError(ExitCode.noAnswer, message);
     throw new Error(`HTTP ${status}: ${message}`);
@@ -173,19 +177,23 @@ export function connectFromPod({
       if (result.stderr !== '') onMessage?.(result.stderr);
       return result;
     },
-    async delete(type, names, { isDryRun, timeoutMs } = {}) {
+    async delete(type, names, { isDryRun, timeoutMs, uid } = {}) {
       const signal = createDeadline(timeoutMs);
+      // With a body, the API server would ignore dryRun in the query.
+      const body = uid === undefined || isDryRun ? '' : JSON.stringify({ preconditions: { uid } });
+      // Node sends no length with DELETE.
+      const headers = { 'content-type': 'application/json', 'content-length': String(body.length) };
       for (const name of names) {
         const path = `${locate(type)}/${name}${isDryRun ? '?dryRun=All' : ''}`;
-        await send({ method: 'DELETE', path, signal }).catch(failTo(`delete ${name}`));
+        await send({ method: 'DELETE', path, headers, body, signal }).catch(failTo(`delete ${name}`));
       }
     },
-    async patchSpec(type, name, spec) {
+    async mergePatch(type, name, patch) {
       await send({
         method: 'PATCH',
         path: `${locate(type)}/${name}`,
         headers: { 'content-type': 'application/merge-patch+json' },
-        body: JSON.stringify({ spec }),
+        body: JSON.stringify(patch),
         signal: createDeadline(),
       }).catch(failTo(`patch ${name}`));
     },

@@ -3,6 +3,7 @@ import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
 import type { Session } from '../session.ts';
 
 export const QUERY_TIMEOUT_MS = 30_000;
+const CHECKSUM_ANNOTATION = 'zk-entrypoint/checksum';
 
 /** What an upgrade changes: the StatefulSet of the voters, and that of the observers if there is one. */
 export interface Release {
@@ -13,6 +14,33 @@ export interface Release {
 
 export function getObserverSetName(name: string): string {
   return `${name}-observer`;
+}
+
+/** The name of the controller's Deployment, and of the ConfigMap with its record. */
+export function getControllerName(name: string): string {
+  return `${name}-rollout`;
+}
+
+/** Identifies what the StatefulSets of a release ask for. */
+export interface Declaration {
+  /** Changes with every change of their specs, whoever makes it. */
+  readonly version: string;
+  /** The chart's checksum of both StatefulSets. Empty if one has none, and undefined if it does not exist. */
+  readonly checksums: { readonly voters: string | undefined; readonly observers: string | undefined };
+}
+
+export function describeDeclaration(name: string, statefulSets: readonly StatefulSet[]): Declaration {
+  const sets = [name, getObserverSetName(name)].map(
+    (setName) => statefulSets.find((set) => getName(set) === setName)?.metadata,
+  );
+  const [voters, observers] = sets.map((set) => set && (set.annotations[CHECKSUM_ANNOTATION] ?? ''));
+  const generations = sets.flatMap((set) => (set ? `${set.uid}/${set.generation}` : []));
+  return { version: generations.join(' '), checksums: { voters, observers } };
+}
+
+export async function readDeclaration({ cluster }: Session, name: string): Promise<Declaration> {
+  const query = { names: [name, getObserverSetName(name)], timeoutMs: QUERY_TIMEOUT_MS };
+  return describeDeclaration(name, (await cluster.get(['statefulsets'], query)).statefulsets);
 }
 
 /** Returns undefined if the StatefulSet of the voters does not exist. */

@@ -1,4 +1,4 @@
-/** The Job that replaces the outdated pods after the StatefulSets have changed. It keeps no state, so it can be run again at any time. */
+/** Replaces the outdated pods after the StatefulSets have changed. It keeps no state, so it can be run again at any time. */
 import { countQuorum } from '../../quorum/count-quorum.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { restart } from '../commands/restart.ts';
@@ -6,20 +6,27 @@ import { isStaticMembership, removeMembers } from '../commands/scale.ts';
 import { listVoters, type Membership, queryMembership } from '../membership.ts';
 import { isOutdated } from '../outdated-pods.ts';
 import { getName, listPodNames, type StatefulSet } from '../resources.ts';
+import { listRunningPods } from '../select-ensemble.ts';
 import { addOutcome, formatCommand, InterruptedError, type Session } from '../session.ts';
 import { getObserverSetName, loadRelease, QUERY_TIMEOUT_MS, type Release } from './release.ts';
-import { watchForStuckPods } from './stuck-pods.ts';
+import { assertTemplateMayWork, watchForStuckPods } from './stuck-pods.ts';
 
 /** An election can keep the members from confirming the membership for a moment. */
 const MAX_CONFIRMATIONS = 10;
 const RETRY_DELAY_MS = 3_000;
-/** Members may be starting or leaving as the Job begins, and their nodes may be busy. */
-const PATIENCE_MS = 120_000;
-/** The planner offers flags of `kubectl zk restart`, which an upgrade does not have. */
-const FLAG_ADVICE = /(, or (accept an outage|skip it|skip the pod) with|;) --without[^\n;]*/g;
+
+interface RollOutOptions {
+  /** Leaves a member alone that has left the ensemble but still has its pod, because `kubectl zk scale` may be at work. */
+  readonly keepsRemovedMembers?: boolean;
+}
 
 /** Returns once every member has the current pod template, and has rejoined unless it is on hold. */
-export async function rollOut(session: Session, name: string, timeoutMs: number): Promise<void> {
+export async function rollOut(
+  session: Session,
+  name: string,
+  timeoutMs: number,
+  options: RollOutOptions = {},
+): Promise<void> {
   const load = async () => {
     const release = await loadRelease(session, name);
     if (release === undefined) throw new CliError(ExitCode.noAnswer, `there is no StatefulSet ${name}`);
@@ -29,15 +36,24 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
     let release = await load();
     if (release.voters.spec.replicas === 0) return session.print(`${name} has no pods`);
     const watchingSession = watchForStuckPods(session, name);
-    // In a new release, this Job can start before the StatefulSet has a pod.
+    // In a new release, this can start before the StatefulSet has a pod.
     for (
       const deadlineMs = session.now() + timeoutMs;
       release.ensemble.pods.length === 0 && session.now() < deadlineMs;
       release = await load()
     )
       await watchingSession.sleep(RETRY_DELAY_MS);
-    let { withoutQuorum, held } = await reconcileMembers(session, release, timeoutMs);
+    const reconcile = () => reconcileMembers(session, release, timeoutMs, options);
+    let members = await reconcile();
+    // Only the members can tell whether the ensemble is too small to keep its quorum.
+    for (let attempts = 1; !members.hasAnswer && attempts < MAX_CONFIRMATIONS; attempts += 1) {
+      if (listRunningPods(session, release.ensemble).length === 0) break;
+      await session.sleep(RETRY_DELAY_MS);
+      release = await load();
+      members = await reconcile();
+    }
     for (let attempts = 0; ; ) {
+      const { withoutQuorum, held } = members;
       const initialSets = release.sets;
       // `restart` replaces each pod only once. If a second upgrade changes the template, it has to start over, or the leader
       // would go before followers that are outdated again, and cause an extra election.
@@ -47,11 +63,15 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
         return hasNewTemplate;
       };
       await restart(watchingSession, name, {
-        shouldEnd: detectNewTemplate,
+        shouldEnd(pod, resources) {
+          if (detectNewTemplate(resources.statefulsets)) return true;
+          assertTemplateMayWork(session, name, pod, resources);
+          return false;
+        },
         outdated: true,
         without: held,
         timeout: timeoutMs,
-        patienceMs: PATIENCE_MS,
+        isUnattended: true,
         ...(withoutQuorum && { withoutQuorum }),
       });
       release = await load();
@@ -59,10 +79,9 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
       const outdated = release.ensemble.pods.find((pod) => isOutdated(pod, release.sets));
       if (outdated !== undefined && !hasNewTemplate)
         throw new CliError(ExitCode.noAnswer, `${getName(outdated)} still has an earlier pod template`);
-      const members = await reconcileMembers(session, release, timeoutMs);
+      members = await reconcile();
       // `restart` has not waited for a member that was released meanwhile.
       const isReleased = held.some((pod) => !members.held.includes(pod));
-      ({ withoutQuorum, held } = members);
       if (hasNewTemplate) continue;
       if (members.isConfirmed && !isReleased) break;
       attempts += 1;
@@ -73,11 +92,10 @@ export async function rollOut(session: Session, name: string, timeoutMs: number)
         );
       await session.sleep(RETRY_DELAY_MS);
     }
-    const holdNote = held.length === 0 ? '' : `; still on hold: ${held.join(', ')}`;
+    const holdNote = members.held.length === 0 ? '' : `; still on hold: ${members.held.join(', ')}`;
     session.print(`every member has the current pod template, and is in the ensemble${holdNote}`);
   } catch (error) {
     if (error instanceof InterruptedError) throw error;
-    if (error instanceof CliError) error.message = error.message.replaceAll(FLAG_ADVICE, '');
     throw addOutcome(
       error,
       'The upgrade is not complete. Correct the cause and repeat it with all of its values, or roll it back.',
@@ -95,10 +113,20 @@ function hasOtherRevision(set: StatefulSet, currentSets: readonly StatefulSet[])
  * it now does, and `withoutQuorum` if the ensemble is too small to keep its quorum during a restart. `held` has the
  * pods on hold, which are accepted only if no pod has to be replaced.
  */
-async function reconcileMembers(session: Session, { ensemble, voters, sets }: Release, timeoutMs: number) {
+async function reconcileMembers(
+  session: Session,
+  release: Release,
+  timeoutMs: number,
+  { keepsRemovedMembers }: RollOutOptions,
+) {
+  const { ensemble } = release;
   const membership = await queryMembership(session, ensemble, QUERY_TIMEOUT_MS);
-  if (membership === undefined) return { isConfirmed: false, withoutQuorum: false, held: [] };
+  if (membership === undefined)
+    return { hasAnswer: false, isConfirmed: false, withoutQuorum: false, held: [] };
   const { members } = membership;
+  const isStatic = await isStaticMembership(session, membership);
+  // Read after the members, so that one that has just joined is not taken for a member without a pod.
+  const { voters, sets } = (await loadRelease(session, getName(release.voters))) ?? release;
   const name = getName(voters);
   const pods = sets.flatMap((set) => listPodNames(set));
   const held = members.filter(({ pod, isOnHold }) => isOnHold && pods.includes(pod)).map(({ pod }) => pod);
@@ -109,8 +137,13 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
       `${held[0]} is on hold. To release it, run: ${formatCommand(session, `kubectl zk release ${held[0]}`)}`,
     );
 
-  const isStatic = await isStaticMembership(session, membership);
   const removed = members.filter(({ pod, removed }) => removed && pods.includes(pod)).map(({ pod }) => pod);
+  const shrinking = sets.find((set) => listPodNames(set).some((pod) => removed.includes(pod)));
+  if (keepsRemovedMembers && shrinking !== undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `a scale-down is incomplete, and has removed ${removed.join(', ')} from the ensemble. Complete it, or undo it with: ${formatCommand(session, `kubectl zk scale ${shrinking.spec.replicas} ${getName(shrinking)}`)}`,
+    );
   if (!isStatic && membership.hasQuorum) {
     for (const group of [name, getObserverSetName(name)]) {
       const hasMemberWithoutPod = members.some(
@@ -135,6 +168,7 @@ async function reconcileMembers(session: Session, { ensemble, voters, sets }: Re
   }
 
   return {
+    hasAnswer: true,
     isConfirmed: membership.hasQuorum && removed.length === 0,
     withoutQuorum: held.length === 0 && isTooSmall(membership, voters, isStatic),
     held,

@@ -1,7 +1,8 @@
 /** Explains why a step of a managed upgrade has failed or cannot start, which the step may be unable to say itself. */
 import { escapeControlChars } from '../../util/escape.ts';
-import { isOutdated, UPGRADE_LABEL } from '../outdated-pods.ts';
+import { isControllerPod, isOutdated, UPGRADE_LABEL } from '../outdated-pods.ts';
 import {
+  type Deployment,
   findCondition,
   getName,
   getOwner,
@@ -19,6 +20,11 @@ export const PATIENCE_MS = 30_000;
 export const CANNOT_START = /^(ImagePullBackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*Error)$/;
 const OPTIONAL_CALL_TIMEOUT_MS = 10_000;
 const INTERRUPTED_EXIT_CODE = 130;
+
+export const OUT_OF_MEMORY = [
+  'It exceeded its memory limit.',
+  'Raise managedUpgrades.resources.limits.memory, and upgrade again.',
+];
 
 type Step = Job | Pod;
 
@@ -89,7 +95,7 @@ async function findCauseInEvents(
   )?.message;
 }
 
-function adviseOn(session: Session, step: Step, cause: string): string {
+export function adviseOn(session: Session, step: Step | Deployment, cause: string): string {
   const isChart = 'app.kubernetes.io/component' in step.metadata.labels;
   if (/\bpull|\bimage name/i.test(cause))
     return `Correct ${isChart ? 'image.tag, image.repository or image.pullSecrets' : 'the image or the imagePullSecrets in your overlay'}, and upgrade again.`;
@@ -117,14 +123,7 @@ export async function findProblem(
     ({ exitCode, reason }) => exitCode !== INTERRUPTED_EXIT_CODE && reason !== 'ContainerStatusUnknown',
   );
   if (exit !== undefined && hasFailed(step)) {
-    if (exit.reason === 'OOMKilled')
-      return {
-        kind: 'failed',
-        lines: [
-          'It exceeded its memory limit.',
-          'Raise managedUpgrades.resources.limits.memory, and upgrade again.',
-        ],
-      };
+    if (exit.reason === 'OOMKilled') return { kind: 'failed', lines: OUT_OF_MEMORY };
     if (exit.message === '') return report('failed', `It exited with code ${exit.exitCode}.`);
     return {
       kind: 'failed',
@@ -177,6 +176,8 @@ export async function describeUpgrade(
     ...jobs,
     ...stepPods.filter((pod) => !jobs.some((job) => isOwnedBy(job, pod))),
   ]);
+  // A controller that is newer than a failed step belongs to a later upgrade, and describeController reports on it.
+  if (step?.kind === 'Pod' && names.some((name) => isControllerPod(step, name))) return [];
   const problem = step && (await findProblem(session, step, stepPods));
   if (step === undefined || problem === undefined) return [];
   // Since the roll-out has failed, someone may have completed it by hand.

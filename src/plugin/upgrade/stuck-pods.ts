@@ -1,13 +1,25 @@
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { isOutdated } from '../outdated-pods.ts';
 import { diagnosePod, findFailedNodes } from '../pod-report.ts';
-import { getName, isReady, isTerminating, listPodNames, type Pod } from '../resources.ts';
+import {
+  findCondition,
+  getName,
+  isReady,
+  isTerminating,
+  listPodNames,
+  type Pod,
+  type Resources,
+  wasNeverReady,
+} from '../resources.ts';
+import { findEnsemble } from '../select-ensemble.ts';
 import { formatCommand, ignoreFailure, type Session } from '../session.ts';
 import { loadRelease, type Release } from './release.ts';
 import { CANNOT_START, findWarning, PATIENCE_MS } from './step-state.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
 const MIN_RESTARTS = 3;
+/** The other pods of a small ensemble become unready within this time if one is replaced. */
+const SETTLING_MS = 120_000;
 
 /** A pod that is Pending or syncing may only need time. */
 function cannotStart({ status }: Pod): boolean {
@@ -29,8 +41,36 @@ async function explainMissingPod(session: Session, { ensemble, sets }: Release):
 }
 
 /**
+ * Spares a member that has kept working long after the start of a new pod that fails. It may recover with its own template,
+ * whereas the new one could keep it down too. The planner would replace it as soon as it stops.
+ * @throws CliError
+ */
+export function assertTemplateMayWork(
+  session: Session,
+  name: string,
+  target: string,
+  { pods, statefulsets }: Resources,
+): void {
+  const members = findEnsemble(name, pods, statefulsets)?.pods ?? [];
+  const pod = members.find((member) => getName(member) === target);
+  if (pod === undefined || isReady(pod) || wasNeverReady(pod)) return;
+  const downSinceMs = Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '');
+  const failed = members.find(
+    (member) =>
+      !isOutdated(member, statefulsets) &&
+      (wasNeverReady(member) || cannotStart(member)) &&
+      downSinceMs - Date.parse(member.metadata.creationTimestamp) > SETTLING_MS,
+  );
+  if (failed !== undefined)
+    throw new CliError(
+      ExitCode.noAnswer,
+      `${target} keeps its pod template, because ${getName(failed)} does not work with the new one. To replace it anyway, run: ${formatCommand(session, `kubectl zk restart ${name} --outdated`)}`,
+    );
+}
+
+/**
  * Returns a session whose `sleep` throws once waiting is pointless, because a new pod cannot start or a node is down.
- * Otherwise Helm would time out before the Job could report the cause.
+ * Otherwise Helm would time out before the roll-out could report the cause.
  */
 export function watchForStuckPods(session: Session, name: string): Session {
   const stuckSinceMs = new Map<string, number>();

@@ -1,6 +1,10 @@
-/** The Helm hooks that watch another container or Job, so that Helm waits for it and prints why it has failed. */
+/** The Helm hooks that watch another container or the controller, so that Helm waits for it and prints why it has failed. */
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { UPGRADE_LABEL } from '../outdated-pods.ts';
 import { formatCommand, type Session } from '../session.ts';
+import { findControllerProblem, splitCause } from './controller-state.ts';
+import { getControllerName, readDeclaration } from './release.ts';
+import { isSameRecord, readRecord } from './roll-out-record.ts';
 import { findProblem, hasSucceeded, PATIENCE_MS, type StepProblem } from './step-state.ts';
 
 const POLL_INTERVAL_MS = 2_000;
@@ -25,7 +29,32 @@ async function waitFor(
   }
 }
 
-/** Returns once the Job is complete. */
+/** Returns once the controller has rolled out the StatefulSets as they are now. */
+export async function waitForController(session: Session, name: string): Promise<void> {
+  const controller = getControllerName(name);
+  const log = formatCommand(session, `kubectl logs deployment/${controller}`);
+  session.print(`waiting for the Deployment ${controller}; its log: ${log}`);
+  const { checksums: applied } = await readDeclaration(session, name);
+  // The user may have removed the cause of an earlier failure, so only a further one counts.
+  const earlier = await readRecord(session, name);
+  await waitFor(session, async () => {
+    const { version, checksums } = await readDeclaration(session, name);
+    if (!checksums.voters || checksums.voters !== applied.voters)
+      return { kind: 'failed', lines: [`a later upgrade or a rollback has changed the StatefulSet ${name}`] };
+    const record = await readRecord(session, name);
+    if (record?.version === version && record.state === 'complete') return 'done';
+    if (record?.version === version && record.state === 'failed' && !isSameRecord(record, earlier))
+      return {
+        kind: 'failed',
+        lines: [...splitCause(record.cause), `The Deployment ${controller} keeps trying meanwhile.`],
+      };
+    const { pods } = await session.cluster.get(['pods'], { selector: `${UPGRADE_LABEL}=${name}` });
+    return findControllerProblem(session, name, pods);
+  });
+  session.print('every member has the current pod template');
+}
+
+/** For the chart of 419b632f. Returns once the Job is complete. */
 export async function waitForJob(session: Session, name: string): Promise<void> {
   const { cluster } = session;
   session.print(

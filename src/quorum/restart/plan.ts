@@ -26,6 +26,8 @@ export interface RestartInput {
   readonly peers: readonly Peer[];
   /** The pods that answered as members of another ensemble. */
   readonly foreignPods: readonly string[];
+  /** True if `kubectl zk restore` is at work in the member that makes this plan. */
+  readonly isRestoring?: boolean;
   readonly nowMs: number;
 }
 
@@ -75,6 +77,10 @@ export function planRestart(input: RestartInput): RestartStep {
   const memberRefusal = pendingTargets.map((target) => explainRefusal(target, input)).find(Boolean);
   if (memberRefusal !== undefined) return { kind: 'refuse', message: memberRefusal };
 
+  // A member discards its staged data if it restarts. A user may want that, but an upgrade can wait.
+  if (input.isRestoring && listing.isUnattended && pendingTargets.length > 0)
+    return { kind: 'wait', message: 'a restore is in progress' };
+
   const podsNotRejoined = targets
     .filter((target) => !pendingTargets.includes(target))
     .flatMap((target) => {
@@ -117,14 +123,19 @@ export function planRestart(input: RestartInput): RestartStep {
   if (quorum.margin >= 0) return createRestartStep(nextTarget, roleDescription);
   const remedy =
     quorum.unavailable.length === 0
-      ? 'this ensemble is too small to restart without an outage; add --without-quorum to accept the outage'
-      : 'bring the other members back first (kubectl zk status), or accept an outage with --without-quorum';
+      ? `this ensemble is too small to restart without an outage${offerFlag(input, '; add --without-quorum to accept the outage')}`
+      : `bring the other members back first (kubectl zk status)${offerFlag(input, ', or accept an outage with --without-quorum')}`;
   return (
     blockDataLoss(nextTarget, input) ?? {
       kind: 'blocked',
       message: `the ensemble would have no quorum without ${nextTarget.name} (${formatQuorum(quorum)}); ${remedy}`,
     }
   );
+}
+
+/** Returns advice that names a flag of `kubectl zk restart`, unless the caller has no flags. */
+function offerFlag({ listing }: RestartInput, advice: string): string {
+  return listing.isUnattended ? '' : advice;
 }
 
 /** The supervisor knows which mounts hold its data. Only if it does not say, the plugin's guess applies. */
@@ -197,7 +208,7 @@ function validateSelection(input: RestartInput, targets: readonly RestartTarget[
   if (unknownPod !== undefined) return `${unknownPod} is not a pod of this ensemble (${podNames.join(', ')})`;
   const foreignPodName = podNames.find((name) => foreignPods.includes(name) && !skippedPods.includes(name));
   if (foreignPodName !== undefined)
-    return `${foreignPodName} belongs to another ensemble; restart only one StatefulSet with kubectl zk restart STATEFULSET, or skip the pod with --without ${foreignPodName}`;
+    return `${foreignPodName} belongs to another ensemble; restart only one StatefulSet with kubectl zk restart STATEFULSET${offerFlag(input, `, or skip the pod with --without ${foreignPodName}`)}`;
   const targetInRollingUpdate = targets.find(
     (target) => target.set.isLatestSpecObserved && target.set.isRollingUpdate && isOutdated(target),
   );
@@ -290,15 +301,16 @@ export function explainNotRejoined(
  * Returns an error message if a member must not be restarted, because an operator has removed it or stopped
  * it with the `hold` command. Returns undefined otherwise.
  */
-function explainRefusal({ name, peer }: RestartTarget, { voters, peers }: RestartInput): string | undefined {
-  const skipAdvice = `skip it with --without ${name}`;
+function explainRefusal({ name, peer }: RestartTarget, input: RestartInput): string | undefined {
+  const { voters, peers } = input;
+  const skipAdvice = offerFlag(input, `, or skip it with --without ${name}`);
   if (peer?.status?.isRemoved)
-    return `${name} was removed from the ensemble, and a restart would add it again; scale the StatefulSet down first, or ${skipAdvice}`;
+    return `${name} was removed from the ensemble, and a restart would add it again; scale the StatefulSet down first${skipAdvice}`;
   if (!peer?.isOnHold) return undefined;
   const releaseAdvice = `release it first (kubectl zk release ${name})`;
   const quorum = findLeastTolerantQuorum(voters, peers);
   return quorum.margin > 0 || !voters.includes(peer.member.id)
-    ? `${name} is on hold and would not rejoin; ${releaseAdvice}, or ${skipAdvice}`
+    ? `${name} is on hold and would not rejoin; ${releaseAdvice}${skipAdvice}`
     : `the ensemble would have no quorum while another voter restarts (${formatQuorum(quorum)}); ${releaseAdvice}`;
 }
 

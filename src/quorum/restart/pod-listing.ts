@@ -58,6 +58,8 @@ export interface PodListing {
   readonly deletedPodNames: readonly string[];
   /** True if the plugin will not carry out the step, so that no stop must be announced. */
   readonly isDryRun?: boolean;
+  /** True in a managed upgrade, whose user cannot add a flag. */
+  readonly isUnattended?: boolean;
 }
 
 /**
@@ -78,6 +80,7 @@ export function parsePodListing(text: string): PodListing | undefined {
     initialUids: new Set(valuesOfKind('initial')),
     deletedPodNames: valuesOfKind('deleted'),
     ...(recordsOfKind('dry-run').length > 0 && { isDryRun: true }),
+    ...(recordsOfKind('unattended').length > 0 && { isUnattended: true }),
   };
 }
 

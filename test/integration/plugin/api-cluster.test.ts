@@ -46,14 +46,12 @@ interface Behavior {
 /** Starts an API server that has one pod, and runs its commands on this machine. */
 async function connect({ statuses = [], message = 'no', reply }: Behavior) {
   const requests: string[] = [];
-  const server = createServer(
-    { key: text('api.key'), cert: text('api.crt') },
-    ({ method, url }, response) => {
-      requests.push(`${method} ${decodeURIComponent(url ?? '')}`);
-      const items = url?.includes('/pods') ? [POD] : [STATEFUL_SET];
-      response.writeHead(statuses.shift() ?? 200).end(JSON.stringify({ message, items }));
-    },
-  );
+  const server = createServer({ key: text('api.key'), cert: text('api.crt') }, async (request, response) => {
+    const { method, url } = request;
+    requests.push(`${method} ${decodeURIComponent(url ?? '')} ${(await request.toArray()).join('')}`.trim());
+    const items = url?.includes('/pods') ? [POD] : [STATEFUL_SET];
+    response.writeHead(statuses.shift() ?? 200).end(JSON.stringify({ message, items }));
+  });
   if (reply !== undefined)
     server.on('upgrade', ({ url = '' }, socket) => {
       onTestFinished(() => void socket.destroy());
@@ -132,7 +130,7 @@ it('a listing is retried, a deletion only after a 429, and a pod that is already
   expect((await cluster.get(['pods'], { names: ['zk-0'] })).pods).toMatchObject([
     { metadata: { name: 'zk-0' } },
   ]);
-  await cluster.delete('pods', ['zk-0'], { isDryRun: true });
+  await cluster.delete('pods', ['zk-0'], { isDryRun: true, uid: 'old' });
   await expect(cluster.delete('pods', ['zk-1'])).rejects.toThrow('cannot delete zk-1: HTTP 500: no');
   const pods = '/api/v1/namespaces/prod/pods';
   expect(requests).toEqual([
@@ -140,6 +138,12 @@ it('a listing is retried, a deletion only after a 429, and a pod that is already
     ...Array(2).fill(`DELETE ${pods}/zk-0?dryRun=All`),
     `DELETE ${pods}/zk-1`,
   ]);
+});
+
+it('a deletion can name the uid, and a pod that has another one is no error', async () => {
+  const { cluster, requests } = await connect({ statuses: [409] });
+  await cluster.delete('pods', ['zk-0'], { uid: 'old' });
+  expect(requests).toEqual(['DELETE /api/v1/namespaces/prod/pods/zk-0 {"preconditions":{"uid":"old"}}']);
 });
 
 it("the API server selects the ensemble's pods, and a command enters the container of ZooKeeper", async () => {
@@ -166,7 +170,7 @@ it.each([
 it('a missing permission, a deleted ServiceAccount and SIGTERM end the Job', async () => {
   const { cluster, controller } = await connect({ statuses: [403, 401] });
   await expect(cluster.exec('zk-0', ['true'])).rejects.toThrow(ForbiddenError);
-  await expect(cluster.get(['pods'])).rejects.toThrow('ServiceAccount of this Job is gone');
+  await expect(cluster.get(['pods'])).rejects.toThrow('ServiceAccount of this pod is gone');
   controller.abort();
   await expect(cluster.get(['pods'])).rejects.toThrow(InterruptedError);
 });

@@ -122,6 +122,18 @@ it.each<[string, object[], RegExp]>([
     /^$/,
   ],
   ['has failed before a later one', [job('Failed'), FAILED, job('Complete', 'rollout', 1)], /^$/],
+  [
+    'has failed before the controller was replaced',
+    [
+      job('Failed'),
+      FAILED,
+      {
+        ...NO_IMAGE,
+        metadata: { ...createMetadata('a', 'rollout', 1), ownerReferences: [{ kind: 'ReplicaSet' }] },
+      },
+    ],
+    /^$/,
+  ],
   ['has failed to replace pods that are now current', [job('Failed', 'rollout'), FAILED], /^$/],
 ])('`status` with a Job that %s', async (_, items, text) => {
   expect(await describeStatus(items)).toMatch(text);

@@ -1,207 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { restart } from '../../../src/plugin/commands/restart.ts';
 import { describeOutdatedPods } from '../../../src/plugin/outdated-pods.ts';
-import { parseResources } from '../../../src/plugin/resources.ts';
-import type { Cluster, Session } from '../../../src/plugin/session.ts';
 import { checkRollback, checkUpgrade, prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
 import { loadRelease } from '../../../src/plugin/upgrade/release.ts';
 import { rollOut } from '../../../src/plugin/upgrade/roll-out.ts';
-import { planRestart } from '../../../src/quorum/restart/plan.ts';
-import { type PodListing, parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
-import { createPeer } from '../quorum/peer.ts';
+import { deletions, healthy, type State, Voters } from './voters.ts';
 
 const TIMEOUT_MS = 600_000;
-const START_TIME = '2026-01-31T03:00:00Z';
 const EMPTY_DIR = { name: 'data', emptyDir: {} };
 
-/** A pod that is `crashing` has been Ready before, and one that is `misconfigured` has not. */
-type State =
-  | 'serving'
-  | 'stalled'
-  | 'stopping'
-  | 'held'
-  | 'removed'
-  | 'crashing'
-  | 'misconfigured'
-  | 'pending';
-
-/** Voters whose pods come back at once. The real planner chooses each step. */
-class Voters {
-  revision = 'new';
-  strategy = 'OnDelete';
-  isStatic = false;
-  /** The state of a pod with the current template. */
-  newState: State = 'serving';
-  replicas: number;
-  ids: number[];
-  readonly pods: { state: State; revision: string; uid: number }[];
-  readonly otherPods: object[] = [];
-  readonly changes: string[] = [];
-  /** How many more times `status` gets no answer. */
-  silentQueries = 0;
-  /** The voters according to a `status` that has missed a scale-up. */
-  countedIds: number[] | undefined;
-  /** Serves with a static list that includes it, while the others' lists do not. */
-  newVoter: number | undefined;
-  /** Replaces the pods' own PVCs. */
-  volumes: object[] | undefined;
-  exitCode = 78;
-  /** What `upgrade-step read-size` exits with in a member. */
-  readSizeCode = 0;
-  hasToken = true;
-  /** As the members report it. */
-  reconfigState: string | undefined;
-  isOrphaned = false;
-  markedId: number | undefined;
-  readonly output: string[] = [];
-  onDelete = () => {};
-  nowMs = 0;
-
-  constructor(states: readonly State[]) {
-    this.pods = states.map((state, uid) => ({ state, revision: 'old', uid }));
-    this.replicas = states.length;
-    this.ids = states.flatMap((state, id) => (state === 'removed' ? [] : [id]));
-  }
-
-  readonly session = {
-    cluster: {
-      context: '',
-      namespace: 'db',
-      get: async () => parseResources({ items: this.#list() }),
-      exec: async (_, command, options) => ({
-        exitCode: command.includes('read-size') ? this.readSizeCode : 0,
-        stdout: this.#answer(command, String(options?.input)),
-        stderr: '',
-        isLost: false,
-      }),
-      delete: async (_, names, options) => {
-        if (options?.isDryRun) return;
-        for (const name of names) {
-          const id = Number(name.slice(3));
-          this.changes.push(`delete ${name}`);
-          this.pods[id] = { state: this.newState, revision: this.revision, uid: 100 + this.changes.length };
-          this.ids = [...new Set([...this.ids, id])];
-          this.onDelete();
-        }
-      },
-    } satisfies Partial<Cluster>,
-    targetFlags: '-n db',
-    print: (text: string) => this.output.push(text),
-    log() {},
-    now: () => this.nowMs,
-    sleep: async (ms: number) => {
-      this.nowMs += ms;
-    },
-  } as unknown as Session;
-
-  #list(): object[] {
-    const waiting = { waiting: { reason: 'CrashLoopBackOff' } };
-    const lastState = { terminated: { exitCode: this.exitCode, message: 'error ZK-CONFIG-001' } };
-    const pods = this.pods.map(({ state, revision, uid }, id) => ({
-      kind: 'Pod',
-      metadata: {
-        name: `zk-${id}`,
-        uid: String(uid),
-        labels: { 'controller-revision-hash': revision },
-        ownerReferences: this.isOrphaned ? [] : [{ kind: 'StatefulSet', name: 'zk' }],
-      },
-      spec: {
-        subdomain: 'zk',
-        automountServiceAccountToken: this.hasToken,
-        containers: [{ name: 'zookeeper' }],
-        volumes: [
-          { name: 'tmp', emptyDir: {} },
-          ...(this.volumes ?? [{ name: 'data', persistentVolumeClaim: { claimName: `data-zk-${id}` } }]),
-        ],
-      },
-      status: {
-        phase: state === 'pending' ? 'Pending' : 'Running',
-        startTime: START_TIME,
-        conditions: [
-          {
-            type: 'Ready',
-            status: state === 'serving' ? 'True' : 'False',
-            lastTransitionTime: state === 'misconfigured' ? START_TIME : '2026-01-31T03:00:20Z',
-          },
-        ],
-        containerStatuses:
-          state === 'crashing' || state === 'misconfigured'
-            ? [{ name: 'zookeeper', restartCount: 3, state: waiting, lastState }]
-            : [],
-      },
-    }));
-    const env = [{ name: 'ZK_MEMBERSHIP', value: this.isStatic ? 'static' : 'dynamic' }];
-    const template = { spec: { containers: [{ name: 'zookeeper', env }] } };
-    const spec = {
-      template,
-      serviceName: 'zk',
-      replicas: this.replicas,
-      updateStrategy: { type: this.strategy },
-    };
-    if (this.isOrphaned) return pods;
-    return [
-      ...pods,
-      ...this.otherPods,
-      { kind: 'StatefulSet', metadata: { name: 'zk' }, spec, status: { updateRevision: this.revision } },
-    ];
-  }
-
-  #answer([program, command, ...args]: readonly string[], input: string): string {
-    if (program === 'printenv') return this.isStatic ? 'static' : 'dynamic';
-    const serving = this.ids.filter((id) => /^(serving|stalled|stopping)$/.test(this.pods[id]?.state ?? ''));
-    if (command === 'upgrade-step') return 'the API server did not respond in time';
-    if (command === 'scale') {
-      this.changes.push(`scale ${args[0]}`);
-      this.ids = this.ids.filter((id) => id < Number(args[0]));
-      return '';
-    }
-    if (command === 'status') {
-      if (this.silentQueries-- > 0) return '';
-      const voterIds = this.countedIds ?? this.ids;
-      const members = [...new Set([...this.ids, ...this.pods.keys()])].map((id) => ({
-        id,
-        name: `zk-${id}.zk`,
-        votes: voterIds.includes(id),
-        serves: serving.includes(id),
-        ...(serving.includes(id) && { mode: 'follower' }),
-        stops: this.pods[id]?.state === 'stopping',
-        ...(id === this.markedId && {
-          dataMark: { zxid: '0x90', basis: 'digest', detail: 'another digest' },
-        }),
-        reported: { changes: this.reconfigState, voters: this.ids },
-        ...(this.pods[id]?.state === 'stalled' && {
-          stall: { volumes: [{ name: 'data', path: '/data', hasLog: true, seconds: 30 }] },
-        }),
-        removed: this.pods[id]?.state === 'removed',
-        ...(this.pods[id]?.state === 'held' && { waiting: { kind: 'held' } }),
-      }));
-      return JSON.stringify({ quorum: { exists: serving.length > this.ids.length / 2 }, members });
-    }
-    const newVoters = this.newVoter === undefined ? [] : [this.newVoter];
-    const peers = [...serving, ...newVoters].map((id) => {
-      const voters = id === this.newVoter ? [...this.ids, id] : this.ids;
-      const peer = createPeer(id, { voters }, { mode: id === serving[0] ? 'leader' : 'follower' });
-      return { ...peer, member: { ...peer.member, host: `zk-${id}` } };
-    });
-    const step = planRestart({
-      listing: parsePodListing(input) as PodListing,
-      statefulSets: ['zk'],
-      skippedPods: args.flatMap((arg) => /^--without=(.*)/.exec(arg)?.[1] ?? []),
-      outdatedOnly: args.includes('--outdated'),
-      withoutQuorum: args.includes('--without-quorum'),
-      voters: this.ids,
-      peers,
-      foreignPods: [],
-      nowMs: this.nowMs,
-    });
-    return `step|${step.kind}|${'pod' in step ? step.pod : ''}||600|${step.message}\n`;
-  }
-}
-
-const healthy = (count: number) => new Voters(Array(count).fill('serving'));
-const deletions = (...ordinals: number[]) => ordinals.map((ordinal) => `delete zk-${ordinal}`);
-
-describe('the Job after a managed upgrade', () => {
+describe('a roll-out', () => {
   it.each<[string, State[], string[]]>([
     ['the leader last', ['serving', 'serving', 'serving'], deletions(1, 2, 0)],
     ['a crashing voter first', ['serving', 'serving', 'crashing'], deletions(2, 1, 0)],
@@ -261,9 +69,50 @@ describe('the Job after a managed upgrade', () => {
     },
   );
 
-  it('names no flag of kubectl zk, which an upgrade does not have', async () => {
-    const voters = Object.assign(healthy(3), { newState: 'pending' });
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(/^(?!.*--without).*gave up/s);
+  it.each<[string, Voters]>([
+    ['gave up', Object.assign(healthy(3), { newState: 'pending' })],
+    ['too small', Object.assign(healthy(2), { silentQueries: Number.POSITIVE_INFINITY })],
+  ])('names no flag of kubectl zk, which an upgrade does not have (%s)', async (cause, voters) => {
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(
+      new RegExp(`^(?!.*--without).*${cause}`, 's'),
+    );
+  });
+
+  it('replaces two voters although neither answers at first', async () => {
+    const voters = Object.assign(healthy(2), { silentQueries: 4 });
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(deletions(1, 0));
+  });
+
+  it('does not remove a member that joins while the membership is queried', async () => {
+    const voters = Object.assign(healthy(3), { revision: 'old' });
+    voters.onQuery = () => {
+      voters.pods[3] = { state: 'serving', revision: 'old', uid: 3 };
+      Object.assign(voters, { replicas: 4, ids: [0, 1, 2, 3] });
+    };
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual([]);
+  });
+
+  it.each<[string, State, string, string[]]>([
+    ['spares', 'misconfigured', '04:00', []],
+    ['spares', 'crashing', '04:00', []],
+    ['replaces', 'crashing', '03:01', deletions(2)],
+  ])('%s a member that stops while a new pod from 03:00 is %s, at %s', async (_, state, time, changes) => {
+    const voters = new Voters(['serving', state, 'crashing']);
+    Object.assign(voters.pods[1] ?? {}, { revision: 'new' });
+    Object.assign(voters.pods[2] ?? {}, { downSince: `2026-01-31T${time}:00Z` });
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(
+      changes.length === 0 ? 'zk-2 keeps its pod template' : 'ZK-CONFIG-001',
+    );
+    expect(voters.changes).toEqual(changes);
+  });
+
+  it('waits until a restore is over', async () => {
+    const voters = Object.assign(healthy(3), { restoringUntilMs: 200_000 });
+    voters.onDelete = () => expect(voters.nowMs).toBeGreaterThanOrEqual(200_000);
+    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
   });
 
   it('fails early if the StatefulSet cannot create a pod', async () => {
@@ -524,12 +373,12 @@ describe('the Job before a managed upgrade', () => {
 });
 
 describe('what `status` says about outdated pods', () => {
-  const job = (phase: string, set = 'zk') => ({
+  const job = (phase: string, set = 'zk', kind = 'Job') => ({
     kind: 'Pod',
     metadata: {
       name: 'job-a',
       labels: { 'zk-upgrade-of': set },
-      ownerReferences: [{ kind: 'Job', name: 'job' }],
+      ownerReferences: [{ kind, name: 'job' }],
     },
     spec: { containers: [{ name: 'upgrade', args: ['roll-out', set] }] },
     status: { phase },
@@ -537,9 +386,11 @@ describe('what `status` says about outdated pods', () => {
 
   it.each<[Partial<Voters>, RegExp]>([
     [{ revision: 'old' }, /^$/],
-    [{}, /^zk-0, zk-1, zk-2 have an outdated pod template, and no Job .*restart zk --outdated -n db$/s],
+    [{}, /^zk-0, zk-1, zk-2 have an outdated pod template, and nothing .*restart zk --outdated -n db$/s],
     [{ otherPods: [job('Running')] }, /the Job job is replacing them.*logs -f job-a/s],
-    [{ otherPods: [job('Failed'), job('Running', 'other')] }, /no Job/],
+    [{ otherPods: [job('Failed'), job('Running', 'other')] }, /nothing is replacing/],
+    [{ otherPods: [job('Running', 'zk', 'ReplicaSet')] }, /the Deployment zk-rollout will replace them/],
+    [{ otherPods: [job('Pending', 'zk', 'ReplicaSet')] }, /nothing is replacing/],
     [{ strategy: 'RollingUpdate' }, /a rolling update is replacing them/],
   ])('%j', async (fields, text) => {
     const { session } = Object.assign(healthy(3), fields);

@@ -1,0 +1,64 @@
+/** Explains why the controller has not completed a roll-out. */
+import { escapeControlChars } from '../../util/escape.ts';
+import { isControllerPod } from '../outdated-pods.ts';
+import { findCondition, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
+import { ignoreFailure, type Session } from '../session.ts';
+import { describeDeclaration, getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
+import { readRecord } from './roll-out-record.ts';
+import { adviseOn, findProblem, OUT_OF_MEMORY, type StepProblem } from './step-state.ts';
+
+/** Returns undefined if the controller is starting or running. `pods` may include others. */
+export async function findControllerProblem(
+  session: Session,
+  name: string,
+  pods: readonly Pod[],
+): Promise<StepProblem | undefined> {
+  const pod = pods.find((candidate) => isControllerPod(candidate, name) && !isTerminating(candidate));
+  if (pod === undefined) {
+    const query = { names: [getControllerName(name)], timeoutMs: QUERY_TIMEOUT_MS };
+    const result = await session.cluster.get(['deployments'], query).catch(ignoreFailure);
+    const [deployment] = result?.deployments ?? [];
+    if (deployment === undefined) return undefined;
+    const cause =
+      deployment.spec.replicas === 0
+        ? 'It is scaled to 0.'
+        : findCondition(deployment, 'ReplicaFailure')?.message;
+    if (cause === undefined) return undefined;
+    return { kind: 'stuck', lines: [escapeControlChars(cause), adviseOn(session, deployment, cause)] };
+  }
+  const [container] = pod.status.containerStatuses;
+  const exit = container?.state.terminated ?? container?.lastState.terminated;
+  // A node that reboots restarts the container once.
+  if (exit === undefined || container?.state.running || (container?.restartCount ?? 0) < 2)
+    return findProblem(session, pod, []);
+  const cause = `It keeps exiting with code ${exit.exitCode}.`;
+  return {
+    kind: 'failed',
+    lines: exit.reason === 'OOMKilled' ? OUT_OF_MEMORY : [cause, adviseOn(session, pod, cause)],
+  };
+}
+
+export function splitCause(cause: string): string[] {
+  return cause.split('\n').map((line) => escapeControlChars(line));
+}
+
+/** Returns the lines for `status`, which are none unless the controller has a problem. `pods` are those of the whole namespace. */
+export async function describeController(
+  session: Session,
+  statefulSet: string,
+  { pods, statefulSets }: { readonly pods: readonly Pod[]; readonly statefulSets: readonly StatefulSet[] },
+): Promise<string[]> {
+  const name = statefulSet.replace(/-observer$/, '');
+  const { version, checksums } = describeDeclaration(name, statefulSets);
+  if (!checksums.voters) return [];
+  const controller = `The Deployment ${getControllerName(name)}`;
+  const indent = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
+  const problem = await findControllerProblem(session, name, pods);
+  if (problem !== undefined) return [`${controller} cannot start:`, ...indent(problem.lines)];
+  const record = await readRecord(session, name).catch(ignoreFailure);
+  if (record?.version !== version || record.state !== 'failed') return [];
+  return [
+    `${controller} keeps trying to complete the upgrade. Its last attempt failed:`,
+    ...indent(splitCause(record.cause)),
+  ];
+}

@@ -1,0 +1,32 @@
+/** What the controller has last achieved. It keeps this in a ConfigMap, for Helm's hook, `status` and its own successor. */
+import * as v from 'valibot';
+import { parseJson } from '../../util/json.ts';
+import type { Session } from '../session.ts';
+import { getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
+
+const RECORD_KEY = 'roll-out.json';
+
+/** `version` is that of the `Declaration` to which the record applies. */
+const RecordSchema = v.variant('state', [
+  v.object({ version: v.string(), state: v.picklist(['running', 'complete']) }),
+  v.object({ version: v.string(), state: v.literal('failed'), cause: v.string(), failedAtMs: v.number() }),
+]);
+
+export type RollOutRecord = v.InferOutput<typeof RecordSchema>;
+
+export async function readRecord({ cluster }: Session, name: string): Promise<RollOutRecord | undefined> {
+  const query = { names: [getControllerName(name)], timeoutMs: QUERY_TIMEOUT_MS };
+  const [configMap] = (await cluster.get(['configmaps'], query)).configmaps;
+  const { success, output } = v.safeParse(RecordSchema, parseJson(configMap?.data[RECORD_KEY] ?? ''));
+  return success ? output : undefined;
+}
+
+export function isSameRecord(record: RollOutRecord, other: RollOutRecord | undefined): boolean {
+  const keys = Object.keys(record).toSorted();
+  return JSON.stringify(record, keys) === JSON.stringify(other, keys);
+}
+
+/** Returns the merge patch that stores a record in the ConfigMap. */
+export function formatRecordPatch(record: RollOutRecord) {
+  return { data: { [RECORD_KEY]: JSON.stringify(record) } };
+}

@@ -1,0 +1,250 @@
+/** The controller of managed upgrades, and what Helm's hook and `status` make of its record. */
+import { describe, expect, it } from 'vitest';
+import { InterruptedError } from '../../../src/plugin/session.ts';
+import { type ControllerOptions, runController } from '../../../src/plugin/upgrade/controller.ts';
+import { describeController } from '../../../src/plugin/upgrade/controller-state.ts';
+import { formatRecordPatch, type RollOutRecord } from '../../../src/plugin/upgrade/roll-out-record.ts';
+import { waitForController } from '../../../src/plugin/upgrade/wait.ts';
+import { CliError } from '../../../src/util/exit-codes.ts';
+import { deletions, healthy, type State, Voters } from './voters.ts';
+
+const MINUTE_MS = 60_000;
+const METADATA = { name: 'zk-rollout' };
+
+/** What happens to the cluster, by the minute. */
+type Events = Record<number, () => unknown>;
+
+function schedule(voters: Voters, events: Events): void {
+  const pending = Object.entries(events).map(([minute, action]) => ({
+    dueMs: voters.nowMs + Number(minute) * MINUTE_MS,
+    action,
+  }));
+  voters.onSleep = () => {
+    while (pending[0] !== undefined && pending[0].dueMs <= voters.nowMs) pending.shift()?.action();
+  };
+}
+
+function storeRecord(voters: Voters, record: RollOutRecord): void {
+  voters.otherPods[0] = { kind: 'ConfigMap', metadata: METADATA, ...formatRecordPatch(record) };
+}
+
+/** Runs a controller for an hour, and returns the minute in which it became Ready, and what it recorded. */
+async function runForAnHour(voters: Voters, events: Events = {}, options: Partial<ControllerOptions> = {}) {
+  const result = { readyMinute: undefined as number | undefined, records: [] as RollOutRecord[] };
+  const startMs = voters.nowMs;
+  schedule(voters, {
+    ...events,
+    60: () => {
+      throw new InterruptedError();
+    },
+  });
+  const controller = runController(voters.session, {
+    name: 'zk',
+    checksum: 'a',
+    hasObservers: false,
+    timeoutMs: 10 * MINUTE_MS,
+    async writeRecord(record) {
+      result.records.push(record);
+      storeRecord(voters, record);
+    },
+    markReady() {
+      result.readyMinute = Math.floor((voters.nowMs - startMs) / MINUTE_MS);
+    },
+    ...options,
+  });
+  await expect(controller).rejects.toThrow(InterruptedError);
+  return result;
+}
+
+/** Returns three voters that a controller has found up to date. */
+async function createSettled(): Promise<Voters> {
+  const voters = Object.assign(healthy(3), { revision: 'old' });
+  await runForAnHour(voters);
+  return Object.assign(voters, { execCount: 0 });
+}
+
+const setState = (voters: Voters, id: number, state: State) =>
+  Object.assign(voters.pods[id] ?? {}, { state });
+const changeTemplate = (voters: Voters, fields: Partial<Voters> = {}) =>
+  Object.assign(voters, { revision: `v${voters.generation}`, generation: voters.generation + 1 }, fields);
+
+describe('the controller', () => {
+  it('replaces the pods after each change of the template, whoever makes it', async () => {
+    const voters = healthy(3);
+    const { readyMinute } = await runForAnHour(voters, { 5: () => changeTemplate(voters) });
+    expect([voters.changes, readyMinute]).toEqual([deletions(1, 2, 0, 1, 2, 0), 0]);
+  });
+
+  it.each<State>(['serving', 'crashing', 'held', 'removed'])(
+    'only reads while nothing has changed, and is Ready after a restart (a member is %s)',
+    async (state) => {
+      const voters = await createSettled();
+      setState(voters, 2, state);
+      expect(await runForAnHour(voters)).toEqual({ readyMinute: 0, records: [] });
+      expect([voters.changes, voters.execCount]).toEqual([[], 0]);
+    },
+  );
+
+  it('is not Ready until Helm has applied its StatefulSet, and the pods have that template', async () => {
+    const voters = await createSettled();
+    const events = {
+      5: () => setState(changeTemplate(voters, { checksum: 'b' }), 1, 'held'),
+      20: () => setState(voters, 1, 'serving'),
+    };
+    expect(await runForAnHour(voters, events, { checksum: 'b' })).toMatchObject({ readyMinute: 20 });
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
+  });
+
+  it('is not Ready before the StatefulSet of its observers exists', async () => {
+    const { readyMinute } = await runForAnHour(await createSettled(), {}, { hasObservers: true });
+    expect(readyMinute).toBeUndefined();
+  });
+
+  it('does not undo a scale-down that has removed a member, and continues once that is complete', async () => {
+    const voters = new Voters(['serving', 'serving', 'serving', 'removed']);
+    const complete = () => {
+      expect(voters.changes).toEqual([]);
+      voters.pods.pop();
+      Object.assign(voters, { replicas: 3, generation: 2 });
+    };
+    const { records, readyMinute } = await runForAnHour(voters, { 5: complete });
+    expect(records[0]).toMatchObject({ cause: expect.stringContaining('kubectl zk scale 4 zk -n db') });
+    expect([voters.changes, readyMinute]).toEqual([deletions(1, 2, 0), 5]);
+  });
+
+  it('gives a template that does not work to one pod only, and does not wait for that pod once there is a fix', async () => {
+    const voters = Object.assign(healthy(3), { newState: 'pending' });
+    const { readyMinute } = await runForAnHour(voters, {
+      25: () => changeTemplate(voters, { newState: 'serving' }),
+    });
+    expect([voters.changes, readyMinute]).toEqual([deletions(1, 1, 2, 0), 25]);
+  });
+
+  it('asks the members less often once it has failed', async () => {
+    const voters = Object.assign(healthy(3), { newState: 'pending' });
+    let firstAttemptCount = 0;
+    await runForAnHour(voters, {
+      10: () => {
+        firstAttemptCount = voters.execCount;
+      },
+    });
+    expect(voters.execCount - firstAttemptCount).toBeLessThan(2 * firstAttemptCount);
+  });
+
+  it('outlasts an outage of the API server', async () => {
+    const voters = await createSettled();
+    const { cluster } = voters.session;
+    const { get } = cluster;
+    await runForAnHour(voters, {
+      1: () => Object.assign(cluster, { get: () => Promise.reject(new CliError(69, 'no response')) }),
+      2: () => changeTemplate(voters),
+      9: () => Object.assign(cluster, { get }),
+    });
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
+    expect(voters.output.filter((line) => line.includes('no response'))).toHaveLength(1);
+  });
+
+  it('rolls out although its ConfigMap is gone', async () => {
+    const voters = await createSettled();
+    const events = { 1: () => voters.otherPods.pop(), 2: () => changeTemplate(voters) };
+    await runForAnHour(voters, events, { writeRecord: () => Promise.reject(new CliError(69, 'HTTP 404')) });
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
+  });
+
+  it('leaves the pods alone once managed upgrades are off, even if nothing has pruned it', async () => {
+    const voters = await createSettled();
+    await runForAnHour(voters, { 1: () => changeTemplate(voters, { checksum: '' }) });
+    expect([voters.changes, voters.execCount]).toEqual([[], 0]);
+  });
+
+  it('writes its record again if the ConfigMap is replaced', async () => {
+    const voters = await createSettled();
+    const { records } = await runForAnHour(voters, { 5: () => voters.otherPods.pop() });
+    expect([records.map(({ state }) => state), voters.execCount]).toEqual([['complete'], 0]);
+  });
+
+  it('does not delete a pod again that a second copy has just replaced', async () => {
+    const voters = healthy(3);
+    const { cluster } = voters.session;
+    const deletePods = cluster.delete;
+    cluster.delete = async (type, names, options) => {
+      if (!options?.isDryRun) await deletePods(type, names);
+      await deletePods(type, names, options);
+    };
+    await runForAnHour(voters);
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
+  });
+});
+
+const version = '/1';
+const failure = (failedAtMs: number) =>
+  ({ version, state: 'failed', cause: 'zk-1 is on hold', failedAtMs }) as const;
+const createPod = (container: object) => ({
+  kind: 'Pod',
+  metadata: { ...METADATA, labels: { 'zk-upgrade-of': 'zk' }, ownerReferences: [{ kind: 'ReplicaSet' }] },
+  spec: { containers: [{ name: 'controller', image: 'zk:typo' }] },
+  status: { phase: 'Running', containerStatuses: [{ name: 'controller', ...container }] },
+});
+const createDeployment = (replicas: number, conditions: object[] = []) => ({
+  kind: 'Deployment',
+  metadata: METADATA,
+  spec: { replicas },
+  status: { conditions },
+});
+
+async function describeStatus({ session }: Voters): Promise<string> {
+  const { pods, statefulsets: statefulSets } = await session.cluster.get(['pods', 'statefulsets']);
+  return (await describeController(session, 'zk', { pods, statefulSets })).join('\n');
+}
+
+describe("Helm's hook", () => {
+  it.each<[string, RollOutRecord]>([
+    ['the success of an earlier template', { version: '/0', state: 'complete' }],
+    ['a failure from before its start', failure(1)],
+  ])('does not go by %s', async (_, record) => {
+    const voters = healthy(3);
+    storeRecord(voters, record);
+    schedule(voters, { 5: () => storeRecord(voters, { version, state: 'complete' }) });
+    await waitForController(voters.session, 'zk');
+    expect(voters.nowMs).toBeGreaterThanOrEqual(5 * MINUTE_MS);
+  });
+
+  it('fails with the cause of the next failure, which `status` shows until the template changes', async () => {
+    const voters = healthy(3);
+    storeRecord(voters, failure(1));
+    schedule(voters, { 1: () => storeRecord(voters, failure(2)) });
+    await expect(waitForController(voters.session, 'zk')).rejects.toThrow('zk-1 is on hold');
+    expect(await describeStatus(voters)).toMatch(/last attempt failed:\n {2}zk-1 is on hold$/);
+    expect(await describeStatus(changeTemplate(voters))).toBe('');
+  });
+
+  it('fails if a rollback overtakes the upgrade', async () => {
+    const voters = healthy(3);
+    schedule(voters, {
+      1: () => storeRecord(changeTemplate(voters, { checksum: 'b' }), { version: '/2', state: 'complete' }),
+    });
+    await expect(waitForController(voters.session, 'zk')).rejects.toThrow('a later upgrade or a rollback');
+  });
+
+  it('outlasts a reboot of the controller’s node', async () => {
+    const voters = healthy(3);
+    voters.otherPods.push(createPod({ restartCount: 0, state: { terminated: { exitCode: 255 } } }));
+    schedule(voters, { 2: () => storeRecord(voters, { version, state: 'complete' }) });
+    await expect(waitForController(voters.session, 'zk')).resolves.toBeUndefined();
+  });
+
+  it.each<[string, object]>([
+    ['zk:typo', createPod({ state: { waiting: { reason: 'ImagePullBackOff' } } })],
+    [
+      'memory limit',
+      createPod({ restartCount: 2, lastState: { terminated: { exitCode: 137, reason: 'OOMKilled' } } }),
+    ],
+    ['exceeded quota', createDeployment(1, [{ type: 'ReplicaFailure', message: 'exceeded quota: team' }])],
+    ['scaled to 0', createDeployment(0)],
+  ])('and `status` say why the controller does not run (%s)', async (cause, object) => {
+    const voters = healthy(3);
+    voters.otherPods.push(object);
+    await expect(waitForController(voters.session, 'zk')).rejects.toThrow(cause);
+    expect(await describeStatus(voters)).toMatch(new RegExp(`zk-rollout cannot start:.*${cause}`, 's'));
+  });
+});
