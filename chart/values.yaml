@@ -92,8 +92,8 @@ revisionHistoryLimit: null
 # schema: {type: object, additionalProperties: {type: string}}
 statefulsetAnnotations: {}
 managedUpgrades:
-  # Recommended for production. Jobs check the new settings, and replace the pods one at a time while the others have a
-  # quorum. Members that are scaled away leave, as with `rbac.create`. See "Change the ensemble" in docs/operations.md.
+  # Recommended for production. Jobs check the new settings, and a controller replaces the pods one at a time while the others
+  # have a quorum. Members that are scaled away leave, as with `rbac.create`. See "Change the ensemble" in docs/operations.md.
   enabled: false
   # Whether the settings are checked first, as with `upgradeCheck.enabled`. Turn it off for an upgrade, or a first sync of
   # Argo CD, that creates a Secret which the members mount.
@@ -104,7 +104,7 @@ managedUpgrades:
   # The full name of the image that checks a scale-down and replaces pods. The default is `image`. Set it if that image is
   # older than managed upgrades.
   image: ""
-  # Requests and limits of these Jobs, of `upgradeCheck` and of `helm test`.
+  # Requests and limits of the controller and these Jobs, of `upgradeCheck` and of `helm test`.
   # schema: {type: object}
   resources:
     requests: { cpu: 100m, memory: 128Mi }

@@ -109,11 +109,11 @@ volumes:
   {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" (concat $volumes $lists.extraVolumes)) | nindent 2 }}
 {{- end }}
 
-{{- /* A Job that runs once per release revision. Jobs are immutable, so the name includes a hash of the revision and the pod
-       template. Arguments: root, action, mountsClaim. */}}
+{{- /* A Job that runs once. Jobs are immutable, so the name includes a hash of the pod template.
+       Arguments: root, action, mountsClaim. */}}
 {{- define "zk-entrypoint.backupJob" }}
 {{- $pod := include "zk-entrypoint.backupPod" . | trim }}
-{{- $hash := printf "%d %s" .root.Release.Revision $pod | sha256sum | trunc 6 }}
+{{- $hash := sha256sum $pod | trunc 6 }}
 {{- $name := printf "%s-%s-%s" (include "zookeeper.fullname" .root) .action $hash }}
 apiVersion: batch/v1
 kind: Job

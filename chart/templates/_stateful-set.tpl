@@ -1,4 +1,19 @@
-{{- /* The StatefulSet of the voters or the observers. Arguments: root, component, name, replicas, firstOrdinal, resources. */}}
+{{- /* The StatefulSets of the voters and the observers. Arguments: root, checksum (for managedUpgrades). */}}
+{{- define "zk-entrypoint.statefulSets" -}}
+{{- $values := .root.Values }}
+{{- $name := include "zookeeper.fullname" .root }}
+{{- include "zk-entrypoint.statefulSet" (dict
+  "root" .root "checksum" .checksum "component" "zookeeper" "name" $name
+  "replicas" $values.replicaCount "firstOrdinal" 0 "resources" $values.resources) }}
+{{- if $values.observers.replicaCount }}
+---
+{{ include "zk-entrypoint.statefulSet" (dict
+  "root" .root "checksum" .checksum "component" "observer" "name" (printf "%s-observer" $name)
+  "replicas" $values.observers.replicaCount "firstOrdinal" 100 "resources" ($values.observers.resources | default $values.resources)) }}
+{{- end }}
+{{- end }}
+
+{{- /* One of them. Arguments: root, checksum, component, name, replicas, firstOrdinal, resources. */}}
 {{- define "zk-entrypoint.statefulSet" -}}
 {{- $root := .root }}
 {{- $values := $root.Values }}
@@ -7,15 +22,11 @@
 {{- if ($values.managedUpgrades).enabled }}
 {{- $strategy = dict "type" "OnDelete" }}
 {{- $_ := set $annotations "zk-entrypoint/managed-upgrades" "true" }}
+{{- $_ := set $annotations "zk-entrypoint/checksum" .checksum }}
 {{- else }}
 {{- include "zk-entrypoint.checkScaledReplicas" . }}
 {{- if ne (toString ($strategy).type) "OnDelete" }}
 {{- include "zk-entrypoint.checkUnfinishedUpgrade" . }}
-{{- end }}
-{{- end }}
-{{- if eq .component "zookeeper" }}
-{{- with $size := ternary (toString (int .replicas)) (include "zk-entrypoint.staticListSize" $root) (eq $values.membership "static") }}
-{{- $_ := set $annotations "zk-entrypoint/static-list-size" $size }}
 {{- end }}
 {{- end }}
 {{- $selector := include "zk-entrypoint.selectorLabels" (dict "root" $root "component" .component) }}

@@ -15,30 +15,21 @@
 {{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" .labels "spec" .spec "overrides" .root.Values.upgradeCheck "copiesMetadata" true) | trim }}
 {{- end }}
 
-{{- /* The spec of a Job that runs `zk-entrypoint upgrade-step`. Arguments: root, labels, account, args, env, deadline. */}}
-{{- define "zk-entrypoint.upgradeJobSpec" -}}
-{{- $container := dict "name" "upgrade" "command" (list "zk-entrypoint" "upgrade-step") "args" .args }}
-{{- with .root.Values.managedUpgrades.image }}
-{{- $_ := set $container "image" . }}
-{{- end }}
-{{- with .env }}
-{{- $_ := set $container "env" . }}
-{{- end }}
-backoffLimit: 0
-# A pod that is evicted or deleted is replaced, and the new one continues. It exits with 130 after SIGTERM.
-podFailurePolicy:
-  rules:
-    - { action: Ignore, onPodConditions: [{ type: DisruptionTarget, status: "True" }] }
-    - { action: Ignore, onExitCodes: { containerName: upgrade, operator: In, values: [130] } }
-# A Job whose pod cannot start would otherwise never end.
-activeDeadlineSeconds: {{ .deadline }}
-template:
-  {{- include "zk-entrypoint.upgradePod" (dict "root" .root "labels" .labels "spec" (toYaml (dict "serviceAccountName" .account "containers" (list $container)))) | nindent 2 }}
+{{- /* The image that runs `zk-entrypoint upgrade-step`. */}}
+{{- define "zk-entrypoint.upgradeImage" -}}
+{{ .Values.managedUpgrades.image | default (include "zk-entrypoint.image" .) }}
 {{- end }}
 
-{{- /* A ServiceAccount for upgrade Jobs, with its permissions. Arguments: root, name, labels, annotations, rule (a further one). */}}
+{{- /* How many seconds the replacement of all pods may take. */}}
+{{- define "zk-entrypoint.rollOutSeconds" -}}
+{{- $timeout := .Values.managedUpgrades.timeout }}
+{{- $seconds := mul (regexFind "[0-9]+" $timeout) (get (dict "s" 1 "m" 60 "h" 3600) (trunc -1 $timeout)) }}
+{{- add 270 (mul $seconds (add 1 .Values.replicaCount .Values.observers.replicaCount)) }}
+{{- end }}
+
+{{- /* A ServiceAccount for `upgrade-step`, with its permissions. Arguments: root, name, labels, annotations, rules (further ones). */}}
 {{- define "zk-entrypoint.upgradeAccount" -}}
-{{- $metadata := include "zk-entrypoint.metadata" (omit . "rule") | trim }}
+{{- $metadata := include "zk-entrypoint.metadata" . | trim }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -50,11 +41,12 @@ metadata:
   {{- $metadata | nindent 2 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], verbs: [list] }
-  - { apiGroups: [batch], resources: [jobs], verbs: [list] }
   - { apiGroups: [""], resources: [pods, events], verbs: [list] }
   # A WebSocket needs get, and in newer versions of Kubernetes also create.
   - { apiGroups: [""], resources: [pods/exec], resourceNames: {{ include "zk-entrypoint.upgradedPods" .root }}, verbs: [create, get] }
-  - {{ toJson .rule }}
+  {{- range .rules }}
+  - {{ toJson . }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -65,7 +57,7 @@ subjects:
   - { kind: ServiceAccount, name: {{ .name }} }
 {{- if .root.Values.networkPolicy.enabled }}
 ---
-# The Jobs connect to the API server, whose address the chart cannot know. Nothing connects to the Jobs.
+# These pods connect to the API server, whose address the chart cannot know. Nothing connects to them.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -12,8 +12,8 @@ data:
 {{- $configMaps := include "zk-entrypoint.settingsConfigMaps" . | fromYaml }}
 {{- $prefix := include "zookeeper.fullname" . }}
 {{- /* Before Helm 4.2, a rollback fails if the target lists an object that exists, but that the current revision does not list.
-       An upgrade therefore still lists the kept ConfigMaps, for the revisions that lack the hooks below. */}}
-{{- if and .Release.IsUpgrade (include "zk-entrypoint.mayList" .) (or $configMaps (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-bootstrap" $prefix))) }}
+       With those versions, an upgrade therefore still lists the kept ConfigMaps. */}}
+{{- if and .Release.IsUpgrade (semverCompare "<4.2.0-0" .Capabilities.HelmVersion.Version) (include "zk-entrypoint.mayList" .) (or $configMaps (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-bootstrap" $prefix))) }}
 {{- $pattern := printf "^%s-(config-[0-9a-f]{10}|bootstrap)$" (regexQuoteMeta $prefix) }}
 {{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
 {{- $isOwn := eq (dig "metadata" "labels" "app.kubernetes.io/instance" "" .) $.Release.Name }}
@@ -22,9 +22,6 @@ data:
 {{- end }}
 {{- end }}
 {{- end }}
-{{- /* Argo CD has no cluster access and no rollback, and would take a hook and its ConfigMap for duplicates. */}}
-{{- $needsHooks := and $configMaps (semverCompare "<4.2.0-0" .Capabilities.HelmVersion.Version) (lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt") }}
-{{- $hook := dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-weight" "1000" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- range $name, $data := $configMaps }}
 ---
 apiVersion: v1
@@ -33,15 +30,4 @@ metadata:
   {{- include "zk-entrypoint.metadata" (dict "root" $ "name" $name "annotations" $kept) | trim | nindent 2 }}
 data:
   {{- toYaml $data | nindent 2 }}
-{{- if $needsHooks }}
----
-# As the last step before a rollback to this revision, Helm deletes the ConfigMap above, so that it can create it again.
-{{- /* Without a namespace, a post-renderer does not see a duplicate. */}}
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  {{- omit (include "zk-entrypoint.metadata" (dict "root" $ "name" $name "annotations" $hook) | fromYaml) "namespace" | toYaml | nindent 2 }}
-data:
-  {{- toYaml $data | nindent 2 }}
-{{- end }}
 {{- end }}

@@ -1,11 +1,11 @@
 {{- include "zk-entrypoint.validateValues" . }}
-{{ include "zk-entrypoint.statefulSet" (dict
-  "root" . "component" "zookeeper" "name" (include "zookeeper.fullname" .)
-  "replicas" .Values.replicaCount "firstOrdinal" 0 "resources" .Values.resources) }}
-{{- if .Values.observers.replicaCount }}
+{{- $sets := include "zk-entrypoint.statefulSets" (dict "root" . "checksum" "") }}
+{{- if .Values.managedUpgrades.enabled }}
+{{- /* The checksum is computed only once, because a user's template can be random. */}}
+{{- $arguments := dict "root" . "checksum" (sha256sum $sets | trunc 16) }}
+{{ include "zk-entrypoint.statefulSets" $arguments }}
 ---
-{{ include "zk-entrypoint.statefulSet" (dict
-  "root" . "component" "observer" "name" (printf "%s-observer" (include "zookeeper.fullname" .))
-  "replicas" .Values.observers.replicaCount "firstOrdinal" 100
-  "resources" (.Values.observers.resources | default .Values.resources)) }}
+{{ include "zk-entrypoint.controller" $arguments }}
+{{- else }}
+{{ $sets }}
 {{- end }}

@@ -88,8 +88,9 @@ it.each([
       '--set=zookeeper.managedUpgrades.enabled=true,zookeeper.minReadySeconds=0',
     ];
     expect(await upgrade(...managed)).toMatchObject({ exitCode: 0 });
-    const scaleDown = () => upgrade(...managed, '--no-hooks', '--set=zookeeper.replicaCount=1');
-    const [, advice = 'false'] = (await scaleDown()).stderr.match(/static server list.*first run (.*)/) ?? [];
+    const scaleDown = () => upgrade(...managed, '--set=zookeeper.replicaCount=1');
+    const [, advice = 'false'] =
+      (await scaleDown()).stderr.match(/static server list.*First run: (.*)/) ?? [];
     await namespace.shell(advice);
     expect(await scaleDown()).toMatchObject({ exitCode: 0 });
     await ensemble.waitUntilHealthy(1);

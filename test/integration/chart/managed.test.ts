@@ -19,16 +19,13 @@ async function renderWith(live: readonly object[], values: Values): Promise<Kube
   return extractObjects(parseYamlDocuments(stdout));
 }
 
-const createPod = (ordinal: number, automountServiceAccountToken = true, ready = true) => ({
+const READY_POD = {
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name: `zoo-zookeeper-${ordinal}` },
-  spec: { automountServiceAccountToken, containers: [{ name: 'zookeeper', image: 'running' }] },
-  status: {
-    conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }],
-    containerStatuses: [{ name: 'zookeeper', ready }],
-  },
-});
+  metadata: { name: 'zoo-zookeeper-1' },
+  spec: { containers: [{ name: 'zookeeper', image: 'running' }] },
+  status: { containerStatuses: [{ name: 'zookeeper', ready: true }] },
+};
 
 describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
   it('gives the members the token of the ServiceAccount that they already have, and changes nothing else', async () => {
@@ -46,18 +43,56 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     }
   });
 
-  it('only the ordinary Job may delete pods, and no hook of a rollback runs one', async () => {
-    const objects = await renderWith([], MANAGED);
+  it('only the controller may delete pods, and a rollback has no hook', async () => {
+    const objects = await render(MANAGED);
     const readHook = ({ tree }: KubernetesObject) =>
       stringAt(tree, 'metadata', 'annotations', 'helm.sh/hook');
     const mayDelete = objects.filter(
       ({ kind, tree }) => kind === 'Role' && JSON.stringify(valueAt(tree, 'rules')).includes('delete'),
     );
-    expect(mayDelete.map(readHook)).toEqual([undefined]);
-    const [job] = objects.filter((object) => object.kind === 'Job' && readHook(object) === undefined);
-    expect(objects.filter((object) => readHook(object)?.includes('rollback'))).toMatchObject([
-      { name: job?.name, tree: { spec: { completions: 0 } } },
+    expect(mayDelete.map((role) => [role.name, readHook(role)])).toEqual([
+      ['zoo-zookeeper-rollout', undefined],
     ]);
+    expect(objects.filter((object) => readHook(object)?.includes('rollback'))).toEqual([]);
+  });
+
+  it('gives the controller the checksum of both StatefulSets, also if their template is random', async () => {
+    const readChecksums = async (values: Values) => {
+      const objects = await render({ ...MANAGED, observers: { replicaCount: 1 }, ...values });
+      const [container] = listAt(
+        find(objects, 'Deployment', 'zoo-zookeeper-rollout'),
+        'spec',
+        'template',
+        'spec',
+        'containers',
+      );
+      const sets = objects.filter(({ kind }) => kind === 'StatefulSet');
+      return [
+        stringAt(listAt(container, 'env')[0], 'value'),
+        ...sets.map(({ tree }) => stringAt(tree, 'metadata', 'annotations', 'zk-entrypoint/checksum')),
+      ];
+    };
+    const [random, ...others] = await readChecksums({ podAnnotations: { restart: 'a{{ randAlpha 9 }}' } });
+    expect(others).toEqual([random, random]);
+    const [plain] = await readChecksums({});
+    expect(await readChecksums({ observers: { replicaCount: 2 } })).not.toContain(plain);
+  });
+
+  it('a Job with a deadline precedes the preflight pod, and needs only the image of a Ready member', async () => {
+    const objects = await renderWith([READY_POD], MANAGED);
+    const [job, pod] = ['Job', 'Pod'].map((kind) => find(objects, kind, 'zoo-zookeeper-preflight'));
+    const withWeight = (weight: string) => ({ annotations: { 'helm.sh/hook-weight': weight } });
+    expect(job).toMatchObject({
+      metadata: withWeight('-3'),
+      spec: {
+        activeDeadlineSeconds: 270,
+        template: { spec: { containers: Array(2).fill({ image: 'running' }) } },
+      },
+    });
+    expect(pod).toMatchObject({
+      metadata: withWeight('-2'),
+      spec: { containers: [{ image: 'running' }, { image: 'zk-entrypoint:3.9' }] },
+    });
   });
 
   it.each([
@@ -65,7 +100,7 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     [{ enabled: false, whenScaled: 'Delete' }, false],
     [{ enabled: true, whenDeleted: 'Delete' }, false],
   ])('with the PVC retention policy %j, a rollback is checked: %s', async (policy, isChecked) => {
-    const objects = await renderWith([], { ...MANAGED, persistentVolumeClaimRetentionPolicy: policy });
+    const objects = await render({ ...MANAGED, persistentVolumeClaimRetentionPolicy: policy });
     const readHook = (kind: string, suffix: string) =>
       stringAt(find(objects, kind, `zoo-zookeeper-${suffix}`), 'metadata', 'annotations', 'helm.sh/hook');
     expect(readHook('Job', 'rollback')).toBe(isChecked ? 'pre-rollback' : undefined);
@@ -93,16 +128,19 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
       metadata: { name: 'default' },
       imagePullSecrets: [{ name: 'attached' }],
     };
-    const objects = await renderWith([account, createPod(0)], values);
-    const pods = objects.flatMap(({ kind, tree }) => {
+    const objects = await renderWith([account], values);
+    const pods = objects.flatMap(({ kind, name, tree }) => {
       const job = kind === 'CronJob' ? valueAt(tree, 'spec', 'jobTemplate') : tree;
       const pod = kind === 'Pod' ? tree : valueAt(job, 'spec', 'template');
-      return /^(Pod|Job|CronJob)$/.test(kind)
-        ? [{ pod, deadline: valueAt(job, 'spec', 'activeDeadlineSeconds') }]
-        : [];
+      const deadline = valueAt(
+        job,
+        'spec',
+        kind === 'Deployment' ? 'progressDeadlineSeconds' : 'activeDeadlineSeconds',
+      );
+      return /^(Pod|Job|CronJob|Deployment)$/.test(kind) ? [{ name: `${kind}/${name}`, pod, deadline }] : [];
     });
     expect(pods).toHaveLength(10);
-    for (const { pod, deadline } of pods) {
+    for (const { name, pod, deadline } of pods) {
       expect(deadline).toBeGreaterThan(0);
       expect(pod).toMatchObject({
         metadata: {
@@ -121,7 +159,7 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
         },
       });
       expect(listAt(pod, 'spec', 'containers').at(-1)).toMatchObject({
-        imagePullPolicy: 'Always',
+        imagePullPolicy: name === 'Job/zoo-zookeeper-preflight' ? 'IfNotPresent' : 'Always',
         securityContext: { readOnlyRootFilesystem: true },
         resources: {
           requests: { memory: '128Mi' },
@@ -130,109 +168,6 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
       });
     }
   });
-
-  it.each<[number, number, boolean, Values, string]>([
-    [3, 1, true, {}, ''],
-    [5, 3, false, {}, ''],
-    [3, 3, false, {}, ''],
-    [3, 1, false, {}, 'without access to the Kubernetes API'],
-    [4, 2, true, { networkPolicy: { allowExternalEgress: false } }, 'blocks the Kubernetes API'],
-    [3, 1, true, { membership: 'static' }, 'cannot change from 3 to 1'],
-    [5, 3, true, { membership: 'static' }, 'cannot change from 5 to 3'],
-    [4, 3, true, { membership: 'static' }, ''],
-    [3, 1, true, { rbac: { create: true } }, 'changes the ServiceAccount'],
-    [3, 1, true, { serviceAccount: { name: 'default' } }, ''],
-    [5, 3, true, { rbac: { create: true } }, ''],
-  ])(
-    'from %d pods to %d (token: %s) with %j, also without a StatefulSet: "%s"',
-    async (from, replicaCount, hasToken, values, refusal) => {
-      const pods = Array.from({ length: from }, (_, ordinal) => createPod(ordinal, hasToken));
-      const set = find(await render({ ...MANAGED, replicaCount: from }), 'StatefulSet', 'zoo-zookeeper');
-      for (const live of [pods, [...pods, set as object]]) {
-        const extraArgs = [...(await useApiServer(extractObjects(live))), '--is-upgrade'];
-        expect(await tryRenderChart({ ...MANAGED, ...values, replicaCount }, { extraArgs })).toMatchObject({
-          exitCode: refusal === '' ? 0 : 1,
-          stderr: expect.stringContaining(refusal),
-        });
-      }
-    },
-  );
-
-  it('remembers that members keep their static server list, until the number of voters changes', async () => {
-    const findSet = (objects: KubernetesObject[]) =>
-      find(objects, 'StatefulSet', 'zoo-zookeeper') as { spec: object };
-    const upgrade = async (set: object, values: Values) => findSet(await renderWith([set], values));
-    const scaleDown = async (set: object, replicaCount = 1) => {
-      const live = extractObjects([set, createPod(0), createPod(1), createPod(2)]);
-      const extraArgs = [...(await useApiServer(live)), '--is-upgrade'];
-      return (await tryRenderChart({ ...MANAGED, replicaCount }, { extraArgs })).stderr;
-    };
-    const switched = await upgrade(
-      await upgrade(findSet(await render({ membership: 'static' })), {}),
-      MANAGED,
-    );
-    expect(await scaleDown(switched)).toMatch(/static server list.*first run kubectl zk scale 1/);
-    expect(await scaleDown(switched, 2)).toMatch(/static server list.*first run kubectl zk scale 2/);
-    // These members get ZK_MEMBERSHIP from a ConfigMap.
-    const hidden = findSet(await render({ membership: 'static', extraEnvVarsCM: 'extra' }));
-    expect(await scaleDown(hidden)).toContain('static server list');
-    expect(await scaleDown({ ...switched, spec: { ...switched.spec, replicas: 1 } })).toBe('');
-    const grown = await upgrade(switched, { ...MANAGED, replicaCount: 5 });
-    expect(
-      await scaleDown(await upgrade({ ...grown, status: { readyReplicas: 4 } }, { replicaCount: 5 })),
-    ).toBe('');
-    // No member has joined or left in any of these.
-    const stopped = { ...switched, spec: { ...switched.spec, replicas: 0 } };
-    for (const set of [grown, stopped, findSet(await render({ restore: { from: 'upload' } }))])
-      expect(await scaleDown(await upgrade(set, MANAGED))).toContain('static server list');
-  });
-
-  it('advises to create a deleted StatefulSet before kubectl zk scale, which needs one', async () => {
-    const pods = [0, 1, 2].map((ordinal) => createPod(ordinal, false));
-    await expect(renderWith(pods, { ...MANAGED, replicaCount: 1 })).rejects.toThrow(
-      'first upgrade with replicaCount=3',
-    );
-  });
-
-  it('counts a voter whose pod is being replaced', async () => {
-    const set = find(await render({ replicaCount: 4 }), 'StatefulSet', 'zoo-zookeeper') as object;
-    const pods = [0, 1, 2].map((ordinal) => createPod(ordinal, false));
-    await expect(renderWith([set, ...pods], { ...MANAGED, replicaCount: 2 })).rejects.toThrow(
-      'would end the quorum',
-    );
-  });
-
-  const DELETES_CLAIMS = { persistentVolumeClaimRetentionPolicy: { enabled: true, whenScaled: 'Delete' } };
-  const BLOCKS_API = { networkPolicy: { allowExternalEgress: false } };
-  it.each<[string, number, Values, string]>([
-    ['-++', 1, {}, 'Not Ready: zoo-zookeeper-0.'],
-    [' ++', 1, {}, 'Not Ready: zoo-zookeeper-0.'],
-    ['-+-++', 3, {}, 'Not Ready: zoo-zookeeper-0, zoo-zookeeper-2.'],
-    ['-++++', 3, BLOCKS_API, 'Not Ready: zoo-zookeeper-0.'],
-    ['-+++', 3, { membership: 'static' }, 'Not Ready: zoo-zookeeper-0.'],
-    ['---', 1, DELETES_CLAIMS, 'whenScaled=Retain'],
-    ['+--', 1, { ...DELETES_CLAIMS, readiness: 'ruok' }, 'whenScaled=Retain'],
-    ['+--', 1, DELETES_CLAIMS, ''],
-    ['-++++', 3, DELETES_CLAIMS, ''],
-    ['+-+', 1, DELETES_CLAIMS, ''],
-    ['+++--', 3, BLOCKS_API, ''],
-    ['--+', 3, DELETES_CLAIMS, ''],
-    ['--+', 5, DELETES_CLAIMS, ''],
-    // An ensemble that has never formed, for lack of nodes, has nothing to lose.
-    ['---', 1, {}, ''],
-  ])(
-    'without hooks, from the pods "%s" (+ is Ready) to %d with %j: "%s"',
-    async (states, replicaCount, values, refusal) => {
-      const pods = [...states].flatMap((state, ordinal) =>
-        state === ' ' ? [] : createPod(ordinal, true, state === '+'),
-      );
-      const extraArgs = [...(await useApiServer(extractObjects(pods))), '--is-upgrade', '--no-hooks'];
-      expect(await tryRenderChart({ ...MANAGED, ...values, replicaCount }, { extraArgs })).toMatchObject({
-        exitCode: refusal === '' ? 0 : 1,
-        stderr: expect.stringContaining(refusal),
-      });
-    },
-  );
 
   it.each<[number, Values, number]>([
     [1, {}, 1],

@@ -169,9 +169,6 @@ async function render(values: Values, chartPath: string, extraArgs: readonly str
   return extractObjects(parseYamlDocuments(stdout));
 }
 
-const isRollbackHook = ({ tree }: KubernetesObject) =>
-  stringAt(tree, 'metadata', 'annotations', 'helm.sh/hook') === 'pre-rollback';
-
 const OVERRIDES = { JVMFLAGS: '-Djute.maxbuffer=8388608', ZK_MAX_CLIENT_CNXNS: '500', ZK_READINESS: 'ruok' };
 const OVERRIDDEN = { jvmFlags: '-Da=b', maxClientCnxns: 50 };
 const SECRET = {
@@ -182,101 +179,80 @@ const SECRET = {
 };
 const CONFIG_MAP = { apiVersion: 'v1', kind: 'ConfigMap', metadata: SECRET.metadata, data: OVERRIDES };
 
-describe.skipIf(HELM_PATH === '')(
-  'values have the same effect as in the released commits, with and without cluster access',
-  () => {
-    it.each<[string, Values, (readonly string[])?]>([
-      ['the defaults', {}],
-      [
-        'settings and observers',
-        { ...OVERRIDDEN, heapSize: 300, extraConfig: 'snapCount=5000', observers: { replicaCount: 1 } },
-      ],
-      [
-        'a variable that extends a setting',
-        { ...OVERRIDDEN, extraEnvVars: [{ name: 'JVMFLAGS', value: '$(JVMFLAGS) -Dc=d' }] },
-      ],
-      [
-        'a Secret that the release creates',
-        { ...OVERRIDDEN, extraEnvVarsSecret: 'mine', extraDeploy: [SECRET] },
-      ],
-      [
-        'a ConfigMap that the release creates',
-        { ...OVERRIDDEN, extraEnvVarsCM: 'mine', extraDeploy: [CONFIG_MAP] },
-      ],
-      [
-        'a restore',
-        { restore: { from: 'latest' }, backup: { enabled: true } },
-        listReleasesSince('46140bbc'),
-      ],
-      [
-        'RBAC, with egress to the API server in another policy',
-        { rbac: { create: true }, networkPolicy: { allowExternalEgress: false } },
-        ['46140bbc'],
-      ],
-    ])('%s', async (_, values, commits = listReleasesSince('081c2795')) => {
-      const current = await render(values, CHART_PATH);
-      for (const commit of commits)
-        expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
-      for (const flags of [await useApiServer([]), [...(await useApiServer(current)), '--is-upgrade']])
-        expect((await render(values, CHART_PATH, flags)).filter((object) => !isRollbackHook(object))).toEqual(
-          current,
-        );
-    });
+describe.skipIf(HELM_PATH === '')('values have the same effect as in the released commits', () => {
+  it.each<[string, Values, (readonly string[])?]>([
+    ['the defaults', {}],
+    [
+      'settings and observers',
+      { ...OVERRIDDEN, heapSize: 300, extraConfig: 'snapCount=5000', observers: { replicaCount: 1 } },
+    ],
+    [
+      'a variable that extends a setting',
+      { ...OVERRIDDEN, extraEnvVars: [{ name: 'JVMFLAGS', value: '$(JVMFLAGS) -Dc=d' }] },
+    ],
+    [
+      'a Secret that the release creates',
+      { ...OVERRIDDEN, extraEnvVarsSecret: 'mine', extraDeploy: [SECRET] },
+    ],
+    [
+      'a ConfigMap that the release creates',
+      { ...OVERRIDDEN, extraEnvVarsCM: 'mine', extraDeploy: [CONFIG_MAP] },
+    ],
+    ['a restore', { restore: { from: 'latest' }, backup: { enabled: true } }, listReleasesSince('46140bbc')],
+    [
+      'RBAC, with egress to the API server in another policy',
+      { rbac: { create: true }, networkPolicy: { allowExternalEgress: false } },
+      ['46140bbc'],
+    ],
+  ])('%s', async (_, values, commits = listReleasesSince('081c2795')) => {
+    const current = await render(values, CHART_PATH);
+    for (const commit of commits)
+      expectCompatible(commit, await render(values, join(releasesDir, commit, 'chart')), current);
+  });
 
-    it.each(listReleasesSince('081c2795'))(
-      '`--reuse-values` works with the defaults of %s',
-      async (commit) => {
-        // That flag replaces the new chart's defaults with those of the installed one.
-        const chart = createTempDirectory();
-        cpSync(CHART_PATH, chart, { recursive: true });
-        cpSync(join(releasesDir, commit, 'chart/values.yaml'), join(chart, 'values.yaml'));
-        expectCompatible(
-          commit,
-          await render({}, join(releasesDir, commit, 'chart')),
-          await render({}, chart),
-        );
-        const managed = { managedUpgrades: { enabled: true } };
-        const listJobs = async (path: string) =>
-          (await render(managed, path)).filter(({ kind }) => kind === 'Job');
-        expect(await listJobs(chart)).toEqual(await listJobs(CHART_PATH));
-      },
+  it.each(listReleasesSince('081c2795'))('`--reuse-values` works with the defaults of %s', async (commit) => {
+    // That flag replaces the new chart's defaults with those of the installed one.
+    const chart = createTempDirectory();
+    cpSync(CHART_PATH, chart, { recursive: true });
+    cpSync(join(releasesDir, commit, 'chart/values.yaml'), join(chart, 'values.yaml'));
+    expectCompatible(commit, await render({}, join(releasesDir, commit, 'chart')), await render({}, chart));
+    const managed = { managedUpgrades: { enabled: true } };
+    const listJobs = async (path: string) =>
+      (await render(managed, path)).filter(({ kind }) => kind === 'Job');
+    expect(await listJobs(chart)).toEqual(await listJobs(CHART_PATH));
+  });
+
+  it('with listObjects: false, Helm needs no permission to list objects', async () => {
+    const values = { extraEnvVarsCM: 'mine' };
+    const flags = await useApiServer(await render(values, CHART_PATH), { mayList: false });
+    for (const extraArgs of [flags, [...flags, '--is-upgrade']]) {
+      expect((await tryRenderChart(values, { extraArgs })).stderr).toContain('error calling lookup');
+      await render({ ...values, listObjects: false }, CHART_PATH, extraArgs);
+    }
+  });
+
+  it('an upgrade to values without ConfigMaps of settings still lists the kept ones', async () => {
+    const objects = await render({ extraEnvVarsSecret: 'mine' }, CHART_PATH);
+    const kept = objects.filter(({ tree }) =>
+      stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy'),
     );
+    expect(kept).toHaveLength(2);
+    const later = await render({}, CHART_PATH, [...(await useApiServer(kept)), '--is-upgrade']);
+    expect(later).toEqual(expect.arrayContaining(kept));
+  });
 
-    it('with listObjects: false, Helm needs no permission to list objects', async () => {
-      const values = { extraEnvVarsCM: 'mine' };
-      const flags = await useApiServer(await render(values, CHART_PATH), { mayList: false });
-      for (const extraArgs of [flags, [...flags, '--is-upgrade']]) {
-        expect((await tryRenderChart(values, { extraArgs })).stderr).toContain('error calling lookup');
-        await render({ ...values, listObjects: false }, CHART_PATH, extraArgs);
-      }
-    });
-
-    it('a rollback first deletes the kept ConfigMaps of its revision, because Helm before 4.2 could not take them over', async () => {
-      const objects = await render({ extraEnvVarsSecret: 'mine' }, CHART_PATH, await useApiServer([]));
-      const kept = objects.filter(({ tree }) =>
-        stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy'),
-      );
-      expect(kept).toHaveLength(2);
-      expect(objects.filter(isRollbackHook).map(({ name }) => name)).toEqual(kept.map(({ name }) => name));
-      const later = await render({}, CHART_PATH, [...(await useApiServer(kept)), '--is-upgrade']);
-      expect(later).toEqual(expect.arrayContaining(kept));
-    });
-
-    it('an upgrade still lists the settings of earlier revisions, because `helm rollback` fails on an object that it does not', async () => {
-      const values = { extraEnvVarsCM: 'mine' };
-      const listNames = (objects: KubernetesObject[]) => objects.map(({ name }) => name);
-      const before = await render(values, CHART_PATH);
-      const otherRelease = await render({ ...values, fullnameOverride: 'zoo-zookeeper-b' }, CHART_PATH);
-      const flags = [...(await useApiServer([...before, ...otherRelease])), '--is-upgrade'];
-      const after = (await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags)).filter(
-        (object) => !isRollbackHook(object),
-      );
-      expect(readEnvironment(before, after)).toEqual(readEnvironment(before));
-      expect(listNames(after)).toHaveLength(before.length + 1);
-      const hashed = after.filter(({ name }) => /-config-/.test(name));
-      expect(
-        hashed.map(({ tree }) => stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy')),
-      ).toEqual(['keep', 'keep']);
-    });
-  },
-);
+  it('an upgrade still lists the settings of earlier revisions, because `helm rollback` fails on an object that it does not', async () => {
+    const values = { extraEnvVarsCM: 'mine' };
+    const listNames = (objects: KubernetesObject[]) => objects.map(({ name }) => name);
+    const before = await render(values, CHART_PATH);
+    const otherRelease = await render({ ...values, fullnameOverride: 'zoo-zookeeper-b' }, CHART_PATH);
+    const flags = [...(await useApiServer([...before, ...otherRelease])), '--is-upgrade'];
+    const after = await render({ ...values, logLevel: 'WARN' }, CHART_PATH, flags);
+    expect(readEnvironment(before, after)).toEqual(readEnvironment(before));
+    expect(listNames(after)).toHaveLength(before.length + 1);
+    const hashed = after.filter(({ name }) => /-config-/.test(name));
+    expect(
+      hashed.map(({ tree }) => stringAt(tree, 'metadata', 'annotations', 'helm.sh/resource-policy')),
+    ).toEqual(['keep', 'keep']);
+  });
+});

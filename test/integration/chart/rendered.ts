@@ -63,8 +63,10 @@ export function readEnvironment(
 
 const KINDS = {
   v1: ['ConfigMap', 'Pod', 'Secret', 'Service', 'ServiceAccount', 'PersistentVolumeClaim'],
-  'apps/v1': ['StatefulSet'],
+  'apps/v1': ['Deployment', 'StatefulSet'],
   'batch/v1': ['CronJob', 'Job'],
+  'cert-manager.io/v1': ['Certificate', 'Issuer'],
+  'monitoring.coreos.com/v1': ['PodMonitor', 'PrometheusRule', 'ServiceMonitor'],
   'networking.k8s.io/v1': ['NetworkPolicy'],
   'policy/v1': ['PodDisruptionBudget'],
   'rbac.authorization.k8s.io/v1': ['Role', 'RoleBinding'],

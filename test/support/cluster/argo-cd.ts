@@ -27,16 +27,18 @@ function createTasks(manifest: Manifest) {
     manifest,
     id: `${manifest.kind}/${manifest.metadata.name}`,
     isHook: hooks !== undefined,
-    isReplaced: annotations['argocd.argoproj.io/sync-options'] === 'Force=true,Replace=true',
     order: PHASES.indexOf(phase) * 1_000 + wave,
   }));
 }
 
-/** A wave begins when the Jobs of the previous one have ended, and its StatefulSets are healthy. Throws if a Job fails. */
+/**
+ * A wave begins when the Jobs and pods of the previous one have ended, and its workloads are healthy. Throws if a Job fails.
+ * With `isTerminated`, the user ends the sync while it waits for the StatefulSets.
+ */
 export async function syncLikeArgoCd(
   namespace: Namespace,
   yaml: string,
-  { runsHooks = true } = {},
+  { runsHooks = true, isTerminated = false } = {},
 ): Promise<void> {
   const tasks = parseAllDocuments(yaml)
     .flatMap((document) => (document.toJS() as Manifest | null) ?? [])
@@ -44,11 +46,16 @@ export async function syncLikeArgoCd(
     .filter(({ isHook }) => runsHooks || !isHook)
     .toSorted((a, b) => a.order - b.order || +(a.manifest.kind === 'Job') - +(b.manifest.kind === 'Job'));
   for (const wave of Map.groupBy(tasks, ({ order }) => order).values()) {
-    const replaced = wave.filter(({ isHook, isReplaced }) => isHook || isReplaced).map(({ id }) => id);
+    const replaced = wave.filter(({ isHook }) => isHook).map(({ id }) => id);
     if (replaced.length > 0) await namespace.kubectl('delete', '--ignore-not-found', ...replaced);
     await namespace.apply(...wave.map(({ manifest }) => manifest));
     for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Job'))
       await waitForJob(namespace, id);
+    for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Pod'))
+      await namespace.kubectl('wait', id, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=5m');
+    if (isTerminated && wave.some(({ manifest }) => manifest.kind === 'StatefulSet')) return;
+    for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'Deployment'))
+      await namespace.kubectl('rollout', 'status', id);
     for (const { id } of wave.filter(({ manifest }) => manifest.kind === 'StatefulSet'))
       await eventually(async () => {
         const { spec, status } = await namespace.get<{ spec: { replicas: number }; status: object }>(id);

@@ -21,6 +21,8 @@ export const MANAGED_FLAGS = [
   '--set=jvmFlags=-XX:TieredStopAtLevel=1',
 ];
 
+const CONTROLLER_PODS = '--selector=zk-upgrade-of=zk,app.kubernetes.io/component=rollout';
+
 /** The release `zk` of the chart, with `managedUpgrades.enabled`. */
 export class ManagedRelease extends Ensemble {
   constructor(namespace: Namespace, service = 'zk') {
@@ -62,16 +64,9 @@ export class ManagedRelease extends Ensemble {
     expect(isDone, output).toBe(true);
   }
 
-  /** Returns once the Job of that revision has replaced the pods. */
+  /** Returns once the members have the template of that revision. */
   async rollBack(revision: number): Promise<void> {
-    await this.namespace.helm(
-      'rollback',
-      'zk',
-      String(revision),
-      '--wait',
-      '--wait-for-jobs',
-      '--timeout=7m',
-    );
+    await this.namespace.helm('rollback', 'zk', String(revision), '--wait', '--timeout=7m');
   }
 
   /** Returns Helm's status of the release, such as `deployed`. */
@@ -86,11 +81,32 @@ export class ManagedRelease extends Ensemble {
 
   /** Waits for a roll-out that Helm has not waited for. */
   async waitUntilComplete(replicas = 3): Promise<void> {
-    await eventually(async () => {
-      const active = await this.namespace.kubectl('get', 'jobs', '--output=jsonpath={..status.active}');
-      expect(active).toBe('');
-      await this.expectComplete(replicas);
-    });
+    await this.namespace.kubectl('rollout', 'status', 'deployment/zk-rollout');
+    await eventually(() => this.expectComplete(replicas));
+  }
+
+  /** Waits until the controller has deleted a member's pod, and returns the name of its own pod. */
+  waitForFirstRestart(): Promise<string> {
+    return eventually(async () => {
+      const { items } = await this.namespace.get<{ items: { metadata: { name: string } }[] }>(
+        'pods',
+        CONTROLLER_PODS,
+      );
+      const pod = items[0]?.metadata.name ?? '';
+      const log = await this.namespace.kubectl('logs', pod);
+      expect(log.split('every member has').at(-1)).toContain('restarting zk-');
+      return pod;
+    }, 500);
+  }
+
+  /** Replaces the controller's pod, and waits until the new one has started. */
+  async restartController(): Promise<void> {
+    await this.namespace.kubectl('delete', 'pods', CONTROLLER_PODS);
+    await eventually(async () => expect(await this.readControllerLog()).toContain('watching'));
+  }
+
+  readControllerLog(): Promise<string> {
+    return this.namespace.kubectl('logs', 'deployment/zk-rollout');
   }
 
   /** Asserts, without waiting, what a successful upgrade guarantees. */

@@ -11,12 +11,13 @@ metadata:
     # Jobs are immutable, so Flux must replace this one when its image changes.
     kustomize.toolkit.fluxcd.io/force: enabled
 spec:
-  backoffLimit: 0
-  # A pod that is evicted or deleted is replaced, and the new one continues. It exits with 130 after SIGTERM.
+  backoffLimit: 2
+  # A new pod continues after an eviction or SIGTERM (130), and after a reboot of the node (137, 255).
   podFailurePolicy:
     rules:
       - { action: Ignore, onPodConditions: [{ type: DisruptionTarget, status: "True" }] }
       - { action: Ignore, onExitCodes: { containerName: upgrade, operator: In, values: [130] } }
+      - { action: FailJob, onExitCodes: { containerName: upgrade, operator: NotIn, values: [137, 255] } }
   # A Job whose pod cannot start would otherwise never end.
   activeDeadlineSeconds: 5400
   # kubectl and Flux run the Job again only once it is gone. If it fails, it raises this to a day, to keep its log.

@@ -5,7 +5,7 @@ import { ManagedRelease } from '../../../support/cluster/managed-release.ts';
 
 /** Makes the pods crash on a setting, without the checks of an upgrade. */
 async function crash(release: ManagedRelease, pods: readonly string[]): Promise<void> {
-  // An image that does not exist keeps the roll-out from starting.
+  // An image that does not exist keeps the controller from starting.
   await release.upgrade('--no-hooks', '--set=extraConfig=snapCount=many,managedUpgrades.image=missing');
   await release.namespace.kubectl('delete', 'pod', ...pods);
   for (const pod of pods)
@@ -52,7 +52,7 @@ it('an image that does not start affects one pod, and both `helm rollback` and `
   });
   expect(await release.uids()).toEqual(uids);
 
-  // The check would catch this image, and the Jobs need one that runs.
+  // The check would catch this image, and the controller needs one that runs.
   const badImage = [
     '--set=image.repository=missing,image.pullPolicy=Never',
     `--set=managedUpgrades.check=false,managedUpgrades.image=${IMAGE_NAME}`,
@@ -67,7 +67,7 @@ it('an image that does not start affects one pod, and both `helm rollback` and `
   await release.expectComplete();
   expect(await release.listReplaced(uids)).toEqual(affected);
 
-  expect(await release.tryUpgrade('--atomic', ...badImage)).toEqual({
+  expect(await release.tryUpgrade('--atomic', '--timeout=2m', ...badImage)).toEqual({
     isDone: false,
     output: expect.stringContaining('has been rolled back'),
   });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
 import { syncLikeArgoCd } from '../../../support/cluster/argo-cd.ts';
 import { readDocumentedCommands } from '../../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
@@ -15,8 +16,10 @@ it('in the order of Argo CD, the chart installs, delivers the fix for a crashing
   const writer = await useWriter(release);
   const epoch = await release.epoch();
 
-  await expect(sync('--set=extraConfig=snapCount=many,managedUpgrades.check=false')).rejects.toThrow(
-    'ZK-CONFIG-001',
+  const broken = await render('--set=extraConfig=snapCount=many,managedUpgrades.check=false');
+  await syncLikeArgoCd(namespace, broken, { isTerminated: true });
+  await eventually(async () =>
+    expect(await release.describe()).toMatch(/last attempt failed.*ZK-CONFIG-001/s),
   );
   expect((await release.pods()).filter(({ isReady }) => !isReady)).toHaveLength(1);
   await sync('--set=extraConfig=snapCount=5000');

@@ -21,6 +21,17 @@ it.each(HELM_VERSIONS)(
     const rejected = '--set=replicaCount=1,resources.requests.a b=1';
     expect(await release.tryUpgrade(rejected)).toEqual(failsWith(/StatefulSet.* is invalid/));
     await expectUnchanged();
+    // Helm has applied the Deployment, which must not report the old template as a success.
+    await eventually(async () => expect(await release.readControllerLog()).toContain('watching'));
+    const { exitCode } = await namespace.tryRun(
+      'kubectl',
+      'rollout',
+      'status',
+      'deployment/zk-rollout',
+      '--timeout=15s',
+    );
+    expect(exitCode).toBe(1);
+    await release.rollBack(1);
 
     const pullFailure = /Cannot pull the image \S+:3\.9\.77.*Correct image\.tag/s;
     expect(await release.tryUpgrade('--set-string=image.tag=3.9.77')).toEqual(failsWith(pullFailure));
@@ -35,17 +46,20 @@ it.each(HELM_VERSIONS)(
 
     await namespace.kubectl('create', 'quota', 'team', '--hard=pods=3');
     await eventually(async () => expect(await namespace.kubectl('get', 'quota', 'team')).toMatch(/pods: \d/));
-    expect(await release.tryUpgrade('--atomic', '--set=logLevel=WARN')).toEqual(failsWith(/exceeded quota/));
-    expect(await release.helmStatus()).toBe('deployed');
+    const overQuota = release.tryUpgrade('--atomic', '--set=logLevel=WARN');
     await eventually(async () =>
-      expect(await release.describe()).toMatch(/cannot start the Job zk-rollout-\w+:\s+.*exceeded quota/),
+      expect(await release.describe()).toMatch(/cannot start the Job zk-preflight:\s+.*exceeded quota/),
     );
+    // managed-controller.test.ts waits for the real deadline.
+    await namespace.kubectl('patch', 'job', 'zk-preflight', '--patch={"spec":{"activeDeadlineSeconds":1}}');
+    expect(await overQuota).toEqual(failsWith(/has been rolled back.*zk-preflight/s));
+    expect(await release.helmStatus()).toBe('deployed');
     await namespace.kubectl('delete', 'quota', 'team');
     await expectUnchanged();
 
     // A member that is down fails the upgrade, but not the rollback.
     await release.hold('zk-1');
-    expect(await release.tryUpgrade('--atomic', '--set=logLevel=WARN')).toEqual(
+    expect(await release.tryUpgrade('--atomic', '--timeout=2m', '--set=logLevel=WARN')).toEqual(
       failsWith(/has been rolled back/),
     );
     expect(await release.helmStatus()).toBe('deployed');
@@ -68,15 +82,7 @@ it.each(HELM_VERSIONS)(
     await eventually(async () => expect(await namespace.kubectl('get', 'pod', 'zk-0')).toContain('Pending'));
 
     await namespace.helm('rollback', 'zk', '2', '--timeout=1m');
-    const { exitCode } = await namespace.tryRun(
-      'helm',
-      'rollback',
-      'zk',
-      '2',
-      '--wait',
-      '--wait-for-jobs',
-      '--timeout=15s',
-    );
+    const { exitCode } = await namespace.tryRun('helm', 'rollback', 'zk', '2', '--wait', '--timeout=15s');
     expect([exitCode, await release.helmStatus()]).toEqual([1, 'failed']);
     await release.rollBack(1);
     await release.expectComplete(1);

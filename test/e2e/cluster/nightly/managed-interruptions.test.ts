@@ -4,25 +4,7 @@ import { eventually } from '../../../../scripts/lib/cluster-ensemble/cluster.ts'
 import { useWriter } from '../../../support/cluster/fixtures.ts';
 import { HELM_VERSIONS, ManagedRelease, useHelm } from '../../../support/cluster/managed-release.ts';
 
-/** Waits until the Job has deleted a member's pod, and returns the name of the Job's own pod. */
-function waitForFirstRestart({ namespace }: ManagedRelease): Promise<string> {
-  return eventually(async () => {
-    const running = [
-      '--selector=zk-upgrade-of=zk,app.kubernetes.io/component=rollout',
-      '--field-selector=status.phase=Running',
-    ];
-    const pod = await namespace.kubectl(
-      'get',
-      'pods',
-      ...running,
-      '--output=jsonpath={.items[0].metadata.name}',
-    );
-    expect(await namespace.kubectl('logs', pod)).toContain('restarting zk-');
-    return pod;
-  }, 500);
-}
-
-it('a managed upgrade never stops two voters if its Job is evicted, Helm times out, or a second upgrade begins', async () => {
+it('a managed upgrade never stops two voters if the controller is evicted, Helm times out, or a second upgrade begins', async () => {
   const release = await ManagedRelease.create('managed-interrupted');
   const { namespace } = release;
   const writer = await useWriter(release);
@@ -30,8 +12,8 @@ it('a managed upgrade never stops two voters if its Job is evicted, Helm times o
   const epoch = await release.epoch();
 
   const evicted = release.tryUpgrade('--set=maxClientCnxns=61');
-  const name = await waitForFirstRestart(release);
-  expect(await release.describe()).toMatch(/the Job zk-rollout-\w+ is replacing/);
+  const name = await release.waitForFirstRestart();
+  expect(await release.describe()).toMatch(/the Deployment zk-rollout will replace/);
   namespace.writeFile(
     'eviction.json',
     JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } }),
@@ -45,7 +27,7 @@ it('a managed upgrade never stops two voters if its Job is evicted, Helm times o
   await release.expectComplete();
   expect(await release.epoch()).toBe(epoch + 1n);
 
-  // Each pod must be Ready for longer than Helm waits, so the first Job is still running when the second upgrade begins.
+  // Each pod must be Ready for longer than Helm waits, so the first roll-out is still running when the second upgrade begins.
   const slow = ['--timeout=40s', '--set=minReadySeconds=40,maxClientCnxns=62'];
   expect(await release.tryUpgrade(...slow)).toEqual({
     isDone: false,
@@ -57,7 +39,7 @@ it('a managed upgrade never stops two voters if its Job is evicted, Helm times o
 
   // Helm refuses a second upgrade while one is pending, but not a rollback.
   const overtaken = release.tryUpgrade('--set=maxClientCnxns=64');
-  await waitForFirstRestart(release);
+  await release.waitForFirstRestart();
   expect((await release.tryUpgrade('--set=maxClientCnxns=65')).output).toContain('in progress');
   await namespace.tryRun('helm', 'rollback', 'zk', '1');
   await overtaken;
@@ -103,12 +85,11 @@ it.each(HELM_VERSIONS)(
 
     const args = ['upgrade', 'zk', 'chart', '--reuse-values', '--timeout=7m', '--set=maxClientCnxns=61'];
     const helm = execa('helm', args, { ...namespace.processOptions, reject: false });
-    await waitForFirstRestart(release);
+    await release.waitForFirstRestart();
     helm.kill('SIGINT');
     await helm;
     expect(await release.helmStatus()).toBe('failed');
-    const selector = '--selector=app.kubernetes.io/instance=zk,app.kubernetes.io/component=rollout';
-    expect(await namespace.kubectl('logs', '--tail=-1', selector)).toContain('restarting zk-');
+    expect(await release.readControllerLog()).toContain('restarting zk-');
 
     await release.upgrade('--set=maxClientCnxns=62');
     await release.expectComplete();

@@ -3,47 +3,54 @@ import { IMAGE, REPOSITORY } from '../../../../scripts/lib/cluster-ensemble/clus
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { HELM_VERSIONS, ManagedRelease, useHelm } from '../../../support/cluster/managed-release.ts';
 
-/** Its hooks did all the work, and its members have no ServiceAccount token. scripts/lib/cluster/suite.sh loads its image. */
-const COMMIT = '945e3505';
+/**
+ * In 945e3505, hooks did all the work, and the members had no token. In 419b632f, an ordinary Job replaced the pods.
+ * scripts/lib/cluster/suite.sh loads their images.
+ */
+const CASES = ['945e3505', '419b632f'].flatMap((commit) =>
+  HELM_VERSIONS.map((version) => ({ commit, version })),
+);
 
-it.each(HELM_VERSIONS)(
-  `a managed release of ${COMMIT} upgrades and rolls back, with either image in either chart (Helm %d)`,
-  async (version) => {
+it.each(CASES)(
+  'a managed release of $commit upgrades and rolls back, with either image in either chart (Helm $version)',
+  async ({ commit, version }) => {
     const namespace = await useNamespace('managed-released');
     useHelm(namespace, version);
     await namespace.shell(
-      `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive ${COMMIT} chart | tar -x`,
+      `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive ${commit} chart | tar -x`,
     );
     const release = await ManagedRelease.installIn(
       namespace,
       3,
-      `--set-string=image.tag=${COMMIT}`,
+      `--set-string=image.tag=${commit}`,
       '--set=heapSize=400',
     );
     const writer = await useWriter(release);
     const epoch = await release.epoch();
+    const rollBack = (...flags: readonly string[]) =>
+      namespace.helm('rollback', 'zk', '1', '--timeout=7m', ...flags);
 
     await namespace.shell('mv chart released; mv current chart');
-    expect(await release.tryUpgrade('--no-hooks', '--set=replicaCount=1')).toEqual({
-      isDone: false,
-      output: expect.stringContaining('first run kubectl zk scale 1 zk'),
-    });
-    // The hooks of the earlier revision fail while a member is down, so docs/upgrading.md rolls back without them.
     const follower = await release.follower();
     await release.hold(follower);
-    expect(await release.tryUpgrade('--atomic')).toMatchObject({ isDone: false });
-    await namespace.helm('rollback', 'zk', '1', '--no-hooks');
+    expect(await release.tryUpgrade('--set=logLevel=WARN')).toEqual({
+      isDone: false,
+      output: expect.stringContaining(`${follower} is on hold`),
+    });
+    // The hooks of 945e3505 fail while a member is down, so docs/upgrading.md rolls back without them.
+    await rollBack(...(commit === '945e3505' ? ['--no-hooks'] : ['--wait', '--wait-for-jobs']));
     expect(await release.helmStatus()).toBe('deployed');
     await namespace.kubectl('zk', 'release', follower);
     await release.waitUntilHealthy();
 
-    // One run keeps the earlier image, and the other changes it together with the chart.
+    // One run changes the image together with the chart. The other keeps it, and relies on the Deployment alone.
     const newImage = `--set-string=image.tag=${IMAGE.tag}`;
-    await release.upgrade('--wait', ...(version === 3 ? [newImage] : []));
+    await release.upgrade('--wait', '--set=logLevel=WARN', version === 3 ? newImage : '--no-hooks');
     await release.expectComplete();
-    await namespace.helm('rollback', 'zk', '1', '--timeout=7m');
+    await rollBack('--wait', '--wait-for-jobs');
     await release.expectComplete();
     expect(await release.epoch()).toBe(epoch + 2n);
+    expect(await namespace.kubectl('get', 'deployments', '--output=name')).toBe('');
 
     await namespace.shell('mv chart current; mv released chart');
     await release.upgrade(newImage, '--set=replicaCount=1');
@@ -51,3 +58,17 @@ it.each(HELM_VERSIONS)(
     await writer.verifyNoWriteLost();
   },
 );
+
+it('a rollback to a single server of 419b632f keeps the quorum', async () => {
+  const namespace = await useNamespace('managed-shrink');
+  await namespace.shell(
+    `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive 419b632f chart | tar -x`,
+  );
+  const release = await ManagedRelease.installIn(namespace, 1);
+  const writer = await useWriter(release);
+  await namespace.shell('mv chart released; mv current chart');
+  await release.upgrade('--set=replicaCount=3');
+  await namespace.helm('rollback', 'zk', '1', '--wait', '--wait-for-jobs', '--timeout=7m');
+  await release.waitUntilHealthy(1);
+  await writer.verifyNoWriteLost();
+});

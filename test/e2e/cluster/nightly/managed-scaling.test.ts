@@ -29,7 +29,7 @@ it('a managed upgrade scales from 3 to 5 to 1, also together with a new setting 
   await writer.verifyNoWriteLost();
 });
 
-it('a managed upgrade restarts a single server and two voters, and brings back a member that has left', async () => {
+it('a managed upgrade restarts a single server and two voters, and does not undo an interrupted kubectl zk scale', async () => {
   const release = await ManagedRelease.create('managed-small', 1);
   const writer = await useWriter(release);
   await release.upgrade('--set=logLevel=WARN');
@@ -41,8 +41,14 @@ it('a managed upgrade restarts a single server and two voters, and brings back a
   await release.namespace.exec('zk-0', 'zk-entrypoint', 'scale', '1');
   await expectOneHealthyPod(release);
   expect(await release.describe()).toContain('A scale-down is incomplete: zk-1 is no longer in the ensemble');
-  await release.upgrade();
-  await release.expectComplete(2);
+  const uids = await release.uids();
+  expect(await release.tryUpgrade('--set=logLevel=WARN')).toEqual({
+    isDone: false,
+    output: expect.stringContaining('undo it with: kubectl zk scale 2 zk'),
+  });
+  expect(await release.uids()).toEqual(uids);
+  await release.namespace.kubectl('zk', 'scale', '2');
+  await release.waitUntilComplete(2);
   await writer.verifyNoWriteLost();
 });
 
@@ -67,10 +73,6 @@ it('members that still have a static list after a switch to dynamic membership c
   const writer = await useWriter(release);
   await release.upgrade('--set=membership=dynamic');
   const refusal = { isDone: false, output: expect.stringMatching(/static server list.*kubectl zk scale 2/) };
-  expect(await release.tryUpgrade('--no-hooks', '--set=replicaCount=2')).toEqual(refusal);
-
-  // As after `kubectl zk restore`, the chart does not know of the list, so only the hook refuses.
-  await release.namespace.kubectl('annotate', 'statefulset/zk', 'zk-entrypoint/static-list-size-');
   expect(await release.tryUpgrade('--set=replicaCount=2')).toEqual(refusal);
   await release.upgrade('--no-hooks', '--set=replicaCount=2');
   await release.waitUntilComplete(2);
@@ -88,9 +90,9 @@ it('with OrderedReady and readiness: ruok, removed members leave the disruption 
 
   await release.hold('zk-0');
   await namespace.kubectl('wait', 'pod/zk-0', '--for=condition=Ready=false', '--timeout=5m');
-  expect(await release.tryUpgrade('--no-hooks', '--set=replicaCount=1')).toEqual({
+  expect(await release.tryUpgrade('--set=replicaCount=1')).toEqual({
     isDone: false,
-    output: expect.stringContaining('Not Ready: zk-0'),
+    output: expect.stringContaining('bring zk-0 back first'),
   });
   await namespace.kubectl('zk', 'release', 'zk-0');
   await release.waitUntilHealthy();

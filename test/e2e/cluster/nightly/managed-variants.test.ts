@@ -60,8 +60,13 @@ it.each(HELM_VERSIONS)(
     await namespace.helm('install', 'zk', 'chart', ...flags, '--set=extraEnvVarsSecret=mine');
     for (const value of ['logLevel=WARN', 'extraEnvVarsSecret='])
       await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', `--set=${value}`);
-    for (const revision of ['1', '2', '3', '2', '1']) {
-      await namespace.helm('rollback', 'zk', revision);
+    for (const [index, revision] of ['1', '2', '3', '2', '1'].entries()) {
+      // Before Helm 4.2, a rollback after a rollback can stop at a kept ConfigMap, and must be repeated.
+      const { exitCode, stderr } = await namespace.tryRun('helm', 'rollback', 'zk', revision);
+      if (exitCode !== 0) {
+        expect([index > 0, stderr]).toEqual([true, expect.stringMatching(/ConfigMap with the name/)]);
+        await namespace.helm('rollback', 'zk', revision);
+      }
       const path = '{.spec.template.spec.containers[0].envFrom[*].configMapRef.name}';
       const names = (await namespace.kubectl('get', 'statefulset/zk', `--output=jsonpath=${path}`)).split(
         ' ',

@@ -45,7 +45,7 @@ it('an upgrade can stop after each of its steps, a node can then be drained, and
   const { namespace } = release;
   const writer = await useWriter(release);
   const stops = await createStops(release);
-  expect(stops).toHaveLength(4);
+  expect(stops).toHaveLength(5);
 
   for (const stop of stops) {
     expect(await release.tryUpgrade(UPGRADE, `--set-json=extraDeploy=${JSON.stringify([stop])}`)).toEqual({
