@@ -1,5 +1,5 @@
-import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { replaceFileSync } from '../../platform/fs/write.ts';
 import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
 import { readApiAccess, readStatefulSetSize } from '../../platform/network/kubernetes-api.ts';
 import { connectFromPod } from '../../plugin/io/api-cluster.ts';
@@ -58,7 +58,7 @@ export async function upgradeStep(
         timeoutMs: timeout,
         writeRecord: (record) =>
           cluster.mergePatch('configmaps', getControllerName(name), formatRecordPatch(record)),
-        markReady: () => writeFileSync(READY_FILE, ''),
+        markReady: () => replaceFileSync(READY_FILE, '', 0o644),
       });
     else if (variant === 'wait-for-controller') await waitForController(session, name);
     else if (variant === 'wait') await waitForJob(session, job);
