@@ -272,17 +272,22 @@ read_catalog_with_upload() {
 # Asks whether the data of $pod continues the stored history. Fails if another member should be tried.
 ask_to_store() { # STEP FLAG...
   ask "$@" <"$work/catalog" || return
+  # Once a member has shown a loss, only the member on which the operator has confirmed it may be backed up.
+  if [ "$1" = check ] && [ "$has_loss" = true ]; then [ -n "$(answer confirmed)" ] && return 0 || return 1; fi
   [ -n "$(answer refuse)" ] || return 0
   namespace=$(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace 2>/dev/null) || true
   refusal="$(answer refuse). The job has stored and deleted no archive in $location.
 If the ensemble has lost its data, restore a backup. If its present data is what you want, confirm that with the
 following command. The next run then stores the data, and keeps the existing archives for good.
   kubectl exec ${namespace:+--namespace=$namespace }--container=zookeeper $pod -- zk-entrypoint backup --confirm $(answer token)"
-  if [ -z "$(answer retry)" ]; then
-    [ "$1" = check ] || discard_upload
+  if [ -n "$(answer retry)" ]; then
+    echo "skipping $pod, which is behind the newest archive"
+  elif [ "$1" = check ]; then
+    has_loss=true
+  else
+    discard_upload
     fail "$refusal"
   fi
-  echo "skipping $pod, which is behind the newest archive"
   return 1
 }
 
@@ -372,7 +377,7 @@ back_up() { # POD...
     echo "reading the archives in $location"
     read_catalog
   fi
-  refusal='' earlier_pods='' postponed_pods='' may_postpone=true
+  refusal='' has_loss=false earlier_pods='' postponed_pods='' may_postpone=true
   [ $# -gt 1 ] || may_postpone=false
   for pod; do
     is_serving "$pod" || { echo "skipping $pod, which is not serving" && continue; }

@@ -92,6 +92,7 @@ async function checkBeforeUpload({ upload = '' }: Flags): Promise<string[]> {
     ? []
     : listAbandonedUploads(catalog, manifest, parseStartTime(upload) ?? Date.now());
   return [
+    ...(verdict.isConfirmed ? ['confirmed by an operator'] : []),
     ...(verdict.isUnproven ? ['prefer another member'] : []),
     ...abandoned.map((name) => `delete ${name}`),
   ];

@@ -105,9 +105,12 @@ it('the job refuses volumes that were rolled back, although a new epoch has rais
   expect(output).toContain('lacks the stored transactions');
   expect(readdirSync(job.archiveDir).toSorted()).toEqual([archiveName(1), archiveName(2)]);
 
-  expect(await job.runPrintedCommand(output)).toMatchObject({ exitCode: 0 });
-  const { files } = await job.backUp(4, { KEEP: '1' });
-  expect(listArchives(files)).toEqual([1, 2, 4].map(archiveName));
+  // The confirmation counts although the next run asks another member first.
+  const withoutFirst = await job.backUp(3, { KEEP: '1', BEFORE_EXEC: '[ $pod != zk-0 ] || exit 1' });
+  expect(withoutFirst.output).toContain('zk-1 -- zk-entrypoint backup --confirm');
+  expect(await job.runPrintedCommand(withoutFirst.output)).toMatchObject({ exitCode: 0 });
+  const confirmed = await job.backUp(4, { KEEP: '1' });
+  expect(listArchives(confirmed.files), confirmed.output).toEqual([1, 2, 4].map(archiveName));
 
   // If no member's logs can tell, the job still takes a backup.
   await write(members[0], '/fifth', '');
