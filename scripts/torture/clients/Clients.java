@@ -25,6 +25,8 @@ public final class Clients {
   private static final int BURST_WRITES = 100;
   /** The end of a burst ends every pause, so that the clients read while their members may still be applying it. */
   private static final Object PAUSE = new Object();
+  /** A burst follows a sync, so that a busy member never falls further and further behind. */
+  private static final Object SYNCED = new Object();
   private static final double ORIGIN_MS = System.currentTimeMillis() - System.nanoTime() / 1e6;
   private static volatile boolean isStopping;
 
@@ -114,7 +116,9 @@ public final class Clients {
     }
 
     private void writeBurst() throws InterruptedException {
-      Thread.sleep(PAUSE_MS);
+      synchronized (SYNCED) {
+        SYNCED.wait();
+      }
       for (int count = 0; count < BURST_WRITES; count++) write();
       done.acquire(BURST_WRITES);
       synchronized (PAUSE) {
@@ -137,6 +141,9 @@ public final class Clients {
         }
         server.getChildren(root, false, (AsyncCallback.ChildrenCallback) (listCode, listPath, listContext, locks) -> {
           if (listCode == 0) print("locks", startMs, String.join(",", locks));
+          synchronized (SYNCED) {
+            SYNCED.notifyAll();
+          }
         }, null);
         read("synced-read", startMs);
       }, null);
