@@ -45,7 +45,7 @@ jobs:
     container:
       image: node:20-bookworm
       options: --privileged
-    timeout-minutes: 120
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:

@@ -1,9 +1,9 @@
 /** The main job on a real ensemble. The plain `scripts/test` runs this file, and leaves the other real servers to --all. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createKubectlZk } from '../../scripts/lib/local-ensemble/kubectl.ts';
-import { queryMemberProbe, read, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
-import { sendSignal } from '../../scripts/lib/local-ensemble/processes.ts';
+import { createKubectlZk } from '../support/local-ensemble/kubectl.ts';
+import { queryMemberProbe, read, write } from '../support/local-ensemble/member-actions.ts';
+import { sendSignal } from '../support/local-ensemble/processes.ts';
 import { runMemberCommand } from '../support/member-commands.ts';
 import {
   createEntrypointLaunch,

@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import type { LocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
+import type { LocalEnsemble } from './local-ensemble/ensemble.ts';
+import type { Launcher } from './local-ensemble/launch.ts';
 import { writeShellScript } from './run-program.ts';
 
 const JOB_PATH = join(import.meta.dirname, '../../image/kubernetes/components/backup/job.sh');

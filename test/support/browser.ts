@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { waitOrThrow } from '../../scripts/lib/wait-or-throw.ts';
+import { waitOrThrow } from './wait-or-throw.ts';
 
 /** Shorter than the timeout of `expect.poll`, so that a call that hangs inside a poll is reported by name. */
 const BROWSER_TIMEOUT_MS = 90_000;

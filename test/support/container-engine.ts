@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll } from 'vitest';
-import { retryAssertions } from '../../scripts/lib/poll.ts';
+import { retryAssertions } from './poll.ts';
 
 /**
  * The container engine and the image under test, as set by scripts/test. Without them, container tests are

@@ -1,15 +1,15 @@
 /** Helpers for the tests of dead nodes, and of the situations that resemble one. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
+import { hasFeature } from '../../src/zookeeper/features.ts';
+import type { Launcher } from './local-ensemble/launch.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
 import {
   canFilterPackets,
   createNetworkedEnsemble,
   type NetworkedEnsemble,
-} from '../../scripts/lib/local-ensemble/networked.ts';
-import { sendSignal } from '../../scripts/lib/local-ensemble/processes.ts';
-import { hasFeature } from '../../src/zookeeper/features.ts';
+} from './local-ensemble/networked.ts';
+import { sendSignal } from './local-ensemble/processes.ts';
 import {
   buildTestExtension,
   expectNoLostWritesDuring,

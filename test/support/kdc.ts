@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { poll } from '../../scripts/lib/poll.ts';
+import { poll } from './poll.ts';
 import { findClosedPort } from './tcp-servers.ts';
 
 /** The Kerberos realm of the tests. */

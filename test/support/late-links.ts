@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
+import type { NetworkedEnsemble } from './local-ensemble/networked.ts';
 
 export interface LateLinks {
   /** How long each packet takes, in each direction. */

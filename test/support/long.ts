@@ -1,5 +1,5 @@
 /**
- * Whether tests run all of their cases, and not only the sample that CI runs. `scripts/test --long` enables
- * this mode.
+ * The one switch for the long tests, which CI leaves out. It adds every directory named `long`, and makes a test that
+ * otherwise takes a sample run all of its cases. The flag `--long` of `scripts/test` sets it.
  */
 export const isLongTestRun = process.env['ZK_ENTRYPOINT_TEST_LONG'] === '1';

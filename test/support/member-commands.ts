@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import { queryMemberProbe } from '../../scripts/lib/local-ensemble/member-actions.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
+import { queryMemberProbe } from './local-ensemble/member-actions.ts';
 
 /** Runs a zk-entrypoint command in a member, asserts exit code 0, and returns stdout followed by stderr. */
 export async function runMemberCommand(member: LocalMember, ...args: readonly string[]): Promise<string> {

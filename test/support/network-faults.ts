@@ -1,8 +1,8 @@
 /** The part of the table of network faults in which a member's packets or connects are dropped, also during a pause. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
 import { pause } from './dead-nodes.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
+import type { NetworkedEnsemble } from './local-ensemble/networked.ts';
 import type { Scenario } from './network-scenario.ts';
 
 type Target = 'the leader' | 'a follower' | 'all members';
@@ -10,13 +10,12 @@ type Target = 'the leader' | 'a follower' | 'all members';
 interface Fault {
   readonly what: string;
   readonly targets: readonly Target[];
-  /** A fault without a duration lasts until a write has been acknowledged in spite of it. */
-  readonly durationMs?: number;
   /** Whether the established connections keep working, so that only a pause makes a member silent. */
   readonly sparesConnections?: boolean;
   /** Whether the member's host still answers a connect, if only with a refusal. */
   readonly answers?: boolean;
-  apply(ensemble: NetworkedEnsemble, member: LocalMember): void;
+  /** A fault that does not end by itself lasts until a write has been acknowledged in spite of it. */
+  apply(ensemble: NetworkedEnsemble, member: LocalMember): Promise<void> | void;
 }
 
 const ALL_TARGETS = ['the leader', 'a follower', 'all members'] as const;
@@ -35,8 +34,7 @@ const FAULTS: readonly Fault[] = [
     (seconds): Fault => ({
       what: `a blip of ${seconds} s`,
       targets: ALL_TARGETS,
-      durationMs: seconds * 1_000,
-      apply: (ensemble, member) => ensemble.disrupt(member, 'both'),
+      apply: (ensemble, member) => ensemble.blip(member, seconds * 1_000),
     }),
   ),
   ...(['in', 'out'] as const).map(
@@ -69,10 +67,9 @@ export const FAULT_SCENARIOS: readonly Scenario[] = FAULTS.flatMap((fault) =>
             'a follower': followers.slice(-1),
             'all members': ensemble.members,
           };
-          for (const member of targets[target]) fault.apply(ensemble, member);
           return Promise.all([
+            ...targets[target].map((member) => fault.apply(ensemble, member) ?? sleep(PAUSE_MS)),
             paused && pause(paused === 'the leader' ? [leader] : followers, 'JVM', () => sleep(PAUSE_MS)),
-            fault.durationMs === undefined ? sleep(PAUSE_MS) : sleep(fault.durationMs).then(ensemble.heal),
           ]);
         },
       }),

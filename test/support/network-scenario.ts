@@ -1,10 +1,11 @@
 /** Applies a network fault to an ensemble that has clients on every member, and records what they see. */
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
-import { retryAssertions } from '../../scripts/lib/poll.ts';
-import type { Anomaly } from '../../scripts/torture/clients/check-clients.ts';
-import { startClients } from '../../scripts/torture/clients/clients.ts';
-import { type ClientEvent, type ClientSpec, describeClient } from '../../scripts/torture/clients/history.ts';
+
+import type { Anomaly } from '../torture/clients/check-clients.ts';
+import { startClients } from '../torture/clients/clients.ts';
+import { type ClientEvent, type ClientSpec, describeClient } from '../torture/clients/history.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
+import type { NetworkedEnsemble } from './local-ensemble/networked.ts';
+import { retryAssertions } from './poll.ts';
 import { getTestJavaHome, waitForServingMembers } from './real-members.ts';
 
 export interface Roles {

@@ -1,8 +1,8 @@
 /** The part of the table of network faults in which every link works, but is too slow for the writes in flight. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import { stop, wipeMemberVolume, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
-import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
+import { stop, wipeMemberVolume, write } from './local-ensemble/member-actions.ts';
+import type { NetworkedEnsemble } from './local-ensemble/networked.ts';
 import type { Scenario } from './network-scenario.ts';
 import { connectRawClient, request } from './raw-client.ts';
 import { waitForServingMembers } from './real-members.ts';

@@ -1,8 +1,8 @@
 /** The part of the table of network faults in which the members are split, while the clients still reach all of them. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
 import { pause } from './dead-nodes.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
+import type { NetworkedEnsemble } from './local-ensemble/networked.ts';
 import type { Roles, Scenario } from './network-scenario.ts';
 
 /** The learners that can be on the leader's side without giving it a quorum. */

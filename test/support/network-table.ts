@@ -1,15 +1,15 @@
 /** Defines the tests that apply the same network fault to zk-entrypoint and to zkServer.sh. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { launchPlainServer } from '../../scripts/benchmark/plain-server.ts';
-import type { Launcher } from '../../scripts/lib/local-ensemble/launch.ts';
-import type { NetworkedEnsemble } from '../../scripts/lib/local-ensemble/networked.ts';
-import type { Anomaly } from '../../scripts/torture/clients/check-clients.ts';
+import { launchPlainServer } from '../benchmark/plain-server.ts';
+import type { Anomaly } from '../torture/clients/check-clients.ts';
 import {
   hasDeadNodeWatch,
   lacksPacketFilter,
   PATIENT_SETTINGS,
   startNetworkedMembers,
 } from './dead-nodes.ts';
+import type { Launcher } from './local-ensemble/launch.ts';
+import type { NetworkedEnsemble } from './local-ensemble/networked.ts';
 import { type Outcome, runScenario, type Scenario } from './network-scenario.ts';
 import { createEntrypointLaunch, getTestJavaHome, getTestZooKeeperHome } from './real-members.ts';
 

@@ -4,18 +4,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import { startEnsemble, waitUntilServing } from '../../scripts/lib/local-ensemble/ensemble.ts';
-import {
-  createEntrypointLauncher,
-  createPlainLauncher,
-  type Launcher,
-} from '../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember, StartOverrides } from '../../scripts/lib/local-ensemble/member.ts';
-import { readMemberStateFile, stop, write } from '../../scripts/lib/local-ensemble/member-actions.ts';
-import { findMissingWrites, Writer } from '../../scripts/lib/local-ensemble/writer.ts';
 import { isKeySupportedBy } from '../../src/zookeeper/config-keys.ts';
 import { hasFeature } from '../../src/zookeeper/features.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../src/zookeeper/version.ts';
+import { startEnsemble, waitUntilServing } from './local-ensemble/ensemble.ts';
+import { createEntrypointLauncher, createPlainLauncher, type Launcher } from './local-ensemble/launch.ts';
+import type { LocalMember, StartOverrides } from './local-ensemble/member.ts';
+import { readMemberStateFile, stop, write } from './local-ensemble/member-actions.ts';
+import { findMissingWrites, Writer } from './local-ensemble/writer.ts';
 
 const SERVING_TIMEOUT_MS = 300_000;
 

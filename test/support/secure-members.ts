@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { createLocalEnsemble } from '../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
+import { createLocalEnsemble } from './local-ensemble/ensemble.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
 import {
   mountSecret,
   type PrivateKeyFormat,

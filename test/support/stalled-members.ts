@@ -1,14 +1,11 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import {
-  buildHangingVolumeEnv,
-  buildHangingVolumeLibrary,
-} from '../../scripts/lib/local-ensemble/hanging-volume.ts';
-import type { LocalMember } from '../../scripts/lib/local-ensemble/member.ts';
-import { write } from '../../scripts/lib/local-ensemble/member-actions.ts';
-import { Writer } from '../../scripts/lib/local-ensemble/writer.ts';
 import type { EnsembleStatus } from '../../src/health/ensemble/ensemble-status.ts';
+import { buildHangingVolumeEnv, buildHangingVolumeLibrary } from './local-ensemble/hanging-volume.ts';
+import type { LocalMember } from './local-ensemble/member.ts';
+import { write } from './local-ensemble/member-actions.ts';
+import { Writer } from './local-ensemble/writer.ts';
 import { createEntrypointLaunch, startMembers } from './real-members.ts';
 import { createTempDirectory } from './run-program.ts';
 

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { onTestFinished } from 'vitest';
-import { poll } from '../../scripts/lib/poll.ts';
+import { poll } from './poll.ts';
 import {
   buildStandaloneEnv,
   createTempDirectory,
@@ -93,7 +93,7 @@ export interface ContainerLaunchOptions {
 
 /**
  * The containers use the ports 10000 to 19999, which are divided among the vitest workers. The ports from
- * 20000 belong to the real servers of parallel tests (scripts/lib/local-ensemble/ports.ts), and outgoing
+ * 20000 belong to the real servers of parallel tests (test/support/local-ensemble/ports.ts), and outgoing
  * connections use the ephemeral range from 32768.
  */
 const PORTS_PER_WORKER = 2_500;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { promisify } from 'node:util';
 import zookeeper from 'node-zookeeper-client';
 import { onTestFinished } from 'vitest';
-import { waitOrThrow } from '../../scripts/lib/wait-or-throw.ts';
+import { waitOrThrow } from './wait-or-throw.ts';
 
 /** node-zookeeper-client has no timeouts of its own. It reconnects and keeps requests queued indefinitely. */
 const CLIENT_TIMEOUT_MS = 120_000;

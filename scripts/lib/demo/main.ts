@@ -1,9 +1,13 @@
 import { basename, join, relative } from 'node:path';
-import { type LocalEnsemble, type MemberRoles, startEnsemble } from '../local-ensemble/ensemble.ts';
-import { createEntrypointLauncher } from '../local-ensemble/launch.ts';
-import type { LocalMember } from '../local-ensemble/member.ts';
-import { read, write } from '../local-ensemble/member-actions.ts';
-import { sendSignal } from '../local-ensemble/processes.ts';
+import {
+  type LocalEnsemble,
+  type MemberRoles,
+  startEnsemble,
+} from '../../../test/support/local-ensemble/ensemble.ts';
+import { createEntrypointLauncher } from '../../../test/support/local-ensemble/launch.ts';
+import type { LocalMember } from '../../../test/support/local-ensemble/member.ts';
+import { read, write } from '../../../test/support/local-ensemble/member-actions.ts';
+import { sendSignal } from '../../../test/support/local-ensemble/processes.ts';
 import { colorize, formatElapsed, printLine, printProgress, printQuoted, setMuted } from './output.ts';
 
 const QUORUM_TIMEOUT_MS = 40_000;

@@ -2,8 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { REPOSITORY } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { REPOSITORY } from '../../support/cluster-ensemble/cluster.ts';
+import { Namespace } from '../../support/cluster-ensemble/namespace.ts';
 
 interface KubernetesObject {
   readonly apiVersion: string;

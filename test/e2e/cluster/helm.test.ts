@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 
 const RELEASE = { name: 'zk-zookeeper', service: 'zk-zookeeper' };
 

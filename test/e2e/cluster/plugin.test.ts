@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import { EXEC_RULES, grantRole } from '../../../scripts/lib/cluster-ensemble/plugin-role.ts';
 import { useNamespace } from '../../support/cluster/fixtures.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { EXEC_RULES, grantRole } from '../../support/cluster-ensemble/plugin-role.ts';
 
 it('`kubectl zk` changes nothing without the permissions, and its scale command leaves a Helm release upgradable', async () => {
   const namespace = await useNamespace('plugin');

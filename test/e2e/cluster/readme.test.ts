@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import {
   readDocumentedBlocks,
   readDocumentedCommands,
   stubRegistry,
 } from '../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 
 it('the commands for kustomize start a three-member ensemble that loses no write during a rolling restart', async () => {
   const namespace = await useNamespace('readme');

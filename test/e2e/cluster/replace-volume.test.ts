@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { readDocumentedBlocks, readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { corruptMembers } from '../../support/cluster/restore.ts';
+import { eventually } from '../../support/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 it('`kubectl zk status` explains crashing pods, and `replace-volume` replaces a corrupt member', async () => {

@@ -1,8 +1,4 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
-import { Writer } from '../../../scripts/lib/cluster-ensemble/writer.ts';
 import {
   type Checkpoint,
   collectWrites,
@@ -15,6 +11,10 @@ import {
   restoreWithPause,
   takeBackup,
 } from '../../support/cluster/restore.ts';
+import { eventually } from '../../support/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { Namespace } from '../../support/cluster-ensemble/namespace.ts';
+import { Writer } from '../../support/cluster-ensemble/writer.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 const STEPS_BEFORE_SWITCH = ['report', 'plan', 'stage'] as const;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { issueCertificate } from '../../support/cluster/certificates.ts';
 import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 it('with TLS and SASL, only authenticated clients can write, and no write is lost when the pod of the leader is deleted', async () => {

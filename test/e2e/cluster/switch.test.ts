@@ -1,11 +1,11 @@
 /** Replaces a dependency that has the shape of Bitnami's chart with this chart, in a running parent release. */
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { eventually, IMAGE } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import { measureGaps } from '../../../scripts/lib/cluster-ensemble/gaps.ts';
-import type { Writer } from '../../../scripts/lib/cluster-ensemble/writer.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { eventually, IMAGE } from '../../support/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import { measureGaps } from '../../support/cluster-ensemble/gaps.ts';
+import type { Writer } from '../../support/cluster-ensemble/writer.ts';
 import { fetchToolOrSkip } from '../../support/helm.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { createParentChart, PREVIOUS_DEPENDENCY_PATH, readSwitchValues } from '../../support/parent-chart.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { eventually } from '../../support/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../support/cluster-ensemble/namespace.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 /**

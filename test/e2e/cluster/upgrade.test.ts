@@ -2,9 +2,9 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { IMAGE, IMAGE_NAME } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
+import { IMAGE, IMAGE_NAME } from '../../support/cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../../support/long.ts';
 
 /**

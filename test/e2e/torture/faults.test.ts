@@ -5,7 +5,7 @@ import { isLongTestRun } from '../../support/long.ts';
 
 const torture = join(import.meta.dirname, '../../../scripts/torture/start');
 
-/** The kinds of fault that CI injects. The nightly run injects all of them. */
+/** The kinds of fault that CI injects. The long run injects all of them. */
 const SAMPLE = [
   'leader KILL under load',
   'all members KILL',

@@ -1,8 +1,8 @@
 import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { read, stop, wipeMemberVolume, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { archiveName, createBackupJob, readBackupTime } from '../../support/backup-job.ts';
+import { read, stop, wipeMemberVolume, write } from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,

@@ -3,17 +3,17 @@ import { once } from 'node:events';
 import { createWriteStream, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { fetchToolOrSkip } from '../../support/helm.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   listMemberSnapshots,
   read,
   stop,
   wipeMemberVolume,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { findMissingWrites, Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
-import { fetchToolOrSkip } from '../../support/helm.ts';
+} from '../../support/local-ensemble/member-actions.ts';
+import { findMissingWrites, Writer } from '../../support/local-ensemble/writer.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,

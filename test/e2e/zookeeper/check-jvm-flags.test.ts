@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { createEntrypointLaunch, waitForServingMembers } from '../../support/real-members.ts';
 
 type Variables = Readonly<Record<string, string>>;

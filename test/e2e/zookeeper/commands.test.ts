@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openMemberSession, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { openMemberSession, write } from '../../support/local-ensemble/member-actions.ts';
 import { createEntrypointLaunch, startMembers } from '../../support/real-members.ts';
 import { runEntrypoint } from '../../support/run-program.ts';
 

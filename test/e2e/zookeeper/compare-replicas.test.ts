@@ -1,10 +1,16 @@
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble, type LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import type { EnsembleStatus } from '../../../src/health/ensemble/ensemble-status.ts';
+import { waitForFreshStatus } from '../../../src/health/io/query-member.ts';
+import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
+import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
+import type { Launcher } from '../../support/local-ensemble/launch.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   forgetReach,
@@ -12,15 +18,9 @@ import {
   read,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { reservePortBlock } from '../../../scripts/lib/local-ensemble/ports.ts';
-import { Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
-import type { EnsembleStatus } from '../../../src/health/ensemble/ensemble-status.ts';
-import { waitForFreshStatus } from '../../../src/health/io/query-member.ts';
-import { DATA_MARK_FILE } from '../../../src/storage/data-mark.ts';
-import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
-import { isAtLeast } from '../../../src/zookeeper/version.ts';
+} from '../../support/local-ensemble/member-actions.ts';
+import { reservePortBlock } from '../../support/local-ensemble/ports.ts';
+import { Writer } from '../../support/local-ensemble/writer.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {

@@ -1,12 +1,12 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { read } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { repairDanglingAcls } from '../../../src/storage/io/repair-acls.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { compressSnapshot, writeDataFile, writeVolume } from '../../support/data-files.ts';
 import { useJavaProgram } from '../../support/java-programs.ts';
+import { read } from '../../support/local-ensemble/member-actions.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,

@@ -1,8 +1,5 @@
-/** The other situations that resemble a dead node are in test/e2e/nightly/dead-node.test.ts. */
+/** The other situations that resemble a dead node are in test/e2e/long/dead-node.test.ts. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { openMemberSession } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import type { NetworkedEnsemble } from '../../../scripts/lib/local-ensemble/networked.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import {
   expectFailover,
@@ -14,6 +11,9 @@ import {
   startNetworkedMembers,
   waitForNewLeader,
 } from '../../support/dead-nodes.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { openMemberSession } from '../../support/local-ensemble/member-actions.ts';
+import type { NetworkedEnsemble } from '../../support/local-ensemble/networked.ts';
 import { runScenario } from '../../support/network-scenario.ts';
 import { createEntrypointLaunch } from '../../support/real-members.ts';
 

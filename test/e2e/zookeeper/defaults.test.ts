@@ -2,13 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import {
-  listMemberSnapshots,
-  openMemberSession,
-  stop,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { listMemberSnapshots, openMemberSession, stop } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   startMembers,

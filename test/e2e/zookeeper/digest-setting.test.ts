@@ -1,7 +1,7 @@
 /** ZooKeeper 3.9 ends a snapshot with two optional sections, and by itself cannot load it after digest.enabled has changed. */
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { isKeySupportedBy } from '../../../src/zookeeper/config-keys.ts';
+import { read, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import {
   buildTestExtension,
   createEntrypointLaunch,

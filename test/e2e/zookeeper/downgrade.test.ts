@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { read, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { poll } from '../../../scripts/lib/poll.ts';
+import { read, stop } from '../../support/local-ensemble/member-actions.ts';
+import { poll } from '../../support/poll.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';
 import { createReleaseLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 

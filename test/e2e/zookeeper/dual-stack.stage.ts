@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Answer, decode, encode } from 'dns-packet';
-import { poll } from '../../../scripts/lib/poll.ts';
-import { runSystemCommand } from '../../../scripts/torture/machine/command.ts';
+import { poll } from '../../support/poll.ts';
+import { runSystemCommand } from '../../torture/machine/command.ts';
 
 /**
  * Starts two dual-stack pods behind an IPv6-only headless Service, and exits with 0 once both are serving. The pods

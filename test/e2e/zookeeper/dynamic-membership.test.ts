@@ -2,10 +2,10 @@ import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { queryMemberProbe, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { queryMemberProbe, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   expectNoLostWritesDuring,

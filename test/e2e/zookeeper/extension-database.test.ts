@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { useJavaProgram } from '../../support/java-programs.ts';
+import { read, write } from '../../support/local-ensemble/member-actions.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';
 import { createEntrypointLaunch, getTestZooKeeperVersion, startMembers } from '../../support/real-members.ts';
 import { createTempDirectory } from '../../support/run-program.ts';

@@ -2,7 +2,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   listMemberSnapshots,
@@ -10,10 +12,8 @@ import {
   read,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { findMissingWrites, Writer } from '../../../scripts/lib/local-ensemble/writer.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
-import { isAtLeast } from '../../../src/zookeeper/version.ts';
+} from '../../support/local-ensemble/member-actions.ts';
+import { findMissingWrites, Writer } from '../../support/local-ensemble/writer.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   buildTestExtension,

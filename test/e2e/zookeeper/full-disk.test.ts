@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { openMemberSession, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { isKeySupportedBy } from '../../../src/zookeeper/config-keys.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { openMemberSession, stop } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,

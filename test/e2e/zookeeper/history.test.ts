@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   read,
@@ -10,9 +11,8 @@ import {
   stop,
   wipeMemberVolume,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { sendSignal } from '../../../scripts/lib/local-ensemble/processes.ts';
-import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+} from '../../support/local-ensemble/member-actions.ts';
+import { sendSignal } from '../../support/local-ensemble/processes.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEarlierEntrypointLaunch,

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { listDataDir } from '../../../src/storage/io/list-data-files.ts';
 import { readContents } from '../../../src/storage/io/read-contents.ts';
 import { NO_REACH } from '../../../src/storage/reach.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { fetchToolOrSkip } from '../../support/helm.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import { connectRawClient, type RawClient, readServedTree, request } from '../../support/raw-client.ts';
 import { createEntrypointLaunch, getTestZooKeeperVersion, startMembers } from '../../support/real-members.ts';

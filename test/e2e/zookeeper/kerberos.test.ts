@@ -3,12 +3,12 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { createLocalEnsemble, type LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { queryMemberProbe } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
 import { Kdc, REALM } from '../../support/kdc.ts';
+import { createLocalEnsemble, type LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { Launcher } from '../../support/local-ensemble/launch.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { queryMemberProbe } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   getTestJavaHome,

@@ -1,15 +1,10 @@
 /** What waits for the leader's lease and what does not, and the guarantees of docs/clients.md on a healthy ensemble. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import {
-  createNetworkedEnsemble,
-  type NetworkedEnsemble,
-} from '../../../scripts/lib/local-ensemble/networked.ts';
-import { type ClientKind, type Clients, startClients } from '../../../scripts/torture/clients/clients.ts';
-import type { ClientEvent } from '../../../scripts/torture/clients/history.ts';
 import { hasDeadNodeWatch, lacksPacketFilter, PATIENT_SETTINGS, pause } from '../../support/dead-nodes.ts';
 import { createLateLinks, type LateLinks } from '../../support/late-links.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { createNetworkedEnsemble, type NetworkedEnsemble } from '../../support/local-ensemble/networked.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';
 import {
@@ -18,6 +13,8 @@ import {
   getTestJavaHome,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { type ClientKind, type Clients, startClients } from '../../torture/clients/clients.ts';
+import type { ClientEvent } from '../../torture/clients/history.ts';
 
 const LAPSE_MESSAGE = 'No quorum has confirmed this leader';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember, StartOverrides } from '../../../scripts/lib/local-ensemble/member.ts';
+import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember, StartOverrides } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   read,
@@ -8,8 +9,7 @@ import {
   stop,
   wipeMemberVolume,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {

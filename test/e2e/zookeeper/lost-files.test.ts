@@ -1,7 +1,10 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
+import { FILE_HEADER_BYTES } from '../../../src/storage/snapshot-header.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   forgetReach,
@@ -11,12 +14,9 @@ import {
   readMemberStateFile,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { poll } from '../../../scripts/lib/poll.ts';
-import { readTxnLog } from '../../../src/storage/io/read-data-files.ts';
-import { FILE_HEADER_BYTES } from '../../../src/storage/snapshot-header.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
+import { poll } from '../../support/poll.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import type { Launcher } from '../../support/local-ensemble/launch.ts';
+import { read, write } from '../../support/local-ensemble/member-actions.ts';
 import { migrate } from '../../support/migration/migrate.ts';
 import { SOURCE_IMAGES } from '../../support/migration/source-images.ts';
 import { canCreateMountNamespace, mountOnlyDataDir } from '../../support/migration/volume-layout.ts';
@@ -20,7 +20,7 @@ import { LAUNCHER_PATH } from '../../support/run-program.ts';
 const isZooKeeper34 = getTestZooKeeperHome().includes('zookeeper-3.4');
 
 /**
- * This is one representative migration. The nightly tests cover the other source images and the migration to a new
+ * This is one representative migration. The long tests cover the other source images and the migration to a new
  * StatefulSet.
  */
 it.skipIf(isZooKeeper34 || !canCreateMountNamespace)(

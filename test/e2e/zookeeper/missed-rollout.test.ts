@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readMemberStateFile, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { readMemberStateFile, stop } from '../../support/local-ensemble/member-actions.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 
 it('a member whose volume has missed rollout steps starts if the running voters agree with its settings', async () => {

@@ -2,8 +2,8 @@ import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import { buildProcessTags } from '../../../scripts/lib/local-ensemble/processes.ts';
+import type { LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { buildProcessTags } from '../../support/local-ensemble/processes.ts';
 import { createEntrypointLaunch, startMembers } from '../../support/real-members.ts';
 
 const root = join(import.meta.dirname, '../../..');

@@ -1,4 +1,4 @@
-/** A sample of the table of network faults. test/e2e/nightly/network-*.test.ts run all of it. */
+/** A sample of the table of network faults. test/e2e/long/network-*.test.ts run all of it. */
 import { expect, it } from 'vitest';
 import { FAULT_SCENARIOS } from '../../support/network-faults.ts';
 import { listSplitScenarios } from '../../support/network-splits.ts';

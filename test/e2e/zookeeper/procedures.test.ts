@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
 import { isKeySupportedBy } from '../../../src/zookeeper/config-keys.ts';
 import { readDocumentedCommands } from '../../support/cluster/documentation.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';
 import {
   createEntrypointLaunch,

@@ -1,12 +1,12 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { read, stop, wipeMemberVolume, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
+import type { Launcher } from '../../support/local-ensemble/launch.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { read, stop, wipeMemberVolume, write } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   fetchMemberFindingCodes,

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { queryMemberProbe, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { queryMemberProbe, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import { createEntrypointLaunch, startMembers, waitForServingMembers } from '../../support/real-members.ts';
 

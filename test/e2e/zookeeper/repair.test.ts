@@ -9,7 +9,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   listMemberSnapshots,
@@ -18,9 +20,7 @@ import {
   read,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { QUARANTINE_DIR } from '../../../src/storage/io/quarantine.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   expectNoLostWritesDuring,

@@ -3,16 +3,16 @@ import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } fr
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   listMemberSnapshots,
   read,
   stop,
   wipeMemberVolume,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
@@ -102,7 +102,7 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
   });
 
   // Only the first case runs by default, because test/e2e/cluster already interrupts a restore at several steps. The
-  // nightly run adds the other cases.
+  // long run adds the other cases.
   it.each([
     'zk-[12] restore-step switch*',
     ...(isLongTestRun ? ['zk-2 restore-step switch*', '* restore-step verify*'] : []),

@@ -1,7 +1,9 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   getStateFilePath,
@@ -10,10 +12,8 @@ import {
   stop,
   wipeMemberVolume,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { sendSignal } from '../../../scripts/lib/local-ensemble/processes.ts';
-import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
+} from '../../support/local-ensemble/member-actions.ts';
+import { sendSignal } from '../../support/local-ensemble/processes.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {

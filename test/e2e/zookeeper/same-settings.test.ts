@@ -3,14 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import { buildMinimalEnv, type Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { reservePortBlock } from '../../../scripts/lib/local-ensemble/ports.ts';
 import { isKeySupportedBy, isZooCfgOnlyKey, KNOWN_CONFIG_KEYS } from '../../../src/zookeeper/config-keys.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { buildMinimalEnv, type Launcher } from '../../support/local-ensemble/launch.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { stop } from '../../support/local-ensemble/member-actions.ts';
+import { reservePortBlock } from '../../support/local-ensemble/ports.ts';
 import {
   buildTestExtension,
   createEntrypointLaunch,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { readMemberStateFile, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { readMemberStateFile, stop } from '../../support/local-ensemble/member-actions.ts';
 import {
   expectNoLostWritesDuring,
   getTestZooKeeperHome,

@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { queryMemberProbe, stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
 import type { SaslUser } from '../../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { queryMemberProbe, stop } from '../../support/local-ensemble/member-actions.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
 import {
   fetchMemberFindingCodes,

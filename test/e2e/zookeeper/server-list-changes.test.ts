@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   queryMemberProbe,
   read,
@@ -8,7 +8,7 @@ import {
   stop,
   wipeMemberVolume,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   fetchMemberFindingCodes,

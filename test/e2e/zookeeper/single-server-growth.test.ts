@@ -2,15 +2,15 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   read,
   readMemberStateFile,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import {
   createEarlierEntrypointLaunch,

@@ -1,13 +1,13 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import {
   buildHangingVolumeEnv,
   buildHangingVolumeLibrary,
-} from '../../../scripts/lib/local-ensemble/hanging-volume.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { cutPower, read, stop, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+} from '../../support/local-ensemble/hanging-volume.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { cutPower, read, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   getTestJavaHome,

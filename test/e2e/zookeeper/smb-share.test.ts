@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { createKubectlZk } from '../../../scripts/lib/local-ensemble/kubectl.ts';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import { read, write } from '../../../scripts/lib/local-ensemble/member-actions.ts';
+import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
+import type { Launcher } from '../../support/local-ensemble/launch.ts';
+import { read, write } from '../../support/local-ensemble/member-actions.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { findMissingWrites } from '../../../scripts/lib/local-ensemble/writer.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
+import { findMissingWrites } from '../../support/local-ensemble/writer.ts';
 import { buildTestExtension, waitForMemberLog, waitForServingMembers } from '../../support/real-members.ts';
 import {
   fetchEnsembleStatus,

@@ -1,6 +1,8 @@
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
+import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   openMemberSession,
@@ -8,9 +10,7 @@ import {
   read,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { sendFourLetterCommand } from '../../../src/zookeeper/io/four-letter-client.ts';
-import { isAtLeast } from '../../../src/zookeeper/version.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import {
   createEntrypointLaunch,
   getTestZooKeeperVersion,

@@ -2,17 +2,16 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { pause } from '../../support/dead-nodes.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   listMemberSnapshots,
   openMemberSession,
   read,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { readTree } from '../../../scripts/torture/checker/read-tree.ts';
-import { hasFeature } from '../../../src/zookeeper/features.ts';
-import { pause } from '../../support/dead-nodes.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import {
   buildTestExtension,
@@ -23,6 +22,7 @@ import {
   waitForMemberLog,
   waitForServingMembers,
 } from '../../support/real-members.ts';
+import { readTree } from '../../torture/checker/read-tree.ts';
 
 const hasExtension = hasFeature(getTestZooKeeperVersion(), 'fitsExtension');
 

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { supportsPemTls } from '../../../src/config/settings/tls.ts';
 import { isListening } from '../../../src/platform/network/is-listening.ts';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import { TestCertificateAuthority } from '../../support/mounted-secret.ts';
 import { connectRawClient, request } from '../../support/raw-client.ts';

@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
+import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import {
   cutPower,
   getStateFilePath,
   read,
   stop,
   write,
-} from '../../../scripts/lib/local-ensemble/member-actions.ts';
+} from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { LocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
 import { Browser, type ViewportOptions } from '../../support/browser.ts';
+import type { LocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { createEntrypointLaunch, getTestZooKeeperHome, startMembers } from '../../support/real-members.ts';
 
 const chromium = spawnSync(join(import.meta.dirname, '../../../scripts/fetch-tool'), ['chromium'], {

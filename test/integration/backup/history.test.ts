@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { createSeededRandom, pickRandom } from '../../../scripts/torture/plan/random.ts';
 import { InvalidArchiveError, type Manifest, packArchive } from '../../../src/backup/archive.ts';
 import { BackupRefusedError, openBackupSource } from '../../../src/backup/io/backup-source.ts';
 import { getStagingPath } from '../../../src/backup/io/replace-data.ts';
@@ -12,6 +11,7 @@ import { streamInChunks } from '../../support/archives.ts';
 import { type Compression, compressSnapshot, findTxnZxids, START_MS } from '../../support/data-files.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { seed } from '../../support/seed.ts';
+import { createSeededRandom, pickRandom } from '../../torture/plan/random.ts';
 import { MemberModel } from './member-model.ts';
 
 const RUNS = Math.min(Number(process.env['ZK_ENTRYPOINT_FUZZ_RUNS'] ?? 600), 50_000);

@@ -1,5 +1,5 @@
 /** Simulates the files that one member writes while its ensemble commits transactions and holds elections. */
-import type { RandomGenerator } from '../../../scripts/torture/plan/random.ts';
+
 import {
   type Compression,
   compressSnapshot,
@@ -11,6 +11,7 @@ import {
   type Txn,
   writeDataFile,
 } from '../../support/data-files.ts';
+import type { RandomGenerator } from '../../torture/plan/random.ts';
 
 interface ModelSnapshot {
   readonly bytes: Buffer;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { reservePortBlock } from '../../../scripts/lib/local-ensemble/ports.ts';
 import { CHART_VERSION, fetchToolOrSkip, HELM_PATH, runHelm, tryRenderChart } from '../../support/helm.ts';
+import { reservePortBlock } from '../../support/local-ensemble/ports.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 
 const root = join(import.meta.dirname, '../../..');

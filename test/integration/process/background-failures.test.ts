@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import {
   buildHangingVolumeEnv,
   buildHangingVolumeLibrary,
-} from '../../../scripts/lib/local-ensemble/hanging-volume.ts';
+} from '../../support/local-ensemble/hanging-volume.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { startContainer } from '../../support/supervised-process.ts';
 import { buildMemberEnv, createEnsemble, createVolumeWithData } from './members.ts';

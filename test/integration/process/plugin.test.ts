@@ -14,7 +14,7 @@ import { createServer as createTlsServer } from 'node:https';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { KUBECTL_ZK_PATH } from '../../../scripts/lib/local-ensemble/kubectl.ts';
+import { KUBECTL_ZK_PATH } from '../../support/local-ensemble/kubectl.ts';
 import { createTempDirectory, writeShellScript } from '../../support/run-program.ts';
 import { listenForTest } from '../../support/tcp-servers.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { Namespace } from '../../support/cluster-ensemble/namespace.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 
 const script = join(import.meta.dirname, '../../../scripts/cluster');

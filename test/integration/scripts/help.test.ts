@@ -11,9 +11,7 @@ const files = execFileSync('git', ['-c', `safe.directory=${root}`, 'ls-files', '
 });
 const scripts = files.split('\n').flatMap((line) => /^100755 .*\t(.*)$/.exec(line)?.[1] ?? []);
 
-// Skip the executables in broken/. They are deliberately faulty wrappers of zk-entrypoint for testing, and not scripts
-// that developers run.
-it.each(scripts.filter((path) => !path.includes('/broken/')))(
+it.each(scripts)(
   'every script prints its help for --help, with no error output (script: %s)',
   async (path) => {
     // Run with a minimal PATH and with npm offline. If --help made a script download or install something, the script

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { startEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import { listOwnedProcesses } from '../../../scripts/lib/local-ensemble/processes.ts';
+import { startEnsemble } from '../../support/local-ensemble/ensemble.ts';
+import { listOwnedProcesses } from '../../support/local-ensemble/processes.ts';
 
 // Cleanup matters because leaked processes and files disturb other tests, and their source is hard to find.
 it('closing a local test ensemble kills all its processes and removes its directory', async () => {
@@ -19,7 +19,7 @@ it.each(['SIGKILL', 'SIGTERM'] as const)(
   'the processes and files of a local test ensemble are removed when the process that started it is killed (signal: %s)',
   async (signal) => {
     const program = `
-      const { startEnsemble } = await import('${new URL('../../../scripts/lib/local-ensemble/ensemble.ts', import.meta.url)}');
+      const { startEnsemble } = await import('${new URL('../../support/local-ensemble/ensemble.ts', import.meta.url)}');
       const launch = () => ({ file: '/bin/sh', args: ['-c', 'trap "" TERM; sleep 1000'], env: process.env });
       console.log((await startEnsemble({ size: 2, launch })).directory);`;
     const nodeArgs = ['--input-type=module', '--eval', program];

@@ -32,6 +32,7 @@ const PASSING_STUBS = {
   'scripts/cluster': 'shift 2; [ "$1" != exec ] || { shift; exec "$@"; }',
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
+  'test/e2e/cluster/helm.test.ts': '',
   'path/npm': '',
   'path/apt-get': '',
   'path/micromamba': '',
@@ -82,16 +83,14 @@ describe('scripts/test', () => {
   });
 
   it('the quick run and --remaining together run the suites of --all, each once', async () => {
-    const vitest = `${stubVitest('passed')}; echo "$*" | grep -o -e '--project [a-z]*'`;
-    const listProjects = async (command: string) =>
-      (await runInCheckout(command, { 'node_modules/.bin/vitest': vitest })).output.match(/--project \w+/g) ??
-      [];
-    const parts = [
-      ...(await listProjects('scripts/test')),
-      ...(await listProjects('scripts/test --remaining')),
-    ];
-    expect(parts).toHaveLength(8);
-    expect(parts.toSorted()).toEqual((await listProjects('scripts/test --all')).toSorted());
+    const vitest = `${stubVitest('passed')}; echo "$*" | grep -o -e '--project [a-z]*' -e 'test/e2e/[a-z]*'`;
+    const listSuites = async (command: string) => {
+      const { output } = await runInCheckout(command, { 'node_modules/.bin/vitest': vitest });
+      return output.match(/(--project |test\/e2e\/)\w+/g) ?? [];
+    };
+    const parts = [...(await listSuites('scripts/test')), ...(await listSuites('scripts/test --remaining'))];
+    expect(parts).toHaveLength(6);
+    expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
   it('the script succeeds when every step and every test passes', async () => {

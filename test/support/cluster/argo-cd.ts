@@ -1,8 +1,8 @@
 /** Applies manifests in the order of an Argo CD sync, as read in pkg/sync of argoproj/gitops-engine. */
 import { expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { eventually } from '../cluster-ensemble/cluster.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 
 interface Manifest {
   readonly kind: string;

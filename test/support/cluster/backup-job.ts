@@ -1,4 +1,4 @@
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { readDocumentedCommands } from './documentation.ts';
 
 /** Runs the commands under a heading of the backup or recovery page. */

@@ -1,4 +1,4 @@
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { CA_EXTENSION, createOpensslWorkspace } from '../openssl.ts';
 
 const openssl = createOpensslWorkspace();

@@ -1,7 +1,7 @@
 /** StatefulSets that run this image, but were not written for it. */
-import { IMAGE } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { IMAGE } from '../cluster-ensemble/cluster.ts';
+import { Ensemble } from '../cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 
 const SERVICE = 'zk-hs';
 const toEnv = (variables: Readonly<Record<string, string>>) =>

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { REPOSITORY } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { REPOSITORY } from '../cluster-ensemble/cluster.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 
 /** Returns the commands in the first `sh` block under a heading of a documentation page. */
 export function readDocumentedCommands(page: string, heading: string): string {

@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
-import { eventually, REPOSITORY } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import type { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
+import { eventually, REPOSITORY } from '../cluster-ensemble/cluster.ts';
+import type { Ensemble } from '../cluster-ensemble/ensemble.ts';
 import { isLongTestRun } from '../long.ts';
 
 /**
  * Runs each command of the plugin without the name of the StatefulSet. It must work, or say why it cannot. The commands
- * that replace pods take a minute each, so outside the nightly run they stop after their checks.
+ * that replace pods take a minute each, so outside the long run they stop after their checks.
  */
 export async function runEveryCommand(ensemble: Ensemble, { isDynamic = false } = {}): Promise<void> {
   const { namespace } = ensemble;

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest';
-import type { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import { Namespace, type NamespaceOptions } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
-import { Writer, type WriterOptions } from '../../../scripts/lib/cluster-ensemble/writer.ts';
+import type { Ensemble } from '../cluster-ensemble/ensemble.ts';
+import { Namespace, type NamespaceOptions } from '../cluster-ensemble/namespace.ts';
+import { Writer, type WriterOptions } from '../cluster-ensemble/writer.ts';
 
 /**
  * Creates a namespace that is deleted after the current test. If the test failed, the namespace's pods,

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { eventually } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { CHART_IMAGE_FLAGS, Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { eventually } from '../cluster-ensemble/cluster.ts';
+import { CHART_IMAGE_FLAGS, Ensemble } from '../cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { fetchToolOrSkip } from '../helm.ts';
 import { useNamespace } from './fixtures.ts';
 

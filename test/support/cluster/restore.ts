@@ -1,11 +1,11 @@
 /** Helpers for the tests of `kubectl zk backup` and `kubectl zk restore`. */
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import { eventually, STEP_TIMEOUT_MS } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import type { Ensemble } from '../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
-import type { Writer } from '../../../scripts/lib/cluster-ensemble/writer.ts';
-import type { AcknowledgedWrite } from '../../../scripts/lib/cluster-ensemble/writer-protocol.ts';
+import { eventually, STEP_TIMEOUT_MS } from '../cluster-ensemble/cluster.ts';
+import type { Ensemble } from '../cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
+import type { Writer } from '../cluster-ensemble/writer.ts';
+import type { AcknowledgedWrite } from '../cluster-ensemble/writer-protocol.ts';
 
 /**
  * The writes around a backup. Restoring the backup must bring back the `kept` writes, which came before it.

@@ -1,6 +1,6 @@
 import { execaSync } from 'execa';
-import { eventually, IMAGE_NAME, REPOSITORY } from '../../../scripts/lib/cluster-ensemble/cluster.ts';
-import type { Namespace } from '../../../scripts/lib/cluster-ensemble/namespace.ts';
+import { eventually, IMAGE_NAME, REPOSITORY } from '../cluster-ensemble/cluster.ts';
+import type { Namespace } from '../cluster-ensemble/namespace.ts';
 import { readDocumentedCommands } from './documentation.ts';
 import { useNamespace } from './fixtures.ts';
 

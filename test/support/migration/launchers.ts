@@ -6,7 +6,7 @@ import {
   type Command,
   type Launcher,
   type MemberSpec,
-} from '../../../scripts/lib/local-ensemble/launch.ts';
+} from '../local-ensemble/launch.ts';
 import type { SourceImage, SourceMember } from './source-images.ts';
 import { RUN_WITH_MOUNTS } from './volume-layout.ts';
 

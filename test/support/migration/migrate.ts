@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { createLocalEnsemble } from '../../../scripts/lib/local-ensemble/ensemble.ts';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
-import type { LocalMember } from '../../../scripts/lib/local-ensemble/member.ts';
-import { stop } from '../../../scripts/lib/local-ensemble/member-actions.ts';
-import { poll } from '../../../scripts/lib/poll.ts';
-import { checkWrites } from '../../../scripts/torture/checker/check-writes.ts';
-import { readTree } from '../../../scripts/torture/checker/read-tree.ts';
-import type { ZnodeTree } from '../../../scripts/torture/checker/tree.ts';
-import { COUNTER_PATH } from '../../../scripts/torture/workload/client.ts';
-import { WriteHistory } from '../../../scripts/torture/workload/history.ts';
-import { Workload } from '../../../scripts/torture/workload/workload.ts';
+import { checkWrites } from '../../torture/checker/check-writes.ts';
+import { readTree } from '../../torture/checker/read-tree.ts';
+import type { ZnodeTree } from '../../torture/checker/tree.ts';
+import { COUNTER_PATH } from '../../torture/workload/client.ts';
+import { WriteHistory } from '../../torture/workload/history.ts';
+import { Workload } from '../../torture/workload/workload.ts';
+import { createLocalEnsemble } from '../local-ensemble/ensemble.ts';
+import type { Launcher } from '../local-ensemble/launch.ts';
+import type { LocalMember } from '../local-ensemble/member.ts';
+import { stop } from '../local-ensemble/member-actions.ts';
+import { poll } from '../poll.ts';
 import {
   type Installations,
   launchInNewStatefulSet,

@@ -1,4 +1,4 @@
-import type { LocalMemberAddress } from '../../../scripts/lib/local-ensemble/launch.ts';
+import type { LocalMemberAddress } from '../local-ensemble/launch.ts';
 
 /** A member of the source ensemble, with the id that the source image gives it. */
 export interface SourceMember {

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execaSync } from 'execa';
-import type { Launcher } from '../../../scripts/lib/local-ensemble/launch.ts';
+import type { Launcher } from '../local-ensemble/launch.ts';
 
 export const RUN_WITH_MOUNTS = fileURLToPath(new URL('run-with-mounts', import.meta.url));
 

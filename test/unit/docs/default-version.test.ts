@@ -17,9 +17,9 @@ it.each([
   ['image/kubernetes/overlays/example/kustomization.yaml', /newTag: "(.+)"/],
   ['image/kubernetes/tutorial.yaml', /image: zk-entrypoint:(.+)/],
   ['scripts/bench', /zk-entrypoint:(\d+\.\d+)/],
-  ['scripts/benchmark/image-size.ts', /zk-entrypoint:(\d+\.\d+)/],
+  ['test/benchmark/image-size.ts', /zk-entrypoint:(\d+\.\d+)/],
   ['scripts/lib/cluster/suite.sh', /zk-entrypoint:(\d+\.\d+)/],
-  ['scripts/torture/flags.ts', /values\.release \?\? '(.+)'/],
+  ['test/torture/flags.ts', /values\.release \?\? '(.+)'/],
 ])('%s names the default ZooKeeper version', (path, pattern) => {
   const matches = [...readRepoFile(path).matchAll(new RegExp(pattern, `${pattern.flags}g`))];
   expect(new Set(matches.map(([, version]) => version))).toEqual(new Set([defaultVersion]));

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { createSeededRandom } from '../../../scripts/torture/plan/random.ts';
 import {
   agreeOnHistory,
   type HistoryFactory,
@@ -10,6 +9,7 @@ import {
 import { findConflict } from '../../../src/quorum/join.ts';
 import { listTimedOutVoters, type Peer } from '../../../src/quorum/peer.ts';
 import type { History } from '../../../src/storage/history.ts';
+import { createSeededRandom } from '../../torture/plan/random.ts';
 
 const SINCE = '2026-01-01T00:00:00.000Z';
 const named = (id: string, origin: History['origin'] = 'empty'): History => ({ id, origin, since: SINCE });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parseBenchFlags } from '../../../scripts/benchmark/flags.ts';
-import { formatJson, formatTable, ratioAtLeast } from '../../../scripts/benchmark/report.ts';
+import { parseBenchFlags } from '../../benchmark/flags.ts';
+import { formatJson, formatTable, ratioAtLeast } from '../../benchmark/report.ts';
 
 describe('the arguments of scripts/bench', () => {
   it('without arguments, every benchmark except the "size" benchmark is selected', () => {

@@ -12,7 +12,7 @@ import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../src/zooke
 
 /**
  * The configuration keys that were extracted from ZooKeeper's jars, each with the versions that contain it.
- * test/e2e/nightly/zookeeper-facts/keys.test.ts checks this list against the real jars.
+ * test/e2e/long/zookeeper-facts/keys.test.ts checks this list against the real jars.
  */
 const recorded = [...readRecordedKeys()];
 const versions = [...new Set(recorded.flatMap(([, versions]) => versions))];

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually, setNodePower } from '../../../../scripts/lib/cluster-ensemble/cluster.ts';
-import { Ensemble } from '../../../../scripts/lib/cluster-ensemble/ensemble.ts';
-import type { Namespace } from '../../../../scripts/lib/cluster-ensemble/namespace.ts';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { expectRestoredState, restore, takeBackup } from '../../../support/cluster/restore.ts';
+import { eventually, setNodePower } from '../../../support/cluster-ensemble/cluster.ts';
+import { Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
+import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
 import { isLongTestRun } from '../../../support/long.ts';
 
 /** The `kubectl drain` arguments that docs/operations.md tells users to run. */
@@ -25,29 +25,28 @@ async function cordonOtherNodes(
   return uncordon;
 }
 
-if (isLongTestRun)
-  it('draining a node evicts the leader, and the PodDisruptionBudget then blocks the drain of a second node', async () => {
-    const namespace = await useNamespace('drain');
-    const ensemble = await Ensemble.install(namespace);
-    const writer = await useWriter(ensemble);
-    const pods = await ensemble.pods();
-    const leader = await ensemble.leader();
-    const otherNodes = pods.filter(({ name }) => name !== leader.name).map(({ node }) => node);
-    const uncordon = await cordonOtherNodes(namespace, otherNodes);
-    // Drain only ZooKeeper pods, so that the drain does not wait for other pods that earlier tests left terminating.
-    const drain = [...DRAIN, '--pod-selector=app.kubernetes.io/name=zookeeper'];
+it('draining a node evicts the leader, and the PodDisruptionBudget then blocks the drain of a second node', async () => {
+  const namespace = await useNamespace('drain');
+  const ensemble = await Ensemble.install(namespace);
+  const writer = await useWriter(ensemble);
+  const pods = await ensemble.pods();
+  const leader = await ensemble.leader();
+  const otherNodes = pods.filter(({ name }) => name !== leader.name).map(({ node }) => node);
+  const uncordon = await cordonOtherNodes(namespace, otherNodes);
+  // Drain only ZooKeeper pods, so that the drain does not wait for other pods that earlier tests left terminating.
+  const drain = [...DRAIN, '--pod-selector=app.kubernetes.io/name=zookeeper'];
 
-    await namespace.kubectl(...drain, leader.node);
-    await writer.waitForWrites();
-    const second = await namespace.tryRun('kubectl', ...drain, '--timeout=10s', otherNodes[0] ?? '');
-    expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('disruption budget') });
+  await namespace.kubectl(...drain, leader.node);
+  await writer.waitForWrites();
+  const second = await namespace.tryRun('kubectl', ...drain, '--timeout=10s', otherNodes[0] ?? '');
+  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('disruption budget') });
 
-    await uncordon();
-    await ensemble.waitUntilHealthy();
-    const replaced = (await ensemble.pods()).filter(({ uid }) => !pods.some((pod) => pod.uid === uid));
-    expect(replaced.map(({ name }) => name)).toEqual([leader.name]);
-    await writer.verifyNoWriteLost();
-  });
+  await uncordon();
+  await ensemble.waitUntilHealthy();
+  const replaced = (await ensemble.pods()).filter(({ uid }) => !pods.some((pod) => pod.uid === uid));
+  expect(replaced.map(({ name }) => name)).toEqual([leader.name]);
+  await writer.verifyNoWriteLost();
+});
 
 it('the ensemble keeps serving while the node of the leader is powered off, and the former leader rejoins when its node boots', async () => {
   const namespace = await useNamespace('dead-node');

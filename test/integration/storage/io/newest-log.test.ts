@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { retryAssertions } from '../../../../scripts/lib/poll.ts';
 import { observeVolumeLayout, readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
 import type { ConsentChecker } from '../../../../src/storage/overridable-errors.ts';
 import { findIgnoredTransactions } from '../../../../src/storage/recovery-chain.ts';
@@ -14,6 +13,7 @@ import {
   makeTestZxid,
   writeDataFile,
 } from '../../../support/data-files.ts';
+import { retryAssertions } from '../../../support/poll.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 
 const VERSION = { major: 3, minor: 9, patch: 6 };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { measureGaps } from '../../../../scripts/lib/cluster-ensemble/gaps.ts';
+import { measureGaps } from '../../../support/cluster-ensemble/gaps.ts';
 
 /** Builds a list of acknowledged writes, sorted by time, from the times at which each client got an acknowledgement. */
 function writesAt(timesByClient: Record<string, number[]>) {

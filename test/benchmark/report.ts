@@ -1,0 +1,116 @@
+/** The results of the benchmarks, as a table or as JSON. The field names of the types are those of `--output json`. */
+import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { availableParallelism, totalmem } from 'node:os';
+import { join } from 'node:path';
+import { formatMarkdownTable } from '../../scripts/lib/markdown-table.ts';
+import type { Installation } from '../support/local-ensemble/launch.ts';
+import { median, percentile } from './statistics.ts';
+
+/** A limit on the value itself, or on its ratio to the reference. */
+export interface Target {
+  readonly of: 'ratio' | 'value';
+  readonly word: 'at most' | 'at least';
+  readonly limit: number;
+}
+
+/** The lower and the upper quartile of the samples. */
+type Spread = readonly [number, number];
+
+/** One result. The value is a median unless `what` says otherwise. */
+export interface Measurement {
+  readonly what: string;
+  readonly unit: 'ms' | 'bytes' | 'MiB' | 'MB' | '%' | 'per s' | 'in all';
+  readonly value: number;
+  readonly spread?: Spread;
+  /** The baseline, which was measured in alternation with the value. */
+  readonly reference?: { readonly what: string; readonly value: number; readonly spread?: Spread };
+  readonly target?: Target | undefined;
+  /** The number of samples behind the value. */
+  readonly runs: number;
+}
+
+/** A result, or the reason why there is none. */
+export type Row = Measurement | { readonly what: string; readonly why: string };
+
+export const ratioAtMost = (limit: number): Target => ({ of: 'ratio', word: 'at most', limit });
+export const ratioAtLeast = (limit: number): Target => ({ of: 'ratio', word: 'at least', limit });
+export const valueAtMost = (limit: number): Target => ({ of: 'value', word: 'at most', limit });
+
+/** Summarizes the samples of zk-entrypoint and of zkServer.sh. */
+export function compareSamples(
+  ours: readonly number[],
+  plain: readonly number[],
+): Pick<Measurement, 'value' | 'spread' | 'reference' | 'runs'> {
+  const summarize = (samples: readonly number[]) => ({
+    value: median(samples),
+    spread: [percentile(samples, 25), percentile(samples, 75)] as const,
+  });
+  return { ...summarize(ours), reference: { what: 'zkServer.sh', ...summarize(plain) }, runs: ours.length };
+}
+
+interface Machine {
+  readonly cores: number;
+  readonly memoryGiB: number;
+  readonly node: string;
+  readonly java: string;
+  readonly zookeeper: string;
+}
+
+export function describeMachine({ javaHome, zkHome }: Installation): Machine {
+  const { stderr } = spawnSync(join(javaHome, 'bin/java'), ['-version'], { encoding: 'utf8' });
+  const jars = readdirSync(join(zkHome, 'lib')).join('\n');
+  return {
+    cores: availableParallelism(),
+    memoryGiB: Math.round(totalmem() / 2 ** 30),
+    node: process.versions.node,
+    java: /version "([^"]+)"/.exec(stderr)?.[1] ?? 'unknown',
+    zookeeper: /^zookeeper-(\d[\d.]*)\.jar$/m.exec(jars)?.[1] ?? 'unknown',
+  };
+}
+
+export function formatJson(machine: Machine, rows: readonly Row[]): string {
+  const results = rows.map((row) =>
+    'why' in row ? row : { ...row, ratio: computeRatio(row), met: meetsTarget(row) },
+  );
+  return JSON.stringify({ machine, rows: results }, null, 2);
+}
+
+export function formatTable(machine: Machine, rows: readonly Row[]): string {
+  const { cores, memoryGiB, node, java, zookeeper } = machine;
+  const header = ['what', 'zk-entrypoint', 'compared with', 'ratio', 'target', 'runs'];
+  const measurements = rows.filter((row) => 'value' in row);
+  return [
+    `${cores} cores, ${memoryGiB} GiB of memory; Node ${node}, Java ${java}, ZooKeeper ${zookeeper}\n`,
+    ...(measurements.length > 0 ? [formatMarkdownTable([header, ...measurements.map(formatCells)])] : []),
+    ...rows.filter((row) => 'why' in row).map(({ what, why }) => `${what}: not measured: ${why}`),
+  ].join('\n');
+}
+
+function formatCells(row: Measurement): string[] {
+  const { what, unit, value, spread, reference, target, runs } = row;
+  const round = (amount: number) => Number(amount.toPrecision(3));
+  const formatAmount = (amount: number, quartiles?: Spread) =>
+    unit === 'in all'
+      ? String(amount)
+      : `${round(amount)} ${unit}${quartiles ? ` (${quartiles.map(round).join(' to ')})` : ''}`;
+  return [
+    what,
+    formatAmount(value, spread),
+    reference ? `${reference.what}: ${formatAmount(reference.value, reference.spread)}` : '',
+    computeRatio(row)?.toFixed(2) ?? '',
+    target ? `${target.word} ${target.limit}: ${meetsTarget(row) ? 'met' : 'MISSED'}` : '',
+    String(runs),
+  ];
+}
+
+function computeRatio({ value, reference }: Measurement): number | undefined {
+  return reference === undefined || reference.value === 0 ? undefined : value / reference.value;
+}
+
+function meetsTarget(row: Measurement): boolean | undefined {
+  const { target } = row;
+  if (target === undefined) return undefined;
+  const figure = target.of === 'value' ? row.value : (computeRatio(row) ?? Number.NaN);
+  return target.word === 'at most' ? figure <= target.limit : figure >= target.limit;
+}

@@ -1,0 +1,48 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { useWriter } from '../../../../support/cluster/fixtures.ts';
+import { ManagedRelease } from '../../../../support/cluster/managed-release.ts';
+import { eventually, setNodePower } from '../../../../support/cluster-ensemble/cluster.ts';
+
+/** No other pod of the release can share a node with a member, so they all run on the fourth worker. */
+const AFFINITY = {
+  podAntiAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      {
+        topologyKey: 'kubernetes.io/hostname',
+        labelSelector: { matchLabels: { 'app.kubernetes.io/instance': 'zk' } },
+      },
+    ],
+  },
+};
+
+it('an upgrade succeeds although the node of the controller and of the waiting Job reboots', async () => {
+  const release = await ManagedRelease.create(
+    'managed-reboot',
+    3,
+    `--set-json=affinity=${JSON.stringify(AFFINITY)}`,
+  );
+  const { namespace } = release;
+  const writer = await useWriter(release);
+  const epoch = await release.epoch();
+
+  const upgrade = release.tryUpgrade('--set=logLevel=WARN');
+  await eventually(async () =>
+    expect(await namespace.kubectl('logs', 'job/zk-upgrade')).toContain('waiting for the Deployment'),
+  );
+  const node = await namespace.kubectl(
+    'get',
+    'pod',
+    await release.waitForFirstRestart(),
+    '--output=jsonpath={.spec.nodeName}',
+  );
+  onTestFinished(() => setNodePower(node, 'on'));
+  await setNodePower(node, 'off');
+  await eventually(async () => expect(await namespace.kubectl('get', 'node', node)).toContain('NotReady'));
+  await setNodePower(node, 'on');
+
+  const { isDone, output } = await upgrade;
+  expect(isDone, output).toBe(true);
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 1n);
+  await writer.verifyNoWriteLost();
+});
