@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Leaves a leader on a dead host without waiting for syncLimit, if enough voters are within reach to elect another. ZooKeeper then
- * reacts as it does to a killed process. docs/design-extension.md explains the rules.
+ * reacts as it does to a killed process. docs/design/extension.md explains the rules.
  */
 final class DeadNodeWatch implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(DeadNodeWatch.class);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The time during which a leader knows that it has no successor. A follower does not leave early until this long after it has answered
- * a ping, so the lease lasts until the voters whose answers have run out are a quorum. docs/design-extension.md has the whole rule,
+ * a ping, so the lease lasts until the voters whose answers have run out are a quorum. docs/design/extension.md has the whole rule,
  * and test/unit/quorum/lease-model.ts checks it.
  */
 final class Lease {

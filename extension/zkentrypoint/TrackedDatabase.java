@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A database that remembers the order in which it applied transactions, and can therefore tell whether its transaction log has
- * a gap. docs/design-extension.md explains why these rules are sufficient.
+ * a gap. docs/design/extension.md explains why these rules are sufficient.
  */
 final class TrackedDatabase extends BoundedDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);

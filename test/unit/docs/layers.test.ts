@@ -1,4 +1,4 @@
-/** The table of modules in docs/design.md is the one list of layers. */
+/** The table of modules in docs/design/README.md is the one list of layers. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { expect, it } from 'vitest';
@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const ROOT = join(import.meta.dirname, '../../..');
 const SOURCE = join(ROOT, 'src');
 const layers = Array.from(
-  readFileSync(join(ROOT, 'docs/design.md'), 'utf8').matchAll(/^\| `(\w+)\/` /gm),
+  readFileSync(join(ROOT, 'docs/design/README.md'), 'utf8').matchAll(/^\| `(\w+)\/` /gm),
   ([, name]) => name,
 );
 const getLayer = (path: string) => layers.indexOf(relative(SOURCE, path).split('/')[0]);
