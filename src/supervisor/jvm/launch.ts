@@ -177,7 +177,7 @@ export function launchJvm(context: MemberContext, options: LaunchOptions): Jvm {
     jsonConverter,
     onStderr(text) {
       fatalErrorMonitor.handleStderr(text);
-      reportExtensionFailure(fatalErrorMonitor.stderrTail, context.state, options.findingStore);
+      reportExtensionFailure(fatalErrorMonitor.stderrTail, context, options.findingStore);
     },
   });
   context.state.jvm = jvm;
@@ -190,10 +190,16 @@ function buildTrustedLogFlags({ volume }: MemberState): string[] {
   return zxid === undefined ? [] : [`-Dzkentrypoint.logTrustedFrom=${formatZxid(zxid)}`];
 }
 
-function reportExtensionFailure(stderr: string, state: MemberState, findingStore: FindingStore): void {
+function reportExtensionFailure(
+  stderr: string,
+  { state, stateFile }: MemberContext,
+  findingStore: FindingStore,
+): void {
   const [, error] = EXTENSION_FAILURE_PATTERN.exec(stderr) ?? [];
   if (error === undefined || state.observation.hasExtensionFailed) return;
   state.updateObservation({ hasExtensionFailed: true });
+  // No sync will be announced now (see wasNeverNeeded).
+  void stateFile.update(({ begun }) => (begun ? { begun: { ...begun, syncedAfter: '0' } } : {}));
   findingStore.report([createExtensionFinding(`Java could not load it (${error})`)]);
 }
 

@@ -34,6 +34,7 @@ export class ReachRecorder {
   /** The last of them, or a later one that was reported in another way. */
   #committedZxid: bigint | undefined;
   #isStandalone = false;
+  #syncCount = 0;
   #lastRecord = { fileNames: '', committedZxid: -1n, atMs: 0 };
 
   constructor(context: Pick<MemberContext, 'signal' | 'state' | 'stateFile'>) {
@@ -50,6 +51,7 @@ export class ReachRecorder {
     const fileNames = [...data.snapshots, ...log.logs].map(({ name }) => name).join();
     const hasSameFiles = fileNames === this.#lastRecord.fileNames;
     if (hasSameFiles && monotonicMs() - this.#lastRecord.atMs < RECORD_INTERVAL_MS) return;
+    const syncCount = this.#syncCount;
     const committedZxid = await this.#queryCommittedZxid();
     if (committedZxid === undefined || signal.aborted) return;
     this.#lastRecord = { ...this.#lastRecord, atMs: monotonicMs() };
@@ -59,7 +61,8 @@ export class ReachRecorder {
     // The volume lock may already be released if the supervisor is exiting.
     if (signal.aborted || stateData === undefined) return;
     if (!isDeepStrictEqual(formatReach(reach, stateData).reached ?? stateData.reached, stateData.reached))
-      await stateFile.update((current) => formatReach(reach, current));
+      // The record would erase the notice of a sync that has begun since the query.
+      await stateFile.update((current) => (syncCount === this.#syncCount ? formatReach(reach, current) : {}));
     // Measure again next time if the log was behind the server, or if the state file could not be written.
     const isRecorded =
       isEpochStart(committedZxid) || readReach(state.volume.stateData).zxids.includes(committedZxid);
@@ -76,6 +79,7 @@ export class ReachRecorder {
     const { signal, state, stateFile } = this.#context;
     const syncedAfter = (state.volume.contents.listing.data.snapshots[0]?.zxid ?? 0n).toString(16);
     if (signal.aborted) return Promise.resolve();
+    this.#syncCount += 1;
     return stateFile.update(({ begun }) => (begun ? { begun: { ...begun, syncedAfter } } : {}));
   }
 

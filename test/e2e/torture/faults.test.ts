@@ -18,7 +18,9 @@ const SAMPLE = [
   'log removed',
 ];
 
-it('an ensemble keeps every acknowledged write while faults are injected', async () => {
+it('an ensemble keeps every acknowledged write while faults are injected', {
+  timeout: 3_700_000,
+}, async () => {
   const kinds = isLongTestRun ? [] : ['--only', SAMPLE.join()];
   const { exitCode, all } = await execa(torture, ['--each-kind', '--seed', '1', ...kinds], {
     all: true,

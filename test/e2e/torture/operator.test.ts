@@ -4,7 +4,9 @@ import { expect, it } from 'vitest';
 
 const torture = join(import.meta.dirname, '../../../scripts/torture/start');
 
-it("the results of an operator's commands are true in a seeded sequence with interruptions", async () => {
+it("the results of an operator's commands are true in a seeded sequence with interruptions", {
+  timeout: 1_900_000,
+}, async () => {
   const { exitCode, all } = await execa(torture, ['--operator', '--commands', '20', '--seed', '3'], {
     all: true,
     reject: false,

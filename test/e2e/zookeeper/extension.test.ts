@@ -10,6 +10,7 @@ import {
   listMemberSnapshots,
   openMemberSession,
   read,
+  readMemberStateFile,
   stop,
   write,
 } from '../../support/local-ensemble/member-actions.ts';
@@ -213,6 +214,7 @@ describe.runIf(isSupported)('an extension that cannot be used', () => {
     expect(status).toContain(reason);
     expect(member.readLog()).toContain('zookeeper.snapshotSizeFactor = -1');
     expect(member.readLog()).not.toContain('extension is active');
+    expect(readMemberStateFile(member).begun.syncedAfter).toBe('0');
   });
 });
 

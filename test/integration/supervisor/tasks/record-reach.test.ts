@@ -1,0 +1,40 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { listVolume } from '../../../../src/storage/io/list-data-files.ts';
+import { ReachRecorder } from '../../../../src/supervisor/tasks/record-reach.ts';
+import { buildTxns, encodeLog, encodeSnapshot, writeVolume } from '../../../support/data-files.ts';
+import { createTempDirectory } from '../../../support/run-program.ts';
+import { startRespondingServer } from '../../../support/tcp-servers.ts';
+import { createMember, createVolume } from '../../../unit/supervisor/startup/member.ts';
+
+it.each([
+  ['ends the notice of an earlier sync', false, undefined],
+  ['keeps the notice of a sync that begins while it measures', true, '0'],
+])('a new record %s', async (_, beginsSync, syncedAfter) => {
+  const server = await startRespondingServer(() => {
+    if (beginsSync) void recorder.expectSnapshot();
+    return 'Zookeeper version: 3.9.6\nZxid: 0x100000005\nMode: follower\n';
+  });
+  onTestFinished(async () => server[Symbol.asyncDispose]());
+  const dataDir = createTempDirectory();
+  const directories = { dataDir, dataLogDir: dataDir };
+  writeVolume(directories, {
+    'snapshot.0': encodeSnapshot([]),
+    'log.100000001': encodeLog(buildTxns(1, 1, 5)),
+    currentEpoch: Buffer.from('1'),
+  });
+  const base = await createMember();
+  const settings = { ...base.config.settings, ...directories, clientPort: server.port };
+  const member = { ...base, config: { ...base.config, settings, input: { extension: { jar: 'a.jar' } } } };
+  const stateData = { consents: [], begun: { voters: [1, 2, 3], syncedAfter: '0' } };
+  const contents = { listing: listVolume(directories, base.config.distribution.version) };
+  const recorder: ReachRecorder = new ReachRecorder({
+    signal: new AbortController().signal,
+    state: { member, observation: { member }, volume: { ...createVolume(base), contents, stateData } },
+    stateFile: {
+      update: async (change: (data: object) => object) => Object.assign(stateData, change(stateData)),
+    },
+  } as never);
+
+  await recorder.poll();
+  expect(stateData.begun.syncedAfter).toBe(syncedAfter);
+});
