@@ -73,8 +73,10 @@ for (const role of ['followers', 'observers'] as const) {
       wipeMemberVolume(learner);
       await saturateLinks(ensemble, roles.followers.slice(0, 1), load, () => {
         learner.start();
-        return waitForServingMembers(learner);
+        // The learner may never catch up under this load, and plain ZooKeeper's leader then runs out of heap.
+        return sleep(LOAD_MS);
       });
+      await waitForServingMembers(learner);
     },
   });
 }
