@@ -31,8 +31,9 @@ cpSync(repositoryDir, repositoryCopyDir, {
 });
 for (const name of SYMLINKED_DIRS) symlinkSync(join(repositoryDir, name), join(repositoryCopyDir, name));
 // A mutated extension must not end up in the installation that other tests use.
-const zkHome = join(repositoryCopyDir, 'zookeeper');
-cpSync(process.env['ZK_HOME'] ?? '', zkHome, { recursive: true, dereference: true });
+const sharedHome = process.env['ZK_HOME'] ?? '';
+const zkHome = join(repositoryCopyDir, basename(sharedHome));
+cpSync(sharedHome, zkHome, { recursive: true, dereference: true });
 process.env['ZK_HOME'] = zkHome;
 delete process.env['ZK_ENTRYPOINT_TEST_HOME'];
 

@@ -75,15 +75,13 @@ export async function expectNoElection(
   const leader = await ensemble.leader();
   const before = countElections();
   expect(before).not.toContain(0);
-  await expectNoLostWritesDuring(
-    members,
-    () =>
-      disturb(
-        leader,
-        members.filter((member) => member !== leader),
-      ).finally(ensemble.heal),
-    pauseMs,
-  );
+  const others = members.filter((member) => member !== leader);
+  const run = async () => {
+    await disturb(leader, others).finally(ensemble.heal);
+    // An election should fail the last assertion, and not the reading of the writes.
+    await waitForServingMembers(...members);
+  };
+  await expectNoLostWritesDuring(members, run, pauseMs);
   expect(countElections()).toEqual(before);
 }
 

@@ -108,6 +108,12 @@ describe('a roll-out', () => {
     expect(voters.changes).toEqual(changes);
   });
 
+  it('replaces no pod while voters outside the cluster are down, and the quorum needs every pod', async () => {
+    const voters = Object.assign(healthy(3), { ids: [0, 1, 2, 3, 4], externalIds: [3, 4] });
+    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('would have no quorum');
+    expect(voters.changes).toEqual([]);
+  });
+
   it('waits until a restore is over', async () => {
     const voters = Object.assign(healthy(3), { restoringUntilMs: 200_000 });
     voters.onDelete = () => expect(voters.nowMs).toBeGreaterThanOrEqual(200_000);

@@ -26,6 +26,8 @@ export class Voters {
   newState: State = 'serving';
   replicas: number;
   ids: number[];
+  /** The voters outside the cluster, which are down. */
+  externalIds: number[] = [];
   readonly pods: { state: State; revision: string; uid: number; downSince?: string }[];
   readonly otherPods: object[] = [];
   readonly changes: string[] = [];
@@ -174,7 +176,7 @@ export class Voters {
       const voterIds = this.countedIds ?? this.ids;
       const members = [...new Set([...this.ids, ...this.pods.keys()])].map((id) => ({
         id,
-        name: `zk-${id}.zk`,
+        name: this.externalIds.includes(id) ? `vm-${id}.example` : `zk-${id}.zk`,
         votes: voterIds.includes(id),
         serves: serving.includes(id),
         ...(serving.includes(id) && { mode: 'follower' }),
