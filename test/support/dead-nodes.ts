@@ -78,8 +78,8 @@ export async function expectNoElection(
   const others = members.filter((member) => member !== leader);
   const run = async () => {
     await disturb(leader, others).finally(ensemble.heal);
-    // An election should fail the last assertion, and not the reading of the writes.
-    await waitForServingMembers(...members);
+    // After an election, reading the writes could fail without naming the cause.
+    expect(countElections()).toEqual(before);
   };
   await expectNoLostWritesDuring(members, run, pauseMs);
   expect(countElections()).toEqual(before);
