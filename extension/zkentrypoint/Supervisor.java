@@ -71,7 +71,7 @@ final class Supervisor {
   static boolean allowsSnapshot(QuorumPeer peer) {
     // With observerMasterPort, an observer syncs from a follower.
     long sender = peer.observer != null ? peer.observer.getLearnerMasterId() : -1;
-    return allows("snapshot " + (sender >= 0 ? sender : peer.getCurrentVote().getId()), getTimeLimitMs(peer));
+    return !IS_LISTENING || allows("snapshot " + (sender >= 0 ? sender : peer.getCurrentVote().getId()), getTimeLimitMs(peer));
   }
 
   /** Leaves most of initLimit to the sync itself. */
