@@ -192,14 +192,15 @@ function buildTrustedLogFlags({ volume }: MemberState): string[] {
 
 function reportExtensionFailure(
   stderr: string,
-  { state, stateFile }: MemberContext,
+  { signal, state, stateFile }: MemberContext,
   findingStore: FindingStore,
 ): void {
   const [, error] = EXTENSION_FAILURE_PATTERN.exec(stderr) ?? [];
   if (error === undefined || state.observation.hasExtensionFailed) return;
   state.updateObservation({ hasExtensionFailed: true });
-  // No sync will be announced now (see wasNeverNeeded).
-  void stateFile.update(({ begun }) => (begun ? { begun: { ...begun, syncedAfter: '0' } } : {}));
+  // Without the extension, a sync can begin without notice. An exiting supervisor may have released the volume lock.
+  if (!signal.aborted)
+    void stateFile.update(({ begun }) => (begun ? { begun: { ...begun, syncedAfter: '0' } } : {}));
   findingStore.report([createExtensionFinding(`Java could not load it (${error})`)]);
 }
 
