@@ -1,4 +1,5 @@
 /** The released commits, with which every later build stays compatible. */
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /** Oldest first. Shell scripts read the same file. */
@@ -17,4 +18,16 @@ export function listReleasesSince(commit: string): readonly string[] {
   const index = RELEASED_COMMITS.indexOf(commit);
   if (index < 0) throw new Error(`${commit} is not a released commit`);
   return RELEASED_COMMITS.slice(index);
+}
+
+export function readReleasedFile(commit: string, path: string): string {
+  const git = ['-c', 'safe.directory=*', 'show', `${commit}:${path}`];
+  return execFileSync('git', git, { cwd: import.meta.dirname, encoding: 'utf8' });
+}
+
+/** Like `listReleasesSince`, but leaves out the releases that did not change the file. */
+export function listReleasesThatChanged(path: string, since: string): readonly string[] {
+  const commits = listReleasesSince(since);
+  const texts = commits.map((commit) => readReleasedFile(commit, path));
+  return commits.filter((_, index) => texts[index] !== texts[index - 1]);
 }

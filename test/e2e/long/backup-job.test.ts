@@ -17,12 +17,13 @@ import {
   startMembers,
   waitForServingMembers,
 } from '../../support/real-members.ts';
-import { LATEST_RELEASE, listReleasesSince } from '../../support/releases.ts';
+import { LATEST_RELEASE, listReleasesThatChanged, readReleasedFile } from '../../support/releases.ts';
 import { writeShellScript } from '../../support/run-program.ts';
 import { findFreePortString } from '../../support/supervised-process.ts';
 
 const SCHEDULED = { ZK_BACKUP_SCHEDULED: 'true' };
 const EARLIER_COMMIT = '46140bbc';
+const JOB_SCRIPT = 'chart/files/job.sh';
 const launch = createEntrypointLaunch(SCHEDULED);
 
 let ensemble: Awaited<ReturnType<typeof startMembers<1>>>;
@@ -47,7 +48,7 @@ async function runJob(day: number, variables: Readonly<Record<string, string>> =
 
 function writeEarlierScript(commit = EARLIER_COMMIT): string {
   const path = join(ensemble.directory, 'earlier-job.sh');
-  writeFileSync(path, execFileSync('git', ['show', `${commit}:chart/files/job.sh`]));
+  writeFileSync(path, readReleasedFile(commit, JOB_SCRIPT));
   return path;
 }
 
@@ -141,11 +142,14 @@ it('two ensembles that share a directory and a schedule keep their own archives,
   expect(await read(member, '/other')).toBe('data');
 });
 
-it.each(listReleasesSince(EARLIER_COMMIT))('the job of %s still updates the metric', async (commit) => {
-  const before = (await readBackupTime(ensemble)) || 0;
-  expect(await job.backUp(1, {}, writeEarlierScript(commit))).toMatchObject({ exitCode: 0 });
-  expect(await readBackupTime(ensemble)).toBeGreaterThan(before);
-});
+it.each(listReleasesThatChanged(JOB_SCRIPT, EARLIER_COMMIT))(
+  'the job of %s still updates the metric',
+  async (commit) => {
+    const before = (await readBackupTime(ensemble)) || 0;
+    expect(await job.backUp(1, {}, writeEarlierScript(commit))).toMatchObject({ exitCode: 0 });
+    expect(await readBackupTime(ensemble)).toBeGreaterThan(before);
+  },
+);
 
 it('the job backs up a member of the latest release', async () => {
   const releaseLaunch = createEarlierEntrypointLaunch(LATEST_RELEASE, SCHEDULED);

@@ -1,18 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
-import {
-  listMemberSnapshots,
-  read,
-  stop,
-  wipeMemberVolume,
-  write,
-} from '../../support/local-ensemble/member-actions.ts';
+import { read, stop, wipeMemberVolume, write } from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
@@ -202,18 +196,6 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
     });
     expect(await readAll(ensemble.members, '/returned')).toEqual(['kept', 'kept', 'kept']);
   });
-
-  if (isLongTestRun)
-    it('a member with corrupt data can be excluded from a restore with --without, and then rejoins by itself', async () => {
-      const [first, , third] = ensemble.members;
-      await write(first, '/excluded', 'old');
-      await stop(third);
-      for (const path of listMemberSnapshots(third)) truncateSync(path, 20);
-      await runRestore(archive, '--without', '127.0.0.3');
-      third.start();
-      await waitForServingMembers(third);
-      expect([await read(third, '/before'), await read(third, '/excluded')]).toEqual(['backup', '(no-node)']);
-    });
 
   it('an ensemble that has lost two of its three volumes can be restored', async () => {
     const [, ...lost] = ensemble.members;

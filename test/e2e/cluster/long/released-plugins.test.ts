@@ -1,12 +1,12 @@
 /** The commands that need Kubernetes. test/e2e/long/released-plugins.test.ts has the others. */
-import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { collectWrites, expectRestoredState } from '../../../support/cluster/restore.ts';
-import { eventually, IMAGE, REPOSITORY } from '../../../support/cluster-ensemble/cluster.ts';
+import { eventually, IMAGE } from '../../../support/cluster-ensemble/cluster.ts';
 import { CHART_IMAGE_FLAGS, Ensemble } from '../../../support/cluster-ensemble/ensemble.ts';
-import { listReleasesSince } from '../../../support/releases.ts';
+import { listReleasesSince, listReleasesThatChanged, readReleasedFile } from '../../../support/releases.ts';
 
+const PLUGIN = 'bin/kubectl-zk';
 const FIRST_RELEASES = {
   scale: '081c2795',
   restart: '46140bbc',
@@ -43,14 +43,11 @@ async function operate(
   await expectRestoredState(writer, { kept, undone: [] });
 }
 
-it.each(listReleasesSince(FIRST_RELEASES.scale))('the plugin of %s operates this image', async (commit) => {
+const COMMITS = listReleasesThatChanged(PLUGIN, FIRST_RELEASES.scale);
+
+it.each(COMMITS)('the plugin of %s operates this image', async (commit) => {
   const namespace = await useNamespace('released-plugin');
-  const { stdout } = execaSync(
-    'git',
-    ['-c', `safe.directory=${REPOSITORY}`, 'show', `${commit}:bin/kubectl-zk`],
-    { cwd: REPOSITORY },
-  );
-  namespace.writeFile('saved-plugin', `${stdout}\n`);
+  namespace.writeFile('saved-plugin', readReleasedFile(commit, PLUGIN));
   const ensemble = await Ensemble.install(namespace, { components: ['fewer-nodes'] });
   await operate(ensemble, 'sh saved-plugin', (command) =>
     listReleasesSince(FIRST_RELEASES[command]).includes(commit),
