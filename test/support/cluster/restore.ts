@@ -155,11 +155,12 @@ export function restoreWithPause(
   command: string,
   ...args: readonly string[]
 ) {
+  // The plugin takes any output after that of the step for a lost connection.
   const script = `#!/bin/sh
 PATH=\${PATH#*:}
 kubectl "$@" || exit
 case "$*" in
-  *zk-2*restore-step?${step}*) until [ "$(wc -l <pause/done)" -ge 2 ]; do sleep 0.1; done; ${command} ;;
+  *zk-2*restore-step?${step}*) until [ "$(wc -l <pause/done)" -ge 2 ]; do sleep 0.1; done; { ${command}; } >/dev/null ;;
   *restore-step?${step}*) echo >>pause/done ;;
 esac
 `;

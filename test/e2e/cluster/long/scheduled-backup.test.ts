@@ -68,6 +68,10 @@ it('when every member is in CrashLoopBackOff, reinstalling the Helm chart with r
   expect(await restore(namespace, 'zk.tar', '--dry-run')).toContain('would succeed');
 
   const kept = await collectWrites(writer);
+  // The manual's way to repeat the restore Job, which must leave a running ensemble alone.
+  await namespace.shell(
+    'kubectl delete job -l app.kubernetes.io/instance=zk,app.kubernetes.io/component=restore',
+  );
   await namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', '--wait', '--wait-for-jobs');
   expect(await readJobLogs(namespace)).toContain('nothing was restored');
   await expectRestoredState(writer, { kept, undone: [] });
