@@ -11,7 +11,10 @@ import {
   withoutValue,
 } from '../../support/helm.ts';
 
-const paths = parseChartValues(readFileSync(join(CHART_PATH, 'values.yaml'), 'utf8')).map(({ path }) => path);
+// listObjects has an effect only with a cluster.
+const paths = parseChartValues(readFileSync(join(CHART_PATH, 'values.yaml'), 'utf8'))
+  .map(({ path }) => path)
+  .filter((path) => path !== 'listObjects');
 
 const cases = CHART_VALUE_SETS.flatMap(({ name, values }) =>
   paths.filter((path) => hasValueAtPath(values, path)).map((path) => ({ name, path, values })),

@@ -3,8 +3,11 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import jute from 'node-zookeeper-client/lib/jute/index.js';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
+import { buildJuteRecord } from '../../../src/zookeeper/io/protocol.ts';
+import { Session } from '../../../src/zookeeper/io/session.ts';
 import {
   DISCONNECT_MESSAGE,
   expectFailover,
@@ -228,17 +231,19 @@ describeWatch('the watch for dead nodes', () => {
     await expectNoElection(ensemble, (leader) => isolateBriefly(ensemble, leader));
   });
 
-  it('answers reads on a leader of two voters while the other is paused, because it can have no successor', async () => {
+  it('answers `sync` on a leader of two voters while the other is paused, because it can have no successor', async () => {
     const ensemble = await startForTest(2, createEntrypointLaunch(PATIENT_SETTINGS));
     const leader = await ensemble.leader();
-    const session = await openMemberSession(leader);
+    const session = await Session.open({ host: leader.host, port: leader.port, timeoutMs: 30_000 });
+    if ('kind' in session) throw new Error(session.message);
     onTestFinished(() => session.close());
     await pause(
       ensemble.members.filter((member) => member !== leader),
       'JVM',
       async () => {
         await sleep(SILENCE_MS);
-        expect(await session.get('/')).toMatchObject({ kind: 'done' });
+        const reply = await session.request(jute.OP_CODES.SYNC, buildJuteRecord(['ustring', '/']), () => '');
+        expect(reply).toMatchObject({ kind: 'done' });
       },
     );
   });

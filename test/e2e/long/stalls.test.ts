@@ -15,7 +15,8 @@ import {
 
 /** Only the transaction logs hang, so the supervisor's own write succeeds. */
 const ONLY_THE_LOG = { pathPrefix: 'datalog/version-2/log.' };
-const LONG_SYNC_LIMIT = { env: { ZK_SYNC_LIMIT: '2000' } };
+/** A leader without a quorum also gives up after the longest session timeout. */
+const LONG_SYNC_LIMIT = { env: { ZK_SYNC_LIMIT: '2000', ZK_MAX_SESSION_TIMEOUT: '600000' } };
 const LONGER_THAN_A_STALL_MS = 16_000;
 
 async function expectWritesToResume(writer: Writer, member: LocalMember): Promise<void> {

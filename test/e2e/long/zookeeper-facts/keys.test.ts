@@ -49,8 +49,10 @@ const KEYS_ONLY_IN_3_4 = ['followers', 'fsync_threshold_exceed_count'];
 
 it('every `mntr` metric name that zk-entrypoint uses exists in the newest ZooKeeper jar, except for names that are specific to ZooKeeper 3.4', () => {
   const strings = new Set(extractClassStrings(home, /^org\/apache\/zookeeper\/server\//));
-  // ZooKeeper builds the per-namespace keys at runtime, so they are not in the jar.
-  const literalKeys = [...MNTR_METRIC_NAMES.keys()].filter((key) => !key.endsWith('_per_namespace'));
+  // ZooKeeper builds the per-namespace keys at runtime, and the extension adds lease_lapse_ms, so they are not in the jar.
+  const literalKeys = [...MNTR_METRIC_NAMES.keys()].filter(
+    (key) => !key.endsWith('_per_namespace') && key !== 'lease_lapse_ms',
+  );
   const missing = literalKeys.filter((key) => !strings.has(key) && !strings.has(`zk_${key}`));
   if (version === formatZooKeeperVersion(NEWEST_TESTED_VERSION))
     expect(missing.toSorted()).toEqual(KEYS_ONLY_IN_3_4);
