@@ -23,6 +23,17 @@ describe('the fuzz harness', () => {
     expect(() => fuzz({ inputs, read, hangMs: 300 })).toThrow(/Script execution timed out/);
   });
 
+  it('the harness tolerates a machine that keeps the parser waiting', () => {
+    const cell = new Int32Array(new SharedArrayBuffer(4));
+    let count = 0;
+    const read = () => {
+      Atomics.wait(cell, 0, 0, 100);
+      count += 1;
+    };
+    fuzz({ inputs, read, runs: 10, hangMs: 500 });
+    expect(count).toBeGreaterThanOrEqual(10);
+  });
+
   it('the harness fails if a parser leaks memory', () => {
     const leaked: string[] = [];
     const read = (text: string) => leaked.push(text.padEnd(1_000, String(leaked.length)));

@@ -9,7 +9,7 @@ export const RUNS = Number(process.env['ZK_ENTRYPOINT_FUZZ_RUNS'] ?? 10_000);
 const BATCH_SIZE = 1_000;
 
 /**
- * A batch of inputs normally takes about 20 ms. If a batch exceeds this timeout, the parser is considered to hang.
+ * A batch of inputs normally takes about 20 ms. If a batch uses this much CPU time, the parser is considered to hang.
  */
 const HANG_TIMEOUT_MS = 20_000;
 
@@ -69,19 +69,25 @@ function runBatch<T>({
   seed,
   hangMs,
 }: { samples: T[]; seed: number; hangMs: number } & Pick<FuzzOptions<T>, 'read'>): void {
-  let inputCount = 0;
+  let index = 0;
   context['work'] = () => {
-    for (const sample of samples) {
-      inputCount += 1;
-      read(sample);
-    }
+    for (; index < samples.length; index += 1) read(samples[index] as T);
   };
+  const startUsage = process.cpuUsage();
   try {
-    script.runInContext(context, { timeout: hangMs });
+    while (index < samples.length)
+      try {
+        script.runInContext(context, { timeout: hangMs });
+      } catch (error) {
+        // The timeout counts wall-clock time, so a busy machine can trigger it too.
+        const { user, system } = process.cpuUsage(startUsage);
+        const isTimeout = (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
+        if (!isTimeout || (user + system) / 1_000 >= hangMs) throw error;
+      }
   } catch (error) {
-    const inputText = JSON.stringify(samples[inputCount - 1])?.slice(0, 2_000);
+    const inputText = JSON.stringify(samples[index])?.slice(0, 2_000);
     throw new Error(
-      `input ${inputCount} of seed ${seed}: ${inputText}: ${error instanceof Error ? error.message : error}`,
+      `input ${index + 1} of seed ${seed}: ${inputText}: ${error instanceof Error ? error.message : error}`,
       { cause: error },
     );
   } finally {

@@ -87,7 +87,7 @@ const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
 if (!hasPromtool) process.stderr.write('SKIPPED: promtool is not on PATH (scripts/fetch-tool promtool)\n');
 
 // promtool evaluates hours of samples, which can exceed the unit tests' timeout on a busy machine.
-describe.skipIf(!hasPromtool)('validation with promtool', { timeout: 300_000 }, () => {
+describe.skipIf(!hasPromtool)('validation with promtool', () => {
   const runPromtool = (args: readonly string[], input?: string) => {
     const cwd = join(root, 'image/monitoring');
     const { status, stdout, stderr } = spawnSync('promtool', args, { cwd, input, encoding: 'utf8' });

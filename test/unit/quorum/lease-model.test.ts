@@ -28,7 +28,7 @@ const MIXED_ENSEMBLES = {
 
 const faults = isLongTestRun ? 3 : 2;
 
-describe("the leader's lease", { timeout: 600_000 }, () => {
+describe("the leader's lease", () => {
   it.each(Object.entries(ENSEMBLES))(
     'allows no stale read and no second holder of a lock with %s',
     (_, ensemble) => {
