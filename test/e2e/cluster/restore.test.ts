@@ -24,7 +24,7 @@ const SIGNALS = ['INT', 'KILL'] as const;
 const withEachSignal = (steps: readonly RestoreStep[]) =>
   steps.flatMap((step) => SIGNALS.map((signal) => [step, signal] as const));
 
-const restartPods = (pods: string) =>
+const replacePods = (pods: string) =>
   `kubectl delete pod ${pods}; until kubectl wait --for=condition=Ready pod ${pods}; do sleep 1; done`;
 
 // These tests share one ensemble, so each test must leave the ensemble healthy.
@@ -135,12 +135,12 @@ describe('`kubectl zk restore` while a client is writing', () => {
     );
 
     it.each(['zk-1', 'zk-0 zk-1 zk-2'])(
-      'the restore fails and changes nothing if pods restart after the archive was unpacked on them (restarted pods: %s)',
+      'the restore fails and changes nothing if pods are replaced after the archive was unpacked on them (pods: %s)',
       async (pods) => {
         const state = await stateOfBackup();
-        expect(await restoreWithPause(namespace, 'stage', restartPods(pods), 'zk.tar')).toMatchObject({
-          exitCode: 69,
-          stderr: expect.stringMatching(/staged data is gone.*nothing was changed/s),
+        expect(await restoreWithPause(namespace, 'stage', replacePods(pods), 'zk.tar')).toMatchObject({
+          exitCode: 78,
+          stderr: expect.stringMatching(/planned for another pod.*nothing was changed/s),
         });
         await expectRestoredState(writer, { kept: state.undone, undone: [] });
         await restore(namespace, 'zk.tar');
@@ -148,11 +148,11 @@ describe('`kubectl zk restore` while a client is writing', () => {
       },
     );
 
-    it('if a member restarts just before it switches to the restored data, the restore fails, and completes when it is run again', async () => {
+    it('if a pod is replaced just before it switches to the restored data, the restore fails, and completes when it is run again', async () => {
       const state = await stateOfBackup();
-      expect(await restoreWithPause(namespace, 'confirm', restartPods('zk-1'), 'zk.tar')).toMatchObject({
-        exitCode: 69,
-        stderr: expect.stringMatching(/staged data is gone.*run the same command again/s),
+      expect(await restoreWithPause(namespace, 'confirm', replacePods('zk-1'), 'zk.tar')).toMatchObject({
+        exitCode: 78,
+        stderr: expect.stringMatching(/planned for another pod.*run the same command again/s),
       });
       await restore(namespace, 'zk.tar');
       await expectRestoredState(writer, state);
