@@ -197,14 +197,18 @@ async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Pro
   // The pods of a failed scale-up may never have joined.
   if (staying.length === voters.length) return;
   const { margin } = countVoters(voters, staying);
+  const usesStaticList = voters.some(({ hasStaticList }) => hasStaticList);
   const refuse = (reason: string): never => {
+    const command = formatCommand(session, `kubectl zk scale ${to} ${group}`);
+    // Restarting every member can take longer than the default timeout of a scale-down.
+    const timeoutFlag = usesStaticList ? ' --timeout 10m' : '';
     throw new CliError(
       ExitCode.refused,
-      `replicaCount=${to} would end the quorum, because ${reason}. Nothing was changed. First run: ${formatCommand(session, `kubectl zk scale ${to} ${group}`)}`,
+      `replicaCount=${to} would end the quorum, because ${reason}. Nothing was changed. First run: ${command}${timeoutFlag}`,
     );
   };
   // Members with a static list must each restart before a voter can be removed, which needs one voter to spare.
-  if (margin < 1 && voters.some(({ hasStaticList }) => hasStaticList))
+  if (margin < 1 && usesStaticList)
     refuse('the members keep their static server list until one is added or removed');
   if (margin >= 0) return;
   for (const { pod } of leaving.filter(({ role, serves }) => role === 'voter' && serves)) {

@@ -91,8 +91,7 @@ it.each([
     const scaleDown = () => upgrade(...managed, '--set=zookeeper.replicaCount=1');
     const [, advice = 'false'] =
       (await scaleDown()).stderr.match(/static server list.*First run: (.*)/) ?? [];
-    // Each member restarts first, which can take a busy machine longer than the default timeout.
-    await namespace.shell(`${advice} --timeout 10m`);
+    await namespace.shell(advice);
     expect(await scaleDown()).toMatchObject({ exitCode: 0 });
     await ensemble.waitUntilHealthy(1);
   }

@@ -297,7 +297,7 @@ describe('the Job before a managed upgrade', () => {
     [3, 2],
   ])('refuses %d to %d voters that would have to restart to leave their static list', async (from, to) => {
     await expect(check(Object.assign(healthy(from), { reconfigState: 'later' }), to)).rejects.toThrow(
-      `First run: kubectl zk scale ${to} zk`,
+      `First run: kubectl zk scale ${to} zk -n db --timeout 10m`,
     );
   });
 
