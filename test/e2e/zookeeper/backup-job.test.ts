@@ -6,6 +6,7 @@ import { read, stop, wipeMemberVolume, write } from '../../support/local-ensembl
 import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
+  getTestZooKeeperHome,
   startMembers,
   takesSnapshotAtStart,
   waitForServingMembers,
@@ -108,7 +109,8 @@ it('the job refuses volumes that were rolled back, although a new epoch has rais
   // The confirmation counts although the next run asks another member first.
   const withoutFirst = await job.backUp(3, { KEEP: '1', BEFORE_EXEC: '[ $pod != zk-0 ] || exit 1' });
   // On ZooKeeper 3.4, zk-1 has no snapshot, so the job asks zk-2.
-  expect(withoutFirst.output).toMatch(/zk-[12] -- zk-entrypoint backup --confirm/);
+  const askedPod = getTestZooKeeperHome().includes('zookeeper-3.4') ? 'zk-2' : 'zk-1';
+  expect(withoutFirst.output).toContain(`${askedPod} -- zk-entrypoint backup --confirm`);
   expect(await job.runPrintedCommand(withoutFirst.output)).toMatchObject({ exitCode: 0 });
   const confirmed = await job.backUp(4, { KEEP: '1' });
   expect(listArchives(confirmed.files), confirmed.output).toEqual([1, 2, 4].map(archiveName));
