@@ -155,7 +155,7 @@ export function restoreWithPause(
   command: string,
   ...args: readonly string[]
 ) {
-  // The plugin takes any output after that of the step for a lost connection.
+  // The command must print nothing, because the plugin reports a lost connection if output follows the step's end marker.
   const script = `#!/bin/sh
 PATH=\${PATH#*:}
 kubectl "$@" || exit

@@ -86,7 +86,6 @@ describe('the alert rules and the dashboard', () => {
 const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
 if (!hasPromtool) process.stderr.write('SKIPPED: promtool is not on PATH (scripts/fetch-tool promtool)\n');
 
-// promtool evaluates hours of samples, which can exceed the unit tests' timeout on a busy machine.
 describe.skipIf(!hasPromtool)('validation with promtool', () => {
   const runPromtool = (args: readonly string[], input?: string) => {
     const cwd = join(root, 'image/monitoring');
