@@ -6,7 +6,7 @@
 import { quorumSize } from '../config/ensemble/member.ts';
 import type { ConflictKind } from '../storage/data-copy.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
-import { type HistoryRecord, listVotersWithData } from './history.ts';
+import { type HistoryRecord, isProposal, listVotersWithData } from './history.ts';
 import { compareData, type JoinInput } from './join.ts';
 import type { Peer } from './peer.ts';
 
@@ -24,17 +24,43 @@ export interface Rival {
  * last start. A member of a running quorum has no rival, because it forms no new quorum.
  */
 export function findRival(input: JoinInput, rivalId: number | undefined): Rival | undefined {
+  if (hasRunningQuorum(input)) return undefined;
   const { own, peers } = input;
   const others = peers.filter((peer) => compareData(peer, input) !== undefined);
-  const isAlly = (peer: Peer) => !others.includes(peer) && peer.status?.history?.id === own.history?.id;
-  if (listVotersWithData(input).filter(isAlly).some(keepsQuorum)) return undefined;
   const leader =
-    others.find(({ mode }) => mode === 'leader' || mode === 'standalone') ??
+    others.find(isLeading) ??
     peers.find((peer) => peer.member.id === rivalId && (others.includes(peer) || !peer.status));
   const peer = leader ?? others.find((other) => isAboutToLead(other, others, input));
   if (peer === undefined) return undefined;
   const isLasting = leader !== undefined || isLater(peer.status ?? {}, own);
   return { peer, kind: compareData(peer, input), isLasting };
+}
+
+/**
+ * Lists the leaders that may be rivals, but whose data cannot be compared yet. A supervisor can be slow to respond,
+ * and it reports a new history only a second or so after its server has begun to serve. `earlier` is the previous
+ * result, because a slow leader may miss the next query altogether.
+ */
+export function listUnidentifiedLeaders(input: JoinInput, earlier: readonly Peer[]): Peer[] {
+  const { own, peers } = input;
+  if (!own.isHistoryConfirmed || hasRunningQuorum(input)) return [];
+  return peers.filter((peer) => {
+    const { member, status, isTimedOut, isHealthPortBlocked } = peer;
+    if (isTimedOut && earlier.some((leader) => leader.member.id === member.id)) return true;
+    if (!isLeading(peer)) return false;
+    if (status === undefined) return isTimedOut && !isHealthPortBlocked;
+    return status.history?.id !== own.history?.id && (status.volume === 'empty' || isProposal(status));
+  });
+}
+
+function isLeading({ mode }: Peer): boolean {
+  return mode === 'leader' || mode === 'standalone';
+}
+
+function hasRunningQuorum(input: JoinInput): boolean {
+  const isAlly = (peer: Peer) =>
+    compareData(peer, input) === undefined && peer.status?.history?.id === input.own.history?.id;
+  return listVotersWithData(input).filter(isAlly).some(keepsQuorum);
 }
 
 /** A quorum without a spare voter pauses while one of them restarts. Earlier versions do not report `hasServed`. */

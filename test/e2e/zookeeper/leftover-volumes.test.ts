@@ -1,5 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { fetchVerboseStatus } from '../../../src/quorum/io/supervisor-client.ts';
+import { pause } from '../../support/dead-nodes.ts';
 import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import type { LocalMember, StartOverrides } from '../../support/local-ensemble/member.ts';
 import {
@@ -124,6 +126,17 @@ if (isLongTestRun)
       first.start();
       await waitForServingMembers(first, ...leftovers);
       expect(await read(first, '/old')).toBe('kept');
+    });
+
+    it('wait for a leader whose supervisor is slow to respond', async () => {
+      const { first, leftovers } = await reinstall({ membership: 'dynamic', size: 3 });
+      await pause([first], 'supervisor', async () => {
+        for (const member of leftovers) member.start();
+        // Until the leftovers have heard each other, they wait in any case.
+        await sleep(10_000);
+        expect(leftovers.map((member) => member.jvmPid())).toEqual([undefined, undefined]);
+      });
+      await expectToWait(leftovers, /belongs to the history/);
     });
 
     it('start with consent if the new installation is gone for good', async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Peer } from '../../../src/quorum/peer.ts';
-import { findRival } from '../../../src/quorum/second-quorum.ts';
+import { findRival, listUnidentifiedLeaders } from '../../../src/quorum/second-quorum.ts';
 
 const createRecord = (id: string, since: string) => ({
   history: { id, origin: 'empty' as const, since },
@@ -27,6 +27,7 @@ const peer = (id: number, status: object, mode?: string) =>
 const down = (id: number) => ({ member: { id } }) as Peer;
 const leader = peer(1, NEWER, 'leader');
 const ally = peer(3, OWN);
+const INPUT = { myid: 2, host: 'zk-2', voters: [1, 2, 3], epoch: 1, timeline: undefined, own: OWN };
 
 it.each<[string, boolean, Peer[], number?]>([
   ['a single voter leads another history', true, [leader, ally]],
@@ -54,6 +55,40 @@ it.each<[string, boolean, Peer[], number?]>([
   ['a reused host follows elsewhere', false, [peer(1, { ...NEWER, voters: [1, 2, 3] }, 'follower'), ally]],
   ['a minority with other data waits', false, [peer(1, { ...NEWER, voters: [1, 2, 3] }), ally]],
 ])('whether a member could form a second quorum if %s: %s', (_, expected, peers, rivalId = undefined) => {
-  const input = { myid: 2, host: 'zk-2', voters: [1, 2, 3], epoch: 1, timeline: undefined, own: OWN, peers };
-  expect(findRival(input, rivalId) !== undefined).toBe(expected);
+  expect(findRival({ ...INPUT, peers }, rivalId) !== undefined).toBe(expected);
+});
+
+const slow = (extra: object) => ({ ...down(1), isTimedOut: true, ...extra }) as Peer;
+const slowLeader = slow({ mode: 'leader' });
+const newLeader = peer(1, { volume: 'empty' }, 'leader');
+
+it.each<[string, boolean, Peer[], object?]>([
+  ['a leader still reports an empty volume', true, [newLeader, ally]],
+  ['a standalone server does', true, [peer(1, { volume: 'empty' }, 'standalone'), ally]],
+  [
+    'a leader has yet to confirm a new history',
+    true,
+    [peer(1, { ...NEWER, isHistoryConfirmed: false }, 'leader')],
+  ],
+  ['the supervisor of a leader times out', true, [slowLeader, ally]],
+  ['that leader has a follower with this data', false, [slowLeader, peer(3, OWN, 'follower')]],
+  ['the health port of a leader is blocked', false, [slow({ mode: 'leader', isHealthPortBlocked: true })]],
+  ['a leader has no supervisor', false, [slow({ mode: 'leader', isTimedOut: false }), ally]],
+  ['a whole node is silent', false, [slow({}), ally]],
+  [
+    'a leader has yet to confirm this history',
+    false,
+    [peer(1, { ...OWN, isHistoryConfirmed: false }, 'leader')],
+  ],
+  ['a leader has data without a history', false, [peer(1, {}, 'leader'), ally]],
+  ['an empty peer waits', false, [peer(1, { volume: 'empty' }), ally]],
+  ['this member has no history to compare', false, [newLeader], {}],
+])('whether a member waits to learn more if %s: %s', (_, expected, peers, own = OWN) => {
+  expect(listUnidentifiedLeaders({ ...INPUT, own, peers }, []).length > 0).toBe(expected);
+});
+
+it('keeps waiting for such a leader if its server times out too, but not once it is down', () => {
+  const count = (first: Peer) =>
+    listUnidentifiedLeaders({ ...INPUT, peers: [first, ally] }, [slowLeader]).length;
+  expect([count(slow({})), count(down(1))]).toEqual([1, 0]);
 });

@@ -13,7 +13,7 @@ import { checkHistory, createJoinFinding, describeConflict, getStartupJoinInput 
 /** `rememberRival` stores the id of a peer that leads other data in the state file. */
 export function createSecondQuorumGate(services: StartupServices, rememberRival: (id: number) => void): Gate {
   return (observation, refreshCount) => {
-    const input = getInput(observation);
+    const input = getSecondQuorumInput(observation);
     const rival = findCurrentRival(observation, input);
     if (rival === undefined) {
       // The other side cannot have seen this member before its health port was open, and may have started since.
@@ -48,13 +48,13 @@ export function createSecondQuorumGate(services: StartupServices, rememberRival:
 
 /** Reports why this member would wait, if it could form a second quorum. */
 export function checkSecondQuorum(observation: Observation): Finding | undefined {
-  const input = getInput(observation);
+  const input = getSecondQuorumInput(observation);
   const rival = findCurrentRival(observation, input);
   return rival && describeRival(observation, input, rival);
 }
 
 /** Only the configured peers count. A host that responds for another ensemble does not serve this one's clients. */
-function getInput(observation: Observation): JoinInput {
+export function getSecondQuorumInput(observation: Observation): JoinInput {
   const { member, desiredEnsemble, responses } = observation;
   const configured = [...member.peers, ...(desiredEnsemble?.members ?? [])];
   const input = getStartupJoinInput(observation);
