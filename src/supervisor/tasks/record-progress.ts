@@ -52,12 +52,14 @@ export async function waitUntilServing({ signal, state }: ProgressContext): Prom
     });
     const { committed } = await readStoredDynamicConfigAsync(settings);
     // A higher epoch on the volume shows that the sync is complete, because a server writes its leader's epoch only
-    // after it has received all data (Learner.syncWithLeader).
-    if (isServing || epoch > Math.max(0, state.volume.epoch)) state.updateVolume({ data: 'served', epoch });
+    // after it has received all data (Learner.syncWithLeader). It also reveals a quorum that ended between two polls.
+    if (isServing || epoch > Math.max(0, state.volume.epoch)) {
+      state.updateVolume({ data: 'served', epoch });
+      state.updateObservation({ hasServed: true });
+    }
     state.updateVolume({
       membership: committed ? { kind: 'committed', configuration: committed } : { kind: 'none' },
     });
-    if (isServing) state.updateObservation({ hasServed: true });
     return isServing;
   });
 }
