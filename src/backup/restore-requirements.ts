@@ -94,7 +94,8 @@ function* checkVersion({ zookeeper, files }: Manifest, member: MemberCapacity): 
 /**
  * Checks that the member has enough free disk space for the restore. The old data is kept, so it frees no
  * space. Room must also remain for one more snapshot and transaction log, before and after the server
- * switches to the restored data.
+ * switches to the restored data. The estimate of that snapshot ignores the logs, because they may only
+ * overwrite znodes, and counting them would refuse restores that fit.
  */
 function* checkSpace(
   { files }: Manifest,

@@ -51,6 +51,8 @@ it.runIf(process.getuid?.() === 0)(
     member.start();
     await waitForServingMembers(member);
     for (let index = 0; index < 40; index += 1) await write(member, `/large-${index}`, VALUE);
+    // The restart writes a snapshot, from which the restore estimates the size of the next one.
+    await restartMemberAndWait(member);
     const archive = join(ensemble.directory, 'zk.tar');
     await runMemberCommand(member, 'backup', '--to', archive);
     await write(member, '/after', 'backup');

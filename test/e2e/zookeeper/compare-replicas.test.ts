@@ -211,6 +211,16 @@ describe('a leader with wrong data', () => {
     await waitForServingMembers(...ensemble.members);
   }
 
+  /** Leaves the odd member with one other voter, against which it wins. Either right member may have been the leader. */
+  async function letOddMemberWin(ensemble: LocalEnsemble): Promise<void> {
+    const [first, second] = ensemble.members as [LocalMember, LocalMember];
+    const leader = await ensemble.leader();
+    await putMembersOnHold(second);
+    if (leader !== first) return;
+    await cutPower(first);
+    first.start();
+  }
+
   async function discardData(member: LocalMember): Promise<void> {
     await putMembersOnHold(member);
     for (const name of ['data', 'datalog'])
@@ -224,7 +234,7 @@ describe('a leader with wrong data', () => {
     await expectToGiveWay(ensemble, odd);
 
     // Without the second member, it leads again. A follower that needs no snapshot keeps the quorum.
-    await putMembersOnHold(second);
+    await letOddMemberWin(ensemble);
     await expect.poll(() => ensemble.leader().catch(() => undefined)).toBe(odd);
     await discardData(second);
     await waitForMemberLog(second, 'is known to be wrong, so this member does not sync');
@@ -281,7 +291,7 @@ describe('a leader with wrong data', () => {
       const { ensemble, first, second, odd } = await startWithOddLeader(WINS_TIES);
       await expectToGiveWay(ensemble, odd);
       await restartMemberAndWait(odd, ALWAYS_SENDS_SNAPSHOT);
-      await putMembersOnHold(second);
+      await letOddMemberWin(ensemble);
       await expect.poll(() => fetchMemberFindingCodes(first)).toContain('ZK-PEER-018');
       await runMemberCommand(second, 'release');
       await expectToGiveWay(ensemble, odd);

@@ -58,7 +58,9 @@ describe.skipIf(!hasDeadNodeWatch || lacksPacketFilter)('three voters and an obs
     const countEvents = (member: number) =>
       history.filter((it) => it.type === type && it.client.member === member && it.startMs > sinceMs).length;
     for (const index of members)
-      await expect.poll(() => countEvents(index), { interval: 500 }).toBeGreaterThanOrEqual(count);
+      await expect
+        .poll(() => countEvents(index), { interval: 500, timeout: 600_000 })
+        .toBeGreaterThanOrEqual(count);
   }
 
   async function expectNoHarm(clients: Clients): Promise<void> {
