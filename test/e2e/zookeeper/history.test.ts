@@ -230,7 +230,7 @@ it.runIf(takesSnapshotAtStart())('a slow peer or server is not taken for an abse
   await stop(first);
   for (const peer of [second, third]) peer.kill('SIGSTOP');
   first.start();
-  await waitForMemberLog(first, /waits up to 30 s for a response/);
+  await waitForMemberLog(first, /waits up to 30 s to learn the state/);
   for (const peer of [second, third]) peer.kill('SIGCONT');
   await waitForServingMembers(first);
 
