@@ -13,9 +13,6 @@ env:
   # These repository variables set the registry and the image name in that registry.
   REGISTRY: ${{ vars.REGISTRY }}
   IMAGE: ${{ vars.REGISTRY }}/${{ vars.IMAGE }}
-  # The ZooKeeper in the images, and the checksum of its binary tarball in the Apache archive.
-  ZOOKEEPER_VERSION: 3.9.7
-  ZOOKEEPER_SHA512: 69ce6bf0b6df9a9ecdf080bdc15758eef97ef176a88f1408214f2327fe6e5349fedf738031977e6fc2f52cb636b45779653389a6bfda75be9c82dd3e72f24f25
 jobs:
   version:
     runs-on: ubuntu-24.04
@@ -109,7 +106,7 @@ jobs:
           node-version: 24
       - name: Build the images, which includes a sanity check of a running server
         run: |
-          home=$(scripts/fetch-zookeeper --release "$ZOOKEEPER_VERSION" --sha512 "$ZOOKEEPER_SHA512")
+          home=$(scripts/fetch-zookeeper --source apache) # The version and checksum are in scripts/lib/common.sh.
           scripts/build-image --engine docker --release "$home" --tag "$IMAGE:$VERSION-$ARCH"
           for variant in plain root; do
             docker tag "$IMAGE:$VERSION-$ARCH-$variant" "$IMAGE:$VERSION-$variant-$ARCH"

@@ -6,11 +6,17 @@ me=${me:-${0##*/}}
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 cache=${ZK_ENTRYPOINT_CACHE:-$repo/.cache}
 case $cache in /*) ;; *) cache=$PWD/$cache ;; esac
-# The ZooKeeper version that the scripts use unless told otherwise. A series such as 3.9 stands for its newest version.
+# The ZooKeeper series that the scripts use unless told otherwise. It is also the tag of the image.
 default_release=3.9
+# The version of that series that the demo, the tests, the image and the release use, with the SHA-512 of Apache's
+# binary distribution and of the server jar in Maven Central.
+# shellcheck disable=SC2034
+pinned_version=3.9.7 \
+  pinned_archive_sum=69ce6bf0b6df9a9ecdf080bdc15758eef97ef176a88f1408214f2327fe6e5349fedf738031977e6fc2f52cb636b45779653389a6bfda75be9c82dd3e72f24f25 \
+  pinned_jar_sum=97f75e00dbff75c258baaf89c1886b9ffab8fd72197ff3393db749b2eea9ee7651ea1493b802dfbc33e150c60a5086dd2202e09389b5b48fccbc888b48b78f69
 # The tested ZooKeeper versions, oldest first.
 # shellcheck disable=SC2034
-releases="3.4.13 3.8.0 3.9.3 $default_release"
+releases="3.4.13 3.8.0 3.8 3.9.3 $default_release"
 # The conda-forge packages that the backup image contains, and that the tests use.
 # shellcheck disable=SC2034
 kubectl_package=kubernetes-client=1.34.3 rclone_package=rclone=1.73.3
@@ -34,6 +40,18 @@ help_from_comment() { # ARGUMENTS...
 }
 # Succeeds if the command is installed.
 have() { command -v "$1" >/dev/null 2>&1; }
+
+# Prints the version and the build of a directory from scripts/fetch-zookeeper.
+describe_zookeeper() { # ZK_HOME
+  local source version
+  read -r source version 2>/dev/null <"$1/SOURCE" || source=''
+  case $source in
+    apache) echo "ZooKeeper $version (Apache's binary distribution)" ;;
+    maven) echo "ZooKeeper $version (Apache's jars from Maven)" ;;
+    debian) echo "ZooKeeper $version (Debian's build)" ;;
+    *) echo "ZooKeeper in $1" ;;
+  esac
+}
 
 # Checks that the cache is writable, and locks it. Sets $work to a directory that survives an interruption, so that the
 # next run can resume.

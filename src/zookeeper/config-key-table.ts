@@ -27,7 +27,7 @@ type KeysByVersion = Readonly<Record<string, Partial<Readonly<Record<ValueTypeNa
  * in its jars are listed in test/fixtures/zookeeper-keys.txt. The version that introduced each key comes from
  * ZooKeeper's git tags.
  */
-export const KEYS_REVIEWED_UP_TO = '3.9.6';
+export const KEYS_REVIEWED_UP_TO = '3.9.7';
 
 /** The keys that ZooKeeper's QuorumPeerConfig class reads directly from zoo.cfg. A JVM flag cannot set them. */
 const ZOO_CFG_KEYS: KeysByVersion = {
@@ -302,7 +302,10 @@ const PROPERTY_KEYS: KeysByVersion = {
   },
   '3.9.3': { boolean: ['IPAuthenticationProvider.usexforwardedfor'] },
   '3.9.4': { boolean: ['ssl.clientHostnameVerification', 'ssl.quorum.clientHostnameVerification'] },
-  '3.9.7': { number: ['multiRead.maxOps', 'multiRead.maxResponseBytes'] },
+  '3.9.7': {
+    number: ['multiRead.maxOps'],
+    'long number': ['multiRead.maxResponseBytes', 'kerberos.shutdownTimeoutMs'],
+  },
 };
 
 function toDefinitions(

@@ -3,7 +3,7 @@ import { includesChange, isAtLeast, type ZooKeeperVersion } from './version.ts';
 /**
  * The newest ZooKeeper version whose release notes and git history were checked for changes that belong in FEATURES.
  */
-export const FEATURES_REVIEWED_UP_TO = '3.9.6';
+export const FEATURES_REVIEWED_UP_TO = '3.9.7';
 
 /**
  * The behaviors that differ between ZooKeeper versions. Each entry lists the first version with that behavior in each

@@ -9,7 +9,7 @@ export interface ZooKeeperVersion {
  * The newest ZooKeeper version that zk-entrypoint was tested with. zk-entrypoint assumes this version if it finds no
  * installation. After you raise this version, test/unit/zookeeper/releases.test.ts lists everything else to update.
  */
-export const NEWEST_TESTED_VERSION: ZooKeeperVersion = { major: 3, minor: 9, patch: 6 };
+export const NEWEST_TESTED_VERSION: ZooKeeperVersion = { major: 3, minor: 9, patch: 7 };
 
 /**
  * A placeholder patch number for a version that is given without one. `3.9` is treated as the newest 3.9.x release.

@@ -2,7 +2,7 @@
  * The newest ZooKeeper version whose `mntr` keys were checked against the tables in this file. The check covered the
  * classes MonitorCommand, LeaderZooKeeperServer and ServerMetrics in the versions since 3.4.13.
  */
-export const MNTR_REVIEWED_UP_TO = '3.9.6';
+export const MNTR_REVIEWED_UP_TO = '3.9.7';
 
 /**
  * Maps single-valued `mntr` keys (without `zk_`) to names that follow the Prometheus conventions, where a counter

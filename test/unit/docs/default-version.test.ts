@@ -7,7 +7,6 @@ const [, defaultVersion] = /^default_release=(.+)$/m.exec(readRepoFile('scripts/
 
 // These files cannot read scripts/lib/common.sh, so they repeat its value.
 it.each([
-  ['.github/workflows/release.yml', /ZOOKEEPER_VERSION: (\d+\.\d+)/],
   ['chart/Chart.yaml', /^appVersion: "(.+)"/m],
   ['image/Dockerfile', /^ARG ZOOKEEPER=(.+)/m],
   ['image/compose/compose.yaml', /zk-entrypoint:(\d+\.\d+)/],

@@ -40,9 +40,9 @@ const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
     [...readRecordedKeys().values()].some((list) => list.includes(version)),
   'test/fixtures/four-letter': (version) =>
     kinds.every((kind) => fixtures.includes(`${version}-${kind}.txt`)),
-  'scripts/fetch-zookeeper': (version) => list('scripts/fetch-zookeeper', /^known=/).includes(version),
   'scripts/lib/common.sh': (version) =>
-    includesVersion(list('scripts/lib/common.sh', /^default_release=/), version),
+    includesVersion(list('scripts/lib/common.sh', /^default_release=/), version) &&
+    list('scripts/lib/common.sh', /^pinned_version=/).includes(version),
   'image/Dockerfile': (version) => includesVersion(list('image/Dockerfile', /^ARG ZOOKEEPER=/), version),
 };
 

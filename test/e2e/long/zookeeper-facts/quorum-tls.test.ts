@@ -3,9 +3,14 @@ import { mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { formatZooKeeperVersion, isAtLeast } from '../../../../src/zookeeper/version.ts';
 import { TestCertificateAuthority } from '../../../support/mounted-secret.ts';
 import { poll } from '../../../support/poll.ts';
-import { getTestJavaHome, getTestZooKeeperHome } from '../../../support/real-members.ts';
+import {
+  getTestJavaHome,
+  getTestZooKeeperHome,
+  getTestZooKeeperVersion,
+} from '../../../support/real-members.ts';
 import { createNamespaceNetwork, removeNetwork } from '../../../torture/machine/network.ts';
 
 /**
@@ -159,42 +164,45 @@ function queryMode(id: number): string | undefined {
   }
 }
 
-const release = /zookeeper-(\d+\.\d+\.\d+)/.exec(getTestZooKeeperHome())?.[1] ?? '';
+const version = getTestZooKeeperVersion();
 const NO_HOSTNAME_VERIFICATION = 'ssl.quorum.hostnameVerification=false';
 const NO_CLIENT_HOSTNAME_VERIFICATION = 'ssl.quorum.clientHostnameVerification=false';
 
 /**
- * The expected results per ZooKeeper version if the certificates have only DNS names. `code` lists what the `check`
- * command reports, `serve` says whether the members serve, and `remedy` is the zoo.cfg setting that makes them serve.
+ * Returns what happens if the certificates have only DNS names. `code` lists what the `check` command reports, `serve`
+ * says whether the members serve, and `remedy` is the zoo.cfg setting that makes them serve.
  */
-const EXPECTATIONS: Readonly<Record<string, { code: string[]; serve: boolean; remedy: string }>> = {
-  '3.8.0': { code: [], serve: false, remedy: NO_HOSTNAME_VERIFICATION },
-  '3.9.3': { code: [], serve: true, remedy: NO_HOSTNAME_VERIFICATION },
-  '3.9.6': { code: ['ZK-TLS-005'], serve: false, remedy: NO_CLIENT_HOSTNAME_VERIFICATION },
-};
+function getExpectation(): { code: string[]; serve: boolean; remedy: string } {
+  if (!isAtLeast(version, '3.9.0')) return { code: [], serve: false, remedy: NO_HOSTNAME_VERIFICATION };
+  if (!isAtLeast(version, '3.9.6')) return { code: [], serve: true, remedy: NO_HOSTNAME_VERIFICATION };
+  return { code: ['ZK-TLS-005'], serve: false, remedy: NO_CLIENT_HOSTNAME_VERIFICATION };
+}
 
-describe.runIf(Object.hasOwn(EXPECTATIONS, release))(`quorum TLS in ZooKeeper ${release}`, () => {
-  const expected = EXPECTATIONS[release] as (typeof EXPECTATIONS)[string];
+describe.runIf(isAtLeast(version, '3.8.0'))(
+  `quorum TLS in ZooKeeper ${formatZooKeeperVersion(version)}`,
+  () => {
+    const expected = getExpectation();
 
-  it('if the certificates have both DNS names and IP addresses, the `check` command reports no problem and all members serve', async () => {
-    expect(await runCheck('both', [])).toEqual([]);
-    startServers('both', []);
-    expect(await countServing(60_000)).toBe(3);
-  });
+    it('if the certificates have both DNS names and IP addresses, the `check` command reports no problem and all members serve', async () => {
+      expect(await runCheck('both', [])).toEqual([]);
+      startServers('both', []);
+      expect(await countServing(60_000)).toBe(3);
+    });
 
-  // ZooKeeper 3.8 cannot form a quorum in this test. It verifies a peer with a reverse DNS lookup, which does not
-  // return the member's name here.
-  it('if the certificates have only DNS names, the `check` command and the servers behave as expected for this ZooKeeper version', async () => {
-    expect(await runCheck('names', [])).toEqual(expected.code);
-    startServers('names', []);
-    // If the ensemble is expected to fail, wait only 15 seconds. That allows two elections, and a working ensemble
-    // would serve sooner.
-    expect(await countServing(expected.serve ? 60_000 : 15_000)).toBe(expected.serve ? 3 : 0);
-  });
+    // ZooKeeper 3.8 cannot form a quorum in this test. It verifies a peer with a reverse DNS lookup, which does not
+    // return the member's name here.
+    it('if the certificates have only DNS names, the `check` command and the servers behave as expected for this ZooKeeper version', async () => {
+      expect(await runCheck('names', [])).toEqual(expected.code);
+      startServers('names', []);
+      // If the ensemble is expected to fail, wait only 15 seconds. That allows two elections, and a working ensemble
+      // would serve sooner.
+      expect(await countServing(expected.serve ? 60_000 : 15_000)).toBe(expected.serve ? 3 : 0);
+    });
 
-  it('if the certificates have only DNS names and hostname verification is off, the `check` command reports no problem and all members serve', async () => {
-    expect(await runCheck('names', [expected.remedy])).toEqual([]);
-    startServers('names', [expected.remedy]);
-    expect(await countServing(60_000)).toBe(3);
-  });
-});
+    it('if the certificates have only DNS names and hostname verification is off, the `check` command reports no problem and all members serve', async () => {
+      expect(await runCheck('names', [expected.remedy])).toEqual([]);
+      startServers('names', [expected.remedy]);
+      expect(await countServing(60_000)).toBe(3);
+    });
+  },
+);
