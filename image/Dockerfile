@@ -23,7 +23,9 @@ RUN mkdir -p /usr/share/man/man1 \
  && apt-get ${APT_OPTIONS} -q update \
  && apt-get -q install -y --no-install-recommends openjdk-${JAVA}-jdk-headless binutils openssl
 ARG MODULES=java.base,java.instrument,java.logging,java.management,java.management.rmi,java.naming,java.rmi,java.security.jgss,java.security.sasl,java.sql,java.xml,jdk.attach,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
+# snappy-java would unpack its native library into /tmp, which fails if that is mounted noexec.
 RUN jlink --add-modules ${MODULES} --strip-debug --no-header-files --no-man-pages --compress zip-6 --output /opt/java \
+      --add-options=' -Dorg.xerial.snappy.use.systemlib=true' \
  && cp /usr/lib/jvm/java-${JAVA}-openjdk-*/release /opt/java/release.full \
  && /opt/java/bin/java -XX:SharedArchiveFile=/opt/java/lib/server/classes.jsa -Xshare:dump >/dev/null
 # A temporary certificate for the build-time ZooKeeper run in image/archive.sh. It is not part of the final image.
@@ -38,7 +40,7 @@ COPY scripts/build-extension /source/scripts/
 COPY scripts/lib/common.sh /source/scripts/lib/
 RUN bash /source/scripts/build-extension /opt/zookeeper
 
-# Debian's snappy-java has no native library of its own. libsnappy-jni provides it, on the JVM's default library path.
+# libsnappy-jni provides the native library of snappy-java, on the JVM's default library path.
 FROM ${BASE} AS system
 ARG APT_OPTIONS=
 RUN apt-get ${APT_OPTIONS} -q update \

@@ -3,6 +3,7 @@ import { hostname, networkInterfaces } from 'node:os';
 import { dirname, join } from 'node:path';
 import { is } from 'valibot';
 import { listConfigVoterIds } from '../config/ensemble/dynamic-config.ts';
+import { parseMyid } from '../config/ensemble/myid-file.ts';
 import { detectDefaultDirectories } from '../config/io/default-directories.ts';
 import {
   findDistribution,
@@ -96,15 +97,14 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
 const loadTlsKeyStores = () => import('../config/io/tls-key-stores.ts');
 
 /**
- * Reads the server id from the myid file, which must be one line with a number (QuorumPeerConfig). If the file is
- * missing or malformed, returns the id from the state file instead. The volume checks report an invalid myid file
- * later.
+ * Reads the server id from the myid file. If the file is missing or malformed, returns the id from the state file
+ * instead. The volume checks report an invalid myid file later.
  */
 function readServerIdFromVolume(directory: string): number | undefined {
   const path = join(directory, 'myid');
   const text = tryReadText(path, 'latin1');
-  const [, digits] = /^(\d{1,3})\r?\n?$/.exec(text ?? '') ?? [];
-  if (digits !== undefined) return is(ServerIdSchema, Number(digits)) ? Number(digits) : undefined;
+  const id = parseMyid(text ?? '');
+  if (id !== undefined) return is(ServerIdSchema, id) ? id : undefined;
   const { stateFileResult } = readStateFile(directory);
   return stateFileResult.kind === 'valid' ? stateFileResult.stateData.id : undefined;
 }

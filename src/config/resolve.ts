@@ -26,6 +26,7 @@ import {
   type ResolveOptions,
   type WaitForVolumes,
 } from './sources.ts';
+import { readGivenFlags } from './start-zookeeper-flags.ts';
 import type { ValidationInput } from './validation/input.ts';
 import { listJvmArguments } from './validation/jvm/command-line.ts';
 import { areValuesKnown, type UnknownSettings } from './validation/unknown-values.ts';
@@ -164,7 +165,7 @@ export async function resolveConfig(
     readText: machine.readText,
     machine: describeLocalMachine(machine, { settings, distribution, sources }),
   };
-  const findingStore = new FindingStore(settings, platform);
+  const findingStore = new FindingStore(settings, platform, readGivenFlags(machine.variables));
   findingStore.report(
     addOriginalVariableNames(origins, [
       ...translationFindings,

@@ -57,6 +57,25 @@ export function selectRemedy({ remedies, ...finding }: Finding, platform: Platfo
 }
 
 /**
+ * Adds to the remedy which flags set the variables that a finding names, because a change of such a variable would have
+ * no effect. `flagsByVariable` has the flags that were given.
+ */
+export function nameOverridingFlags<T extends Finding>(
+  finding: T,
+  flagsByVariable: ReadonlyMap<string, string>,
+): T {
+  const words = new Set(formatFindingLine(finding).match(/[\w-]+/g));
+  const notes = [...flagsByVariable]
+    .filter(([variable, flag]) => words.has(variable) && !words.has(flag))
+    .map(([variable, flag]) => `the flag ${flag} overrides ${variable}`);
+  if (notes.length === 0) return finding;
+  return {
+    ...finding,
+    remedy: `${finding.remedy} (${notes.join(', and ')}, so change the command of the container)`,
+  };
+}
+
+/**
  * Looks up an error or warning code, ignoring case. A code that only earlier versions reported resolves to the code
  * that replaced it. The result is undefined if there is no such code.
  */

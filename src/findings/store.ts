@@ -1,6 +1,6 @@
 import type { Platform } from '../util/mounts.ts';
 import type { FindingCode } from './catalog.ts';
-import { type Finding, formatFindingLine, hasErrors, selectRemedy } from './finding.ts';
+import { type Finding, formatFindingLine, hasErrors, nameOverridingFlags, selectRemedy } from './finding.ts';
 import { strictnessByCode } from './severities.ts';
 
 /**
@@ -50,6 +50,7 @@ type RecheckFunction = () => readonly Finding[] | Promise<readonly Finding[]>;
 export class FindingStore {
   readonly #policy: FindingPolicy;
   readonly #platform: Platform | undefined;
+  readonly #flagsByVariable: ReadonlyMap<string, string>;
   readonly #seenLines = new Set<string>();
   /** The repeatable checks that currently have findings, by name. */
   readonly #checks = new Map<
@@ -60,7 +61,12 @@ export class FindingStore {
   #findings: readonly Finding[] = [];
   #ignoredCount = 0;
 
-  constructor(policy: FindingPolicy, platform?: Platform) {
+  constructor(
+    policy: FindingPolicy,
+    platform?: Platform,
+    flagsByVariable: ReadonlyMap<string, string> = new Map(),
+  ) {
+    this.#flagsByVariable = flagsByVariable;
     this.#policy = policy;
     this.#platform = platform;
   }
@@ -70,7 +76,8 @@ export class FindingStore {
     const newFindings: Finding[] = [];
     for (const finding of findings) {
       const line = formatFindingLine(finding);
-      if (!this.#seenLines.has(line)) newFindings.push(selectRemedy(finding, this.#platform));
+      if (!this.#seenLines.has(line))
+        newFindings.push(nameOverridingFlags(selectRemedy(finding, this.#platform), this.#flagsByVariable));
       this.#seenLines.add(line);
     }
     const acceptedFindings = applyFindingPolicy(newFindings, this.#policy);

@@ -2,7 +2,8 @@ import type { ImageProfile } from '../config/compat/image-profile.ts';
 import { explainSettings, type SettingExplanation } from '../config/render/masked-plan.ts';
 import { maskSecretValues } from '../config/settings/mask.ts';
 import { settingEntries } from '../config/settings/table.ts';
-import { createFinding, type Finding } from '../findings/finding.ts';
+import { GIVEN_FLAGS_VARIABLE, readGivenFlags } from '../config/start-zookeeper-flags.ts';
+import { createFinding, type Finding, nameOverridingFlags } from '../findings/finding.ts';
 import { applyFindingPolicy } from '../findings/store.ts';
 import { stringAt, type YamlValue } from './objects/yaml-value.ts';
 import { getCommandLine, isKnownCommand, isKnownImage, lacksEntrypoint } from './pods/command.ts';
@@ -87,11 +88,14 @@ export function buildCheckResult({
     remedy:
       'remove the command if it only sets the server id or writes zoo.cfg, or test it in a container (docs/migration.md lists the contents of the image)',
   });
+  const givenFlags = readGivenFlags({
+    [GIVEN_FLAGS_VARIABLE]: pods[0]?.variables.get(GIVEN_FLAGS_VARIABLE)?.text,
+  });
   const allFindings = [
     ...(lacksEntrypoint(container) ? [missingProgramFinding] : imageProfile ? [otherImageFinding] : []),
     ...(isCommandKnown ? [] : [customCommandFinding]),
     ...mergePodFindings(pods),
-    ...findings,
+    ...findings.map((finding) => nameOverridingFlags(finding, givenFlags)),
     ...checkBackgroundStart(title, container),
   ].map((finding) => ({
     ...finding,

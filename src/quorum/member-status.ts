@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { SECURITY_STEP_FIELDS } from '../config/security-rollout.ts';
 import { HistorySchema } from '../storage/history.ts';
-import { TimelineSchema } from '../storage/timeline.ts';
+import { HexZxidSchema, TimelineSchema } from '../storage/timeline.ts';
 import { CountSchema, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
 import { ApprovedStopSchema } from './announced-stops.ts';
 
@@ -18,7 +18,7 @@ export type PendingStop = 'hold' | 'shutdown';
 const RECONFIG_READINESS = ['never', 'later', 'soon', 'now'] as const;
 
 /** The longest list that is accepted from a peer. It allows one entry for each possible server id. */
-const MAX_LIST_LENGTH = 256;
+export const MAX_LIST_LENGTH = 256;
 
 const ShortTextSchema = textOfLength(1_024);
 const ServerLinesSchema = listOf(ShortTextSchema, MAX_LIST_LENGTH);
@@ -63,6 +63,11 @@ export const MemberStatusSchema = v.object({
    * Empty if it has never served.
    */
   known: ServerIdsSchema,
+  /**
+   * The last zxid that this member has logged in each epoch. Present only if it has started on a volume without a
+   * snapshot, and until it serves.
+   */
+  loggedEpochEnds: v.optional(listOf(HexZxidSchema, MAX_LIST_LENGTH)),
   /** True if a standalone server wrote the data, and the member has not started its server yet. */
   hasStandaloneData: v.optional(v.boolean()),
   /** True while the supervisor waits and has not started ZooKeeper yet. */

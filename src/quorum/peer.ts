@@ -7,6 +7,9 @@ import { epochOfZxid } from '../zookeeper/zxid.ts';
 import type { MemberStatus } from './member-status.ts';
 import type { Status } from './status-schema.ts';
 
+/** The `noStatusReason` of a peer without a DNS record. */
+export const NAME_DOES_NOT_RESOLVE = 'does not resolve';
+
 /**
  * The result of querying another member. The decisions whether this member may start or stop are based on a
  * list of these results.
@@ -24,6 +27,8 @@ export interface Peer {
   readonly noStatusReason: string;
   /** The mode of the peer's ZooKeeper server, or undefined while the server is not serving. */
   readonly mode?: string | undefined;
+  /** The last zxid of a leader without a /status response, as `srvr` reports it. */
+  readonly leaderZxid?: string | undefined;
   /**
    * The peer's committed dynamic configuration. Undefined if it has none yet, or if it uses static
    * membership.
@@ -118,8 +123,8 @@ export function formatReportedEnsemble(status: MemberStatus): string {
 }
 
 /** Returns the epoch of a peer that leads. Its zxid has the new epoch from the election on, even before the first write. */
-export function getLeaderEpoch({ mode, report }: Peer): bigint | undefined {
-  const zxid = report?.zookeeper?.zxid;
+export function getLeaderEpoch({ mode, report, leaderZxid }: Peer): bigint | undefined {
+  const zxid = report?.zookeeper?.zxid ?? leaderZxid;
   return mode === 'leader' && zxid !== undefined ? epochOfZxid(BigInt(zxid)) : undefined;
 }
 

@@ -3,11 +3,12 @@
  * server with another server list takes no part in this member's elections, but it shares the Service.
  */
 
-import { quorumSize } from '../config/ensemble/member.ts';
+import { isSameHost, quorumSize } from '../config/ensemble/member.ts';
 import type { ConflictKind } from '../storage/data-copy.ts';
 import { isInQuorum } from '../zookeeper/four-letter/responses.ts';
 import { type HistoryRecord, isProposal, listVotersWithData } from './history.ts';
 import { compareData, type JoinInput } from './join.ts';
+import type { MemberStatus } from './member-status.ts';
 import type { Peer } from './peer.ts';
 
 /** A peer whose data conflicts with this member's, and that can serve without this member. */
@@ -71,14 +72,32 @@ function keepsQuorum({ mode, isElecting, status }: Peer): boolean {
 /**
  * Checks whether a majority of a peer's own voters is up. If both sides have yet to start, they must not wait for each
  * other, so the later history goes first. Both compare the same recorded times, so a wrong clock does no harm.
+ *
+ * The voters with which the peer last served count too, because with static membership it already has the new list.
  */
 function isAboutToLead({ status }: Peer, others: readonly Peer[], { own }: JoinInput): boolean {
   if (status === undefined) return false;
-  const voters = others
+  const startingIds = others
     .flatMap((other) => other.status ?? [])
-    .filter(({ id, history }) => status.voters.includes(id) && history?.id === status.history?.id)
-    .filter((voter) => voter.rivalId === undefined && (!voter.waiting || isLater(voter, own)));
-  return voters.length >= quorumSize(status.voters.length);
+    .filter(({ history }) => history?.id === status.history?.id)
+    .filter((voter) => voter.rivalId === undefined && (!voter.waiting || isLater(voter, own)))
+    .map(({ id }) => id);
+  return [status.voters, status.known].some(
+    (voters) => voters.filter((id) => startingIds.includes(id)).length >= quorumSize(voters.length),
+  );
+}
+
+/**
+ * Checks whether a peer's host has been reused for another ensemble, because it has other voters and none of them is
+ * among `knownHosts`. A reused single server cannot be told from one that shares this member's clients.
+ */
+export function isReusedHost({ id, servers }: MemberStatus, knownHosts: readonly string[]): boolean {
+  const otherVoterHosts = servers.flatMap((entry) => {
+    const [, serverId, host] = /^(\d+)=(.+):\d+:\d+$/.exec(entry) ?? [];
+    return host === undefined || Number(serverId) === id ? [] : [host];
+  });
+  const isKnown = (host: string) => knownHosts.some((knownHost) => isSameHost(host, knownHost));
+  return otherVoterHosts.length > 0 && !otherVoterHosts.some(isKnown);
 }
 
 function isLater(one: HistoryRecord, other: HistoryRecord): boolean {

@@ -13,12 +13,13 @@ export interface EpochFiles {
 }
 
 /**
- * Parses the content of an epoch file as Java's Long.parseLong does. The value can be -1, which a server
- * without data writes.
+ * Parses the content of an epoch file as ZooKeeper does, which passes its first line to Long.parseLong
+ * (QuorumPeer.readLongFromFile). The value can be -1, which a server without data writes.
  */
 function parseEpoch(text: string | undefined): bigint | undefined {
-  if (text === undefined || !/^[-+]?\d{1,40}$/.test(text)) return undefined;
-  const epoch = BigInt(text.replace('+', ''));
+  const [firstLine = ''] = text?.split(/[\r\n]/, 1) ?? [];
+  if (!/^[-+]?\d{1,40}$/.test(firstLine)) return undefined;
+  const epoch = BigInt(firstLine.replace('+', ''));
   return BigInt.asIntN(64, epoch) === epoch ? epoch : undefined;
 }
 

@@ -57,7 +57,10 @@ export function wasNeverNeeded(snapshotZxid: bigint, { zxids, syncedAfter }: Rea
   );
 }
 
-/** Returns the last transaction up to a zxid. The start of an epoch is none, so the timeline must name it. */
+/**
+ * Returns the zxid of the last transaction up to `zxid`. That is `zxid` itself, unless it marks the start of an epoch,
+ * which is not a transaction. The timeline then says where the previous epoch ended.
+ */
 export function findLastTransaction(zxid: bigint, reach: Reach): bigint {
   const parent = reach.parents?.get(zxid) ?? zxid;
   return parent < zxid ? findLastTransaction(parent, reach) : zxid;

@@ -314,12 +314,13 @@ export class RecoveryChainBuilder {
   openLog(file: DataFile): { write(chunk: Uint8Array): boolean; end(): void } {
     const { endZxid = file.zxid } = this.#options;
     if (this.#damagedLog !== undefined && !this.#isDone() && this.#lastZxid < endZxid) {
-      // A full disk cuts off only unacknowledged writes. If a new epoch follows, the reach shows whether more is missing.
-      const isLeftToReach =
-        this.#damagedLog.ending === 'truncated' &&
-        isEpochStart(file.zxid - 1n) &&
-        (this.#options.reach?.zxids.length ?? 0) > 0;
-      if (file.zxid > this.#lastZxid + 1n && !isLeftToReach)
+      // A full disk truncates a log, but cuts off only unacknowledged writes. If the next log begins a new epoch, its
+      // zxids cannot show whether more is missing. `#checkContinuity` decides that from the recorded zxids, if any.
+      const isTruncated = this.#damagedLog.ending === 'truncated';
+      const beginsEpoch = isEpochStart(file.zxid - 1n);
+      const hasRecordedZxids = (this.#options.reach?.zxids.length ?? 0) > 0;
+      const isCheckedLater = isTruncated && beginsEpoch && hasRecordedZxids;
+      if (file.zxid > this.#lastZxid + 1n && !isCheckedLater)
         this.#recordGap({ kind: 'torn-log', file: this.#damagedLog.file });
       this.#damagedLog = undefined;
     }

@@ -1,11 +1,16 @@
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { pluralize } from '../util/units.ts';
 import { hasFeature } from '../zookeeper/features.ts';
-import { formatZooKeeperVersion, type ZooKeeperVersion } from '../zookeeper/version.ts';
+import {
+  formatZooKeeperVersion,
+  parseZooKeeperVersion,
+  type ZooKeeperVersion,
+} from '../zookeeper/version.ts';
 import { epochOfZxid } from '../zookeeper/zxid.ts';
 import type { VolumeListing } from './data-files.ts';
 import type { EpochFiles } from './epochs.ts';
 import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';
+import type { LogsOnly } from './logs-only.ts';
 import type { OverridableError } from './overridable-errors.ts';
 import { type ChainGap, describeGap, type IgnoredTransactions } from './recovery-chain.ts';
 
@@ -24,6 +29,8 @@ export interface VolumeContents {
   readonly hasSnapshot: boolean;
   /** Set if transactions are missing from the logs. ZooKeeper would replay the logs without noticing that. */
   readonly gap: ChainGap | undefined;
+  /** Set if the volume has no snapshot although ZooKeeper needs one, and its logs may be the whole history. */
+  readonly logsOnly?: LogsOnly | undefined;
   /** Set if the newest transaction log is corrupt in the middle. */
   readonly ignoredTransactions?: IgnoredTransactions | undefined;
   /**
@@ -33,22 +40,43 @@ export interface VolumeContents {
   readonly unusableSnapshots: readonly string[];
 }
 
+/** Checks whether a volume has transaction logs but no snapshot, and the given ZooKeeper version refuses that. */
+export function lacksNeededSnapshot({ data, log }: VolumeListing, version: ZooKeeperVersion): boolean {
+  return data.snapshots.length === 0 && log.logs.length > 0 && hasFeature(version, 'needsSnapshot');
+}
+
 /**
- * Reports a volume that has transaction logs but no snapshot. That is normal for ZooKeeper 3.4, but later
- * versions treat it as data loss and refuse to start.
+ * Checks whether a volume may be intact without a snapshot, because ZooKeeper 3.4 may have written it. `lastVersion` is
+ * the ZooKeeper version in its state file.
+ */
+export function mayNeverHaveHadSnapshot(lastVersion: string | undefined): boolean {
+  const version = parseZooKeeperVersion(lastVersion ?? '');
+  return version === undefined || !hasFeature(version, 'snapshotAtStart');
+}
+
+/**
+ * Reports a volume that has lost its snapshots, or for which nothing can show that it never had one. If other members
+ * may show that, quorum/startup/missing-snapshot.ts decides.
  */
 export function checkLogsWithoutSnapshot(
-  { data, log }: VolumeListing,
+  { listing, logsOnly }: VolumeContents,
   version: ZooKeeperVersion,
+  { lastVersion, hasPeers }: { readonly lastVersion: string | undefined; readonly hasPeers: boolean },
 ): OverridableError[] {
-  if (data.snapshots.length > 0 || log.logs.length === 0 || !hasFeature(version, 'needsSnapshot')) return [];
+  const { data, log } = listing;
+  if (!lacksNeededSnapshot(listing, version)) return [];
+  const mayBeIntact = logsOnly !== undefined && mayNeverHaveHadSnapshot(lastVersion);
+  if (mayBeIntact && (logsOnly.isComplete || hasPeers)) return [];
+  const verdict = mayBeIntact
+    ? 'nothing shows that they have all the data'
+    : 'a snapshot or a log has been lost';
   return [
     {
       kind: 'trust-empty-snapshots',
       code: 'ZK-VOLUME-004',
       subject: data.path,
-      problem: `the directory has no snapshot, but ${log.path} has ${pluralize(log.logs.length, 'transaction log')}, so ZooKeeper ${formatZooKeeperVersion(version)} would exit with code 1`,
-      remedy: `${RESYNC_OR_RESTORE_REMEDY} (a ZK_CONSENT token overrides this error by enabling snapshot.trust.empty for one startup; use it only if the volume never had a snapshot, as after an upgrade from ZooKeeper 3.4)`,
+      problem: `the directory has no snapshot, but ${log.path} has ${pluralize(log.logs.length, 'transaction log')}, so ZooKeeper ${formatZooKeeperVersion(version)} would exit with code 1; ${verdict}`,
+      remedy: `${RESYNC_OR_RESTORE_REMEDY} (a ZK_CONSENT token overrides this error by enabling snapshot.trust.empty for one startup; use it only if the volume never had a snapshot with data)`,
     },
   ];
 }
@@ -70,7 +98,7 @@ export function* checkTruncatedSnapshots(
     // snapshot.0 contains no transactions, so if it is the only snapshot, it can be moved away without losing
     // data.
     remedy: data.snapshots.every(({ zxid }) => zxid === 0n)
-      ? 'move snapshot.0 out of the directory, because it has no transactions (if there are transaction logs, the next startup asks you to confirm with ZK_CONSENT)'
+      ? 'move snapshot.0 out of the directory, because it has no transactions (if there are transaction logs, the next startup may ask you to confirm with ZK_CONSENT)'
       : RESYNC_OR_RESTORE_REMEDY,
   });
 }

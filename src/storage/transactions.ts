@@ -49,6 +49,8 @@ export interface ZnodeChange {
   readonly aclStart: number;
   readonly aclEnd: number;
   readonly isEphemeral: boolean;
+  /** The position of the parent's new child version (parentCVersion). It applies only to a create. */
+  readonly parentVersionStart: number;
 }
 
 /**
@@ -138,8 +140,8 @@ class TransactionReader {
     const dataStart = this.position;
     this.position += dataBytes;
     if (operation === 'create' || operation === 'setACL') this.#skipAcl();
-    const isEphemeral =
-      (type === OpCode.create || type === OpCode.create2) && this.#bytes[this.position] === 1;
+    const hasEphemeralFlag = type === OpCode.create || type === OpCode.create2;
+    const isEphemeral = hasEphemeralFlag && this.#bytes[this.position] === 1;
     if (operation !== undefined)
       this.changes.push({
         operation,
@@ -150,6 +152,7 @@ class TransactionReader {
         aclStart: dataStart + dataBytes,
         aclEnd: this.position,
         isEphemeral,
+        parentVersionStart: this.position + Number(hasEphemeralFlag),
       });
   }
 

@@ -44,6 +44,8 @@ export interface VolumeValidationOptions {
   readonly consents: ConsentChecker | undefined;
   /** True if a server without peers, from which it could get missing data, starts on a volume without a state file. */
   readonly isSoleMigration?: boolean;
+  /** True if the ensemble has other members. */
+  readonly hasPeers?: boolean;
   /** The zxid of a multi in the transaction log that this server would apply only in part. */
   readonly newerMulti?: bigint | undefined;
 }
@@ -80,7 +82,10 @@ export function validateVolume(volume: VolumeObservation, options: VolumeValidat
   const migratedSnapshot = mayLackLogs && contents.hasSnapshot ? listing.data.snapshots[0] : undefined;
   const overrideResult = applyConsents(
     [
-      ...checkLogsWithoutSnapshot(listing, version),
+      ...checkLogsWithoutSnapshot(contents, version, {
+        lastVersion: lastStart?.zookeeper,
+        hasPeers: options.hasPeers === true,
+      }),
       ...checkNewestLog(contents),
       ...(isLogLossAccepted ? [] : reportLostLogs(listing, volume.lostLogDir)),
       ...(lostEnd === undefined || hasLogsElsewhere

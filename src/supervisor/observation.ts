@@ -83,6 +83,8 @@ export interface Observation {
   readonly hasExtensionFailed?: boolean;
   /** See `MemberStatus.hasServed`. */
   readonly hasServed?: boolean;
+  /** See `MemberStatus.loggedEpochEnds`. It is set when the volume gets a snapshot, or its logs are moved aside. */
+  readonly loggedEpochEnds?: readonly bigint[] | undefined;
   /** See `MemberStatus.dataMounts`. */
   readonly dataMounts?: string[] | undefined;
 }

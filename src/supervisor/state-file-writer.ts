@@ -183,6 +183,8 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
   // volume.
   const shouldDiscardVoters =
     decision.isBootstrapping || usedConsents.some(({ kind }) => kind === 'shrink' || kind === 'empty-volume');
+  // The notice of a sync stays until its snapshot is recorded, which a start without a quorum may not achieve.
+  const syncedAfter = isExtensionActive(observation) ? previousState.begun?.syncedAfter : '0';
   const hostsByVoterId = Object.fromEntries(listVotingMembers(ensemble).map(({ id, host }) => [id, host]));
   return {
     ...previousState,
@@ -196,7 +198,7 @@ function createStartRecord(observation: Observation, decision: StartupDecision):
       voters: member.voters,
       epoch: volume.epoch,
       hosts: hostsByVoterId,
-      ...(!isExtensionActive(observation) && { syncedAfter: '0' }),
+      ...(syncedAfter !== undefined && { syncedAfter }),
     },
     promised: [],
     ...(volume.standaloneId !== undefined &&

@@ -8,7 +8,7 @@ import { buildZooCfgEntries } from '../config/render/zoo-cfg-entries.ts';
 import { readSecuritySteps } from '../config/security-rollout.ts';
 import { monotonicMs } from '../platform/clock.ts';
 import { type HistoryRecord, isProposal } from '../quorum/history.ts';
-import type { MemberStatus } from '../quorum/member-status.ts';
+import { MAX_LIST_LENGTH, type MemberStatus } from '../quorum/member-status.ts';
 import type { ReconfigReadiness } from '../quorum/reconfig/leave-static-list.ts';
 import { readTimeline } from '../storage/reach.ts';
 import { getOwnRestoreEpoch, getRestoreRecord } from '../storage/restore-record.ts';
@@ -43,6 +43,7 @@ export function buildMemberStatus(
     ...(!hasNoEnsembleData(volume) && { timeline: readTimeline(volume.stateData) }),
     known: getLastServedVoters(observation),
     ...(volume.standaloneId !== undefined && { hasStandaloneData: true }),
+    ...describeLogsOnly(observation),
     waiting: isWaiting,
     hasServed: observation.hasServed === true,
     ...(rivalId !== undefined && { rivalId }),
@@ -72,6 +73,13 @@ function describeHistory({ volume }: Observation): HistoryRecord {
   const record = { history, isHistoryConfirmed };
   // If the data files were lost, the state file describes data that this member no longer has.
   return hasNoEnsembleData(volume) && !isProposal(record) ? { isHistoryConfirmed: false } : record;
+}
+
+/** What a member has logged is still true after it has replaced its data, until it acknowledges new writes. */
+function describeLogsOnly(observation: Observation): Pick<MemberStatus, 'loggedEpochEnds'> {
+  const ends = observation.loggedEpochEnds ?? observation.volume.contents.logsOnly?.epochEnds;
+  if (ends === undefined || ends.length > MAX_LIST_LENGTH || observation.hasServed) return {};
+  return { loggedEpochEnds: ends.map((zxid) => zxid.toString(16)) };
 }
 
 function formatServer(server: Member): string {

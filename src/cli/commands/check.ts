@@ -17,12 +17,14 @@ import { isRoot } from '../../platform/process/accounts.ts';
 import { getJavaStartupError, getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { nameChartValues } from '../../plugin/upgrade/chart-values.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
+import { checkPeerNames } from '../../quorum/startup/headless-service.ts';
 import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';
 import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/exit-reason.ts';
 import { MemberState } from '../../supervisor/member-state.ts';
 import { checkVolumeFiles, checkVulnerabilities } from '../../supervisor/startup/checks.ts';
 import { DROP_PRIVILEGES } from '../../supervisor/startup/drop-privileges.ts';
 import { checkHistory } from '../../supervisor/startup/gates/history.ts';
+import { predictMissingSnapshot } from '../../supervisor/startup/gates/missing-snapshot.ts';
 import { predictRepair } from '../../supervisor/startup/gates/repair.ts';
 import { checkSecondQuorum } from '../../supervisor/startup/gates/second-quorum.ts';
 import { readInitialObservation } from '../../supervisor/startup/initial-observation.ts';
@@ -35,6 +37,12 @@ import { pluralize } from '../../util/units.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { buildResolveOptions, loadLocalConfig } from '../load-config.ts';
 import { print, printJson, printWrappedLines } from '../output.ts';
+
+/** The findings because of which a member waits before it starts its server. */
+const WAIT_REASONS: Partial<Record<Finding['code'], string>> = {
+  'ZK-PEER-016': 'its data belongs to another history',
+  'ZK-VOLUME-081': 'its transaction logs may be incomplete',
+};
 
 /** The `summary` object of `check --output json`. */
 interface CheckSummary {
@@ -94,14 +102,14 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
   const { findings } = findingStore;
   const countWithSeverity = (severity: Finding['severity']) =>
     findings.filter((finding) => finding.severity === severity).length;
-  const historyConflict = findings.find(({ code }) => code === 'ZK-PEER-016');
+  const waitReason = findings.map(({ code }) => WAIT_REASONS[code]).find((reason) => reason !== undefined);
   const summary: CheckSummary = {
     errors: countWithSeverity('error'),
     warnings: countWithSeverity('warning'),
     notes: countWithSeverity('note'),
     silenced: findingStore.ignoredCount,
-    wouldStart: !findingStore.refusesStartup && javaFailure === undefined && historyConflict === undefined,
-    wouldWait: historyConflict && 'its data belongs to another history',
+    wouldStart: !findingStore.refusesStartup && javaFailure === undefined && waitReason === undefined,
+    wouldWait: waitReason,
     wouldEnd: javaFailure && formatExitReason(javaFailure),
     startedAs: supervisorPid,
   };
@@ -186,10 +194,14 @@ async function checkVolumeAndPeers(
     reportsLoadFailure: true,
     appliesToStart,
   });
+  const namesFinding = checkPeerNames(state.observation.responses);
+  if (namesFinding !== undefined) resolution.findingStore.report([namesFinding]);
   const historyConflict = checkHistory(state.observation) ?? checkSecondQuorum(state.observation);
   if (historyConflict !== undefined) resolution.findingStore.report([historyConflict]);
   if (repairableCorruption.length > 0 && !resolution.findingStore.refusesStartup)
     resolution.findingStore.report(predictRepair(state.observation, repairableCorruption));
+  else if (!resolution.findingStore.refusesStartup)
+    resolution.findingStore.report(predictMissingSnapshot(state.observation));
 }
 
 /**

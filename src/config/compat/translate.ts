@@ -1,3 +1,4 @@
+import { parseMyid } from '../ensemble/myid-file.ts';
 import { DEFAULT_DIRECTORIES } from '../settings/data-directories.ts';
 import {
   IMAGE_DATA_DIRS,
@@ -111,7 +112,8 @@ function preferMyidFile(
   const file = readText(path);
   if (!file.ok && !file.exists) return [];
   // If the file cannot be read, as in a manifest, the id is derived from the host name.
-  if (file.ok) values.set('ZK_MYID', createTranslatedValue(file.text.trim(), path));
+  if (file.ok)
+    values.set('ZK_MYID', createTranslatedValue(String(parseMyid(file.text) ?? file.text.trim()), path));
   else values.delete('ZK_MYID');
   return [
     {

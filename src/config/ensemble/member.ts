@@ -260,3 +260,11 @@ function* checkDuplicateAddresses(members: readonly Member[]): Generator<Finding
       });
   }
 }
+
+/** Compares two hosts of server lists. A short name and its fully qualified form count as the same host. */
+export function isSameHost(one: string, other: string): boolean {
+  const [first, second] = [one, other].map(
+    (host) => `${host.toLowerCase().replace(/^\[|\]$|\.$/g, '')}.`,
+  ) as [string, string];
+  return first.startsWith(second) || second.startsWith(first);
+}

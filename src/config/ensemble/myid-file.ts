@@ -8,6 +8,19 @@ export type MyidFileContent =
   | { readonly kind: 'unreadable'; readonly problem: string };
 
 /**
+ * Returns the id in the text of a myid file, or undefined if ZooKeeper would reject the text or its meaning is unclear.
+ * ZooKeeper passes the first line to Long.parseLong, and ignores the rest (QuorumPeerConfig.setupMyId). Some startup
+ * scripts append the id at every start, so later lines matter only if they have another number.
+ */
+export function parseMyid(text: string): number | undefined {
+  const [firstLine = '', ...otherLines] = text.split(/\r\n|\n|\r/);
+  if (!/^\+?\d+$/.test(firstLine)) return undefined;
+  const id = Number(firstLine);
+  const hasOtherId = otherLines.some((line) => /^\s*[-+]?\d+\s*$/.test(line) && Number(line) !== id);
+  return hasOtherId ? undefined : id;
+}
+
+/**
  * Reports a myid file that is unreadable or contains another server's id. The `name` option is the name of this pod.
  */
 export function checkMyidFile(
@@ -16,8 +29,8 @@ export function checkMyidFile(
 ): Finding[] {
   if (file.kind === 'absent') return [];
   if (file.kind === 'unreadable') return [createInvalidMyidFinding(path, `the file ${file.problem}`)];
-  const [, digits] = /^(\d+)\r?\n?$/.exec(file.text) ?? [];
-  if (digits === undefined) {
+  const storedId = parseMyid(file.text);
+  if (storedId === undefined) {
     const contentDescription =
       file.text.trim() === '' ? 'is empty' : `contains "${truncateForMessage(file.text)}"`;
     return [
@@ -27,7 +40,6 @@ export function checkMyidFile(
       ),
     ];
   }
-  const storedId = Number.parseInt(digits, 10);
   if (storedId === myid) return [];
   // Some Helm charts use the pod ordinal itself as the server id, so their ids start at 0. The volume may come from
   // such a chart.

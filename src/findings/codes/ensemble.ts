@@ -105,6 +105,13 @@ export const ensembleCodes = {
       'Another member was started with a different server list. That is expected during a rolling update that changes the list, and for a short time after you add members. A difference that could create a second quorum is reported separately, as ZK-PEER-008 or ZK-PEER-009.',
     fix: 'Wait for the rolling update to finish, or for the new members to join. If the warning stays and you use static membership, set the same `ZK_REPLICAS` or `ZK_ENSEMBLE` on all members.',
   },
+  'ZK-PEER-019': {
+    severity: 'note',
+    title: 'No name of another member resolves',
+    cause:
+      "A pod of a StatefulSet gets its DNS name from the headless Service that `serviceName` names. If no member's name resolves, either that Service is missing or does not select the pods, or no other pod is running.",
+    fix: 'Create the headless Service, with `clusterIP: None`, `publishNotReadyAddresses: true` and the labels of the pods as its selector. If it exists, find out why the other pods are not running.',
+  },
   'ZK-PEER-005': {
     severity: 'warning',
     strict: 'always',

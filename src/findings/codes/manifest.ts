@@ -218,4 +218,11 @@ export const manifestCodes = {
       'Before it stops ZooKeeper, a member waits up to `ZK_STOP_WAIT` for a quorum without it, and then for `ZK_STOP_DELAY`. If `stop_grace_period` ends first, Docker kills the container, which exits with code 137.',
     fix: 'Raise `stop_grace_period` to the value in the message, or lower `ZK_STOP_WAIT` and `ZK_STOP_DELAY`.',
   },
+  'ZK-MANIFEST-054': {
+    severity: 'warning',
+    title: 'No headless Service gives the members their names',
+    cause:
+      'The members find each other by DNS names, which come from the Service that `serviceName` in the StatefulSet names. The files have a headless Service for the pods under another name, or the named Service selects other pods.',
+    fix: 'Give the headless Service the name in `serviceName`, which cannot be changed in an existing StatefulSet, and make it select the pods.',
+  },
 } satisfies CodeDefinitions;

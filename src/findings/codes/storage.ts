@@ -41,7 +41,7 @@ export const storageCodes = {
     severity: 'error',
     title: 'There are transaction logs but no snapshot',
     cause:
-      'The volume has transaction logs but no snapshot, so ZooKeeper would exit with "No snapshot found, but there are log entries" (ZOOKEEPER-3056). Either the snapshots were lost, or the data comes from ZooKeeper 3.4, which can run without ever writing a snapshot.',
+      'The volume has transaction logs but no snapshot, so ZooKeeper would exit with "No snapshot found, but there are log entries" (ZOOKEEPER-3056). Either the logs show that a snapshot or a log was lost, or this is a single server whose logs cannot show that they are complete. An intact volume from ZooKeeper 3.4 is otherwise accepted (ZK-VOLUME-080).',
     fix: `${REPLACE_DATA} If you are sure that this server never wrote a snapshot, you can override this check. To do so, set \`ZK_CONSENT\` to the \`trust-empty-snapshots\` token that the message shows.`,
   },
   'ZK-VOLUME-005': {
@@ -273,5 +273,19 @@ export const storageCodes = {
     cause:
       'ZooKeeper cannot load the snapshot, because a znode refers to an ACL that the snapshot lacks (ZOOKEEPER-4689). This happens if the ACL was first used while the snapshot was being written. zk-entrypoint normally handles this in one of two ways. Its Java extension, an add-on to the ZooKeeper server, can load such a snapshot. If the extension is off, zk-entrypoint instead rewrites the snapshot at startup, and adds the missing ACL from the transaction log. On this member, either Java could not load the extension, or the rewrite failed. The data is intact, so the automatic repair (`ZK_REPAIR=quorum`) does not replace it.',
     fix: 'Make sure that the data volume has room for a copy of the newest snapshot. Then start the member once with `ZK_EXTENSION=false`, which makes zk-entrypoint rewrite the snapshot with the missing ACL. This fix needs no other member, so it also works for a standalone server.',
+  },
+  'ZK-VOLUME-080': {
+    severity: 'note',
+    title: 'The volume has no snapshot yet',
+    cause:
+      'ZooKeeper 3.4 writes its first snapshot after 50,000 transactions or more, and later versions refuse a volume without one. If the transaction logs have all the data, zk-entrypoint adds an empty snapshot, from which ZooKeeper replays them. If they may be incomplete and the other members form a quorum, it moves them to the zk-entrypoint.set-aside directory instead, and the member syncs from the leader.',
+    fix: 'No action is needed. You can delete zk-entrypoint.set-aside once the member is serving.',
+  },
+  'ZK-VOLUME-081': {
+    severity: 'note',
+    title: 'Transaction logs without a snapshot may be incomplete',
+    cause:
+      'The volume has no snapshot, as is usual with ZooKeeper 3.4, and its logs cannot prove that it never had one. The member waits until a quorum is serving, or until the logs of other voters confirm that it lacks no write.',
+    fix: 'Start the other members. If they cannot start and you are sure that this volume never had a snapshot, use the consent token in the log of the member.',
   },
 } satisfies CodeDefinitions;

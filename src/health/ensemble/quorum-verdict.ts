@@ -1,5 +1,6 @@
 import { formatProblem } from '../../findings/finding.ts';
 import { isLogStalled } from '../../quorum/stall-report.ts';
+import { suggestServiceCheck } from '../../quorum/startup/headless-service.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import { hasConflictingData, type MemberSummary } from './member-summary.ts';
 import type { Scaling } from './membership.ts';
@@ -257,6 +258,14 @@ function suggestRecovery(members: readonly MemberSummary[], quorumSize: number):
   const downVoters = voters.filter(
     (voter) => !voter.answers && voter.waiting === undefined && !runningVoters.has(voter),
   );
+  const areNamesMissing =
+    downVoters.length >= voters.length - 1 && downVoters.every(({ address }) => address === undefined);
+  const serviceAdvice = areNamesMissing ? suggestServiceCheck(downVoters.map(({ host }) => host)) : undefined;
+  if (serviceAdvice !== undefined)
+    return [
+      `bring ${joinMemberNames(downVoters)} back up`,
+      `their names do not resolve, so ${serviceAdvice}`,
+    ];
   return [
     downVoters.length > 0
       ? `bring ${joinMemberNames(downVoters)} back up`

@@ -1,14 +1,11 @@
 import { certificateNameMatches } from '../../config/validation/tls/hostnames.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
-import { findKubernetesObject, labelsAt } from '../objects/objects.ts';
+import { findKubernetesObject, type KubernetesObject, labelsAt } from '../objects/objects.ts';
 import { stringAt, stringsAt, valueAt } from '../objects/yaml-value.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
 import { findVolume } from '../pods/volumes.ts';
 
-/**
- * Reports a headless Service that publishes DNS names only for ready pods. A missing Service is not reported here,
- * because a member reports at runtime that its DNS name does not resolve.
- */
+/** Reports a headless Service that does not publish the names of the pods, or only while they are ready. */
 export function* checkHeadlessService(workload: ResolvedWorkload): Iterable<Finding> {
   const { serviceName, object, objects, replicas, pods } = workload;
   const memberCounts = pods.map(({ ensemble }) => ensemble?.members.length ?? 1);
@@ -18,6 +15,7 @@ export function* checkHeadlessService(workload: ResolvedWorkload): Iterable<Find
     name: serviceName,
     namespace: object.namespace,
   });
+  yield* checkServiceName(workload, service);
   // Only the field publishNotReadyAddresses counts. Older manifests use the annotation tolerate-unready-endpoints for
   // the same purpose, but Kubernetes now ignores it (kubernetes/kubernetes#108020).
   if (service !== undefined && valueAt(service.tree, 'spec', 'publishNotReadyAddresses') !== true)
@@ -26,6 +24,44 @@ export function* checkHeadlessService(workload: ResolvedWorkload): Iterable<Find
       problem: 'the field is not true, so a member has a DNS name only while it is ready',
       remedy: 'set publishNotReadyAddresses: true',
     });
+}
+
+/** If the files have no headless Service for the pods at all, it may be in another file. */
+function* checkServiceName(
+  workload: ResolvedWorkload,
+  service: KubernetesObject | undefined,
+): Iterable<Finding> {
+  const { serviceName, object, objects, pods, title } = workload;
+  const members = pods[0]?.ensemble?.members ?? [];
+  if (!members.some(({ host }) => host.split('.')[1] === serviceName)) return;
+  if (service !== undefined) {
+    // The endpoints of a Service without a selector are managed by something else.
+    if (labelsAt(service.tree, 'spec', 'selector').size > 0 && !selectsPods(service, workload))
+      yield createFinding('ZK-MANIFEST-054', {
+        subject: `Service/${serviceName} spec.selector`,
+        problem: `it does not select the pods of ${title}, so their names would not resolve`,
+        remedy: 'select the labels of the pod template',
+      });
+    return;
+  }
+  const otherService = objects.find(
+    (other) =>
+      other.kind === 'Service' &&
+      other.namespace === object.namespace &&
+      stringAt(other.tree, 'spec', 'clusterIP') === 'None' &&
+      selectsPods(other, workload),
+  );
+  if (otherService !== undefined)
+    yield createFinding('ZK-MANIFEST-054', {
+      subject: `${title} spec.serviceName`,
+      problem: `the files have no Service ${serviceName}, so the names of the members would not resolve`,
+      remedy: `rename the headless Service ${otherService.name} to ${serviceName}`,
+    });
+}
+
+function selectsPods({ tree }: KubernetesObject, { labels }: ResolvedWorkload): boolean {
+  const selector = [...labelsAt(tree, 'spec', 'selector')];
+  return selector.length > 0 && selector.every(([key, value]) => labels.get(key) === value);
 }
 
 /** Reports Services that select both this workload and one whose server list has no member in common with it. */
@@ -42,11 +78,10 @@ export function* checkSharedServices(
     other.serviceName !== workload.serviceName &&
     Math.min(hosts.length, listHosts(other).length) > 1 &&
     !listHosts(other).some((host) => hosts.includes(host));
-  for (const { kind, name, namespace, tree } of objects) {
+  for (const service of objects) {
+    const { kind, name, namespace } = service;
     if (kind !== 'Service' || namespace !== object.namespace) continue;
-    const selector = [...labelsAt(tree, 'spec', 'selector')];
-    const isSelected = ({ labels }: ResolvedWorkload) =>
-      selector.length > 0 && selector.every(([key, value]) => labels.get(key) === value);
+    const isSelected = (candidate: ResolvedWorkload) => selectsPods(service, candidate);
     const other = isSelected(workload)
       ? all.find((each) => isSelected(each) && isOtherEnsemble(each))
       : undefined;

@@ -5,6 +5,7 @@ import {
 } from '../../config/compat/detect.ts';
 import type { ImageProfile } from '../../config/compat/image-profile.ts';
 import type { Ensemble } from '../../config/ensemble/member.ts';
+import { parseMyid } from '../../config/ensemble/myid-file.ts';
 import type { Machine } from '../../config/machine.ts';
 import { type ConfigResolution, resolveConfig } from '../../config/resolve.ts';
 import { listSecretVariables, settingEntries } from '../../config/settings/table.ts';
@@ -157,7 +158,7 @@ export async function resolvePod(
     platform,
     ...(compose && {
       isDropIn: !compose.isPlainImage,
-      readServerId: (directory) => parseMyid(readMountedFile(`${directory}/myid`)),
+      readServerId: (directory) => readMountedMyid(readMountedFile(`${directory}/myid`)),
     }),
     memory:
       memoryLimitBytes === undefined
@@ -230,8 +231,8 @@ export async function resolvePod(
   };
 }
 
-function parseMyid(myid: ReturnType<PodDescription['readMountedFile']>): number | undefined {
-  return typeof myid === 'object' && /^\d{1,3}\s*$/.test(myid.text) ? Number(myid.text) : undefined;
+function readMountedMyid(myid: ReturnType<PodDescription['readMountedFile']>): number | undefined {
+  return typeof myid === 'object' ? parseMyid(myid.text.trimEnd()) : undefined;
 }
 
 function toPlainVariables(variables: ReadonlyMap<string, ContainerVariable>): Variables {

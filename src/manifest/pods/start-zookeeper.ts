@@ -1,13 +1,5 @@
+import { GIVEN_FLAGS_VARIABLE, getVariableForFlag } from '../../config/start-zookeeper-flags.ts';
 import { splitShellWords } from './command.ts';
-
-/**
- * Returns the ZK_* variable that corresponds to a flag of the script image/bin/start-zookeeper. A test checks that this
- * function and the script agree.
- */
-export function getVariableForFlag(flag: string): string {
-  const variableSuffixByFlag: Readonly<Record<string, string>> = { servers: 'REPLICAS', heap: 'HEAP_SIZE' };
-  return `ZK_${variableSuffixByFlag[flag] ?? flag.toUpperCase()}`;
-}
 
 const SERVER_LIST_VARIABLES = ['ZK_REPLICAS', 'ZK_REPLICAS_FILE', 'ZK_ENSEMBLE', 'ZK_ENSEMBLE_FILE'];
 
@@ -21,15 +13,17 @@ export function parseStartZookeeperFlags(
   isVariableSet: (name: string) => boolean,
 ): ReadonlyMap<string, string> {
   const [, argumentText] = /\bstart-zookeeper\b((?:\\\n|[^;&|\n])*)/.exec(commandLine) ?? [];
-  const flagAssignments = splitShellWords(argumentText ?? '').flatMap((arg) => {
+  const flags = splitShellWords(argumentText ?? '').flatMap((arg) => {
     const [, flag, value = ''] = /^--(\w+)=(.*)$/s.exec(arg) ?? [];
-    return flag === undefined ? [] : [[getVariableForFlag(flag), value] as const];
+    return flag === undefined ? [] : [{ flag, value }];
   });
+  const flagAssignments = flags.map(({ flag, value }) => [getVariableForFlag(flag), value] as const);
   const hasServerList =
     SERVER_LIST_VARIABLES.some((name) => isVariableSet(name)) ||
     flagAssignments.some(([variable]) => SERVER_LIST_VARIABLES.includes(variable));
   return new Map([
     ...(argumentText === undefined || hasServerList ? [] : [['ZK_REPLICAS', '1'] as const]),
     ...flagAssignments,
+    ...(flags.length === 0 ? [] : [[GIVEN_FLAGS_VARIABLE, flags.map(({ flag }) => flag).join(' ')] as const]),
   ]);
 }

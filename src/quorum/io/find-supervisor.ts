@@ -1,6 +1,7 @@
-import type { Member } from '../../config/ensemble/member.ts';
+import { isSameHost, type Member } from '../../config/ensemble/member.ts';
 import { getFallbackHealthPort } from '../../config/health-port.ts';
 import { mayUseFallbackHealthPort, resolvesToThisHost } from '../../config/io/shared-host.ts';
+import { getReportedHost } from '../peer.ts';
 import { getReportedId } from '../status-schema.ts';
 import {
   fetchSignedStatus,
@@ -63,7 +64,8 @@ export function isResponseFrom({ id }: Pick<Member, 'id'>, { report }: StatusRes
 
 /**
  * Checks whether a response comes from a server on this host other than the expected member. The election
- * ports are compared, because a server of another ensemble can have the same id but not the same port.
+ * ports are compared, because a server of another ensemble can have the same id but not the same port. A
+ * standalone server does not listen on its election port, so its host must match too.
  */
 async function isFromOtherLocalServer(
   { host, electionPort }: MemberAddress,
@@ -72,7 +74,8 @@ async function isFromOtherLocalServer(
   if (report?.member === undefined) return false;
   const { id, servers } = report.member;
   const responderServerEntry = servers.find((line) => line.startsWith(`${id}=`)) ?? '';
-  const hasSameElectionPort =
-    servers.length > 1 && responderServerEntry.replace(/:observer$/, '').endsWith(`:${electionPort}`);
-  return !hasSameElectionPort && resolvesToThisHost(host);
+  const hasSameElectionPort = responderServerEntry.replace(/:observer$/, '').endsWith(`:${electionPort}`);
+  const isExpectedMember =
+    hasSameElectionPort && (servers.length > 1 || isSameHost(getReportedHost(report.member) ?? '', host));
+  return !isExpectedMember && resolvesToThisHost(host);
 }

@@ -8,7 +8,7 @@ import { detectPlatform } from '../../platform/detect-platform.ts';
 import { hasLocalAddress, lookUpAddresses } from '../../platform/network/hostname.ts';
 import { selectPlatformAdvice } from '../../util/platform-advice.ts';
 import { interpretSrvrResult } from '../../zookeeper/four-letter/responses.ts';
-import { type Peer, verifyPeerIdentity } from '../peer.ts';
+import { NAME_DOES_NOT_RESOLVE, type Peer, verifyPeerIdentity } from '../peer.ts';
 import { describeSignatureProblem } from '../startup/peer-findings.ts';
 import { getReportedId, isAboutToStop, type Status } from '../status-schema.ts';
 import { type MemberObservation, observeMember, requiresSignature } from './observe-member.ts';
@@ -96,6 +96,7 @@ async function queryPeer(
     noStatusReason: explainMissingStatus(supervisor, timeoutMs),
     ...signatureProblem,
     ...(mode !== undefined && { mode }),
+    ...(srvr?.serving && mode === 'leader' && { leaderZxid: srvr.zxid }),
     ...(hasNoQuorum && { isElecting: true }),
     ...((answer?.kind === 'timeout' || srvrResult?.kind === 'timeout') && { isTimedOut: true }),
     ...(answer?.kind === 'timeout' &&
@@ -138,7 +139,7 @@ function explainMissingStatus(result: MemberObservation['supervisor'], timeoutMs
   if (response.kind === 'answer') return `answers on port ${healthPort} with HTTP status ${response.status}`;
   if (response.kind === 'unreachable')
     return /^(ENOTFOUND|EAI_AGAIN)$/.test(response.code)
-      ? 'does not resolve'
+      ? NAME_DOES_NOT_RESOLVE
       : `cannot be reached (${response.code})`;
   if (response.kind === 'timeout') return `does not answer on port ${healthPort} within ${timeoutMs} ms`;
   if (response.kind === 'empty' || (response.kind === 'reset' && response.received === ''))

@@ -1,9 +1,8 @@
 import type { FindingCode } from '../../findings/catalog.ts';
 import type { Finding } from '../../findings/finding.ts';
+import { mayNeverHaveHadSnapshot } from '../../storage/snapshot-findings.ts';
 import type { StateFileData } from '../../storage/state-file.ts';
 import { formatTimeSpan } from '../../util/units.ts';
-import { hasFeature } from '../../zookeeper/features.ts';
-import { parseZooKeeperVersion } from '../../zookeeper/version.ts';
 import { countQuorum, formatQuorum, type QuorumPeer } from '../count-quorum.ts';
 import type { MemberStatus } from '../member-status.ts';
 import { getLeaderEpoch, type Peer } from '../peer.ts';
@@ -30,12 +29,7 @@ export function isRepairableCorruption(
   { code, severity }: Finding,
   stateFile: Pick<StateFileData, 'zookeeper'> | undefined,
 ) {
-  // A missing snapshot (ZK-VOLUME-004) does not prove corruption if an older ZooKeeper version wrote the
-  // data. Those versions write no snapshot at startup, so an intact volume may have only transaction logs.
-  const lastZooKeeperVersion = parseZooKeeperVersion(stateFile?.zookeeper ?? '');
-  const mayLackSnapshots =
-    lastZooKeeperVersion === undefined || !hasFeature(lastZooKeeperVersion, 'snapshotAtStart');
-  if (code === 'ZK-VOLUME-004' && mayLackSnapshots) return false;
+  if (code === 'ZK-VOLUME-004' && mayNeverHaveHadSnapshot(stateFile?.zookeeper)) return false;
   return severity === 'error' && CORRUPTION_CODES.includes(code);
 }
 
@@ -115,14 +109,8 @@ export function decideRepair({
   );
   if (peerWithDifferentVoters !== undefined)
     return waitBecause(`${peerWithDifferentVoters.member.host} is serving with a different set of voters`);
-  const leaders = servingVoters.filter(({ mode }) => mode === 'leader');
-  const [leader] = leaders;
-  if (leader === undefined || leaders.length > 1)
-    return waitBecause(`${leaders.length} of the other members report that they are the leader`);
-  if ((getLeaderEpoch(leader) ?? -1) < epoch)
-    return waitBecause(
-      `${leader.member.host} is the leader of an epoch older than this member's epoch ${epoch}`,
-    );
+  const leaderProblem = explainUnfitLeader(servingVoters, epoch);
+  if (leaderProblem !== undefined) return waitBecause(leaderProblem);
   // Wait for every voter that is not serving, because it may be in the middle of its own repair. The
   // exception is a voter with a higher id that is waiting for its turn to be repaired.
   const repairsAfterThisMember = (peer: Peer) =>
@@ -135,4 +123,18 @@ export function decideRepair({
     : waitBecause(
         `${blockingPeer.member.host} is not serving, and only one member is repaired at a time, the lowest id first`,
       );
+}
+
+/**
+ * Explains why the leader among the serving voters may lack writes of a member whose newest epoch is `epoch`. Returns
+ * undefined if it has them all.
+ */
+export function explainUnfitLeader(servingVoters: readonly Peer[], epoch: number): string | undefined {
+  const leaders = servingVoters.filter(({ mode }) => mode === 'leader');
+  const [leader] = leaders;
+  if (leader === undefined || leaders.length > 1)
+    return `${leaders.length} of the other members report that they are the leader`;
+  return (getLeaderEpoch(leader) ?? -1) < epoch
+    ? `${leader.member.host} is the leader of an epoch older than this member's epoch ${epoch}`
+    : undefined;
 }

@@ -13,9 +13,10 @@ import {
 import { classifyPlatform, findMountForPath } from '../../util/mounts.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
 import type { DataDirListing, DataDirs, DataFile, VolumeListing } from '../data-files.ts';
+import { parseCurrentEpoch } from '../epochs.ts';
 import { isAnonymousVolume } from '../mounts.ts';
 import { NO_REACH, type Reach } from '../reach.ts';
-import { isLostEnd, type VolumeContents } from '../snapshot-findings.ts';
+import { isLostEnd, lacksNeededSnapshot, type VolumeContents } from '../snapshot-findings.ts';
 import type { VolumeObservation } from '../validate-volume.ts';
 import { suggestWriteRemedy } from '../write-errors.ts';
 import {
@@ -25,7 +26,7 @@ import {
   listVolume,
 } from './list-data-files.ts';
 import { findNewestCompleteSnapshot, inspectLastSync } from './read-data-files.ts';
-import { findStartupGap, mayHaveTruncatedLog, scanNewestLog } from './startup-chain.ts';
+import { findStartupGap, mayHaveTruncatedLog, scanLogsOnly, scanNewestLog } from './startup-chain.ts';
 
 /**
  * Lists and inspects the snapshots and transaction logs. It also identifies two kinds of snapshot that
@@ -64,12 +65,16 @@ export function readVolumeContents(
     ...data,
     snapshots: finishedSnapshots.filter((file) => !staleSnapshots.includes(file)),
   };
+  const listing = { data: usableDataListing, log: log === data ? usableDataListing : log };
   return {
-    listing: { data: usableDataListing, log: log === data ? usableDataListing : log },
+    listing,
     accessError: checkAccess({ data, log }),
     ...syncState,
     hasSnapshot: newestSnapshot !== undefined,
     gap,
+    logsOnly: lacksNeededSnapshot(listing, version)
+      ? scanLogsOnly(log, parseCurrentEpoch(syncState.epochs))
+      : undefined,
     ignoredTransactions:
       gap === undefined || isLostEnd(gap) ? scanNewestLog(log, newestSnapshot?.file) : undefined,
     unusableSnapshots: [...interruptedSyncSnapshots, ...staleSnapshots].map(({ name }) => name),

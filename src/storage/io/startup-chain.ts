@@ -4,6 +4,7 @@ import { tryOrUndefined } from '../../platform/errors.ts';
 import { readChunks, readHeadAndTail } from '../../platform/fs/read.ts';
 import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
+import { inspectLogsOnly, type LogsOnly } from '../logs-only.ts';
 import { NO_REACH, type Reach, wasNeverNeeded } from '../reach.ts';
 import {
   type ChainGap,
@@ -12,6 +13,7 @@ import {
   findRecoveryChain,
   type IgnoredTransactions,
   mayComeFromLeader,
+  type ReadableTxnLog,
   selectLogsAfterSnapshot,
 } from '../recovery-chain.ts';
 import { LOG_TAIL_BYTES, mayBeTruncated } from '../txn-log.ts';
@@ -65,7 +67,7 @@ function scanChain(
         ...fingerprintFiles(log, logFiles, newerSnapshots.length > 0 || reachedZxid > 0n),
       ],
       () => {
-        const logs = logFiles.map((file) => ({ file, chunks: () => readChunks(join(log.path, file.name)) }));
+        const logs = openLogs(log, logFiles);
         const laterSnapshots = newerSnapshots.map((file) => ({ file }));
         return findRecoveryChain(logs, { base: baseZxid, laterSnapshots, reach, endZxid }).gap;
       },
@@ -96,6 +98,22 @@ export function scanNewestLog(
       ),
     ),
   );
+}
+
+let lastLogsOnlyScan: { readonly key: string; readonly result: LogsOnly | undefined } | undefined;
+
+/** Reads all logs of a volume that has no snapshot, unless they are unchanged since the last call. */
+export function scanLogsOnly(log: DataDirListing, currentEpoch: number): LogsOnly | undefined {
+  return tryOrUndefined(() => {
+    const key = [currentEpoch, ...fingerprintFiles(log, log.logs, true)].join('\n');
+    if (lastLogsOnlyScan?.key !== key)
+      lastLogsOnlyScan = { key, result: inspectLogsOnly(openLogs(log, log.logs), currentEpoch) };
+    return lastLogsOnlyScan.result;
+  });
+}
+
+function openLogs({ path }: DataDirListing, files: readonly DataFile[]): ReadableTxnLog[] {
+  return files.map((file) => ({ file, chunks: () => readChunks(join(path, file.name)) }));
 }
 
 /**

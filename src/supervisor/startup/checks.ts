@@ -9,7 +9,12 @@ import {
   includesMember,
   listConfigVoterIds,
 } from '../../config/ensemble/dynamic-config.ts';
-import { type Ensemble, formatQuorumAddress, listVotingMembers } from '../../config/ensemble/member.ts';
+import {
+  type Ensemble,
+  formatQuorumAddress,
+  isSameHost,
+  listVotingMembers,
+} from '../../config/ensemble/member.ts';
 import { checkMyidFile, type MyidFileContent } from '../../config/ensemble/myid-file.ts';
 import { buildZooCfgEntries } from '../../config/render/zoo-cfg-entries.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
@@ -69,6 +74,7 @@ export function checkVolumeFiles(
     lastStart,
     consents,
     isSoleMigration,
+    hasPeers: ensemble.members.length > 1,
   });
   return {
     findings: [
@@ -137,16 +143,14 @@ export function checkVolume(
 
 /**
  * Returns this member's host name from the committed dynamic configuration, if it differs from the host name in the
- * settings. Otherwise it returns undefined. A short name and its fully qualified form count as the same host.
+ * settings. Otherwise it returns undefined.
  */
 function findFormerHost({ member, volume, desiredEnsemble }: Observation): string | undefined {
   const { myid, self } = desiredEnsemble ?? member.config.ensemble;
   const committedMembers = volume.membership.configuration?.members ?? [];
   const formerHost =
     committedMembers.length > 1 ? committedMembers.find(({ id }) => id === myid)?.host : undefined;
-  const isSameHost =
-    `${formerHost}.`.startsWith(`${self.host}.`) || `${self.host}.`.startsWith(`${formerHost}.`);
-  return isSameHost ? undefined : formerHost;
+  return formerHost === undefined || isSameHost(formerHost, self.host) ? undefined : formerHost;
 }
 
 /** Checks that the configuration of this member is compatible with the configurations that its peers report. */

@@ -5,6 +5,7 @@ import type { MemberContext } from '../context.ts';
 import { hasNoEnsembleData, type Observation } from '../observation.ts';
 import { createHistoryGate } from './gates/history.ts';
 import { createStartModeGate } from './gates/membership.ts';
+import { createMissingSnapshotGate } from './gates/missing-snapshot.ts';
 import { createHostnameGate } from './gates/own-hostname.ts';
 import { createRepairGate } from './gates/repair.ts';
 import {
@@ -61,6 +62,7 @@ export async function listGates(
     const reportFindings = (findings: readonly Finding[]) => reportVolumeFindings(state, services, findings);
     gates.push(createRepairGate(lockedVolume, repairableCorruption, services, reportFindings));
   }
+  gates.push(createMissingSnapshotGate(lockedVolume, services));
   return [...gates, createStartModeGate(resolveMember, services), createVoteGate(services)];
 }
 

@@ -7,6 +7,7 @@ import { nearestExistingPath } from '../../platform/fs/paths.ts';
 import { lookUpLocalName } from '../../platform/network/hostname.ts';
 import { discoverPeersByDns, queryPeers } from '../../quorum/io/query-peers.ts';
 import type { Peer } from '../../quorum/peer.ts';
+import { NAME_DOES_NOT_RESOLVE } from '../../quorum/peer.ts';
 import type { ConsentState } from '../../storage/consent-token.ts';
 import { readVolumeId } from '../../storage/io/marker-files.ts';
 import { type MemberDescription, readVolumeState, type VolumeState } from '../observation.ts';
@@ -54,7 +55,7 @@ export function createStartupServices(
     requestsReconfig: boolean,
   ): Promise<Peer[]> =>
     (await dns.isUnpublishedPeer(peer.host))
-      ? [{ member: peer, noStatusReason: 'does not resolve' }]
+      ? [{ member: peer, noStatusReason: NAME_DOES_NOT_RESOLVE }]
       : queryPeers([peer], settings, timeoutMs, requestsReconfig);
   return {
     waiting,

@@ -80,7 +80,10 @@ export class ReachRecorder {
     const syncedAfter = (state.volume.contents.listing.data.snapshots[0]?.zxid ?? 0n).toString(16);
     if (signal.aborted) return Promise.resolve();
     this.#syncCount += 1;
-    return stateFile.update(({ begun }) => (begun ? { begun: { ...begun, syncedAfter } } : {}));
+    // The notice of an earlier sync covers this one too.
+    return stateFile.update(({ begun }) =>
+      begun ? { begun: { ...begun, syncedAfter: begun.syncedAfter ?? syncedAfter } } : {},
+    );
   }
 
   /** Asks the server for its last zxid before it is stopped, in case it is writing to a log that has been removed. */

@@ -53,7 +53,17 @@ describe('check --manifest on the project’s kustomize base manifest', () => {
       ['StatefulSet spec.ordinals', { start: 1 }],
     ],
     ['a missing POD_UID', 'note ZK-MANIFEST-034', [`${CONTAINER}.env[1]`, { name: 'A', value: 'a' }]],
-    // This case has a mistake in the headless Service.
+    // These cases have a mistake in the headless Service.
+    [
+      'a headless Service with another name',
+      'warning ZK-MANIFEST-054',
+      ['Service/zk-headless metadata.name', 'zk-svc'],
+    ],
+    [
+      'a headless Service for other pods',
+      'warning ZK-MANIFEST-054',
+      ['Service/zk-headless spec.selector', { app: 'other' }],
+    ],
     [
       'a headless Service without publishNotReadyAddresses',
       'warning ZK-MANIFEST-004',
@@ -272,6 +282,27 @@ describe('check --manifest with a cert-manager Certificate', () => {
 });
 
 describe('check --manifest on the Kubernetes tutorial manifest', () => {
+  it('the advice names the flags of start-zookeeper that override a variable', async () => {
+    const command = ['sh', '-c', 'start-zookeeper --servers=3 --purge_interval=0'];
+    const changes: Change[] = [
+      ['StatefulSet spec.replicas', 5],
+      [`${CONTAINER}.command`, command],
+    ];
+    const lines = await listManifestFindingLines(applyChanges(loadTutorialManifest(), ...changes));
+    const linesWith = (variable: string) => lines.filter((line) => line.includes(variable));
+    expect(linesWith('ZK_REPLICAS')).not.toEqual([]);
+    for (const line of linesWith('ZK_REPLICAS')) expect(line).toContain('--servers overrides ZK_REPLICAS');
+    expect(linesWith('ZK-PURGE-001')).toEqual([expect.stringContaining('--purge_interval overrides')]);
+    expect(linesWith('ZK-TIMING-001')).toEqual([expect.not.stringContaining('overrides')]);
+  });
+
+  it('a headless Service that may be in another file is not reported', async () => {
+    const documents = loadBaseManifest().filter(
+      (tree) => valueAt(tree, 'metadata', 'name') !== 'zk-headless',
+    );
+    expect(await listFindings(documents)).toEqual([]);
+  });
+
   it('the manifest from the Kubernetes tutorial causes five warnings and no errors', async () => {
     expect((await listFindings(loadTutorialManifest())).map((line) => line.split(' ', 2).join(' '))).toEqual([
       'warning ZK-PURGE-001',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Peer } from '../../../src/quorum/peer.ts';
-import { findRival, listUnidentifiedLeaders } from '../../../src/quorum/second-quorum.ts';
+import { findRival, isReusedHost, listUnidentifiedLeaders } from '../../../src/quorum/second-quorum.ts';
 
 const createRecord = (id: string, since: string) => ({
   history: { id, origin: 'empty' as const, since },
@@ -20,6 +20,7 @@ const peer = (id: number, status: object, mode?: string) =>
       volume: 'data',
       waiting: mode === undefined,
       voters: [1, 2, 3],
+      known: [],
       hasServed: false,
       ...status,
     },
@@ -37,6 +38,12 @@ it.each<[string, boolean, Peer[], number?]>([
   ['an observer with its data has served', true, [leader, peer(4, { ...OWN, hasServed: true }, 'electing')]],
   ['the single voter is about to lead', true, [peer(1, OLDER, 'electing'), ally]],
   ['both sides start, and the other is newer', true, [peer(1, NEWER), ally]],
+  [
+    'a newer single server starts with the list of three',
+    true,
+    [peer(1, { ...NEWER, voters: [1, 2, 3], known: [1] }), ally],
+  ],
+  ['an older one does', false, [peer(1, { ...OLDER, voters: [1, 2, 3], known: [1] }), ally]],
   ['the leader that it has seen is down', true, [down(1), ally], 1],
   ['that leader now follows', true, [peer(1, { ...NEWER, voters: [1, 4, 5] }, 'follower'), ally], 1],
   ['both sides start, and the other is older', false, [peer(1, OLDER), ally]],
@@ -91,4 +98,18 @@ it('keeps waiting for such a leader if its server times out too, but not once it
   const count = (first: Peer) =>
     listUnidentifiedLeaders({ ...INPUT, peers: [first, ally] }, [slowLeader]).length;
   expect([count(slow({})), count(down(1))]).toEqual([1, 0]);
+});
+
+it.each([
+  ['its other voters are all unknown', true, ['1=x:2888:3888', '2=y:2888:3888', '3=zk-2.zk:2888:3888']],
+  [
+    'it knows only an observer here',
+    true,
+    ['1=x:2888:3888', '3=zk-2.zk:2888:3888', '4=zk-0.zk:2888:3888:observer'],
+  ],
+  ['it has a voter in common', false, ['1=zk-0.zk:2888:3888', '3=zk-2.zk:2888:3888', '4=x:2888:3888']],
+  ['it spells that voter differently', false, ['1=ZK-0.zk.default.svc:2888:3888', '3=zk-2.zk:2888:3888']],
+  ['it is a single server', false, ['3=zk-2.zk:2888:3888']],
+])('whether a host counts as reused if %s: %s', (_, expected, servers) => {
+  expect(isReusedHost({ id: 3, servers } as never, ['zk-0.zk', 'zk-1.zk', 'zk-2.zk'])).toBe(expected);
 });

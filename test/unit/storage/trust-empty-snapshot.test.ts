@@ -22,7 +22,25 @@ describe('starting ZooKeeper with transaction logs but no snapshot', () => {
       data: parseDataDirListing('/data', []),
       log: parseDataDirListing('/log', ['log.100000001']),
     };
-    const [error] = checkLogsWithoutSnapshot(listing, { major: 3, minor: 9, patch: 6 });
+    const [error] = checkLogsWithoutSnapshot(
+      { listing } as never,
+      { major: 3, minor: 9, patch: 6 },
+      { lastVersion: undefined, hasPeers: true },
+    );
     expect(error?.remedy).toMatch(/^if the other members have quorum, let this member join .* only if/);
   });
+});
+
+it.each([
+  ['complete logs of a single server', false, { isComplete: true }, undefined, false],
+  ['complete logs after a start on 3.4', false, { isComplete: true }, '3.4.13', false],
+  ['complete logs after a start on 3.9, which wrote a snapshot', true, { isComplete: true }, '3.9.7', true],
+  ['unproven logs of a member', false, { isComplete: false }, undefined, true],
+  ['unproven logs of a single server', true, { isComplete: false }, undefined, false],
+  ['logs with a gap', true, undefined, undefined, true],
+])('whether %s are refused: %s', (_, isRefused, logsOnly, lastVersion, hasPeers) => {
+  const listing = { data: parseDataDirListing('/data', []), log: parseDataDirListing('/log', ['log.1']) };
+  const version = { major: 3, minor: 9, patch: 7 };
+  const errors = checkLogsWithoutSnapshot({ listing, logsOnly } as never, version, { lastVersion, hasPeers });
+  expect(errors.map(({ code }) => code)).toEqual(isRefused ? ['ZK-VOLUME-004'] : []);
 });

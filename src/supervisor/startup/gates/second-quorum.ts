@@ -3,7 +3,8 @@
 import { quorumSize } from '../../../config/ensemble/member.ts';
 import type { Finding } from '../../../findings/finding.ts';
 import { compareData, findConflict, type JoinInput } from '../../../quorum/join.ts';
-import { findRival, type Rival } from '../../../quorum/second-quorum.ts';
+import type { Peer } from '../../../quorum/peer.ts';
+import { findRival, isReusedHost, type Rival } from '../../../quorum/second-quorum.ts';
 import { hasNoEnsembleData, type Observation } from '../../observation.ts';
 import { type Gate, PASS, RECHECK } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
@@ -58,9 +59,17 @@ export function getSecondQuorumInput(observation: Observation): JoinInput {
   const { member, desiredEnsemble, responses } = observation;
   const configured = [...member.peers, ...(desiredEnsemble?.members ?? [])];
   const input = getStartupJoinInput(observation);
+  const knownHosts = [member.self, ...configured].map(({ host }) => host);
+  // A peer that reports the name of this ensemble belongs to it, whatever its server list.
+  const belongsElsewhere = ({ status }: Peer) =>
+    status !== undefined &&
+    (status.ensemble === null || member.ensembleName.name === null) &&
+    isReusedHost(status, knownHosts);
   const peers = input.peers.filter(
     (peer, index) =>
-      configured.some(({ id }) => id === peer.member.id) && peer.status === responses[index]?.status,
+      configured.some(({ id }) => id === peer.member.id) &&
+      peer.status === responses[index]?.status &&
+      !belongsElsewhere(peer),
   );
   return { ...input, peers: hasNoEnsembleData(observation.volume) ? [] : peers };
 }

@@ -2,6 +2,7 @@ import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { mayHaveData } from '../../../quorum/reconfig/grow-single-server.ts';
 import { type BootstrapDecision, decideBootstrap } from '../../../quorum/startup/bootstrap.ts';
 import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
+import { checkPeerNames } from '../../../quorum/startup/headless-service.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
 import { deriveConsent, formatConsentHint } from '../../../storage/consent-token.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
@@ -132,7 +133,7 @@ function awaitConsentToVote(
   const remedy =
     decision.kind === 'refuse'
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
-      : `${EMPTY_VOTE_WARNING}; ${formatConsentAdvice('empty-volume', observation, services)}`;
+      : `${describeFirstStep(observation)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
   services.consents.answer(remedy);
   const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, remedy)] : [];
   const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
@@ -142,6 +143,14 @@ function awaitConsentToVote(
     wait: { reason: 'data', message, remedy, isReady: true, isRoutine, findings },
     observed: { ...observation, emptyVote: undefined },
   };
+}
+
+/** While no peer can be found, nothing suggests that volumes are lost. */
+function describeFirstStep({ responses }: Observation): string {
+  const namesFinding = checkPeerNames(responses);
+  return namesFinding === undefined
+    ? EMPTY_VOTE_WARNING
+    : `${namesFinding.remedy}; all data can be lost if a majority of the voters start empty`;
 }
 
 function formatEmptyMajorityAdvice(

@@ -15,8 +15,10 @@ import { runStartup } from '../../../../src/supervisor/startup/run-startup.ts';
 import type { StartupHost } from '../../../../src/supervisor/startup/startup-host.ts';
 import { WaitReporter } from '../../../../src/supervisor/startup/waiting.ts';
 import type { Variables } from '../../../../src/util/input.ts';
+import { writeVolume } from '../../../support/data-files.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
 import { findClosedPort } from '../../../support/tcp-servers.ts';
+import { encodeOperations, op } from '../../../support/transactions.ts';
 
 let root: string;
 const startups: { readonly lock: VolumeLock; readonly abortController: AbortController }[] = [];
@@ -126,6 +128,16 @@ it('the ids of the voting members are saved in the state file on the volume befo
   expect(readdirSync(join(root, 'data'))).toContain(STATE_FILE_NAME);
   const record = JSON.parse(readFileSync(join(root, 'data', STATE_FILE_NAME), 'utf8'));
   expect(record.begun.voters).toEqual([1]);
+});
+
+it('a single server whose logs are its whole history gets an empty snapshot', async () => {
+  const log = encodeOperations(1, [op.createSession(), op.create('/a')]);
+  writeVolume({ dataDir: join(root, 'data'), dataLogDir: join(root, 'log') }, { 'log.1': log });
+  const { getCodes, result } = await beginStartup();
+  expect(await result).toBeDefined();
+  expect(getCodes()).toContain('ZK-VOLUME-080');
+  expect(readdirSync(join(root, 'data/version-2'))).toEqual(['snapshot.0']);
+  expect(readFileSync(join(root, 'log/version-2/log.1'))).toEqual(log);
 });
 
 it('a paused member opens its health endpoint, but does not continue its startup until the pause is lifted', async () => {

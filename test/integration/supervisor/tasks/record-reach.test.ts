@@ -1,10 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { listVolume } from '../../../../src/storage/io/list-data-files.ts';
+import { MemberState } from '../../../../src/supervisor/member-state.ts';
+import { StateFileWriter } from '../../../../src/supervisor/state-file-writer.ts';
 import { ReachRecorder } from '../../../../src/supervisor/tasks/record-reach.ts';
 import { buildTxns, encodeLog, encodeSnapshot, writeVolume } from '../../../support/data-files.ts';
 import { createTempDirectory } from '../../../support/run-program.ts';
 import { startRespondingServer } from '../../../support/tcp-servers.ts';
-import { createMember, createVolume } from '../../../unit/supervisor/startup/member.ts';
+import { createMember, createObservation, createVolume } from '../../../unit/supervisor/startup/member.ts';
 
 it.each([
   ['ends the notice of an earlier sync', false, undefined],
@@ -37,4 +39,20 @@ it.each([
 
   await recorder.poll();
   expect(stateData.begun.syncedAfter).toBe(syncedAfter);
+});
+
+it('a start keeps the notice of a sync whose snapshot was never recorded', async () => {
+  const dataDir = createTempDirectory();
+  const base = await createMember({ ZK_DATA_DIR: dataDir, ZK_DATA_LOG_DIR: dataDir });
+  const input = { ...base.config.input, extension: { jar: 'a.jar' } };
+  const member = { ...base, config: { ...base.config, input } } as typeof base;
+  const record = { begun: { voters: [1, 2, 3], epoch: 1, syncedAfter: '100000005' } };
+  const volume = createVolume(member, { record } as never);
+  const listing = listVolume(member.config.settings, member.config.distribution.version);
+  const state = new MemberState(
+    createObservation(member, { ...volume, contents: { ...volume.contents, listing } }),
+  );
+  const scope = { log: { write() {} }, signal: new AbortController().signal };
+  new StateFileWriter(state, member.config.settings as never, scope as never).recordStart();
+  expect(state.volume.stateData?.begun?.syncedAfter).toBe('100000005');
 });

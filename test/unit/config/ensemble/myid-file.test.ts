@@ -12,9 +12,15 @@ function expectFindingCodes(texts: readonly string[], codes: readonly string[]) 
 it('a myid file with the expected id is accepted', () =>
   expectFindingCodes(['2', '2\n', '2\r\n', '02\n'], []));
 
+it('a myid file is accepted in every form that ZooKeeper reads and that has one meaning', () =>
+  expectFindingCodes(
+    ['2\n2\n2\n', '2\r\n2', '2\r', '+2\n', '2\n\n\n', '2\n 02 \n', '2\n# written by init\n'],
+    [],
+  ));
+
 it('a myid file with malformed content is rejected', () =>
   expectFindingCodes(
-    ['', '\n', ' 2', '2 ', '\n2\n', '2\n3\n', 'abc', '-2', '2.0', '٢', '\0'],
+    ['', '\n', ' 2', '2 ', '\n2\n', '2\n3\n', '2\n2\n 3', '2\r-2', '22\n2', 'abc', '-2', '2.0', '٢', '\0'],
     ['ZK-VOLUME-001'],
   ));
 

@@ -1,16 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import {
-  getVariableForFlag,
-  parseStartZookeeperFlags,
-} from '../../../../src/manifest/pods/start-zookeeper.ts';
+import { getVariableForFlag } from '../../../../src/config/start-zookeeper-flags.ts';
+import { parseStartZookeeperFlags } from '../../../../src/manifest/pods/start-zookeeper.ts';
 
 it.each<[string, Readonly<Record<string, string>>]>([
-  ['start-zookeeper --servers=3 --heap="1 G" && echo --x=1', { ZK_REPLICAS: '3', ZK_HEAP_SIZE: '1 G' }],
+  [
+    'start-zookeeper --servers=3 --heap="1 G" && echo --x=1',
+    { ZK_REPLICAS: '3', ZK_HEAP_SIZE: '1 G', START_ZOOKEEPER_FLAGS: 'servers heap' },
+  ],
   [
     'sh -c start-zookeeper \\\n  --servers=3 \\\n --client_port=2182',
-    { ZK_REPLICAS: '3', ZK_CLIENT_PORT: '2182' },
+    { ZK_REPLICAS: '3', ZK_CLIENT_PORT: '2182', START_ZOOKEEPER_FLAGS: 'servers client_port' },
   ],
   ['start-zookeeper', { ZK_REPLICAS: '1' }],
   ['zkServer.sh start', {}],
