@@ -3,14 +3,12 @@ package zkentrypoint;
 import java.io.IOException;
 import java.io.Writer;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,11 +31,14 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.ZooKeeperServerBean;
 
 /**
- * Reports the counters of each client connection to {@code zk-entrypoint top}, which loads this class into the running server as
- * a Java agent. It only reads, and its thread ends soon after the last request.
+ * Reports the counters of each client connection to {@code zk-entrypoint top}, which loads this class into the running
+ * server as a Java agent. It only reads, and its thread ends soon after the last request.
  *
- * <p>The command creates {@code NAME.request} in a private directory, and gets {@code NAME.sample} in return. Files are used
- * because Java 11 has no Unix sockets. src/health/top/sample.ts parses the format.
+ * <p>The command creates {@code NAME.request} in a private directory, and gets {@code NAME.sample} in return. Files are
+ * used because Java 11 has no Unix sockets. src/health/top/sample.ts parses the format.
+ *
+ * <p>Threads: one thread of its own answers the requests. Each thread that registers a connection counts it in a
+ * concurrent map.
  */
 public final class ClientSampler {
   private static final long POLL_INTERVAL_MS = 50;
@@ -53,9 +54,7 @@ public final class ClientSampler {
 
   public static void agentmain(String directory) {
     if (!IS_RUNNING.compareAndSet(false, true)) return;
-    Thread thread = new Thread(() -> serve(Path.of(directory)), "zk-entrypoint-top");
-    thread.setDaemon(true);
-    thread.start();
+    Daemons.start("zk-entrypoint-top", () -> serve(Path.of(directory)));
   }
 
   private static void serve(Path directory) {
@@ -77,7 +76,8 @@ public final class ClientSampler {
   }
 
   private static void answerUntilIdle(Path directory) throws IOException, InterruptedException {
-    for (long lastRequest = System.nanoTime(); System.nanoTime() - lastRequest < IDLE_TIMEOUT_NANOS; ) {
+    long lastRequest = System.nanoTime();
+    while (System.nanoTime() - lastRequest < IDLE_TIMEOUT_NANOS) {
       try (DirectoryStream<Path> requests = Files.newDirectoryStream(directory, "*.request")) {
         for (Path request : requests) {
           answer(request);
@@ -88,7 +88,9 @@ public final class ClientSampler {
     }
   }
 
-  /** A short connection falls between two samples, but it registers a bean too (ServerCnxnFactory.registerConnection). */
+  /**
+   * A short connection falls between two samples, but it registers a bean too (ServerCnxnFactory.registerConnection).
+   */
   private static void countConnection(Notification notification) {
     if (!MBeanServerNotification.REGISTRATION_NOTIFICATION.equals(notification.getType())) return;
     Matcher name = CONNECTION_NAME.matcher(((MBeanServerNotification) notification).getMBeanName().toString());
@@ -114,7 +116,7 @@ public final class ClientSampler {
     ZooKeeperServer server = null;
     for (ZKMBeanInfo bean : beans) {
       if (bean instanceof ZooKeeperServerBean) {
-        server = (ZooKeeperServer) read(ZooKeeperServerBean.class, "zks", bean);
+        server = ZooKeeperInternals.getServer((ZooKeeperServerBean) bean);
       }
     }
     if (server == null || !server.isRunning()) return;
@@ -125,7 +127,8 @@ public final class ClientSampler {
     }
     for (ZKMBeanInfo bean : beans) {
       if (bean instanceof ConnectionBean) {
-        writeConnection(out, (ServerCnxn) read(ConnectionBean.class, "connection", bean), server.getZKDatabase().getDataTree());
+        ServerCnxn connection = ZooKeeperInternals.getConnection((ConnectionBean) bean);
+        writeConnection(out, connection, server.getZKDatabase().getDataTree());
       }
     }
   }
@@ -133,34 +136,24 @@ public final class ClientSampler {
   private static void writeConnection(Writer out, ServerCnxn connection, DataTree tree) throws IOException {
     InetSocketAddress remote = connection.getRemoteSocketAddress();
     if (remote == null) return;
-    out.write(String.format(Locale.ROOT, "connection %x %s %d %d %d %d %s\n", connection.getSessionId(), remote.getAddress().getHostAddress(),
-        remote.getPort(), connection.getPacketsReceived(), connection.getOutstandingRequests(), countWatches(tree, connection),
+    out.write(String.format(
+        Locale.ROOT,
+        "connection %x %s %d %d %d %d %s\n",
+        connection.getSessionId(),
+        remote.getAddress().getHostAddress(),
+        remote.getPort(),
+        connection.getPacketsReceived(),
+        connection.getOutstandingRequests(),
+        countWatches(tree, connection),
         connection.getLastOperation()));
   }
 
-  /**
-   * Counts watches in place. ZooKeeper's own report copies them all, which could exhaust a heap that they have filled. Returns -1 with
-   * WatchManagerOptimized, which does not keep the watches by connection.
-   */
+  /** Returns -1 if the watches cannot be counted by connection. */
   private static long countWatches(DataTree tree, ServerCnxn connection) {
-    long count = 0;
     try {
-      for (String name : List.of("dataWatches", "childWatches")) {
-        Object manager = read(DataTree.class, name, tree);
-        synchronized (manager) {
-          Object paths = ((Map<?, ?>) read(manager.getClass(), "watch2Paths", manager)).get(connection);
-          if (paths != null) count += paths instanceof Map ? ((Map<?, ?>) paths).size() : ((Collection<?>) paths).size();
-        }
-      }
-      return count;
+      return ZooKeeperInternals.countWatches(tree, connection);
     } catch (ReflectiveOperationException error) {
       return -1;
     }
-  }
-
-  private static Object read(Class<?> type, String name, Object instance) throws ReflectiveOperationException {
-    Field field = type.getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(instance);
   }
 }

@@ -11,9 +11,16 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 
-/** The heap that the commit log and all syncs from the transaction log may use together. */
+/**
+ * The heap that the commit log and all syncs from the transaction log may use together.
+ *
+ * <p>Threads: the thread that applies transactions resizes the commit log, and each LearnerHandler uses its own claim.
+ * The monitor of the budget guards its fields and those of its claims, except for the volatile one.
+ */
 final class HeapBudget {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+  private static final long MIN_BUDGET_BYTES = HEAP_BYTES / 16;
+  private static final long MAX_BUDGET_BYTES = HEAP_BYTES / 5;
   /** Tests set a lower limit. */
   private static final long MAX_COMMIT_LOG_BYTES = Long.getLong("zkentrypoint.commitLogBytes", HEAP_BYTES / 16);
 
@@ -37,17 +44,20 @@ final class HeapBudget {
   }
 
   private long getLimitBytes() {
-    return Math.max(HEAP_BYTES / 16, Math.min(HEAP_BYTES / 5, (HEAP_BYTES - treeBytes.getAsLong()) / 3));
+    long thirdOfFreeHeap = (HEAP_BYTES - treeBytes.getAsLong()) / 3;
+    return Math.max(MIN_BUDGET_BYTES, Math.min(MAX_BUDGET_BYTES, thirdOfFreeHeap));
   }
 
   private long getFreeBytes() {
     long bytes = getLimitBytes() - commitLogBytes;
     claims.removeIf(Claim::hasEnded);
-    for (Claim claim : claims) bytes -= claim.bytes;
+    for (Claim claim : claims) {
+      bytes -= claim.bytes;
+    }
     return bytes;
   }
 
-  /** Records the size of the commit log, and returns false if it must shrink. It leaves room for the copy that a sync makes. */
+  /** Records the size of the commit log, and returns false if it must shrink. It leaves room for a sync's copy. */
   synchronized boolean resizeCommitLog(long bytes) {
     commitLogBytes = bytes;
     return bytes <= Math.min(MAX_COMMIT_LOG_BYTES, getLimitBytes() / 2) && getFreeBytes() >= 0;
@@ -77,7 +87,8 @@ final class HeapBudget {
       synchronized (HeapBudget.this) {
         remainingBytes -= txnBytes;
         // After the log, the learner gets a copy of the commit log.
-        bytes += txnBytes + (bytes == 0 ? commitLogBytes : 0);
+        if (bytes == 0) bytes = commitLogBytes;
+        bytes += txnBytes;
         if (remainingBytes >= 0 && getFreeBytes() >= 0) return true;
         claims.remove(this);
         return false;
@@ -90,7 +101,8 @@ final class HeapBudget {
     }
 
     private boolean hasEnded() {
-      return !owner.isAlive() || (isQueued && owner instanceof LearnerHandler && ((LearnerHandler) owner).getQueuedPackets().isEmpty());
+      if (!owner.isAlive()) return true;
+      return isQueued && owner instanceof LearnerHandler && ((LearnerHandler) owner).getQueuedPackets().isEmpty();
     }
   }
 

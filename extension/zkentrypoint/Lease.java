@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LeaderZooKeeperServer;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
@@ -13,38 +12,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time during which a leader knows that it has no successor. A follower does not leave early until this long after it has answered
- * a ping, so the lease lasts until the voters whose answers have run out are a quorum. docs/design/extension.md has the whole rule,
- * and test/unit/quorum/lease-model.ts checks it.
+ * The time during which a leader knows that it has no successor. A follower does not leave early until DURATION_MS
+ * after it has answered a ping, so the lease lasts until the voters whose answers have run out are a quorum.
+ * docs/design/extension.md has the whole rule, and test/unit/quorum/lease-model.ts checks it.
+ *
+ * <p>Threads: each LearnerHandler records the answers of its learner, and the thread that sends to that learner stamps
+ * the pings. The {@link DeadNodeWatch} calls {@link #step}. Any thread may call the other methods. The monitor of this
+ * object is never held while a waiting request is released.
  */
 final class Lease {
   private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+  /** How long the answer to a ping is valid, counted from when the ping was sent. */
   static final long DURATION_MS = 1_000;
   /** A shorter lapse, as in a garbage collection, is not logged. */
   private static final long LOGGED_LAPSE_MS = 2_000;
   /** The default syncLimit, and the two ticks that a leader may take to notice that it has passed. */
   private static final long RECENT_TICKS = 7;
+  private static final int STEPS_PER_PING = Ping.INTERVAL_MS / Link.STEP_MS;
 
   final WaitingRequests waiting = new WaitingRequests();
-  private final ExtendedServer.Peer peer;
+  private final ExtendedPeer peer;
   private final LeaderZooKeeperServer server;
   private final long originMs = Time.currentElapsedTime();
+  /** The newest connection of each learner, by server id. */
   private final Map<Long, Contact> contacts = new ConcurrentHashMap<>();
   /** The learners that would go on serving without the lease. They stay here while they are disconnected. */
   private final Set<Long> plainLearners = ConcurrentHashMap.newKeySet();
-  /** When the last ping was sent that enough voters have answered. */
+  /** When the last ping was sent that enough voters have answered. Written under the monitor. */
   private volatile long confirmedMs;
+  /** Guarded by the monitor. */
   private boolean hasGivenGrace;
+  /** Only the DeadNodeWatch uses it. */
   private long steps;
-  /** Counted in steps of the watch, so that a pause of this JVM does not end its leadership. */
-  volatile long lapsedMs;
+  /** Only the DeadNodeWatch writes it. It counts steps, so that a pause of this JVM does not end its leadership. */
+  private volatile long lapsedMs;
 
-  Lease(ExtendedServer.Peer peer, LeaderZooKeeperServer server) {
+  Lease(ExtendedPeer peer, LeaderZooKeeperServer server) {
     this.peer = peer;
     this.server = server;
   }
 
-  private long now() {
+  /** The clock of this lease, which starts at 0 so that its times fit into a stamp. */
+  long now() {
     return Time.currentElapsedTime() - originMs;
   }
 
@@ -52,10 +61,14 @@ final class Lease {
     return Math.max(0, now() - confirmedMs);
   }
 
-  /** Returns a check that passes once this leader knows that it held the lease at some time from now on. */
-  BooleanSupplier heldFromNow() {
-    long sinceMs = now();
-    return () -> !DeadNodeWatch.IS_ON || confirmedMs > sinceMs - DURATION_MS;
+  /** Returns for how long this leader has been without the lease. */
+  long getLapsedMs() {
+    return lapsedMs;
+  }
+
+  /** Checks whether this leader knows that it held the lease at {@code sinceMs}, or at some later time. */
+  boolean wasHeldSince(long sinceMs) {
+    return !DeadNodeWatch.IS_ON || confirmedMs > sinceMs - DURATION_MS;
   }
 
   long stampPing() {
@@ -63,75 +76,89 @@ final class Lease {
     return Ping.stamp(now(), getAgeMs()) | (mayLeave ? Ping.MAY_LEAVE : 0);
   }
 
-  /** Called by a LearnerHandler before it syncs its learner, which answers no ping meanwhile, and does not leave early either. */
+  /** Called before the sync of a learner, which answers no ping meanwhile, and does not leave early either. */
   void addLearner(long id, LearnerHandler handler) {
-    Contact contact = new Contact(handler);
-    contact.answeredMs = now() + (long) peer.getInitLimit() * peer.getTickTime() - DURATION_MS;
+    Contact contact = new Contact(id, handler);
+    long initLimitMs = (long) peer.getInitLimit() * peer.getTickTime();
+    contact.answeredMs = now() + initLimitMs - DURATION_MS;
     contacts.put(id, contact);
     renew();
-    Ping.listen(handler, LearnerHandler.class, "ia", () -> {}, stamp -> {
-      if ((stamp & Ping.LEFT_EARLY) != 0) giveGrace();
-      if ((stamp & Ping.KEEPS_LEASE) == 0) plainLearners.add(id);
-      else plainLearners.remove(id);
-      contact.answeredMs = stamp & Ping.SENT_MS_MASK;
-      // The handler of an earlier connection may have been added last.
-      contacts.put(id, contact);
-      renew();
-      waiting.releaseAll();
-      return stamp;
-    });
+    Ping.listenToLearner(handler, contact);
   }
 
-  /** Called when the sync of a learner ends, and when its connection closes. A follower may vote at once after that. */
-  void updateLearner(Thread handler, boolean isClosed) {
+  /** From now on, only the learner's answers count. */
+  void recordEndOfSync(Thread handler) {
     for (Contact contact : contacts.values()) {
-      if (contact.handler != handler) continue;
-      if (isClosed) contact.isClosed = true;
-      contact.answeredMs = Math.min(contact.answeredMs, now());
+      if (contact.handler == handler) contact.limitToPresent();
     }
     renew();
   }
 
-  /** Also called when the voters change. */
+  /** The follower may vote at once, so its last answer is no longer valid. */
+  void recordClosedConnection(LearnerHandler handler) {
+    for (Contact contact : contacts.values()) {
+      if (contact.handler != handler) continue;
+      contact.isClosed = true;
+      contact.limitToPresent();
+    }
+    renew();
+  }
+
+  /** Computes the lease from the answers so far. Also called when the voters change. */
   synchronized void renew() {
     // If no answer is recent enough, or its connection has closed, the lease ends now at the latest.
     long newestMs = Math.min(confirmedMs, now() - DURATION_MS);
-    if (!couldElect(Set.of())) newestMs = Long.MAX_VALUE;
+    boolean needsNoFollower = !couldElectWithout(Set.of());
+    if (needsNoFollower) newestMs = Long.MAX_VALUE;
     for (Contact contact : contacts.values()) {
       long answeredMs = contact.answeredMs;
-      if (answeredMs > newestMs && !couldElect(listAnswered(answeredMs, false))) newestMs = answeredMs;
+      if (answeredMs > newestMs && !couldElectWithout(listConnectedSince(answeredMs))) newestMs = answeredMs;
     }
     confirmedMs = newestMs;
   }
 
-  /** Checks whether the other voters are a quorum without the loyal ones. */
-  private boolean couldElect(Collection<Long> loyal) {
+  /** Checks whether the voters are a quorum without this leader and the given followers. */
+  private boolean couldElectWithout(Collection<Long> loyalIds) {
     Set<Long> others = new HashSet<>(peer.getVotingView().keySet());
     others.remove(peer.myId);
-    others.removeAll(loyal);
-    return DeadNodeWatch.isQuorum(peer, others);
+    others.removeAll(loyalIds);
+    return peer.isQuorum(others);
   }
 
-  private Set<Long> listAnswered(long sinceMs, boolean includesClosed) {
+  /** Lists the learners that have answered a ping from that time or later, and are still connected. */
+  private Set<Long> listConnectedSince(long sinceMs) {
     Set<Long> ids = new HashSet<>();
-    contacts.forEach((id, contact) -> {
-      if (contact.answeredMs >= sinceMs && (includesClosed || !contact.isClosed)) ids.add(id);
-    });
+    for (Contact contact : contacts.values()) {
+      if (contact.answeredMs >= sinceMs && !contact.isClosed) ids.add(contact.id);
+    }
     return ids;
   }
 
-  /** Called at each step of the watch. */
+  /** Called every Link.STEP_MS. */
   void step() {
-    if (steps++ % (Ping.INTERVAL_MS / Link.STEP_MS) == 0) {
-      for (Contact contact : contacts.values()) if (!contact.isClosed) contact.handler.ping();
-    }
+    boolean isPingDue = steps % STEPS_PER_PING == 0;
+    steps++;
+    if (isPingDue) pingLearners();
     waiting.releaseAll();
     lapsedMs = getAgeMs() < DURATION_MS ? 0 : lapsedMs + Link.STEP_MS;
-    if (lapsedMs == LOGGED_LAPSE_MS) LOG.warn("No quorum has confirmed this leader in time, so sync and returning sessions have to wait");
-    // Such a leader has disconnected every client. With the syncLimit of the Kubernetes tutorial, it would stay for an hour.
-    if (Math.min(lapsedMs, getAgeMs()) < server.getMaxSessionTimeout()) return;
+    if (lapsedMs == LOGGED_LAPSE_MS) {
+      LOG.warn("No quorum has confirmed this leader in time, so sync and returning sessions have to wait");
+    }
+    if (Math.min(lapsedMs, getAgeMs()) >= server.getMaxSessionTimeout()) giveUpLeadership();
+  }
+
+  private void pingLearners() {
+    for (Contact contact : contacts.values()) {
+      if (!contact.isClosed) contact.handler.ping();
+    }
+  }
+
+  /** This leader has disconnected every client. With the Kubernetes tutorial's syncLimit, it would stay for an hour. */
+  private void giveUpLeadership() {
     LOG.warn("Giving up the leadership, because no quorum has answered for the longest session timeout");
-    for (Contact contact : contacts.values()) DeadNodeWatch.abort(contact.handler.getSocket());
+    for (Contact contact : contacts.values()) {
+      Link.abort(contact.handler.getSocket());
+    }
     lapsedMs = LOGGED_LAPSE_MS;
   }
 
@@ -141,22 +168,53 @@ final class Lease {
     // A learner that returns to an older leader has ended no leadership.
     if (hasGivenGrace || now() > graceMs) return;
     hasGivenGrace = true;
-    server.getZKDatabase().getSessionWithTimeOuts().forEach((session, timeoutMs) -> server.touch(session, timeoutMs + graceMs));
+    Map<Long, Integer> timeoutsBySession = server.getZKDatabase().getSessionWithTimeOuts();
+    timeoutsBySession.forEach((sessionId, timeoutMs) -> server.touch(sessionId, timeoutMs + graceMs));
   }
 
-  /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that no follower could reach. */
-  boolean isNeeded() {
-    return !contacts.isEmpty() && !DeadNodeWatch.isQuorum(peer, listAnswered(now() - RECENT_TICKS * peer.getTickTime(), true));
+  /** Checks whether the recent followers need this server for a quorum. Nobody needs a leader that none has reached. */
+  boolean isLeaderNeeded() {
+    if (contacts.isEmpty()) return false;
+    long sinceMs = now() - RECENT_TICKS * peer.getTickTime();
+    Set<Long> recentIds = new HashSet<>();
+    for (Contact contact : contacts.values()) {
+      if (contact.answeredMs >= sinceMs) recentIds.add(contact.id);
+    }
+    return !peer.isQuorum(recentIds);
   }
 
-  private static final class Contact {
+  /** One connection of a learner. Its handler writes the fields, and so does a thread that shuts the handler down. */
+  private final class Contact implements Ping.Listener {
+    final long id;
     final LearnerHandler handler;
-    /** When the last ping was sent that this learner has answered. */
+    /** When the last ping was sent that this learner has answered. During its sync, this is in the future. */
     volatile long answeredMs;
     volatile boolean isClosed;
 
-    Contact(LearnerHandler handler) {
+    Contact(long id, LearnerHandler handler) {
+      this.id = id;
       this.handler = handler;
+    }
+
+    void limitToPresent() {
+      answeredMs = Math.min(answeredMs, now());
+    }
+
+    /** Records the answer to a ping. */
+    @Override
+    public long onStamp(long stamp) {
+      if (Ping.hasFlag(stamp, Ping.LEFT_EARLY)) giveGrace();
+      if (Ping.hasFlag(stamp, Ping.KEEPS_LEASE)) {
+        plainLearners.remove(id);
+      } else {
+        plainLearners.add(id);
+      }
+      answeredMs = Ping.getSentMs(stamp);
+      // The handler of an earlier connection may have been added last.
+      contacts.put(id, this);
+      renew();
+      waiting.releaseAll();
+      return stamp;
     }
   }
 }

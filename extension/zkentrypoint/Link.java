@@ -6,46 +6,60 @@ import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import org.apache.zookeeper.common.Time;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A learner's connection to its leader. When it falls silent, TCP connects tell a dead host from a slow process, because a kernel
- * answers them even while the process is paused. Time is counted in steps, so a pause of this JVM cannot shorten a wait.
+ * A learner's connection to its leader. When it falls silent, TCP connects tell a dead host from a slow process,
+ * because a kernel answers them even while the process is paused. Time is counted in steps, so a pause of this JVM
+ * cannot shorten a wait.
+ *
+ * <p>Threads: the QuorumPeer, which reads the connection, calls {@link #recordPacket} and {@link #recordPing}. The
+ * {@link DeadNodeWatch} calls the other methods, and alone uses the fields that say nothing else.
  */
 final class Link {
+  private static final Logger LOG = LoggerFactory.getLogger(Link.class);
   static final int STEP_MS = 50;
-  /** A round sends one probe per step. The first go to the health port, because ZooKeeper logs a warning for each that it gets. */
-  static final int PROBES = 16;
+  /** A round sends one probe per step, so it takes 800 ms. */
+  static final int PROBES_PER_ROUND = 16;
+  /** The first probes of a round go to the health port, because ZooKeeper logs a warning for each that it gets. */
   private static final int HEALTH_PROBES = 4;
-  /** A silence of this length starts a round. A leader with a lease sends five pings a second. */
-  private static final int SILENT_STEPS = 500 / STEP_MS;
+  /** A silence of this length starts a round. A leader with a lease sends a ping every Ping.INTERVAL_MS. */
+  private static final int SILENCE_MS = 500;
   /** Allows for clocks that run at different rates. */
   private static final long LEASE_MARGIN_MS = 300;
+  /** A learner leaves no sooner than this, 1,300 ms, after it has read the last ping. */
+  private static final long LEAVE_AFTER_PING_MS = Lease.DURATION_MS + LEASE_MARGIN_MS;
+  private static final int NO_ANSWER = -1;
 
-  final long id;
+  final long leaderId;
   final Socket socket;
   private final int healthPort;
   private final int[] serverPorts;
-  private final SocketChannel[] probes = new SocketChannel[PROBES];
-  /** Set by the thread that reads the connection. */
-  volatile boolean hasNewPacket;
+  private final SocketChannel[] probes = new SocketChannel[PROBES_PER_ROUND];
+  /** The QuorumPeer sets it, and the DeadNodeWatch clears it. */
+  private volatile boolean hasNewPacket;
   /** Whether only a packet can tell anything new. More probes would fill the accept backlog of a paused server. */
   private boolean awaitsPacket;
   private int silentSteps;
   private long heardMs = Time.currentElapsedTime();
-  /** The number of probes since the last packet or answer. */
-  int unansweredProbes;
-  /** The last stamp from the leader, or 0 if it keeps no lease. */
+  private int unansweredProbes;
+  /** The last stamp from the leader, or 0 if it keeps no lease. Guarded by the monitor. */
   private long stamp;
+  /** Guarded by the monitor. */
   private long stampReadMs;
 
-  Link(long id, Socket socket, int healthPort, int... serverPorts) {
-    this.id = id;
+  Link(long leaderId, Socket socket, int healthPort, int... serverPorts) {
+    this.leaderId = leaderId;
     this.socket = socket;
     this.healthPort = healthPort;
     this.serverPorts = serverPorts;
   }
 
-  /** Called by the thread that reads the connection. All other methods are called by the watch. */
+  void recordPacket() {
+    hasNewPacket = true;
+  }
+
   synchronized void recordPing(long newStamp) {
     stamp = newStamp;
     stampReadMs = Time.currentElapsedTime();
@@ -59,78 +73,109 @@ final class Link {
     return stamp == 0 ? 0 : Time.currentElapsedTime() - heardMs;
   }
 
-  synchronized boolean mayLeave() {
-    return (stamp & Ping.MAY_LEAVE) != 0;
+  /** Returns the number of probes since the last packet or answer. */
+  int getUnansweredProbes() {
+    return unansweredProbes;
   }
 
-  /** Closes the connection if the lease from this learner's last answer has ended. The lock keeps it from answering in between. */
+  private synchronized boolean mayLeave() {
+    return Ping.hasFlag(stamp, Ping.MAY_LEAVE);
+  }
+
+  /**
+   * Closes the connection if the lease from this learner's last answer has ended, and returns whether it did. The
+   * monitor keeps the learner from answering another ping in between.
+   */
   synchronized boolean leave() {
-    if (!mayLeave() || Time.currentElapsedTime() - stampReadMs < Lease.DURATION_MS + LEASE_MARGIN_MS) return false;
-    DeadNodeWatch.abort(socket);
+    if (!mayLeave() || Time.currentElapsedTime() - stampReadMs < LEAVE_AFTER_PING_MS) return false;
+    abort(socket);
     return true;
   }
 
+  /** Called every STEP_MS. */
   void step() {
     silentSteps++;
-    if (hasNewPacket) {
-      hasNewPacket = awaitsPacket = false;
-      heardMs = Time.currentElapsedTime();
-      silentSteps = 0;
-      cancelProbes();
-    }
-    if (awaitsPacket || silentSteps < SILENT_STEPS || !mayLeave()) return;
+    if (hasNewPacket) endSilence();
+    if (awaitsPacket || silentSteps < SILENCE_MS / STEP_MS || !mayLeave()) return;
     int answered = findAnsweredProbe();
-    if (answered < 0) answered = sendProbe(unansweredProbes++ % PROBES);
-    if (answered < 0) return;
+    if (answered == NO_ANSWER) answered = sendNextProbe();
+    if (answered == NO_ANSWER) return;
     cancelProbes();
-    if (isHealthProbe(answered)) silentSteps = 0;
-    else awaitsPacket = true;
+    if (isHealthProbe(answered)) {
+      silentSteps = 0;
+    } else {
+      awaitsPacket = true;
+    }
+  }
+
+  private void endSilence() {
+    awaitsPacket = false;
+    hasNewPacket = false;
+    heardMs = Time.currentElapsedTime();
+    silentSteps = 0;
+    cancelProbes();
   }
 
   private boolean isHealthProbe(int index) {
     return healthPort != 0 && index < HEALTH_PROBES;
   }
 
-  /** Replaces the probe of the previous round. Returns the index if the new one has already been answered, and otherwise -1. */
-  private int sendProbe(int index) {
+  /** Replaces a probe of the previous round. Returns its index if it is answered at once, and otherwise NO_ANSWER. */
+  private int sendNextProbe() {
+    int index = unansweredProbes % PROBES_PER_ROUND;
+    unansweredProbes++;
     int port = isHealthProbe(index) ? healthPort : serverPorts[index % serverPorts.length];
-    close(index);
+    closeProbe(index);
     try {
       probes[index] = SocketChannel.open();
       probes[index].configureBlocking(false);
-      return probes[index].connect(new InetSocketAddress(socket.getInetAddress(), port)) ? index : -1;
+      boolean isConnected = probes[index].connect(new InetSocketAddress(socket.getInetAddress(), port));
+      return isConnected ? index : NO_ANSWER;
     } catch (IOException error) {
-      return countsAsAnswer(error) ? index : -1;
+      return countsAsAnswer(error) ? index : NO_ANSWER;
     }
   }
 
   private int findAnsweredProbe() {
-    for (int index = 0; index < PROBES; index++) {
+    for (int index = 0; index < PROBES_PER_ROUND; index++) {
+      SocketChannel probe = probes[index];
       try {
-        if (probes[index] != null && probes[index].isOpen() && probes[index].finishConnect()) return index;
+        if (probe != null && probe.isOpen() && probe.finishConnect()) return index;
       } catch (IOException error) {
         if (countsAsAnswer(error)) return index;
       }
     }
-    return -1;
+    return NO_ANSWER;
   }
 
-  /** A refusal comes from a living host. A local error, such as a lack of file descriptors, is no evidence against it. */
+  /** A refusal comes from a living host. A local error, such as a lack of descriptors, is no evidence against it. */
   private static boolean countsAsAnswer(IOException error) {
     return !(error instanceof NoRouteToHostException || error.toString().contains("Network is unreachable"));
   }
 
   void cancelProbes() {
-    for (int index = 0; index < PROBES; index++) close(index);
+    for (int index = 0; index < PROBES_PER_ROUND; index++) {
+      closeProbe(index);
+    }
     unansweredProbes = 0;
   }
 
-  private void close(int index) {
+  private void closeProbe(int index) {
     try {
       if (probes[index] != null) probes[index].close();
     } catch (IOException ignored) {
       // The descriptor is released anyway.
     }
     probes[index] = null;
+  }
+
+  /** Closes a connection between a leader and a learner without waiting. Any thread may call this. */
+  static void abort(Socket connection) {
+    try (Socket socket = connection) {
+      // Otherwise a TLS socket waits for a writer that is blocked on the dead host.
+      socket.setSoLinger(true, 0);
+    } catch (IOException error) {
+      LOG.debug("The connection did not close cleanly", error);
+    }
   }
 }

@@ -7,7 +7,12 @@ import org.apache.jute.OutputArchive;
 import org.apache.zookeeper.common.Time;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 
-/** A data tree that times its snapshots, so that a large, busy server does not spend much of its time writing them. */
+/**
+ * A data tree that times its snapshots, so that a large, busy server does not spend much of its time writing them.
+ *
+ * <p>Threads: whichever thread writes or loads a snapshot sets the volatile fields, and the SyncRequestProcessor reads
+ * them.
+ */
 final class PacedTree extends TolerantTree {
   /** An estimate of what a znode or a transaction costs in addition to its own bytes. */
   private static final int OVERHEAD_BYTES = 512;
@@ -15,11 +20,12 @@ final class PacedTree extends TolerantTree {
   private static final Long TEST_LOG_BYTES = Long.getLong("zkentrypoint.pacedLogBytes");
   /** The pause after a snapshot is at most this many times as long as the snapshot took. */
   private static final long PAUSE_FACTOR = Long.getLong("zkentrypoint.snapshotPauseFactor", 40);
+  private static final double MIN_SHARE = 0.6;
 
   /** A snapCount that the user has set keeps its meaning. QuorumPeerConfig turns it into this property. */
   private final boolean isPaced = TEST_LOG_BYTES != null || System.getProperty("zookeeper.snapCount") == null;
   private volatile long restsUntilMs = Long.MIN_VALUE;
-  /** Differs between the members, so that they do not all write at the same time. */
+  /** A factor for both limits. It differs between the members, so that they do not all write at the same time. */
   private volatile double share;
 
   @Override
@@ -40,14 +46,15 @@ final class PacedTree extends TolerantTree {
 
   private void rest(long startMs) {
     long nowMs = Time.currentElapsedTime();
-    share = ThreadLocalRandom.current().nextDouble(0.6, 1);
+    share = ThreadLocalRandom.current().nextDouble(MIN_SHARE, 1);
     restsUntilMs = nowMs + (long) (share * PAUSE_FACTOR * (nowMs - startMs + 1));
   }
 
   /** Checks whether the last snapshot is recent, and the log since then is no larger than the tree. */
   boolean putsOffSnapshot(long logCount, long logBytes) {
     long maxBytes = TEST_LOG_BYTES != null ? TEST_LOG_BYTES : estimateBytes();
-    return isPaced && logBytes + logCount * OVERHEAD_BYTES < share * maxBytes && Time.currentElapsedTime() < restsUntilMs;
+    boolean isLogSmall = logBytes + logCount * OVERHEAD_BYTES < share * maxBytes;
+    return isPaced && isLogSmall && Time.currentElapsedTime() < restsUntilMs;
   }
 
   long estimateBytes() {

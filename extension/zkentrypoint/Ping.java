@@ -1,21 +1,25 @@
 package zkentrypoint;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
-import java.util.function.UnaryOperator;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.InputArchive;
 import org.apache.jute.Record;
 import org.apache.zookeeper.common.Time;
+import org.apache.zookeeper.server.quorum.Learner;
 import org.apache.zookeeper.server.quorum.LearnerHandler;
 import org.apache.zookeeper.server.quorum.QuorumPacket;
 
 /**
- * What a leader with a {@link Lease} puts into the zxid of its pings. Every version of ZooKeeper returns that field unread
- * (Learner.ping). A stamp is negative, so it is never mistaken for a zxid.
+ * The stamp that a leader with a {@link Lease} puts into the zxid of its pings. Every version of ZooKeeper returns that
+ * field unread (Learner.ping). A stamp is negative, so it is never mistaken for a zxid.
+ *
+ * <pre>
+ * bit 63      always set
+ * bits 60-62  MAY_LEAVE, KEEPS_LEASE and LEFT_EARLY
+ * bits 40-59  the age of the lease, up to 29 hours
+ * bits 0-39   the time of sending, which lasts for 34 years
+ * </pre>
  */
 final class Ping {
   static final int INTERVAL_MS = 200;
@@ -25,63 +29,101 @@ final class Ping {
   static final long KEEPS_LEASE = 1L << 61;
   /** Set in the answer: this learner has just left another leader early, which may still have clients. */
   static final long LEFT_EARLY = 1L << 60;
-  /** Leader.PING is not public. */
-  private static final int TYPE = 5;
-  /** The low bits hold the time of sending, which lasts for 34 years, and the next ones the age of the lease, up to 29 hours. */
+
   private static final int TIME_BITS = 40;
-  static final long SENT_MS_MASK = (1L << TIME_BITS) - 1;
+  private static final long SENT_MS_MASK = (1L << TIME_BITS) - 1;
   private static final long MAX_AGE = (1 << 20) - 1;
   private static final long AGE_UNIT_MS = 100;
+
+  /** Is told about the packets on one connection, in the thread that reads it. */
+  interface Listener {
+    /** Called for every packet. */
+    default void onPacket() {}
+
+    /** Called for each ping that has a stamp. ZooKeeper gets the result in place of the stamp. */
+    long onStamp(long stamp);
+  }
 
   private Ping() {}
 
   static long stamp(long sentMs, long leaseAgeMs) {
-    return Long.MIN_VALUE | Math.min(MAX_AGE, leaseAgeMs / AGE_UNIT_MS) << TIME_BITS | sentMs;
+    long age = Math.min(MAX_AGE, leaseAgeMs / AGE_UNIT_MS);
+    return Long.MIN_VALUE | (age << TIME_BITS) | sentMs;
+  }
+
+  static long getSentMs(long stamp) {
+    return stamp & SENT_MS_MASK;
   }
 
   static long getLeaseAgeMs(long stamp) {
-    return (stamp >> TIME_BITS & MAX_AGE) * AGE_UNIT_MS;
+    return ((stamp >> TIME_BITS) & MAX_AGE) * AGE_UNIT_MS;
   }
 
-  /** Passes each stamp that {@code reader} receives through {@code listener}, and reports every packet. */
-  static void listen(Object reader, Class<?> type, String fieldName, Runnable onPacket, LongUnaryOperator listener) {
-    wrap(reader, type, fieldName, archive -> new BinaryInputArchive(null) {
-      @Override
-      public void readRecord(Record record, String tag) throws IOException {
-        ((InputArchive) archive).readRecord(record, tag);
-        onPacket.run();
-        QuorumPacket packet = (QuorumPacket) record;
-        if (packet.getType() == TYPE && packet.getZxid() < 0) packet.setZxid(listener.applyAsLong(packet.getZxid()));
+  static boolean hasFlag(long stamp, long flag) {
+    return (stamp & flag) != 0;
+  }
+
+  /** Listens to the pings that a learner gets. Only the thread of the learner may call this. */
+  static void listenToLeader(Learner learner, Listener listener) {
+    ZooKeeperInternals.setInput(learner, new ListeningInput(ZooKeeperInternals.getInput(learner), listener));
+  }
+
+  /** Listens to the answers of a learner. Only its handler may call this. */
+  static void listenToLearner(LearnerHandler handler, Listener listener) {
+    ZooKeeperInternals.setInput(handler, new ListeningInput(ZooKeeperInternals.getInput(handler), listener));
+  }
+
+  /** Stamps the pings to a learner that has synced. Only its handler may call this. */
+  static void stampPingsOf(LearnerHandler handler, Lease lease) {
+    ZooKeeperInternals.setOutput(handler, new StampingOutput(ZooKeeperInternals.getOutput(handler), lease));
+  }
+
+  /** ZooKeeper only calls readRecord on this archive. */
+  private static final class ListeningInput extends BinaryInputArchive {
+    private final InputArchive input;
+    private final Listener listener;
+
+    ListeningInput(InputArchive input, Listener listener) {
+      super(null);
+      this.input = input;
+      this.listener = listener;
+    }
+
+    @Override
+    public void readRecord(Record record, String tag) throws IOException {
+      input.readRecord(record, tag);
+      listener.onPacket();
+      QuorumPacket packet = (QuorumPacket) record;
+      if (packet.getType() == ZooKeeperInternals.PING && packet.getZxid() < 0) {
+        packet.setZxid(listener.onStamp(packet.getZxid()));
       }
-    });
+    }
   }
 
-  /** Stamps each ping as it leaves the queue of a synced learner. If a ping is stuck behind proposals, another is sent in its place. */
-  static void send(LearnerHandler handler, LongSupplier stamps) {
-    wrap(handler, LearnerHandler.class, "oa", archive -> new BinaryOutputArchive(null) {
-      private long lastPingMs = Time.currentElapsedTime();
+  /**
+   * Stamps each ping as it leaves the queue. If a ping is stuck behind proposals, another is sent in its place. Only
+   * the thread that sends the learner's packets uses it, and only through writeRecord.
+   */
+  private static final class StampingOutput extends BinaryOutputArchive {
+    private final BinaryOutputArchive output;
+    private final Lease lease;
+    private long lastPingMs = Time.currentElapsedTime();
 
-      @Override
-      public void writeRecord(Record record, String tag) throws IOException {
-        boolean isPing = ((QuorumPacket) record).getType() == TYPE;
-        long nowMs = Time.currentElapsedTime();
-        if (isPing || nowMs - lastPingMs > INTERVAL_MS) {
-          lastPingMs = nowMs;
-          ((BinaryOutputArchive) archive).writeRecord(new QuorumPacket(TYPE, stamps.getAsLong(), null, null), tag);
-        }
-        if (!isPing) ((BinaryOutputArchive) archive).writeRecord(record, tag);
+    StampingOutput(BinaryOutputArchive output, Lease lease) {
+      super(null);
+      this.output = output;
+      this.lease = lease;
+    }
+
+    @Override
+    public void writeRecord(Record record, String tag) throws IOException {
+      boolean isPing = ((QuorumPacket) record).getType() == ZooKeeperInternals.PING;
+      long nowMs = Time.currentElapsedTime();
+      if (isPing || nowMs - lastPingMs > INTERVAL_MS) {
+        lastPingMs = nowMs;
+        output.writeRecord(new QuorumPacket(ZooKeeperInternals.PING, lease.stampPing(), null, null), tag);
       }
-    });
-  }
-
-  /** ZooKeeper calls no method of ours with a packet, so this wraps its private archive. QuorumPeerMain has checked that it exists. */
-  private static void wrap(Object owner, Class<?> type, String fieldName, UnaryOperator<Object> wrapper) {
-    try {
-      Field field = type.getDeclaredField(fieldName);
-      field.setAccessible(true);
-      field.set(owner, wrapper.apply(field.get(owner)));
-    } catch (ReflectiveOperationException impossible) {
-      throw new IllegalStateException(impossible);
+      if (!isPing) output.writeRecord(record, tag);
     }
   }
 }

@@ -6,14 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.zookeeper.server.quorum.Election;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
-import org.apache.zookeeper.server.quorum.Vote;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the supervisor before a sync can discard data (src/supervisor/jvm/extension-questions.ts). No answer counts as yes, so
- * with a paused supervisor the server behaves like plain ZooKeeper.
+ * Asks the supervisor before a sync can discard data (src/supervisor/jvm/extension-questions.ts). Questions go to
+ * stderr, and answers come from stdin. No answer counts as yes, so with a paused supervisor the server behaves like
+ * plain ZooKeeper.
+ *
+ * <p>Threads: the QuorumPeer asks, under the monitor of this class. The thread SupervisorInput queues the answers.
  */
 final class Supervisor {
   private static final boolean IS_LISTENING = Boolean.getBoolean("zkentrypoint.asksSupervisor");
@@ -21,57 +22,61 @@ final class Supervisor {
   private static final boolean WINS_TIES = Boolean.getBoolean("zkentrypoint.winsTies");
   private static final long ELECTION_TIMEOUT_MS = 4_500;
   private static final long TIE_TIMEOUT_MS = 500;
-  private static final long RETRY_DELAY_MS = 1_000;
   private static final BlockingQueue<String> ANSWERS = new LinkedBlockingQueue<>();
+
+  /** Numbers the questions. Guarded by the monitor of this class. */
   private static long questionCount;
-  /** The last transaction that this server has applied while it was in a quorum. */
-  static volatile long committed;
+  /** The last transaction that this server has applied while it was in a quorum. The CommitProcessor writes it. */
+  private static volatile long committedZxid;
 
   private Supervisor() {}
 
-  /** Returns an election that is repeated until the supervisor accepts its winner. */
-  static Election guard(Election election, ExtendedServer.Peer peer) {
-    return new Election() {
-      @Override
-      public Vote lookForLeader() throws InterruptedException {
-        reportCommitted();
-        for (; ; Thread.sleep(RETRY_DELAY_MS)) {
-          Vote vote = peer.stepDown.lookForLeader(election);
-          if (vote == null || !peer.isRunning()) return vote;
-          // The other servers may ask for this server's vote in the meantime.
-          peer.setCurrentVote(vote);
-          // A leader does not wait for the answer. Its question only makes the supervisor record the new epoch at once.
-          boolean isLeader = peer.getPeerState() == QuorumPeer.ServerState.LEADING;
-          long timeoutMs = isLeader ? 0 : Math.min(ELECTION_TIMEOUT_MS, getTimeLimitMs(peer));
-          if (allows("elected " + vote.getId(), timeoutMs)) return vote;
-          peer.setPeerState(QuorumPeer.ServerState.LOOKING);
-        }
-      }
+  /** Starts to read the supervisor's answers, and its requests to give up the leadership. */
+  static void listen(StepDown stepDown) {
+    if (!IS_LISTENING) return;
+    Runtime.getRuntime().addShutdownHook(new Thread(Supervisor::reportCommitted));
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+    Daemons.start("SupervisorInput", () -> input.lines().forEach(line -> handleInput(line, stepDown)));
+  }
 
-      @Override
-      public void shutdown() {
-        election.shutdown();
-      }
-    };
+  private static void handleInput(String line, StepDown stepDown) {
+    if (line.equals("step-down")) {
+      Daemons.start("StepDown", stepDown::disconnectLearners);
+    } else {
+      ANSWERS.add(line);
+    }
+  }
+
+  static void recordCommitted(long zxid) {
+    committedZxid = zxid;
   }
 
   /** A server without a quorum does not answer srvr, so the supervisor cannot ask for this. */
-  private static void reportCommitted() {
-    if (IS_LISTENING && committed != 0) System.err.print("zk-entrypoint question 0: committed " + Long.toUnsignedString(committed) + "\n");
+  static void reportCommitted() {
+    if (IS_LISTENING && committedZxid != 0) print(0, "committed " + Long.toUnsignedString(committedZxid));
   }
 
-  static boolean allowsWinningTies(long formerLeader) {
-    return WINS_TIES || allows("tie " + Math.max(0, formerLeader), TIE_TIMEOUT_MS);
+  /** A leader does not wait for the answer. Its question only makes the supervisor record the new epoch at once. */
+  static boolean allowsLeader(long leaderId, QuorumPeer peer) {
+    boolean isLeader = peer.getPeerState() == QuorumPeer.ServerState.LEADING;
+    long timeoutMs = isLeader ? 0 : Math.min(ELECTION_TIMEOUT_MS, getTimeLimitMs(peer));
+    return ask("elected " + leaderId, timeoutMs);
+  }
+
+  static boolean allowsWinningTies(long formerLeaderId) {
+    return WINS_TIES || ask("tie " + Math.max(0, formerLeaderId), TIE_TIMEOUT_MS);
   }
 
   static boolean allowsTruncation(long zxid, QuorumPeer peer) {
-    return allows("truncate " + Long.toUnsignedString(zxid), getTimeLimitMs(peer));
+    return ask("truncate " + Long.toUnsignedString(zxid), getTimeLimitMs(peer));
   }
 
   static boolean allowsSnapshot(QuorumPeer peer) {
     // With observerMasterPort, an observer syncs from a follower.
-    long sender = peer.observer != null ? peer.observer.getLearnerMasterId() : -1;
-    return !IS_LISTENING || allows("snapshot " + (sender >= 0 ? sender : peer.getCurrentVote().getId()), getTimeLimitMs(peer));
+    long masterId = peer.observer != null ? peer.observer.getLearnerMasterId() : -1;
+    if (!IS_LISTENING) return true;
+    long senderId = masterId >= 0 ? masterId : peer.getCurrentVote().getId();
+    return ask("snapshot " + senderId, getTimeLimitMs(peer));
   }
 
   /** Leaves most of initLimit to the sync itself. */
@@ -79,30 +84,36 @@ final class Supervisor {
     return (long) peer.getTickTime() * peer.getInitLimit() / 4;
   }
 
-  private static synchronized boolean allows(String question, long timeoutMs) {
+  /** Returns false only if the supervisor says no in time. */
+  private static synchronized boolean ask(String question, long timeoutMs) {
     if (!IS_LISTENING) return true;
-    String prefix = ++questionCount + " ";
-    System.err.print("zk-entrypoint question " + questionCount + ": " + question + "\n");
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    questionCount++;
+    print(questionCount, question);
     try {
-      for (String answer; (answer = ANSWERS.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) != null; ) {
-        if (answer.startsWith(prefix)) return !answer.equals(prefix + "no");
+      String answer = awaitAnswer(questionCount, timeoutMs);
+      if (answer != null) return !answer.equals("no");
+      if (timeoutMs > 0) {
+        LoggerFactory.getLogger(Supervisor.class).warn("Continuing without the supervisor's answer to: {}", question);
       }
-      if (timeoutMs > 0) LoggerFactory.getLogger(Supervisor.class).warn("Continuing without the supervisor's answer to: {}", question);
     } catch (InterruptedException error) {
       Thread.currentThread().interrupt();
     }
     return true;
   }
 
-  /** Reads the supervisor's answers, and its requests to give up the leadership. */
-  static void listen(StepDown stepDown) {
-    if (!IS_LISTENING) return;
-    Runtime.getRuntime().addShutdownHook(new Thread(Supervisor::reportCommitted));
-    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
-    ExtendedServer.startDaemon("SupervisorInput", () -> input.lines().forEach(line -> {
-      if (line.equals("step-down")) ExtendedServer.startDaemon("StepDown", stepDown::disconnectLearners);
-      else ANSWERS.add(line);
-    }));
+  /** Skips late answers to earlier questions. Returns null after the timeout. */
+  private static String awaitAnswer(long number, long timeoutMs) throws InterruptedException {
+    String prefix = number + " ";
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    while (true) {
+      String line = ANSWERS.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (line == null) return null;
+      if (line.startsWith(prefix)) return line.substring(prefix.length());
+    }
+  }
+
+  /** One call writes the whole line, so that no other output can end up in it. */
+  private static void print(long number, String question) {
+    System.err.print("zk-entrypoint question " + number + ": " + question + "\n");
   }
 }

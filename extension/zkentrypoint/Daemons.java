@@ -1,0 +1,12 @@
+package zkentrypoint;
+
+/** Starts the extension's threads, none of which may keep the JVM alive. */
+final class Daemons {
+  private Daemons() {}
+
+  static void start(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+}

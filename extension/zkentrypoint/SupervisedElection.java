@@ -1,0 +1,41 @@
+package zkentrypoint;
+
+import org.apache.zookeeper.server.quorum.Election;
+import org.apache.zookeeper.server.quorum.QuorumPeer.ServerState;
+import org.apache.zookeeper.server.quorum.Vote;
+
+/**
+ * An election that is repeated until the {@link Supervisor} accepts its winner.
+ *
+ * <p>Threads: the QuorumPeer runs it. It has no mutable state.
+ */
+final class SupervisedElection implements Election {
+  private static final long RETRY_DELAY_MS = 1_000;
+
+  private final Election election;
+  private final ExtendedPeer peer;
+
+  SupervisedElection(Election election, ExtendedPeer peer) {
+    this.election = election;
+    this.peer = peer;
+  }
+
+  @Override
+  public Vote lookForLeader() throws InterruptedException {
+    Supervisor.reportCommitted();
+    while (true) {
+      Vote vote = peer.stepDown.lookForLeader(election);
+      if (vote == null || !peer.isRunning()) return vote;
+      // The other servers may ask for this server's vote in the meantime.
+      peer.setCurrentVote(vote);
+      if (Supervisor.allowsLeader(vote.getId(), peer)) return vote;
+      peer.setPeerState(ServerState.LOOKING);
+      Thread.sleep(RETRY_DELAY_MS);
+    }
+  }
+
+  @Override
+  public void shutdown() {
+    election.shutdown();
+  }
+}

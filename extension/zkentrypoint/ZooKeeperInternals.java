@@ -1,0 +1,126 @@
+package zkentrypoint;
+
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.BinaryOutputArchive;
+import org.apache.jute.InputArchive;
+import org.apache.zookeeper.server.ConnectionBean;
+import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.ServerCnxn;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.apache.zookeeper.server.ZooKeeperServerBean;
+import org.apache.zookeeper.server.quorum.Learner;
+import org.apache.zookeeper.server.quorum.LearnerHandler;
+
+/**
+ * Everything that depends on members of ZooKeeper's classes that a subclass cannot access. Check this class against
+ * each new release. It has no state.
+ */
+final class ZooKeeperInternals {
+  /** Leader.PING, the type of the packets that a leader and its learners exchange to show that they are alive. */
+  static final int PING = 5;
+
+  /** The archive from which a learner reads the packets of its leader. */
+  private static final String LEARNER_INPUT = "leaderIs";
+  /** The archives through which the leader exchanges packets with one learner. */
+  private static final String HANDLER_INPUT = "ia";
+  private static final String HANDLER_OUTPUT = "oa";
+
+  private ZooKeeperInternals() {}
+
+  /** Throws unless the fields exist that the server needs. {@link QuorumPeerMain} calls this before it starts. */
+  static void checkServerFields() throws NoSuchFieldException {
+    Learner.class.getDeclaredField(LEARNER_INPUT);
+    LearnerHandler.class.getDeclaredField(HANDLER_INPUT);
+    LearnerHandler.class.getDeclaredField(HANDLER_OUTPUT);
+  }
+
+  // ZooKeeper passes no packet to a method that can be overridden, so Ping wraps these archives.
+
+  static InputArchive getInput(Learner learner) {
+    return (InputArchive) readChecked(Learner.class, LEARNER_INPUT, learner);
+  }
+
+  static void setInput(Learner learner, InputArchive input) {
+    writeChecked(Learner.class, LEARNER_INPUT, learner, input);
+  }
+
+  static InputArchive getInput(LearnerHandler handler) {
+    return (InputArchive) readChecked(LearnerHandler.class, HANDLER_INPUT, handler);
+  }
+
+  static void setInput(LearnerHandler handler, BinaryInputArchive input) {
+    writeChecked(LearnerHandler.class, HANDLER_INPUT, handler, input);
+  }
+
+  static BinaryOutputArchive getOutput(LearnerHandler handler) {
+    return (BinaryOutputArchive) readChecked(LearnerHandler.class, HANDLER_OUTPUT, handler);
+  }
+
+  static void setOutput(LearnerHandler handler, BinaryOutputArchive output) {
+    writeChecked(LearnerHandler.class, HANDLER_OUTPUT, handler, output);
+  }
+
+  // Only ClientSampler reads the following fields. If one is missing, `zk-entrypoint top` reports less.
+
+  static ZooKeeperServer getServer(ZooKeeperServerBean bean) throws ReflectiveOperationException {
+    return (ZooKeeperServer) read(ZooKeeperServerBean.class, "zks", bean);
+  }
+
+  static ServerCnxn getConnection(ConnectionBean bean) throws ReflectiveOperationException {
+    return (ServerCnxn) read(ConnectionBean.class, "connection", bean);
+  }
+
+  /**
+   * Counts the watches of a connection in place. ZooKeeper's own report copies them all, which could exhaust a heap
+   * that they have filled. Throws with WatchManagerOptimized, which does not keep the watches by connection.
+   */
+  static long countWatches(DataTree tree, ServerCnxn connection) throws ReflectiveOperationException {
+    long count = 0;
+    for (String managerName : List.of("dataWatches", "childWatches")) {
+      Object manager = read(DataTree.class, managerName, tree);
+      synchronized (manager) {
+        Map<?, ?> pathsByWatcher = (Map<?, ?>) read(manager.getClass(), "watch2Paths", manager);
+        count += countPaths(pathsByWatcher.get(connection));
+      }
+    }
+    return count;
+  }
+
+  /** The paths of a watcher are a set in some versions, and the keys of a map in others. */
+  private static int countPaths(Object paths) {
+    if (paths == null) return 0;
+    return paths instanceof Map ? ((Map<?, ?>) paths).size() : ((Collection<?>) paths).size();
+  }
+
+  /** Reads a field that {@link #checkServerFields} has found. */
+  private static Object readChecked(Class<?> type, String name, Object owner) {
+    try {
+      return read(type, name, owner);
+    } catch (ReflectiveOperationException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** Writes a field that {@link #checkServerFields} has found. */
+  private static void writeChecked(Class<?> type, String name, Object owner, Object value) {
+    try {
+      open(type, name).set(owner, value);
+    } catch (ReflectiveOperationException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private static Object read(Class<?> type, String name, Object owner) throws ReflectiveOperationException {
+    return open(type, name).get(owner);
+  }
+
+  private static Field open(Class<?> type, String name) throws NoSuchFieldException {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+}
