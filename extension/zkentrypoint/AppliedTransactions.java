@@ -5,7 +5,8 @@ package zkentrypoint;
  * the same order.
  *
  * <p>Threads: the thread that applies transactions writes it. That is the CommitProcessor while the server serves, and
- * otherwise the thread that loads or syncs the database. LearnerHandlers and the LogCheck thread read it.
+ * otherwise the thread that loads or syncs the database. The SyncRequestProcessor, the QuorumPeer, LearnerHandlers and
+ * the LogCheck thread read it.
  */
 final class AppliedTransactions {
   private static final long UNKNOWN = -1;

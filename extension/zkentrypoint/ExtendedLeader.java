@@ -11,7 +11,8 @@ import zkentrypoint.WaitingRequests.Sender;
 /**
  * A leader that tells its {@link Lease} about its learners, and resumes their sessions only with that lease.
  *
- * <p>Threads: the QuorumPeer and all LearnerHandlers call it. It has no mutable state of its own.
+ * <p>Threads: the QuorumPeer and the LearnerHandlers call it, and the SyncRequestProcessor when its acknowledgement
+ * commits a transaction. The DeadNodeWatch and StepDown threads call it through a handler. It has no mutable state.
  */
 final class ExtendedLeader extends Leader {
   final ExtendedLeaderServer server;

@@ -9,7 +9,8 @@ import org.apache.zookeeper.server.util.ZxidUtils;
  * leaders, a server that restarts often would never write one.
  *
  * <p>Threads: the thread that loads the database records what it replays. After that, the SyncRequestProcessor reads
- * and resets the fields. The LogCheck thread may demand a snapshot.
+ * and resets the fields, and so does the QuorumPeer during a sync or before it leads. The LogCheck thread may demand a
+ * snapshot.
  */
 final class SnapshotSchedule {
   private final TrackedDatabase database;
@@ -25,7 +26,7 @@ final class SnapshotSchedule {
   }
 
   void recordReplayedTransaction() {
-    replayedCount = replayedCount + 1;
+    replayedCount++;
   }
 
   void recordReplayedBytes(long bytes) {

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: the main thread loads it at startup. The QuorumPeer reloads, syncs and fast-forwards it while the server
  * does not serve. While it serves, the SyncRequestProcessor appends, the CommitProcessor applies, and LearnerHandlers
- * read. The lock order is ZKDatabase.logLock, then {@link #appendLock}.
+ * read. Any thread that shuts the server down fast-forwards it too, such as the PrepRequestProcessor when the zxids of
+ * an epoch run out. The lock order is ZKDatabase.logLock, then {@link #appendLock}.
  */
 final class TrackedDatabase extends BoundedDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedDatabase.class);
