@@ -49,15 +49,18 @@ export function decideMissingSnapshot(input: MissingSnapshotInput): MissingSnaps
  * A majority of the voters has logged each acknowledged write. If some majority has logged nothing in the earlier epochs
  * that this member lacks, it has all of their writes. In its last epoch it can only be behind, which elections allow for.
  *
- * Only one voter has logged the writes of a standalone server, so if the logs may follow such writes, all must agree.
+ * That does not hold for data from before the logs, so they must show that the database was empty.
  */
 function isConfirmedByVoters({ myid, voters, peers, logs, epoch }: MissingSnapshotInput): boolean {
-  const isLoggedHere = (zxid: bigint) =>
-    logs.epochEnds.some((end) => epochOfZxid(end) === epochOfZxid(zxid) && end >= zxid);
-  const confirms = ({ member, status }: Peer) =>
-    voters.includes(member.id) &&
-    status?.loggedEpochEnds?.map(parseZxid).every((end) => epochOfZxid(end) >= epoch || isLoggedHere(end));
-  const confirmingCount = peers.filter(confirms).length;
-  const neededCount = logs.startsEmpty ? quorumSize(voters.length) : voters.length;
-  return confirmingCount > 0 && confirmingCount + Number(voters.includes(myid)) >= neededCount;
+  const isMissingHere = (zxid: bigint) =>
+    epochOfZxid(zxid) < epoch &&
+    !logs.epochEnds.some((end) => epochOfZxid(end) === epochOfZxid(zxid) && end >= zxid);
+  const reports = peers.flatMap(({ member, status }) =>
+    voters.includes(member.id) && status?.loggedEpochEnds ? [status.loggedEpochEnds.map(parseZxid)] : [],
+  );
+  // A voter that has gone on to a later epoch has kept the earlier ones, so those were committed, if only by a sync.
+  const isContradicted = reports.some((ends) => ends.slice(0, -1).some(isMissingHere));
+  const confirmingCount = reports.filter((ends) => !ends.some(isMissingHere)).length;
+  const isMajority = confirmingCount + Number(voters.includes(myid)) >= quorumSize(voters.length);
+  return logs.startsEmpty && !isContradicted && confirmingCount > 0 && isMajority;
 }

@@ -59,12 +59,17 @@ export function isRestoreQuarantine(name: string): boolean {
  *
  * The snapshots are moved first, because that order is safe if the process is interrupted. A member that is
  * left with only logs refuses to start. A member that is left with only snapshots would vote without writes
- * that it has acknowledged.
+ * that it has acknowledged. A volume that has no snapshot anyway counts as empty once its logs are gone, so
+ * they are moved first.
  * @throws WriteFailure
  */
-export function quarantineData({ dataDir, dataLogDir }: LockedVolume, now: Date): string[] {
+export function quarantineData(
+  { dataDir, dataLogDir }: LockedVolume,
+  now: Date,
+  { hasSnapshots = true } = {},
+): string[] {
   const quarantineName = formatTimestampName(now);
-  const directories = [...new Set([dataDir, dataLogDir])];
+  const directories = [...new Set(hasSnapshots ? [dataDir, dataLogDir] : [dataLogDir, dataDir])];
   return directories.flatMap((directory) => {
     const sourcePath = join(directory, 'version-2');
     const quarantineDir = join(directory, QUARANTINE_DIR);

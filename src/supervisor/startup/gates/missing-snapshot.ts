@@ -49,7 +49,7 @@ export function createMissingSnapshotGate(lockedVolume: LockedVolume, services: 
       const wait = { reason: 'snapshot', message: finding.problem, remedy, isReady: true, isRoutine: true };
       return { kind: 'wait', wait };
     }
-    if (decision.kind === 'sync') quarantineData(lockedVolume, new Date());
+    if (decision.kind === 'sync') quarantineData(lockedVolume, new Date(), { hasSnapshots: false });
     else await writeEmptySnapshot(lockedVolume);
     return {
       kind: 'pass',
