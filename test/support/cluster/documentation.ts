@@ -8,14 +8,13 @@ export function readDocumentedCommands(page: string, heading: string): string {
   return readDocumentedBlocks(page, heading)[0];
 }
 
-/** Returns the commands in each `sh` block under a heading of a documentation page. */
-export function readDocumentedBlocks(page: string, heading: string): [string, ...string[]] {
+/** Returns the text of each code block in the given language under a heading of a documentation page. */
+export function readDocumentedBlocks(page: string, heading: string, language = 'sh'): [string, ...string[]] {
   const sections = readFileSync(join(REPOSITORY, page), 'utf8').split(/^#{2,} /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`));
-  const [first, ...others] = [...(section?.matchAll(/^ *```sh\n(.*?)^ *```$/gms) ?? [])].map(
-    ([, commands = '']) => commands,
-  );
-  if (first === undefined) throw new Error(`${page} has no sh block under the heading "${heading}"`);
+  const block = new RegExp(`^ *\`\`\`${language}\\n(.*?)^ *\`\`\`$`, 'gms');
+  const [first, ...others] = [...(section?.matchAll(block) ?? [])].map(([, commands = '']) => commands);
+  if (first === undefined) throw new Error(`${page} has no ${language} block under the heading "${heading}"`);
   return [first, ...others];
 }
 

@@ -55,6 +55,11 @@ export interface LocalEnsemble<Members = readonly LocalMember[]> {
   close(): Promise<void>;
 }
 
+export type MemberPorts = Pick<
+  LocalMemberAddress,
+  'clientPort' | 'serverPort' | 'electionPort' | 'healthPort'
+>;
+
 /** Each member needs a client, quorum, election and health port. */
 const PORTS_PER_MEMBER = 4;
 const POLL_INTERVAL_MS = 100;
@@ -75,12 +80,15 @@ export async function createLocalEnsemble<Size extends number>({
   launch,
   observers = 0,
   getHost = (id) => `127.0.0.${id}`,
+  fixedPorts,
 }: {
   size: Size;
   launch: Launcher;
   /** How many of the last members are observers. */
   observers?: number;
   getHost?: (id: number) => string;
+  /** Ports to use instead of free ones, for members that have their own network namespace. */
+  fixedPorts?: MemberPorts;
 }): Promise<LocalEnsemble<MemberTuple<Size>>> {
   const { ports, release } = await reservePortBlock(PORTS_PER_MEMBER);
   const directory = mkdtempSync(join(tmpdir(), 'zk-ensemble-'));
@@ -95,6 +103,7 @@ export async function createLocalEnsemble<Size extends number>({
       serverPort,
       electionPort,
       healthPort,
+      ...fixedPorts,
       ...role,
     };
   });

@@ -71,11 +71,13 @@ export function createKubectlZk(
   mkdirSync(join(directory, 'bin'), { recursive: true });
   writeFileSync(join(directory, 'bin/kubectl'), `#!/bin/sh${FAKE_KUBECTL_SCRIPT}\n`, { mode: 0o755 });
   for (const member of members) {
-    const { file, env } = launch({ id: member.id, directory: member.directory, memberAddresses });
+    const { file, args, env } = launch({ id: member.id, directory: member.directory, memberAddresses });
     const variables = Object.entries(env).map(([name, value]) => shellQuote(`${name}=${value}`));
+    // The last argument is `start`, which the arguments of `kubectl exec` replace.
+    const program = [file, ...args.slice(0, -1)].map(shellQuote).join(' ');
     writeFileSync(
       join(directory, `exec-${member.name}`),
-      `#!/bin/sh\nexec env -i ${variables.join(' ')} $VARIABLES ${shellQuote(file)} "$@"\n`,
+      `#!/bin/sh\nexec env -i ${variables.join(' ')} $VARIABLES ${program} "$@"\n`,
       { mode: 0o755 },
     );
   }

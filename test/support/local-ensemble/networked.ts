@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { runSystemCommand, tryRunSystemCommand } from '../../torture/machine/command.ts';
 import { createNamespaceNetwork, type NetworkFault, removeNetwork } from '../../torture/machine/network.ts';
-import { createLocalEnsemble } from './ensemble.ts';
+import { createLocalEnsemble, type MemberPorts } from './ensemble.ts';
 import type { Launcher } from './launch.ts';
 import type { LocalMember } from './member.ts';
 import { cutPower } from './member-actions.ts';
@@ -20,10 +20,13 @@ export async function createNetworkedEnsemble(options: {
   size: number;
   launch: Launcher;
   observers?: number;
+  fixedPorts?: MemberPorts;
+  /** How many more hosts the network has. Their ids follow those of the members. */
+  extraHosts?: number;
 }) {
-  const { size, launch } = options;
+  const { size, launch, extraHosts = 0 } = options;
   const runId = randomInt(0x1_0000);
-  const network = createNamespaceNetwork(runId, size);
+  const network = createNamespaceNetwork(runId, size + extraHosts);
   const launchInNamespace: Launcher = (spec) => {
     const { file, args, env } = launch(spec);
     const [nsenter = '', ...wrappedArgs] = network.wrapCommand(spec.id, [file, ...args]);
@@ -49,6 +52,9 @@ export async function createNetworkedEnsemble(options: {
   };
   return {
     ...ensemble,
+    network,
+    /** Builds the command that starts a member in its network namespace. */
+    launch: launchInNamespace,
     /** Runs a command such as `tc` in the member's network namespace. */
     configure,
     /** Adds an iptables rule to the member's INPUT chain. */

@@ -18,9 +18,9 @@ const documents = [
 
 /**
  * Matches ZK_* variables that the docs may mention although they are not settings. They are read by ZooKeeper's
- * bin/zkEnv.sh or by this project's development scripts.
+ * bin/zkEnv.sh, by Solr, or by this project's development scripts.
  */
-const NON_SETTING_VARIABLE = /^ZK_(SERVER_HEAP|CLIENT_HEAP|ENTRYPOINT_[A-Z_]+)$/;
+const NON_SETTING_VARIABLE = /^ZK_(SERVER_HEAP|CLIENT_HEAP|HOST|ENTRYPOINT_[A-Z_]+)$/;
 
 /** Returns the ZK_* names in a document that are not settings. */
 function findUnknownSettings(text: string): string[] {
