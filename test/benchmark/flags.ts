@@ -15,6 +15,8 @@ const BENCHMARK_NAMES = [
   'size',
   'steady',
   'dead-node',
+  'kafka',
+  'solr',
 ] as const;
 
 export type BenchmarkName = (typeof BENCHMARK_NAMES)[number];
@@ -41,11 +43,11 @@ const BENCHMARKS_BY_NUMBER: readonly (BenchmarkName | { readonly removed: string
 ];
 
 /** These take longer than all others together, or need root, so they run only on request. */
-const ON_REQUEST: readonly BenchmarkName[] = ['size', 'steady', 'dead-node'];
+const ON_REQUEST: readonly BenchmarkName[] = ['size', 'steady', 'dead-node', 'kafka', 'solr'];
 const BENCHMARKS_BY_FLAG = {
   znodes: ['size', 'steady', 'inspect'],
-  rounds: ['size', 'steady', 'dead-node', 'inspect'],
-  set: ['size', 'steady', 'dead-node'],
+  rounds: ['size', 'steady', 'dead-node', 'kafka', 'solr', 'inspect'],
+  set: ['size', 'steady', 'dead-node', 'kafka', 'solr'],
   without: ['steady'],
 } as const;
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { measureKafka, measureSolr } from './applications.ts';
 import { measureDeadNode } from './dead-node.ts';
 import { type BenchFlags, type BenchmarkName, parseBenchFlags } from './flags.ts';
 import { measureImageSize } from './image-size.ts';
@@ -26,6 +27,8 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   size: measureAtSize,
   steady: measureSteadyState,
   'dead-node': measureDeadNode,
+  kafka: measureKafka,
+  solr: measureSolr,
 };
 
 const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error));

@@ -14,17 +14,23 @@ export interface Target {
   readonly limit: number;
 }
 
-/** The lower and the upper quartile of the samples. */
-type Spread = readonly [number, number];
+type Interval = readonly [number, number];
+
+/** The median of some samples, and how much they differ. */
+interface Summary {
+  readonly value: number;
+  /** The lower and the upper quartile. */
+  readonly spread?: Interval;
+  /** The lowest and the highest sample. */
+  readonly range?: Interval;
+}
 
 /** One result. The value is a median unless `what` says otherwise. */
-export interface Measurement {
+export interface Measurement extends Summary {
   readonly what: string;
   readonly unit: 'ms' | 'bytes' | 'MiB' | 'MB' | '%' | 'per s' | 'in all';
-  readonly value: number;
-  readonly spread?: Spread;
   /** The baseline, which was measured in alternation with the value. */
-  readonly reference?: { readonly what: string; readonly value: number; readonly spread?: Spread };
+  readonly reference?: Summary & { readonly what: string };
   readonly target?: Target | undefined;
   /** The number of samples behind the value. */
   readonly runs: number;
@@ -41,10 +47,11 @@ export const valueAtMost = (limit: number): Target => ({ of: 'value', word: 'at 
 export function compareSamples(
   ours: readonly number[],
   plain: readonly number[],
-): Pick<Measurement, 'value' | 'spread' | 'reference' | 'runs'> {
+): Pick<Measurement, keyof Summary | 'reference' | 'runs'> {
   const summarize = (samples: readonly number[]) => ({
     value: median(samples),
     spread: [percentile(samples, 25), percentile(samples, 75)] as const,
+    range: [Math.min(...samples), Math.max(...samples)] as const,
   });
   return { ...summarize(ours), reference: { what: 'zkServer.sh', ...summarize(plain) }, runs: ours.length };
 }
@@ -88,16 +95,16 @@ export function formatTable(machine: Machine, rows: readonly Row[]): string {
 }
 
 function formatCells(row: Measurement): string[] {
-  const { what, unit, value, spread, reference, target, runs } = row;
+  const { what, unit, reference, target, runs } = row;
   const round = (amount: number) => Number(amount.toPrecision(3));
-  const formatAmount = (amount: number, quartiles?: Spread) =>
+  const formatAmount = ({ value, range }: Summary) =>
     unit === 'in all'
-      ? String(amount)
-      : `${round(amount)} ${unit}${quartiles ? ` (${quartiles.map(round).join(' to ')})` : ''}`;
+      ? String(value)
+      : `${round(value)} ${unit}${range ? ` (${range.map(round).join(' to ')})` : ''}`;
   return [
     what,
-    formatAmount(value, spread),
-    reference ? `${reference.what}: ${formatAmount(reference.value, reference.spread)}` : '',
+    formatAmount(row),
+    reference ? `${reference.what}: ${formatAmount(reference)}` : '',
     computeRatio(row)?.toFixed(2) ?? '',
     target ? `${target.word} ${target.limit}: ${meetsTarget(row) ? 'met' : 'MISSED'}` : '',
     String(runs),
