@@ -1,3 +1,4 @@
+import { isLongTestRun } from '../../support/long.ts';
 import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -203,7 +204,7 @@ it('a host that is reused for another ensemble stops no member, and a wrong cloc
   expect([await read(first, '/old'), second.jvmPid()]).toEqual(['kept', jvmPid]);
 });
 
-it('a healthy majority restarts while a reused host with the same id leads another ensemble', async () => {
+if (isLongTestRun) it('a healthy majority restarts while a reused host with the same id leads another ensemble', async () => {
   const ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
   onTestFinished(() => ensemble.close());
   const [first, second, reused, fourth] = ensemble.members;

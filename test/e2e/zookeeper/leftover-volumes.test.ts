@@ -115,7 +115,7 @@ it.each(isLongTestRun ? layouts : layouts.slice(0, 1))(
   },
 );
 
-it('leftover volumes with a static list do not outvote a single server that starts together with them', async () => {
+if (isLongTestRun) it('leftover volumes with a static list do not outvote a single server that starts together with them', async () => {
   const { first, leftovers } = await reinstall({ membership: 'static', size: 3 });
   await stop(first);
   first.start();

@@ -127,7 +127,7 @@ public final class DatabaseScenarios {
     onLogRead = () -> {
       throw new IllegalStateException("corrupt");
     };
-    return attempt(() -> sync(learnerZxid, new ArrayList<>())) + " " + attempt(((TrackedDatabase) database)::canLeadWithoutSnapshot);
+    return attempt(() -> sync(learnerZxid, new ArrayList<>())) + " " + attempt(((TrackedDatabase) database).leaderSnapshot::canSkip);
   }
 
   /** A sync has the commit log's lock when the leader loses its quorum and applies what it has logged. */
@@ -157,7 +157,7 @@ public final class DatabaseScenarios {
       isWritten.await();
       return null;
     };
-    FutureTask<Boolean> check = start(((TrackedDatabase) database)::canLeadWithoutSnapshot);
+    FutureTask<Boolean> check = start(((TrackedDatabase) database).leaderSnapshot::canSkip);
     isReading.await();
     boolean isAppended = start(() -> database.append(setData("/a", 2))).get(HANG_SECONDS, TimeUnit.SECONDS);
     isWritten.countDown();
