@@ -57,7 +57,8 @@ async function startTutorialEnsemble(epochCount: number) {
     await expect.poll(() => listZxids(members)).toHaveLength(1);
   }
   // A member that is late for the very first election gets an empty snapshot.
-  for (const { directory } of members) rmSync(join(directory, 'data/version-2/snapshot.100000000'), { force: true });
+  for (const { directory } of members)
+    rmSync(join(directory, 'data/version-2/snapshot.100000000'), { force: true });
   expect(members.flatMap(listMemberSnapshots)).toEqual([]);
   return { members, paths };
 }

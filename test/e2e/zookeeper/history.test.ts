@@ -1,4 +1,3 @@
-import { isLongTestRun } from '../../support/long.ts';
 import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -15,6 +14,7 @@ import {
   write,
 } from '../../support/local-ensemble/member-actions.ts';
 import { sendSignal } from '../../support/local-ensemble/processes.ts';
+import { isLongTestRun } from '../../support/long.ts';
 import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEarlierEntrypointLaunch,
@@ -204,31 +204,32 @@ it('a host that is reused for another ensemble stops no member, and a wrong cloc
   expect([await read(first, '/old'), second.jvmPid()]).toEqual(['kept', jvmPid]);
 });
 
-if (isLongTestRun) it('a healthy majority restarts while a reused host with the same id leads another ensemble', async () => {
-  const ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
-  onTestFinished(() => ensemble.close());
-  const [first, second, reused, fourth] = ensemble.members;
-  const listOf = (...ids: number[]) => ids.flatMap((id) => ensemble.memberAddresses[id - 1] ?? []);
-  const original = { memberAddresses: listOf(1, 2, 3) };
-  for (const member of [first, second, reused]) member.start(original);
-  await waitForServingMembers(first, second, reused);
-  await write(first, '/old', 'kept');
-  await waitForHistory(first, second, reused);
-  await stop(first, second, reused);
-  wipeMemberVolume(reused);
-  // Among equals, the highest id leads.
-  const otherList = listOf(4, 3).map(formatServerAddress);
-  const ZK_ENSEMBLE = `server.1=${otherList[0]};server.3=${otherList[1]}`;
-  fourth.start({ env: { ZK_ENSEMBLE, ZK_MYID: '1' } });
-  reused.start({ env: { ZK_ENSEMBLE } });
-  await waitForServingMembers(fourth, reused);
-  await waitForHistory(fourth, reused);
-  expect(await reused.querySrvr()).toMatchObject({ mode: 'leader' });
+if (isLongTestRun)
+  it('a healthy majority restarts while a reused host with the same id leads another ensemble', async () => {
+    const ensemble = await createLocalEnsemble({ size: 5, launch: createEntrypointLaunch() });
+    onTestFinished(() => ensemble.close());
+    const [first, second, reused, fourth] = ensemble.members;
+    const listOf = (...ids: number[]) => ids.flatMap((id) => ensemble.memberAddresses[id - 1] ?? []);
+    const original = { memberAddresses: listOf(1, 2, 3) };
+    for (const member of [first, second, reused]) member.start(original);
+    await waitForServingMembers(first, second, reused);
+    await write(first, '/old', 'kept');
+    await waitForHistory(first, second, reused);
+    await stop(first, second, reused);
+    wipeMemberVolume(reused);
+    // Among equals, the highest id leads.
+    const otherList = listOf(4, 3).map(formatServerAddress);
+    const ZK_ENSEMBLE = `server.1=${otherList[0]};server.3=${otherList[1]}`;
+    fourth.start({ env: { ZK_ENSEMBLE, ZK_MYID: '1' } });
+    reused.start({ env: { ZK_ENSEMBLE } });
+    await waitForServingMembers(fourth, reused);
+    await waitForHistory(fourth, reused);
+    expect(await reused.querySrvr()).toMatchObject({ mode: 'leader' });
 
-  for (const member of [first, second]) member.start(original);
-  await waitForServingMembers(first, second);
-  expect(await read(first, '/old')).toBe('kept');
-});
+    for (const member of [first, second]) member.start(original);
+    await waitForServingMembers(first, second);
+    expect(await read(first, '/old')).toBe('kept');
+  });
 
 it('volumes get an identity during a rolling upgrade, and keep it through a rollback', async () => {
   const [earlier, current] = [createEarlierEntrypointLaunch('46140bbc'), createEntrypointLaunch()];

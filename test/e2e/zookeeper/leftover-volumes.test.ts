@@ -115,15 +115,16 @@ it.each(isLongTestRun ? layouts : layouts.slice(0, 1))(
   },
 );
 
-if (isLongTestRun) it('leftover volumes with a static list do not outvote a single server that starts together with them', async () => {
-  const { first, leftovers } = await reinstall({ membership: 'static', size: 3 });
-  await stop(first);
-  first.start();
-  // The leftovers can consider the single server only once its supervisor responds.
-  await expect.poll(async () => (await first.run(['live'])).exitCode).toBe(0);
-  for (const member of leftovers) member.start();
-  await expectToWait(leftovers, /belongs to the history/);
-});
+if (isLongTestRun)
+  it('leftover volumes with a static list do not outvote a single server that starts together with them', async () => {
+    const { first, leftovers } = await reinstall({ membership: 'static', size: 3 });
+    await stop(first);
+    first.start();
+    // The leftovers can consider the single server only once its supervisor responds.
+    await expect.poll(async () => (await first.run(['live'])).exitCode).toBe(0);
+    for (const member of leftovers) member.start();
+    await expectToWait(leftovers, /belongs to the history/);
+  });
 
 if (isLongTestRun)
   describe.runIf(supportsDynamicMembership())('leftover volumes', () => {

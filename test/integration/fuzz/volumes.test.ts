@@ -45,7 +45,9 @@ describe('parsing ZooKeeper files that have random content', () => {
     const text = textLike(['0', '-1', '7', '4294967296', '+3'], ['-', '+', '1', '9', ' ', '\t', 'e', '0x']);
     const read = (epoch: string) => {
       const number = parseCurrentEpoch({ currentEpoch: epoch });
-      assertInvariant(Number.isSafeInteger(number) && (isLong(epoch) || number === 0), epoch, number);
+      // ZooKeeper reads only the first line.
+      const [firstLine = ''] = epoch.split(/[\r\n]/);
+      assertInvariant(Number.isSafeInteger(number) && (isLong(firstLine) || number === 0), epoch, number);
     };
     fuzz({ inputs: text, read });
   });
