@@ -87,6 +87,8 @@ export default defineConfig({
   minify: true,
   // The metafile lists the bundled packages, for the license notices, the SBOM and the vulnerability scan.
   metafile: true,
+  // Keeps ws from looking for its optional native modules.
+  env: { WS_NO_BUFFER_UTIL: '1', WS_NO_UTF_8_VALIDATE: '1' },
   plugins: [makePluginExecutable],
   esbuildPlugins: [inlineSeverities, packageVersionOnly, writeNotices],
   // Compile import() to require(), because bin/compiled.js runs the bundles without an ES module loader.

@@ -92,6 +92,19 @@ function createProbeCommand(name: 'live' | 'ready', summary: string) {
   );
 }
 
+const UPGRADE_STEPS = [
+  'check-size',
+  'check-rollback',
+  'watch-image',
+  'wait-for-controller',
+  'roll-out',
+  'read-size',
+  'prepare',
+  'control',
+] as const;
+
+export type UpgradeStep = (typeof UPGRADE_STEPS)[number];
+
 /**
  * Defines every command with its flags and help text. The flag types are inferred from these definitions, so the compiler finds every
  * use of a renamed flag.
@@ -313,28 +326,29 @@ export const commandDefinitions = {
       .option('--without-quorum', 'restart a pod even if the others have no quorum without it')
       .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
 
+  controller: () =>
+    createCommand('controller', {
+      summary: 'replace the outdated pods whenever a StatefulSet changes',
+      description: 'With the chart value managedUpgrades.enabled, a Deployment runs this command.',
+      example: 'kubectl logs deployment/zk-rollout',
+    })
+      .argument('<statefulset>', 'the StatefulSet of the voters')
+      .addOption(createReplicasOption('--observers', 'the number of observers', 0))
+      .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
+
   'upgrade-step': () =>
     createCommand('upgrade-step', {
-      summary: 'run the controller or a Job of managed upgrades',
+      summary: 'run a Job of managed upgrades',
       description:
-        'With the chart value managedUpgrades.enabled, this command checks an upgrade and replaces the outdated pods.',
+        "Helm's hooks run this command to check an upgrade and to wait for the controller. With kustomize, a Job runs " +
+        'roll-out to replace the outdated pods. The steps prepare and control are only for earlier charts.',
       example: 'helm upgrade zk chart --reuse-values --set managedUpgrades.enabled=true',
     })
-      .addArgument(
-        new Argument('<step>').choices([
-          'prepare',
-          'roll-out',
-          'control',
-          'watch-image',
-          'read-size',
-        ] as const),
-      )
+      .addArgument(new Argument('<step>').choices(UPGRADE_STEPS))
       .argument('<statefulset>', 'the StatefulSet of the voters')
-      .addOption(createReplicasOption('--replicas', 'with prepare: the new number of voters', 1))
-      .addOption(
-        createReplicasOption('--observers', 'with prepare or control: the new number of observers', 0),
-      )
-      .addOption(createTimeoutOption('how long each pod may take to rejoin', 600)),
+      .addOption(createReplicasOption('--replicas', 'for a check: the new number of voters', 1))
+      .addOption(createReplicasOption('--observers', 'for a check: the new number of observers', 0))
+      .addOption(createTimeoutOption('with roll-out: how long each pod may take to rejoin', 600)),
 
   'plan-replace-volume': () =>
     createMemberCommand('plan-replace-volume', {

@@ -104,7 +104,7 @@ function rejectEmptyFlags(command: CommandUnknownOpts): void {
 }
 
 /** Matches the commands that only kubectl-zk and the jobs run. `--help` does not list them. */
-const INTERNAL_COMMANDS = /^plan-|-step$/;
+const INTERNAL_COMMANDS = /^plan-|-step$|^controller$/;
 
 function createProgram(initWarning: string | undefined, setExitCode: (exitCode: number) => void): Command {
   const withAction = <Args extends unknown[], Flags extends OptionValues>(
@@ -153,6 +153,9 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
     ),
     withAction(commandDefinitions['plan-restart'](), async (flags) =>
       (await import('./commands/plan-restart.ts')).printRestartStep(flags),
+    ),
+    withAction(commandDefinitions.controller(), async (name, flags) =>
+      (await import('./commands/controller.ts')).controller(name, flags),
     ),
     withAction(commandDefinitions['upgrade-step'](), async (step, name, flags) =>
       (await import('./commands/upgrade-step.ts')).upgradeStep(step, name, flags),

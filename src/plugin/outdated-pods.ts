@@ -3,7 +3,8 @@
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 import type { Ensemble } from './select-ensemble.ts';
 import { formatCommand, type Session } from './session.ts';
-import { getControllerName } from './upgrade/release.ts';
+import { isPaused } from './upgrade-status/pause.ts';
+import { getControllerName } from './upgrade-status/release.ts';
 
 /** On the controller, the Jobs of an upgrade, and their pods. Its value is the StatefulSet of the voters. */
 export const UPGRADE_LABEL = 'zk-upgrade-of';
@@ -34,9 +35,10 @@ export function describeOutdatedPods(
   if (outdated.length === 0) return [];
   const [verb, pronoun] = outdated.length === 1 ? ['has', 'it'] : ['have', 'them'];
   const fact = `${outdated.map(getName).join(', ')} ${verb} an outdated pod template`;
-  const managedSet = ensemble.pods
-    .map(getOwner)
-    .find((set) => pods.some((pod) => isControllerPod(pod, set) && pod.status.phase === 'Running'));
+  // `describePause` says how to go on.
+  const sets = ensemble.pods.flatMap((pod) => findSet(pod, statefulSets) ?? []);
+  if (sets.some(isPaused)) return [`${fact}.`];
+  const managedSet = ensemble.pods.map(getOwner).find((set) => pods.some((pod) => isControllerPod(pod, set)));
   if (managedSet !== undefined) {
     const name = getControllerName(managedSet);
     return [

@@ -65,7 +65,8 @@ export function runStep(
 /** @throws CliError with the step's exit code. The step has already printed why it failed. */
 export function requireSuccess(result: ExecResult): ExecResult {
   if (result.exitCode === 0) return result;
-  const advice = 'if a rollout is replacing the pods, wait for it (kubectl rollout status) and try again';
+  const advice =
+    'if a rollout is replacing the pods, wait for it (kubectl zk restart --outdated) and try again';
   throw new CliError(result.exitCode, result.exitCode < ExitCode.wrongFlags ? advice : '');
 }
 

@@ -105,17 +105,20 @@ export interface Session {
   openInput(path: string): Promise<DataFile>;
   /** The time in epoch milliseconds. */
   now(): number;
-  /** @throws InterruptedError after Ctrl-C */
-  sleep(ms: number): Promise<void>;
+  /** @throws InterruptedError after Ctrl-C, or the reason of `signal` once that is aborted */
+  sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
 /** Completes a command that the user can paste. */
-export function formatCommand({ targetFlags }: Session, command: string): string {
+export function formatCommand({ targetFlags }: Pick<Session, 'targetFlags'>, command: string): string {
   return `${command} ${targetFlags}`.trim();
 }
 
 /** kubectl exits with this code after any error of its own. */
 export const KUBECTL_EXIT_CODE = 1;
+
+/** The API server or the members did not answer, so the error says nothing about the state of the ensemble. */
+export class NoAnswerError extends CliError {}
 
 export class ForbiddenError extends CliError {}
 

@@ -19,7 +19,7 @@ import {
   type ResourceType,
 } from './resources.ts';
 import { type Ensemble, getService, listRunningPods } from './select-ensemble.ts';
-import { ForbiddenError, InterruptedError, RejectedError, type Session } from './session.ts';
+import { ForbiddenError, InterruptedError, NoAnswerError, RejectedError, type Session } from './session.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** A leader election can block a step for a moment. */
@@ -48,6 +48,10 @@ export interface Procedure {
   readonly timeoutMs: number;
   /** Replaces the short waits for a first answer and for a blocked step, where nobody is there to try again. */
   readonly patienceMs?: number | undefined;
+  /** Ends the procedure before its next step. `runSteps` then throws the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** Adds to the pause between two queries. */
+  readonly backOff?: (() => Promise<void>) | undefined;
   /** The pods that have been deleted, or whose deletion may have been sent. */
   readonly deleted: readonly string[];
   readonly blockedReason: string;
@@ -96,6 +100,7 @@ export async function runSteps(session: Session, procedure: Procedure): Promise<
       step = createStep('unanswered', error.message);
     }
     isCurrent = false;
+    procedure.signal?.throwIfAborted();
     if (step.kind === 'refuse') throw new CliError(ExitCode.noAnswer, step.message);
     blockedSinceMs = step.kind === 'blocked' ? (blockedSinceMs ?? session.now()) : undefined;
     const result = await procedure.perform(step, resources, getCallTimeoutMs());
@@ -116,21 +121,22 @@ export async function runSteps(session: Session, procedure: Procedure): Promise<
         throw new CliError(ExitCode.noAnswer, step.message + nodeAdvice);
     } else if (step.kind === 'unanswered' && lastReason === undefined) {
       if (waitedMs >= Math.min(procedure.patienceMs ?? FIRST_ANSWER_TIMEOUT_MS, procedure.timeoutMs))
-        throw new CliError(
+        throw new NoAnswerError(
           ExitCode.noAnswer,
           `no member can confirm that this is safe: ${step.message}${nodeAdvice}`,
         );
     } else if (waitedMs >= procedure.timeoutMs) {
       // The last call may have been cut short by the deadline.
       const reason = (step.kind === 'unanswered' && lastReason) || step.message;
-      throw new CliError(
+      throw new (step.kind === 'unanswered' ? NoAnswerError : CliError)(
         ExitCode.noAnswer,
         `gave up after ${Math.ceil(procedure.timeoutMs / 1_000)} s: ${reason}${nodeAdvice || `. ${procedure.timeoutAdvice}`}`,
       );
     }
     if (step.kind !== 'unanswered') lastReason = step.message;
     reportWait(step.kind === 'blocked' ? procedure.blockedReason : step.message);
-    await session.sleep(POLL_INTERVAL_MS);
+    await session.sleep(POLL_INTERVAL_MS, procedure.signal);
+    await procedure.backOff?.();
   }
 }
 

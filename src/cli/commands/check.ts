@@ -7,6 +7,7 @@ import { readSecuritySteps, validateSecuritySteps } from '../../config/security-
 import { findMissingFlagFiles } from '../../config/validation/jvm/flag-files.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
 import { findTrialRunFailure } from '../../config/validation/jvm/trial-run.ts';
+import { nameChartValues } from '../../controller/hooks/chart-values.ts';
 import { explainCode, explainRetiredCode, listAllCodes, toJsonFinding } from '../../findings/explain.ts';
 import { type Finding, formatFindingLine, resolveFindingCode } from '../../findings/finding.ts';
 import { sortBySeverity } from '../../findings/sort-by-severity.ts';
@@ -15,7 +16,6 @@ import { randomHexDigits } from '../../platform/crypto.ts';
 import { getAccessError, resolveRealPath } from '../../platform/fs/paths.ts';
 import { isRoot } from '../../platform/process/accounts.ts';
 import { getJavaStartupError, getJavaVersionOutput } from '../../platform/process/probe-java.ts';
-import { nameChartValues } from '../../plugin/upgrade/chart-values.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
 import { checkPeerNames } from '../../quorum/startup/headless-service.ts';
 import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';

@@ -2,7 +2,6 @@ import type { IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PeerCertificate } from 'node:tls';
 import type { Variables } from '../../util/input.ts';
@@ -51,6 +50,8 @@ export interface ApiRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  /** True if a change does no harm when it is applied twice. A GET always counts as repeatable. */
+  readonly isRepeatable?: boolean;
   /** Ends the request and its retries. */
   readonly signal: AbortSignal;
   /** Limits each attempt, so that the next one can reach another API server. */
@@ -61,26 +62,35 @@ export interface ApiResponse {
   readonly status: number;
   readonly body: string;
   readonly retryAfterMs?: number;
-  /** Set if the server has switched protocols. */
-  readonly socket?: Duplex;
+}
+
+/** Sends a request to the API server, with the retries of `retryRequest`. */
+export function requestApi(access: ApiAccess, request: ApiRequest): Promise<ApiResponse> {
+  const { method, isRepeatable = method === 'GET', signal } = request;
+  return retryRequest(() => sendRequest(access, request), isRepeatable, signal);
 }
 
 /**
- * Sends a request to the API server. After a 429, the server has done nothing, so every request is retried. One that only
- * reads is also retried after a 5xx or a failed connection. Once the signal is aborted, the last outcome stands.
+ * Repeats a request that the server has not handled, which it reports with 429, or with a 5xx and Retry-After (client-go,
+ * rest/with_retry.go). A repeatable request is also retried after any other 5xx or a failed connection. Once the signal is
+ * aborted, the last outcome stands.
  */
-export async function requestApi(access: ApiAccess, request: ApiRequest): Promise<ApiResponse> {
-  const { method, headers, signal } = request;
-  const onlyReads = method === 'GET' && headers?.['upgrade'] === undefined;
-  let outcome: ApiResponse | Error | undefined;
+export async function retryRequest<Response extends ApiResponse>(
+  send: () => Promise<Response>,
+  isRepeatable: boolean,
+  signal: AbortSignal,
+): Promise<Response> {
+  let outcome: Response | Error | undefined;
   for (let delayMs = FIRST_RETRY_DELAY_MS; ; delayMs = Math.min(2 * delayMs, MAX_RETRY_DELAY_MS)) {
-    const current = await sendRequest(access, request).catch((error: Error) => error);
+    const current = await send().catch((error: Error) => error);
     // The attempt that the signal cuts short does not tell the cause.
-    if (!(current instanceof Error && signal.aborted && onlyReads && outcome)) outcome = current;
+    if (!(current instanceof Error && signal.aborted && isRepeatable && outcome)) outcome = current;
+    const retryAfterMs = outcome instanceof Error ? undefined : outcome.retryAfterMs;
     const isTemporary =
-      outcome instanceof Error ? onlyReads : outcome.status === 429 || (onlyReads && outcome.status >= 500);
+      outcome instanceof Error
+        ? isRepeatable
+        : outcome.status === 429 || (outcome.status >= 500 && (isRepeatable || retryAfterMs !== undefined));
     if (isTemporary) {
-      const retryAfterMs = outcome instanceof Error ? 0 : outcome.retryAfterMs;
       await sleep(retryAfterMs || delayMs, undefined, { signal }).catch(() => undefined);
       if (!signal.aborted) continue;
     }
@@ -103,22 +113,18 @@ async function sendRequest(
     signal,
     headers: { ...options.headers, ...headers },
   };
-  const response = await new Promise<IncomingMessage | { socket: Duplex }>((resolve, reject) => {
-    process
-      .getBuiltinModule('node:https')
-      .request(requestOptions, resolve)
-      .on('upgrade', (_, socket, head) => {
-        socket.unshift(head);
-        resolve({ socket: process.getBuiltinModule('node:stream').addAbortSignal(signal, socket) });
-      })
-      .on('error', reject)
-      .end(body);
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    process.getBuiltinModule('node:https').request(requestOptions, resolve).on('error', reject).end(body);
   });
-  if (!('statusCode' in response)) return { status: 101, body: '', socket: response.socket };
+  return readResponse(response);
+}
+
+export async function readResponse(response: IncomingMessage): Promise<ApiResponse> {
+  const retryAfter = response.headers['retry-after'];
   return {
     status: response.statusCode ?? 0,
     body: (await response.setEncoding('utf8').toArray()).join(''),
-    retryAfterMs: Number(response.headers['retry-after']) * 1_000,
+    ...(retryAfter !== undefined && { retryAfterMs: Number(retryAfter) * 1_000 }),
   };
 }
 

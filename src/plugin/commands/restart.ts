@@ -6,11 +6,11 @@ import { queryMembership } from '../membership.ts';
 import { looksLikeObservers, runsZooKeeper } from '../recognize.ts';
 import { getName, getOwner, isReady, isTerminating, type Pod, type Resources } from '../resources.ts';
 import { type Ensemble, getService, selectEnsemble } from '../select-ensemble.ts';
-import { addOutcome, type Session } from '../session.ts';
-import { runSteps } from '../step-loop.ts';
+import { addOutcome, NoAnswerError, type Session } from '../session.ts';
+import { type Procedure, runSteps } from '../step-loop.ts';
 import { formatFlags } from './member.ts';
 
-export interface RestartFlags extends ChangeFlags {
+export interface RestartFlags extends ChangeFlags, Pick<Procedure, 'signal' | 'backOff'> {
   readonly outdated?: true;
   readonly without?: readonly string[];
   readonly withoutQuorum?: true;
@@ -19,13 +19,18 @@ export interface RestartFlags extends ChangeFlags {
   /** Set by a managed upgrade, which has no user who could try again or add a flag. */
   readonly isUnattended?: true;
   /** Called before each pod is deleted. If it returns true, the restart ends there, without an error. */
-  readonly shouldEnd?: (pod: string, resources: Resources) => boolean;
+  readonly shouldEnd?: (pod: string, resources: Resources) => Promise<boolean>;
+  /** Called after each pod has been deleted. */
+  readonly onDeleted?: (() => Promise<void>) | undefined;
 }
 
 const TYPES = ['pods', 'statefulsets'] as const;
 const QUERY_TIMEOUT_MS = 30_000;
 /** Members may be starting or leaving as an upgrade begins, and their nodes may be busy. */
 const UNATTENDED_PATIENCE_MS = 120_000;
+/** A managed upgrade retries its calls, but must delete a pod well before the member's approval lapses after 30 s. */
+const APPROVAL_WINDOW_MS = 20_000;
+const MIN_DELETION_MS = 5_000;
 const UPGRADE_ADVICE = `To upgrade with updateStrategy OnDelete, replace the first pod yourself:
   1. Run kubectl zk status. Continue only if every voter is a leader or a follower, and the ensemble survives a failure.
   2. Delete the pod of one follower, and wait until it is Ready again.
@@ -75,6 +80,8 @@ export async function restart(
     types: TYPES,
     timeoutMs: flags.timeout,
     patienceMs: isUnattended && UNATTENDED_PATIENCE_MS,
+    signal: flags.signal,
+    backOff: flags.backOff,
     blockedReason: 'the next pod is not safe to restart yet',
     timeoutAdvice: `See kubectl describe pod and kubectl logs${isUnattended ? '' : '; --without POD skips a pod'}.`,
     describe: () => ({
@@ -104,7 +111,8 @@ export async function restart(
       const [pod = ''] = step.names;
       if (step.kind === 'done') return finish(step.message);
       if (step.kind === 'restart') {
-        if (flags.shouldEnd?.(pod, resources)) return 'done';
+        const approvedMs = session.now();
+        if (await flags.shouldEnd?.(pod, resources)) return 'done';
         const target = pods.find((candidate) => getName(candidate) === pod);
         const isSelected = (namedPod ?? pod) === pod && !without.includes(pod);
         if (target === undefined || !isSelected || !(await isMember(session, ensemble, target)))
@@ -118,10 +126,23 @@ export async function restart(
           );
         if (deleted.includes(pod))
           throw new CliError(ExitCode.noAnswer, `kubectl delete succeeded, but the pod ${pod} is unchanged`);
+        flags.signal?.throwIfAborted();
+        const windowMs = isUnattended
+          ? approvedMs + APPROVAL_WINDOW_MS - session.now()
+          : Number.POSITIVE_INFINITY;
+        if (windowMs < MIN_DELETION_MS)
+          throw new NoAnswerError(
+            ExitCode.noAnswer,
+            `the API server was too slow to delete ${pod} while that was known to be safe`,
+          );
         print(`restarting ${pod} (${step.message})`);
         deleted.push(pod);
         remaining = step.remaining;
-        await cluster.delete('pods', [pod], { timeoutMs, uid: target.metadata.uid });
+        await cluster.delete('pods', [pod], {
+          timeoutMs: Math.min(timeoutMs, windowMs),
+          uid: target.metadata.uid,
+        });
+        await flags.onDeleted?.();
         return 'changed';
       }
       if (step.kind === 'wait' && dryRun)

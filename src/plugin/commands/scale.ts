@@ -31,6 +31,7 @@ import {
   formatCommand,
   InterruptedError,
   ignoreFailure,
+  NoAnswerError,
   RejectedError,
   type Session,
 } from '../session.ts';
@@ -273,7 +274,7 @@ export async function isStaticMembership(
 ): Promise<boolean> {
   if (isDynamic) return false;
   const { stdout, stderr, isLost } = await cluster.exec(pod, ['printenv', 'ZK_MEMBERSHIP']);
-  if (isLost) throw new CliError(ExitCode.noAnswer, stderr);
+  if (isLost) throw new NoAnswerError(ExitCode.noAnswer, stderr);
   return stdout.trim().toLowerCase() !== 'dynamic';
 }
 
@@ -292,7 +293,7 @@ export async function removeMembers(
   }
   // Earlier images take no group.
   const args = [String(replicas), ...(getOwner(pod) === group ? [] : [group])];
-  const { exitCode, stdout } = await session.cluster
+  const { exitCode, stdout, isLost } = await session.cluster
     .exec(
       getName(pod),
       ['zk-entrypoint', 'scale', ...args, ...formatFlags({ timeout: formatTimeout(timeout), envFile })],
@@ -310,8 +311,9 @@ export async function removeMembers(
       addOutcome(error, `${getName(pod)} may go on removing members for up to ${duration}`);
       throw addOutcome(error, failureMessage);
     });
-  if (exitCode !== 0)
-    throw addOutcome(new CliError(exitCode, isQuiet ? stdout.trimEnd() : ''), failureMessage);
+  if (exitCode === 0) return;
+  const error = new (isLost ? NoAnswerError : CliError)(exitCode, isQuiet ? stdout.trimEnd() : '');
+  throw addOutcome(error, failureMessage);
 }
 
 /** Voters with a static server list do not know their observers, so for those the Ready condition has to do. */

@@ -16,8 +16,8 @@ import {
 import { getName } from '../resources.ts';
 import { type Ensemble, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
 import { type ExecResult, formatCommand, InterruptedError, ignoreFailure, type Session } from '../session.ts';
-import { describeController } from '../upgrade/controller-state.ts';
-import { describeUpgrade } from '../upgrade/step-state.ts';
+import { describeController } from '../upgrade-status/controller-state.ts';
+import { describeUpgrade } from '../upgrade-status/step-state.ts';
 
 export interface StatusFlags {
   readonly output: string;

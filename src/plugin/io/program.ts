@@ -1,6 +1,5 @@
 /** Connects the commands to this process: its arguments, its terminal, its signals and kubectl. */
 import { basename } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommanderError } from 'commander';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
@@ -17,7 +16,8 @@ import {
   readTarget,
   type Target,
 } from '../flags.ts';
-import { ForbiddenError, InterruptedError, RejectedError, type Session } from '../session.ts';
+import { ForbiddenError, RejectedError, type Session } from '../session.ts';
+import { createClock } from './clock.ts';
 import { createTemporaryFile, isReadable, openInput, writeOutput } from './files.ts';
 import { connect } from './kubectl.ts';
 
@@ -142,11 +142,6 @@ async function openSession(target: Target, signal: AbortSignal): Promise<Session
     writeOutput: (file) => writeOutput(file, signal),
     createTemporaryFile,
     openInput: (path) => openInput(path, signal),
-    // Unlike Date.now(), this clock never jumps.
-    now: () => Math.round(performance.timeOrigin + performance.now()),
-    sleep: (ms) =>
-      sleep(ms, undefined, { signal }).catch(() => {
-        throw new InterruptedError();
-      }),
+    ...createClock(signal),
   };
 }

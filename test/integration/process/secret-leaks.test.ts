@@ -134,6 +134,7 @@ function listCommandVariants(directory: string): Readonly<Record<string, readonl
     restore: [`${directory}/zk.tar`],
     'restore-step': ['report', 'report --undo', 'wants-upload'],
     'plan-restart': ['--statefulset zk'],
+    controller: ['zk'],
     'upgrade-step': ['roll-out zk'],
     'plan-replace-volume': ['zk-0'],
   };

@@ -1,13 +1,18 @@
 /** The Jobs that run before a managed upgrade or a rollback changes the StatefulSets. */
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { assertQuorumRemains, isStaticMembership, removeMembers } from '../commands/scale.ts';
-import { countVoters, listVoters, type Membership, queryMembership } from '../membership.ts';
-import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
-import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
-import { addOutcome, formatCommand, type Session } from '../session.ts';
-import { getObserverSetName, QUERY_TIMEOUT_MS } from './release.ts';
 
-interface Sizes {
+import { assertQuorumRemains, isStaticMembership } from '../../plugin/commands/scale.ts';
+import { countVoters, listVoters, type Membership, queryMembership } from '../../plugin/membership.ts';
+import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from '../../plugin/resources.ts';
+import { type Ensemble, findEnsemble } from '../../plugin/select-ensemble.ts';
+import { addOutcome, formatCommand, NoAnswerError, type Session } from '../../plugin/session.ts';
+import { getObserverSetName, QUERY_TIMEOUT_MS } from '../../plugin/upgrade-status/release.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { retryPassingErrors } from '../passing-errors.ts';
+
+/** The Jobs have a deadline of 270 s, and a query of silent members can take a third of that. */
+const RETRY_OPTIONS = { limitMs: 30_000 };
+
+export interface Sizes {
   readonly voters: number;
   readonly observers: number;
 }
@@ -27,8 +32,7 @@ interface ScaleDown extends Resize {
 
 /** Refuses an upgrade whose new number of members would end the quorum. It changes nothing. */
 export async function checkUpgrade(session: Session, name: string, wanted: Sizes): Promise<void> {
-  const scaleDown = (await planScaleDowns(session, name, wanted)).find(({ group }) => group === name);
-  if (scaleDown !== undefined) await assertVotersCanLeave(session, scaleDown);
+  await assertSafeSize(session, name, wanted);
   session.print('the new number of members is safe');
 }
 
@@ -44,8 +48,7 @@ export async function checkRollback(
 ): Promise<void> {
   const removesVoters = ({ group, from, to }: Resize) => group === name && to < from;
   try {
-    for (const scaleDown of await planScaleDowns(session, name, wanted, removesVoters))
-      await assertVotersCanLeave(session, scaleDown);
+    await assertSafeSize(session, name, wanted, removesVoters);
   } catch (error) {
     // Helm would compare the next rollback with this record, instead of with the revision that is deployed.
     const cancel = `kubectl delete secret -l owner=helm,name=${helmRelease},status=pending-rollback`;
@@ -57,21 +60,22 @@ export async function checkRollback(
   session.print('the rollback deletes no PVC that the ensemble needs');
 }
 
-/** For the chart of 945e3505, whose members do not leave by themselves: removes those whose pods the upgrade will delete. */
-export async function prepareUpgrade(session: Session, name: string, wanted: Sizes): Promise<void> {
-  for (const { ensemble, group, from, to } of await planScaleDowns(session, name, wanted))
-    await removeMembers(
-      session,
-      ensemble,
-      group,
-      to,
-      { wait: true },
-      `${group} was not scaled, but members may have left. Run the upgrade again, or one with ${from} replicas to bring them back.`,
-    );
+function assertSafeSize(
+  session: Session,
+  name: string,
+  wanted: Sizes,
+  shouldCheck?: (resize: Resize) => boolean,
+): Promise<void> {
+  const check = async () => {
+    const scaleDowns = await planScaleDowns(session, name, wanted, shouldCheck);
+    const ofVoters = scaleDowns.find(({ group }) => group === name);
+    if (ofVoters !== undefined) await assertVotersCanLeave(session, ofVoters);
+  };
+  return retryPassingErrors(session, name, check, RETRY_OPTIONS);
 }
 
 /** @throws CliError if the ensemble cannot get the wanted size safely */
-async function planScaleDowns(
+export async function planScaleDowns(
   session: Session,
   name: string,
   wanted: Sizes,
@@ -111,11 +115,11 @@ async function planScaleDowns(
   });
   const requireQuorum = ({ group, from }: Resize): Membership => {
     if (membership?.hasQuorum) return membership;
-    const cause =
-      membership === undefined && silenceReason !== ''
-        ? `no member can confirm that the ensemble has a quorum (${silenceReason})`
-        : 'members can leave only while the ensemble has a quorum';
-    throw new CliError(
+    const isUnknown = membership === undefined && silenceReason !== '';
+    const cause = isUnknown
+      ? `no member can confirm that the ensemble has a quorum (${silenceReason})`
+      : 'members can leave only while the ensemble has a quorum';
+    throw new (isUnknown ? NoAnswerError : CliError)(
       ExitCode.noAnswer,
       `${cause}, so nothing was changed. Keep ${from} replicas of ${group} until kubectl zk status reports a quorum, and then scale down.`,
     );
@@ -213,9 +217,14 @@ async function assertVotersCanLeave(session: Session, scaleDown: ScaleDown): Pro
   if (margin >= 0) return;
   for (const { pod } of leaving.filter(({ role, serves }) => role === 'voter' && serves)) {
     const command = ['zk-entrypoint', 'upgrade-step', 'read-size', group];
-    const { exitCode, stdout, stderr } = await session.cluster.exec(pod, command, {
+    const { exitCode, stdout, stderr, isLost } = await session.cluster.exec(pod, command, {
       timeoutMs: QUERY_TIMEOUT_MS,
     });
+    if (isLost)
+      throw new NoAnswerError(
+        ExitCode.noAnswer,
+        `cannot ask ${pod} whether it would leave the ensemble (${stderr}), so nothing was changed`,
+      );
     // An earlier image does not have that step.
     const isEarlierImage = exitCode === ExitCode.wrongFlags;
     const spec = ensemble.pods.find((candidate) => getName(candidate) === pod)?.spec;

@@ -1,14 +1,21 @@
 /** The controller of managed upgrades, and what Helm's hook and `status` make of its record. */
 import { describe, expect, it } from 'vitest';
-import { InterruptedError } from '../../../src/plugin/session.ts';
-import { type ControllerOptions, runController } from '../../../src/plugin/upgrade/controller.ts';
-import { describeController } from '../../../src/plugin/upgrade/controller-state.ts';
-import { formatRecordPatch, type RollOutRecord } from '../../../src/plugin/upgrade/roll-out-record.ts';
-import { waitForController } from '../../../src/plugin/upgrade/wait.ts';
+import { waitForController } from '../../../src/controller/hooks/wait.ts';
+import { type ControllerOptions, runController } from '../../../src/controller/run.ts';
+import {
+  ForbiddenError,
+  InterruptedError,
+  NoAnswerError,
+  RejectedError,
+} from '../../../src/plugin/session.ts';
+import { describeController } from '../../../src/plugin/upgrade-status/controller-state.ts';
+import { formatRecordPatch, type RollOutRecord } from '../../../src/plugin/upgrade-status/roll-out-record.ts';
 import { CliError } from '../../../src/util/exit-codes.ts';
 import { deletions, healthy, type State, Voters } from './voters.ts';
 
 const MINUTE_MS = 60_000;
+const PAUSED = { 'zk-entrypoint/rollout-paused': 'true' };
+const RESUME = 'kubectl annotate statefulset zk zk-entrypoint/rollout-paused- -n db';
 const METADATA = { name: 'zk-rollout' };
 
 /** What happens to the cluster, by the minute. */
@@ -32,10 +39,11 @@ function storeRecord(voters: Voters, record: RollOutRecord): void {
 async function runForAnHour(voters: Voters, events: Events = {}, options: Partial<ControllerOptions> = {}) {
   const result = { readyMinute: undefined as number | undefined, records: [] as RollOutRecord[] };
   const startMs = voters.nowMs;
+  const { sleep } = voters.session;
   schedule(voters, {
     ...events,
     60: () => {
-      throw new InterruptedError();
+      voters.session.sleep = () => Promise.reject(new InterruptedError());
     },
   });
   const controller = runController(voters.session, {
@@ -53,6 +61,7 @@ async function runForAnHour(voters: Voters, events: Events = {}, options: Partia
     ...options,
   });
   await expect(controller).rejects.toThrow(InterruptedError);
+  voters.session.sleep = sleep;
   return result;
 }
 
@@ -108,7 +117,7 @@ describe('the controller', () => {
       Object.assign(voters, { replicas: 3, generation: 2 });
     };
     const { records, readyMinute } = await runForAnHour(voters, { 5: complete });
-    expect(records[0]).toMatchObject({ cause: expect.stringContaining('kubectl zk scale 4 zk -n db') });
+    expect(records[1]).toMatchObject({ cause: expect.stringContaining('kubectl zk scale 4 zk -n db') });
     expect([voters.changes, readyMinute]).toEqual([deletions(1, 2, 0), 5]);
   });
 
@@ -120,15 +129,26 @@ describe('the controller', () => {
     expect([voters.changes, readyMinute]).toEqual([deletions(1, 1, 2, 0), 25]);
   });
 
-  it('asks the members less often once it has failed', async () => {
-    const voters = Object.assign(healthy(3), { newState: 'pending' });
-    let firstAttemptCount = 0;
-    await runForAnHour(voters, {
-      10: () => {
-        firstAttemptCount = voters.execCount;
-      },
-    });
-    expect(voters.execCount - firstAttemptCount).toBeLessThan(2 * firstAttemptCount);
+  it.each<[string, () => Voters]>([
+    ['a member is on hold', () => new Voters(['serving', 'held', 'serving'])],
+    ['a new pod stays Pending', () => Object.assign(healthy(3), { newState: 'pending' })],
+  ])('backs off to about one query a minute while %s', async (_, create) => {
+    const voters = create();
+    await runForAnHour(voters, { 30: () => Object.assign(voters, { execCount: 0 }) });
+    expect(voters.execCount).toBeGreaterThan(10);
+    expect(voters.execCount).toBeLessThan(70);
+  });
+
+  it('replaces no further pod while it is paused, and continues afterwards', async () => {
+    const voters = healthy(3);
+    voters.onDelete = () => Object.assign(voters, { annotations: PAUSED, onDelete() {} });
+    const resume = () => {
+      expect(voters.changes).toEqual(deletions(1));
+      voters.annotations = {};
+    };
+    const { records, readyMinute } = await runForAnHour(voters, { 20: resume });
+    expect([voters.changes, readyMinute]).toEqual([deletions(1, 2, 0), 20]);
+    expect(records).toContainEqual(expect.objectContaining({ cause: expect.stringContaining(RESUME) }));
   });
 
   it('outlasts an outage of the API server', async () => {
@@ -136,12 +156,52 @@ describe('the controller', () => {
     const { cluster } = voters.session;
     const { get } = cluster;
     await runForAnHour(voters, {
-      1: () => Object.assign(cluster, { get: () => Promise.reject(new CliError(69, 'no response')) }),
+      1: () => Object.assign(cluster, { get: () => Promise.reject(new NoAnswerError(69, 'no response')) }),
       2: () => changeTemplate(voters),
       9: () => Object.assign(cluster, { get }),
     });
     expect(voters.changes).toEqual(deletions(1, 2, 0));
     expect(voters.output.filter((line) => line.includes('no response'))).toHaveLength(1);
+  });
+
+  const fail = (error: () => Error) => () => Promise.reject(error());
+  const unavailable = fail(() => new NoAnswerError(69, 'HTTP 503'));
+  const unauthorized = fail(() => new ForbiddenError(69, 'HTTP 401'));
+  const lost = async () => ({ exitCode: 69, stdout: '', stderr: 'HTTP 500', isLost: true });
+
+  it.each<[string, number, object]>([
+    ['every call fails', 2, { get: unavailable, delete: unavailable, exec: lost }],
+    ['every call fails', 30, { get: unavailable, delete: unavailable, exec: lost }],
+    ['its token is rejected', 2, { get: unauthorized, delete: unauthorized, exec: unauthorized }],
+    ['deletions fail', 4, { delete: unavailable }],
+    ['exec fails', 4, { exec: lost }],
+  ])('records no failure if %s for %d minutes after the first pod', async (_, minutes, calls) => {
+    const voters = healthy(3);
+    const working = { ...voters.session.cluster };
+    voters.onDelete = () => {
+      Object.assign(voters.session.cluster, calls);
+      voters.onDelete = () => {};
+    };
+    const { records } = await runForAnHour(
+      voters,
+      { [minutes]: () => Object.assign(voters.session.cluster, working) },
+      { timeoutMs: MINUTE_MS },
+    );
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
+    expect(new Set(records.map(({ state }) => state))).toEqual(new Set(['running', 'complete']));
+  });
+
+  it.each<[string, object, number]>([
+    ['HTTP 503', { delete: unavailable }, 6],
+    ['HTTP 500', { exec: lost }, 12],
+    ['denied', { delete: fail(() => new RejectedError(69, 'denied')) }, 1],
+  ])('records an error that lasts (%s)', async (cause, calls, minute) => {
+    const voters = healthy(3);
+    Object.assign(voters.session.cluster, calls);
+    const { records } = await runForAnHour(voters);
+    const first = records.find((record) => record.state === 'failed');
+    expect(first?.cause).toContain(cause);
+    expect(first?.failedAtMs).toBeLessThan(minute * MINUTE_MS);
   });
 
   it('rolls out although its ConfigMap is gone', async () => {
@@ -218,6 +278,24 @@ describe("Helm's hook", () => {
     expect(await describeStatus(changeTemplate(voters))).toBe('');
   });
 
+  it('outlasts an outage of the API server', async () => {
+    const voters = healthy(3);
+    const { cluster } = voters.session;
+    const { get } = cluster;
+    schedule(voters, {
+      1: () => Object.assign(cluster, { get: () => Promise.reject(new NoAnswerError(69, 'no response')) }),
+      20: () => Object.assign(cluster, { get }),
+      21: () => storeRecord(voters, { version, state: 'complete' }),
+    });
+    await expect(waitForController(voters.session, 'zk')).resolves.toBeUndefined();
+  });
+
+  it('ends once its ServiceAccount has been gone for a while', async () => {
+    const { session } = healthy(3);
+    session.cluster.get = () => Promise.reject(new ForbiddenError(69, 'rejects the token'));
+    await expect(waitForController(session, 'zk')).rejects.toThrow('rejects the token');
+  });
+
   it('fails if a rollback overtakes the upgrade', async () => {
     const voters = healthy(3);
     schedule(voters, {
@@ -246,5 +324,37 @@ describe("Helm's hook", () => {
     voters.otherPods.push(object);
     await expect(waitForController(voters.session, 'zk')).rejects.toThrow(cause);
     expect(await describeStatus(voters)).toMatch(new RegExp(`zk-rollout cannot start:.*${cause}`, 's'));
+  });
+});
+
+describe('`status` with the pause annotation', () => {
+  it('says how to resume, instead of reporting the pause as a failure', async () => {
+    const voters = Object.assign(healthy(3), { annotations: PAUSED });
+    await runForAnHour(voters);
+    expect(await describeStatus(voters)).toBe(
+      `The rollout is paused, so no outdated pod is replaced. To resume it, run:\n  ${RESUME}`,
+    );
+  });
+
+  it('does not claim a pause until a controller that obeys it has run', async () => {
+    const voters = Object.assign(healthy(3), { annotations: PAUSED, revision: 'old' });
+    storeRecord(voters, { version, state: 'complete' });
+    expect(await describeStatus(voters)).toMatch(/has not confirmed.*zk-rollout --replicas=0 -n db$/s);
+    await runForAnHour(voters);
+    expect(await describeStatus(voters)).toContain('The rollout is paused');
+  });
+
+  it('does not go by the record of a controller that a rollback has replaced', async () => {
+    const voters = Object.assign(await createSettled(), { annotations: PAUSED });
+    expect(await describeStatus(changeTemplate(voters))).toContain('has not confirmed');
+  });
+
+  it('says that Kubernetes ignores it in a rolling update', async () => {
+    const voters = Object.assign(healthy(3), {
+      annotations: PAUSED,
+      strategy: 'RollingUpdate',
+      checksum: '',
+    });
+    expect(await describeStatus(voters)).toContain('has no effect');
   });
 });

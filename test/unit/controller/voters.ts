@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { parseResources } from '../../../src/plugin/resources.ts';
 import type { Cluster, Session } from '../../../src/plugin/session.ts';
 import { planRestart } from '../../../src/quorum/restart/plan.ts';
@@ -51,12 +52,14 @@ export class Voters {
   /** The metadata of the StatefulSet. */
   generation = 1;
   checksum = 'a';
+  annotations: Record<string, string> = {};
   restoringUntilMs = 0;
   execCount = 0;
   onDelete = () => {};
   onQuery = () => {};
   onSleep = () => {};
   nowMs = 0;
+  readonly #timers = new Set<{ readonly dueMs: number }>();
 
   constructor(states: readonly State[]) {
     this.pods = states.map((state, uid) => ({ state, revision: 'old', uid }));
@@ -91,11 +94,24 @@ export class Voters {
     print: (text: string) => this.output.push(text),
     log() {},
     now: () => this.nowMs,
-    sleep: async (ms: number) => {
-      this.nowMs += ms;
-      this.onSleep();
-    },
+    sleep: (ms: number, signal?: AbortSignal) => this.#sleep(ms, signal),
   } as unknown as Session;
+
+  /** Time passes only when everything waits, so several callers can sleep at once. */
+  async #sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    const timer = { dueMs: this.nowMs + ms };
+    this.#timers.add(timer);
+    try {
+      do {
+        await setImmediate();
+        signal?.throwIfAborted();
+      } while ([...this.#timers].some(({ dueMs }) => dueMs < timer.dueMs));
+    } finally {
+      this.#timers.delete(timer);
+    }
+    this.nowMs = timer.dueMs;
+    this.onSleep();
+  }
 
   #list(): object[] {
     const waiting = { waiting: { reason: 'CrashLoopBackOff' } };
@@ -146,7 +162,7 @@ export class Voters {
     const metadata = {
       name: 'zk',
       generation: this.generation,
-      annotations: { 'zk-entrypoint/checksum': this.checksum },
+      annotations: { 'zk-entrypoint/checksum': this.checksum, ...this.annotations },
     };
     return [
       ...pods,

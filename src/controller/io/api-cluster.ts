@@ -1,23 +1,37 @@
 /** Implements `Cluster` for the controller and the upgrade Jobs, whose image has no kubectl. It has only the calls that their Role allows. */
 import * as v from 'valibot';
-import { randomHexDigits } from '../../platform/crypto.ts';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
-import { type ApiAccess, type ApiRequest, requestApi } from '../../platform/network/kubernetes-api.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { parseJson } from '../../util/json.ts';
-import { markEnd } from '../end-marker.ts';
-import { rememberContainers, runsZooKeeper } from '../recognize.ts';
-import { getName, listPodNames, parseResources, type ResourceType, type StatefulSet } from '../resources.ts';
+import {
+  type ApiAccess,
+  type ApiRequest,
+  type ApiResponse,
+  requestApi,
+  retryRequest,
+} from '../../platform/network/kubernetes-api.ts';
+import { markEnd } from '../../plugin/end-marker.ts';
+import { rememberContainers, runsZooKeeper } from '../../plugin/recognize.ts';
+import {
+  getName,
+  listPodNames,
+  parseResources,
+  type ResourceType,
+  type StatefulSet,
+} from '../../plugin/resources.ts';
 import {
   ADMISSION_DENIAL,
   type Cluster,
   ForbiddenError,
   InterruptedError,
+  NoAnswerError,
   RejectedError,
-} from '../session.ts';
-import { EXEC_PROTOCOL, readExecOutput } from './pod-exec.ts';
+} from '../../plugin/session.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { parseJson } from '../../util/json.ts';
+import { requestExec } from './pod-exec.ts';
 
 const CALL_TIMEOUT_MS = 60_000;
+/** Keeps one dead connection from using up the time of a whole call. A change can take longer, because of webhooks. */
+const LIST_ATTEMPT_TIMEOUT_MS = 15_000;
 /** Pods outlive their StatefulSet after `kubectl delete --cascade=orphan`, and a scale-down takes a while to delete them. */
 const MIN_LISTED_ORDINALS = 9;
 const TYPES: Partial<Record<ResourceType, { readonly api: string; readonly kind: string }>> = {
@@ -42,7 +56,7 @@ interface ApiOptions {
   readonly print: (text: string) => void;
 }
 
-interface ApiCluster extends Cluster {
+export interface ApiCluster extends Cluster {
   mergePatch(type: 'pods' | 'jobs' | 'configmaps', name: string, patch: object): Promise<void>;
 }
 
@@ -57,6 +71,24 @@ function selectMemberPods(name: string, sets: readonly StatefulSet[]): string {
   for (let ordinal = 0; ordinal < MIN_LISTED_ORDINALS; ordinal += 1)
     names.push(`${name}-${ordinal}`, `${name}-observer-${100 + ordinal}`);
   return `statefulset.kubernetes.io/pod-name in (${[...new Set(names)].filter((pod) => pod.length <= 63)})`;
+}
+
+/** The API server has answered, and would give the same answer again. */
+class RequestError extends Error {}
+
+function assertAccepted({ status, body }: ApiResponse): void {
+  if (status < 300) return;
+  const parsed = parseJson(body);
+  const message = v.is(v.object({ message: v.string() }), parsed) ? parsed.message : body.trim();
+  if (status === 401)
+    throw new ForbiddenError(
+      ExitCode.noAnswer,
+      'the API server rejects the token of this pod; its ServiceAccount may have been deleted',
+    );
+  if (ADMISSION_DENIAL.test(message)) throw new RejectedError(ExitCode.noAnswer, message);
+  if (status === 403) throw new ForbiddenError(ExitCode.noAnswer, message);
+  const isTemporary = status >= 500 || status === 408 || status === 429;
+  throw new (isTemporary ? Error : RequestError)(`HTTP ${status}: ${message}`);
 }
 
 export function connectFromPod({
@@ -81,31 +113,28 @@ export function connectFromPod({
 
   const send = async (request: ApiRequest) => {
     const response = await requestApi(requireAccess(), request);
-    const { status, body } = response;
     // With 409, the object has another uid.
-    const isGone = request.method === 'DELETE' && (status === 404 || status === 409);
-    if (status < 300 || isGone) return response;
-    const parsed = parseJson(body);
-    const message = v.is(v.object({ message: v.string() }), parsed) ? parsed.message : body.trim();
-    if (status === 401) throw new RejectedError(ExitCode.noAnswer, 'the ServiceAccount of this pod is gone');
-    if (ADMISSION_DENIAL.test(message)) throw new RejectedError(ExitCode.noAnswer, message);
-    if (status === 403) throw new ForbiddenError(ExitCode.noAnswer, message);
-    throw new Error(`HTTP ${status}: ${message}`);
+    const isGone = request.method === 'DELETE' && (response.status === 404 || response.status === 409);
+    if (!isGone) assertAccepted(response);
+    return response;
   };
   const explain = (error: unknown) => {
     if (interruption.aborted) throw new InterruptedError();
     if (error instanceof CliError) throw error;
-    return errorCode(error) === 'ABORT_ERR' ? 'no response in time' : getErrorMessage(error);
+    const isTimeout = errorCode(error) === 'ABORT_ERR' || error instanceof DOMException;
+    return isTimeout ? 'no response in time' : getErrorMessage(error);
   };
   const failTo =
     (action: string) =>
     (error: unknown): never => {
-      throw new CliError(ExitCode.noAnswer, `cannot ${action}: ${explain(error)}`);
+      const message = `cannot ${action}: ${explain(error)}`;
+      throw new (error instanceof RequestError ? CliError : NoAnswerError)(ExitCode.noAnswer, message);
     };
 
   const list = (type: ResourceType, selectors: Record<string, string>, signal: AbortSignal) => {
     const query = new URLSearchParams(Object.entries(selectors).filter(([, value]) => value !== ''));
-    return send({ method: 'GET', path: `${locate(type)}${query.size > 0 ? `?${query}` : ''}`, signal })
+    const path = `${locate(type)}${query.size > 0 ? `?${query}` : ''}`;
+    return send({ method: 'GET', path, signal, attemptTimeoutMs: LIST_ATTEMPT_TIMEOUT_MS })
       .then(({ body }) =>
         v.parse(ListSchema, JSON.parse(body)).items.map((item) => ({ ...item, kind: TYPES[type]?.kind })),
       )
@@ -143,19 +172,14 @@ export function connectFromPod({
       const chunks: Buffer[] = [];
       const marked = markEnd(words, (chunk) => chunks.push(chunk));
       for (const word of marked.command) query.append('command', word);
-      const headers = {
-        accept: '*/*',
-        connection: 'Upgrade',
-        upgrade: 'websocket',
-        'sec-websocket-version': '13',
-        'sec-websocket-key': Buffer.from(randomHexDigits(16)).toString('base64'),
-        'sec-websocket-protocol': EXEC_PROTOCOL,
-      };
       const path = `${locate('pods')}/${pod}/exec?${query}`;
-      const result = await send({ method: 'GET', path, headers, signal: createDeadline(timeoutMs) })
-        .then(async ({ socket, status }) => {
-          if (socket === undefined) throw new Error(`HTTP ${status} instead of a WebSocket`);
-          const { stdout, stderr, failure } = await readExecOutput(socket);
+      const signal = createDeadline(timeoutMs);
+      const result = await retryRequest(() => requestExec(requireAccess(), path, signal), false, signal)
+        .then((response) => {
+          assertAccepted(response);
+          if (response.output === undefined)
+            throw new Error(`HTTP ${response.status} instead of a WebSocket`);
+          const { stdout, stderr, failure } = response.output;
           marked.write(stdout);
           const exitCode = marked.end();
           if (exitCode === undefined)
@@ -183,9 +207,13 @@ export function connectFromPod({
       const body = uid === undefined || isDryRun ? '' : JSON.stringify({ preconditions: { uid } });
       // Node sends no length with DELETE.
       const headers = { 'content-type': 'application/json', 'content-length': String(body.length) };
+      // Without a uid, a second request could delete the replacement.
+      const isRepeatable = isDryRun === true || uid !== undefined;
       for (const name of names) {
         const path = `${locate(type)}/${name}${isDryRun ? '?dryRun=All' : ''}`;
-        await send({ method: 'DELETE', path, headers, body, signal }).catch(failTo(`delete ${name}`));
+        await send({ method: 'DELETE', path, headers, body, isRepeatable, signal }).catch(
+          failTo(`delete ${name}`),
+        );
       }
     },
     async mergePatch(type, name, patch) {
@@ -194,6 +222,7 @@ export function connectFromPod({
         path: `${locate(type)}/${name}`,
         headers: { 'content-type': 'application/merge-patch+json' },
         body: JSON.stringify(patch),
+        isRepeatable: true,
         signal: createDeadline(),
       }).catch(failTo(`patch ${name}`));
     },

@@ -1,6 +1,5 @@
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { isOutdated } from '../outdated-pods.ts';
-import { diagnosePod, findFailedNodes } from '../pod-report.ts';
+import { isOutdated } from '../plugin/outdated-pods.ts';
+import { diagnosePod, findFailedNodes } from '../plugin/pod-report.ts';
 import {
   findCondition,
   getName,
@@ -10,13 +9,13 @@ import {
   type Pod,
   type Resources,
   wasNeverReady,
-} from '../resources.ts';
-import { findEnsemble } from '../select-ensemble.ts';
-import { formatCommand, ignoreFailure, type Session } from '../session.ts';
-import { loadRelease, type Release } from './release.ts';
-import { CANNOT_START, findWarning, PATIENCE_MS } from './step-state.ts';
+} from '../plugin/resources.ts';
+import { findEnsemble } from '../plugin/select-ensemble.ts';
+import { formatCommand, ignoreFailure, type Session } from '../plugin/session.ts';
+import { loadRelease, type Release } from '../plugin/upgrade-status/release.ts';
+import { CANNOT_START, findWarning, PATIENCE_MS } from '../plugin/upgrade-status/step-state.ts';
+import { CliError, ExitCode } from '../util/exit-codes.ts';
 
-const CHECK_INTERVAL_MS = 5_000;
 const MIN_RESTARTS = 3;
 /** The other pods of a small ensemble become unready within this time if one is replaced. */
 const SETTLING_MS = 120_000;
@@ -69,21 +68,20 @@ export function assertTemplateMayWork(
 }
 
 /**
- * Returns a session whose `sleep` throws once waiting is pointless, because a new pod cannot start or a node is down.
- * Otherwise Helm would time out before the roll-out could report the cause.
+ * Returns a check to call every few seconds. It returns an error once waiting is pointless, because a new pod cannot start or
+ * a node is down. Otherwise Helm would time out before the rollout could report the cause.
  */
-export function watchForStuckPods(session: Session, name: string): Session {
+export function createStuckPodDetector(session: Session, name: string): () => Promise<CliError | undefined> {
   const stuckSinceMs = new Map<string, number>();
-  let checkedMs = session.now();
   let missingSinceMs: number | undefined;
-  const check = async () => {
-    checkedMs = session.now();
+  return async () => {
+    const checkedMs = session.now();
     const release = await loadRelease(session, name).catch(ignoreFailure);
-    if (release === undefined) return;
+    if (release === undefined) return undefined;
     const missingPodCause = await explainMissingPod(session, release);
     missingSinceMs = missingPodCause === undefined ? undefined : (missingSinceMs ?? checkedMs);
     if (missingPodCause !== undefined && checkedMs - (missingSinceMs ?? checkedMs) >= PATIENCE_MS)
-      throw new CliError(ExitCode.noAnswer, missingPodCause);
+      return new CliError(ExitCode.noAnswer, missingPodCause);
     const { pods } = release.ensemble;
     const failedNodes = await findFailedNodes(session, pods);
     for (const pod of pods) {
@@ -97,14 +95,8 @@ export function watchForStuckPods(session: Session, name: string): Session {
       const { cause, lines } = diagnosePod(session, pod, node);
       if (checkedMs - sinceMs < PATIENCE_MS || cause === undefined) continue;
       const next = node === undefined ? `For details, run: ${formatCommand(session, cause.next)}` : [];
-      throw new CliError(ExitCode.noAnswer, lines.concat(next).join('\n'));
+      return new CliError(ExitCode.noAnswer, lines.concat(next).join('\n'));
     }
-  };
-  return {
-    ...session,
-    async sleep(ms) {
-      if (session.now() - checkedMs >= CHECK_INTERVAL_MS) await check();
-      await session.sleep(ms);
-    },
+    return undefined;
   };
 }

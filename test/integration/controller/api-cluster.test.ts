@@ -2,13 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { Readable } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
+import { type WebSocket, WebSocketServer } from 'ws';
+import { connectFromPod } from '../../../src/controller/io/api-cluster.ts';
 import { readApiAccess } from '../../../src/platform/network/kubernetes-api.ts';
-import { connectFromPod } from '../../../src/plugin/io/api-cluster.ts';
-import { readExecOutput } from '../../../src/plugin/io/pod-exec.ts';
-import { ForbiddenError, InterruptedError } from '../../../src/plugin/session.ts';
+import { ForbiddenError, InterruptedError, NoAnswerError } from '../../../src/plugin/session.ts';
 import { createOpensslWorkspace } from '../../support/openssl.ts';
 
 const { directory, write, text, issue } = createOpensslWorkspace();
@@ -17,16 +15,8 @@ write('ca.crt', text('api.crt'));
 write('token', 'mine');
 write('namespace', 'prod');
 
-function createFrame(opcode: number, payload: Buffer): Buffer {
-  const { length } = payload;
-  const header = Buffer.from([0x80 | opcode, length < 126 ? length : length < 65_536 ? 126 : 127]);
-  const size = Buffer.alloc(8);
-  size.writeBigUInt64BE(BigInt(length));
-  return Buffer.concat([header, size.subarray(length < 126 ? 8 : length < 65_536 ? 6 : 0), payload]);
-}
-
 const createMessage = (channel: number, data: string | Buffer) =>
-  createFrame(2, Buffer.concat([Buffer.from([channel]), Buffer.from(data)]));
+  Buffer.concat([Buffer.from([channel]), Buffer.from(data)]);
 const SUCCESS = createMessage(3, '{"status":"Success"}');
 
 const POD = {
@@ -39,26 +29,26 @@ interface Behavior {
   /** The status codes of the first responses. */
   readonly statuses?: number[];
   readonly message?: string;
+  readonly headers?: Record<string, string>;
   /** Sends the output of a command. */
-  readonly reply?: (socket: Duplex, stdout: Buffer, stderr: Buffer) => void;
+  readonly reply?: (socket: WebSocket, stdout: Buffer, stderr: Buffer) => void;
 }
 
 /** Starts an API server that has one pod, and runs its commands on this machine. */
-async function connect({ statuses = [], message = 'no', reply }: Behavior) {
+async function connect({ statuses = [], message = 'no', headers = {}, reply }: Behavior) {
   const requests: string[] = [];
   const server = createServer({ key: text('api.key'), cert: text('api.crt') }, async (request, response) => {
     const { method, url } = request;
     requests.push(`${method} ${decodeURIComponent(url ?? '')} ${(await request.toArray()).join('')}`.trim());
     const items = url?.includes('/pods') ? [POD] : [STATEFUL_SET];
-    response.writeHead(statuses.shift() ?? 200).end(JSON.stringify({ message, items }));
+    response.writeHead(statuses.shift() ?? 200, headers).end(JSON.stringify({ message, items }));
   });
   if (reply !== undefined)
-    server.on('upgrade', ({ url = '' }, socket) => {
-      onTestFinished(() => void socket.destroy());
+    new WebSocketServer({ server }).on('connection', (socket, { url = '' }) => {
+      onTestFinished(() => socket.terminate());
       const [program = '', ...args] = new URL(url, 'https://api').searchParams.getAll('command');
       const { stdout, stderr } = spawnSync(program, args);
       socket.on('error', () => {});
-      socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
       reply(socket, stdout, stderr);
     });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -76,8 +66,13 @@ async function connect({ statuses = [], message = 'no', reply }: Behavior) {
 
 it('a command gets its input unchanged, and its output and exit code come back', async () => {
   const { cluster } = await connect({
-    reply: (socket, stdout, stderr) =>
-      socket.write(Buffer.concat([createMessage(1, stdout), createMessage(2, stderr), SUCCESS])),
+    reply(socket, stdout, stderr) {
+      const [start, end] = [stdout.subarray(0, 5), stdout.subarray(5)];
+      for (const message of [createMessage(1, start), createMessage(2, stderr), createMessage(1, end)])
+        socket.send(message);
+      // The API server closes a connection whose pings go unanswered.
+      socket.once('pong', () => socket.send(SUCCESS)).ping();
+    },
   });
   const input = '-a|"b" $c %s \\n+&\nü\n';
   expect(await cluster.exec('zk-0', ['sh', '-c', 'cat; echo oh >&2; exit 3'], { input })).toEqual({
@@ -89,11 +84,15 @@ it('a command gets its input unchanged, and its output and exit code come back',
 });
 
 it.each<[string, NonNullable<Behavior['reply']>, string]>([
-  ['the connection closes', (socket) => socket.end(createMessage(1, 'half')), 'closed before'],
-  ['the server reports success too early', (socket) => socket.write(SUCCESS), 'closed before'],
+  [
+    'the connection closes',
+    (socket) => socket.send(createMessage(1, 'half'), () => socket.terminate()),
+    'closed before',
+  ],
+  ['the server reports success too early', (socket) => socket.send(SUCCESS), 'closed before'],
   [
     'the container is gone',
-    (socket) => socket.write(createMessage(3, '{"message":"not found"}')),
+    (socket) => socket.send(createMessage(3, '{"message":"not found"}')),
     'not found',
   ],
   ['the pod is silent', () => {}, 'no response in time'],
@@ -108,24 +107,7 @@ it.each<[string, NonNullable<Behavior['reply']>, string]>([
   });
 });
 
-it.each([1, 7, 100_000])(
-  'messages of every length can arrive in pieces of %d bytes, and in fragments',
-  async (size) => {
-    const parts = ['a', 'b'.repeat(125), 'c'.repeat(size === 1 ? 300 : 70_000)];
-    const frames = [
-      ...parts.map((part) => createMessage(1, part)),
-      createFrame(9, Buffer.from('ping')),
-      createFrame(0, Buffer.from('d')),
-    ];
-    const bytes = Buffer.concat([...frames, SUCCESS]);
-    const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>
-      bytes.subarray(index * size, (index + 1) * size),
-    );
-    expect((await readExecOutput(Readable.from(pieces))).stdout.toString()).toBe(`${parts.join('')}d`);
-  },
-);
-
-it('a listing is retried, a deletion only after a 429, and a pod that is already gone is no error', async () => {
+it('a listing is retried, a deletion without a uid only after a 429, and a pod that is already gone is no error', async () => {
   const { cluster, requests } = await connect({ statuses: [503, 200, 429, 404, 500] });
   expect((await cluster.get(['pods'], { names: ['zk-0'] })).pods).toMatchObject([
     { metadata: { name: 'zk-0' } },
@@ -137,6 +119,36 @@ it('a listing is retried, a deletion only after a 429, and a pod that is already
     ...Array(2).fill(`GET ${pods}?fieldSelector=metadata.name=zk-0`),
     ...Array(2).fill(`DELETE ${pods}/zk-0?dryRun=All`),
     `DELETE ${pods}/zk-1`,
+  ]);
+});
+
+it.each([500, 503])('a call that is safe to repeat outlasts HTTP %d', async (status) => {
+  const { cluster, requests } = await connect({ statuses: [status, 200, status, 200, status, 200] });
+  await cluster.delete('pods', ['zk-0'], { isDryRun: true });
+  await cluster.delete('pods', ['zk-0'], { uid: 'old' });
+  await cluster.mergePatch('configmaps', 'zk-rollout', {});
+  expect(requests).toHaveLength(6);
+});
+
+it('every request is repeated after a 503 with Retry-After, which a server sends while it shuts down', async () => {
+  const { cluster, requests } = await connect({
+    statuses: [503, 200, 503, 400],
+    headers: { 'retry-after': '0' },
+  });
+  await cluster.delete('pods', ['zk-0']);
+  expect(await cluster.exec('zk-0', ['true'])).toMatchObject({ stderr: 'HTTP 400: no' });
+  expect(requests).toHaveLength(4);
+});
+
+it.each([
+  [500, true],
+  [422, false],
+])('after HTTP %d, the outcome of a call is unknown: %s', async (status, isUnknown) => {
+  const { cluster } = await connect({ statuses: [status] });
+  const error = await cluster.delete('pods', ['zk-0']).catch((error) => error);
+  expect([error.message, error instanceof NoAnswerError]).toEqual([
+    `cannot delete zk-0: HTTP ${status}: no`,
+    isUnknown,
   ]);
 });
 
@@ -167,10 +179,10 @@ it.each([
   },
 );
 
-it('a missing permission, a deleted ServiceAccount and SIGTERM end the Job', async () => {
+it('a missing permission, a rejected token and SIGTERM have errors of their own', async () => {
   const { cluster, controller } = await connect({ statuses: [403, 401] });
   await expect(cluster.exec('zk-0', ['true'])).rejects.toThrow(ForbiddenError);
-  await expect(cluster.get(['pods'])).rejects.toThrow('ServiceAccount of this pod is gone');
+  await expect(cluster.get(['pods'])).rejects.toThrow('rejects the token of this pod');
   controller.abort();
   await expect(cluster.get(['pods'])).rejects.toThrow(InterruptedError);
 });

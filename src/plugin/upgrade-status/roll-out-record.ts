@@ -6,10 +6,16 @@ import { getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
 
 const RECORD_KEY = 'roll-out.json';
 
-/** `version` is that of the `Declaration` to which the record applies. */
+const COMMON_FIELDS = {
+  /** The version of the `Declaration` to which the record applies. */
+  version: v.string(),
+  /** Missing if an earlier controller, which ignores the pause annotation, has written the record. */
+  canPause: v.optional(v.boolean()),
+};
+
 const RecordSchema = v.variant('state', [
-  v.object({ version: v.string(), state: v.picklist(['running', 'complete']) }),
-  v.object({ version: v.string(), state: v.literal('failed'), cause: v.string(), failedAtMs: v.number() }),
+  v.object({ ...COMMON_FIELDS, state: v.picklist(['running', 'complete']) }),
+  v.object({ ...COMMON_FIELDS, state: v.literal('failed'), cause: v.string(), failedAtMs: v.number() }),
 ]);
 
 export type RollOutRecord = v.InferOutput<typeof RecordSchema>;

@@ -1,6 +1,7 @@
 import { getName, type StatefulSet } from '../resources.ts';
 import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
 import type { Session } from '../session.ts';
+import { isPaused } from './pause.ts';
 
 export const QUERY_TIMEOUT_MS = 30_000;
 const CHECKSUM_ANNOTATION = 'zk-entrypoint/checksum';
@@ -10,6 +11,7 @@ export interface Release {
   readonly ensemble: Ensemble;
   readonly voters: StatefulSet;
   readonly sets: readonly StatefulSet[];
+  readonly pausedSets: Declaration['pausedSets'];
 }
 
 export function getObserverSetName(name: string): string {
@@ -27,15 +29,23 @@ export interface Declaration {
   readonly version: string;
   /** The chart's checksum of both StatefulSets. Empty if one has none, and undefined if it does not exist. */
   readonly checksums: { readonly voters: string | undefined; readonly observers: string | undefined };
+  /** The StatefulSets that have the pause annotation. Either one pauses the rollout of both. */
+  readonly pausedSets: readonly string[];
 }
 
 export function describeDeclaration(name: string, statefulSets: readonly StatefulSet[]): Declaration {
-  const sets = [name, getObserverSetName(name)].map(
-    (setName) => statefulSets.find((set) => getName(set) === setName)?.metadata,
+  const candidates = [name, getObserverSetName(name)].map((setName) =>
+    statefulSets.find((set) => getName(set) === setName),
   );
-  const [voters, observers] = sets.map((set) => set && (set.annotations[CHECKSUM_ANNOTATION] ?? ''));
-  const generations = sets.flatMap((set) => (set ? `${set.uid}/${set.generation}` : []));
-  return { version: generations.join(' '), checksums: { voters, observers } };
+  const [voters, observers] = candidates.map(
+    (set) => set && (set.metadata.annotations[CHECKSUM_ANNOTATION] ?? ''),
+  );
+  const sets = candidates.filter((set) => set !== undefined);
+  return {
+    version: sets.map(({ metadata }) => `${metadata.uid}/${metadata.generation}`).join(' '),
+    checksums: { voters, observers },
+    pausedSets: sets.filter(isPaused).map(getName),
+  };
 }
 
 export async function readDeclaration({ cluster }: Session, name: string): Promise<Declaration> {
@@ -52,5 +62,6 @@ export async function loadRelease({ cluster }: Session, name: string): Promise<R
   const observers = statefulsets.filter(
     (set) => getName(set) === getObserverSetName(name) && set.spec.serviceName === voters.spec.serviceName,
   );
-  return { ensemble, voters, sets: [voters, ...observers] };
+  const { pausedSets } = describeDeclaration(name, statefulsets);
+  return { ensemble, voters, sets: [voters, ...observers], pausedSets };
 }

@@ -1,8 +1,9 @@
 /** Explains why the controller has not completed a roll-out. */
 import { escapeControlChars } from '../../util/escape.ts';
 import { isControllerPod } from '../outdated-pods.ts';
-import { findCondition, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
-import { ignoreFailure, type Session } from '../session.ts';
+import { findCondition, getName, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
+import { formatCommand, ignoreFailure, type Session } from '../session.ts';
+import { formatResumeCommand, PAUSE_ANNOTATION } from './pause.ts';
 import { describeDeclaration, getControllerName, QUERY_TIMEOUT_MS } from './release.ts';
 import { readRecord } from './roll-out-record.ts';
 import { adviseOn, findProblem, OUT_OF_MEMORY, type StepProblem } from './step-state.ts';
@@ -42,14 +43,45 @@ export function splitCause(cause: string): string[] {
   return cause.split('\n').map((line) => escapeControlChars(line));
 }
 
-/** Returns the lines for `status`, which are none unless the controller has a problem. `pods` are those of the whole namespace. */
+/** Says that the rollout is paused, unless whatever replaces the pods ignores the annotation. */
+async function describePause(
+  session: Session,
+  name: string,
+  statefulSets: readonly StatefulSet[],
+): Promise<string[]> {
+  const { version, checksums, pausedSets } = describeDeclaration(name, statefulSets);
+  const voters = statefulSets.find((set) => getName(set) === name);
+  if (voters?.spec.updateStrategy.type !== 'OnDelete')
+    return [`The annotation ${PAUSE_ANNOTATION} has no effect, because ${name} has no managed upgrades.`];
+  const controller = getControllerName(name);
+  // The kustomize Job keeps no record, and a user may lack the permission to read it.
+  const isIgnored =
+    checksums.voters &&
+    (await readRecord(session, name).then(
+      (record) => !record?.canPause || record.version !== version,
+      ignoreFailure,
+    ));
+  if (isIgnored)
+    return [
+      `The Deployment ${controller} has not confirmed the annotation ${PAUSE_ANNOTATION}, which earlier images ignore. To stop it, run:`,
+      `  ${formatCommand(session, `kubectl scale deployment/${controller} --replicas=0`)}`,
+    ];
+  return [
+    'The rollout is paused, so no outdated pod is replaced. To resume it, run:',
+    ...pausedSets.map((set) => `  ${formatResumeCommand(session, set)}`),
+  ];
+}
+
+/** Returns the lines for `status`, which are none unless the controller is paused or has a problem. `pods` are those of the whole namespace. */
 export async function describeController(
   session: Session,
   statefulSet: string,
   { pods, statefulSets }: { readonly pods: readonly Pod[]; readonly statefulSets: readonly StatefulSet[] },
 ): Promise<string[]> {
   const name = statefulSet.replace(/-observer$/, '');
-  const { version, checksums } = describeDeclaration(name, statefulSets);
+  const { version, checksums, pausedSets } = describeDeclaration(name, statefulSets);
+  // The rollout does not continue whatever else is wrong, and its last failure is the pause itself.
+  if (pausedSets.length > 0) return describePause(session, name, statefulSets);
   if (!checksums.voters) return [];
   const controller = `The Deployment ${getControllerName(name)}`;
   const indent = (lines: readonly string[]) => lines.map((line) => `  ${line}`);

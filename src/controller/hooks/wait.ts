@@ -1,23 +1,26 @@
 /** The Helm hooks that watch another container or the controller, so that Helm waits for it and prints why it has failed. */
+
+import { UPGRADE_LABEL } from '../../plugin/outdated-pods.ts';
+import { formatCommand, type Session } from '../../plugin/session.ts';
+import { findControllerProblem, splitCause } from '../../plugin/upgrade-status/controller-state.ts';
+import { getControllerName, readDeclaration } from '../../plugin/upgrade-status/release.ts';
+import { isSameRecord, readRecord } from '../../plugin/upgrade-status/roll-out-record.ts';
+import { findProblem, PATIENCE_MS, type StepProblem } from '../../plugin/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { UPGRADE_LABEL } from '../outdated-pods.ts';
-import { formatCommand, type Session } from '../session.ts';
-import { findControllerProblem, splitCause } from './controller-state.ts';
-import { getControllerName, readDeclaration } from './release.ts';
-import { isSameRecord, readRecord } from './roll-out-record.ts';
-import { findProblem, hasSucceeded, PATIENCE_MS, type StepProblem } from './step-state.ts';
+import { retryPassingErrors } from '../passing-errors.ts';
 
 const POLL_INTERVAL_MS = 2_000;
 
 /** Polls until `check` returns `done`. Throws once it reports a failure, or has been stuck for a while. */
-async function waitFor(
+export async function waitFor(
   session: Session,
+  statefulSet: string,
   check: () => Promise<StepProblem | 'done' | undefined>,
 ): Promise<void> {
   let stuckSinceMs: number | undefined;
   let lastCause: string | undefined;
   for (; ; await session.sleep(POLL_INTERVAL_MS)) {
-    const problem = await check();
+    const problem = await retryPassingErrors(session, statefulSet, check);
     if (problem === 'done') return;
     stuckSinceMs = problem?.kind === 'stuck' ? (stuckSinceMs ?? session.now()) : undefined;
     if (problem === undefined) continue;
@@ -34,10 +37,12 @@ export async function waitForController(session: Session, name: string): Promise
   const controller = getControllerName(name);
   const log = formatCommand(session, `kubectl logs deployment/${controller}`);
   session.print(`waiting for the Deployment ${controller}; its log: ${log}`);
-  const { checksums: applied } = await readDeclaration(session, name);
+  const { checksums: applied } = await retryPassingErrors(session, name, () =>
+    readDeclaration(session, name),
+  );
   // The user may have removed the cause of an earlier failure, so only a further one counts.
-  const earlier = await readRecord(session, name);
-  await waitFor(session, async () => {
+  const earlier = await retryPassingErrors(session, name, () => readRecord(session, name));
+  await waitFor(session, name, async () => {
     const { version, checksums } = await readDeclaration(session, name);
     if (!checksums.voters || checksums.voters !== applied.voters)
       return { kind: 'failed', lines: [`a later upgrade or a rollback has changed the StatefulSet ${name}`] };
@@ -54,24 +59,9 @@ export async function waitForController(session: Session, name: string): Promise
   session.print('every member has the current pod template');
 }
 
-/** For the chart of 419b632f. Returns once the Job is complete. */
-export async function waitForJob(session: Session, name: string): Promise<void> {
-  const { cluster } = session;
-  session.print(
-    `waiting for the Job ${name}; its log: ${formatCommand(session, `kubectl logs job/${name}`)}`,
-  );
-  await waitFor(session, async () => {
-    const [job] = (await cluster.get(['jobs'], { names: [name] })).jobs;
-    if (job === undefined)
-      return { kind: 'failed', lines: [`the Job ${name} was deleted, as by a later upgrade or a rollback`] };
-    if (hasSucceeded(job)) return 'done';
-    return findProblem(session, job, (await cluster.get(['pods'], { selector: `job-name=${name}` })).pods);
-  });
-}
-
 /** Returns once every container of the pod has started. */
-export function waitForImage(session: Session, name: string): Promise<void> {
-  return waitFor(session, async () => {
+export function waitForImage(session: Session, statefulSet: string, name: string): Promise<void> {
+  return waitFor(session, statefulSet, async () => {
     const [pod] = (await session.cluster.get(['pods'], { names: [name] })).pods;
     return pod?.status.phase === 'Pending' ? findProblem(session, pod, []) : 'done';
   });

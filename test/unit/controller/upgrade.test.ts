@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import { translateEarlierStep } from '../../../src/controller/earlier-charts.ts';
+import { checkRollback, checkUpgrade } from '../../../src/controller/hooks/check.ts';
+import { rollOut } from '../../../src/controller/roll-out.ts';
 import { restart } from '../../../src/plugin/commands/restart.ts';
 import { describeOutdatedPods } from '../../../src/plugin/outdated-pods.ts';
-import { checkRollback, checkUpgrade, prepareUpgrade } from '../../../src/plugin/upgrade/prepare.ts';
-import { loadRelease } from '../../../src/plugin/upgrade/release.ts';
-import { rollOut } from '../../../src/plugin/upgrade/roll-out.ts';
+import { PAUSE_ANNOTATION } from '../../../src/plugin/upgrade-status/pause.ts';
+import { loadRelease } from '../../../src/plugin/upgrade-status/release.ts';
 import { deletions, healthy, type State, Voters } from './voters.ts';
 
 const TIMEOUT_MS = 600_000;
+const OPTIONS = { timeoutMs: TIMEOUT_MS };
 const EMPTY_DIR = { name: 'data', emptyDir: {} };
 
 describe('a roll-out', () => {
@@ -19,13 +22,13 @@ describe('a roll-out', () => {
     ['a removed member, so that it joins again', ['serving', 'serving', 'removed'], deletions(2, 1, 0)],
   ])('replaces %s', async (_, states, changes) => {
     const voters = new Voters(states);
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual(changes);
   });
 
   it('neither restarts nor waits if the template is unchanged', async () => {
     const voters = Object.assign(healthy(3), { revision: 'old' });
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
   });
 
@@ -37,14 +40,14 @@ describe('a roll-out', () => {
   ])('fails at once while a member is on hold and %s, also in a second run', async (_, states, revisions) => {
     const voters = new Voters(states);
     for (const [id, pod] of voters.pods.entries()) pod.revision = revisions[id] ?? '';
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('kubectl zk release zk-1 -n db');
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('kubectl zk release zk-1 -n db');
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('kubectl zk release zk-1 -n db');
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('kubectl zk release zk-1 -n db');
     expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
   });
 
   it('succeeds at once, and names the member on hold, if no pod is outdated', async () => {
     const voters = Object.assign(new Voters(['serving', 'held', 'serving']), { revision: 'old' });
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect([voters.changes, voters.nowMs]).toEqual([[], 0]);
     expect(voters.output.at(-1)).toMatch(/on hold: zk-1$/);
   });
@@ -52,7 +55,7 @@ describe('a roll-out', () => {
   it('fails if the last pod crashes with the new template, although no pod is outdated', async () => {
     const voters = new Voters(['serving', 'held', 'serving', 'serving', 'misconfigured']);
     voters.revision = 'old';
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('ZK-CONFIG-001');
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('ZK-CONFIG-001');
   });
 
   it.each<[State, string, boolean]>([
@@ -62,9 +65,9 @@ describe('a roll-out', () => {
     'stops after the first new pod if that is %s, also in a second run',
     async (newState, cause, isEarly) => {
       const voters = Object.assign(healthy(3), { newState });
-      await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(cause);
+      await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow(cause);
       expect(voters.nowMs < TIMEOUT_MS).toBe(isEarly);
-      await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(cause);
+      await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow(cause);
       expect(voters.changes).toEqual(deletions(1));
     },
   );
@@ -73,16 +76,19 @@ describe('a roll-out', () => {
     ['gave up', Object.assign(healthy(3), { newState: 'pending' })],
     ['too small', Object.assign(healthy(2), { silentQueries: Number.POSITIVE_INFINITY })],
   ])('names no flag of kubectl zk, which an upgrade does not have (%s)', async (cause, voters) => {
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow(
       new RegExp(`^(?!.*--without).*${cause}`, 's'),
     );
   });
 
-  it('replaces two voters although neither answers at first', async () => {
-    const voters = Object.assign(healthy(2), { silentQueries: 4 });
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
-    expect(voters.changes).toEqual(deletions(1, 0));
-  });
+  it.each([4, 30])(
+    'replaces two voters although the first %d queries get no answer',
+    async (silentQueries) => {
+      const voters = Object.assign(healthy(2), { silentQueries });
+      await rollOut(voters.session, 'zk', OPTIONS);
+      expect(voters.changes).toEqual(deletions(1, 0));
+    },
+  );
 
   it('does not remove a member that joins while the membership is queried', async () => {
     const voters = Object.assign(healthy(3), { revision: 'old' });
@@ -90,7 +96,7 @@ describe('a roll-out', () => {
       voters.pods[3] = { state: 'serving', revision: 'old', uid: 3 };
       Object.assign(voters, { replicas: 4, ids: [0, 1, 2, 3] });
     };
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual([]);
   });
 
@@ -102,7 +108,7 @@ describe('a roll-out', () => {
     const voters = new Voters(['serving', state, 'crashing']);
     Object.assign(voters.pods[1] ?? {}, { revision: 'new' });
     Object.assign(voters.pods[2] ?? {}, { downSince: `2026-01-31T${time}:00Z` });
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow(
       changes.length === 0 ? 'zk-2 keeps its pod template' : 'ZK-CONFIG-001',
     );
     expect(voters.changes).toEqual(changes);
@@ -110,14 +116,99 @@ describe('a roll-out', () => {
 
   it('replaces no pod while voters outside the cluster are down, and the quorum needs every pod', async () => {
     const voters = Object.assign(healthy(3), { ids: [0, 1, 2, 3, 4], externalIds: [3, 4] });
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('would have no quorum');
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('would have no quorum');
     expect(voters.changes).toEqual([]);
+  });
+
+  it.each<[string, Voters]>([
+    ['replace a pod', healthy(3)],
+    ['remove a member', Object.assign(healthy(3), { ids: [0, 1, 2, 3], revision: 'old' })],
+    [
+      'bring a member back',
+      Object.assign(new Voters(['serving', 'serving', 'removed']), { revision: 'old' }),
+    ],
+  ])('does not %s while it is paused', async (_, voters) => {
+    voters.annotations = { [PAUSE_ANNOTATION]: 'yes' };
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('the rollout is paused');
+    expect(voters.changes).toEqual([]);
+  });
+
+  it.each([
+    ['true', 'old', []],
+    ['false', 'new', deletions(1, 2, 0)],
+  ])('succeeds if the pause annotation is %s and the template is %s', async (value, revision, changes) => {
+    const voters = Object.assign(healthy(3), { revision, annotations: { [PAUSE_ANNOTATION]: value } });
+    await rollOut(voters.session, 'zk', OPTIONS);
+    expect(voters.changes).toEqual(changes);
+  });
+
+  it('obeys a pause that comes while a member approves the next pod', async () => {
+    const voters = healthy(3);
+    const { cluster } = voters.session;
+    const { exec } = cluster;
+    cluster.exec = (pod, command, options) => {
+      if (command.includes('plan-restart')) voters.annotations = { [PAUSE_ANNOTATION]: 'true' };
+      return exec(pod, command, options);
+    };
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('the rollout is paused');
+    expect(voters.changes).toEqual([]);
+  });
+
+  it('does not delete a pod on an approval from before an outage of the API server', async () => {
+    const voters = healthy(3);
+    const { cluster } = voters.session;
+    const { exec, get } = cluster;
+    cluster.exec = (pod, command, options) => {
+      if (command.includes('plan-restart'))
+        cluster.get = (types, query) => {
+          Object.assign(cluster, { exec, get });
+          voters.nowMs += 40_000;
+          Object.assign(voters.pods[2] ?? {}, { state: 'held' });
+          return get(types, query);
+        };
+      return exec(pod, command, options);
+    };
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('zk-2 is on hold');
+    expect(voters.changes).toEqual([]);
+  });
+
+  it('waits for a member that it brings back after the pods were replaced', async () => {
+    const voters = Object.assign(healthy(5), { revision: 'old', newState: 'crashing' });
+    let queries = 0;
+    voters.onQuery = () => {
+      queries += 1;
+      if (queries === 2) Object.assign(voters.pods[4] ?? {}, { state: 'removed' });
+    };
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('ZK-CONFIG-001');
+    expect(voters.changes).toEqual(deletions(4));
+  });
+
+  it('deletes no further pod once its signal is aborted', async () => {
+    const voters = healthy(3);
+    const controller = new AbortController();
+    voters.onDelete = () => controller.abort(new Error('enough'));
+    await expect(rollOut(voters.session, 'zk', { ...OPTIONS, signal: controller.signal })).rejects.toThrow(
+      'enough',
+    );
+    expect(voters.changes).toEqual(deletions(1));
+  });
+
+  it('is not confused by another ensemble that has the name of its observers', async () => {
+    const voters = healthy(3);
+    voters.otherPods.push({
+      kind: 'StatefulSet',
+      metadata: { name: 'zk-observer' },
+      spec: { serviceName: 'other' },
+      status: { updateRevision: 'other' },
+    });
+    await rollOut(voters.session, 'zk', OPTIONS);
+    expect(voters.changes).toEqual(deletions(1, 2, 0));
   });
 
   it('waits until a restore is over', async () => {
     const voters = Object.assign(healthy(3), { restoringUntilMs: 200_000 });
     voters.onDelete = () => expect(voters.nowMs).toBeGreaterThanOrEqual(200_000);
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual(deletions(1, 2, 0));
   });
 
@@ -131,7 +222,7 @@ describe('a roll-out', () => {
       type: 'Warning',
       message,
     });
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(message);
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow(message);
     expect(voters.nowMs).toBeLessThan(TIMEOUT_MS);
   });
 
@@ -140,7 +231,7 @@ describe('a roll-out', () => {
     voters.onDelete = () => {
       voters.revision = 'newer';
     };
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.pods.map(({ revision }) => revision)).toEqual(['newer', 'newer', 'newer']);
     // The leader still goes last.
     expect(voters.changes).toEqual(deletions(1, 1, 2, 0));
@@ -151,25 +242,25 @@ describe('a roll-out', () => {
     [true, deletions(1, 2, 0)],
   ])('goes on after a fourth voter has lost its pod (static membership: %s)', async (isStatic, changes) => {
     const voters = Object.assign(healthy(3), { ids: [0, 1, 2, 3], isStatic });
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual(changes);
   });
 
   it('removes a member without a pod even if the first queries get no answer', async () => {
     const voters = Object.assign(healthy(3), { ids: [0, 1, 2, 3, 4], revision: 'old', silentQueries: 7 });
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual(['scale 3']);
   });
 
   it('fails if no member confirms the membership', async () => {
     const voters = Object.assign(healthy(3), { silentQueries: Number.POSITIVE_INFINITY });
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow('no member confirms');
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow('no member confirms');
   });
 
   it('accepts the pause while a static list grows from two voters to three', async () => {
     const voters = Object.assign(healthy(3), { ids: [0, 1], isStatic: true, newVoter: 2 });
     voters.pods[2] = { state: 'serving', revision: 'new', uid: 2 };
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual(deletions(1, 0));
   });
 
@@ -197,7 +288,7 @@ describe('pods whose data is deleted with them', () => {
   ])('stay if %s', async (_, states, fields) => {
     const voters = Object.assign(new Voters(states), { volumes: [EMPTY_DIR] }, fields);
     const reason = /has no persistent volume.*delete the pod yourself/;
-    await expect(rollOut(voters.session, 'zk', TIMEOUT_MS)).rejects.toThrow(reason);
+    await expect(rollOut(voters.session, 'zk', OPTIONS)).rejects.toThrow(reason);
     const flags = { outdated: true, withoutQuorum: true, timeout: TIMEOUT_MS } as const;
     await expect(restart(voters.session, 'zk', flags)).rejects.toThrow(reason);
     expect(voters.changes).toEqual([]);
@@ -212,14 +303,14 @@ describe('pods whose data is deleted with them', () => {
     ['the data is on the node', CRASHING, { volumes: [{ name: 'datadir', hostPath: { path: '/zk' } }] }],
   ])('are replaced if %s', async (_, states, fields) => {
     const voters = Object.assign(new Voters(states), { volumes: [EMPTY_DIR] }, fields);
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes.toSorted()).toEqual(deletions(...states.keys()));
   });
 
   it('no longer block the upgrade once the user has deleted them', async () => {
     const voters = Object.assign(healthy(1), { volumes: [EMPTY_DIR] });
     await voters.session.cluster.delete('pods', ['zk-0']);
-    await rollOut(voters.session, 'zk', TIMEOUT_MS);
+    await rollOut(voters.session, 'zk', OPTIONS);
     expect(voters.changes).toEqual(deletions(0));
   });
 });
@@ -260,8 +351,11 @@ describe('the Job before a rollback that can delete PVCs', () => {
 });
 
 describe('the Job before a managed upgrade', () => {
-  const prepare = (voters: Voters, count: number, name = 'zk') =>
-    prepareUpgrade(voters.session, name, { voters: count, observers: 0 });
+  const prepare = (voters: Voters, count: number, name = 'zk') => {
+    const action = translateEarlierStep('prepare', {}, name, () => ({ voters: count, observers: 0 }));
+    if (typeof action === 'string') throw new Error(`prepare became ${action}`);
+    return action(voters.session);
+  };
   const check = (voters: Voters, count: number) =>
     checkUpgrade(voters.session, 'zk', { voters: count, observers: 0 });
 
@@ -324,10 +418,14 @@ describe('the Job before a managed upgrade', () => {
   );
 
   it('does not report a missing quorum if no member answers', async () => {
-    const voters = Object.assign(healthy(3), { silentQueries: 3 });
+    const voters = Object.assign(healthy(3), { silentQueries: Number.POSITIVE_INFINITY });
     await expect(check(voters, 1)).rejects.toThrow(
       'no member can confirm that the ensemble has a quorum (zk-2: no answer)',
     );
+  });
+
+  it('asks again if no member answers at first', async () => {
+    await expect(check(Object.assign(healthy(3), { silentQueries: 6 }), 1)).resolves.toBeUndefined();
   });
 
   it('counts the pods of a StatefulSet that was deleted with --cascade=orphan', async () => {
@@ -396,7 +494,8 @@ describe('what `status` says about outdated pods', () => {
     [{ otherPods: [job('Running')] }, /the Job job is replacing them.*logs -f job-a/s],
     [{ otherPods: [job('Failed'), job('Running', 'other')] }, /nothing is replacing/],
     [{ otherPods: [job('Running', 'zk', 'ReplicaSet')] }, /the Deployment zk-rollout will replace them/],
-    [{ otherPods: [job('Pending', 'zk', 'ReplicaSet')] }, /nothing is replacing/],
+    [{ otherPods: [job('Pending', 'zk', 'ReplicaSet')] }, /the Deployment zk-rollout will replace them/],
+    [{ annotations: { [PAUSE_ANNOTATION]: 'true' } }, /^zk-0, zk-1, zk-2 have an outdated pod template\.$/],
     [{ strategy: 'RollingUpdate' }, /a rolling update is replacing them/],
   ])('%j', async (fields, text) => {
     const { session } = Object.assign(healthy(3), fields);
