@@ -113,11 +113,11 @@ upgradeCheck:
   # Runs `zk-entrypoint check` with the new image and settings before each upgrade, so that a mistake stops no member. The
   # Job is a `pre-upgrade` hook, which Argo CD runs as `PreSync`.
   enabled: false
-  # Labels for the pods of this Job, of `managedUpgrades` and of `helm test`. They override the members' `podLabels`, and
-  # those with which the chart turns off the sidecar of a service mesh.
+  # Labels for the pods of this Job, of `managedUpgrades` and of `helm test`, which do not get the members' `podLabels`. They
+  # override the labels with which the chart turns off the sidecar of a service mesh.
   # schema: {type: object, additionalProperties: {type: string}}
   podLabels: {}
-  # Annotations for those pods, which override the members' `podAnnotations`.
+  # Annotations for those pods. Only the pod of this Job also gets the members' `podAnnotations`, which these override.
   # schema: {type: object, additionalProperties: {type: string}}
   podAnnotations: {}
 
@@ -246,7 +246,7 @@ containerSecurityContext:
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
-# Labels for the pods.
+# Labels for the members' pods, and for no other pod of the release.
 # schema: {type: object, additionalProperties: {type: string}}
 podLabels: {}
 # Annotations for the pods.

@@ -44,8 +44,8 @@ terminationGracePeriodSeconds: 0
 containers:
   - name: controller
     image: {{ include "zk-entrypoint.upgradeImage" .root }}
-    command: [sh, -c, {{ .root.Files.Get "files/controller.sh" | toJson }}, controller]
-    args: [{{ quote $set }}, --timeout={{ $values.managedUpgrades.timeout }}, --observers={{ int $values.observers.replicaCount }}]
+    command: {{ include "zk-entrypoint.earlierImagesCommand" .root }}
+    args: [zk-entrypoint, controller, {{ quote $set }}, --timeout={{ $values.managedUpgrades.timeout }}, --observers={{ int $values.observers.replicaCount }}]
     env:
       - { name: UPGRADE_CHECKSUM, value: {{ quote .checksum }} }
     # Unlike a readiness probe, this one costs nothing once it has passed.

@@ -6,12 +6,7 @@
 {{- if not $values.enabled }}
 {{- $problems = append $problems "enabled is false, which has an effect only in a parent chart with `condition: zookeeper.enabled`" }}
 {{- end }}
-{{- /* A parent chart may keep values of its own among those of this chart. */}}
-{{- if .Chart.IsRoot }}
-{{- range include "zk-entrypoint.listUnknownKeys" (dict "values" $values "known" (.Files.Get "files/keys.json" | fromJson) "prefix" "") | splitList "\n" | compact }}
-{{- $problems = append $problems (print . " is not a value of this chart") }}
-{{- end }}
-{{- end }}
+{{- $problems = concat $problems (include "zk-entrypoint.describeUnknownKeys" . | splitList "\n" | compact) }}
 {{- if include "zk-entrypoint.isOtherImage" . }}
 {{- $problems = append $problems (printf "image.repository is %s, but this chart needs a zk-entrypoint image: remove image.registry, image.repository and image.tag, or point them to a zk-entrypoint image" $values.image.repository) }}
 {{- end }}
@@ -173,17 +168,6 @@
 {{- $problems = compact $problems }}
 {{- if $problems }}
 {{- fail (printf "\n- %s" (join "\n- " $problems)) }}
-{{- end }}
-{{- end }}
-
-{{- /* Lists the paths of the values that `known` lacks, one per line. Arguments: values, known, prefix. */}}
-{{- define "zk-entrypoint.listUnknownKeys" -}}
-{{- range $key, $value := .values }}
-{{- if not (hasKey $.known $key) }}
-{{ $.prefix }}{{ $key }}
-{{- else if kindIs "map" (get $.known $key) }}
-{{- include "zk-entrypoint.listUnknownKeys" (dict "values" $value "known" (get $.known $key) "prefix" (print $.prefix $key ".")) }}
-{{- end }}
 {{- end }}
 {{- end }}
 

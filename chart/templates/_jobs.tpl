@@ -7,12 +7,13 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
-{{- /* A pod template that runs where the members run, with their pull Secrets, security context and priority. Arguments:
+{{- /* A pod template that runs where the members run, with their pull Secrets, security context and priority. It does not get
+       their podLabels, because a user's Service, budget or anti-affinity would then take the pod for a member. Arguments:
        - root, labels
        - spec: the rest of the pod, as YAML. Its fields, and those of its containers, take precedence.
        - overrides: values with the keys podLabels and podAnnotations
        - copiesOverrides: whether those are plain text, and not templates
-       - copiesMetadata: whether the pod also gets the members' podLabels and podAnnotations */}}
+       - copiesAnnotations: whether the pod also gets the members' podAnnotations */}}
 {{- define "zk-entrypoint.jobPod" -}}
 {{- $root := .root }}
 {{- $values := $root.Values }}
@@ -21,7 +22,7 @@ app.kubernetes.io/component: {{ .component }}
 {{- fail (printf "the values for a Job's pod are not valid YAML: %s" .) }}
 {{- end }}
 {{- $members := dict }}
-{{- range $key := list "podAnnotations" "podLabels" "commonLabels" "nodeSelector" "affinity" }}
+{{- range $key := list "podAnnotations" "commonLabels" "nodeSelector" "affinity" }}
 {{- $_ := set $members $key (include "zk-entrypoint.renderValue" (dict "root" $root "value" (index $values $key)) | fromYaml) }}
 {{- end }}
 {{- /* The sidecar of a service mesh would keep the pod running. */}}
@@ -33,7 +34,10 @@ app.kubernetes.io/component: {{ .component }}
 {{- if not $.copiesOverrides }}
 {{- $overrides = include "zk-entrypoint.renderValue" (dict "root" $root "value" $overrides) | fromYaml }}
 {{- end }}
-{{- $_ := set $metadata $key (merge (dict) $overrides (get $metadata $key) (ternary (get $members $key) dict (not (empty $.copiesMetadata)))) }}
+{{- $_ := set $metadata $key (merge (dict) $overrides (get $metadata $key)) }}
+{{- end }}
+{{- if .copiesAnnotations }}
+{{- $_ := merge $metadata.podAnnotations $members.podAnnotations }}
 {{- end }}
 
 {{- $spec := merge (dict "restartPolicy" "Never" "enableServiceLinks" false) (include "zk-entrypoint.pullSecrets" $root | fromYaml) }}

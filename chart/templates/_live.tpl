@@ -67,21 +67,70 @@
 {{- toYaml $kept }}
 {{- end }}
 
+{{- /* The values that end up in immutable fields, as JSON by path. Each StatefulSet records them in an annotation, because its
+       fields alone do not tell a changed value from the work of a post-renderer or an admission policy. */}}
+{{- define "zk-entrypoint.immutableValues" -}}
+{{- $values := .Values }}
+{{- $persistence := $values.persistence }}
+{{- $all := dict "podManagementPolicy" $values.podManagementPolicy "nameOverride" ($values.nameOverride | default .Chart.Name) }}
+{{- if and $persistence.enabled (not $persistence.existingClaim) }}
+{{- $dataClass := $persistence.storageClass | default $values.global.defaultStorageClass | default $values.global.storageClass }}
+{{- range $path, $claim := dict "persistence" $persistence "persistence.dataLogDir" $persistence.dataLogDir }}
+{{- if $claim.enabled }}
+{{- range $key, $value := merge (pick $claim "size" "storageClass" "selector" "accessModes" "labels" "annotations") (dict "storageClass" $dataClass) }}
+{{- if $value }}
+{{- $_ := set $all (print $path "." $key) $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
+{{- /* Like findImmutableValues, but without the fields that something other than this chart has set. Arguments: root, live. */}}
+{{- define "zk-entrypoint.findChangedImmutableValues" -}}
+{{- $kept := include "zk-entrypoint.findImmutableValues" . | fromYaml }}
+{{- $patchable := omit $kept "persistence.enabled" "persistence.existingClaim" "persistence.dataLogDir.enabled" }}
+{{- with dig "metadata" "annotations" "zk-entrypoint/immutable-values" "" .live }}
+{{- $before := fromJson . }}
+{{- $now := include "zk-entrypoint.immutableValues" $.root | fromJson }}
+{{- range $path, $_ := $patchable }}
+{{- if deepEqual (get $before $path) (get $now $path) }}
+{{- $_ := unset $kept $path }}
+{{- end }}
+{{- end }}
+{{- /* Only the record shows that a label or annotation which the values no longer have came from them. */}}
+{{- $claim := first ($.live.spec.volumeClaimTemplates | default list) | default dict }}
+{{- range $field := list "labels" "annotations" }}
+{{- $path := print "persistence." $field }}
+{{- range $key, $_ := get $before $path | default dict }}
+{{- if and (hasKey (dig "metadata" $field dict $claim) $key) (not (hasKey (get $.root.Values.persistence $field) $key)) }}
+{{- $_ := set $kept $path (get $before $path) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- else }}
+{{- /* Charts up to f747e274 kept no record. Users set the size and the class in values, and may patch the other fields. */}}
+{{- $defaults := .root.Files.Get "files/defaults.json" | fromJson }}
+{{- range $path, $_ := $patchable }}
+{{- $default := include "zk-entrypoint.valueAt" (dict "in" $defaults "path" $path) }}
+{{- $hasDefault := eq $default (include "zk-entrypoint.valueAt" (dict "in" $.root.Values "path" $path)) }}
+{{- if and $hasDefault (not (regexMatch `\.(size|storageClass)$` $path)) }}
+{{- $_ := unset $kept $path }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toYaml $kept }}
+{{- end }}
+
 {{- /* Explains how to change the immutable fields of a StatefulSet of this chart, if the values do. Arguments: root, name. */}}
 {{- define "zk-entrypoint.describeImmutableChange" -}}
 {{- $namespace := .root.Release.Namespace }}
 {{- with lookup "apps/v1" "StatefulSet" $namespace .name }}
-{{- $kept := include "zk-entrypoint.findImmutableValues" (dict "root" $.root "live" .) | fromYaml }}
-{{- /* Where a value has its default, a post-renderer or an admission policy may set the field, and nothing would change. */}}
-{{- range $path, $_ := omit $kept "persistence.enabled" "persistence.existingClaim" "persistence.dataLogDir.enabled" }}
-{{- $default := include "zk-entrypoint.valueAt" (dict "in" ($.root.Files.Get "files/defaults.json" | fromJson) "path" $path) }}
-{{- if eq $default (include "zk-entrypoint.valueAt" (dict "in" $.root.Values "path" $path)) }}
-{{- $_ := unset $kept $path }}
-{{- end }}
-{{- end }}
-{{- with $kept }}
+{{- with include "zk-entrypoint.findChangedImmutableValues" (dict "root" $.root "live" .) | fromYaml }}
 {{- $paths := keys . | sortAlpha | join ", " -}}
-{{ $paths }} would change immutable fields of the StatefulSet {{ $.name }}. To leave them as they are, set:
+{{ $paths }} would change immutable fields of the StatefulSet {{ $.name }}. To leave them as they are, pass --reuse-values or your values files, or set:
 {{- range $path, $value := . }}
     {{ include "zk-entrypoint.valuePrefix" $.root }}{{ $path }}: {{ toJson $value }}
 {{- end }}

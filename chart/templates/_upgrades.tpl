@@ -10,12 +10,18 @@
 {{- if or .Values.upgradeCheck.enabled (and .Values.managedUpgrades.enabled .Values.managedUpgrades.check) }}true{{ end }}
 {{- end }}
 
-{{- /* The pod template of a step of an upgrade. Arguments: root, labels, spec. */}}
+{{- /* The pod template of a step of an upgrade. Arguments: root, labels, spec, and optionally copiesAnnotations. */}}
 {{- define "zk-entrypoint.upgradePod" -}}
-{{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" .labels "spec" .spec "overrides" .root.Values.upgradeCheck "copiesMetadata" true) | trim }}
+{{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" .labels "spec" .spec "overrides" .root.Values.upgradeCheck "copiesAnnotations" .copiesAnnotations) | trim }}
 {{- end }}
 
-{{- /* The image that runs `zk-entrypoint upgrade-step`. */}}
+{{- /* The `command` of these pods, as JSON. It runs the command line in their `args`, and is needed only for earlier images. */}}
+{{- define "zk-entrypoint.earlierImagesCommand" -}}
+{{- $script := .Files.Get "files/earlier-images.sh" | replace "ROLLOUT_TIMEOUT" .Values.managedUpgrades.timeout }}
+{{- list "sh" "-c" (regexReplaceAll `(?m)^ *#.*\n` $script "") "earlier-images" | toJson }}
+{{- end }}
+
+{{- /* The image that runs the controller and `zk-entrypoint upgrade-step`. */}}
 {{- define "zk-entrypoint.upgradeImage" -}}
 {{ .Values.managedUpgrades.image | default (include "zk-entrypoint.image" .) }}
 {{- end }}

@@ -18,21 +18,22 @@
 {{- /* `kubectl zk status` finds the checks by this label. */}}
 {{- $_ := set $labels "zk-upgrade-of" $set }}
 
-{{- /* An earlier image ignores an UPGRADE_STEP that it does not know, and runs the step in the arguments. The check follows
-       the hooks of a parent chart, and the wait precedes them. */}}
-{{- $prepare := dict "name" (printf "%s-prepare" $set) "account" $account "labels" $labels "deadline" 270
-    "args" (list "prepare" $set (printf "--replicas=%d" (int $values.replicaCount)) (printf "--observers=%d" (int $values.observers.replicaCount)))
-    "env" (list (dict "name" "UPGRADE_STEP" "value" "check"))
-    "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "999") }}
-{{- $jobs := list $prepare
+{{- /* The check follows the hooks of a parent chart, and the wait precedes them. */}}
+{{- $size := list $set (printf "--replicas=%d" (int $values.replicaCount)) (printf "--observers=%d" (int $values.observers.replicaCount)) }}
+{{- $jobs := list
+  (dict "name" (printf "%s-prepare" $set) "account" $account "labels" $labels "deadline" 270
+    "args" (prepend $size "check-size")
+    "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "999"))
   (dict "name" (printf "%s-upgrade" $set) "account" (printf "%s-rollout" $set) "deadline" (add 60 (include "zk-entrypoint.rollOutSeconds" .))
     "labels" (include "zk-entrypoint.jobLabels" (dict "root" . "component" "rollout") | fromYaml)
-    "args" (list "roll-out" $set (printf "--timeout=%s" $values.managedUpgrades.timeout))
-    "env" (list (dict "name" "UPGRADE_STEP" "value" "wait-for-controller"))
+    "args" (list "wait-for-controller" $set)
     "hook" (dict "helm.sh/hook" "post-install,post-upgrade" "helm.sh/hook-weight" "-999")) }}
 {{- if $checksRollback }}
-{{- $env := list (dict "name" "UPGRADE_STEP" "value" "check-rollback") (dict "name" "UPGRADE_RELEASE" "value" .Release.Name) }}
-{{- $jobs = append $jobs (merge (dict "name" (printf "%s-rollback" $set) "env" $env "hook" (dict "helm.sh/hook" "pre-rollback")) $prepare) }}
+{{- $jobs = append $jobs
+  (dict "name" (printf "%s-rollback" $set) "account" $account "labels" $labels "deadline" 270
+    "args" (prepend $size "check-rollback")
+    "env" (list (dict "name" "UPGRADE_RELEASE" "value" .Release.Name))
+    "hook" (dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-weight" "999")) }}
 {{- end }}
 
 {{- if include "zk-entrypoint.checksUpgrades" . }}
@@ -50,13 +51,14 @@ spec:
 {{- /* A pod's deadline counts only from its start on a node, so a Job first proves that such a pod can be scheduled. */}}
 {{- $standIn := fromYaml $spec }}
 {{- range $standIn.containers }}
-{{- $_ := mergeOverwrite . (pick (first $standIn.containers) "image" "imagePullPolicy") (dict "command" (list "true")) }}
+{{- $_ := mergeOverwrite (unset . "args") (pick (first $standIn.containers) "image" "imagePullPolicy") (dict "command" (list "true")) }}
 {{- end }}
 {{- $jobs = append $jobs (dict "name" $preflight "labels" $labels "deadline" 270 "spec" $standIn "hook" (dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-weight" "-3")) }}
 {{- end }}
 
 {{- range $jobs }}
-{{- $container := dict "name" "upgrade" "image" (include "zk-entrypoint.upgradeImage" $) "command" (list "zk-entrypoint" "upgrade-step") "args" .args "env" .env }}
+{{- $container := dict "name" "upgrade" "image" (include "zk-entrypoint.upgradeImage" $) "command" (include "zk-entrypoint.earlierImagesCommand" $ | fromJsonArray) }}
+{{- $container = merge $container (dict "args" (concat (list "zk-entrypoint" "upgrade-step") (.args | default list))) (pick . "env") }}
 {{- $spec := .spec | default (dict "serviceAccountName" .account "containers" (list $container)) }}
 ---
 apiVersion: batch/v1
@@ -113,8 +115,8 @@ containers:
   - name: watch
     image: {{ $image | default (include "zk-entrypoint.image" .root) }}
     imagePullPolicy: IfNotPresent
-    # An earlier image does not have this step.
-    command: [sh, -c, 'zk-entrypoint upgrade-step watch-image "$0"; [ $? != 69 ]', {{ quote $set }}]
+    command: {{ include "zk-entrypoint.earlierImagesCommand" .root }}
+    args: [zk-entrypoint, upgrade-step, watch-image, {{ quote $set }}]
   - name: new-image
     command: [zk-entrypoint, --version]
 {{- end }}

@@ -30,7 +30,8 @@ spec:
   activeDeadlineSeconds: 270
   template:
     {{- $spec := include "zk-entrypoint.checkPodSpec" (merge (dict "root" $) .) }}
-    {{- include "zk-entrypoint.upgradePod" (dict "root" $ "labels" $labels "spec" $spec) | nindent 4 }}
+    {{- /* An annotation can make a webhook inject files that the settings refer to. */}}
+    {{- include "zk-entrypoint.upgradePod" (dict "root" $ "labels" $labels "spec" $spec "copiesAnnotations" true) | nindent 4 }}
 {{- end }}
 {{- end }}
 
@@ -69,15 +70,8 @@ initContainers:
 {{- end }}
 containers:
   - name: check
-    # An earlier image rejects --memory-limit with 64, and would judge the heap by the limit of this small container.
-    command:
-      - sh
-      - -c
-      - |
-        zk-entrypoint check --before-rollout --memory-limit="$0" && exit
-        code=$? && [ $code = 64 ] || exit $code
-        ZK_HEAP_SIZE= JVMFLAGS= exec zk-entrypoint check --before-rollout
-    args: [{{ $limits.memory | default 0 | toJson | trimAll "\"" | quote }}]
+    command: {{ include "zk-entrypoint.earlierImagesCommand" $root }}
+    args: [zk-entrypoint, check, --before-rollout, {{ $limits.memory | default 0 | toJson | trimAll "\"" | print "--memory-limit=" | quote }}]
     env:
       {{- include "zk-entrypoint.uniqueBy" (dict "key" "name" "items" $env) | nindent 6 }}
     envFrom:

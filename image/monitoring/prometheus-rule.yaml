@@ -105,6 +105,16 @@ spec:
             description: 'Run zk-entrypoint status --output wide to see the members. Finish the scaling or the rolling update, or correct the settings of the pods that differ.'
             action: 'Run zk-entrypoint status --output wide to see the members. Finish the scaling or the rolling update, or correct the settings of the pods that differ.'
             runbook_url: docs/runbook.md#zookeepermembersnotaswished
+        - alert: ZooKeeperRolloutBlocked
+          # These metrics of kube-state-metrics also exist if the controller cannot start. `up` selects the members' StatefulSets.
+          expr: 'max by (namespace, statefulset) (kube_statefulset_status_replicas - kube_statefulset_status_replicas_updated > 0 and changes(kube_statefulset_status_replicas_updated[15m]) == 0) * on (namespace, statefulset) group_right () group by (namespace, job, statefulset) (label_replace(up{job="zookeeper"}, "statefulset", "$1", "pod", "(.+)-[0-9]+"))'
+          for: 15m
+          labels: { severity: warning }
+          annotations:
+            summary: '{{ $labels.namespace }}/{{ $labels.statefulset }}: {{ $value }} pods have an outdated template, and none has been replaced for 30 minutes'
+            description: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+            action: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+            runbook_url: docs/runbook.md#zookeeperrolloutblocked
         - alert: ZooKeeperRestartsOften
           expr: 'changes(zk_entrypoint_start_time_seconds{}[1h]) > 2'
           labels: { severity: warning }

@@ -671,3 +671,32 @@ tests:
       - eval_time: 100m
         alertname: ZooKeeperZxidRollover
         exp_alerts: []
+  - name: ZooKeeperRolloutBlocked fires
+    interval: 1m
+    input_series:
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '1x60' }
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-1",instance="zk-1:8090"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x60' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x10 0 1x48' }
+    alert_rule_test:
+      - eval_time: 45m
+        alertname: ZooKeeperRolloutBlocked
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, statefulset: zk, severity: warning }
+            exp_annotations:
+              summary: 'shop/zk: 2 pods have an outdated template, and none has been replaced for 30 minutes'
+              description: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+              action: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+              runbook_url: docs/runbook.md#zookeeperrolloutblocked
+  - name: ZooKeeperRolloutBlocked does not fire for a slow rollout, or for another application
+    interval: 1m
+    input_series:
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '1x120' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x120' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x10 1x24 2x24 3x59' }
+      - { series: 'up{namespace="shop",job="kafka",pod="kafka-0",instance="kafka-0:9404"}', values: '1x120' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="kafka"}', values: '3x120' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="kafka"}', values: '0x120' }
+    alert_rule_test:
+      - { eval_time: 60m, alertname: ZooKeeperRolloutBlocked, exp_alerts: [] }
+      - { eval_time: 120m, alertname: ZooKeeperRolloutBlocked, exp_alerts: [] }

@@ -24,7 +24,7 @@ export function generateRuleCopies(rulesYaml: string): Readonly<Record<string, s
 }
 
 /**
- * Adds the placeholder MEMBERS to each PromQL label selector. Every metric in the rules must therefore have
+ * Adds the placeholder MEMBERS to each PromQL label selector. Every metric of the members must therefore have
  * braces, even empty ones.
  */
 function addMembersPlaceholder(rulesYaml: string): string {

@@ -32,6 +32,10 @@ const EXPECTED_DIFFERENCES: readonly (readonly [pattern: RegExp, reason: string]
     /\.labels\.zk-ensemble$/,
     'it tells the ensembles of kustomize apart, as the label `instance` does for Helm',
   ],
+  [
+    /\.annotations.*zk-entrypoint\/immutable-values/,
+    'only the chart has guards, which compare the next upgrade with it',
+  ],
   [/\.imagePullPolicy: IfNotPresent$/, 'Kubernetes’ own default for a tag'],
   [/^Service\/zk\.metadata\.name: zk$/, 'the client Service is named after the release, as in other charts'],
 ];

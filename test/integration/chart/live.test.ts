@@ -164,7 +164,53 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
     expect(stderr.includes('--cascade=orphan')).toBe(step !== 'take a backup');
   });
 
+  /** Like an upgrade without --reuse-values. */
+  async function forgetValues(before: Values, ...changes: readonly Change[]) {
+    const live = parseYamlDocuments(await renderChartTemplates(buildValuesFromPaths(before)));
+    return tryRenderChart({}, { extraArgs: await useUpgradeFlags(applyChanges(live, ...changes)) });
+  }
+
+  it.each<[Values, string]>([
+    [{ 'persistence.size': '50Gi' }, 'persistence.size: "50Gi"'],
+    [{ 'persistence.storageClass': 'fast' }, 'persistence.storageClass: "fast"'],
+    [{ 'global.storageClass': 'fast' }, 'persistence.storageClass: "fast"'],
+    [{ 'persistence.accessModes': ['ReadWriteOncePod'] }, 'persistence.accessModes: ["ReadWriteOncePod"]'],
+    [{ 'persistence.selector': { matchLabels: { a: 'b' } } }, 'persistence.selector: {"matchLabels"'],
+    [{ 'persistence.labels': { a: 'b' } }, 'persistence.labels: {"a":"b"}'],
+    [{ 'persistence.annotations': { a: 'b' } }, 'persistence.annotations: {"a":"b"}'],
+    [{ podManagementPolicy: 'OrderedReady', readiness: 'ruok' }, 'podManagementPolicy: "OrderedReady"'],
+    [{ nameOverride: 'a', fullnameOverride: 'zoo-zookeeper' }, 'nameOverride: "a"'],
+  ])('from %j back to the defaults is refused', async (before, kept) => {
+    const { stderr } = await forgetValues(before);
+    expect(stderr).toContain(kept);
+    expect(stderr).toContain('--reuse-values');
+  });
+
+  it.each<[string, Values, Change[], string]>([
+    ['its own size', { 'persistence.size': '50Gi' }, [], 'persistence.size: "50Gi"'],
+    ['its own class', { 'persistence.storageClass': 'fast' }, [], 'persistence.storageClass: "fast"'],
+    ['a post-renderer', {}, [[`${CLAIM}.spec.accessModes`, ['ReadWriteOncePod']]], ''],
+    ['the defaults', {}, [], ''],
+  ])('to the defaults, from an earlier chart with %s', async (_, before, changes, kept) => {
+    expect(await forgetValues(before, ['StatefulSet metadata.annotations', {}], ...changes)).toMatchObject({
+      exitCode: kept === '' ? 0 : 1,
+      stderr: expect.stringContaining(kept),
+    });
+  });
+
   it.each<[string, Values, Values, Change[]]>([
+    [
+      'a post-renderer overrides a value that stays the same',
+      { 'persistence.size': '30Gi' },
+      { logLevel: 'WARN' },
+      [[`${CLAIM}.spec.resources.requests.storage`, '50Gi']],
+    ],
+    [
+      'the values take over from a post-renderer',
+      {},
+      { 'persistence.size': '50Gi' },
+      [[`${CLAIM}.spec.resources.requests.storage`, '50Gi']],
+    ],
     [
       'the API server has rewritten the size',
       { 'persistence.size': '1.5Gi' },

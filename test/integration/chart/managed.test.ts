@@ -56,6 +56,32 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     expect(objects.filter((object) => readHook(object)?.includes('rollback'))).toEqual([]);
   });
 
+  it('the arguments of each pod are the command that it runs', async () => {
+    const persistentVolumeClaimRetentionPolicy = { enabled: true, whenScaled: 'Delete' };
+    const objects = await render({
+      ...MANAGED,
+      fullnameOverride: 'zk',
+      persistentVolumeClaimRetentionPolicy,
+    });
+    const commands = objects.flatMap(({ kind, name, tree }) => {
+      const [container] = listAt(
+        kind === 'Pod' ? tree : valueAt(tree, 'spec', 'template'),
+        'spec',
+        'containers',
+      );
+      const args = listAt(container, 'args');
+      return args.length === 0 ? [] : [[name, args.join(' ')]];
+    });
+    expect(Object.fromEntries(commands)).toEqual({
+      'zk-check': 'zk-entrypoint check --before-rollout --memory-limit=1Gi',
+      'zk-preflight': 'zk-entrypoint upgrade-step watch-image zk',
+      'zk-prepare': 'zk-entrypoint upgrade-step check-size zk --replicas=3 --observers=0',
+      'zk-rollback': 'zk-entrypoint upgrade-step check-rollback zk --replicas=3 --observers=0',
+      'zk-rollout': 'zk-entrypoint controller zk --timeout=10m --observers=0',
+      'zk-upgrade': 'zk-entrypoint upgrade-step wait-for-controller zk',
+    });
+  });
+
   it('gives the controller the checksum of both StatefulSets, also if their template is random', async () => {
     const readChecksums = async (values: Values) => {
       const objects = await render({ ...MANAGED, observers: { replicaCount: 1 }, ...values });
@@ -167,6 +193,28 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
         },
       });
     }
+  });
+
+  it("only the members have `podLabels`, so a user's own selectors match no other pod", async () => {
+    const objects = await render({
+      ...MANAGED,
+      observers: { replicaCount: 1 },
+      backup: { enabled: true },
+      restore: { from: 'latest' },
+      persistentVolumeClaimRetentionPolicy: { enabled: true, whenScaled: 'Delete' },
+      podLabels: { app: 'of-members' },
+      podAnnotations: { 'vault.example/role': 'reader' },
+      upgradeCheck: { podLabels: { team: 'of-steps' } },
+    });
+    const listWith = (text: string) =>
+      objects
+        .filter(({ tree }) => JSON.stringify(tree).includes(`"${text}"`))
+        .map(({ kind, name }) => `${kind}/${name}`);
+    const sets = ['StatefulSet/zoo-zookeeper', 'StatefulSet/zoo-zookeeper-observer'];
+    expect(listWith('of-members')).toEqual(sets);
+    // The check needs the files that an annotation makes a webhook inject.
+    expect(listWith('reader')).toEqual([...sets, 'Job/zoo-zookeeper-check']);
+    expect(listWith('of-steps')).toContain('Deployment/zoo-zookeeper-rollout');
   });
 
   it.each<[number, Values, number]>([

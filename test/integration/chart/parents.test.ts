@@ -100,6 +100,39 @@ describe.skipIf(HELM_PATH === '' || HELM_3_PATH === '').each([
     expect([...new Set(codes)]).toEqual(isEphemeral ? ['ZK-MANIFEST-014'] : []);
   });
 
+  it.each<[string, unknown, string]>([
+    ['auth.client.enable', true, 'auth.client.enabled'],
+    ['backup.enable', true, 'backup.enabled'],
+    ['tls.client.Enabled', true, 'tls.client.enabled'],
+    ['tls.enabled', true, 'tls.client.enabled'],
+    ['managedUpgrades.enabeld', true, 'managedUpgrades.enabled'],
+    ['managedUpgrade.enable', true, 'managedUpgrades.enabled'],
+    ['auth.clients.enabled', true, 'auth.client.enabled'],
+    ['persistance.size', '50Gi', 'persistence.size'],
+    ['persistence.storageClassName', 'fast', 'persistence.storageClass'],
+    ['networkPolicy.allow_external', false, 'networkPolicy.allowExternal'],
+    ['priorityClass', 'high', 'priorityClassName'],
+    ['replicas', 5, 'replicaCount'],
+    ['ticktime', 1000, 'tickTime'],
+    ['resource', { limits: { memory: '4Gi' } }, 'resources'],
+  ])('the misspelled key %s is refused', async (path, value, meant) => {
+    const chartPath = createParentChart({ zookeeper: buildValuesFromPaths({ [path]: value }) });
+    expect((await tryRenderChart({}, { chartPath, helmPath })).stderr).toContain(
+      `zookeeper.${path} is not a value of this chart: did you mean zookeeper.${meant}?`,
+    );
+  });
+
+  it.each<[string, Values]>([
+    ['resemble none of ours', { host: 'zk', name: 'zk', path: '/shop', ssl: true, external: { url: 'zk' } }],
+    ['are in our sections', { auth: { username: 'shop' }, backup: { bucket: 'a' }, tls: { caFile: 'a' } }],
+    ['resemble a section of ours, but not its keys', { images: { init: 'busybox' }, services: ['a'] }],
+    ["resemble only a key of Bitnami's chart", { configs: { a: 'b' }, commands: ['a'] }],
+    ['ask for the default', { enable: true, replicas: 3, backup: { enable: false }, toleration: [] }],
+    ['accompany the right key', { replicas: 1, replicaCount: 5, image: { Tag: 'a', tag: 'b' } }],
+  ])("a parent's own keys pass if they %s", async (_kind, zookeeper) => {
+    expect(await renderParent({ zookeeper }, helmPath)).not.toEqual([]);
+  });
+
   const REMOVABLE =
     /^(enabled|resources|\w+\.resources|\w+Probe|\w+SecurityContext|updateStrategy|podAntiAffinityPreset|topologySpreadConstraints|pdb|networkPolicy)(\.|$)/;
   const paths = parseChartValues(readFileSync(join(CHART_PATH, 'values.yaml'), 'utf8'))

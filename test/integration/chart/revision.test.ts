@@ -106,11 +106,11 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
     },
   );
 
-  it('the upgrade check has the labels, the node affinity and the ServiceAccount of the members', async () => {
+  it('the upgrade check has its own labels, and the node affinity and the ServiceAccount of the members', async () => {
     const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
     const values = {
       rbac: { create: true },
-      podLabels: { team: 'a', mesh: 'enabled' },
+      podLabels: { mesh: 'enabled' },
       affinity: { nodeAffinity, podAntiAffinity: {} },
       upgradeCheck: { enabled: true, podLabels: { mesh: 'disabled' } },
     };
@@ -120,7 +120,7 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
     );
     const template = valueAt(job?.tree, 'spec', 'template');
     expect(template).toMatchObject({
-      metadata: { labels: { team: 'a', mesh: 'disabled', 'app.kubernetes.io/name': 'zookeeper-check' } },
+      metadata: { labels: { mesh: 'disabled', 'app.kubernetes.io/name': 'zookeeper-check' } },
       spec: { serviceAccountName: 'zoo-zookeeper' },
     });
     expect(valueAt(template, 'spec', 'affinity')).toEqual({ nodeAffinity });

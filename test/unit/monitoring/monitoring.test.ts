@@ -41,7 +41,10 @@ describe('the alert rules and the dashboard', () => {
   it.each([...rules.map(({ expr }) => expr), ...panelQueries])(
     'the alert rules and dashboard panels query only metrics that /metrics exports (query: %s)',
     (expr) => {
-      const metrics = extractMetrics(expr);
+      // These come from kube-state-metrics, and have the labels of that job.
+      const metrics = extractMetrics(expr).filter(
+        (metric) => !/^kube_statefulset_status_replicas(_updated)?$/.test(metric),
+      );
       expect(metrics).not.toEqual([]);
       expect(metrics.filter((metric) => !isExported(metric))).toEqual([]);
       // Every metric needs a `{}` selector, because the Helm chart and the dashboard insert their label matchers there.

@@ -59,6 +59,38 @@ it.each(CASES)(
   },
 );
 
+it('a managed release of f747e274 upgrades and rolls back, with either image in either chart', async () => {
+  const namespace = await useNamespace('managed-controller');
+  await namespace.shell(
+    `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive f747e274 chart | tar -x`,
+  );
+  const retention = '--set-json=persistentVolumeClaimRetentionPolicy={"enabled":true,"whenScaled":"Delete"}';
+  const release = await ManagedRelease.installIn(namespace, 3, '--set-string=image.tag=f747e274', retention);
+  const writer = await useWriter(release);
+  const [uids, epoch] = [await release.uids(), await release.epoch()];
+
+  await namespace.shell('mv chart released; mv current chart');
+  await release.upgrade();
+  expect(await release.uids()).toEqual(uids);
+  await namespace.kubectl('annotate', 'statefulset/zk', 'zk-entrypoint/rollout-paused=true');
+  expect(await release.describe()).toContain('has not confirmed the annotation');
+  await namespace.kubectl('annotate', 'statefulset/zk', 'zk-entrypoint/rollout-paused-');
+  // This runs the check of a rollback in the current chart.
+  await release.rollBack(2);
+
+  const newImage = `--set-string=image.tag=${IMAGE.tag}`;
+  await release.upgrade(newImage);
+  await release.expectComplete();
+  await release.rollBack(1);
+  await release.expectComplete();
+  expect(await release.epoch()).toBe(epoch + 2n);
+
+  await namespace.shell('mv chart current; mv released chart');
+  await release.upgrade(newImage, '--set=replicaCount=1');
+  await release.expectComplete(1);
+  await writer.verifyNoWriteLost();
+});
+
 it('a rollback to a single server of 419b632f keeps the quorum', async () => {
   const namespace = await useNamespace('managed-shrink');
   await namespace.shell(
