@@ -31,6 +31,7 @@ cluster_exec() { # COMMAND...
   mkdir -p "$cache"
   (umask 077 && kind get kubeconfig --name "$kind_name" >"$kubeconfig")
   export KUBECONFIG=$kubeconfig ZK_ENTRYPOINT_CLUSTER=$name ZK_ENTRYPOINT_CLUSTER_KUBECONFIG=$kubeconfig
+  export ZK_ENTRYPOINT_CLUSTER_NETWORK_POLICIES=1
   PATH=${helm%/*}:$PATH:${kubectl%/*} exec "$@"
 }
 

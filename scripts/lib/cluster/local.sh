@@ -8,14 +8,17 @@ state=$cache/clusters/$name
 # The name of both the network namespace and the cgroup.
 sandbox=zk-cluster-$name
 components=$repo/scripts/lib/cluster
+# shellcheck source=scripts/lib/cluster/network-policies.sh
+. "$components/network-policies.sh"
 
 cluster_up() {
   # Start four workers by default. On two cores, a node fits the CPU requests of four members, and parallel
   # tests run more than twelve members.
-  local workers=4 dns_cache=30 index node
+  local workers=4 dns_cache=30 has_policies='' index node
   while [ $# -gt 0 ]; do
     case $1 in
       --*=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" && continue ;;
+      --network-policies) has_policies=1 && shift && continue ;;
       --workers) workers=${2-} ;;
       --dns-cache) dns_cache=${2-} ;;
       *) fail 64 "unknown argument $1: see --help" ;;
@@ -28,11 +31,13 @@ cluster_up() {
   check_requirements
   [ ! -e "/run/netns/$sandbox" ] || fail 69 "the cluster $name is already running. To stop it: scripts/cluster --name $name down"
   install_programs
+  [ -z "$has_policies" ] || install_kube_router
   "$repo/scripts/fetch-tool" helm >/dev/null
 
   # A reboot removes the network namespace but leaves the files.
   rm -rf "$state"
   mkdir -p "$state"/{logs,nodes,pids,volumes}
+  [ -z "$has_policies" ] || touch "$state/network-policies"
   trap '[ $? = 0 ] || { stop_cluster && say "the cluster did not start. Its logs are in $state/logs"; }' EXIT
   trap 'exit 1' HUP INT TERM
   create_network
@@ -45,6 +50,7 @@ cluster_up() {
   wait_for 'the controller manager' kubectl_inside get serviceaccount default
   wait_for 'the StorageClass' kubectl_inside get storageclass local
   wait_for 'DNS and kube-proxy' kubectl_inside --server=https://kubernetes.default.svc get --raw /readyz --request-timeout=2s
+  [ -z "$has_policies" ] || start_kube_router
   say "$name is running with $workers workers. Its logs are in $state/logs"
 }
 
@@ -86,6 +92,7 @@ cluster_exec() { # COMMAND...
   local helm
   helm=$("$repo/scripts/fetch-tool" helm)
   export KUBECONFIG=$state/kubeconfig ZK_ENTRYPOINT_CLUSTER=$name ZK_ENTRYPOINT_CLUSTER_KUBECONFIG=$state/kubeconfig
+  [ ! -e "$state/network-policies" ] || export ZK_ENTRYPOINT_CLUSTER_NETWORK_POLICIES=1
   # A proxy of this machine cannot be reached from the cluster's network.
   unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
   # shellcheck disable=SC2016 # The inner shell expands these.

@@ -9,6 +9,9 @@ if [ "$node" = control-plane ]; then
 else
   index=${node#worker}
 fi
+address=10.77.$index.1
+# See network-policies.sh.
+[ ! -e "$state/network-policies" ] || address=10.77.0.1
 
 # The kubelet and containerd use fixed paths in /run, /var/lib and /var/log, so each node gets its own. The cluster's files
 # are mounted under /run first, because the checkout itself may be under /var/lib.
@@ -67,7 +70,8 @@ END
 cat >kubelet.yaml <<END
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-address: 10.77.$index.1
+address: $address
+port: $((10300 + index))
 healthzPort: 0
 containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
 authentication: { anonymous: { enabled: true }, webhook: { enabled: false } }
@@ -87,5 +91,5 @@ END
 containerd --config containerd.toml >>"/run/cluster/logs/$node-containerd.log" 2>&1 &
 until ctr version >/dev/null 2>&1; do sleep 0.2; done
 ctr --namespace k8s.io images import /run/programs/pause.tar
-kubelet --config=kubelet.yaml --kubeconfig=/run/cluster/kubeconfig --hostname-override="$node" --node-ip="10.77.$index.1" &
+kubelet --config=kubelet.yaml --kubeconfig=/run/cluster/kubeconfig --hostname-override="$node" --node-ip="$address" &
 wait
