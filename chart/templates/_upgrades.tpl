@@ -10,6 +10,13 @@
 {{- if or .Values.upgradeCheck.enabled (and .Values.managedUpgrades.enabled .Values.managedUpgrades.check) }}true{{ end }}
 {{- end }}
 
+{{- /* Makes Helm print the log of a failed hook. Flux's helm-controller sets no HookOutputFunc, and would crash instead. */}}
+{{- define "zk-entrypoint.hookLogAnnotations" -}}
+{{- if not (.Capabilities.APIVersions.Has "helm.toolkit.fluxcd.io/v2") -}}
+helm.sh/hook-output-log-policy: hook-failed
+{{- end }}
+{{- end }}
+
 {{- /* The pod template of a step of an upgrade. Arguments: root, labels, spec, and optionally copiesAnnotations. */}}
 {{- define "zk-entrypoint.upgradePod" -}}
 {{- include "zk-entrypoint.jobPod" (dict "root" .root "labels" .labels "spec" .spec "overrides" .root.Values.upgradeCheck "copiesAnnotations" .copiesAnnotations) | trim }}

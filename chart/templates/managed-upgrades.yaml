@@ -14,7 +14,7 @@
 {{- $mayStop := dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (list $preflight) "verbs" (list "patch") }}
 {{- $hook := merge (dict "helm.sh/hook" (ternary "pre-upgrade" "pre-upgrade,pre-rollback" (empty $checksRollback)) "helm.sh/hook-weight" "-4") $deletion }}
 {{ include "zk-entrypoint.upgradeAccount" (dict "root" . "name" $account "labels" $labels "annotations" $hook "rules" (list $mayStop)) }}
-{{- $_ := set $deletion "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- $_ := merge $deletion (include "zk-entrypoint.hookLogAnnotations" . | fromYaml) }}
 {{- /* `kubectl zk status` finds the checks by this label. */}}
 {{- $_ := set $labels "zk-upgrade-of" $set }}
 

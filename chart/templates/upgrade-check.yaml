@@ -23,7 +23,7 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" (printf "%s-check" .set) "labels" $labels "annotations" (merge (dict "helm.sh/hook-output-log-policy" "hook-failed") $hook)) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" (printf "%s-check" .set) "labels" $labels "annotations" (merge (include "zk-entrypoint.hookLogAnnotations" $ | fromYaml) $hook)) | trim | nindent 2 }}
 spec:
   backoffLimit: 0
   # Argo CD would wait forever for a pod that cannot start. Helm waits for five minutes.

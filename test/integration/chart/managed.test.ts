@@ -82,6 +82,13 @@ describe.skipIf(HELM_PATH === '')('managedUpgrades.enabled', () => {
     });
   });
 
+  it('asks for the log of a failed hook, except in a cluster with Flux, which that would crash', async () => {
+    const annotation = 'helm.sh/hook-output-log-policy';
+    expect(await renderChartTemplates(MANAGED)).toContain(annotation);
+    const flux = ['--api-versions=helm.toolkit.fluxcd.io/v2'];
+    expect(await renderChartTemplates(MANAGED, flux)).not.toContain(annotation);
+  });
+
   it('gives the controller the checksum of both StatefulSets, also if their template is random', async () => {
     const readChecksums = async (values: Values) => {
       const objects = await render({ ...MANAGED, observers: { replicaCount: 1 }, ...values });
