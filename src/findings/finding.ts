@@ -2,7 +2,7 @@ import { escapeControlChars } from '../util/escape.ts';
 import type { Platform } from '../util/mounts.ts';
 import { type PlatformAdvice, selectPlatformAdvice } from '../util/platform-advice.ts';
 import type { FindingCode, Severity } from './catalog.ts';
-import { replacementByRetiredCode, severities } from './severities.ts';
+import { codesBySeverity, replacementByRetiredCode } from './severities.ts';
 
 /** An error, warning or note that a check has produced, with a stable code and the way to fix the problem. */
 export interface Finding {
@@ -39,12 +39,17 @@ const MAX_TEXT_LENGTH = 2_000;
 export function createFinding(code: FindingCode, { subject, problem, remedy }: FindingText): Finding {
   return {
     code,
-    severity: severities[code],
+    severity: findSeverity(code) as Severity,
     subject: escapeControlChars(subject, MAX_TEXT_LENGTH),
     problem: escapeControlChars(problem, MAX_TEXT_LENGTH),
     remedy: escapeControlChars(typeof remedy === 'string' ? remedy : remedy.kubernetes, MAX_TEXT_LENGTH),
     ...(typeof remedy === 'object' && { remedies: remedy }),
   };
+}
+
+function findSeverity(code: string): Severity | undefined {
+  const severities = Object.keys(codesBySeverity) as Severity[];
+  return severities.find((severity) => codesBySeverity[severity].includes(code));
 }
 
 /** Gives a finding the remedy for this platform. */
@@ -81,7 +86,7 @@ export function nameOverridingFlags<T extends Finding>(
  */
 export function resolveFindingCode(text: string): FindingCode | undefined {
   const code = replacementByRetiredCode[text.toUpperCase()] || text.toUpperCase();
-  return Object.hasOwn(severities, code) ? (code as FindingCode) : undefined;
+  return findSeverity(code) === undefined ? undefined : (code as FindingCode);
 }
 
 /** Checks whether the text is a retired code, which only earlier versions reported. */

@@ -1,6 +1,6 @@
 import type { FindingCode } from '../../../findings/catalog.ts';
 import { isRetiredCode, resolveFindingCode } from '../../../findings/finding.ts';
-import { severities } from '../../../findings/severities.ts';
+import { codesBySeverity } from '../../../findings/severities.ts';
 import type { StrictMode } from '../../../findings/store.ts';
 import { formatShortList } from '../../../util/escape.ts';
 import { parseTime } from '../../../util/parse-time.ts';
@@ -132,7 +132,7 @@ export const ignoredCodesType: ValueType<readonly FindingCode[]> = {
         `contains an unknown finding code (${formatShortList(unknownCodes)})`,
         'run `zk-entrypoint check --explain` to list all codes',
       );
-    const errorCodes = resolveCodes(currentCodes).filter((code) => severities[code] === 'error');
+    const errorCodes = resolveCodes(currentCodes).filter((code) => codesBySeverity.error.includes(code));
     if (errorCodes.length > 0)
       return rejectValue(
         `contains ${formatShortList(errorCodes)}, but errors cannot be ignored`,
