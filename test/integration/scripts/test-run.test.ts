@@ -33,6 +33,8 @@ const PASSING_STUBS = {
   'node_modules/.bin/tsup': '',
   'node_modules/.bin/vitest': stubVitest('passed'),
   'test/e2e/cluster/helm.test.ts': '',
+  'test/e2e/zookeeper/quorum.test.ts': '',
+  'test/e2e/zookeeper/restore.test.ts': '',
   'path/npm': '',
   'path/apt-get': '',
   'path/micromamba': '',
@@ -91,6 +93,14 @@ describe('scripts/test', () => {
     const parts = [...(await listSuites('scripts/test')), ...(await listSuites('scripts/test --remaining'))];
     expect(parts).toHaveLength(6);
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
+  });
+
+  it('--remaining leaves out only the slowest files with real servers', async () => {
+    const vitest = `${stubVitest('passed')}; echo "$*"`;
+    const { output } = await runInCheckout('scripts/test --remaining', {
+      'node_modules/.bin/vitest': vitest,
+    });
+    expect(output.match(/test\/e2e\/zookeeper\S*/g)).toEqual(['test/e2e/zookeeper/quorum.test.ts']);
   });
 
   it('the script succeeds when every step and every test passes', async () => {
