@@ -81,9 +81,9 @@ export function describeJar(file: string, content: Buffer): Component {
       : readField(pomProperties, 'groupId');
   const name = pomProperties === undefined ? parsedFileName.name : readField(pomProperties, 'artifactId');
   // Take the version from the file name, because Debian's pom.properties can contain a placeholder. Strip a
-  // platform suffix (2.0.66.Final-linux-x86_64) and a leading release series (1.2-1.2.17).
+  // classifier (2.0.66.Final-linux-x86_64, 3.30.14-jdk8) and a leading release series (1.2-1.2.17).
   const version = parsedFileName.version
-    .replace(/-(?:linux|osx|windows)-.*$/, '')
+    .replace(/-(?:(?:linux|osx|windows)-.*|jdk\d+)$/, '')
     .replace(/^[\d.]+-(?=\d+\.)/, '');
   const purl = `pkg:${group === undefined ? 'generic' : `maven/${group}`}/${name}@${encodeURIComponent(version)}`;
   const hash = createHash('sha256').update(content).digest('hex');
