@@ -13,11 +13,8 @@ const hasApacheLibraries =
   existsSync(libraries) && readdirSync(libraries).some((name) => name.includes('boringssl'));
 
 const READ_ONLY_FLAGS = [
-  '--read-only',
-  '--tmpfs',
-  '/opt/zookeeper/conf:mode=0777',
-  '--tmpfs',
-  '/var/log/zookeeper:mode=0777',
+  ...['--read-only', '--user', '12345:0'],
+  ...['--tmpfs', '/opt/zookeeper/conf:mode=0775', '--tmpfs', '/var/log/zookeeper'],
 ];
 
 /** Runs a script with the Node.js of the image, and returns its output. */
