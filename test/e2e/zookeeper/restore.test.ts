@@ -299,6 +299,8 @@ if (isLongTestRun)
       for (const member of [first, second]) await runMemberCommand(member, 'release');
       await waitForServingMembers(first, second);
       third.start();
+      await waitForMemberLog(third, 'run zk-entrypoint restore --join in this member');
+      await runMemberCommand(third, 'restore', '--join');
       await waitForServingMembers(third);
       expect(await readAll(ensemble.members, '/before')).toEqual(['backup', 'backup', 'backup']);
       expect(await readAll(ensemble.members, '/after')).toEqual(['(no-node)', '(no-node)', '(no-node)']);
