@@ -135,6 +135,22 @@ describe('volumes of the tutorial without a snapshot', () => {
     await expectZnodes(members, paths);
   });
 
+  it('start alone with the consent token that the wait names', async () => {
+    const { members, paths } = await startTutorialEnsemble(2);
+    const [first, second, third] = members;
+    await stop(...members);
+    first.start(migrated);
+    const advice = /zk-entrypoint consent (\w+)/;
+    await waitForMemberLog(first, advice);
+    const [, token = ''] = advice.exec(first.readLog()) ?? [];
+    expect(await first.run(['consent', token], migrated)).toMatchObject({ exitCode: 0 });
+    await expect.poll(() => first.jvmPid()).toBeDefined();
+    // The others are still plain servers, so they confirm nothing.
+    await startAll([second, third]);
+    await waitForServingMembers(...members);
+    await expectZnodes(members, paths);
+  });
+
   it('get their data from a serving quorum if their logs prove too little', async () => {
     const { members, paths } = await startTutorialEnsemble(2);
     await restartMemberAndWait(members[0], migrated);
