@@ -40,7 +40,9 @@ async function startWithBlockedEpochWrite(member: LocalMember, skip: (reason: st
   writeFileSync(triggerFile, '');
   const logOffset = member.readLog().length;
   member.start({ env: { JAVA_HOME: javaHome } });
-  await expect.poll(() => member.readLog().slice(logOffset)).toContain('to persist and commit txns');
+  // ZooKeeper 3.9 and 3.8 word this differently.
+  const persisted = /to persist and commit txns|txns have been persisted/;
+  await expect.poll(() => member.readLog().slice(logOffset)).toMatch(persisted);
   return () => rmSync(triggerFile);
 }
 
