@@ -10,7 +10,14 @@ import { ExitCode } from '../../util/exit-codes.ts';
 const ConsentRequestSchema = v.object({ consent: v.string(), allowsEmptyMajority: v.boolean() });
 
 /** The safety checks that make a supervisor wait. The others fail the startup, so only ZK_CONSENT overrides them. */
-const AWAITED_KINDS = ['empty-volume', 'other-list', 'second-quorum'] as const satisfies ConsentKind[];
+const AWAITED_KINDS = [
+  'empty-volume',
+  'other-list',
+  'second-quorum',
+  'trust-empty-snapshots',
+] as const satisfies ConsentKind[];
+export type AwaitedConsentKind = (typeof AWAITED_KINDS)[number];
+
 const DECISION_TIMEOUT_MS = 60_000;
 const ACCEPTED = 'consented: the token was accepted, and startup continues within a few seconds';
 
@@ -46,7 +53,7 @@ export class ConsentRequests {
         return reply({ say: 'this member is not waiting for the token', isUnavailable: true });
       if (allowsEmptyMajority && kind !== 'empty-volume')
         return reply({
-          say: 'this member waits because it could form a second quorum, not because it has no data; omit --allow-empty-majority',
+          say: 'this member does not wait because of an empty volume; omit --allow-empty-majority',
           status: ExitCode.wrongFlags,
         });
       if (this.#decide !== undefined)

@@ -4,6 +4,7 @@ import type { ConsentKind } from '../../../config/settings/types/consent-list.ts
 import { deriveConsent, formatConsentHint, includesConsent } from '../../../storage/consent-token.ts';
 import { createConsentUsedFinding } from '../../../storage/overridable-errors.ts';
 import type { Observation } from '../../observation.ts';
+import type { AwaitedConsentKind } from '../consent-requests.ts';
 import type { StartupServices } from '../services.ts';
 
 /** Returns the first kind for which ZK_CONSENT or the `consent` command has supplied the token. */
@@ -36,8 +37,9 @@ export function recordConsent(
   return { ...observation, usedConsents: [...observation.usedConsents, consent] };
 }
 
+/** Names both ways to give a token, so it takes only the kinds that the `consent` command accepts. */
 export function formatConsentAdvice(
-  kind: ConsentKind,
+  kind: AwaitedConsentKind,
   { volume }: Observation,
   services: StartupServices,
 ): string {
