@@ -133,7 +133,7 @@ function awaitConsentToVote(
   const remedy =
     decision.kind === 'refuse'
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
-      : `${describeFirstStep(observation)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
+      : `${describeEmptyVoteRisk(observation)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
   services.consents.answer(remedy);
   const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, remedy)] : [];
   const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
@@ -146,11 +146,10 @@ function awaitConsentToVote(
 }
 
 /** While no peer can be found, nothing suggests that volumes are lost. */
-function describeFirstStep({ responses }: Observation): string {
-  const namesFinding = checkPeerNames(responses);
-  return namesFinding === undefined
+function describeEmptyVoteRisk({ responses }: Observation): string {
+  return checkPeerNames(responses) === undefined
     ? EMPTY_VOTE_WARNING
-    : `${namesFinding.remedy}; all data can be lost if a majority of the voters start empty`;
+    : 'all data can be lost if a majority of the voters start empty';
 }
 
 function formatEmptyMajorityAdvice(
