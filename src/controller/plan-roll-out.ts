@@ -1,7 +1,7 @@
 /** Chooses the next step of a rollout. The members themselves choose which pod to replace, and when. */
 import { listVoters, type Membership } from '../plugin/membership.ts';
 import { isOutdated } from '../plugin/outdated-pods.ts';
-import { getName, listPodNames, type Pod, type StatefulSet } from '../plugin/resources.ts';
+import { getName, isTerminating, listPodNames, type Pod, type StatefulSet } from '../plugin/resources.ts';
 import { formatCommand } from '../plugin/session.ts';
 import { formatResumeCommand } from '../plugin/upgrade-status/pause.ts';
 import { getObserverSetName, type Release } from '../plugin/upgrade-status/release.ts';
@@ -48,6 +48,8 @@ export type RollOutStep =
       readonly group: string;
       readonly replicas: number;
       readonly hasStaticList: boolean;
+      /** The pods in which the command may run. */
+      readonly through: readonly Pod[];
     }
   | { readonly kind: 'rejoin'; readonly pods: readonly Pod[] }
   | ReplaceStep;
@@ -151,11 +153,20 @@ function planRepair(input: RollOutInput): RollOutStep | undefined {
       group,
       replicas: release.sets.find((set) => getName(set) === group)?.spec.replicas ?? 0,
       hasStaticList: members.some(({ hasStaticList }) => hasStaticList),
+      through: listPodsForRemoval(input),
     };
   const removed = listPods(input, (member) => member.removed);
   const pods = release.ensemble.pods.filter((pod) => removed.includes(getName(pod)));
   if (pods.length === 0 || recent.some(({ kind }) => kind === 'rejoin')) return undefined;
   return { kind: 'rejoin', pods };
+}
+
+/** A removal needs a member that serves until it is complete. If no such member stays, any pod may try. */
+function listPodsForRemoval(input: RollOutInput): readonly Pod[] {
+  const { pods } = input.release.ensemble;
+  const serving = listPods(input, ({ serves }) => serves);
+  const staying = pods.filter((pod) => serving.includes(getName(pod)) && !isTerminating(pod));
+  return staying.length > 0 ? staying : pods;
 }
 
 /** Identifies the current pod templates. */

@@ -82,7 +82,7 @@ async function runLoop(session: Session, name: string, options: RollOutOptions):
       case 'remove-members':
         await removeMembers(
           session,
-          observation.release.ensemble,
+          { ...observation.release.ensemble, pods: step.through },
           step.group,
           step.replicas,
           // Members with a static list first restart one at a time.
