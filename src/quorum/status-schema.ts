@@ -42,6 +42,7 @@ const WaitingSchema = v.object({
     v.object({
       restored: v.number(),
       history: v.optional(v.string()),
+      isHistoryConfirmed: v.optional(v.boolean()),
       isDifferent: v.boolean(),
       timeline: lenient(TimelineSchema),
     }),

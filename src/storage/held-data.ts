@@ -11,6 +11,8 @@ export interface HeldData {
   readonly restored: number;
   /** The id of the data's history. */
   readonly history?: string | undefined;
+  /** False while that id is provisional. Absent in earlier versions. */
+  readonly isHistoryConfirmed?: boolean | undefined;
   readonly timeline?: Timeline | undefined;
   /** True if the data was just restored, or if the member has found that the others serve different data. */
   readonly isDifferent: boolean;
@@ -21,6 +23,7 @@ export function describeHeldData(stateData: StateFileData | undefined, currentEp
   return {
     restored: restore?.epoch ?? 0,
     history: stateData?.history?.id,
+    isHistoryConfirmed: stateData?.isHistoryConfirmed,
     timeline: readTimeline(stateData),
     isDifferent: restore?.hasServed === false || stateData?.hasDiverged === true,
   };
@@ -40,5 +43,10 @@ export function isHeldWithSameData(
 ): boolean {
   if (held === undefined || held.isDifferent || local.isDifferent || held.restored > local.epoch)
     return false;
-  return held.history === local.history && !compareCopies(toDataCopy(local), toDataCopy(held)).conflict;
+  return !compareCopies(toSettledCopy(local), toSettledCopy(held)).conflict;
+}
+
+/** Replicas of the same data can have no id, or different ones, until the members have agreed on one. */
+function toSettledCopy(data: HeldData): DataCopy {
+  return toDataCopy(data.isHistoryConfirmed === false ? { ...data, history: undefined } : data);
 }

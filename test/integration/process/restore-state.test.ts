@@ -123,15 +123,24 @@ it('the steps of a restore refuse a plan that was made for the member of the sam
 
 const history = (id: string) => ({ id: id.repeat(16), origin: 'empty', since: '2026-01-02T03:04:05.678Z' });
 
+const NO_HISTORY = { history: undefined, isHistoryConfirmed: false };
+const PROVISIONAL_HISTORY = { history: history('b'), isHistoryConfirmed: false };
+
 it.each([
-  ['the same data', {}, 78],
-  ['another history', { history: history('b') }, 0],
-  ['restored data', { restored: 1_000 }, 0],
+  ['it has the same data', {}, {}, 78],
+  ['it has another history', {}, { history: history('b') }, 0],
+  ['it has another confirmed history', {}, { history: history('b'), isHistoryConfirmed: true }, 0],
+  ['it has restored data', {}, { restored: 1_000 }, 0],
+  ['it has restored data, and this member has no history yet', NO_HISTORY, { restored: 1_000 }, 0],
+  ['it has no history yet', {}, NO_HISTORY, 78],
+  ['this member has no history yet', NO_HISTORY, {}, 78],
+  ['its history is provisional', {}, PROVISIONAL_HISTORY, 78],
+  ['the history of this member is provisional', PROVISIONAL_HISTORY, {}, 78],
 ])(
-  '`restore --join` needs a reason to prefer a member on hold (its volume has: %s)',
-  async (_, state, exitCode) => {
+  '`restore --join` needs a reason to prefer a member on hold (%s)',
+  async (_, ownState, state, exitCode) => {
     const ensemble = await createEnsemble();
-    const volume = createVolumeWithData(buildStateFile({ history: history('a') }));
+    const volume = createVolumeWithData(buildStateFile({ history: history('a'), ...ownState }));
     const peerVolume = createVolumeWithData(buildStateFile({ id: 2, history: history('a'), ...state }), {
       epoch: 1_000,
     });
