@@ -1,7 +1,7 @@
 /** Chooses the next step of a rollout. The members themselves choose which pod to replace, and when. */
-import { listVoters, type Membership } from '../plugin/membership.ts';
+import { listPodsForRemoval, listVoters, type Membership } from '../plugin/membership.ts';
 import { isOutdated } from '../plugin/outdated-pods.ts';
-import { getName, isTerminating, listPodNames, type Pod, type StatefulSet } from '../plugin/resources.ts';
+import { getName, listPodNames, type Pod, type StatefulSet } from '../plugin/resources.ts';
 import { formatCommand } from '../plugin/session.ts';
 import { formatResumeCommand } from '../plugin/upgrade-status/pause.ts';
 import { getObserverSetName, type Release } from '../plugin/upgrade-status/release.ts';
@@ -153,20 +153,12 @@ function planRepair(input: RollOutInput): RollOutStep | undefined {
       group,
       replicas: release.sets.find((set) => getName(set) === group)?.spec.replicas ?? 0,
       hasStaticList: members.some(({ hasStaticList }) => hasStaticList),
-      through: listPodsForRemoval(input),
+      through: listPodsForRemoval(release.ensemble.pods, listWantedMembers(input)),
     };
   const removed = listPods(input, (member) => member.removed);
   const pods = release.ensemble.pods.filter((pod) => removed.includes(getName(pod)));
   if (pods.length === 0 || recent.some(({ kind }) => kind === 'rejoin')) return undefined;
   return { kind: 'rejoin', pods };
-}
-
-/** A removal needs a member that serves until it is complete. If no such member stays, any pod may try. */
-function listPodsForRemoval(input: RollOutInput): readonly Pod[] {
-  const { pods } = input.release.ensemble;
-  const serving = listPods(input, ({ serves }) => serves);
-  const staying = pods.filter((pod) => serving.includes(getName(pod)) && !isTerminating(pod));
-  return staying.length > 0 ? staying : pods;
 }
 
 /** Identifies the current pod templates. */
@@ -184,13 +176,17 @@ function listWantedPods({ sets }: Release): string[] {
 
 /** Returns the pods of the matching members, except those that a scale-down is deleting. */
 function listPods(
-  { release, membership }: Observation,
+  observation: Observation,
   matches: (member: Membership['members'][number]) => boolean,
 ): string[] {
-  const wanted = listWantedPods(release);
-  return (membership?.members ?? [])
-    .filter((member) => matches(member) && wanted.includes(member.pod))
+  return listWantedMembers(observation)
+    .filter(matches)
     .map(({ pod }) => pod);
+}
+
+function listWantedMembers({ release, membership }: Observation): Membership['members'] {
+  const wanted = listWantedPods(release);
+  return (membership?.members ?? []).filter(({ pod }) => wanted.includes(pod));
 }
 
 /** Checks whether the ensemble has too few voters to keep its quorum while their pods are replaced. */

@@ -4,7 +4,7 @@ import type { EnsembleStatus } from '../health/ensemble/ensemble-status.ts';
 import { countQuorum, type Quorum, type QuorumPeer, toQuorumPeer } from '../quorum/count-quorum.ts';
 import { StatusSchema } from '../quorum/status-schema.ts';
 import { parseJson } from '../util/json.ts';
-import { getName } from './resources.ts';
+import { getName, isTerminating, type Pod } from './resources.ts';
 import { type Ensemble, listRunningPods } from './select-ensemble.ts';
 import type { Session } from './session.ts';
 
@@ -58,6 +58,16 @@ export interface Membership {
 
 export function listVoters({ members }: Membership): Membership['members'] {
   return members.filter(({ role }) => role === 'voter');
+}
+
+/** A removal needs a member that serves until it is complete. If none of `members` does, any pod may try. */
+export function listPodsForRemoval(
+  pods: readonly Pod[],
+  members: Membership['members'] = [],
+): readonly Pod[] {
+  const serving = members.filter(({ serves }) => serves).map(({ pod }) => pod);
+  const staying = pods.filter((pod) => serving.includes(getName(pod)) && !isTerminating(pod));
+  return staying.length > 0 ? staying : pods;
 }
 
 /** Counts the quorum of `voters`, to which only `counted` can contribute. */

@@ -5,7 +5,13 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatTimeSpan, pluralize } from '../../util/units.ts';
 import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from '../announce.ts';
 import { checkHelmHandover, describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
-import { countVoters, listVoters, type Membership, queryMembership } from '../membership.ts';
+import {
+  countVoters,
+  listPodsForRemoval,
+  listVoters,
+  type Membership,
+  queryMembership,
+} from '../membership.ts';
 import { diagnosePod, logPodReport } from '../pod-report.ts';
 import {
   getName,
@@ -118,7 +124,7 @@ export async function scale(
   if (replicas <= current)
     await removeMembers(
       session,
-      ensemble,
+      { ...ensemble, pods: listPodsForRemoval(ensemble.pods, membership?.members) },
       group,
       replicas,
       { ...flags, isQuiet: membership !== undefined && leaving.length === 0 },

@@ -115,6 +115,13 @@ describe('scale', () => {
     expect([(await cluster.run(line)).exitCode, cluster.changes]).toEqual([0, changes]);
   });
 
+  it('removes an observer whose server is down through a member that serves', async () => {
+    const cluster = new MemoryCluster({ zk: 3, 'zk-observer': 1 });
+    cluster.pods.set('zk-observer-0', { uid: 'down', readyAtMs: Number.MAX_SAFE_INTEGER / 2 });
+    expect((await cluster.run('scale 0 observers')).exitCode).toBe(0);
+    expect(cluster.changes).toEqual(['exec zk-0 zk-entrypoint scale 0 zk-observer', 'scale zk-observer 0']);
+  });
+
   it.each(['observers', 'zk-observer'])(
     'removes observers whose StatefulSet is gone (name: %s)',
     async (name) => {
