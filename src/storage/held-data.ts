@@ -1,4 +1,4 @@
-/** Decides whether `restore --join` has a reason to prefer the data of a member on hold to that of the local member. */
+/** Describes the data of a member on hold, so that others can tell whether it differs from their own. */
 import { compareCopies, type DataCopy } from './data-copy.ts';
 import { readTimeline } from './reach.ts';
 import { getRestoreRecord } from './restore-record.ts';
@@ -33,17 +33,14 @@ export function toDataCopy({ history, timeline, restored }: HeldData): DataCopy 
   return { history: history === undefined ? undefined : { id: history }, timeline, restored };
 }
 
-/**
- * Checks whether a member on hold has just another replica of the local data. Joining it could lose the writes that
- * were acknowledged after it stopped. `held` is undefined if the member is not on hold, or runs an earlier version.
- */
-export function isHeldWithSameData(
-  held: HeldData | undefined,
+/** Checks whether a peer is known to have just another replica of the local data. */
+export function isSameData(
+  peer: HeldData | undefined,
   local: HeldData & { readonly epoch: number },
 ): boolean {
-  if (held === undefined || held.isDifferent || local.isDifferent || held.restored > local.epoch)
+  if (peer === undefined || peer.isDifferent || local.isDifferent || peer.restored > local.epoch)
     return false;
-  return !compareCopies(toSettledCopy(local), toSettledCopy(held)).conflict;
+  return !compareCopies(toSettledCopy(local), toSettledCopy(peer)).conflict;
 }
 
 /** Replicas of the same data can have no id, or different ones, until the members have agreed on one. */

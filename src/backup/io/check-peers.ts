@@ -3,9 +3,10 @@ import type { Member } from '../../config/ensemble/member.ts';
 import { findSupervisor } from '../../quorum/io/find-supervisor.ts';
 import type { Status } from '../../quorum/status-schema.ts';
 import { parseCurrentEpoch } from '../../storage/epochs.ts';
-import { describeHeldData, isHeldWithSameData } from '../../storage/held-data.ts';
+import { describeHeldData } from '../../storage/held-data.ts';
 import { readHoldFile } from '../../storage/io/marker-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { mayLoseWrites } from '../join-risk.ts';
 import type { LocalMember } from '../local-member.ts';
 import { getMemberPodName } from '../restore-plan.ts';
 
@@ -56,22 +57,23 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
       ExitCode.refused,
       'only this member has the data of the ensemble: run restore --join in the other members instead',
     );
-  // If the health port is disabled, the peers cannot be queried and the check is skipped. That is safe, because a
-  // member that has run `restore --join` waits for data and never bootstraps an empty ensemble.
+  // If the health port is disabled, the peers cannot be queried and the check is skipped. The data is still
+  // in the quarantine afterwards, and this member never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;
   const epoch = parseCurrentEpoch(localMember.contents.epochs);
-  const ownData = { ...describeHeldData(localMember.stateData, epoch), epoch };
-  const hasSameData = (report: Status | undefined) =>
-    isHeldWithSameData(report?.entrypoint.waiting?.data, ownData);
+  const joiningMember = {
+    id: ensemble.myid,
+    voters: localMember.members.filter(({ role }) => role === 'participant').map(({ id }) => id),
+    data: { ...describeHeldData(localMember.stateData, epoch), epoch },
+  };
+  const isRisky = (reports: readonly Status[]) =>
+    localMember.hasData && mayLoseWrites(joiningMember, reports);
   const queryPeersWithData = async () =>
     (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(mayHaveData);
   let peersWithData = await queryPeersWithData();
   // A member on hold reads its volume once a second, so it may not report a restore that has just finished.
   const deadlineMs = Date.now() + STALE_STATUS_MS;
-  while (
-    peersWithData.every((report) => localMember.hasData && hasSameData(report)) &&
-    Date.now() < deadlineMs
-  ) {
+  while ((peersWithData.length === 0 || isRisky(peersWithData)) && Date.now() < deadlineMs) {
     await sleep(STALE_STATUS_MS / 20);
     peersWithData = await queryPeersWithData();
   }
@@ -80,14 +82,14 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
       ExitCode.refused,
       'no other reachable member has data, so the data of this member was not removed: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
     );
-  if (localMember.hasData && peersWithData.every(hasSameData))
+  if (isRisky(peersWithData))
     throw new CliError(
       ExitCode.refused,
-      'no member has been restored, so the data of this member was not removed: it may have writes that the members on hold lack; restore an archive in one member first, or release the other members and wait until they serve',
+      'no member has been restored, so the data of this member was not removed: it may have writes that the reachable members lack; restore an archive in one member first, or start or release the other members and wait until they serve',
     );
 }
 
-function mayHaveData(report: Status | undefined): boolean {
+function mayHaveData(report: Status | undefined): report is Status {
   // Older versions of zk-entrypoint do not report `hasData` for a member that the `hold` command has stopped.
   // If the field is missing, assume that the member has data.
   if (report?.entrypoint.waiting?.kind === 'held') return report.entrypoint.waiting.hasData !== false;

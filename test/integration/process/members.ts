@@ -71,6 +71,7 @@ export function buildMemberEnv(
 /** What a fake supervisor reports about itself and its ZooKeeper server. */
 export interface PeerReport extends Partial<MemberStatus> {
   readonly mode?: string | null;
+  readonly entrypoint?: object;
   readonly zookeeper?: object;
   readonly survey?: object | undefined;
   /** The shared secrets (ZK_PEER_KEY) with which the fake supervisor signs its responses. */
@@ -86,7 +87,7 @@ export async function startFakePeer(
   id: number,
   report: PeerReport = {},
 ) {
-  const { mode = null, zookeeper, survey, keys, ...memberStatus } = report;
+  const { mode = null, entrypoint, zookeeper, survey, keys, ...memberStatus } = report;
   const member: MemberStatus = {
     id,
     instance: `instance of ${id}`,
@@ -100,7 +101,7 @@ export async function startFakePeer(
     ...memberStatus,
   };
   const body = JSON.stringify({
-    entrypoint: { waiting: null },
+    entrypoint: { waiting: null, ...entrypoint },
     zookeeper: { mode, ...zookeeper },
     member,
     survey,

@@ -153,6 +153,32 @@ it.each([
   },
 );
 
+const STOPPING_FOLLOWER = { mode: 'follower', entrypoint: { pendingStop: 'hold' } };
+
+it.each([
+  ['one voter has no quorum, and the other is down', [{}], 78],
+  ['one voter is read-only, and the other is down', [{ mode: 'read-only' }], 78],
+  ['one voter has no quorum, and the other has no data', [{}, { volume: 'empty' }], 78],
+  ['one voter is about to stop, and the other is down', [STOPPING_FOLLOWER], 78],
+  ['both voters have their data, but no quorum', [{}, {}], 0],
+  ['one voter serves', [{ mode: 'leader' }], 0],
+  ['one voter has restored data, but no quorum', [{ restored: 1_000 }], 0],
+  ['one voter has another history, but no quorum', [{ history: history('b'), isHistoryConfirmed: true }], 0],
+])(
+  '`restore --join` keeps data that may have the only copy of a write (%s)',
+  async (_, reports, exitCode) => {
+    const ensemble = await createEnsemble();
+    for (const [index, report] of reports.entries())
+      await startFakePeer(ensemble, index + 2, { history: history('a'), ...report } as never);
+    const volume = createVolumeWithData(buildStateFile({ history: history('a') }));
+    putOnHold(volume);
+    const member = startContainer({}, { ...buildMemberEnv(ensemble), ...volume });
+    await member.waitUntilBlockedOn(/held/);
+    expect(await member.run('restore', '--join')).toMatchObject({ exitCode });
+    expect(readdirSync(join(volume.ZK_DATA_DIR, 'version-2')).length > 0).toBe(exitCode !== 0);
+  },
+);
+
 it('members whose volumes were rolled back can join the member with the newer data once it is on hold', async () => {
   const ensemble = await createEnsemble();
   const newerVolume = createVolumeWithData(buildStateFile(), { epoch: 2 });
