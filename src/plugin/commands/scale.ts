@@ -120,11 +120,19 @@ export async function scale(
     return 0;
   }
 
+  const reachable = { ...ensemble, pods: listPodsForRemoval(ensemble.pods, membership?.members) };
+  // The other members refuse to scale a StatefulSet that they do not know, except to 0.
+  const isUnknownGroup =
+    replicas > 0 &&
+    membership?.hasQuorum &&
+    membership.hasAllVoters &&
+    !members.some(({ role }) => role) &&
+    !reachable.pods.some((pod) => getOwner(pod) === group);
   // This also runs for an unchanged number, because a pod that is already gone may still be a member.
-  if (replicas <= current)
+  if (replicas <= current && !isUnknownGroup)
     await removeMembers(
       session,
-      { ...ensemble, pods: listPodsForRemoval(ensemble.pods, membership?.members) },
+      reachable,
       group,
       replicas,
       { ...flags, isQuiet: membership !== undefined && leaving.length === 0 },
@@ -167,7 +175,7 @@ export async function scale(
   if (remaining.length > 0)
     await removeMembers(
       session,
-      ensemble,
+      reachable,
       group,
       replicas,
       flags,

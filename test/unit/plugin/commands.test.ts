@@ -122,6 +122,16 @@ describe('scale', () => {
     expect(cluster.changes).toEqual(['exec zk-0 zk-entrypoint scale 0 zk-observer', 'scale zk-observer 0']);
   });
 
+  it('scales down observers that have never joined without asking for their removal', async () => {
+    const cluster = new MemoryCluster({ zk: 3, 'zk-observer': 2 });
+    for (const pod of ['zk-observer-0', 'zk-observer-1']) {
+      cluster.pods.set(pod, { uid: pod, readyAtMs: Number.MAX_SAFE_INTEGER / 2 });
+      cluster.members.delete(pod);
+    }
+    expect((await cluster.run('scale 1 zk-observer --no-wait')).exitCode).toBe(0);
+    expect(cluster.changes).toEqual(['scale zk-observer 1']);
+  });
+
   it.each(['observers', 'zk-observer'])(
     'removes observers whose StatefulSet is gone (name: %s)',
     async (name) => {
