@@ -21,3 +21,9 @@ export function checkPeerNames(peers: readonly Peer[]): Finding | undefined {
   const problem = 'no name of another member resolves';
   return createFinding('ZK-PEER-019', { subject: hosts.join(', '), problem, remedy });
 }
+
+/** If the name of no peer resolves, that must be fixed before the remedy is tried. */
+export function addServiceAdvice(remedy: string, peers: readonly Peer[]): string {
+  const finding = checkPeerNames(peers);
+  return finding === undefined ? remedy : `${finding.remedy}; ${remedy}`;
+}

@@ -1,5 +1,5 @@
 import type { Finding } from '../../findings/finding.ts';
-import { checkPeerNames } from '../../quorum/startup/headless-service.ts';
+import { addServiceAdvice } from '../../quorum/startup/headless-service.ts';
 import type { MemberState, StartupDecision } from '../member-state.ts';
 import type { Observation } from '../observation.ts';
 import type { StartupServices } from './services.ts';
@@ -56,16 +56,15 @@ export function runGates(
     if (result.observed !== undefined) state.updateObservation(result.observed);
     if (result.decided !== undefined) state.updateDecision(result.decided);
     return result.kind === 'wait'
-      ? { ...result, wait: addServiceAdvice(result.wait, state.observation) }
+      ? { ...result, wait: withServiceAdvice(result.wait, state.observation) }
       : result;
   });
   return repeatUntilPassed(steps, services, refresh);
 }
 
-/** If the name of no peer resolves, that must be fixed first, whichever gate waits for the peers. */
-function addServiceAdvice(wait: StartupWait, { responses }: Observation): StartupWait {
-  const finding = wait.skipsRefresh ? undefined : checkPeerNames(responses);
-  return finding === undefined ? wait : { ...wait, remedy: `${finding.remedy}; ${wait.remedy}` };
+/** A missing headless Service matters whichever gate waits for the peers. */
+function withServiceAdvice(wait: StartupWait, { responses }: Observation): StartupWait {
+  return wait.skipsRefresh ? wait : { ...wait, remedy: addServiceAdvice(wait.remedy, responses) };
 }
 
 /**

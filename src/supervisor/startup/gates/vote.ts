@@ -2,7 +2,7 @@ import { createFinding, type Finding } from '../../../findings/finding.ts';
 import { mayHaveData } from '../../../quorum/reconfig/grow-single-server.ts';
 import { type BootstrapDecision, decideBootstrap } from '../../../quorum/startup/bootstrap.ts';
 import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
-import { checkPeerNames } from '../../../quorum/startup/headless-service.ts';
+import { addServiceAdvice, checkPeerNames } from '../../../quorum/startup/headless-service.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
 import { deriveConsent, formatConsentHint } from '../../../storage/consent-token.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
@@ -134,8 +134,10 @@ function awaitConsentToVote(
     decision.kind === 'refuse'
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
       : `${describeEmptyVoteRisk(observation)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
-  services.consents.answer(remedy);
-  const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, remedy)] : [];
+  // `runGates` adds this advice only to the wait.
+  const fullRemedy = addServiceAdvice(remedy, observation.responses);
+  services.consents.answer(fullRemedy);
+  const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, fullRemedy)] : [];
   const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
   const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
   return {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createFinding, type Finding } from '../../../../../src/findings/finding.ts';
 import { FindingStore } from '../../../../../src/findings/store.ts';
 import type { LocalNameLookup } from '../../../../../src/platform/network/hostname.ts';
-import type { Peer } from '../../../../../src/quorum/peer.ts';
+import { NAME_DOES_NOT_RESOLVE, type Peer } from '../../../../../src/quorum/peer.ts';
 import { type ConsentState, deriveConsent } from '../../../../../src/storage/consent-token.ts';
 import type { StateFileData } from '../../../../../src/storage/state-file.ts';
 import { MemberState } from '../../../../../src/supervisor/member-state.ts';
@@ -16,10 +16,15 @@ import type { StartupWait } from '../../../../../src/supervisor/startup/waiting.
 import { createPeer } from '../../../quorum/peer.ts';
 import { createMember, createObservation, createVolume, DATA_FILES } from '../member.ts';
 
-type PeerState = 'unreachable' | 'older version' | 'empty' | 'data' | 'serving';
+type PeerState = 'unresolved' | 'unreachable' | 'older version' | 'empty' | 'data' | 'serving';
 
 /** Creates the response of the peer with the given id. */
 function createResponse({ ensembleName, voters }: MemberDescription, id: number, peerState: PeerState): Peer {
+  if (peerState === 'unresolved') {
+    const peer = createPeer(id);
+    const host = `zk-${id - 1}.zk-hs.default.svc.cluster.local`;
+    return { ...peer, member: { ...peer.member, host }, noStatusReason: NAME_DOES_NOT_RESOLVE };
+  }
   // An older version of zk-entrypoint does not report the state of its volume.
   if (peerState === 'unreachable' || peerState === 'older version') return createPeer(id);
   const status = { ensemble: ensembleName.name, domain: ensembleName.domain, servers: [], voters };
@@ -220,6 +225,12 @@ describe('the startup check that decides whether a member may vote', () => {
       expect(codes).toEqual(expected);
     },
   );
+
+  it('the finding about lost data names a missing headless Service before the consent token', async () => {
+    const peerStates = [['unresolved', 'unresolved']] as const;
+    const { waits } = await start([NO_FILES], { peerStates }, { record: SERVED_WITH_THREE });
+    expect(waits[0]?.findings?.[0]?.remedy).toMatch(/^check that the headless Service zk-hs exists/);
+  });
 
   it('a member without data may create a new ensemble while its peers are unreachable if the user confirms the risk with ZK_CONSENT', async () => {
     const { outcome, codes } = await start([NO_FILES], withEmptyVolumeConsent);
