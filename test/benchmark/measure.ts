@@ -25,23 +25,29 @@ export const PRODUCTION_SETTINGS = {
 };
 
 /**
- * Returns the median of each variant. The variants alternate, so that other work on the machine affects all of them equally.
+ * Returns the samples of each variant. The variants alternate, so that other work on the machine affects all of them equally.
  * An extra first round warms up the caches and is not counted.
  */
-export async function measureMedians<Name extends string>(
+export async function measureSamples<Name extends string>(
   rounds: number,
   variants: Readonly<Record<Name, () => Promise<number>>>,
-): Promise<Record<Name, number>> {
+): Promise<Record<Name, number[]>> {
   const samples = new Map((Object.keys(variants) as Name[]).map((name) => [name, [] as number[]]));
   for (let round = 0; round <= rounds; round += 1)
     for (const [name, values] of samples) {
       const value = await variants[name]();
       if (round > 0) values.push(value);
     }
-  return Object.fromEntries([...samples].map(([name, values]) => [name, median(values)])) as Record<
-    Name,
-    number
-  >;
+  return Object.fromEntries(samples) as Record<Name, number[]>;
+}
+
+/** Returns the median of each variant. */
+export async function measureMedians<Name extends string>(
+  rounds: number,
+  variants: Readonly<Record<Name, () => Promise<number>>>,
+): Promise<Record<Name, number>> {
+  const samples = Object.entries<number[]>(await measureSamples(rounds, variants));
+  return Object.fromEntries(samples.map(([name, values]) => [name, median(values)])) as Record<Name, number>;
 }
 
 const RESPONSE_TIMEOUT_MS = 30_000;

@@ -43,17 +43,18 @@ export const ratioAtMost = (limit: number): Target => ({ of: 'ratio', word: 'at 
 export const ratioAtLeast = (limit: number): Target => ({ of: 'ratio', word: 'at least', limit });
 export const valueAtMost = (limit: number): Target => ({ of: 'value', word: 'at most', limit });
 
-/** Summarizes the samples of zk-entrypoint and of zkServer.sh. */
+/** Summarizes the samples of zk-entrypoint and of its baseline. */
 export function compareSamples(
   ours: readonly number[],
   plain: readonly number[],
+  baseline = 'zkServer.sh',
 ): Pick<Measurement, keyof Summary | 'reference' | 'runs'> {
   const summarize = (samples: readonly number[]) => ({
     value: median(samples),
     spread: [percentile(samples, 25), percentile(samples, 75)] as const,
     range: [Math.min(...samples), Math.max(...samples)] as const,
   });
-  return { ...summarize(ours), reference: { what: 'zkServer.sh', ...summarize(plain) }, runs: ours.length };
+  return { ...summarize(ours), reference: { what: baseline, ...summarize(plain) }, runs: ours.length };
 }
 
 interface Machine {

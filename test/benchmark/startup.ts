@@ -10,8 +10,8 @@ import {
   type Launcher,
 } from '../support/local-ensemble/launch.ts';
 import type { LocalMember } from '../support/local-ensemble/member.ts';
-import { measureMedians, type Setup, waitForFirstResponse } from './measure.ts';
-import { type Row, ratioAtMost } from './report.ts';
+import { measureMedians, measureSamples, type Setup, waitForFirstResponse } from './measure.ts';
+import { compareSamples, type Row, ratioAtMost } from './report.ts';
 
 const ROUNDS = 9;
 /** Time for the harness's watchdog process to start, which would otherwise take CPU from the measured server. */
@@ -44,7 +44,7 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
   const rounds = setup.scaleRounds(ROUNDS);
   const certificates = createCertificates();
   try {
-    const times = await measureMedians(rounds, {
+    const times = await measureSamples(rounds, {
       plain: () => timeFirstResponse(createEntrypointLauncher(setup)),
       script: () => timeFirstResponse(launchZkServer(setup)),
       withoutExtension: () => timeFirstResponse(createEntrypointLauncher(setup, { ZK_EXTENSION: 'false' })),
@@ -52,18 +52,16 @@ export async function measureTimeToFirstResponse(setup: Setup): Promise<Row[]> {
     });
     const createRow = (
       what: string,
-      value: number,
+      samples: readonly number[],
       baseline: string,
-      baselineMs: number,
+      baselineSamples: readonly number[],
       maxRatio?: number,
     ): Row => {
       return {
         what,
         unit: 'ms',
-        value,
-        reference: { what: baseline, value: baselineMs },
+        ...compareSamples(samples, baselineSamples, baseline),
         target: maxRatio === undefined ? undefined : ratioAtMost(maxRatio),
-        runs: rounds,
       };
     };
     return [
