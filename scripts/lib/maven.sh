@@ -19,8 +19,8 @@ maven_copy() { # DIRECTORY ARTIFACT...
   maven_download "$directory" '' "$(for artifact; do echo "<dependency>$(maven_coordinates "$artifact")$exclusions</dependency>"; done)"
 }
 
-# Prints the first error of the last Maven run.
-maven_error() { { grep -m 1 -oE '\[ERROR\].*' "$work/log" || tail -n 1 "$work/log"; } | cut -c 1-400; }
+# Prints the first error of the last Maven run. Of a long one, it prints only the end, which has the cause.
+maven_error() { { grep -m 1 -oE '\[ERROR\].*' "$work/log" || tail -n 1 "$work/log"; } | sed -E 's/^.+(.{400})$/...\1/'; }
 
 # Succeeds if the last Maven run failed because the repository lacks an artifact, and not because of the network.
 maven_lacks_artifact() { grep -qE 'Could not find artifact|was not found in|Failure to find' "$work/log"; }
