@@ -33,6 +33,6 @@ function isServing(peer: Status): boolean {
 function describeData({ entrypoint, member }: Status): HeldData | undefined {
   if (entrypoint.waiting?.kind === 'held') return entrypoint.waiting.data;
   if (member === undefined) return undefined;
-  const { restored = 0, history, isHistoryConfirmed, timeline, rivalId } = member;
-  return { restored, history: history?.id, isHistoryConfirmed, timeline, isDifferent: rivalId !== undefined };
+  const { restored = 0, history, isHistoryConfirmed, timeline } = member;
+  return { restored, history: history?.id, isHistoryConfirmed, timeline, isDifferent: false };
 }

@@ -160,6 +160,7 @@ it.each([
   ['one voter is read-only, and the other is down', [{ mode: 'read-only' }], 78],
   ['one voter has no quorum, and the other has no data', [{}, { volume: 'empty' }], 78],
   ['one voter is about to stop, and the other is down', [STOPPING_FOLLOWER], 78],
+  ['one voter waits because of the other, which is down', [{ rivalId: 3, waiting: true }], 78],
   ['both voters have their data, but no quorum', [{}, {}], 0],
   ['one voter serves', [{ mode: 'leader' }], 0],
   ['one voter has restored data, but no quorum', [{ restored: 1_000 }], 0],
