@@ -121,9 +121,12 @@ export async function scale(
   }
 
   const reachable = { ...ensemble, pods: listPodsForRemoval(ensemble.pods, membership?.members) };
-  // The other members refuse to scale a StatefulSet that they do not know, except to 0.
+  // The other members refuse to scale a StatefulSet that they do not know, except to 0. Skip them only
+  // for observers, because a voter that joins in the meantime must not lose its pod.
   const isUnknownGroup =
     replicas > 0 &&
+    set !== undefined &&
+    isObserverSet(set) &&
     membership?.hasQuorum &&
     membership.hasAllVoters &&
     !members.some(({ role }) => role) &&

@@ -132,6 +132,15 @@ describe('scale', () => {
     expect(cluster.changes).toEqual(['scale zk-observer 1']);
   });
 
+  it('asks for the removal of voters that have not joined, because they may join at any moment', async () => {
+    const cluster = new MemoryCluster({ zk: 3 });
+    cluster.sets.set('more', { replicas: 2, service: 'zk' });
+    for (const pod of ['more-0', 'more-1'])
+      cluster.pods.set(pod, { uid: pod, readyAtMs: Number.MAX_SAFE_INTEGER / 2 });
+    await cluster.run('scale 1 more --no-wait');
+    expect(cluster.changes[0]).toBe('exec zk-0 zk-entrypoint scale 1 more');
+  });
+
   it.each(['observers', 'zk-observer'])(
     'removes observers whose StatefulSet is gone (name: %s)',
     async (name) => {
