@@ -11,17 +11,17 @@ export interface JoiningMember {
 }
 
 /**
- * `peers` are the reports of the other members that have data. A peer that serves, or that has other data, is what
- * the operator wants to join. Mere replicas of the local data may lack its latest writes.
+ * `peers` are the reports of the other members that have data. The operator may join a peer that serves, or that
+ * has different data, such as a restored archive. Any other peer is a replica that may lack the latest local writes.
  */
 export function mayLoseWrites(local: JoiningMember, peers: readonly Status[]): boolean {
   if (peers.some((peer) => isServing(peer) || !isSameData(describeData(peer), local.data))) return false;
   // If the ensemble is being stopped for a restore, that restore must come first.
   if (peers.every((peer) => peer.entrypoint.waiting?.kind === 'held' || isAboutToStop(peer))) return true;
   if (!local.voters.includes(local.id)) return false;
-  // A write is on a quorum of the voters, so one of these peers has it unless all the rest are a quorum.
-  const rest = local.voters.filter((id) => !peers.some((peer) => getReportedId(peer) === id));
-  return rest.length >= quorumSize(local.voters.length);
+  // Each write is on a quorum, so one of these peers has it unless the remaining voters form a quorum by themselves.
+  const remainingVoters = local.voters.filter((id) => !peers.some((peer) => getReportedId(peer) === id));
+  return remainingVoters.length >= quorumSize(local.voters.length);
 }
 
 function isServing(peer: Status): boolean {

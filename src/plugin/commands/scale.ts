@@ -121,8 +121,8 @@ export async function scale(
   }
 
   const reachable = { ...ensemble, pods: listPodsForRemoval(ensemble.pods, membership?.members) };
-  // The other members refuse to scale a StatefulSet that they do not know, except to 0. Skip them only
-  // for observers, because a voter that joins in the meantime must not lose its pod.
+  // If no pod of the StatefulSet has joined, there is nothing to remove, and the members refuse any count but 0.
+  // Skip the removal only for observers, because a voter that joins in the meantime must not lose its pod.
   const isUnknownGroup =
     replicas > 0 &&
     set !== undefined &&

@@ -134,7 +134,7 @@ function awaitConsentToVote(
     decision.kind === 'refuse'
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
       : `${describeEmptyVoteRisk(observation)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
-  // `runGates` adds this advice only to the wait.
+  // `runGates` adds the advice about a missing Service to the wait, but not to the finding or to the consent's answer.
   const fullRemedy = addServiceAdvice(remedy, observation.responses);
   services.consents.answer(fullRemedy);
   const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, fullRemedy)] : [];
