@@ -12,6 +12,8 @@ import { getMemberPodName } from '../restore-plan.ts';
 
 const PEER_TIMEOUT_MS = 3_000;
 const STALE_STATUS_MS = 5_000;
+const RESTORE_ADVICE =
+  'restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive';
 
 function listPeers({ members, config }: LocalMember): Member[] {
   return members.filter(({ id }) => id !== config.ensemble.myid);
@@ -80,12 +82,12 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
   if (peersWithData.length === 0)
     throw new CliError(
       ExitCode.refused,
-      'no other reachable member has data, so the data of this member was not removed: restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive',
+      `no other reachable member has data, so the data of this member was not removed: ${RESTORE_ADVICE}`,
     );
   if (isRisky(peersWithData))
     throw new CliError(
       ExitCode.refused,
-      'no member has been restored, so the data of this member was not removed: it may have writes that the reachable members lack; restore an archive in one member first, or start or release the other members and wait until they serve',
+      `no member has been restored, so the data of this member was not removed: it may have writes that the reachable members lack; start or release the other members and wait until they serve, or ${RESTORE_ADVICE}`,
     );
 }
 

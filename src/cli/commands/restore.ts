@@ -23,6 +23,7 @@ import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
 import { assertNoRestoreProblems, lockStaging, stageMember } from '../../backup/io/stage-member.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import { createRestoredStateFile, type LocalMember } from '../../backup/local-member.ts';
+import { describeRemainingSteps } from '../../backup/manual-restore.ts';
 import { checkArchiveEnsemble, checkMemberCanLoadArchive } from '../../backup/restore-requirements.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { monotonicMs } from '../../platform/clock.ts';
@@ -131,13 +132,11 @@ async function restoreArchive(
         verifiedEpochs: listVerifiedEpochs(archive.manifest),
       }),
     );
-    const joinInstruction =
-      members.length > 1 ? 'zk-entrypoint restore --join in every other member, then ' : '';
     printLines([
       `this member has the data as of ${describeRestorePoint(archive, options.atMs)}`,
       ...formatRestoreNotes(archive, caveats),
       ...describeQuarantine(quarantinePaths),
-      `next: run ${joinInstruction}zk-entrypoint release in each member`,
+      `next: ${describeRemainingSteps(members, without)}`,
     ]);
   });
 }

@@ -306,3 +306,35 @@ if (isLongTestRun)
       expect(await readAll(ensemble.members, '/after')).toEqual(['(no-node)', '(no-node)', '(no-node)']);
     },
   );
+
+if (isLongTestRun)
+  it.runIf(supportsDynamicMembership())(
+    'the advice of a refused `restore --join` keeps the writes that only this member has, while a voter stays down',
+    async () => {
+      const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+      onTestFinished(() => ensemble.close());
+      const [first, second, third] = ensemble.members;
+      await stop(second);
+      await waitForServingMembers(first, third);
+      await write(first, '/latest', 'acknowledged');
+      await stop(third);
+      await putMembersOnHold(first);
+      second.start();
+      await expect.poll(() => second.jvmPid()).toBeDefined();
+      expect(await first.run(['restore', '--join'])).toMatchObject({
+        exitCode: 78,
+        stderr: expect.stringMatching(/may have writes.*run zk-entrypoint backup here/),
+      });
+
+      const archive = join(ensemble.directory, 'zk.tar');
+      await runMemberCommand(first, 'backup', '--to', archive);
+      await putMembersOnHold(second);
+      for (const member of [first, second])
+        expect(await runMemberCommand(member, 'restore', archive, '--without', third.host)).toContain(
+          'make sure that 2 voters have restored this archive',
+        );
+      for (const member of [first, second]) await runMemberCommand(member, 'release');
+      await waitForServingMembers(first, second);
+      expect(await readAll([first, second], '/latest')).toEqual(['acknowledged', 'acknowledged']);
+    },
+  );
