@@ -281,6 +281,18 @@ describe('scale', () => {
     },
   );
 
+  it('after scaling up, removes the voters without a pod through a member that serves', async () => {
+    const cluster = new MemoryCluster({ zk: 3 });
+    // With `readiness: ruok`, zk-0 is Ready although it does not serve.
+    const ids = [0, 1, 2, 3, 4];
+    const members = ids.map((id) => ({ id, name: `zk-${id}`, votes: true, serves: id > 0 && id < 4 }));
+    const status = { quorum: { exists: true }, members, membership: { voters: ids, observers: [] } };
+    cluster.answer = (_, command) =>
+      command.includes(' status ') ? print(JSON.stringify(status)) : undefined;
+    expect((await cluster.run('scale 4')).exitCode).toBe(0);
+    expect(cluster.changes).toEqual(['scale zk 4', 'exec zk-1 zk-entrypoint scale 4']);
+  });
+
   it('with static membership, announces no removal', async () => {
     const cluster = Object.assign(new MemoryCluster({ zk: 1 }), { isStatic: true });
     cluster.members.add('zk-1').add('zk-2');

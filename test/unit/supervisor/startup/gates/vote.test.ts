@@ -70,6 +70,7 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
   const counts = { volumeReads: 0, peerQueries: 0, lookups: 0, pauses: 0 };
   const logLines: string[] = [];
   const waits: StartupWait[] = [];
+  const consentAnswers: (string | undefined)[] = [];
   let nowMs = 0;
   const abortController = new AbortController();
   const itemOrLast = <T>(list: readonly T[], index: number) => list[Math.min(index, list.length - 1)] as T;
@@ -98,7 +99,7 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
     consents: {
       takeToken: () =>
         counts.pauses === 0 ? undefined : scenario.consentToken?.(getConsentState(latestVolume)),
-      answer: () => undefined,
+      answer: (remedy) => void consentAnswers.push(remedy),
     },
     queryPeers: async () => {
       counts.peerQueries += 1;
@@ -131,7 +132,8 @@ async function runScenario(member: MemberDescription, scenario: Scenario) {
   const outcome = mayStart
     ? { isBootstrapping: state.decision.isBootstrapping, usedConsents: state.observation.usedConsents }
     : undefined;
-  return { outcome, counts, logLines, waits, codes: findingStore.findings.map(({ code }) => code) };
+  const codes = findingStore.findings.map(({ code }) => code);
+  return { outcome, counts, logLines, waits, consentAnswers, codes };
 }
 
 const NO_FILES: readonly string[] = [];
@@ -226,10 +228,12 @@ describe('the startup check that decides whether a member may vote', () => {
     },
   );
 
-  it('the finding about lost data names a missing headless Service before the consent token', async () => {
+  it('the finding about lost data and a refused consent name a missing headless Service before the consent token', async () => {
     const peerStates = [['unresolved', 'unresolved']] as const;
-    const { waits } = await start([NO_FILES], { peerStates }, { record: SERVED_WITH_THREE });
-    expect(waits[0]?.findings?.[0]?.remedy).toMatch(/^check that the headless Service zk-hs exists/);
+    const { waits, consentAnswers } = await start([NO_FILES], { peerStates }, { record: SERVED_WITH_THREE });
+    const advice = /^check that the headless Service zk-hs exists/;
+    expect(waits[0]?.findings?.[0]?.remedy).toMatch(advice);
+    expect(consentAnswers[0]).toMatch(advice);
   });
 
   it('a member without data may create a new ensemble while its peers are unreachable if the user confirms the risk with ZK_CONSENT', async () => {
