@@ -58,3 +58,33 @@ it('observers scale in both directions and down to zero, with and without rbac.c
   expect(await listJvms(ensemble)).toEqual(jvms);
   await writer.verifyNoWriteLost();
 });
+
+it('`kubectl zk scale` shrinks observers that have never joined, and removes one whose server is down', async () => {
+  const namespace = await useNamespace('broken-observers');
+  await namespace.helm('install', 'zk', 'chart', ...CHART_IMAGE_FLAGS);
+  const ensemble = new Ensemble(namespace, { name: 'zk-zookeeper', service: 'zk-zookeeper' });
+  await ensemble.waitUntilHealthy();
+  const [writer, jvms] = [await useWriter(ensemble), await listJvms(ensemble)];
+  const observers = 'statefulset/zk-zookeeper-observer';
+  const upgrade = (values: string) =>
+    namespace.helm('upgrade', 'zk', 'chart', '--reuse-values', `--set=${values}`);
+  const readReplicas = () => namespace.kubectl('get', observers, '--output=jsonpath={.spec.replicas}');
+  const readMembership = async () => (await ensemble.status()).membership;
+
+  // No node has this much memory, so the pods stay Pending.
+  await upgrade('observers.replicaCount=2,observers.resources.requests.memory=10Ti');
+  await namespace.kubectl('zk', 'scale', '1', 'observers', '--no-wait');
+  expect(await readReplicas()).toBe('1');
+
+  await upgrade('observers.replicaCount=1,observers.resources.requests.memory=256Mi');
+  await namespace.kubectl('delete', 'pod', 'zk-zookeeper-observer-100', '--ignore-not-found');
+  await eventually(async () =>
+    expect(await readMembership()).toMatchObject({ observers: [101], silent: [] }),
+  );
+  await namespace.kubectl('zk', 'hold', 'zk-zookeeper-observer-100');
+  await namespace.kubectl('zk', 'scale', '0', 'observers');
+  expect(await readReplicas()).toBe('0');
+  expect(await readMembership()).toMatchObject({ voters: [1, 2, 3], observers: [] });
+  expect(await listJvms(ensemble)).toEqual(jvms);
+  await writer.verifyNoWriteLost();
+});
