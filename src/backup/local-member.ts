@@ -4,6 +4,7 @@ import type { Member } from '../config/ensemble/member.ts';
 import type { ResolvedConfig } from '../config/resolve.ts';
 import type { ValidationInput } from '../config/validation/input.ts';
 import type { HistoryRecord } from '../quorum/history.ts';
+import { deriveRestoredHistoryId } from '../storage/history.ts';
 import type { VolumeContents } from '../storage/snapshot-findings.ts';
 import type { StateFileData } from '../storage/state-file.ts';
 import { formatZooKeeperVersion } from '../zookeeper/version.ts';
@@ -30,7 +31,10 @@ export interface RestoredState {
   /** The server ids of the voters that receive the restored data. */
   readonly votersWithData: readonly number[];
   readonly members: readonly Member[];
+  /** The id of the archive. It marks a restore that zk-entrypoint coordinates between the members. */
   readonly restoreId?: string;
+  /** The id of the archive in a manual restore, which has no `restoreId`. */
+  readonly archiveId?: string;
   readonly verifiedEpochs?: readonly number[] | undefined;
   /** Set by `kubectl zk restore`, which confirms the restore later. */
   readonly plan?: Pick<RestorePlan, 'pods' | 'source'>;
@@ -83,12 +87,8 @@ export function createRestoredStateFile(
  * Returns the identity of the history that begins with the restored data. Every restored member derives the same id, so
  * it needs no confirmation. A member that starts empty learns it from the leader.
  */
-function identifyRestoredHistory({ epoch, restoreId = '' }: RestoredState): HistoryRecord {
+function identifyRestoredHistory({ epoch, restoreId, archiveId }: RestoredState): HistoryRecord {
   if (epoch === 0) return { isHistoryConfirmed: false };
-  const archiveDigits = restoreId
-    .replaceAll(/[^0-9a-f]/g, '')
-    .padEnd(8, '0')
-    .slice(0, 8);
-  const id = `${archiveDigits}${epoch.toString(16).padStart(8, '0')}`;
+  const id = deriveRestoredHistoryId(restoreId ?? archiveId ?? '', epoch);
   return { history: { id, origin: 'restore', since: new Date().toISOString() }, isHistoryConfirmed: true };
 }

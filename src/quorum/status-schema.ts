@@ -43,6 +43,7 @@ const WaitingSchema = v.object({
       restored: v.number(),
       history: v.optional(v.string()),
       isHistoryConfirmed: v.optional(v.boolean()),
+      unservedSince: v.optional(v.string()),
       isDifferent: v.boolean(),
       timeline: lenient(TimelineSchema),
     }),

@@ -14,18 +14,22 @@ export interface HeldData {
   /** False while that id is provisional. Absent in earlier versions. */
   readonly isHistoryConfirmed?: boolean | undefined;
   readonly timeline?: Timeline | undefined;
+  /** When the data was restored, if this member has not served it yet. Absent in earlier versions. */
+  readonly unservedSince?: string | undefined;
   /** True if the data was just restored, or if the member has found that the others serve different data. */
   readonly isDifferent: boolean;
 }
 
 export function describeHeldData(stateData: StateFileData | undefined, currentEpoch: number): HeldData {
   const restore = getRestoreRecord(stateData, currentEpoch);
+  const isUnserved = restore?.hasServed === false;
   return {
     restored: restore?.epoch ?? 0,
     history: stateData?.history?.id,
     isHistoryConfirmed: stateData?.isHistoryConfirmed,
     timeline: readTimeline(stateData),
-    isDifferent: restore?.hasServed === false || stateData?.hasDiverged === true,
+    unservedSince: isUnserved ? stateData?.history?.since : undefined,
+    isDifferent: isUnserved || stateData?.hasDiverged === true,
   };
 }
 

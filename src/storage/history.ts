@@ -16,6 +16,15 @@ export const HistorySchema = v.object({
 
 export type History = Readonly<v.InferOutput<typeof HistorySchema>>;
 
+/** Returns the id of the history that begins when the archive with the given id is restored into `epoch`. */
+export function deriveRestoredHistoryId(archiveId: string, epoch: number): string {
+  const archiveDigits = archiveId
+    .replaceAll(/[^0-9a-f]/g, '')
+    .padEnd(8, '0')
+    .slice(0, 8);
+  return `${archiveDigits}${epoch.toString(16).padStart(8, '0')}`;
+}
+
 /** Returns the epoch in which a restored history began. The second half of its id is that epoch. */
 export function getRestoreEpochOf({ id }: Pick<History, 'id'>): number {
   return Number.parseInt(id.slice(8), 16);

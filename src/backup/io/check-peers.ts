@@ -8,6 +8,7 @@ import { readHoldFile } from '../../storage/io/marker-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { mayLoseWrites } from '../join-risk.ts';
 import type { LocalMember } from '../local-member.ts';
+import type { HeldPeer } from '../manual-restore.ts';
 import { getMemberPodName } from '../restore-plan.ts';
 
 const PEER_TIMEOUT_MS = 3_000;
@@ -24,19 +25,36 @@ async function queryPeer({ config: { settings } }: LocalMember, peer: Member): P
   return (await findSupervisor(peer, options, settings)).report;
 }
 
+function queryIncludedPeers(localMember: LocalMember, without: readonly string[]) {
+  const peers = listPeers(localMember).filter((peer) => !without.includes(getMemberPodName(peer)));
+  return Promise.all(
+    peers.map(async (peer) => ({ pod: getMemberPodName(peer), report: await queryPeer(localMember, peer) })),
+  );
+}
+
+/** Asks the peers that take part in a restore for their data. Only members on hold describe it. */
+export async function queryHeldPeers(
+  localMember: LocalMember,
+  without: readonly string[],
+): Promise<HeldPeer[]> {
+  const answers = await queryIncludedPeers(localMember, without);
+  return answers.flatMap(({ pod, report }) => {
+    const data = report?.entrypoint.waiting?.data;
+    return data === undefined ? [] : [{ ...data, pod }];
+  });
+}
+
 /**
  * Checks that every peer has been stopped with the `hold` command or has an empty volume. Otherwise a
  * majority with the old data could form a quorum and serve that data again.
  */
 export async function assertPeersOnHold(localMember: LocalMember, without: readonly string[]): Promise<void> {
-  const peers = listPeers(localMember).filter((peer) => !without.includes(getMemberPodName(peer)));
-  const reports = await Promise.all(peers.map((peer) => queryPeer(localMember, peer)));
-  const problems = peers.flatMap((peer, index) => {
-    const report = reports[index];
-    if (report === undefined) return [`${getMemberPodName(peer)} is unreachable`];
+  const answers = await queryIncludedPeers(localMember, without);
+  const problems = answers.flatMap(({ pod, report }) => {
+    if (report === undefined) return [`${pod} is unreachable`];
     return report.entrypoint.waiting?.kind === 'held' || report.member?.volume === 'empty'
       ? []
-      : [`${getMemberPodName(peer)} is not on hold`];
+      : [`${pod} is not on hold`];
   });
   if (problems.length > 0)
     throw new CliError(

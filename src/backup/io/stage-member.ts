@@ -12,6 +12,7 @@ import type { DataDirs } from '../../storage/data-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import type { ArchiveBytes, Manifest } from '../archive.ts';
 import type { LocalMember } from '../local-member.ts';
+import { findServedEpoch } from '../restore-plan.ts';
 import { checkMemberCanLoadArchive, chooseRestoreEpoch } from '../restore-requirements.ts';
 import { readMemberReport } from './member-report.ts';
 import { createRestoreInProgressError } from './replace-data.ts';
@@ -27,6 +28,8 @@ export interface StageMemberOptions {
    * Set if other members have already been restored. This member must then use the same archive id and epoch.
    */
   readonly expected?: { readonly id: string; readonly epoch: number } | undefined;
+  /** Replaces the default choice of the epoch, which considers only the archive and this member. */
+  chooseEpoch?(archiveId: string, highestKnownEpoch: number): Promise<number>;
   /** Returns additional reasons to reject the archive. */
   checkManifest?(manifest: Manifest): readonly string[];
 }
@@ -39,7 +42,7 @@ export interface StageMemberOptions {
 export async function stageMember(
   source: ArchiveBytes,
   localMember: LocalMember,
-  { atMs, members, expected, checkManifest }: StageMemberOptions,
+  { atMs, members, expected, chooseEpoch, checkManifest }: StageMemberOptions,
 ): Promise<{ readonly archive: VerifiedArchive; readonly epoch: number }> {
   const { settings } = localMember.config;
   const memberReport = readMemberReport(localMember);
@@ -57,8 +60,15 @@ export async function stageMember(
       assertNoRestoreProblems([
         'the other members were restored from a different archive; use the same archive for every member',
       ]);
+    const highestKnownEpoch = Math.max(
+      archive.manifest.epoch,
+      memberReport.epoch,
+      findServedEpoch([memberReport]),
+    );
     const epoch =
-      expected?.epoch ?? chooseRestoreEpoch(Math.max(archive.manifest.epoch, memberReport.epoch), Date.now());
+      expected?.epoch ??
+      (await chooseEpoch?.(archive.id, highestKnownEpoch)) ??
+      chooseRestoreEpoch(highestKnownEpoch, Date.now());
     stageNewEpoch(settings, {
       epoch,
       timeMs: Date.now(),

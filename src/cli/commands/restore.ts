@@ -6,7 +6,7 @@
 import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listVerifiedEpochs, type Manifest } from '../../backup/archive.ts';
-import { assertPeerHasData, assertPeersOnHold } from '../../backup/io/check-peers.ts';
+import { assertPeerHasData, assertPeersOnHold, queryHeldPeers } from '../../backup/io/check-peers.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { deleteQuarantine } from '../../backup/io/quarantine.ts';
 import {
@@ -23,7 +23,11 @@ import { discardStagedData, stageEmptyData } from '../../backup/io/stage.ts';
 import { assertNoRestoreProblems, lockStaging, stageMember } from '../../backup/io/stage-member.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import { createRestoredStateFile, type LocalMember } from '../../backup/local-member.ts';
-import { describeRemainingSteps } from '../../backup/manual-restore.ts';
+import {
+  chooseEpochWithPeers,
+  describeOtherRestores,
+  describeRemainingSteps,
+} from '../../backup/manual-restore.ts';
 import { checkArchiveEnsemble, checkMemberCanLoadArchive } from '../../backup/restore-requirements.ts';
 import { deriveEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { monotonicMs } from '../../platform/clock.ts';
@@ -122,12 +126,21 @@ async function restoreArchive(
   await prepareStaging(localMember);
   setPriority(19);
   await readRestoreInput({ path: file, atMs: options.atMs }, localMember, async ({ chunks, caveats }) => {
-    const { archive, epoch } = await stageMember(chunks, localMember, { ...options, members });
+    // The peers are asked once the archive is unpacked, because they may have been restored in the meantime.
+    const chooseEpoch = async (archiveId: string, highestKnownEpoch: number) =>
+      chooseEpochWithPeers(
+        archiveId,
+        highestKnownEpoch,
+        await queryHeldPeers(localMember, without),
+        Date.now(),
+      );
+    const { archive, epoch } = await stageMember(chunks, localMember, { ...options, members, chooseEpoch });
     const quarantinePaths = await replaceData(
       localMember,
       createRestoredStateFile(localMember, {
         epoch,
         members,
+        archiveId: archive.id,
         votersWithData: [config.ensemble.myid],
         verifiedEpochs: listVerifiedEpochs(archive.manifest),
       }),
@@ -136,6 +149,7 @@ async function restoreArchive(
       `this member has the data as of ${describeRestorePoint(archive, options.atMs)}`,
       ...formatRestoreNotes(archive, caveats),
       ...describeQuarantine(quarantinePaths),
+      ...describeOtherRestores(archive.id, epoch, await queryHeldPeers(localMember, without)),
       `next: ${describeRemainingSteps(members, without)}`,
     ]);
   });
@@ -197,8 +211,8 @@ async function replaceData(localMember: LocalMember, stateData: StateFileData): 
     const wasSupervised = (await queryLocalSupervisor(settings)) !== undefined;
     const quarantineName = await requestReplacement(settings, { record: stateData });
     await waitForReplacement(settings);
-    // A supervisor that is not on hold restarts. The next command, in another member, needs its status.
-    if (wasSupervised) await waitForSupervisor(localMember);
+    // The next command, in another member, needs the status of this one.
+    if (wasSupervised) await waitForCurrentStatus(localMember, stateData);
     return findQuarantinePaths(settings, quarantineName);
   } catch (error) {
     // The restore has failed, so delete the unpacked files. They take disk space that the server needs.
@@ -207,9 +221,21 @@ async function replaceData(localMember: LocalMember, stateData: StateFileData): 
   }
 }
 
-async function waitForSupervisor({ config: { settings } }: LocalMember): Promise<void> {
+/**
+ * Waits until /status describes the new data. A supervisor on hold reads its volume once a second, and one that is not
+ * on hold restarts.
+ */
+async function waitForCurrentStatus(
+  { config: { settings } }: LocalMember,
+  { history }: StateFileData,
+): Promise<void> {
   const deadlineMs = monotonicMs() + RESTART_TIMEOUT_MS;
-  while (monotonicMs() < deadlineMs && (await queryLocalSupervisor(settings)) === undefined) await sleep(200);
+  while (monotonicMs() < deadlineMs) {
+    const status = await queryLocalSupervisor(settings);
+    const heldData = status?.entrypoint.waiting?.data;
+    if (status !== undefined && (heldData === undefined || heldData.history === history?.id)) return;
+    await sleep(200);
+  }
 }
 
 /**

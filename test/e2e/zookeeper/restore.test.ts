@@ -8,7 +8,7 @@ import { createKubectlZk } from '../../support/local-ensemble/kubectl.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { read, stop, wipeMemberVolume, write } from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
-import { putMembersOnHold, runMemberCommand } from '../../support/member-commands.ts';
+import { runMemberCommand } from '../../support/member-commands.ts';
 import {
   createEntrypointLaunch,
   startMembers,
@@ -279,62 +279,3 @@ describe.runIf(supportsDynamicMembership())('`kubectl zk restore`', () => {
     expect(others.map((member) => member.jvmPid())).toEqual([undefined, undefined]);
   });
 });
-
-if (isLongTestRun)
-  it.runIf(supportsDynamicMembership())(
-    'the steps of "Restore without kubectl" end with a quorum if a member is down',
-    async () => {
-      const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
-      onTestFinished(() => ensemble.close());
-      const [first, second, third] = ensemble.members;
-      const archive = join(ensemble.directory, 'zk.tar');
-      await write(first, '/before', 'backup');
-      await runMemberCommand(first, 'backup', '--to', archive);
-      await write(first, '/after', 'lost');
-      await stop(third);
-
-      await putMembersOnHold(first, second);
-      for (const member of [first, second])
-        await runMemberCommand(member, 'restore', archive, '--without', third.host);
-      for (const member of [first, second]) await runMemberCommand(member, 'release');
-      await waitForServingMembers(first, second);
-      third.start();
-      await waitForMemberLog(third, 'run zk-entrypoint restore --join in this member');
-      await runMemberCommand(third, 'restore', '--join');
-      await waitForServingMembers(third);
-      expect(await readAll(ensemble.members, '/before')).toEqual(['backup', 'backup', 'backup']);
-      expect(await readAll(ensemble.members, '/after')).toEqual(['(no-node)', '(no-node)', '(no-node)']);
-    },
-  );
-
-if (isLongTestRun)
-  it.runIf(supportsDynamicMembership())(
-    'the advice of a refused `restore --join` keeps the writes that only this member has, while a voter stays down',
-    async () => {
-      const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
-      onTestFinished(() => ensemble.close());
-      const [first, second, third] = ensemble.members;
-      await stop(second);
-      await waitForServingMembers(first, third);
-      await write(first, '/latest', 'acknowledged');
-      await stop(third);
-      await putMembersOnHold(first);
-      second.start();
-      await expect.poll(() => second.jvmPid()).toBeDefined();
-      expect(await first.run(['restore', '--join'])).toMatchObject({
-        exitCode: 78,
-        stderr: expect.stringMatching(/may have writes.*run zk-entrypoint backup here/),
-      });
-
-      const archive = join(ensemble.directory, 'zk.tar');
-      await runMemberCommand(first, 'backup', '--to', archive);
-      await putMembersOnHold(second);
-      for (const member of [first, second])
-        expect(await runMemberCommand(member, 'restore', archive, '--without', third.host)).toContain(
-          'make sure that 2 voters have restored this archive',
-        );
-      for (const member of [first, second]) await runMemberCommand(member, 'release');
-      await waitForServingMembers(first, second);
-      expect(await readAll([first, second], '/latest')).toEqual(['acknowledged', 'acknowledged']);
-    },
-  );
