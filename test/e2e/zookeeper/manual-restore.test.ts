@@ -69,6 +69,14 @@ describe.runIf(supportsDynamicMembership())('a manual restore in two of three vo
     await waitForMemberLog(second, 'ZK-PEER-016');
     expect(second.jvmPid()).toBeUndefined();
   });
+
+  it('does not use an epoch again whose data has served and is now in a quarantine', async () => {
+    await putMembersOnHold(first, second);
+    const epochAfterServedData = readMemberStateFile(second).restored;
+    await runMemberCommand(second, 'restore', '--join');
+    await restore(second, 'older', first);
+    expect(readMemberStateFile(second).restored).toBeGreaterThanOrEqual(epochAfterServedData);
+  });
 });
 
 if (isLongTestRun)
