@@ -44,7 +44,7 @@ export function describeOtherRestores(
     .filter(({ history, unservedSince }) => unservedSince !== undefined && history !== ownHistory)
     .map(({ pod, restored }) =>
       restored < epoch
-        ? `warning: ${pod} has an earlier restore that does not match this one; restore this archive there too, or run ${JOIN} there`
+        ? `warning: ${pod} has an earlier restore that does not match this one; restore this archive there too`
         : `warning: ${pod} was restored at the same time, and does not match this member; run this command again`,
     );
 }

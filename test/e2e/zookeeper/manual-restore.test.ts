@@ -59,6 +59,14 @@ describe.runIf(supportsDynamicMembership())('a manual restore in two of three vo
     expect(await readAll([first, second], '/newer')).toEqual(['newer', 'newer']);
   });
 
+  it('does not use an epoch again whose data has served and is now in a quarantine', async () => {
+    await putMembersOnHold(first, second);
+    await restore(first, 'older');
+    await runMemberCommand(second, 'restore', '--join');
+    await restore(second, 'older', first);
+    expect(readMemberStateFile(second).restored).toBe(readMemberStateFile(first).restored);
+  });
+
   it('forms no quorum from different archives that the members restored without knowing of each other', async () => {
     await putMembersOnHold(first, second);
     await restore(first, 'newer', second);
@@ -68,14 +76,6 @@ describe.runIf(supportsDynamicMembership())('a manual restore in two of three vo
     await runMemberCommand(second, 'release');
     await waitForMemberLog(second, 'ZK-PEER-016');
     expect(second.jvmPid()).toBeUndefined();
-  });
-
-  it('does not use an epoch again whose data has served and is now in a quarantine', async () => {
-    await putMembersOnHold(first, second);
-    const epochAfterServedData = readMemberStateFile(second).restored;
-    await runMemberCommand(second, 'restore', '--join');
-    await restore(second, 'older', first);
-    expect(readMemberStateFile(second).restored).toBeGreaterThanOrEqual(epochAfterServedData);
   });
 });
 
