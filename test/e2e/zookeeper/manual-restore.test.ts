@@ -76,6 +76,13 @@ describe.runIf(supportsDynamicMembership())('a manual restore in two of three vo
     await runMemberCommand(second, 'release');
     await waitForMemberLog(second, 'ZK-PEER-016');
     expect(second.jvmPid()).toBeUndefined();
+
+    // Repeating the restore in both members resolves the conflict.
+    await putMembersOnHold(first, second);
+    expect(await restore(second, 'older')).toContain('restore this archive there too');
+    await restore(first, 'older');
+    await releaseBoth();
+    expect(await readAll([first, second], '/newer')).toEqual(['(no-node)', '(no-node)']);
   });
 });
 
@@ -135,5 +142,32 @@ if (isLongTestRun)
       for (const member of [first, second]) await runMemberCommand(member, 'release');
       await waitForServingMembers(first, second);
       expect(await readAll([first, second], '/latest')).toEqual(['acknowledged', 'acknowledged']);
+    },
+  );
+
+if (isLongTestRun)
+  it.runIf(supportsDynamicMembership())(
+    'with one of five voters down, three restore the archive and the fourth joins them',
+    async () => {
+      const ensemble = await startMembers({ size: 5, launch: createEntrypointLaunch() });
+      onTestFinished(() => ensemble.close());
+      const [first, second, third, joining, down] = ensemble.members;
+      const running = [first, second, third, joining];
+      const archive = join(ensemble.directory, 'zk.tar');
+      await write(first, '/before', 'backup');
+      await runMemberCommand(first, 'backup', '--to', archive);
+      await write(first, '/after', 'lost');
+      await stop(down);
+
+      await putMembersOnHold(...running);
+      for (const member of [first, second, third])
+        expect(await runMemberCommand(member, 'restore', archive, '--without', down.host)).toContain(
+          'make sure that 3 voters have restored this archive',
+        );
+      await runMemberCommand(joining, 'restore', '--join');
+      for (const member of running) await runMemberCommand(member, 'release');
+      await waitForServingMembers(...running);
+      expect(await readAll(running, '/before')).toEqual(running.map(() => 'backup'));
+      expect(await readAll(running, '/after')).toEqual(running.map(() => '(no-node)'));
     },
   );
