@@ -32,7 +32,7 @@ function queryIncludedPeers(localMember: LocalMember, without: readonly string[]
   );
 }
 
-/** Asks the peers that take part in a restore for their data. Only members on hold describe it. */
+/** Returns what the peers on hold report about their volumes. Peers that are excluded or do not respond are left out. */
 export async function queryHeldPeers(
   localMember: LocalMember,
   without: readonly string[],
