@@ -1,16 +1,18 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { LAUNCHER_PATH } from '../../support/run-program.ts';
-import { type Container, startContainer } from '../../support/supervised-process.ts';
+import { type Container, findFreePortString, startContainer } from '../../support/supervised-process.ts';
 import { buildMemberEnv, buildStateFile, createEnsemble, createVolumeWithData } from './members.ts';
 
 /** Starts a leader (zk-0) and two followers. `planRestart` asks one of them for the step that restarts a pod. */
 async function startEnsemble() {
   const ensemble = await createEnsemble();
+  // Members expect their peers on their own client port. Otherwise they see only /status, which lags behind the server.
+  const sharedPort = { ZK_CLIENT_PORT: await findFreePortString() };
   const members = ([1, 2, 3] as const).map((id) =>
     startContainer(
       { mode: id === 1 ? 'leader' : 'follower' },
-      { ...buildMemberEnv(ensemble, {}, id), ...createVolumeWithData(buildStateFile({ id })) },
+      { ...buildMemberEnv(ensemble, sharedPort, id), ...createVolumeWithData(buildStateFile({ id })) },
     ),
   ) as [Container, Container, Container];
   for (const member of members) await member.waitUntilResponding();
