@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { createLocalEnsemble } from '../../support/local-ensemble/ensemble.ts';
 import type { LocalMember } from '../../support/local-ensemble/member.ts';
 import { read, readMemberStateFile, stop, write } from '../../support/local-ensemble/member-actions.ts';
 import { isLongTestRun } from '../../support/long.ts';
@@ -88,28 +89,31 @@ describe.runIf(supportsDynamicMembership())('a manual restore in two of three vo
 
 if (isLongTestRun)
   it.runIf(supportsDynamicMembership())(
-    'the steps of "Restore without kubectl" end with a quorum if a member is down',
+    'the steps of "Restore without kubectl" end with a quorum and its observer if a voter is down',
     async () => {
-      const ensemble = await startMembers({ size: 3, launch: createEntrypointLaunch() });
+      const ensemble = await createLocalEnsemble({ size: 4, observers: 1, launch: createEntrypointLaunch() });
       onTestFinished(() => ensemble.close());
-      const [first, second, third] = ensemble.members;
+      const [first, second, third, observer] = ensemble.members;
+      for (const member of ensemble.members) member.start();
+      await waitForServingMembers(...ensemble.members);
       const archive = join(ensemble.directory, 'zk.tar');
       await write(first, '/before', 'backup');
       await runMemberCommand(first, 'backup', '--to', archive);
       await write(first, '/after', 'lost');
       await stop(third);
 
-      await putMembersOnHold(first, second);
+      await putMembersOnHold(first, second, observer);
       for (const member of [first, second])
         await runMemberCommand(member, 'restore', archive, '--without', third.host);
-      for (const member of [first, second]) await runMemberCommand(member, 'release');
-      await waitForServingMembers(first, second);
+      await runMemberCommand(observer, 'restore', '--join');
+      for (const member of [first, second, observer]) await runMemberCommand(member, 'release');
+      await waitForServingMembers(first, second, observer);
       third.start();
       await waitForMemberLog(third, 'run zk-entrypoint restore --join in this member');
       await runMemberCommand(third, 'restore', '--join');
       await waitForServingMembers(third);
-      expect(await readAll(ensemble.members, '/before')).toEqual(['backup', 'backup', 'backup']);
-      expect(await readAll(ensemble.members, '/after')).toEqual(['(no-node)', '(no-node)', '(no-node)']);
+      expect(await readAll(ensemble.members, '/before')).toEqual(Array(4).fill('backup'));
+      expect(await readAll(ensemble.members, '/after')).toEqual(Array(4).fill('(no-node)'));
     },
   );
 
