@@ -10,8 +10,30 @@ export interface JoiningMember {
   readonly data: HeldData & { readonly epoch: number };
 }
 
+/** Checks whether the local member could get data from this peer, or from its leader. An observer never becomes the leader. */
+export function isSource(peer: Status, { voters }: JoiningMember): boolean {
+  if (isServing(peer)) return true;
+  const id = getReportedId(peer);
+  if (id !== undefined && !voters.includes(id)) return false;
+  const { waiting } = peer.entrypoint;
+  // Earlier versions do not report `hasData` for a member on hold, so it is assumed to have data.
+  if (waiting?.kind === 'held') return waiting.hasData !== false;
+  return peer.zookeeper?.mode !== undefined || peer.member?.volume === 'data';
+}
+
 /**
- * `peers` are the reports of the other members that have data. The operator may join a peer that serves, or that
+ * Checks whether the local member has restored an archive that it has never served, and the others have gone on without
+ * it: they serve, or they have the same restore or a later one.
+ */
+export function isRestoreOvertaken({ data }: JoiningMember, peers: readonly Status[]): boolean {
+  return (
+    data.unservedSince !== undefined &&
+    peers.some((peer) => isServing(peer) || (describeData(peer)?.restored ?? 0) >= data.restored)
+  );
+}
+
+/**
+ * `peers` are the reports that pass `isSource`. The operator may join a peer that serves, or that
  * has different data, such as a restored archive. Any other peer is a replica that may lack the latest local writes.
  */
 export function mayLoseWrites(local: JoiningMember, peers: readonly Status[]): boolean {

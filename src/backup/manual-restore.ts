@@ -70,5 +70,5 @@ export function describeRemainingSteps(members: readonly Member[], without: read
   // A member without data does not vote while a voter is missing, so the restored members must be a quorum by themselves.
   if (includedCount < voters.length && includedCount >= quorum)
     return `because a voter is excluded, make sure that ${quorum} voters have restored this archive; then run ${JOIN} in the members that are up and have not restored it, and ${RELEASE}`;
-  return `run ${JOIN} in every other member, then ${RELEASE}`;
+  return `run ${JOIN} in every member that has not restored this archive, then ${RELEASE}`;
 }

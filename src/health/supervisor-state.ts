@@ -142,8 +142,9 @@ export interface WaitingStatus {
    * - `held`: an operator put the member in maintenance mode with the `hold` command.
    * - `repair`: the member waits until it is safe to move its corrupt data aside.
    * - `lock`: the member waits for the lock on its data volume.
+   * - `diverged`: the member was restored, but the others serve the data from before that restore.
    */
-  readonly kind?: 'held' | 'repair' | 'lock';
+  readonly kind?: 'held' | 'repair' | 'lock' | 'diverged';
   /**
    * Whether the volume has data. The field is set only for a member in maintenance mode (the `hold` command), because
    * such a member reports nothing else about its volume.

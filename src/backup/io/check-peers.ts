@@ -6,15 +6,15 @@ import { parseCurrentEpoch } from '../../storage/epochs.ts';
 import { describeHeldData } from '../../storage/held-data.ts';
 import { readHoldFile } from '../../storage/io/marker-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { mayLoseWrites } from '../join-risk.ts';
+import { isRestoreOvertaken, isSource, mayLoseWrites } from '../join-risk.ts';
 import type { LocalMember } from '../local-member.ts';
 import type { HeldPeer } from '../manual-restore.ts';
-import { getMemberPodName } from '../restore-plan.ts';
+import { getMemberPodName, listVoterIds } from '../restore-plan.ts';
 
 const PEER_TIMEOUT_MS = 3_000;
 const STALE_STATUS_MS = 5_000;
 const RESTORE_ADVICE =
-  'restore an archive in one member first; to keep the data of this member, run zk-entrypoint backup here and restore that archive';
+  'restore an archive in one voter first; to keep the data of this member, run zk-entrypoint backup here and restore that archive';
 
 function listPeers({ members, config }: LocalMember): Member[] {
   return members.filter(({ id }) => id !== config.ensemble.myid);
@@ -32,12 +32,7 @@ function queryIncludedPeers(localMember: LocalMember, without: readonly string[]
   );
 }
 
-/** Returns what the peers on hold report about their volumes. Peers that are excluded or do not respond are left out. */
-export async function queryHeldPeers(
-  localMember: LocalMember,
-  without: readonly string[],
-): Promise<HeldPeer[]> {
-  const answers = await queryIncludedPeers(localMember, without);
+function listHeldPeers(answers: Awaited<ReturnType<typeof queryIncludedPeers>>): HeldPeer[] {
   return answers.flatMap(({ pod, report }) => {
     const data = report?.entrypoint.waiting?.data;
     return data === undefined ? [] : [{ ...data, pod }];
@@ -45,10 +40,27 @@ export async function queryHeldPeers(
 }
 
 /**
- * Checks that every peer has been stopped with the `hold` command or has an empty volume. Otherwise a
- * majority with the old data could form a quorum and serve that data again.
+ * Returns what the peers on hold report about their volumes. For a peer that does not respond, for example because its
+ * container is restarting, its entry in `earlier` still counts.
  */
-export async function assertPeersOnHold(localMember: LocalMember, without: readonly string[]): Promise<void> {
+export async function queryHeldPeers(
+  localMember: LocalMember,
+  without: readonly string[],
+  earlier: readonly HeldPeer[],
+): Promise<HeldPeer[]> {
+  const answers = await queryIncludedPeers(localMember, without);
+  const silentPods = answers.filter(({ report }) => report === undefined).map(({ pod }) => pod);
+  return [...listHeldPeers(answers), ...earlier.filter(({ pod }) => silentPods.includes(pod))];
+}
+
+/**
+ * Checks that every peer has been stopped with the `hold` command or has an empty volume. Otherwise a
+ * majority with the old data could form a quorum and serve that data again. Returns the peers on hold.
+ */
+export async function assertPeersOnHold(
+  localMember: LocalMember,
+  without: readonly string[],
+): Promise<HeldPeer[]> {
   const answers = await queryIncludedPeers(localMember, without);
   const problems = answers.flatMap(({ pod, report }) => {
     if (report === undefined) return [`${pod} is unreachable`];
@@ -61,6 +73,7 @@ export async function assertPeersOnHold(localMember: LocalMember, without: reado
       ExitCode.noAnswer,
       `the other members could bring the old data back, because ${problems.join(', ')}: run zk-entrypoint hold --without-quorum in every member, and list members that are down with --without`,
     );
+  return listHeldPeers(answers);
 }
 
 /**
@@ -70,48 +83,47 @@ export async function assertPeersOnHold(localMember: LocalMember, without: reado
 export async function assertPeerHasData(localMember: LocalMember): Promise<void> {
   const { settings, ensemble } = localMember.config;
   const peers = listPeers(localMember);
+  const epoch = parseCurrentEpoch(localMember.contents.epochs);
+  const joiningMember = {
+    id: ensemble.myid,
+    voters: listVoterIds(localMember.members),
+    data: { ...describeHeldData(localMember.stateData, epoch), epoch },
+  };
+  const querySources = async () => {
+    // If the health port is disabled, the peers cannot be queried.
+    if (settings.healthPort === 0) return [];
+    const reports = await Promise.all(peers.map((peer) => queryPeer(localMember, peer)));
+    return reports
+      .filter((report) => report !== undefined)
+      .filter((report) => isSource(report, joiningMember));
+  };
+  let sources = await querySources();
   const { members = [] } = localMember.stateData ?? {};
-  const isOnlyCopy = members.length === 1 && members[0] === ensemble.myid;
+  const isOnlyCopy =
+    members.length === 1 && members[0] === ensemble.myid && !isRestoreOvertaken(joiningMember, sources);
   if (peers.length === 0 || (isOnlyCopy && readHoldFile(settings.dataDir) !== undefined))
     throw new CliError(
       ExitCode.refused,
       'only this member has the data of the ensemble: run restore --join in the other members instead',
     );
-  // If the health port is disabled, the peers cannot be queried and the check is skipped. The data is still
-  // in the quarantine afterwards, and this member never bootstraps an empty ensemble.
+  // Without peers to ask, the data is still in the quarantine afterwards, and this member never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;
-  const epoch = parseCurrentEpoch(localMember.contents.epochs);
-  const joiningMember = {
-    id: ensemble.myid,
-    voters: localMember.members.filter(({ role }) => role === 'participant').map(({ id }) => id),
-    data: { ...describeHeldData(localMember.stateData, epoch), epoch },
-  };
   const isRisky = (reports: readonly Status[]) =>
     localMember.hasData && mayLoseWrites(joiningMember, reports);
-  const queryPeersWithData = async () =>
-    (await Promise.all(peers.map((peer) => queryPeer(localMember, peer)))).filter(mayHaveData);
-  let peersWithData = await queryPeersWithData();
   // A member on hold reads its volume once a second, so it may not report a restore that has just finished.
   const deadlineMs = Date.now() + STALE_STATUS_MS;
-  while ((peersWithData.length === 0 || isRisky(peersWithData)) && Date.now() < deadlineMs) {
+  while ((sources.length === 0 || isRisky(sources)) && Date.now() < deadlineMs) {
     await sleep(STALE_STATUS_MS / 20);
-    peersWithData = await queryPeersWithData();
+    sources = await querySources();
   }
-  if (peersWithData.length === 0)
+  if (sources.length === 0)
     throw new CliError(
       ExitCode.refused,
-      `no other reachable member has data, so the data of this member was not removed: ${RESTORE_ADVICE}`,
+      `no other reachable voter has data, so the data of this member was not removed: ${RESTORE_ADVICE}`,
     );
-  if (isRisky(peersWithData))
+  if (isRisky(sources))
     throw new CliError(
       ExitCode.refused,
-      `no member has been restored, so the data of this member was not removed: it may have writes that the reachable members lack; start or release the other members and wait until they serve, or ${RESTORE_ADVICE}`,
+      `no voter has been restored, so the data of this member was not removed: it may have writes that the reachable members lack; start or release the other members and wait until they serve, or ${RESTORE_ADVICE}`,
     );
-}
-
-function mayHaveData(report: Status | undefined): report is Status {
-  // Older versions of zk-entrypoint do not report `hasData` for a member that the `hold` command has stopped.
-  // If the field is missing, assume that the member has data.
-  if (report?.entrypoint.waiting?.kind === 'held') return report.entrypoint.waiting.hasData !== false;
-  return report?.zookeeper?.mode !== undefined || report?.member?.volume === 'data';
 }

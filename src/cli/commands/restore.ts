@@ -121,19 +121,21 @@ async function restoreArchive(
   without: readonly string[],
 ): Promise<void> {
   const { members, config } = localMember;
+  if (members.some(({ id, role }) => id === config.ensemble.myid && role === 'observer'))
+    throw new CliError(
+      ExitCode.refused,
+      'this member is an observer, which cannot pass data to the others: restore the archive in a voter, and then run zk-entrypoint restore --join here',
+    );
   await assertNotRunning(localMember);
-  await assertPeersOnHold(localMember, without);
+  let peers = await assertPeersOnHold(localMember, without);
   await prepareStaging(localMember);
   setPriority(19);
   await readRestoreInput({ path: file, atMs: options.atMs }, localMember, async ({ chunks, caveats }) => {
-    // The peers are asked once the archive is unpacked, because they may have been restored in the meantime.
-    const chooseEpoch = async (archiveId: string, highestKnownEpoch: number) =>
-      chooseEpochWithPeers(
-        archiveId,
-        highestKnownEpoch,
-        await queryHeldPeers(localMember, without),
-        Date.now(),
-      );
+    // The peers are asked again once the archive is unpacked, because they may have been restored in the meantime.
+    const chooseEpoch = async (archiveId: string, highestKnownEpoch: number) => {
+      peers = await queryHeldPeers(localMember, without, peers);
+      return chooseEpochWithPeers(archiveId, highestKnownEpoch, peers, Date.now());
+    };
     const { archive, epoch } = await stageMember(chunks, localMember, { ...options, members, chooseEpoch });
     const quarantinePaths = await replaceData(
       localMember,
@@ -149,7 +151,7 @@ async function restoreArchive(
       `this member has the data as of ${describeRestorePoint(archive, options.atMs)}`,
       ...formatRestoreNotes(archive, caveats),
       ...describeQuarantine(quarantinePaths),
-      ...describeOtherRestores(archive.id, epoch, await queryHeldPeers(localMember, without)),
+      ...describeOtherRestores(archive.id, epoch, await queryHeldPeers(localMember, without, peers)),
       `next: ${describeRemainingSteps(members, without)}`,
     ]);
   });

@@ -30,7 +30,7 @@ export type BootstrapDecision =
   | { readonly kind: 'wait'; readonly hasLostData: boolean; readonly message: string };
 
 const NO_RESTORED_DATA_MESSAGE =
-  'this member waits for restored data, but no member has any: stop all members with zk-entrypoint hold, and run zk-entrypoint restore with an archive in one of them';
+  'this member waits for restored data, but no member has any: stop all members with zk-entrypoint hold, and run zk-entrypoint restore with an archive in one voter';
 
 /**
  * Decides whether a member without data may start. The goal is to prevent a majority of empty members from

@@ -206,7 +206,7 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
         exitCode: 78,
         stderr: expect.stringContaining(message),
       });
-    await expectJoinRefused(first, 'no member has been restored');
+    await expectJoinRefused(first, 'no voter has been restored');
     await runMemberCommand(third, 'restore', archive);
     for (const member of [first, second]) await runMemberCommand(member, 'restore', '--join');
     await expectJoinRefused(third, 'only this member has the data');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mayLoseWrites } from '../../../src/backup/join-risk.ts';
+import { isRestoreOvertaken, isSource, mayLoseWrites } from '../../../src/backup/join-risk.ts';
 
 it.each([
   ['one of two voters joins the other', [1, 2], [2], false],
@@ -11,4 +11,33 @@ it.each([
   const local = { id: 1, voters, data: { restored: 0, isDifferent: false, epoch: 1 } };
   const peers = peerIds.map((id) => ({ entrypoint: {}, member: { id, volume: 'data' } }));
   expect(mayLoseWrites(local, peers as never)).toBe(isRisky);
+});
+
+const onHold = (myid: number, restored: number) => ({
+  entrypoint: { myid, waiting: { kind: 'held', hasData: true, data: { restored, isDifferent: true } } },
+});
+const serving = (myid: number, mode: string) => ({ entrypoint: { myid }, zookeeper: { mode } });
+const restoredMember = (unservedSince?: string) => ({
+  id: 1,
+  voters: [1, 2, 3],
+  data: { restored: 2_000, epoch: 2_000, isDifferent: true, unservedSince },
+});
+
+it.each([
+  ['a voter on hold', onHold(2, 1_000), true],
+  ['an observer on hold', onHold(101, 1_000), false],
+  ['an observer that serves, and so has a leader', serving(101, 'observer'), true],
+])('whether a member can get its data from %s', (_, peer, expected) => {
+  expect(isSource(peer as never, restoredMember())).toBe(expected);
+});
+
+it.each([
+  ['a peer serves', serving(2, 'leader'), true],
+  ['a peer has the same restore', onHold(2, 2_000), true],
+  ['a peer has a later restore', onHold(2, 3_000), true],
+  ['a peer has an earlier restore', onHold(2, 1_000), false],
+  ['a peer was never restored', onHold(2, 0), false],
+])('whether a restored member may give up its data if %s', (_, peer, expected) => {
+  expect(isRestoreOvertaken(restoredMember('2027-01-01T00:00:00Z'), [peer as never])).toBe(expected);
+  expect(isRestoreOvertaken(restoredMember(), [peer as never])).toBe(false);
 });

@@ -23,7 +23,6 @@ import type { StartupWait } from '../waiting.ts';
  * short, because the members normally switch within moments of each other, and every delay adds to the downtime.
  */
 const PEER_RESTORE_POLL_INTERVAL_MS = 200;
-const DIVERGED_REASON = 'diverged';
 const INTERRUPTED_RESTORE_REMEDY =
   'if kubectl zk restore or recover was interrupted, run the same command again; kubectl zk restore --undo instead cancels the restore of an archive';
 
@@ -42,7 +41,11 @@ export function createRestoreGate(onDiverged: () => void): Gate {
       const isUnknown = peer.status === undefined && (peer.isTimedOut || peer.isOnHold);
       return (isUnknown && previousResponses.find(({ member }) => member.id === peer.member.id)) || peer;
     });
-    return getRestoreEpoch({ ...observation, responses: previousResponses });
+    // A peer that has seen the others serve without its restore waits for the operator, and must not block them.
+    const responses = previousResponses.filter(
+      ({ report }) => report?.entrypoint.waiting?.kind !== 'diverged',
+    );
+    return getRestoreEpoch({ ...observation, responses });
   };
 
   const findReasonToWait = (observation: Observation): StartupWait | undefined => {
@@ -68,12 +71,12 @@ export function createRestoreGate(onDiverged: () => void): Gate {
       `this member was restored from a backup, but the others serve the data from before the restore, with ${preRestoreLeader} as leader`,
       'to keep the data of this member, run zk-entrypoint hold --without-quorum in every member, then zk-entrypoint restore --join in the others, then run zk-entrypoint release in every member; to keep the data of the others, run zk-entrypoint restore --join in this member',
     );
-    return { ...wait, reason: DIVERGED_REASON };
+    return { ...wait, reason: 'diverged', kind: 'diverged' };
   };
 
   return (observation) => {
     const wait = findReasonToWait(observation);
-    if (wait?.reason === DIVERGED_REASON) onDiverged();
+    if (wait?.kind === 'diverged') onDiverged();
     return wait === undefined ? PASS : { kind: 'wait', wait };
   };
 }

@@ -111,6 +111,14 @@ it('a member with old data keeps waiting while the restored peer is slow to answ
   ]);
 });
 
+it('a member ignores the restore of a peer that has seen the others serve without it, also once that peer is on hold', async () => {
+  const neverRestored = observeMember(OLD_EPOCH, 'served', { restored: undefined, restore: undefined });
+  const report = { entrypoint: { waiting: { kind: 'diverged' } } } as never;
+  const diverged = createPeer(2, { ensemble: 'zk', domain: null, restored: RESTORE_EPOCH }, { report });
+  const onHold = createPeer(2, undefined, { isOnHold: true });
+  expect(await runGate(neverRestored, [diverged], [onHold])).toEqual([PASSES, PASSES]);
+});
+
 it('a member gives up its data for a restore only when a quorum serves the restored data', () => {
   const { member, volume } = observeMember(OLD_EPOCH, 'served', { id: 1, ensemble: MEMBER.ensembleName });
   const status = {
