@@ -13,9 +13,11 @@ export interface JoiningMember {
 /** Checks whether the local member could get data from this peer, or from its leader. An observer never becomes the leader. */
 export function isSource(peer: Status, { voters }: JoiningMember): boolean {
   if (isServing(peer)) return true;
+  const { waiting } = peer.entrypoint;
+  // Only a voter restores an archive, even if the local member has missed its promotion.
+  if (waiting?.data?.unservedSince !== undefined) return true;
   const id = getReportedId(peer);
   if (id !== undefined && !voters.includes(id)) return false;
-  const { waiting } = peer.entrypoint;
   // Earlier versions do not report `hasData` for a member on hold, so it is assumed to have data.
   if (waiting?.kind === 'held') return waiting.hasData !== false;
   return peer.zookeeper?.mode !== undefined || peer.member?.volume === 'data';
@@ -23,12 +25,12 @@ export function isSource(peer: Status, { voters }: JoiningMember): boolean {
 
 /**
  * Checks whether the local member has restored an archive that it has never served, and the others have gone on without
- * it: they serve, or they have the same restore or a later one.
+ * it: they serve, or they have a later restore.
  */
 export function isRestoreOvertaken({ data }: JoiningMember, peers: readonly Status[]): boolean {
   return (
     data.unservedSince !== undefined &&
-    peers.some((peer) => isServing(peer) || (describeData(peer)?.restored ?? 0) >= data.restored)
+    peers.some((peer) => isServing(peer) || (describeData(peer)?.restored ?? 0) > data.restored)
   );
 }
 

@@ -426,7 +426,7 @@ export const commandDefinitions = {
     createMemberCommand('restore', {
       summary: 'replace the data of one member that is on hold; kubectl zk restore restores a whole ensemble',
       description:
-        'Restores an ensemble manually. First stop every member with the hold command. Restore the archive in one member, and run ' +
+        'Restores an ensemble manually. First stop every member with the hold command. Restore the archive in one voter, and run ' +
         'restore --join in the others. Then run the release command in every member. The old data is moved to a quarantine ' +
         'directory, and every session expires.',
       example: 'kubectl exec -i zk-0 -- zk-entrypoint restore - < zk.tar',

@@ -83,6 +83,11 @@ export async function assertPeersOnHold(
 export async function assertPeerHasData(localMember: LocalMember): Promise<void> {
   const { settings, ensemble } = localMember.config;
   const peers = listPeers(localMember);
+  if (peers.length === 0)
+    throw new CliError(
+      ExitCode.refused,
+      'this is the only member, so there is no other from which it could sync',
+    );
   const epoch = parseCurrentEpoch(localMember.contents.epochs);
   const joiningMember = {
     id: ensemble.myid,
@@ -101,10 +106,10 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
   const { members = [] } = localMember.stateData ?? {};
   const isOnlyCopy =
     members.length === 1 && members[0] === ensemble.myid && !isRestoreOvertaken(joiningMember, sources);
-  if (peers.length === 0 || (isOnlyCopy && readHoldFile(settings.dataDir) !== undefined))
+  if (isOnlyCopy && readHoldFile(settings.dataDir) !== undefined)
     throw new CliError(
       ExitCode.refused,
-      'only this member has the data of the ensemble: run restore --join in the other members instead',
+      'the ensemble may need the data of this member, so it was not removed: to keep it, run restore --join only in members that have not restored an archive; to keep the data of the others instead, release them, and run this command again once they serve',
     );
   // Without peers to ask, the data is still in the quarantine afterwards, and this member never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;

@@ -47,6 +47,8 @@ import { readTimeFlag } from '../time-flag.ts';
 const RESTART_TIMEOUT_MS = 20_000;
 /** The reason with which the kubectl-zk of earlier versions puts every member on hold before it runs `restore`. */
 const OLD_PLUGIN_HOLD_REASON = 'restore';
+const OBSERVER_ADVICE =
+  'this member is an observer, which cannot pass data to the others: restore the archive in a voter, and then run zk-entrypoint restore --join here';
 
 interface ArchiveOptions {
   readonly atMs: number | undefined;
@@ -109,9 +111,14 @@ async function checkArchive(
       ...checkManifest(archive.manifest),
       ...checkMemberCanLoadArchive(archive.manifest, archive.contents, readMemberReport(localMember)),
     ]);
-    const successMessage = `this member can restore the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
+    const successMessage = `this member can ${isObserver(localMember) ? 'load' : 'restore'} the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
     printLines([successMessage, ...formatRestoreNotes(archive, caveats)]);
+    if (isObserver(localMember)) printLines([`warning: ${OBSERVER_ADVICE}`]);
   });
+}
+
+function isObserver({ members, config }: LocalMember): boolean {
+  return members.some(({ id, role }) => id === config.ensemble.myid && role === 'observer');
 }
 
 async function restoreArchive(
@@ -121,11 +128,7 @@ async function restoreArchive(
   without: readonly string[],
 ): Promise<void> {
   const { members, config } = localMember;
-  if (members.some(({ id, role }) => id === config.ensemble.myid && role === 'observer'))
-    throw new CliError(
-      ExitCode.refused,
-      'this member is an observer, which cannot pass data to the others: restore the archive in a voter, and then run zk-entrypoint restore --join here',
-    );
+  if (isObserver(localMember)) throw new CliError(ExitCode.refused, OBSERVER_ADVICE);
   await assertNotRunning(localMember);
   let peers = await assertPeersOnHold(localMember, without);
   await prepareStaging(localMember);

@@ -65,6 +65,16 @@ describe.runIf(supportsDynamicMembership())('a manual restore', () => {
     expect(await read(late, '/since')).toBe('acknowledged');
   });
 
+  it('keeps the restored data in both voters that the quorum needs', async () => {
+    const { members, restore } = await prepareRestore();
+    const [first, second, down] = members;
+    await stop(down);
+    for (const member of [first, second]) await restore(member, 'older', down);
+    for (const member of [first, second])
+      expect(await member.run(['restore', '--join'])).toMatchObject({ exitCode: 78 });
+    await release(first, second);
+  });
+
   it('lets a voter join a later restore of another archive', async () => {
     const { members, restore } = await prepareRestore();
     const [first, second, third] = members;
@@ -80,6 +90,9 @@ describe.runIf(supportsDynamicMembership())('a manual restore', () => {
     const { members, restore, getArchive } = await prepareRestore({ observers: 1 });
     const [first, second, third] = members;
     const observer = members[3] as LocalMember;
+    expect(await runMemberCommand(observer, 'restore', getArchive('older'), '--dry-run')).toContain(
+      'in a voter',
+    );
     expect(await observer.run(['restore', getArchive('older')])).toMatchObject({
       exitCode: 78,
       stderr: expect.stringContaining('restore the archive in a voter'),

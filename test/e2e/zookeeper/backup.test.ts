@@ -209,7 +209,7 @@ describe('backup and restore safeguards in a three-member ensemble', () => {
     await expectJoinRefused(first, 'no voter has been restored');
     await runMemberCommand(third, 'restore', archive);
     for (const member of [first, second]) await runMemberCommand(member, 'restore', '--join');
-    await expectJoinRefused(third, 'only this member has the data');
+    await expectJoinRefused(third, 'may need the data of this member');
     await stop(third);
     wipeMemberVolume(third);
     third.start();

@@ -13,8 +13,11 @@ it.each([
   expect(mayLoseWrites(local, peers as never)).toBe(isRisky);
 });
 
-const onHold = (myid: number, restored: number) => ({
-  entrypoint: { myid, waiting: { kind: 'held', hasData: true, data: { restored, isDifferent: true } } },
+const onHold = (myid: number, restored: number, unservedSince?: string) => ({
+  entrypoint: {
+    myid,
+    waiting: { kind: 'held', hasData: true, data: { restored, isDifferent: true, unservedSince } },
+  },
 });
 const serving = (myid: number, mode: string) => ({ entrypoint: { myid }, zookeeper: { mode } });
 const restoredMember = (unservedSince?: string) => ({
@@ -26,6 +29,7 @@ const restoredMember = (unservedSince?: string) => ({
 it.each([
   ['a voter on hold', onHold(2, 1_000), true],
   ['an observer on hold', onHold(101, 1_000), false],
+  ['a former observer that has restored an archive', onHold(101, 3_000, '2027-01-01T00:00:00Z'), true],
   ['an observer that serves, and so has a leader', serving(101, 'observer'), true],
 ])('whether a member can get its data from %s', (_, peer, expected) => {
   expect(isSource(peer as never, restoredMember())).toBe(expected);
@@ -33,7 +37,7 @@ it.each([
 
 it.each([
   ['a peer serves', serving(2, 'leader'), true],
-  ['a peer has the same restore', onHold(2, 2_000), true],
+  ['a peer has the same restore', onHold(2, 2_000), false],
   ['a peer has a later restore', onHold(2, 3_000), true],
   ['a peer has an earlier restore', onHold(2, 1_000), false],
   ['a peer was never restored', onHold(2, 0), false],
