@@ -140,7 +140,7 @@ describe('backup and manual restore', () => {
     // `restore --join` discards the local data in order to sync from a peer. A standalone server has no peer, so the
     // command must be refused.
     const refused = await member.run(['restore', '--join']);
-    expect([refused.exitCode, refused.stderr]).toEqual([78, expect.stringContaining('only this member')]);
+    expect([refused.exitCode, refused.stderr]).toEqual([78, expect.stringContaining('the only member')]);
     await runMemberCommand(member, 'release');
     await waitForServingMembers(member);
     expect([await read(member, '/afterwards'), await read(member, '/later')]).toEqual(['works', '(no-node)']);
