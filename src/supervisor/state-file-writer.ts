@@ -33,6 +33,8 @@ import { getHistoryAtStart } from './startup/gates/history.ts';
 
 const FILE_PERMISSIONS = 0o644;
 
+type StateChanges = Partial<StateFileData> | ((current: StateFileData) => Partial<StateFileData>);
+
 /**
  * Writes the state file (zk-entrypoint.json) on behalf of the whole supervisor, and keeps the in-memory copy in
  * `MemberState` up to date.
@@ -119,12 +121,14 @@ export class StateFileWriter {
   }
 
   /** Updates the state file while the server runs. Never rejects: a failure is logged, and the server keeps running. */
-  update(
-    changes: Partial<StateFileData> | ((current: StateFileData) => Partial<StateFileData>),
-  ): Promise<void> {
+  async update(changes: StateChanges): Promise<void> {
+    await this.#tryUpdate(changes);
+  }
+
+  #tryUpdate(changes: StateChanges): Promise<boolean> {
     return enqueueVolumeTask('write', async () => {
       const { stateData } = this.#state.volume;
-      if (stateData === undefined) return;
+      if (stateData === undefined) return false;
       try {
         const updatedState = {
           ...stateData,
@@ -136,6 +140,7 @@ export class StateFileWriter {
           FILE_PERMISSIONS,
         );
         this.#state.updateVolume({ stateData: updatedState });
+        return true;
       } catch (error) {
         // The failure is not logged while the supervisor exits, because the exit reason must be the last line of the
         // log.
@@ -144,6 +149,7 @@ export class StateFileWriter {
             'warn',
             `${getErrorMessage(error)}; the state file keeps its previous content`,
           );
+        return false;
       }
     });
   }
@@ -156,9 +162,9 @@ export class StateFileWriter {
     this.#loadFailure = failure;
   }
 
-  /** Records that the server has exited. Never rejects. */
-  recordExit({ isClean, reach }: { readonly isClean: boolean; readonly reach: Reach }): Promise<void> {
-    return this.update((stateData) => ({
+  /** Records that the server has exited. Returns false if the state file was not written. Never rejects. */
+  recordExit({ isClean, reach }: { readonly isClean: boolean; readonly reach: Reach }): Promise<boolean> {
+    return this.#tryUpdate((stateData) => ({
       ...formatReach(reach, stateData),
       running: undefined,
       ...(isClean && { lastCleanStop: new Date().toISOString() }),

@@ -4,10 +4,12 @@ import { withTimeout } from '../../platform/clock.ts';
 import { readFileSystemSpace, toFileSystemSpace } from '../../platform/fs/paths.ts';
 import { formatSize, pluralize } from '../../util/units.ts';
 import type { ZooKeeperVersion } from '../../zookeeper/version.ts';
+import { maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataDirs, DataFile } from '../data-files.ts';
 import { classifyDiskPressure, selectPurgeableFiles } from '../disk-space.ts';
+import { type Reach, wasNeverNeeded } from '../reach.ts';
 import { listVolumeAsync } from './list-data-files.ts';
-import { looksCompleteAsync } from './read-data-files.ts';
+import { classifySnapshot, looksCompleteAsync } from './read-data-files.ts';
 import type { LockedVolume } from './volume-lock.ts';
 
 /** A placeholder file that is deleted to free space when the volume is full. */
@@ -77,6 +79,32 @@ export async function purgeOldDataFiles(
   }
   const fileCountsText = `${pluralize(snapshots.length, 'snapshot')} and ${pluralize(logs.length, 'transaction log')}`;
   return [`disk space is low: purged ${fileCountsText} early, which freed ${formatSize(freedBytes)}`];
+}
+
+/**
+ * Deletes the unfinished snapshots that follow the newest complete one, if the volume never depended on them. The server
+ * must have exited, and `reach` must have been measured since.
+ * @throws the error of the failed system call
+ */
+export async function deleteUnfinishedSnapshots(
+  volume: LockedVolume,
+  version: ZooKeeperVersion,
+  reach: Reach,
+): Promise<void> {
+  const { data } = await listVolumeAsync(volume, version);
+  const unneededFiles: DataFile[] = [];
+  for (const file of data.snapshots) {
+    const state = await classifySnapshot(data.path, file);
+    if (state === 'unreadable') return;
+    if (state === 'unfinished') {
+      if (wasNeverNeeded(file.zxid, reach)) unneededFiles.push(file);
+      continue;
+    }
+    // If the logs end too early, an unfinished snapshot may be the only sign of that.
+    if (maxZxid(0n, ...reach.zxids) > maxZxid(file.zxid, reach.end ?? 0n)) return;
+    for (const { name } of unneededFiles) await promises.rm(join(data.path, name), { force: true });
+    return;
+  }
 }
 
 /**

@@ -43,11 +43,20 @@ function readSnapshotHeadAndTail(directory: string, file: DataFile): DataFileHea
 
 /** Checks whether ZooKeeper would try to load a snapshot, without blocking the supervisor. */
 export async function looksCompleteAsync(directory: string, file: DataFile): Promise<boolean> {
+  return (await classifySnapshot(directory, file)) === 'complete';
+}
+
+/** Like `looksCompleteAsync`, but tells a read error from a file that was not written to its end. */
+export async function classifySnapshot(
+  directory: string,
+  file: DataFile,
+): Promise<'complete' | 'unfinished' | 'unreadable'> {
   const headAndTail = await readHeadAndTailAsync(join(directory, file.name), {
     head: FILE_HEADER_BYTES,
     tail: SNAPSHOT_END_MARKER_BYTES,
   });
-  return headAndTail !== undefined && !isSkippedByZooKeeper({ file, ...headAndTail });
+  if (headAndTail === undefined) return 'unreadable';
+  return isSkippedByZooKeeper({ file, ...headAndTail }) ? 'unfinished' : 'complete';
 }
 
 /** Checks whether a snapshot is sealed although its tree ends early. It is read only if its last bytes suggest that. */

@@ -7,6 +7,7 @@ import type { OutputForwarder } from '../../platform/logging/output-forwarder.ts
 import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
 import { exitViaExecve } from '../../platform/process/exit.ts';
 import { restartInPlace } from '../../platform/process/init.ts';
+import { deleteUnfinishedSnapshots, findFullDirectory } from '../../storage/io/free-space.ts';
 import type { VolumeLock } from '../../storage/io/volume-lock.ts';
 import { NO_REACH, type Reach } from '../../storage/reach.ts';
 import { type ExitReason, formatExitReason, formatTerminationMessage } from '../lifecycle/exit-reason.ts';
@@ -143,8 +144,14 @@ async function releaseVolume(
   reach: Reach,
 ): Promise<void> {
   if (member !== undefined && lifecycle.jvm?.pid !== undefined) {
-    await member.stateFile.recordExit({ isClean: reason.exitCode === 0, reach });
-    const { settings } = member.state.member.config;
+    const { settings, distribution } = member.state.member.config;
+    const recordExit = () => member.stateFile.recordExit({ isClean: reason.exitCode === 0, reach });
+    const isRecorded = await recordExit();
+    // Only that record shows that an unfinished snapshot is harmless, and such a snapshot may have filled the volume.
+    if (!isRecorded && lock.volume !== undefined && (await findFullDirectory(settings)) !== undefined) {
+      await deleteUnfinishedSnapshots(lock.volume, distribution.version, reach).catch(() => undefined);
+      await recordExit();
+    }
     if (settings.membership === 'dynamic') await addClientPorts(settings);
   }
   // The lock is released only after the state file is written, because the next supervisor reads that file as soon as

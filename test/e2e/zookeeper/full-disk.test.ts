@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isKeySupportedBy } from '../../../src/zookeeper/config-keys.ts';
@@ -113,6 +113,33 @@ describe.runIf(process.getuid?.() === 0)('a member whose volume fills up', () =>
     // The exit code is 10 if ZooKeeper fails to write a snapshot and exits by itself. Otherwise the supervisor kills
     // the JVM, which gives 137.
     expect([10, 137]).toContain((await third.waitForExit()).status);
+    rmSync(fillerFilePath(third));
+    third.start();
+    await waitForServingMembers(third);
+    await expectAcknowledgedWrites(third);
+  });
+
+  it('a member starts again after an unfinished snapshot has left no space to record its exit', async () => {
+    const [first, second, third] = ensemble.members;
+    await overwrite([third], 0.2);
+    const srvr = await third.querySrvr();
+    await stop(...ensemble.members);
+    rmSync(reserveFilePath(third), { force: true });
+    for (const member of [first, second]) member.start();
+    // Without the extension, any new snapshot may have come from the leader until the exit is recorded.
+    third.start({ env: { ZK_EXTENSION: 'false', ZK_DISK_RESERVE: '0' } });
+    await waitForServingMembers(...ensemble.members);
+    await overwrite([third], 0.2);
+    const jvmPid = third.jvmPid() as number;
+    process.kill(jvmPid, 'SIGSTOP');
+    // Like the start of an epoch that is not in the timeline yet, this zxid lies between two epochs of the log.
+    const unloggedZxid = BigInt((srvr.serving && srvr.zxid) || 0) + 100n;
+    const snapshotPath = join(volumePath(third), `data/version-2/snapshot.${unloggedZxid.toString(16)}`);
+    writeFileSync(snapshotPath, `ZKSN\0\0\0\u0002${VALUE}`, 'latin1');
+    expect(() => fillVolume(third, VOLUME_MIB * MIB)).toThrow('ENOSPC');
+    process.kill(jvmPid, 'SIGKILL');
+    await third.waitForExit();
+
     rmSync(fillerFilePath(third));
     third.start();
     await waitForServingMembers(third);

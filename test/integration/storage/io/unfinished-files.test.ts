@@ -1,6 +1,9 @@
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openBackupSource } from '../../../../src/backup/io/backup-source.ts';
 import { readVolumeContents } from '../../../../src/storage/io/check-volume.ts';
+import { deleteUnfinishedSnapshots } from '../../../../src/storage/io/free-space.ts';
 import { listVolume } from '../../../../src/storage/io/list-data-files.ts';
 import type { Reach } from '../../../../src/storage/reach.ts';
 import { parseZooKeeperVersion, type ZooKeeperVersion } from '../../../../src/zookeeper/version.ts';
@@ -102,5 +105,31 @@ describe('the startup and a backup', () => {
   it('refuse a log that was cut off before a recorded transaction', async () => {
     const files = { 'log.100000001': TORN_LOG, 'log.200000001': encodeEpoch(2) };
     expect(await judge(files, { zxids: [zxid(1, 6)] })).toEqual([false, false]);
+  });
+});
+
+describe('after an exit on a full volume, the newest snapshot', () => {
+  const NEWEST = 'snapshot.200000000';
+  const LOGGED = { zxids: [zxid(1, 5)], end: zxid(2, 3) };
+
+  it.each<[string, Buffer | 'unreadable', Reach, Buffer?]>([
+    ['is deleted if it is unfinished', UNFINISHED, LOGGED],
+    ['is deleted if it is empty', NOTHING, LOGGED],
+    ['is kept if it is complete', SNAPSHOT, LOGGED],
+    ['is kept if it cannot be read', 'unreadable', LOGGED],
+    ['is kept if it came from the leader', UNFINISHED, { ...LOGGED, zxids: RECORDED }],
+    ['is kept if the volume could not be measured', UNFINISHED, { zxids: [] }],
+    ['is kept if the logs end too early', UNFINISHED, { ...LOGGED, end: zxid(1, 2) }],
+    ['is kept if no other is complete', UNFINISHED, LOGGED, UNFINISHED],
+  ])('%s', async (title, content, reach, oldest = SNAPSHOT) => {
+    const dataDir = createTempDirectory();
+    const volume = { dataDir, dataLogDir: dataDir };
+    const path = join(dataDir, 'version-2', NEWEST);
+    writeVolume(volume, { 'snapshot.0': oldest, ...(content !== 'unreadable' && { [NEWEST]: content }) });
+    // Reading a directory fails even for root.
+    if (content === 'unreadable') mkdirSync(path);
+    await deleteUnfinishedSnapshots(volume as never, VERSION, reach);
+    expect(existsSync(path)).toBe(title.startsWith('is kept'));
+    expect(existsSync(join(dataDir, 'version-2/snapshot.0'))).toBe(true);
   });
 });
