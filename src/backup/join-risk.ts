@@ -14,7 +14,7 @@ export interface JoiningMember {
 export function isSource(peer: Status, { voters }: JoiningMember): boolean {
   if (isServing(peer)) return true;
   const { waiting } = peer.entrypoint;
-  // Only a voter restores an archive, even if the local member has missed its promotion.
+  // A peer that has just restored an archive is a voter, even if the local configuration still lists it as an observer.
   if (waiting?.data?.unservedSince !== undefined) return true;
   const id = getReportedId(peer);
   if (id !== undefined && !voters.includes(id)) return false;

@@ -111,7 +111,8 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
       ExitCode.refused,
       'the ensemble may need the data of this member, so it was not removed: to keep it, run restore --join only in members that have not restored an archive; to keep the data of the others instead, release them, and run this command again once they serve',
     );
-  // Without peers to ask, the data is still in the quarantine afterwards, and this member never bootstraps an empty ensemble.
+  // The remaining checks need the health port. Without them, the data is still in the quarantine afterwards, and this
+  // member never bootstraps an empty ensemble.
   if (settings.healthPort === 0) return;
   const isRisky = (reports: readonly Status[]) =>
     localMember.hasData && mayLoseWrites(joiningMember, reports);

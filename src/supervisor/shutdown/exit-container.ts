@@ -147,7 +147,8 @@ async function releaseVolume(
     const { settings, distribution } = member.state.member.config;
     const recordExit = () => member.stateFile.recordExit({ isClean: reason.exitCode === 0, reach });
     const isRecorded = await recordExit();
-    // Only that record shows that an unfinished snapshot is harmless, and such a snapshot may have filled the volume.
+    // Without this update of the state file, the next start can mistake an unfinished snapshot for a corrupt one from
+    // the leader. Deleting that snapshot also frees space for the update.
     if (!isRecorded && lock.volume !== undefined && (await findFullDirectory(settings)) !== undefined) {
       await deleteUnfinishedSnapshots(lock.volume, distribution.version, reach).catch(() => undefined);
       await recordExit();
