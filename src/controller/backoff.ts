@@ -1,4 +1,4 @@
-import { ignoreFailure, type Session } from '../plugin/session.ts';
+import { ignoreFailure, type Session } from '../operations/session.ts';
 import { readFingerprint } from './fingerprint.ts';
 
 const MIN_DELAY_MS = 5_000;

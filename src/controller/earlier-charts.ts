@@ -2,9 +2,9 @@
  * Everything that only the charts up to f747e274 need from this image, including the steps `prepare` and `control` and the
  * variable UPGRADE_STEP. chart/files/earlier-images.sh is the counterpart for the current chart with an earlier image.
  */
-import { removeMembers } from '../plugin/commands/scale.ts';
-import { formatCommand, type Session } from '../plugin/session.ts';
-import { findProblem, hasSucceeded } from '../plugin/upgrade-status/step-state.ts';
+import { removeMembers } from '../operations/scale.ts';
+import { formatCommand, type Session } from '../operations/session.ts';
+import { findProblem, hasSucceeded } from '../operations/upgrade-status/step-state.ts';
 import type { Variables } from '../util/input.ts';
 import { planScaleDowns, type Sizes } from './hooks/check.ts';
 import { waitFor } from './hooks/wait.ts';

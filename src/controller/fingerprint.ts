@@ -1,7 +1,7 @@
-import { isReady } from '../plugin/resources.ts';
-import { findEnsemble } from '../plugin/select-ensemble.ts';
-import type { Session } from '../plugin/session.ts';
-import { describeDeclaration, QUERY_TIMEOUT_MS } from '../plugin/upgrade-status/release.ts';
+import { isReady } from '../operations/cluster/resources.ts';
+import { findEnsemble } from '../operations/cluster/select-ensemble.ts';
+import type { Session } from '../operations/session.ts';
+import { describeDeclaration, QUERY_TIMEOUT_MS } from '../operations/upgrade-status/release.ts';
 
 /**
  * Returns a text that changes whenever a rollout may have a different outcome: if a StatefulSet is changed, paused or

@@ -5,7 +5,7 @@ import {
   NoAnswerError,
   RejectedError,
   type Session,
-} from '../plugin/session.ts';
+} from '../operations/session.ts';
 import { readFingerprint } from './fingerprint.ts';
 
 const DEFAULT_LIMIT_MS = 300_000;

@@ -1,10 +1,10 @@
 /** Chooses the next step of a rollout. The members themselves choose which pod to replace, and when. */
-import { listPodsForRemoval, listVoters, type Membership } from '../plugin/membership.ts';
-import { isOutdated } from '../plugin/outdated-pods.ts';
-import { getName, listPodNames, type Pod, type StatefulSet } from '../plugin/resources.ts';
-import { formatCommand } from '../plugin/session.ts';
-import { formatResumeCommand } from '../plugin/upgrade-status/pause.ts';
-import { getObserverSetName, type Release } from '../plugin/upgrade-status/release.ts';
+import { listPodsForRemoval, listVoters, type Membership } from '../operations/cluster/membership.ts';
+import { isOutdated } from '../operations/cluster/outdated-pods.ts';
+import { getName, listPodNames, type Pod, type StatefulSet } from '../operations/cluster/resources.ts';
+import { formatCommand } from '../operations/session.ts';
+import { formatResumeCommand } from '../operations/upgrade-status/pause.ts';
+import { getObserverSetName, type Release } from '../operations/upgrade-status/release.ts';
 import { countQuorum } from '../quorum/count-quorum.ts';
 
 /** An election can keep the members from confirming the membership for a moment. */
@@ -39,9 +39,9 @@ export interface ReplaceStep {
   readonly withoutQuorum: boolean;
 }
 
-/** Unlike `fail`, `give-up` means that the members have not answered, so the state of the ensemble is unknown. */
+/** `fail` and `paused` end the attempt. After `unanswered`, the state of the ensemble is unknown, so the attempt is repeated. */
 export type RollOutStep =
-  | { readonly kind: 'done' | 'fail' | 'give-up'; readonly message: string }
+  | { readonly kind: 'done' | 'fail' | 'paused' | 'unanswered'; readonly message: string }
   | { readonly kind: 'wait-for-pods' | 'wait-for-members' }
   | {
       readonly kind: 'remove-members';
@@ -65,7 +65,7 @@ export function planRollOut(input: RollOutInput): RollOutStep {
   const [pausedSet] = release.pausedSets;
   if (pausedSet !== undefined && (repair !== undefined || findOutdatedPod(release) !== undefined))
     return {
-      kind: 'fail',
+      kind: 'paused',
       message: `the rollout is paused. To resume it, run: ${formatResumeCommand(input, pausedSet)}`,
     };
   const obstacle = findObstacle(input);
@@ -116,7 +116,7 @@ function confirmRollOut(
   if (passes.length < MAX_CONFIRMATIONS)
     return history.at(-1)?.kind === 'replace' ? { kind: 'wait-for-members' } : replace;
   return {
-    kind: membership === undefined ? 'give-up' : 'fail',
+    kind: membership === undefined ? 'unanswered' : 'fail',
     message: `no member confirms that the ensemble has a quorum and the right members. For details, run: ${formatCommand(input, `kubectl zk status ${getName(release.voters)}`)}`,
   };
 }

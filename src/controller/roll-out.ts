@@ -1,11 +1,12 @@
 /** Replaces the outdated pods after the StatefulSets have changed. It keeps no state, so it can be run again at any time. */
-import { restart } from '../plugin/commands/restart.ts';
-import { isStaticMembership, removeMembers } from '../plugin/commands/scale.ts';
-import { queryMembership } from '../plugin/membership.ts';
-import { getName } from '../plugin/resources.ts';
-import { listRunningPods } from '../plugin/select-ensemble.ts';
-import { addOutcome, InterruptedError, NoAnswerError, type Session } from '../plugin/session.ts';
-import { loadRelease, QUERY_TIMEOUT_MS, type Release } from '../plugin/upgrade-status/release.ts';
+
+import { queryMembership } from '../operations/cluster/membership.ts';
+import { getName } from '../operations/cluster/resources.ts';
+import { listRunningPods } from '../operations/cluster/select-ensemble.ts';
+import { restart } from '../operations/restart.ts';
+import { isStaticMembership, removeMembers } from '../operations/scale.ts';
+import { addOutcome, InterruptedError, NoAnswerError, type Session } from '../operations/session.ts';
+import { loadRelease, QUERY_TIMEOUT_MS, type Release } from '../operations/upgrade-status/release.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { retryPassingErrors } from './passing-errors.ts';
 import {
@@ -67,8 +68,9 @@ async function runLoop(session: Session, name: string, options: RollOutOptions):
       case 'done':
         return session.print(step.message);
       case 'fail':
+      case 'paused':
         throw new CliError(ExitCode.noAnswer, step.message);
-      case 'give-up':
+      case 'unanswered':
         throw new NoAnswerError(ExitCode.noAnswer, step.message);
       case 'wait-for-pods': {
         const cause = await findStuckPod();

@@ -1,7 +1,11 @@
 /** The Deployment of managed upgrades. It runs the rollout whenever a StatefulSet changes, until that succeeds. */
-import { ignoreFailure, type Session } from '../plugin/session.ts';
-import { readDeclaration } from '../plugin/upgrade-status/release.ts';
-import { isSameRecord, type RollOutRecord, readRecord } from '../plugin/upgrade-status/roll-out-record.ts';
+import { ignoreFailure, type Session } from '../operations/session.ts';
+import { readDeclaration } from '../operations/upgrade-status/release.ts';
+import {
+  isSameRecord,
+  type RollOutRecord,
+  readRecord,
+} from '../operations/upgrade-status/roll-out-record.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { Backoff } from './backoff.ts';
 import { rollOut } from './roll-out.ts';

@@ -1,5 +1,5 @@
-import { isOutdated } from '../plugin/outdated-pods.ts';
-import { diagnosePod, findFailedNodes } from '../plugin/pod-report.ts';
+import { isOutdated } from '../operations/cluster/outdated-pods.ts';
+import { diagnosePod, findFailedNodes } from '../operations/cluster/pod-report.ts';
 import {
   findCondition,
   getName,
@@ -9,11 +9,11 @@ import {
   type Pod,
   type Resources,
   wasNeverReady,
-} from '../plugin/resources.ts';
-import { findEnsemble } from '../plugin/select-ensemble.ts';
-import { formatCommand, ignoreFailure, type Session } from '../plugin/session.ts';
-import { loadRelease, type Release } from '../plugin/upgrade-status/release.ts';
-import { CANNOT_START, findWarning, PATIENCE_MS } from '../plugin/upgrade-status/step-state.ts';
+} from '../operations/cluster/resources.ts';
+import { findEnsemble } from '../operations/cluster/select-ensemble.ts';
+import { formatCommand, ignoreFailure, type Session } from '../operations/session.ts';
+import { loadRelease, type Release } from '../operations/upgrade-status/release.ts';
+import { CANNOT_START, findWarning, PATIENCE_MS } from '../operations/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 const MIN_RESTARTS = 3;

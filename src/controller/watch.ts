@@ -1,4 +1,4 @@
-import type { Session } from '../plugin/session.ts';
+import type { Session } from '../operations/session.ts';
 
 const CHECK_INTERVAL_MS = 5_000;
 

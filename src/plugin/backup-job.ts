@@ -1,9 +1,10 @@
 /** Only the backup job's pod can reach the stored archives, so the plugin starts an idle copy of it. */
+
+import { diagnosePod, formatPodReport } from '../operations/cluster/pod-report.ts';
+import { getName, isReady, type JobTemplate } from '../operations/cluster/resources.ts';
+import { type ExecOptions, type ExecResult, ignoreFailure, type Session } from '../operations/session.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { formatTimeSpan } from '../util/units.ts';
-import { diagnosePod, formatPodReport } from './pod-report.ts';
-import { getName, isReady, type JobTemplate } from './resources.ts';
-import { type ExecOptions, type ExecResult, ignoreFailure, type Session } from './session.ts';
 
 export const CONTAINER = 'backup';
 const START_TIMEOUT_MS = 300_000;

@@ -1,8 +1,8 @@
 /** Tab completion. kubectl runs `kubectl_complete-zk` with the words after `zk`, and reads cobra's format. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { getName, getOwner } from './resources.ts';
-import { listWorkloads, listZooKeeperSets } from './select-ensemble.ts';
-import type { Session } from './session.ts';
+import { getName, getOwner } from '../operations/cluster/resources.ts';
+import { listWorkloads, listZooKeeperSets } from '../operations/cluster/select-ensemble.ts';
+import type { Session } from '../operations/session.ts';
 
 /** The last line tells the shell whether to offer file names (ShellCompDirective). */
 const WITH_FILES = ':0';

@@ -2,13 +2,16 @@
 import { Argument, Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import type { ValueType } from '../config/settings/setting.ts';
 import { duration, integerInRange } from '../config/settings/types/numbers.ts';
+import { formatFlags, formatTimeout } from '../operations/member-command.ts';
+import { replaceVolume } from '../operations/replace-volume.ts';
+import { restart } from '../operations/restart.ts';
+import { scale } from '../operations/scale.ts';
+import type { Session } from '../operations/session.ts';
 import { CliError, ExitCode, invalidFlagError } from '../util/exit-codes.ts';
 import { backup } from './commands/backup.ts';
 import { backups } from './commands/backups.ts';
 import { inspect } from './commands/inspect.ts';
-import { consent, formatFlags, formatTimeout, hold, release, runInMember } from './commands/member.ts';
-import { replaceVolume } from './commands/replace-volume.ts';
-import { restart } from './commands/restart.ts';
+import { consent, hold, release, runInMember } from './commands/member.ts';
 import {
   deleteQuarantine,
   recover,
@@ -16,12 +19,10 @@ import {
   restoreStoredArchive,
   undoRestore,
 } from './commands/restore.ts';
-import { scale } from './commands/scale.ts';
 import { status } from './commands/status.ts';
 import { top } from './commands/top.ts';
 import { version } from './commands/version.ts';
 import { collect } from './flags.ts';
-import type { Session } from './session.ts';
 
 /** What a command can use before it contacts the cluster. */
 export interface Host {

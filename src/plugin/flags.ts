@@ -1,7 +1,7 @@
 /** kubectl's global flags, and the spellings that kubectl accepts but commander does not. */
 import { type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import type { Cluster } from '../operations/session.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
-import type { Cluster } from './session.ts';
 
 /** The flags from `kubectl options` that every call gets. They are accepted, but left out of the help. */
 const FORWARDED_FLAGS = [

@@ -1,8 +1,8 @@
 import { runInPod } from '../../controller/io/pod-session.ts';
 import { runController } from '../../controller/run.ts';
+import { getControllerName } from '../../operations/upgrade-status/release.ts';
+import { formatRecordPatch } from '../../operations/upgrade-status/roll-out-record.ts';
 import { replaceFileSync } from '../../platform/fs/write.ts';
-import { getControllerName } from '../../plugin/upgrade-status/release.ts';
-import { formatRecordPatch } from '../../plugin/upgrade-status/roll-out-record.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { printLines } from '../output.ts';
 

@@ -1,11 +1,22 @@
 /** The Jobs that run before a managed upgrade or a rollback changes the StatefulSets. */
 
-import { assertQuorumRemains, isStaticMembership } from '../../plugin/commands/scale.ts';
-import { countVoters, listVoters, type Membership, queryMembership } from '../../plugin/membership.ts';
-import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from '../../plugin/resources.ts';
-import { type Ensemble, findEnsemble } from '../../plugin/select-ensemble.ts';
-import { addOutcome, formatCommand, NoAnswerError, type Session } from '../../plugin/session.ts';
-import { getObserverSetName, QUERY_TIMEOUT_MS } from '../../plugin/upgrade-status/release.ts';
+import {
+  countVoters,
+  listVoters,
+  type Membership,
+  queryMembership,
+} from '../../operations/cluster/membership.ts';
+import {
+  getName,
+  getOwner,
+  isTerminating,
+  type Pod,
+  type StatefulSet,
+} from '../../operations/cluster/resources.ts';
+import { type Ensemble, findEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import { assertQuorumRemains, isStaticMembership } from '../../operations/scale.ts';
+import { addOutcome, formatCommand, NoAnswerError, type Session } from '../../operations/session.ts';
+import { getObserverSetName, QUERY_TIMEOUT_MS } from '../../operations/upgrade-status/release.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 

@@ -1,11 +1,11 @@
 /** The Helm hooks that watch another container or the controller, so that Helm waits for it and prints why it has failed. */
 
-import { UPGRADE_LABEL } from '../../plugin/outdated-pods.ts';
-import { formatCommand, type Session } from '../../plugin/session.ts';
-import { findControllerProblem, splitCause } from '../../plugin/upgrade-status/controller-state.ts';
-import { getControllerName, readDeclaration } from '../../plugin/upgrade-status/release.ts';
-import { isSameRecord, readRecord } from '../../plugin/upgrade-status/roll-out-record.ts';
-import { findProblem, PATIENCE_MS, type StepProblem } from '../../plugin/upgrade-status/step-state.ts';
+import { UPGRADE_LABEL } from '../../operations/cluster/outdated-pods.ts';
+import { formatCommand, type Session } from '../../operations/session.ts';
+import { findControllerProblem, splitCause } from '../../operations/upgrade-status/controller-state.ts';
+import { getControllerName, readDeclaration } from '../../operations/upgrade-status/release.ts';
+import { isSameRecord, readRecord } from '../../operations/upgrade-status/roll-out-record.ts';
+import { findProblem, PATIENCE_MS, type StepProblem } from '../../operations/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { retryPassingErrors } from '../passing-errors.ts';
 

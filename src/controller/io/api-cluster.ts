@@ -1,5 +1,22 @@
 /** Implements `Cluster` for the controller and the upgrade Jobs, whose image has no kubectl. It has only the calls that their Role allows. */
 import * as v from 'valibot';
+import { rememberContainers, runsZooKeeper } from '../../operations/cluster/recognize.ts';
+import {
+  getName,
+  listPodNames,
+  parseResources,
+  type ResourceType,
+  type StatefulSet,
+} from '../../operations/cluster/resources.ts';
+import { markEnd } from '../../operations/end-marker.ts';
+import {
+  ADMISSION_DENIAL,
+  type Cluster,
+  ForbiddenError,
+  InterruptedError,
+  NoAnswerError,
+  RejectedError,
+} from '../../operations/session.ts';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
 import {
   type ApiAccess,
@@ -8,23 +25,6 @@ import {
   requestApi,
   retryRequest,
 } from '../../platform/network/kubernetes-api.ts';
-import { markEnd } from '../../plugin/end-marker.ts';
-import { rememberContainers, runsZooKeeper } from '../../plugin/recognize.ts';
-import {
-  getName,
-  listPodNames,
-  parseResources,
-  type ResourceType,
-  type StatefulSet,
-} from '../../plugin/resources.ts';
-import {
-  ADMISSION_DENIAL,
-  type Cluster,
-  ForbiddenError,
-  InterruptedError,
-  NoAnswerError,
-  RejectedError,
-} from '../../plugin/session.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { requestExec } from './pod-exec.ts';

@@ -1,8 +1,9 @@
 /** Connects the controller and the upgrade Jobs to their pod: its ServiceAccount, its signals and its log. */
+
+import { createClock } from '../../operations/io/clock.ts';
+import type { Session } from '../../operations/session.ts';
 import { writeTerminationLog } from '../../platform/logging/termination-log.ts';
 import { readApiAccess } from '../../platform/network/kubernetes-api.ts';
-import { createClock } from '../../plugin/io/clock.ts';
-import type { Session } from '../../plugin/session.ts';
 import { CliError } from '../../util/exit-codes.ts';
 import { type ApiCluster, connectFromPod } from './api-cluster.ts';
 

@@ -1,10 +1,11 @@
 import * as v from 'valibot';
+import { getName } from '../../operations/cluster/resources.ts';
+import { type Ensemble, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import { formatFlags, SCAN_TIMEOUT_MS } from '../../operations/member-command.ts';
+import type { DataFile, Session } from '../../operations/session.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
-import { getName } from '../resources.ts';
-import { type Ensemble, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
-import type { DataFile, Session } from '../session.ts';
-import { formatFlags, SCAN_TIMEOUT_MS, selectMember } from './member.ts';
+import { selectMember } from './member.ts';
 
 export interface BackupFlags {
   readonly since?: string;

@@ -1,11 +1,11 @@
+import { withProgress } from '../../operations/announce.ts';
+import { getName, listPodNames } from '../../operations/cluster/resources.ts';
+import { findEnsemble, listWorkloads, selectEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import type { Session } from '../../operations/session.ts';
 import { formatColumns, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatSize } from '../../util/units.ts';
-import { withProgress } from '../announce.ts';
 import { createClaimReader, findBackupJob, withBackupPod } from '../backup-job.ts';
-import { getName, listPodNames } from '../resources.ts';
-import { findEnsemble, listWorkloads, selectEnsemble } from '../select-ensemble.ts';
-import type { Session } from '../session.ts';
 
 export interface BackupsFlags {
   readonly cronjob?: string;

@@ -1,11 +1,12 @@
 /** Runs `zk-entrypoint inspect` in a member, or in a temporary pod if the member's container keeps exiting. */
+
+import { findServerContainer } from '../../operations/cluster/recognize.ts';
+import { getName, getOwner, type Pod } from '../../operations/cluster/resources.ts';
+import { isRunning, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import { SCAN_TIMEOUT_MS } from '../../operations/member-command.ts';
+import { addOutcome, type ExecResult, InterruptedError, type Session } from '../../operations/session.ts';
 import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
 import { type BackupJob, CONTAINER, withBackupPod } from '../backup-job.ts';
-import { findServerContainer } from '../recognize.ts';
-import { getName, getOwner, type Pod } from '../resources.ts';
-import { isRunning, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
-import { addOutcome, type ExecResult, InterruptedError, type Session } from '../session.ts';
-import { SCAN_TIMEOUT_MS } from './member.ts';
 
 export async function inspect(
   session: Session,

@@ -1,15 +1,16 @@
 /** The commands that run one `zk-entrypoint` command in one member. */
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
-import { logPodReport } from '../pod-report.ts';
-import { getName, getOwner } from '../resources.ts';
+
+import { announceLoss, announceTarget, type ChangeFlags } from '../../operations/announce.ts';
+import { logPodReport } from '../../operations/cluster/pod-report.ts';
+import { getName, getOwner } from '../../operations/cluster/resources.ts';
 import {
   type Ensemble,
   isRunning,
   listRunningPods,
   loadEnsemble,
   selectEnsemble,
-} from '../select-ensemble.ts';
+} from '../../operations/cluster/select-ensemble.ts';
+import { SCAN_TIMEOUT_MS } from '../../operations/member-command.ts';
 import {
   addOutcome,
   type ExecResult,
@@ -17,27 +18,11 @@ import {
   InterruptedError,
   ignoreFailure,
   type Session,
-} from '../session.ts';
+} from '../../operations/session.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
 
-/** For commands that read all of a member's data before they print anything. */
-export const SCAN_TIMEOUT_MS = 1_800_000;
 /** How often a command checks that its pod still responds. */
 const POD_CHECK_INTERVAL_MS = 30_000;
-
-/** Converts parsed flags back to a command line: `{ dryRun: true, at: 'x' }` becomes `--dry-run --at=x`. */
-export function formatFlags(
-  flags: Readonly<Record<string, string | boolean | readonly string[] | undefined>>,
-): string[] {
-  return Object.entries(flags).flatMap(([name, value]) => {
-    const flag = `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    if (typeof value === 'boolean') return value ? [flag] : [];
-    return [value ?? []].flat().map((item) => `${flag}=${item}`);
-  });
-}
-
-export function formatTimeout(ms: number | undefined): string | undefined {
-  return ms === undefined ? undefined : `${ms}ms`;
-}
 
 /** Returns the pod for a command about one member. No other pod stands in for one that the user has named. */
 export function selectMember(session: Session, ensemble: Ensemble): string {

@@ -1,7 +1,8 @@
 /** The commands that replace the data of a whole ensemble. They differ in where the data comes from. */
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { announceLoss, announceTarget, type ChangeFlags, withProgress } from '../announce.ts';
-import { findBackupJob, withBackupPod } from '../backup-job.ts';
+
+import { announceLoss, announceTarget, type ChangeFlags, withProgress } from '../../operations/announce.ts';
+import { type Ensemble, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import { SCAN_TIMEOUT_MS } from '../../operations/member-command.ts';
 import {
   assertReported,
   collectReports,
@@ -12,11 +13,11 @@ import {
   requireSuccess,
   runStep,
   type StepFlags,
-} from '../restore-steps.ts';
-import { runRestore } from '../restore-transaction.ts';
-import { type Ensemble, loadEnsemble } from '../select-ensemble.ts';
-import { addOutcome, awaitAll, type DataFile, type Session } from '../session.ts';
-import { SCAN_TIMEOUT_MS } from './member.ts';
+} from '../../operations/restore/steps.ts';
+import { runRestore } from '../../operations/restore/transaction.ts';
+import { addOutcome, awaitAll, type DataFile, type Session } from '../../operations/session.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { findBackupJob, withBackupPod } from '../backup-job.ts';
 
 type Flags = StepFlags & ChangeFlags;
 

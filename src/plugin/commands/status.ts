@@ -1,23 +1,29 @@
 /** Runs `zk-entrypoint status` in the first pod that responds, and adds what only Kubernetes knows about the pods. */
 import * as v from 'valibot';
-import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { formatScreen } from '../../util/fit-screen.ts';
-import { parseJson } from '../../util/json.ts';
-import { mentionsFullVolume } from '../../util/system-errors.ts';
-import { describeOutdatedPods } from '../outdated-pods.ts';
+import { describeOutdatedPods } from '../../operations/cluster/outdated-pods.ts';
 import {
   diagnosePod,
   findEvictions,
   findFailedNodes,
   formatPodReport,
   type PodDiagnosis,
-} from '../pod-report.ts';
-import { getName } from '../resources.ts';
-import { type Ensemble, listRunningPods, loadEnsemble } from '../select-ensemble.ts';
-import { type ExecResult, formatCommand, InterruptedError, ignoreFailure, type Session } from '../session.ts';
-import { describeController } from '../upgrade-status/controller-state.ts';
-import { describeUpgrade } from '../upgrade-status/step-state.ts';
+} from '../../operations/cluster/pod-report.ts';
+import { getName } from '../../operations/cluster/resources.ts';
+import { type Ensemble, listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import {
+  type ExecResult,
+  formatCommand,
+  InterruptedError,
+  ignoreFailure,
+  type Session,
+} from '../../operations/session.ts';
+import { describeController } from '../../operations/upgrade-status/controller-state.ts';
+import { describeUpgrade } from '../../operations/upgrade-status/step-state.ts';
+import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { formatScreen } from '../../util/fit-screen.ts';
+import { parseJson } from '../../util/json.ts';
+import { mentionsFullVolume } from '../../util/system-errors.ts';
 
 export interface StatusFlags {
   readonly output: string;

@@ -8,13 +8,13 @@ import {
   MeasurementSchema,
 } from '../../health/top/load-report.ts';
 import { formatLoad } from '../../health/top/load-text.ts';
+import { getName, type Pod } from '../../operations/cluster/resources.ts';
+import { type Ensemble, isRunning, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import { awaitAll, InterruptedError, ignoreFailure, type Session } from '../../operations/session.ts';
 import { escapeAndJoinLines, stringifyEscapedJson } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatScreen } from '../../util/fit-screen.ts';
 import { parseJson } from '../../util/json.ts';
-import { getName, type Pod } from '../resources.ts';
-import { type Ensemble, isRunning, loadEnsemble } from '../select-ensemble.ts';
-import { awaitAll, InterruptedError, ignoreFailure, type Session } from '../session.ts';
 
 export interface TopFlags {
   readonly output: string;

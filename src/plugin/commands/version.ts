@@ -1,9 +1,9 @@
 import packageJson from '../../../package.json' with { type: 'json' };
+import { findServerContainer } from '../../operations/cluster/recognize.ts';
+import { getName } from '../../operations/cluster/resources.ts';
+import { listRunningPods, loadEnsemble } from '../../operations/cluster/select-ensemble.ts';
+import { awaitAll, type Session } from '../../operations/session.ts';
 import { escapeControlChars, stringifyEscapedJson } from '../../util/escape.ts';
-import { findServerContainer } from '../recognize.ts';
-import { getName } from '../resources.ts';
-import { listRunningPods, loadEnsemble } from '../select-ensemble.ts';
-import { awaitAll, type Session } from '../session.ts';
 
 export const VERSION: string = packageJson.version;
 

@@ -1,12 +1,9 @@
 /** Implements `Cluster` with kubectl, which already handles logins, proxies and every version of the API. */
 import * as v from 'valibot';
-import { tryReadText } from '../../platform/fs/read.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { parseJson } from '../../util/json.ts';
-import { formatTimeSpan } from '../../util/units.ts';
-import { markEnd } from '../end-marker.ts';
-import { rememberContainers } from '../recognize.ts';
-import { parseResources } from '../resources.ts';
+import { rememberContainers } from '../../operations/cluster/recognize.ts';
+import { parseResources } from '../../operations/cluster/resources.ts';
+import { markEnd } from '../../operations/end-marker.ts';
+import { type ProcessOptions, runProcess } from '../../operations/io/run-process.ts';
 import {
   ADMISSION_DENIAL,
   type ChangeOptions,
@@ -14,8 +11,11 @@ import {
   ForbiddenError,
   KUBECTL_EXIT_CODE,
   RejectedError,
-} from '../session.ts';
-import { type ProcessOptions, runProcess } from './run-process.ts';
+} from '../../operations/session.ts';
+import { tryReadText } from '../../platform/fs/read.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { parseJson } from '../../util/json.ts';
+import { formatTimeSpan } from '../../util/units.ts';
 import { type User, UserSchema, withTerminalLogin } from './terminal-login.ts';
 
 const CALL_TIMEOUT_MS = 60_000;

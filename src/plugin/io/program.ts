@@ -2,6 +2,9 @@
 import { basename } from 'node:path';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommanderError } from 'commander';
+import { createClock } from '../../operations/io/clock.ts';
+import { createTemporaryFile, isReadable, openInput, writeOutput } from '../../operations/io/files.ts';
+import { ForbiddenError, RejectedError, type Session } from '../../operations/session.ts';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
 import { escapeAndJoinLines } from '../../util/escape.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
@@ -16,9 +19,6 @@ import {
   readTarget,
   type Target,
 } from '../flags.ts';
-import { ForbiddenError, RejectedError, type Session } from '../session.ts';
-import { createClock } from './clock.ts';
-import { createTemporaryFile, isReadable, openInput, writeOutput } from './files.ts';
 import { connect } from './kubectl.ts';
 
 const print = (text: string) => void process.stdout.write(`${text}\n`);

@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { connectFromPod } from '../../../src/controller/io/api-cluster.ts';
+import { ForbiddenError, InterruptedError, NoAnswerError } from '../../../src/operations/session.ts';
 import { readApiAccess } from '../../../src/platform/network/kubernetes-api.ts';
-import { ForbiddenError, InterruptedError, NoAnswerError } from '../../../src/plugin/session.ts';
 import { createOpensslWorkspace } from '../../support/openssl.ts';
 
 const { directory, write, text, issue } = createOpensslWorkspace();

@@ -7,9 +7,12 @@ import {
   InterruptedError,
   NoAnswerError,
   RejectedError,
-} from '../../../src/plugin/session.ts';
-import { describeController } from '../../../src/plugin/upgrade-status/controller-state.ts';
-import { formatRecordPatch, type RollOutRecord } from '../../../src/plugin/upgrade-status/roll-out-record.ts';
+} from '../../../src/operations/session.ts';
+import { describeController } from '../../../src/operations/upgrade-status/controller-state.ts';
+import {
+  formatRecordPatch,
+  type RollOutRecord,
+} from '../../../src/operations/upgrade-status/roll-out-record.ts';
 import { CliError } from '../../../src/util/exit-codes.ts';
 import { deletions, healthy, type State, Voters } from './voters.ts';
 

@@ -6,10 +6,10 @@ import { translateEarlierStep } from '../../../src/controller/earlier-charts.ts'
 import { CHART_VALUES, nameChartValues } from '../../../src/controller/hooks/chart-values.ts';
 import { waitForImage } from '../../../src/controller/hooks/wait.ts';
 import { createFinding } from '../../../src/findings/finding.ts';
-import { parseResources } from '../../../src/plugin/resources.ts';
-import { findEnsemble } from '../../../src/plugin/select-ensemble.ts';
-import { ForbiddenError, type Session } from '../../../src/plugin/session.ts';
-import { describeUpgrade } from '../../../src/plugin/upgrade-status/step-state.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
+import { findEnsemble } from '../../../src/operations/cluster/select-ensemble.ts';
+import { ForbiddenError, type Session } from '../../../src/operations/session.ts';
+import { describeUpgrade } from '../../../src/operations/upgrade-status/step-state.ts';
 
 const createMetadata = (name: string, component: string, minute = 0) => ({
   name,

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { translateEarlierStep } from '../../../src/controller/earlier-charts.ts';
 import { checkRollback, checkUpgrade } from '../../../src/controller/hooks/check.ts';
 import { rollOut } from '../../../src/controller/roll-out.ts';
-import { restart } from '../../../src/plugin/commands/restart.ts';
-import { describeOutdatedPods } from '../../../src/plugin/outdated-pods.ts';
-import { PAUSE_ANNOTATION } from '../../../src/plugin/upgrade-status/pause.ts';
-import { loadRelease } from '../../../src/plugin/upgrade-status/release.ts';
+import { describeOutdatedPods } from '../../../src/operations/cluster/outdated-pods.ts';
+import { restart } from '../../../src/operations/restart.ts';
+import { PAUSE_ANNOTATION } from '../../../src/operations/upgrade-status/pause.ts';
+import { loadRelease } from '../../../src/operations/upgrade-status/release.ts';
 import { deletions, healthy, type State, Voters } from './voters.ts';
 
 const TIMEOUT_MS = 600_000;

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { parseResources } from '../../../src/plugin/resources.ts';
-import type { Cluster, Session } from '../../../src/plugin/session.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
+import type { Cluster, Session } from '../../../src/operations/session.ts';
 import { planRestart } from '../../../src/quorum/restart/plan.ts';
 import { type PodListing, parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
 import { createPeer } from '../quorum/peer.ts';

@@ -37,9 +37,9 @@ it('a module imports only the modules that are listed above it', () => {
 });
 
 it.each([
-  "import { Session } from '../plugin/session.ts';",
-  "export type { Session } from '../plugin/session.ts';",
-  "await import(\n  '../plugin/session.ts'\n);",
+  "import { Session } from '../operations/session.ts';",
+  "export type { Session } from '../operations/session.ts';",
+  "await import(\n  '../operations/session.ts'\n);",
   "import '../../scripts/lib/mutation.ts';",
 ])('finds the forbidden import in %j', (text) => {
   expect(findForbiddenImports(join(SOURCE, 'supervisor/run.ts'), text)).toHaveLength(1);

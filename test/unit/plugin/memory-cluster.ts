@@ -1,9 +1,7 @@
 /** A cluster and its members in memory, with a virtual clock. Any call can be made to fail. */
 import { Command } from '@commander-js/extra-typings';
-import { createCommands } from '../../../src/plugin/definitions.ts';
-import { markEnd } from '../../../src/plugin/end-marker.ts';
-import { normalizeArguments } from '../../../src/plugin/flags.ts';
-import { parseResources } from '../../../src/plugin/resources.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
+import { markEnd } from '../../../src/operations/end-marker.ts';
 import {
   type Cluster,
   type DataFile,
@@ -12,7 +10,9 @@ import {
   ForbiddenError,
   InterruptedError,
   type Session,
-} from '../../../src/plugin/session.ts';
+} from '../../../src/operations/session.ts';
+import { createCommands } from '../../../src/plugin/definitions.ts';
+import { normalizeArguments } from '../../../src/plugin/flags.ts';
 import { parsePodListing } from '../../../src/quorum/restart/pod-listing.ts';
 import { parseVolumeListing } from '../../../src/quorum/restart/volume-listing.ts';
 import { CliError } from '../../../src/util/exit-codes.ts';

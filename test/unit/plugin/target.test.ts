@@ -1,8 +1,8 @@
 /** Which ensemble, pods and PVCs a command applies to. */
 import { describe, expect, it } from 'vitest';
+import { rememberContainers } from '../../../src/operations/cluster/recognize.ts';
+import { parseResources } from '../../../src/operations/cluster/resources.ts';
 import { completeOfferedCommands, formatTargetFlags } from '../../../src/plugin/flags.ts';
-import { rememberContainers } from '../../../src/plugin/recognize.ts';
-import { parseResources } from '../../../src/plugin/resources.ts';
 import { failWith, MemoryCluster } from './memory-cluster.ts';
 
 const DEFAULT = 'kubectl.kubernetes.io/default-container';

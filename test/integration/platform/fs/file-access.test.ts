@@ -26,7 +26,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   // This module writes the backup archive to the path that the user passed on the command line.
   'cli/archive-output.ts': ['writeFile'],
   // The plugin runs on the operator's machine, and keeps an archive in a temporary file.
-  'plugin/io/files.ts': ['appendFileSync', 'openSync', 'createReadStream', 'writeFileSync'],
+  'operations/io/files.ts': ['appendFileSync', 'openSync', 'createReadStream', 'writeFileSync'],
   // This module opens a directory in order to lock it while a restore writes its files.
   'backup/io/stage-member.ts': ['openSync'],
 };

@@ -1,5 +1,5 @@
 /** The annotation with which an operator stops managed upgrades from changing the ensemble. */
-import type { StatefulSet } from '../resources.ts';
+import type { StatefulSet } from '../cluster/resources.ts';
 import { formatCommand, type Session } from '../session.ts';
 
 export const PAUSE_ANNOTATION = 'zk-entrypoint/rollout-paused';

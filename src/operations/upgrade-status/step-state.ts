@@ -1,6 +1,6 @@
 /** Explains why a step of a managed upgrade has failed or cannot start, which the step may be unable to say itself. */
 import { escapeControlChars } from '../../util/escape.ts';
-import { isControllerPod, isOutdated, UPGRADE_LABEL } from '../outdated-pods.ts';
+import { isControllerPod, isOutdated, UPGRADE_LABEL } from '../cluster/outdated-pods.ts';
 import {
   type Deployment,
   findCondition,
@@ -11,8 +11,8 @@ import {
   type Pod,
   type Resources,
   type StatefulSet,
-} from '../resources.ts';
-import type { Ensemble } from '../select-ensemble.ts';
+} from '../cluster/resources.ts';
+import type { Ensemble } from '../cluster/select-ensemble.ts';
 import { formatCommand, ignoreFailure, type Session } from '../session.ts';
 
 /** Lets the kubelet try again, and a node reconnect. */

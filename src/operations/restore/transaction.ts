@@ -1,15 +1,6 @@
 /** The part that `restore`, `restore --undo` and `recover` share: plan, stage, switch and verify. */
-import { CliError, ExitCode } from '../util/exit-codes.ts';
-import { announceLoss, type ChangeFlags, withProgress } from './announce.ts';
-import {
-  assertReported,
-  logFailures,
-  type Reports,
-  readValues,
-  requireSuccess,
-  runStep,
-  type StepFlags,
-} from './restore-steps.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { announceLoss, type ChangeFlags, withProgress } from '../announce.ts';
 import {
   addOutcome,
   awaitAll,
@@ -18,7 +9,16 @@ import {
   type ExecOptions,
   formatCommand,
   type Session,
-} from './session.ts';
+} from '../session.ts';
+import {
+  assertReported,
+  logFailures,
+  type Reports,
+  readValues,
+  requireSuccess,
+  runStep,
+  type StepFlags,
+} from './steps.ts';
 
 export interface RestoreInput {
   readonly reports: Reports;

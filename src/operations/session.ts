@@ -1,13 +1,13 @@
-/** Everything outside the plugin that its commands use. `io/` has the real implementations. */
+/** Everything outside this process that an operation uses. The plugin and the controller each implement it. */
 import { CliError } from '../util/exit-codes.ts';
-import type { Resources, ResourceType } from './resources.ts';
+import type { Resources, ResourceType } from './cluster/resources.ts';
 
 /** A file on this machine that can be read several times, also concurrently. */
 export interface DataFile {
   readonly size: number;
   read(): AsyncIterable<Uint8Array>;
   append(chunk: Uint8Array): void;
-  /** Frees the space of a temporary file before the plugin exits. */
+  /** Frees the space of a temporary file before the process exits. */
   close(): void;
 }
 

@@ -1,18 +1,18 @@
-import { findDataRisk } from '../../quorum/copies.ts';
-import { formatQuorum } from '../../quorum/count-quorum.ts';
-import { escapeControlChars } from '../../util/escape.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { formatTimeSpan, pluralize } from '../../util/units.ts';
-import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from '../announce.ts';
-import { checkHelmHandover, describeFollowUp, isHelmManaged, returnReplicasToHelm } from '../helm.ts';
+import { findDataRisk } from '../quorum/copies.ts';
+import { formatQuorum } from '../quorum/count-quorum.ts';
+import { escapeControlChars } from '../util/escape.ts';
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { formatTimeSpan, pluralize } from '../util/units.ts';
+import { announceLoss, announceTarget, type ChangeFlags, createWaitReporter } from './announce.ts';
+import { checkHelmHandover, describeFollowUp, isHelmManaged, returnReplicasToHelm } from './cluster/helm.ts';
 import {
   countVoters,
   listPodsForRemoval,
   listVoters,
   type Membership,
   queryMembership,
-} from '../membership.ts';
-import { diagnosePod, logPodReport } from '../pod-report.ts';
+} from './cluster/membership.ts';
+import { diagnosePod, logPodReport } from './cluster/pod-report.ts';
 import {
   getName,
   getOwner,
@@ -21,7 +21,7 @@ import {
   listPodNames,
   needsOwnNode,
   type StatefulSet,
-} from '../resources.ts';
+} from './cluster/resources.ts';
 import {
   type Ensemble,
   findEnsemble,
@@ -30,7 +30,8 @@ import {
   listRunningPods,
   listWorkloads,
   selectEnsemble,
-} from '../select-ensemble.ts';
+} from './cluster/select-ensemble.ts';
+import { formatFlags, formatTimeout } from './member-command.ts';
 import {
   addOutcome,
   awaitAll,
@@ -40,8 +41,7 @@ import {
   NoAnswerError,
   RejectedError,
   type Session,
-} from '../session.ts';
-import { formatFlags, formatTimeout } from './member.ts';
+} from './session.ts';
 
 export interface ScaleFlags extends ChangeFlags {
   readonly wait: boolean;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { listEphemeralMounts } from '../../../src/plugin/pod-storage.ts';
-import type { Pod } from '../../../src/plugin/resources.ts';
+import { listEphemeralMounts } from '../../../src/operations/cluster/pod-storage.ts';
+import type { Pod } from '../../../src/operations/cluster/resources.ts';
 
 it('the mounts that are deleted with a pod are listed as the kernel names them, whatever their volumes are called', () => {
   const volumes = [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { markEnd } from '../../../src/plugin/end-marker.ts';
+import { markEnd } from '../../../src/operations/end-marker.ts';
 
 function receive(createStream: (marker: string) => string, chunkBytes: number) {
   let output = '';

@@ -1,5 +1,5 @@
 /** Tells ZooKeeper servers from the other workloads of a namespace. It looks only at what they run, never at their state. */
-import { SERVER_COMMAND_PATTERN } from '../manifest/pods/command.ts';
+import { SERVER_COMMAND_PATTERN } from '../../manifest/pods/command.ts';
 import type { Pod } from './resources.ts';
 
 /** A pod, or the pod template of a StatefulSet. */

@@ -1,6 +1,7 @@
 /** Explains what only Kubernetes knows: why pods are down, or have restarted. */
-import { escapeControlChars } from '../util/escape.ts';
-import { pluralize } from '../util/units.ts';
+import { escapeControlChars } from '../../util/escape.ts';
+import { pluralize } from '../../util/units.ts';
+import { formatCommand, ignoreFailure, type Session } from '../session.ts';
 import {
   findCondition,
   getName,
@@ -10,7 +11,6 @@ import {
   type Pod,
   type Resources,
 } from './resources.ts';
-import { formatCommand, ignoreFailure, type Session } from './session.ts';
 
 const UNREADY = 'Running but not Ready';
 const DAY_MS = 86_400_000;

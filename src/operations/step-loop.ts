@@ -6,9 +6,9 @@
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 import { sortByPreference } from '../util/sort.ts';
 import { createWaitReporter } from './announce.ts';
-import { formatPodRecord, formatRecord, formatSetRecord } from './pod-listing.ts';
-import { describeFailedNode, findFailedNodes } from './pod-report.ts';
-import { runsZooKeeper } from './recognize.ts';
+import { formatPodRecord, formatRecord, formatSetRecord } from './cluster/pod-listing.ts';
+import { describeFailedNode, findFailedNodes } from './cluster/pod-report.ts';
+import { runsZooKeeper } from './cluster/recognize.ts';
 import {
   getName,
   getOwner,
@@ -17,8 +17,8 @@ import {
   type Pod,
   type Resources,
   type ResourceType,
-} from './resources.ts';
-import { type Ensemble, getService, listRunningPods } from './select-ensemble.ts';
+} from './cluster/resources.ts';
+import { type Ensemble, getService, listRunningPods } from './cluster/select-ensemble.ts';
 import { ForbiddenError, InterruptedError, NoAnswerError, RejectedError, type Session } from './session.ts';
 
 const POLL_INTERVAL_MS = 1_000;

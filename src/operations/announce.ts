@@ -1,6 +1,6 @@
 /** What a command tells the user before it changes something, and while it takes long. */
 import { formatSize } from '../util/units.ts';
-import type { Ensemble } from './select-ensemble.ts';
+import type { Ensemble } from './cluster/select-ensemble.ts';
 import type { DataFile, Session } from './session.ts';
 
 const COUNTDOWN_SECONDS = 10;

@@ -1,6 +1,7 @@
 /** Keeps a Helm release upgradable after `scale` has changed the number of replicas. */
+
+import { ignoreFailure, type Session } from '../session.ts';
 import { getName, type StatefulSet } from './resources.ts';
-import { ignoreFailure, type Session } from './session.ts';
 
 /**
  * Scaling makes kubectl an owner of .spec.replicas. Helm 4 uses server-side apply, so it could never change that field

@@ -1,10 +1,10 @@
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { announceLoss, announceTarget, type ChangeFlags } from '../announce.ts';
-import { formatRecord, formatVolumeRecords } from '../pod-listing.ts';
-import { getName } from '../resources.ts';
-import { findEnsemble } from '../select-ensemble.ts';
-import { addOutcome, awaitAll, formatCommand, ignoreFailure, type Session } from '../session.ts';
-import { runSteps } from '../step-loop.ts';
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { announceLoss, announceTarget, type ChangeFlags } from './announce.ts';
+import { formatRecord, formatVolumeRecords } from './cluster/pod-listing.ts';
+import { getName } from './cluster/resources.ts';
+import { findEnsemble } from './cluster/select-ensemble.ts';
+import { addOutcome, awaitAll, formatCommand, ignoreFailure, type Session } from './session.ts';
+import { runSteps } from './step-loop.ts';
 
 /** The PVCs are listed after the pods, so that a new pod is never seen without the PVCs that were created for it. */
 const TYPES = ['pods', 'statefulsets', 'persistentvolumeclaims'] as const;

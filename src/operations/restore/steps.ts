@@ -1,10 +1,10 @@
 /** Runs the steps of `zk-entrypoint restore-step`, whose output lines have the form `KEY VALUE`. */
-import { CliError, ExitCode } from '../util/exit-codes.ts';
-import { formatFlags, formatTimeout } from './commands/member.ts';
-import { logPodReport } from './pod-report.ts';
-import { getName, getOwner } from './resources.ts';
-import { type Ensemble, listRunningPods } from './select-ensemble.ts';
-import { awaitAll, type ExecOptions, type ExecResult, ForbiddenError, type Session } from './session.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { logPodReport } from '../cluster/pod-report.ts';
+import { getName, getOwner } from '../cluster/resources.ts';
+import { type Ensemble, listRunningPods } from '../cluster/select-ensemble.ts';
+import { formatFlags, formatTimeout } from '../member-command.ts';
+import { awaitAll, type ExecOptions, type ExecResult, ForbiddenError, type Session } from '../session.ts';
 
 /** The flags that every step gets. */
 export interface StepFlags {

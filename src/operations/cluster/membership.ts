@@ -1,12 +1,12 @@
 /** Asks a member who is in the ensemble. */
 import * as v from 'valibot';
-import type { EnsembleStatus } from '../health/ensemble/ensemble-status.ts';
-import { countQuorum, type Quorum, type QuorumPeer, toQuorumPeer } from '../quorum/count-quorum.ts';
-import { StatusSchema } from '../quorum/status-schema.ts';
-import { parseJson } from '../util/json.ts';
+import type { EnsembleStatus } from '../../health/ensemble/ensemble-status.ts';
+import { countQuorum, type Quorum, type QuorumPeer, toQuorumPeer } from '../../quorum/count-quorum.ts';
+import { StatusSchema } from '../../quorum/status-schema.ts';
+import { parseJson } from '../../util/json.ts';
+import type { Session } from '../session.ts';
 import { getName, isTerminating, type Pod } from './resources.ts';
 import { type Ensemble, listRunningPods } from './select-ensemble.ts';
-import type { Session } from './session.ts';
 
 type FieldsOf<Printed> = { readonly [Key in keyof Printed]?: v.GenericSchema };
 

@@ -41,7 +41,7 @@ function createTemporaryFileError(error: unknown): CliError {
   );
 }
 
-/** The file has no name, so the data is gone when the plugin exits, even after SIGKILL. */
+/** The file has no name, so the data is gone when the process exits, even after SIGKILL. */
 export function createTemporaryFile(): DataFile {
   const path = join(tmpdir(), `kubectl-zk.${randomBytes(8).toString('hex')}`);
   try {

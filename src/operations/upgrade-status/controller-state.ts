@@ -1,7 +1,7 @@
 /** Explains why the controller has not completed a roll-out. */
 import { escapeControlChars } from '../../util/escape.ts';
-import { isControllerPod } from '../outdated-pods.ts';
-import { findCondition, getName, isTerminating, type Pod, type StatefulSet } from '../resources.ts';
+import { isControllerPod } from '../cluster/outdated-pods.ts';
+import { findCondition, getName, isTerminating, type Pod, type StatefulSet } from '../cluster/resources.ts';
 import { formatCommand, ignoreFailure, type Session } from '../session.ts';
 import { formatResumeCommand, PAUSE_ANNOTATION } from './pause.ts';
 import { describeDeclaration, getControllerName, QUERY_TIMEOUT_MS } from './release.ts';

@@ -1,10 +1,10 @@
 /** Decides which ensemble a command applies to, and in which pods it can run. */
 
-import { CliError, ExitCode } from '../util/exit-codes.ts';
-import { sortByPreference } from '../util/sort.ts';
+import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { sortByPreference } from '../../util/sort.ts';
+import { ForbiddenError, formatCommand, ignoreFailure, type Session } from '../session.ts';
 import { findServerContainer, hasZooKeeperLabel, looksLikeObservers, runsZooKeeper } from './recognize.ts';
 import { getName, getOwner, isReady, isTerminating, type Pod, type StatefulSet } from './resources.ts';
-import { ForbiddenError, formatCommand, ignoreFailure, type Session } from './session.ts';
 
 /** The StatefulSets that share a headless Service. */
 export interface Ensemble {

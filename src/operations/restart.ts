@@ -1,16 +1,16 @@
-import { planRestart } from '../../quorum/restart/plan.ts';
-import { parsePodListing } from '../../quorum/restart/pod-listing.ts';
-import { CliError, ExitCode } from '../../util/exit-codes.ts';
-import { announceTarget, type ChangeFlags } from '../announce.ts';
-import { queryMembership } from '../membership.ts';
-import { looksLikeObservers, runsZooKeeper } from '../recognize.ts';
-import { getName, getOwner, isReady, isTerminating, type Pod, type Resources } from '../resources.ts';
-import { type Ensemble, getService, selectEnsemble } from '../select-ensemble.ts';
-import { addOutcome, NoAnswerError, type Session } from '../session.ts';
-import { type Procedure, runSteps } from '../step-loop.ts';
-import { formatFlags } from './member.ts';
+import { planRestart } from '../quorum/restart/plan.ts';
+import { parsePodListing } from '../quorum/restart/pod-listing.ts';
+import { CliError, ExitCode } from '../util/exit-codes.ts';
+import { announceTarget, type ChangeFlags } from './announce.ts';
+import { queryMembership } from './cluster/membership.ts';
+import { looksLikeObservers, runsZooKeeper } from './cluster/recognize.ts';
+import { getName, getOwner, isReady, isTerminating, type Pod, type Resources } from './cluster/resources.ts';
+import { type Ensemble, getService, selectEnsemble } from './cluster/select-ensemble.ts';
+import { formatFlags } from './member-command.ts';
+import { addOutcome, NoAnswerError, type Session } from './session.ts';
+import { type Procedure, runSteps } from './step-loop.ts';
 
-export interface RestartFlags extends ChangeFlags, Pick<Procedure, 'signal' | 'backOff'> {
+export interface RestartOptions extends ChangeFlags, Pick<Procedure, 'signal' | 'backOff'> {
   readonly outdated?: true;
   readonly without?: readonly string[];
   readonly withoutQuorum?: true;
@@ -40,7 +40,7 @@ const UPGRADE_ADVICE = `To upgrade with updateStrategy OnDelete, replace the fir
 export async function restart(
   session: Session,
   name: string | undefined,
-  flags: RestartFlags,
+  flags: RestartOptions,
 ): Promise<number> {
   const { cluster, print } = session;
   const { outdated, without = [], withoutQuorum, envFile, dryRun, isUnattended } = flags;

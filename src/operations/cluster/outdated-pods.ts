@@ -1,10 +1,10 @@
 /** Tells which pods do not have the current pod template. */
 
+import { formatCommand, type Session } from '../session.ts';
+import { isPaused } from '../upgrade-status/pause.ts';
+import { getControllerName } from '../upgrade-status/release.ts';
 import { getName, getOwner, isTerminating, type Pod, type StatefulSet } from './resources.ts';
 import type { Ensemble } from './select-ensemble.ts';
-import { formatCommand, type Session } from './session.ts';
-import { isPaused } from './upgrade-status/pause.ts';
-import { getControllerName } from './upgrade-status/release.ts';
 
 /** On the controller, the Jobs of an upgrade, and their pods. Its value is the StatefulSet of the voters. */
 export const UPGRADE_LABEL = 'zk-upgrade-of';

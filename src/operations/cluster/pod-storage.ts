@@ -1,7 +1,7 @@
 /** Tells from a pod's manifest and status whether its deletion destroys data. */
-import { EPHEMERAL_VOLUME_TYPES } from '../manifest/pods/volume-types.ts';
-import type { PodStorage } from '../quorum/restart/pod-listing.ts';
-import { ExitCode } from '../util/exit-codes.ts';
+import { EPHEMERAL_VOLUME_TYPES } from '../../manifest/pods/volume-types.ts';
+import type { PodStorage } from '../../quorum/restart/pod-listing.ts';
+import { ExitCode } from '../../util/exit-codes.ts';
 import { type Pod, wasNeverReady } from './resources.ts';
 
 const isEphemeralVolume = (volume: object) => EPHEMERAL_VOLUME_TYPES.some((type) => type in volume);

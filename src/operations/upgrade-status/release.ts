@@ -1,5 +1,5 @@
-import { getName, type StatefulSet } from '../resources.ts';
-import { type Ensemble, findEnsemble } from '../select-ensemble.ts';
+import { getName, type StatefulSet } from '../cluster/resources.ts';
+import { type Ensemble, findEnsemble } from '../cluster/select-ensemble.ts';
 import type { Session } from '../session.ts';
 import { isPaused } from './pause.ts';
 
