@@ -203,20 +203,24 @@ run_on_node() { # NODE COMMAND...
 }
 
 # Packets are dropped first, so that peers see silence and no FIN or RST, as after a power failure.
+#
+# Without ARP, the packets to the node get lost on its bridge. An iptables rule would drop them before conntrack has
+# confirmed the connection, so each repeated SYN to a Service would get another pod. On a real network, it keeps its pod.
 power_off() { # NODE
   [ "$1" != control-plane ] || fail 64 'only a worker can be turned off'
   [ -e "$state/pids/$1" ] || return 0
-  change_drop_rules --append "$1"
+  ip -n "$sandbox" link set "$1" arp off
+  change_drop_rule --append "$1"
   kill_namespace "$1"
 }
 
 power_on() { # NODE
   [ ! -e "$state/pids/$1" ] || return 0
-  change_drop_rules --delete "$1"
+  change_drop_rule --delete "$1"
+  ip -n "$sandbox" link set "$1" arp on
   boot_node "$1"
 }
 
-change_drop_rules() { # --append|--delete NODE
+change_drop_rule() { # --append|--delete NODE
   in_network iptables --wait --table mangle "$1" PREROUTING --in-interface "$2" --jump DROP
-  in_network iptables --wait --table mangle "$1" POSTROUTING --out-interface "$2" --jump DROP
 }
