@@ -1,9 +1,11 @@
 /** Compares the write gap after the leader's node vanishes, and after its process is killed, with that of zkServer.sh. */
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createEntrypointLauncher, type Launcher } from '../support/local-ensemble/launch.ts';
 import type { LocalMember } from '../support/local-ensemble/member.ts';
 import { cutPower, write } from '../support/local-ensemble/member-actions.ts';
 import { canFilterPackets, createNetworkedEnsemble } from '../support/local-ensemble/networked.ts';
+import { compileSessions, listSessionsArguments, openSessions } from '../support/sessions/sessions.ts';
 import type { BenchFlags } from './flags.ts';
 import { PRODUCTION_SETTINGS, type Setup } from './measure.ts';
 import { launchPlainServer } from './plain-server.ts';
@@ -12,6 +14,7 @@ import { SteadyWriter } from './write-load.ts';
 
 const ROUNDS = 5;
 const HEAP_MIB = 512;
+const SESSIONS = 30;
 const WRITES_PER_SECOND = 150;
 /** The random part keeps the failure from always meeting the same moment of a tick. */
 const chooseSettleMs = () => 3_000 + Math.random() * 2_000;
@@ -22,8 +25,8 @@ export async function measureDeadNode(setup: Setup, { rounds, variables }: Bench
   const ours: Gaps[] = [];
   const plain: Gaps[] = [];
   for (let round = 0; round < (rounds ?? setup.scaleRounds(ROUNDS)); round += 1) {
-    ours.push(await measureGaps(createEntrypointLauncher(setup, settings)));
-    plain.push(await measureGaps(launchPlainServer(setup, HEAP_MIB)));
+    ours.push(await measureGaps(setup, createEntrypointLauncher(setup, settings)));
+    plain.push(await measureGaps(setup, launchPlainServer(setup, HEAP_MIB)));
   }
   const compare = (name: keyof Gaps) =>
     compareSamples(
@@ -37,16 +40,22 @@ export async function measureDeadNode(setup: Setup, { rounds, variables }: Bench
       target: ratioAtMost(0.2),
       ...compare('deadNodeMs'),
     },
+    {
+      what: "mean pause of a Java session after the leader's node vanishes",
+      unit: 'ms',
+      ...compare('sessionPauseMs'),
+    },
     { what: "write gap after the leader's process is killed", unit: 'ms', ...compare('killMs') },
   ];
 }
 
 interface Gaps {
   readonly deadNodeMs: number;
+  readonly sessionPauseMs: number;
   readonly killMs: number;
 }
 
-async function measureGaps(launch: Launcher): Promise<Gaps> {
+async function measureGaps(setup: Setup, launch: Launcher): Promise<Gaps> {
   const ensemble = await createNetworkedEnsemble({ size: 3, launch });
   const { members } = ensemble;
   const waitUntilServing = () => ensemble.waitUntilServing({ timeoutMs: 120_000 });
@@ -68,7 +77,14 @@ async function measureGaps(launch: Launcher): Promise<Gaps> {
     const kill = await measureGap(cutPower);
     kill.leader.start();
     await waitUntilServing();
-    return { killMs: kill.gapMs, deadNodeMs: (await measureGap(ensemble.turnOff)).gapMs };
+    const classPath = await compileSessions(setup, join(ensemble.directory, 'classes'));
+    const java = [join(setup.javaHome, 'bin/java'), ...listSessionsArguments(classPath)];
+    const finishSessions = await openSessions(java, { count: SESSIONS, servers: ensemble.connectString });
+    const deadNode = await measureGap(ensemble.turnOff);
+    const { lost, pausesMs } = await finishSessions();
+    if (lost > 0) throw new Error(`${lost} of ${SESSIONS} sessions were lost, so they have no mean pause`);
+    const sessionPauseMs = pausesMs.reduce((sum, pauseMs) => sum + pauseMs) / SESSIONS;
+    return { killMs: kill.gapMs, deadNodeMs: deadNode.gapMs, sessionPauseMs };
   } finally {
     ensemble.heal();
     await writer?.stop();
