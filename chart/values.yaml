@@ -302,8 +302,8 @@ initContainers: []
 # schema: {items: {type: object, required: [name]}}
 sidecars: []
 serviceAccount:
-  # Whether to create a ServiceAccount. `rbac.create` also creates one. Members call the API server only with that value
-  # or with `managedUpgrades.enabled`.
+  # Whether to create a ServiceAccount. `rbac.create` also creates one, and so does `markDeadPods` unless `name` is set.
+  # Members call the API server only with those values or with `managedUpgrades.enabled`.
   create: false
   # The name of the ServiceAccount to create or use. The default is `<fullname>` if the chart creates it, and `default`
   # otherwise.
@@ -317,6 +317,10 @@ rbac:
   # Allows the pods to `get` their own StatefulSet, and mounts the ServiceAccount token. A pod that a scale-down removes
   # then leaves the ensemble automatically.
   create: false
+# Lets the leader mark the pod of a member on a dead node as not ready, so that the client Service drops it after about 4 s
+# instead of 50 s. Installing it needs more rights than a namespace administrator has. See "Marking dead pods" in
+# docs/security.md.
+markDeadPods: false
 pdb:
   # Whether to create a PodDisruptionBudget, which keeps a node drain from breaking the quorum.
   create: true
@@ -513,10 +517,13 @@ service:
     # schema: {type: object, additionalProperties: {type: string}}
     annotations: {}
   perMember:
-    # Whether to create one Service per voting member, so that clients outside the cluster can address each member.
+    # Recommended. Creates a ClusterIP Service for each voting member, so that clients can connect to
+    # `zk-0:2181,zk-1:2181,zk-2:2181`. See "Connection strings" in docs/clients.md.
+    internal: false
+    # Creates these Services with the given `type`, which by default exposes each member outside the cluster.
     enabled: false
-    # The type of the per-member Services.
-    # schema: {enum: [LoadBalancer, NodePort]}
+    # The type of the per-member Services, if `enabled` is true.
+    # schema: {enum: [LoadBalancer, NodePort, ClusterIP]}
     type: LoadBalancer
     # Annotations for the per-member Services, evaluated as templates in which `{{ .member }}` is the pod name. Example:
     # `external-dns.alpha.kubernetes.io/hostname: "{{ .member }}.example.org"`.
@@ -539,8 +546,8 @@ networkPolicy:
   # Additional ingress rules.
   # schema: {items: {type: object}}
   extraIngress: []
-  # Additional egress rules. They require `allowExternalEgress: false`. With `rbac.create` or managed upgrades, one must allow the
-  # Kubernetes API.
+  # Additional egress rules. They require `allowExternalEgress: false`. With `rbac.create`, `markDeadPods` or managed
+  # upgrades, one must allow the Kubernetes API.
   # schema: {items: {type: object}}
   extraEgress: []
 

@@ -4,7 +4,7 @@
 {{- $name := printf "%s-rollout" $set }}
 {{- $labels := include "zk-entrypoint.jobLabels" (dict "root" .root "component" "rollout") | fromYaml }}
 {{- $rules := list
-  (dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (include "zk-entrypoint.upgradedPods" .root | fromJsonArray) "verbs" (list "delete"))
+  (dict "apiGroups" (list "") "resources" (list "pods") "resourceNames" (include "zk-entrypoint.memberPods" .root | fromJsonArray) "verbs" (list "delete"))
   (dict "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list $name) "verbs" (list "list" "patch"))
   (dict "apiGroups" (list "apps") "resources" (list "deployments") "resourceNames" (list $name) "verbs" (list "list")) }}
 {{- include "zk-entrypoint.upgradeAccount" (dict "root" .root "name" $name "labels" $labels "rules" $rules) }}

@@ -53,6 +53,9 @@
 {{- if ne (empty $backup.save) (empty $backup.load) }}
 {{- $problems = append $problems "backup.save and backup.load must be set together: backup.save stores the archive, and backup.load reads it back" }}
 {{- end }}
+{{- if and $values.markDeadPods (eq (include "zk-entrypoint.serviceAccountName" .) "default") }}
+{{- $problems = append $problems "markDeadPods would let every pod with the ServiceAccount default change the members' status and labels: remove serviceAccount.name, or name an account that only the members use" }}
+{{- end }}
 {{- if and $values.pdb.minAvailable $values.pdb.maxUnavailable }}
 {{- $problems = append $problems "pdb.minAvailable and pdb.maxUnavailable are mutually exclusive: set only one" }}
 {{- end }}

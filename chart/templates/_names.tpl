@@ -87,8 +87,13 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
+{{- /* Returns `true` if the chart creates the members' ServiceAccount. */}}
+{{- define "zk-entrypoint.createsServiceAccount" -}}
+{{- if or .Values.serviceAccount.create .Values.rbac.create (and .Values.markDeadPods (not .Values.serviceAccount.name)) }}true{{ end }}
+{{- end }}
+
 {{- define "zk-entrypoint.serviceAccountName" -}}
-{{- if or .Values.serviceAccount.create .Values.rbac.create }}
+{{- if include "zk-entrypoint.createsServiceAccount" . }}
 {{- .Values.serviceAccount.name | default (include "zookeeper.fullname" .) }}
 {{- else }}
 {{- .Values.serviceAccount.name }}

@@ -28,3 +28,35 @@
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{- /* The type of the per-member Services, or nothing if there are none. */}}
+{{- define "zk-entrypoint.memberServiceType" -}}
+{{- with .Values.service.perMember }}
+{{- if .enabled }}{{ .type }}{{ else if .internal }}ClusterIP{{ end }}
+{{- end }}
+{{- end }}
+
+{{- /* The connection string for clients in the cluster. It has the TLS port if the plaintext port is closed. A parent chart calls
+       `include "zookeeper.connectionString" .Subcharts.zookeeper`. */}}
+{{- define "zookeeper.connectionString" -}}
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- include "zk-entrypoint.clientAddresses" (dict "root" . "port" (ternary "tls" "client" .Values.service.disableBaseClientPort)) }}
+{{- end }}
+
+{{- /* The same with the TLS port. */}}
+{{- define "zookeeper.tlsConnectionString" -}}
+{{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
+{{- include "zk-entrypoint.clientAddresses" (dict "root" . "port" "tls") }}
+{{- end }}
+
+{{- /* Lists the per-member Services, or else the client Service. Arguments: root, port (a key of service.ports). */}}
+{{- define "zk-entrypoint.clientAddresses" -}}
+{{- $values := .root.Values }}
+{{- $name := include "zookeeper.fullname" .root }}
+{{- $suffix := printf "%s.svc.%s:%d" .root.Release.Namespace $values.clusterDomain (int (get $values.service.ports .port)) }}
+{{- if include "zk-entrypoint.memberServiceType" .root }}
+{{- range until (int $values.replicaCount) }}{{ if . }},{{ end }}{{ $name }}-{{ . }}.{{ $suffix }}{{ end }}
+{{- else }}
+{{- $name }}.{{ $suffix }}
+{{- end }}
+{{- end }}

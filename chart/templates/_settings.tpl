@@ -318,6 +318,9 @@ ssl.quorum.clientHostnameVerification=false
 {{- $_ := set $settings "ZK_RESTORE_AT" . }}
 {{- end }}
 {{- end }}
+{{- if $values.markDeadPods }}
+{{- $_ := set $settings "ZK_MARK_DEAD_PODS" "true" }}
+{{- end }}
 {{- if $values.listenOnAllIPs }}
 {{- $_ := set $settings "ZK_QUORUM_LISTEN_ON_ALL_IPS" "true" }}
 {{- end }}

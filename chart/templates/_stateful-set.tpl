@@ -86,7 +86,7 @@ spec:
     spec:
       # Service links could set ZK_ variables unintentionally.
       enableServiceLinks: false
-      automountServiceAccountToken: {{ or $values.automountServiceAccountToken (eq (include "zk-entrypoint.leavesByItself" $root) "true") }}
+      automountServiceAccountToken: {{ or $values.automountServiceAccountToken $values.markDeadPods (eq (include "zk-entrypoint.leavesByItself" $root) "true") }}
       {{- with include "zk-entrypoint.serviceAccountName" $root }}
       serviceAccountName: {{ . }}
       {{- end }}

@@ -56,7 +56,7 @@ rules:
   - { apiGroups: [apps], resources: [statefulsets], verbs: [list] }
   - { apiGroups: [""], resources: [pods, events], verbs: [list] }
   # A WebSocket needs get, and in newer versions of Kubernetes also create.
-  - { apiGroups: [""], resources: [pods/exec], resourceNames: {{ include "zk-entrypoint.upgradedPods" .root }}, verbs: [create, get] }
+  - { apiGroups: [""], resources: [pods/exec], resourceNames: {{ include "zk-entrypoint.memberPods" .root }}, verbs: [create, get] }
   {{- range .rules }}
   - {{ toJson . }}
   {{- end }}
@@ -84,8 +84,8 @@ spec:
 {{- end }}
 {{- end }}
 
-{{- /* The pods that an upgrade may enter, as a JSON list. Those that a scale-down removes can still be running. */}}
-{{- define "zk-entrypoint.upgradedPods" -}}
+{{- /* The names of the members' pods for a Role, as a JSON list. Those that a scale-down removes can still be running. */}}
+{{- define "zk-entrypoint.memberPods" -}}
 {{- $set := include "zookeeper.fullname" . }}
 {{- $pods := list }}
 {{- range until (int (max 9 .Values.replicaCount)) }}

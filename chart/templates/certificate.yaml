@@ -23,10 +23,19 @@ spec:
   usages: [digital signature, server auth, client auth]
   dnsNames:
     - "*.{{ include "zk-entrypoint.domain" $ }}"
-    - {{ $name }}
-    - {{ $name }}.{{ $namespace }}
-    - {{ $name }}.{{ $namespace }}.svc
-    - {{ $name }}.{{ $namespace }}.svc.{{ $.Values.clusterDomain }}
+    {{- $services := list $name }}
+    {{- if include "zk-entrypoint.memberServiceType" $ }}
+    {{- /* With spare names, a new member need not wait until the certificate is issued again. */}}
+    {{- range until (int (max 9 $.Values.replicaCount)) }}
+    {{- $services = append $services (printf "%s-%d" $name .) }}
+    {{- end }}
+    {{- end }}
+    {{- range $services }}
+    - {{ . }}
+    - {{ . }}.{{ $namespace }}
+    - {{ . }}.{{ $namespace }}.svc
+    - {{ . }}.{{ $namespace }}.svc.{{ $.Values.clusterDomain }}
+    {{- end }}
     {{- with .extraDnsNames }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

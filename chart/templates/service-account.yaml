@@ -1,5 +1,5 @@
 {{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
-{{- if or .Values.serviceAccount.create .Values.rbac.create }}
+{{- if include "zk-entrypoint.createsServiceAccount" . }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -33,4 +33,22 @@ subjects:
   {{- /* managedUpgrades leaves the members their account, because pull Secrets or a cloud identity may be attached to it. */}}
   - kind: ServiceAccount
     name: {{ include "zk-entrypoint.serviceAccountName" . | default "default" }}
+{{- end }}
+{{- if .Values.markDeadPods }}
+{{- $name := printf "%s-mark-dead-pods" (include "zookeeper.fullname" .) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" $name) | trim | nindent 2 }}
+rules:
+  - { apiGroups: [""], resources: [pods/status], resourceNames: {{ include "zk-entrypoint.memberPods" . }}, verbs: [get, patch] }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- include "zk-entrypoint.metadata" (dict "root" . "name" $name) | trim | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ include "zk-entrypoint.serviceAccountName" . }} }
 {{- end }}

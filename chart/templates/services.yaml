@@ -59,21 +59,21 @@ spec:
   ports:
     {{- include "zk-entrypoint.clientPorts" (dict "root" $ "nodePorts" (ternary (dict) .nodePorts (eq .type "ClusterIP"))) | trim | nindent 4 }}
   {{- end }}
-{{- with .Values.service.perMember }}
-{{- if .enabled }}
+{{- $type := include "zk-entrypoint.memberServiceType" . }}
+{{- if $type }}
 {{- range $ordinal := until (int $.Values.replicaCount) }}
 {{- $member := printf "%s-%d" (include "zookeeper.fullname" $) $ordinal }}
 {{- $root := merge (dict "member" $member) $ }}
 ---
-# Exposes one member to clients outside the cluster.
+# Gives one member an address that outlasts its pod.
 apiVersion: v1
 kind: Service
 metadata:
   {{- $annotations := include "zk-entrypoint.renderValue" (dict "root" $root "value" $.Values.service.perMember.annotations) | fromYaml }}
   {{- include "zk-entrypoint.metadata" (dict "root" $ "name" $member "annotations" $annotations) | trim | nindent 2 }}
 spec:
-  type: {{ $.Values.service.perMember.type }}
-  {{- if and $.Values.service.loadBalancerClass (eq $.Values.service.perMember.type "LoadBalancer") }}
+  type: {{ $type }}
+  {{- if and $.Values.service.loadBalancerClass (eq $type "LoadBalancer") }}
   loadBalancerClass: {{ $.Values.service.loadBalancerClass }}
   {{- end }}
   {{- include "zk-entrypoint.ipFamilies" $ }}
@@ -82,6 +82,5 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ $member }}
   ports:
     {{- include "zk-entrypoint.clientPorts" (dict "root" $ "nodePorts" (dict)) | trim | nindent 4 }}
-{{- end }}
 {{- end }}
 {{- end }}

@@ -42,7 +42,7 @@ spec:
 {{- $pod := printf "%s-%d" .set .ordinal }}
 {{- /* A ServiceAccount that the chart creates does not exist yet in the upgrade that enables it, or before Argo CD's first sync. */}}
 {{- $serviceAccount := include "zk-entrypoint.serviceAccountName" $root }}
-{{- if and (or $values.serviceAccount.create $values.rbac.create) (not (lookup "v1" "ServiceAccount" $root.Release.Namespace $serviceAccount)) }}
+{{- if and (include "zk-entrypoint.createsServiceAccount" $root) (not (lookup "v1" "ServiceAccount" $root.Release.Namespace $serviceAccount)) }}
 {{- $serviceAccount = "" }}
 {{- end }}
 {{- $env := list (dict "name" "POD_NAME" "value" $pod) }}

@@ -1,5 +1,6 @@
 import type { ConfigResolution } from '../../config/resolve.ts';
 import { checkChangedPasswords } from '../../config/validation/auth/changed-passwords.ts';
+import { getEffectiveValue } from '../../config/validation/effective-values.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { STALL_CHECK_INTERVAL_MS } from '../../health/stall-detector.ts';
 import type { ResourceUsageReport } from '../../health/supervisor-state.ts';
@@ -150,6 +151,7 @@ export class BackgroundTasks {
     // This starts before the server serves, because the followers may all refuse a marked leader.
     const checkMarkedLeader = createMarkedLeaderCheck(member, joinGuard, this.replicaMonitor);
     void runner.runPeriodically('marked leader check', MARKED_LEADER_CHECK_INTERVAL_MS, checkMarkedLeader);
+    if (settings.markDeadPods) void runner.run('dead pod check', () => this.#monitorPods(member, joinGuard));
     const leave = async (decision: 'stop' | 'resync') =>
       restart(decision === 'resync' && (await this.#discardDataAtRestart(member)) ? 'restore' : 'history');
     void runner.run('history', () => trackHistory(member, { reachRecorder, joinGuard, leave }));
@@ -194,6 +196,18 @@ export class BackgroundTasks {
     return joinRestoredEnsemble(localMember).then(
       () => true,
       () => false,
+    );
+  }
+
+  async #monitorPods(member: MemberContext, election: HistoryServices['joinGuard']): Promise<void> {
+    const { DeadPodMonitor } = await import('./dead-pod-monitor.ts');
+    const observerMasterPort = getEffectiveValue(this.#resolution.validationInput, 'observerMasterPort');
+    const hasObserverMasters = Number(observerMasterPort?.value) > 0;
+    const monitor = new DeadPodMonitor(member, { election, hasObserverMasters });
+    await this.#runner.runPeriodically(
+      'dead pod check',
+      () => monitor.delayMs,
+      () => monitor.check(),
     );
   }
 

@@ -73,12 +73,13 @@ it.skipIf(lacksPacketFilter)(
     // Step 6.
     await Promise.all(kafka.brokers.map((broker) => broker.start()));
     await kafka.waitUntilReplicated();
-    await runShortLivedProducers(kafka);
-    const laterWriter = useWriter(kafka.data, 50);
-    await laterWriter.waitForProgress();
     // Step 7.
     expect(await kafka.metadata.list()).toEqual([RECORDS_TOPIC]);
     await kafka.createReplicatedTopic(LATER_TOPIC);
+    // Step 8.
+    await runShortLivedProducers(kafka);
+    const laterWriter = useWriter(kafka.data, 50);
+    await laterWriter.waitForProgress();
     const client = await kafka.startClient();
     await client('produce', LATER_TOPIC, 'after-the-restore');
     expect(await client('consume', LATER_TOPIC)).toEqual(['after-the-restore']);

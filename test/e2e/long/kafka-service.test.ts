@@ -16,7 +16,7 @@ async function countPendingConnections(site: Site): Promise<number> {
   return (await runToEnd(command, site.directory)).split('\n').filter(Boolean).length;
 }
 
-// This is why the manual recommends the pods' names.
+// This is why the manual recommends one Service for each member.
 it.skipIf(lacksPacketFilter)(
   'with the Service name, brokers keep their sessions in a rolling restart, but lose them after one attempt to reach a lost node',
   async () => {

@@ -7,6 +7,7 @@ import { lacksPacketFilter } from '../../support/dead-nodes.ts';
 import { getTestJavaHome } from '../../support/real-members.ts';
 
 const LATER_COLLECTION = 'later';
+const DELETED_COLLECTION = 'deleted';
 
 const listLaterCores = (home: string) =>
   readdirSync(home).filter((name) => name.startsWith(`${LATER_COLLECTION}_`));
@@ -20,7 +21,9 @@ it.skipIf(lacksPacketFilter)(
     await solr.metadata.add('before-the-backup');
     const earlierWriter = useWriter(solr.data, 50);
     await earlierWriter.waitForProgress();
+    await solr.createCollection(DELETED_COLLECTION);
     const restore = await takeBackup(site);
+    await solr.administer(`DELETE&name=${DELETED_COLLECTION}`);
     await solr.metadata.add('after-the-backup');
     await solr.createCollection(LATER_COLLECTION);
     await earlierWriter.waitForProgress();
@@ -37,13 +40,16 @@ it.skipIf(lacksPacketFilter)(
     }
     // Step 5.
     await Promise.all(solr.nodes.map((node) => node.start()));
+    await solr.administer(`DELETE&name=${DELETED_COLLECTION}`);
+    expect(JSON.stringify(await solr.administer('LIST'))).not.toContain(DELETED_COLLECTION);
     await solr.waitUntilActive();
-    const laterWriter = useWriter(solr.data, 50);
-    await laterWriter.waitForProgress();
     // Step 6.
     expect(await solr.metadata.list()).toEqual(['before-the-backup']);
     await solr.metadata.add('after-the-backup');
     await solr.createCollection(LATER_COLLECTION);
+    // Step 7.
+    const laterWriter = useWriter(solr.data, 50);
+    await laterWriter.waitForProgress();
     await laterWriter.stop();
     expect([await earlierWriter.findMissing(), await laterWriter.findMissing()]).toEqual([[], []]);
 

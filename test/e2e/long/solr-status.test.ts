@@ -38,23 +38,29 @@ describe.skipIf(lacksPacketFilter)("the ZooKeeper status page of Solr's Admin UI
     await expectHealthyEnsemble(node, 3);
   });
 
-  it('shows a healthy ensemble with dynamic membership, if the connection string lists every member', async () => {
+  it("shows a healthy ensemble with dynamic membership, if the connection string lists every member's pod", async () => {
     const { site, node } = await start('dynamic');
-    await expectHealthyEnsemble(node, 3);
+    const expectMismatch = async () =>
+      expect(await node.readZooKeeperStatus()).toMatchObject({
+        status: 'red',
+        errors: expect.arrayContaining([
+          expect.stringContaining('is different from the dynamic ensemble config'),
+        ]),
+      });
+    const listPods = async (members: typeof site.ensemble.members) => {
+      const addresses = members.map(({ name, port }) => `${name}.${HEADLESS_DOMAIN}:${port}`);
+      await node.stop();
+      await node.start(`ZK_HOST=${addresses.join()}/solr`);
+    };
     // A restarted member loads the server list from its volume, where the lines have client ports.
     await restartInTurn(site);
+    await expectMismatch();
+    await listPods(site.members);
     await expectHealthyEnsemble(node, 3);
 
     await scaleToFive(site);
-    expect(await node.readZooKeeperStatus()).toMatchObject({
-      status: 'red',
-      errors: expect.arrayContaining([
-        expect.stringContaining('is different from the dynamic ensemble config'),
-      ]),
-    });
-    const addresses = site.ensemble.members.map(({ name, port }) => `${name}.${HEADLESS_DOMAIN}:${port}`);
-    await node.stop();
-    await node.start(`ZK_HOST=${addresses.join()}/solr`);
+    await expectMismatch();
+    await listPods(site.ensemble.members);
     await expectHealthyEnsemble(node, 5);
   });
 });

@@ -22,7 +22,10 @@ export const SASL_SETTINGS = { ZK_CLIENT_USERS: `alice:${PASSWORD}` };
 export function writeCredentials(site: Site, application: 'kafka' | 'solr', javaHome: string): void {
   const authority = new TestCertificateAuthority();
   try {
-    const server = { ...authority.issue(`DNS:*.${HEADLESS_DOMAIN},DNS:zk`), 'ca.crt': authority.certificate };
+    const server = {
+      ...authority.issue(`DNS:*.${HEADLESS_DOMAIN},DNS:zk,DNS:zk-0,DNS:zk-1,DNS:zk-2`),
+      'ca.crt': authority.certificate,
+    };
     for (const [name, text] of Object.entries(server)) site.writeEtcFile(`zookeeper/${name}`, text);
     const client = authority.issue('DNS:client');
     const clientPem = `${client['tls.key']}${client['tls.crt']}`;

@@ -54,7 +54,8 @@ export async function createSite(launch: Launcher) {
     '127.0.0.1 localhost',
     `${serviceAddress} zk`,
     `${applicationAddress} application`,
-    ...ensemble.members.map(({ host, name }) => `${host} ${name}.${HEADLESS_DOMAIN}`),
+    // A member's address never changes here, so it also stands for that of its Service.
+    ...ensemble.members.map(({ host, name }) => `${host} ${name}.${HEADLESS_DOMAIN} ${name}`),
   ];
   writeEtcFile('hosts', `${hosts.join('\n')}\n`);
   writeEtcFile('nsswitch.conf', 'passwd: files\ngroup: files\nhosts: files\n');

@@ -12,6 +12,7 @@ images:
 components:
   # - ../../components/network-policy
   # - ../../components/tls
+  # - ../../components/member-services # Recommended.
   - ../../components/own-pods
   - ../../components/leave-by-itself
   - ../../components/managed-upgrades

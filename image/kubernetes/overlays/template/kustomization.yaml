@@ -13,6 +13,7 @@ components:
   - ../../components/fewer-nodes
   # - ../../components/network-policy
   # - ../../components/tls
+  # - ../../components/member-services # Recommended.
   - ../../components/own-pods
 # Settings for all members. `zk-entrypoint settings` lists the available ones.
 # patches:

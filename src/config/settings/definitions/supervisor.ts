@@ -58,6 +58,10 @@ export const lifecycleSettings = {
     description:
       'What to do if corrupt data prevents startup. With `off`, no repair is attempted. With `quorum`, this member moves its data aside and syncs from the other members, but only if they have quorum without it.',
   }),
+  markDeadPods: defineSetting('ZK_MARK_DEAD_PODS', booleanType, false, {
+    description:
+      "Whether the leader marks a member's pod as not ready when its host stops answering, so that Services drop it after about 4 s instead of 50 s. The members need a ServiceAccount with `get` and `patch` on their `pods/status`.",
+  }),
   terminationLog: defineSetting('ZK_TERMINATION_LOG', absolutePath, '/dev/termination-log', {
     description:
       'The file in which zk-entrypoint records why the container exited. The file must already exist. `kubectl describe pod` shows its content as the termination message.',
