@@ -1,7 +1,7 @@
 /** What a command tells the user before it changes something, and while it takes long. */
 import { formatSize } from '../util/units.ts';
 import type { Ensemble } from './cluster/select-ensemble.ts';
-import type { DataFile, Session } from './session.ts';
+import type { DataFile, Session, Workstation } from './session.ts';
 
 const COUNTDOWN_SECONDS = 10;
 const PROGRESS_INTERVAL_MS = 5_000;
@@ -20,7 +20,7 @@ export function announceTarget({ cluster, log }: Session, { statefulSet, namedPo
  * Says what will be lost, and gives a person in a terminal time to press Ctrl-C. It never asks, because scripts give no
  * answer. Returns true if it has waited, so that the caller can repeat its checks.
  */
-export async function announceLoss(session: Session, loss: string, flags: ChangeFlags): Promise<boolean> {
+export async function announceLoss(session: Workstation, loss: string, flags: ChangeFlags): Promise<boolean> {
   session.log(loss);
   if (flags.dryRun || flags.yes || !session.isInteractive) return false;
   session.log(
@@ -35,7 +35,7 @@ export async function announceLoss(session: Session, loss: string, flags: Change
 }
 
 /** Returns a view of the file that reports every few seconds how much has been read or written. */
-export function withProgress(session: Session, file: DataFile, label: string): DataFile {
+export function withProgress(session: Workstation, file: DataFile, label: string): DataFile {
   let bytes = 0;
   let reportedMs = session.now();
   const count = (chunk: Uint8Array, total: string) => {
@@ -69,7 +69,7 @@ const REPEAT_INTERVAL_MS = 30_000;
  * Returns a function that prints what a command waits for, when that changes and twice a minute. A reason can end in a
  * duration and the progress, which are updated every few seconds.
  */
-export function createWaitReporter(session: Session): (reason: string) => void {
+export function createWaitReporter(session: Workstation): (reason: string) => void {
   const omitProgress = (reason: string) => reason.replace(/ for \d+ (s|min|h)\b.*/, '');
   let last = { reason: '', sinceMs: 0, printedMs: 0 };
   return (reason) => {

@@ -1,4 +1,4 @@
-/** Everything outside this process that an operation uses. The plugin and the controller each implement it. */
+/** Everything outside this process that an operation uses. */
 import { CliError } from '../util/exit-codes.ts';
 import type { Resources, ResourceType } from './cluster/resources.ts';
 
@@ -56,17 +56,23 @@ interface DeleteOptions extends ChangeOptions {
   readonly uid?: string;
 }
 
+/** Runs commands in the members. Every call has a deadline, and throws an `InterruptedError` after Ctrl-C. */
+export interface Executor {
+  exec(member: string, command: readonly string[], options?: ExecOptions): Promise<ExecResult>;
+  /** Returns an executor for cleaning up. Its calls also work after Ctrl-C, and have a short deadline. */
+  forCleanup(): Executor;
+}
+
 /**
  * One namespace of one cluster. Every call has a deadline. All of them throw a `ForbiddenError` if a permission is missing,
  * and an `InterruptedError` after Ctrl-C. `exec` returns its other failures, and the rest throw a `CliError`.
  */
-export interface Cluster {
+export interface Cluster extends Executor {
   /** Empty if kubectl has no context, as in a pod that uses its ServiceAccount. */
   readonly context: string;
   readonly namespace: string;
   /** Reads the types in the given order. */
   get(types: readonly ResourceType[], query?: Query): Promise<Resources>;
-  exec(pod: string, command: readonly string[], options?: ExecOptions): Promise<ExecResult>;
   /** Does not wait until the objects are gone, and ignores those that do not exist. */
   delete(
     type: 'pods' | 'persistentvolumeclaims' | 'jobs',
@@ -76,16 +82,11 @@ export interface Cluster {
   scale(statefulSet: string, replicas: number, options?: ChangeOptions): Promise<void>;
   patch(statefulSet: string, jsonPatch: readonly object[], options?: ChangeOptions): Promise<void>;
   create(manifest: object): Promise<void>;
-  /** Returns the same cluster for cleaning up. Its calls also work after Ctrl-C, and have a short deadline. */
   forCleanup(): Cluster;
 }
 
-export interface Session {
-  readonly cluster: Cluster;
-  /** The container that `-c` selects. */
-  readonly container: string | undefined;
-  /** The flags with which a printed command reaches the same namespace, such as `-n db --context prod`. */
-  readonly targetFlags: string;
+/** The terminal, the files and the clock of the machine on which an operation runs. */
+export interface Workstation {
   /** True if a person is watching standard error. */
   readonly isInteractive: boolean;
   /** Undefined unless standard output is a terminal. */
@@ -107,6 +108,19 @@ export interface Session {
   now(): number;
   /** @throws InterruptedError after Ctrl-C, or the reason of `signal` once that is aborted */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
+}
+
+/** All that a restore needs, so it also works without Kubernetes. */
+export interface ExecSession extends Workstation {
+  readonly cluster: Executor;
+}
+
+export interface Session extends ExecSession {
+  readonly cluster: Cluster;
+  /** The container that `-c` selects. */
+  readonly container: string | undefined;
+  /** The flags with which a printed command reaches the same namespace, such as `-n db --context prod`. */
+  readonly targetFlags: string;
 }
 
 /** Completes a command that the user can paste. */

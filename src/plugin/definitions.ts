@@ -5,6 +5,8 @@ import { duration, integerInRange } from '../config/settings/types/numbers.ts';
 import { formatFlags, formatTimeout } from '../operations/member-command.ts';
 import { replaceVolume } from '../operations/replace-volume.ts';
 import { restart } from '../operations/restart.ts';
+import { deleteQuarantine, recover, restoreFile, undoRestore } from '../operations/restore/commands.ts';
+import { createPodTarget } from '../operations/restore/pod-target.ts';
 import { scale } from '../operations/scale.ts';
 import type { Session } from '../operations/session.ts';
 import { CliError, ExitCode, invalidFlagError } from '../util/exit-codes.ts';
@@ -12,13 +14,7 @@ import { backup } from './commands/backup.ts';
 import { backups } from './commands/backups.ts';
 import { inspect } from './commands/inspect.ts';
 import { consent, hold, release, runInMember } from './commands/member.ts';
-import {
-  deleteQuarantine,
-  recover,
-  restoreFile,
-  restoreStoredArchive,
-  undoRestore,
-} from './commands/restore.ts';
+import { restoreStoredArchive } from './commands/restore.ts';
 import { status } from './commands/status.ts';
 import { top } from './commands/top.ts';
 import { version } from './commands/version.ts';
@@ -417,12 +413,16 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
           if (name !== undefined || from !== undefined)
             throw usageError('--undo and --delete-quarantine take no archive');
           const target = parseOptionalName(file);
-          return run((session) => (undo ? undoRestore : deleteQuarantine)(session, target, flags));
+          return run((session) =>
+            (undo ? undoRestore : deleteQuarantine)(session, createPodTarget(session, target), flags),
+          );
         }
         if (from !== undefined) {
           if (name !== undefined) throw usageError('restore takes either a file or --from');
           const target = parseOptionalName(file);
-          return run((session) => restoreStoredArchive(session, from, target, flags));
+          return run((session) =>
+            restoreStoredArchive(session, from, createPodTarget(session, target), flags),
+          );
         }
         if (file === undefined)
           throw usageError(
@@ -430,7 +430,7 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
           );
         if (!host.isReadable(file))
           throw usageError(`${file} cannot be read: expected a file or directory on this machine`);
-        return run((session) => restoreFile(session, file, name, flags));
+        return run((session) => restoreFile(session, file, createPodTarget(session, name), flags));
       }),
 
     createCommand(
@@ -444,7 +444,7 @@ export function createCommands(host: Host): CommandUnknownOpts[] {
       .addOption(timeoutOption('how long to wait for a quorum, or for a silent member (default: 30m)'))
       .addOption(dryRunOption())
       .addOption(yesOption())
-      .action((name, flags) => run((session) => recover(session, name, flags))),
+      .action((name, flags) => run((session) => recover(session, createPodTarget(session, name), flags))),
 
     createCommand('version', 'show the version of the plugin and of each member', '', [
       'version',

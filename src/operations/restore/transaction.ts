@@ -4,21 +4,21 @@ import { announceLoss, type ChangeFlags, withProgress } from '../announce.ts';
 import {
   addOutcome,
   awaitAll,
-  type Cluster,
   type DataFile,
   type ExecOptions,
-  formatCommand,
-  type Session,
+  type ExecSession,
+  type Executor,
 } from '../session.ts';
-import {
-  assertReported,
-  logFailures,
-  type Reports,
-  readValues,
-  requireSuccess,
-  runStep,
-  type StepFlags,
-} from './steps.ts';
+import { assertReported, type CollectReports, logFailures, type Reports } from './reports.ts';
+import { readValues, requireSuccess, runStep, type StepFlags } from './steps.ts';
+
+/** The ensemble that the user has selected. */
+export interface RestoreTarget {
+  /** Finds the members, and tells the user which ensemble they are. */
+  locate(): Promise<CollectReports>;
+  /** Returns the `restore` command with the given flag for the same ensemble. */
+  formatRestore(flag: string): string;
+}
 
 export interface RestoreInput {
   readonly reports: Reports;
@@ -42,17 +42,16 @@ const OFFERS = { undo: 'To bring the old data back', 'delete-quarantine': 'To de
 
 /** Restores the data that `prepare` provides. Every failure ends by saying in what state it leaves the ensemble. */
 export async function runRestore(
-  session: Session,
-  name: string | undefined,
+  session: ExecSession,
+  target: RestoreTarget,
   flags: StepFlags & ChangeFlags,
-  prepare: () => Promise<RestoreInput>,
+  prepare: (collectReports: CollectReports) => Promise<RestoreInput>,
 ): Promise<number> {
   const progress: Progress = { state: 'unchanged' };
-  const formatRestore = (flag: string) =>
-    `  ${formatCommand(session, `kubectl zk restore --${flag}${name ? ` ${name}` : ''}`)}`;
+  const formatRestore = (flag: string) => `  ${target.formatRestore(flag)}`;
   let input: RestoreInput | undefined;
   try {
-    input = await prepare();
+    input = await prepare(await target.locate());
     const stepFlags = { ...flags, ...(input.source && { source: input.source }) };
     const offers = await replaceData(session, stepFlags, input, progress);
     for (const [flag, purpose] of Object.entries(OFFERS))
@@ -80,7 +79,7 @@ function formatChoice({ from, source }: Partial<RestoreInput> = {}): string {
 
 /** Returns the keys of `OFFERS` that apply. */
 async function replaceData(
-  session: Session,
+  session: ExecSession,
   flags: StepFlags & ChangeFlags,
   { reports, data, planArgs = [] }: RestoreInput,
   progress: Progress,
@@ -148,7 +147,7 @@ async function replaceData(
     break;
   }
   // The restore is complete once one member has recorded that. Until then, the same command would resume it.
-  const finish = async (cluster: Cluster) => {
+  const finish = async (cluster: Executor) => {
     const calls = pods.map((pod) =>
       runStep({ cluster }, pod, ['finish', planFlag], flags, { onMessage: (line) => log(`${pod}: ${line}`) }),
     );

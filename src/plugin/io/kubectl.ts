@@ -2,7 +2,12 @@
 import * as v from 'valibot';
 import { rememberContainers } from '../../operations/cluster/recognize.ts';
 import { parseResources } from '../../operations/cluster/resources.ts';
-import { markEnd } from '../../operations/end-marker.ts';
+import {
+  CLEANUP_TIMEOUT_MS,
+  type Connection,
+  execMarked,
+  limitTimeout,
+} from '../../operations/io/exec-marked.ts';
 import { type ProcessOptions, runProcess } from '../../operations/io/run-process.ts';
 import {
   ADMISSION_DENIAL,
@@ -18,9 +23,6 @@ import { parseJson } from '../../util/json.ts';
 import { formatTimeSpan } from '../../util/units.ts';
 import { type User, UserSchema, withTerminalLogin } from './terminal-login.ts';
 
-const CALL_TIMEOUT_MS = 60_000;
-const PROBE_TIMEOUT_MS = 30_000;
-const CLEANUP_TIMEOUT_MS = 10_000;
 /** After this time, kubectl's messages are shown at once, because it may be waiting for a login. */
 const PROMPT_DELAY_MS = 2_000;
 const FORBIDDEN = /\(Forbidden\)|is forbidden: User|upgrade connection: Forbidden/;
@@ -92,7 +94,7 @@ function createCluster(
   const change = async (args: readonly string[], { isDryRun, timeoutMs }: ChangeOptions, stdin?: string) => {
     await callKubectl(options, [...args, ...(isDryRun ? ['--dry-run=server'] : [])], { timeoutMs, stdin });
   };
-  const cluster: Cluster = {
+  return {
     context,
     namespace,
     async get(types, { names, selector, fieldSelector, allNamespaces, withManagedFields, timeoutMs } = {}) {
@@ -111,79 +113,9 @@ function createCluster(
         throw new CliError(KUBECTL_EXIT_CODE, `cannot read the output of kubectl get ${types}: ${reason}`);
       }
     },
-    async exec(pod, command, execOptions = {}) {
-      const {
-        container = options.container ?? containers.get(pod),
-        input,
-        output,
-        onMessage,
-        timeoutMs,
-        busyTimeoutMs = 0,
-        progressProbe,
-      } = execOptions;
-      const args = ['exec', ...(input === undefined ? [] : ['-i']), pod];
-      if (container !== undefined) args.push(`--container=${container}`);
-      const chunks: Buffer[] = [];
-      const lines: string[] = [];
-      const marked = markEnd(command, (chunk) => {
-        if (output === 'terminal') process.stdout.write(chunk);
-        else if (output) output.append(chunk);
-        else chunks.push(chunk);
-      });
-      const limitMs = limitTimeout(options, timeoutMs);
-      let waitedMs = limitMs;
-      let progress: string | undefined;
-      let isHung = false;
-      const kubectlCode = await runKubectl(options, [...args, '--', ...marked.command], {
-        timeoutMs: limitMs,
-        async keepsWaiting(silentMs) {
-          waitedMs = silentMs;
-          if (silentMs >= limitTimeout(options, busyTimeoutMs)) return false;
-          const probe = { ...(container && { container }), timeoutMs: Math.min(limitMs, PROBE_TIMEOUT_MS) };
-          const { isLost, stdout, stderr } = await cluster.exec(pod, progressProbe ?? ['true'], probe);
-          // A probe that fails shows only that the pod responds.
-          isHung = progressProbe !== undefined && stderr === '' && stdout === progress;
-          progress = stdout;
-          return !isLost && !isHung;
-        },
-        stdin: typeof input === 'object' ? input.read() : input,
-        onOutput: marked.write,
-        onErrorLine(line) {
-          if (LOG_LINE.test(line)) logIfVerbose(options, line);
-          else if (!/^(Defaulted container|command terminated with exit code)/.test(line)) {
-            // The URL in kubectl's error has the whole command, which can include a restore plan.
-            const message = marked.hideId(line.replaceAll(/\?command=[^" ]*/g, ''));
-            lines.push(message);
-            if (findRefusal(message) === undefined) onMessage?.(message);
-          }
-        },
-      });
-      const exitCode = marked.end();
-      if (exitCode !== undefined)
-        return {
-          exitCode,
-          stdout: Buffer.concat(chunks).toString(),
-          stderr: lines.join('\n'),
-          isLost: false,
-        };
-      const refusal = findRefusal(lines.join('\n'));
-      if (refusal !== undefined) throw refusal;
-      if (kubectlCode !== KUBECTL_EXIT_CODE || lines.length === 0) {
-        const message =
-          kubectlCode === undefined
-            ? `${isHung ? 'no progress in' : 'no response from'} ${pod} for ${formatTimeSpan(waitedMs)}`
-            : `the connection to ${pod} ended before the command did`;
-        lines.push(message);
-        onMessage?.(message);
-      }
-      // Without the marker, kubectl's exit code says at most that it has failed, or that the container was killed.
-      const isTelling = kubectlCode === KUBECTL_EXIT_CODE || kubectlCode === ExitCode.killed;
-      return {
-        exitCode: isTelling ? kubectlCode : ExitCode.noAnswer,
-        stdout: '',
-        stderr: lines.join('\n'),
-        isLost: true,
-      };
+    exec(pod, command, execOptions = {}) {
+      const { container = options.container ?? containers.get(pod) } = execOptions;
+      return execMarked(connectToPod(options, pod, container), command, execOptions);
     },
     // With the kuberc preference `delete --interactive`, kubectl asks first, and exits with 0 unless the answer is y.
     // Versions before 1.29 have no flag that turns the question off.
@@ -205,7 +137,27 @@ function createCluster(
         containers,
       ),
   };
-  return cluster;
+}
+
+function connectToPod(options: KubectlOptions, pod: string, container: string | undefined): Connection {
+  return {
+    member: pod,
+    maxTimeoutMs: options.maxTimeoutMs,
+    findRefusal,
+    run(command, processOptions) {
+      const args = ['exec', ...(processOptions.stdin === undefined ? [] : ['-i']), pod];
+      if (container !== undefined) args.push(`--container=${container}`);
+      return runKubectl(options, [...args, '--', ...command], {
+        ...processOptions,
+        onErrorLine(line) {
+          if (LOG_LINE.test(line)) logIfVerbose(options, line);
+          else if (!/^(Defaulted container|command terminated with exit code)/.test(line))
+            // The URL in kubectl's error has the whole command, which can include a restore plan.
+            processOptions.onErrorLine(line.replaceAll(/\?command=[^" ]*/g, ''));
+        },
+      });
+    },
+  };
 }
 
 /** A credential plugin may ask for a password, so it gets the terminal. */
@@ -218,10 +170,6 @@ function runKubectl(
   return withTerminalLogin(stdin === 'inherit' ? undefined : login, flags, (ownFlags, env) =>
     runProcess('kubectl', [...ownFlags, ...args], { ...options, signal, stdin, env }),
   );
-}
-
-function limitTimeout({ maxTimeoutMs }: KubectlOptions, timeoutMs = CALL_TIMEOUT_MS): number {
-  return Math.min(timeoutMs, maxTimeoutMs ?? timeoutMs);
 }
 
 function logIfVerbose({ flags, log }: KubectlOptions, line: string): void {

@@ -2,8 +2,8 @@
 import { basename } from 'node:path';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommanderError } from 'commander';
-import { createClock } from '../../operations/io/clock.ts';
-import { createTemporaryFile, isReadable, openInput, writeOutput } from '../../operations/io/files.ts';
+import { isReadable } from '../../operations/io/files.ts';
+import { createWorkstation, watchSignals } from '../../operations/io/workstation.ts';
 import { ForbiddenError, RejectedError, type Session } from '../../operations/session.ts';
 import { errorCode, getErrorMessage } from '../../platform/errors.ts';
 import { escapeAndJoinLines } from '../../util/escape.ts';
@@ -45,20 +45,6 @@ export async function runPlugin(programPath: string, args: readonly string[]): P
   if (exitCode !== 0 || outputError === undefined || errorCode(outputError) === 'EPIPE') return exitCode;
   log(`kubectl zk: cannot write to standard output (${errorCode(outputError)})`);
   return ExitCode.cannotWrite;
-}
-
-/** The first signal stops the command, which then cleans up for a few seconds. Another one exits at once. */
-function watchSignals(): AbortSignal {
-  const controller = new AbortController();
-  let firstMs = 0;
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
-    process.on(signal, () => {
-      // Tools such as timeout(1) signal both the process and its group.
-      if (controller.signal.aborted && performance.now() - firstMs > 500) process.exit(130);
-      firstMs ||= performance.now();
-      controller.abort();
-    });
-  return controller.signal;
 }
 
 async function runCommand(args: readonly string[], signal: AbortSignal): Promise<number> {
@@ -124,24 +110,12 @@ function reportError(error: unknown, command: string): number {
 }
 
 async function openSession(target: Target, signal: AbortSignal): Promise<Session> {
-  const { stdout, stderr } = process;
   const cluster = await connect({ ...target, signal, log });
   targetFlags = formatTargetFlags(target, cluster);
-  return {
+  // A spread would read `screen` only once, but the terminal can be resized.
+  return Object.assign(createWorkstation({ print, log }, signal), {
     cluster,
     container: target.container,
     targetFlags,
-    isInteractive: stderr.isTTY === true,
-    get screen() {
-      const { isTTY, columns, rows } = stdout;
-      return isTTY ? { columns, rows, hasColors: stdout.hasColors() } : undefined;
-    },
-    print,
-    log,
-    showTransient: (text) => void stderr.write(`\x1b[K${text}\r`),
-    writeOutput: (file) => writeOutput(file, signal),
-    createTemporaryFile,
-    openInput: (path) => openInput(path, signal),
-    ...createClock(signal),
-  };
+  });
 }
