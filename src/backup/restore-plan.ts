@@ -53,6 +53,11 @@ export function getMemberPodName({ host }: Pick<Member, 'host'>): string {
   return /^[\d.]+$|:/.test(host) ? host : (host.split('.', 1)[0] as string);
 }
 
+/** Names a member in --without if its host name would be ambiguous. */
+export function formatServerKey({ id }: Pick<Member, 'id'>): string {
+  return `server.${id}`;
+}
+
 export function planRestore(input: RestorePlanInput): RestorePlanResult {
   const { archive, atMs, source, nowMs } = input;
   const reports = selectParticipants(input.reports, input.without);
@@ -134,13 +139,18 @@ export function checkParticipants(
   if (firstReport === undefined) return ['--without excludes every member that can be reached'];
   const { members, configuration } = findMembership(reports);
   const problems: string[] = [];
-  const knownPods = [...members.map(getMemberPodName), ...allReports.map(({ pod }) => pod)];
+  const knownPods = [
+    ...members.map(getMemberPodName),
+    ...members.map(formatServerKey),
+    ...allReports.map(({ pod }) => pod),
+  ];
   for (const pod of excludedPods.filter((name) => !knownPods.includes(name)))
     problems.push(
       `--without names ${pod}, which is not a member; the members are ${members.map(getMemberPodName).join(', ')}`,
     );
   const isExcluded = (member: Member) =>
     excludedPods.includes(getMemberPodName(member)) ||
+    excludedPods.includes(formatServerKey(member)) ||
     allReports.some(({ id, pod }) => id === member.id && excludedPods.includes(pod));
   const missingMembers = members.filter(({ id }) => !reports.some((report) => report.id === id));
   const voterIds = listVoterIds(members);
@@ -186,6 +196,7 @@ export function selectParticipants(
 ): MemberReport[] {
   const listPodNames = ({ pod, id, members }: MemberReport) => [
     pod,
+    formatServerKey({ id }),
     ...members.filter((member) => member.id === id).map(getMemberPodName),
   ];
   return reports.filter((report) => !listPodNames(report).some((name) => excludedPods.includes(name)));

@@ -51,8 +51,10 @@ export async function readRestoreInput<T>(
   };
   for (const signal of STOP_SIGNALS) process.once(signal, stopBySignal);
   try {
-    return await withRestoreInput(path, { read, scratchDir, atMs }, (input) =>
-      consumeInput({ ...input, chunks: allowSignals(input.chunks) }),
+    return await withRestoreInput(
+      path,
+      { read, scratchDir, atMs, volume: localMember?.config.settings },
+      (input) => consumeInput({ ...input, chunks: allowSignals(input.chunks) }),
     );
   } catch (error) {
     if (!(error instanceof InvalidArchiveError)) throw error;

@@ -16,10 +16,12 @@ function createParser<T>(flag: string, parse: (text: string) => ValueParseResult
   };
 }
 
+const collect = (value: string, previous: readonly string[] = []) => [...previous, value];
+
 const envFileOption = new Option(
   '--env-file <file>',
   'read variables from a file of NAME=value lines; later files override earlier ones, and the environment overrides all files',
-).argParser((path: string, previous: readonly string[] = []) => [...previous, path]);
+).argParser(collect);
 const hostnameOption = new Option(
   '--hostname <name>',
   'use the settings of the pod with this host name, such as zk-1.zk-headless.default.svc.cluster.local',
@@ -47,6 +49,9 @@ const excludedMembersOption = new Option(
   '--without <member...>',
   'exclude members that are down, such as zk-2',
 );
+export const EXAMPLE_MEMBER_FLAGS = "--members zk1,zk2,zk3 --exec 'docker compose exec -T'";
+/** With any of these flags, `restore` acts on the whole ensemble. */
+export const COORDINATOR_FLAGS = ['members', 'exec', 'undo', 'source', 'timeout', 'yes'] as const;
 const createTimeoutOption = (description: string, defaultSeconds: number) =>
   new Option('--timeout <duration>', `${description}, such as 3s or 500ms`)
     .argParser(createParser('--timeout', duration.parse))
@@ -83,6 +88,33 @@ function createCommand(name: string, { summary, description = summary, example }
 /** Creates a command that reads a member's settings, and therefore accepts --env-file. */
 function createMemberCommand(name: string, help: CommandHelp) {
   return createCommand(name, help).addOption(envFileOption);
+}
+
+/** Creates a command that acts on a whole ensemble from outside its members. */
+function createEnsembleCommand(name: string, help: CommandHelp) {
+  return createCommand(name, help)
+    .option(
+      '--members <names>',
+      'the containers or hosts of all voters and observers, separated by commas',
+      collect,
+    )
+    .option(
+      '--exec <command>',
+      'how to run a command in a member, such as "docker exec -i" or "ssh"; the name replaces {}, or is appended',
+    )
+    .addOption(excludedMembersOption)
+    .option(
+      '--env-file <file>',
+      'a file in each member that has its settings, as for the start command',
+      collect,
+    )
+    .option(
+      '--timeout <duration>',
+      'how long to wait for a quorum, or for a silent member (default: 30m)',
+      createParser('--timeout', duration.parse),
+    )
+    .option('--dry-run', 'run the checks, and change nothing')
+    .option('-y, --yes', 'skip the countdown before data is discarded');
 }
 
 function createProbeCommand(name: 'live' | 'ready', summary: string) {
@@ -423,13 +455,13 @@ export const commandDefinitions = {
       .option('--taken <time>', 'the time of the backup that the job has stored'),
 
   restore: () =>
-    createMemberCommand('restore', {
-      summary: 'replace the data of one member that is on hold; kubectl zk restore restores a whole ensemble',
+    createEnsembleCommand('restore', {
+      summary: 'replace the data of an ensemble with a backup, or undo that',
       description:
-        'Restores an ensemble manually. First stop every member with the hold command. Restore the archive in one voter, and run ' +
-        'restore --join in the others. Then run the release command in every member. The old data is moved to a quarantine ' +
-        'directory, and every session expires.',
-      example: 'kubectl exec -i zk-0 -- zk-entrypoint restore - < zk.tar',
+        'With --members and --exec, replaces the data of the whole ensemble. The old data stays in quarantine on each volume, and ' +
+        'every session expires. If the command is interrupted, run it again. In Kubernetes, use kubectl zk restore.\n\n' +
+        'Without those flags, it changes only the member in which it runs, which must be on hold. See "Restore by hand" in docs/recovery.md.',
+      example: `zk-entrypoint restore zk.tar ${EXAMPLE_MEMBER_FLAGS}`,
     })
       .argument(
         '[file]',
@@ -437,26 +469,29 @@ export const commandDefinitions = {
       )
       .addOption(restoreTimeOption.conflicts(['join', 'deleteQuarantine']))
       .addOption(sourceEnsembleOption)
-      .addOption(excludedMembersOption)
-      .addOption(
-        new Option('--dry-run', 'check the archive against this member, and change nothing').conflicts([
-          'join',
-          'deleteQuarantine',
-        ]),
-      )
+      .option('--undo', 'restore the data that the last restore replaced, or cancel an interrupted restore')
+      .option('--source <member/name>', 'with --undo: the quarantine to restore')
+      .option('--delete-quarantine', 'delete the data that restores have replaced')
       .addOption(
         new Option(
           '--join',
           "move this member's data to a quarantine directory, so that this member syncs from the restored member",
-        ).conflicts('without'),
-      )
-      .option('--delete-quarantine', 'delete the data that earlier restores replaced on this member'),
+        ).conflicts(['without', 'dryRun', ...COORDINATOR_FLAGS]),
+      ),
+
+  recover: () =>
+    createEnsembleCommand('recover', {
+      summary: 'rebuild an ensemble that has lost most of its volumes',
+      description:
+        'Restores the newest data that a member still has on all members. In Kubernetes, use kubectl zk recover.',
+      example: `zk-entrypoint recover --dry-run ${EXAMPLE_MEMBER_FLAGS}`,
+    }),
 
   'restore-step': () =>
-    createCommand('restore-step', {
-      summary: 'run one step of kubectl zk restore',
+    createMemberCommand('restore-step', {
+      summary: 'run one step of a restore',
       description:
-        'kubectl zk restore and the restore job run this command in each pod. Run kubectl zk restore instead.',
+        'kubectl zk restore, restore --members and the restore job run this command in each member.',
       example: 'kubectl zk restore zk.tar',
     })
       .addArgument(

@@ -8,7 +8,7 @@ import { WriteFailure } from '../platform/fs/write.ts';
 import { suggestWriteRemedy } from '../storage/write-errors.ts';
 import { escapeControlChars } from '../util/escape.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
-import { commandDefinitions } from './definitions.ts';
+import { COORDINATOR_FLAGS, commandDefinitions } from './definitions.ts';
 import { drainStdin } from './drain-stdin.ts';
 
 /** Parses the command line, runs the command and returns its exit code. It never throws. */
@@ -170,7 +170,12 @@ function createProgram(initWarning: string | undefined, setExitCode: (exitCode: 
       (await import('./commands/backup-step.ts')).backupStep(step, flags),
     ),
     withAction(commandDefinitions.restore(), async (file, flags) =>
-      (await import('./commands/restore.ts')).restore(file, flags),
+      COORDINATOR_FLAGS.some((flag) => flags[flag] !== undefined)
+        ? (await import('./commands/restore-ensemble.ts')).restoreEnsemble(file, flags)
+        : (await import('./commands/restore.ts')).restore(file, flags),
+    ),
+    withAction(commandDefinitions.recover(), async (flags) =>
+      (await import('./commands/restore-ensemble.ts')).recoverEnsemble(flags),
     ),
     withAction(commandDefinitions['restore-step'](), async (step, flags) =>
       (await import('./commands/restore-step.ts')).restoreStep(step, flags),

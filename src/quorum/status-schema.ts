@@ -9,7 +9,15 @@ import { DataMarkSchema } from '../storage/data-mark.ts';
 import { TimelineSchema } from '../storage/timeline.ts';
 import { hasControlChars } from '../util/escape.ts';
 import { parseJson } from '../util/json.ts';
-import { CountSchema, lenient, listOf, ServerIdSchema, textMatching, textOfLength } from '../util/schema.ts';
+import {
+  CountSchema,
+  lenient,
+  listOf,
+  ServerIdSchema,
+  TimestampSchema,
+  textMatching,
+  textOfLength,
+} from '../util/schema.ts';
 import { MemberStatusSchema } from './member-status.ts';
 import { ReplicaSampleSchema } from './replica-sample.ts';
 import { StallReportSchema } from './stall-report.ts';
@@ -101,6 +109,7 @@ export const StatusSchema = v.object({
     /** Reported from the start, whereas `member` is reported only after the volume has been read. */
     myid: lenient(ServerIdSchema),
     state: lenient(KeywordSchema),
+    startedAt: lenient(TimestampSchema),
     pendingStop: lenient(v.picklist(['hold', 'shutdown'])),
     waiting: lenient(WaitingSchema),
   }),

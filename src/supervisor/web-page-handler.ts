@@ -14,6 +14,7 @@ import { queryMemberStatus, waitForFreshStatus } from '../health/io/query-member
 import { cacheWithTtl } from '../health/request-handler.ts';
 import type { HealthResponse } from '../health/routes.ts';
 import { monotonicMs } from '../platform/clock.ts';
+import { detectPlatform } from '../platform/detect-platform.ts';
 import { parseStatus } from '../quorum/status-schema.ts';
 
 /**
@@ -71,7 +72,7 @@ export function createWebPageHandler(
   const renderPage = async (disablesRefresh: boolean) => {
     const ensembleStatus = await queryEnsembleForPage(latestLocalStatus, config, queryMember);
     return renderStatusPage({
-      view: buildStatusView(ensembleStatus, Date.now()),
+      view: buildStatusView(ensembleStatus, Date.now(), { platform: detectPlatform() }),
       reportedBy: config?.ensemble.name ?? 'a member with invalid settings',
       nowMs: Date.now(),
       entrypointVersion: packageJson.version,
@@ -107,7 +108,7 @@ async function queryEnsembleForPage(
   // The local status serves for the first query only. A difference in the data must be confirmed with a newer one.
   const unusedResponses = [localResponses];
   return collectEnsembleStatus(
-    { ...memberList, members },
+    { ...memberList, members, platform: detectPlatform() },
     async (member) => (member.id === myid ? unusedResponses.pop() : undefined) ?? queryMember(member),
     waitForFreshStatus,
   );

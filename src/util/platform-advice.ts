@@ -27,3 +27,13 @@ export const SECRET_PERMISSIONS_ADVICE: PlatformAdvice = {
 export function getMemoryLimitFieldName(platform: Platform | undefined): string {
   return selectPlatformAdvice(platform, { kubernetes: 'resources.limits.memory', docker: 'mem_limit' });
 }
+
+/** Returns the program that has the commands for a whole ensemble, such as `recover`. */
+export function getEnsembleProgram(platform: Platform = 'kubernetes'): string {
+  return platform === 'kubernetes' ? 'kubectl zk' : 'zk-entrypoint';
+}
+
+/** Returns the most likely flags with which `restore` and `recover` reach the given members outside Kubernetes. */
+export function formatMemberFlags(platform: Platform | undefined, names: readonly string[]): string {
+  return `--members ${names.join(',')} --exec ${platform === 'machine' ? 'ssh' : "'docker compose exec -T'"}`;
+}

@@ -10,6 +10,7 @@ const BENCHMARK_NAMES = [
   'restarts',
   'scaling',
   'restore',
+  'restore-exec',
   'inspect',
   'image',
   'size',
@@ -43,7 +44,7 @@ const BENCHMARKS_BY_NUMBER: readonly (BenchmarkName | { readonly removed: string
 ];
 
 /** These take longer than all others together, or need root, so they run only on request. */
-const ON_REQUEST: readonly BenchmarkName[] = ['size', 'steady', 'dead-node', 'kafka', 'solr'];
+const ON_REQUEST: readonly BenchmarkName[] = ['restore-exec', 'size', 'steady', 'dead-node', 'kafka', 'solr'];
 const BENCHMARKS_BY_FLAG = {
   znodes: ['size', 'steady', 'inspect'],
   rounds: ['size', 'steady', 'dead-node', 'kafka', 'solr', 'inspect'],

@@ -8,6 +8,7 @@ import type { Setup } from './measure.ts';
 import { measureIdleCost, measureProbeCost } from './overhead.ts';
 import { describeMachine, formatJson, formatTable, type Row } from './report.ts';
 import { measureRestore } from './restore.ts';
+import { measureRestoreOverExec } from './restore-exec.ts';
 import { measureAtSize } from './size.ts';
 import { measureExitDelay, measureTimeToExec, measureTimeToFirstResponse } from './startup.ts';
 import { measureSteadyState } from './steady.ts';
@@ -22,6 +23,7 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   restarts: measureRestartGaps,
   scaling: measureScalingGaps,
   restore: measureRestore,
+  'restore-exec': measureRestoreOverExec,
   inspect: measureInspect,
   image: measureImageSize,
   size: measureAtSize,

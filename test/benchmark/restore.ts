@@ -84,7 +84,7 @@ export async function measureRestore(setup: Setup): Promise<Row[]> {
 }
 
 /** Runs a command of the program, optionally piping its output to a file, and returns its last VmHWM (proc(5)) in MiB. */
-async function measurePeakRss(
+export async function measurePeakRss(
   { file, env }: Command,
   args: readonly string[],
   output?: string,

@@ -53,6 +53,19 @@ export async function queryHeldPeers(
   return [...listHeldPeers(answers), ...earlier.filter(({ pod }) => silentPods.includes(pod))];
 }
 
+/** Names the peers whose supervisors do not answer, if there are any. */
+export async function describeSilentPeers(localMember: LocalMember): Promise<string | undefined> {
+  const answers = await queryIncludedPeers(localMember, []);
+  const pods = answers.filter(({ report }) => report === undefined).map(({ pod }) => pod);
+  return pods.length === 0
+    ? undefined
+    : `${pods.join(', ')} did not answer on ${describeHealthPort(localMember)}`;
+}
+
+function describeHealthPort({ config: { settings } }: LocalMember): string {
+  return `the health port ${settings.healthPort || '(disabled by ZK_HEALTH_PORT=0)'}`;
+}
+
 /**
  * Checks that every peer has been stopped with the `hold` command or has an empty volume. Otherwise a
  * majority with the old data could form a quorum and serve that data again. Returns the peers on hold.
@@ -63,7 +76,7 @@ export async function assertPeersOnHold(
 ): Promise<HeldPeer[]> {
   const answers = await queryIncludedPeers(localMember, without);
   const problems = answers.flatMap(({ pod, report }) => {
-    if (report === undefined) return [`${pod} is unreachable`];
+    if (report === undefined) return [`${pod} is unreachable on ${describeHealthPort(localMember)}`];
     return report.entrypoint.waiting?.kind === 'held' || report.member?.volume === 'empty'
       ? []
       : [`${pod} is not on hold`];
@@ -125,7 +138,7 @@ export async function assertPeerHasData(localMember: LocalMember): Promise<void>
   if (sources.length === 0)
     throw new CliError(
       ExitCode.refused,
-      `no other reachable voter has data, so the data of this member was not removed: ${RESTORE_ADVICE}`,
+      `no other reachable voter has data, so the data of this member was not removed: check that the others answer on ${describeHealthPort(localMember)}, or ${RESTORE_ADVICE}`,
     );
   if (isRisky(sources))
     throw new CliError(

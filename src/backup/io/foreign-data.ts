@@ -4,24 +4,27 @@
  */
 
 import { createHash } from 'node:crypto';
-import { mkdirSync, statfsSync } from 'node:fs';
+import { mkdirSync, realpathSync, statfsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import { getErrorMessage } from '../../platform/errors.ts';
+import { getErrorMessage, tryOrUndefined } from '../../platform/errors.ts';
 import { toFileSystemSpace } from '../../platform/fs/paths.ts';
 import { listDirectory, openChunkedFile, readBytes, readChunks } from '../../platform/fs/read.ts';
 import { WriteFailure, wrapWriteErrors } from '../../platform/fs/write.ts';
 import {
+  type DataDirs,
   type DataFile,
   isZooKeeperFileName,
   parseDataDirListing,
   type VolumeListing,
 } from '../../storage/data-files.ts';
+import { isRestoreQuarantine, QUARANTINE_DIR } from '../../storage/io/quarantine.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
 import { NO_REACH } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
 import { SnapshotScanner } from '../../storage/snapshot-scanner.ts';
+import { STATE_FILE_NAME } from '../../storage/state-file.ts';
 import { CliError } from '../../util/exit-codes.ts';
 import { MIB } from '../../util/units.ts';
 import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
@@ -89,12 +92,19 @@ export function findDataFiles(rootDir: string): VolumeListing {
 }
 
 /** With `atMs`, the archive starts from a snapshot before that time and ends at it. */
-export async function convertDirectory(rootDir: string, atMs: number | undefined): Promise<RestoreInput> {
+export async function convertDirectory(
+  rootDir: string,
+  atMs: number | undefined,
+  volume?: DataDirs,
+): Promise<RestoreInput> {
   const paths = listFiles(rootDir, MAX_SEARCH_DEPTH);
   const snapshotDir = findOnlyDirectory(paths, 'snapshot');
   if (snapshotDir === undefined) throw new InvalidArchiveError('contains no ZooKeeper snapshot');
-  const logDir = findOnlyDirectory(paths, 'log');
-  if (logDir === undefined) return convertNewestSnapshot(snapshotDir);
+  const logDir = findOnlyDirectory(paths, 'log') ?? (volume && findQuarantinedLogs(snapshotDir, volume));
+  if (logDir === undefined) {
+    assertNotQuarantine(snapshotDir, paths);
+    return convertNewestSnapshot(snapshotDir);
+  }
   try {
     return toRestoreInput(
       await openDirectorySource(snapshotDir, logDir, false, atMs),
@@ -105,6 +115,24 @@ export async function convertDirectory(rootDir: string, atMs: number | undefined
       ? new InvalidArchiveError(`cannot be restored: ${error.problem}`)
       : error;
   }
+}
+
+/** If the directory is one of this member's quarantines, returns its counterpart with the transaction logs. */
+function findQuarantinedLogs(snapshotDir: string, { dataDir, dataLogDir }: DataDirs): string | undefined {
+  const path = realpathSync(snapshotDir);
+  if (dirname(path) !== tryOrUndefined(() => realpathSync(join(dataDir, QUARANTINE_DIR)))) return undefined;
+  return findOnlyDirectory(listFiles(join(dataLogDir, QUARANTINE_DIR, basename(path)), 0), 'log');
+}
+
+/** Without its logs, a quarantine can lack any amount of data. Only a quarantine has a state file beside its snapshots. */
+function assertNotQuarantine(snapshotDir: string, paths: readonly string[]): void {
+  const hasStateFile = paths.some(
+    (path) => dirname(path) === snapshotDir && basename(path) === STATE_FILE_NAME,
+  );
+  if (hasStateFile || isRestoreQuarantine(basename(snapshotDir)) || isInQuarantineOrStaging(snapshotDir))
+    throw new InvalidArchiveError(
+      `is quarantined data without its transaction logs; use restore --undo, or add the logs from ${QUARANTINE_DIR} in the transaction log directory; if there are none, pass the snapshot file itself`,
+    );
 }
 
 /**
@@ -165,7 +193,8 @@ export async function convertTar(
   atMs: number | undefined,
 ): Promise<RestoreInput> {
   const paths = await unpackTar(chunks, scratchDir);
-  for (const kind of ['snapshot', 'log']) findOnlyDirectory(paths, kind);
+  const [snapshotDir, logDir] = ['snapshot', 'log'].map((kind) => findOnlyDirectory(paths, kind));
+  if (snapshotDir !== undefined && logDir === undefined) assertNotQuarantine(snapshotDir, paths);
   if (paths.length === 0) throw new InvalidArchiveError('is a tar file without a ZooKeeper snapshot');
   const names = paths.map((path) => basename(path));
   return names.includes(MANIFEST_FILE) && names.includes(CHECKSUMS_FILE)
@@ -175,7 +204,7 @@ export async function convertTar(
 
 /**
  * Extracts ZooKeeper's data files, manifest.json and SHA256SUMS from a tar file directly into `scratchDir`,
- * without subdirectories. Returns the paths that these files had inside the tar file.
+ * without subdirectories. Returns the paths that these files and any state files had inside the tar file.
  */
 export async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: string): Promise<string[]> {
   const paths: string[] = [];
@@ -185,6 +214,7 @@ export async function unpackTar(chunks: AsyncIterable<Uint8Array>, scratchDir: s
     for await (const entry of entries) {
       const { name: path, type } = entry.header;
       const name = basename(path);
+      if (name === STATE_FILE_NAME) paths.push(path);
       if (
         !(isZooKeeperFileName(name) || name === MANIFEST_FILE || name === CHECKSUMS_FILE) ||
         isInQuarantineOrStaging(path)

@@ -5,6 +5,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline, type Transform } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { describeErrno, errorCode, getErrorMessage } from '../../platform/errors.ts';
+import type { DataDirs } from '../../storage/data-files.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { InvalidArchiveError, isArchiveHeader, TAR_BLOCK_BYTES } from '../archive.ts';
 import {
@@ -26,6 +27,8 @@ export interface RestoreInputOptions {
   readonly scratchDir: string;
   /** The time to restore to, which selects the snapshot in a data directory. */
   readonly atMs?: number | undefined;
+  /** The directories of the member that restores, whose quarantines may be the input. */
+  readonly volume?: DataDirs | undefined;
 }
 
 const DECOMPRESSORS = [
@@ -45,14 +48,16 @@ export async function withRestoreInput<T>(
   options: RestoreInputOptions,
   use: (input: RestoreInput) => Promise<T>,
 ): Promise<T> {
-  const { read, scratchDir, atMs } = options;
+  const { read, scratchDir, atMs, volume } = options;
   const deleteScratchDir = () => rmSync(scratchDir, { recursive: true, force: true });
   const isDirectory = path !== '-' && statSync(path, { throwIfNoEntry: false })?.isDirectory();
   const fileChunks = isDirectory ? undefined : read(path);
   let input: RestoreInput | undefined;
   try {
     deleteScratchDir();
-    input = await (fileChunks === undefined ? convertDirectory(path, atMs) : openInput(fileChunks, options));
+    input = await (fileChunks === undefined
+      ? convertDirectory(path, atMs, volume)
+      : openInput(fileChunks, options));
     return await use(input);
   } finally {
     input?.close?.();

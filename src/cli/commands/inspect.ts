@@ -8,6 +8,7 @@ import { locateData } from '../../storage/io/locate-data.ts';
 import { type DataSource, readContents, readHistory } from '../../storage/io/read-contents.ts';
 import { escapeControlChars } from '../../util/escape.ts';
 import { CliError, ExitCode, LOW_MEMORY_EXIT_CODE } from '../../util/exit-codes.ts';
+import { formatMemberFlags } from '../../util/platform-advice.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { type FoundFiles, findMemberFiles, withFilesFrom } from '../inspect-source.ts';
 import { loadLocalConfig } from '../load-config.ts';
@@ -101,11 +102,12 @@ function listRestoreCommands(
     escapeControlChars(['kubectl zk', command, name, ...args, flags].filter(Boolean).join(' '));
   if (from !== undefined)
     return [kubectlZk(`restore ${from === '-' ? 'FILE' : quoteShellArgument(from)}`, '--at', time)];
-  if (flags === undefined && detectPlatform() !== 'kubernetes')
+  const platform = detectPlatform();
+  if (flags === undefined && platform !== 'kubernetes')
     return [
-      `zk-entrypoint backup --since ${time} --to zk.tar`,
-      `zk-entrypoint restore - --at ${time} --dry-run < zk.tar`,
-      '# Continue with "Restore without kubectl" in docs/recovery.md.',
+      `zk-entrypoint backup --since ${time} --to - > zk.tar`,
+      '# Then, outside the members ("Restore without kubectl" in docs/recovery.md):',
+      `zk-entrypoint restore zk.tar --at ${time} ${formatMemberFlags(platform, ['NAMES'])}`,
     ];
   return [`${kubectlZk('backup', '--since', time)} > zk.tar`, kubectlZk('restore zk.tar', '--at', time)];
 }

@@ -1,5 +1,5 @@
 /**
- * Implements the steps of a restore. The `kubectl zk restore` script runs each step in a pod. The script
+ * Implements the steps of a restore. The coordinator in operations/restore/ runs each step in a member, and
  * parses standard output, whose lines have the form `KEY VALUE`. Standard error has the messages for the
  * operator.
  */
@@ -82,7 +82,7 @@ const STEPS = {
 export async function restoreStep(step: keyof typeof STEPS, flags: StepFlags): Promise<number> {
   // These steps depend on which data the member has, and an interrupted restore may be replacing it right now.
   const localMember = await loadLocalMember(
-    {},
+    { ...(flags.envFile && { envFile: flags.envFile }) },
     { waitsForReplacement: step === 'report' || step === 'switch' },
   );
   await STEPS[step](localMember, flags);

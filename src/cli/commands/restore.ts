@@ -1,12 +1,17 @@
 /**
- * Implements `zk-entrypoint restore`, which an operator runs on one member at a time. The automated `kubectl
- * zk restore` uses restore-step.ts instead.
+ * Implements `zk-entrypoint restore` in a single member. This manual procedure is frozen: its members can only guess a
+ * plan from each other's status, so improvements belong in the coordinated restore (restore-ensemble.ts).
  */
 
 import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listVerifiedEpochs, type Manifest } from '../../backup/archive.ts';
-import { assertPeerHasData, assertPeersOnHold, queryHeldPeers } from '../../backup/io/check-peers.ts';
+import {
+  assertPeerHasData,
+  assertPeersOnHold,
+  describeSilentPeers,
+  queryHeldPeers,
+} from '../../backup/io/check-peers.ts';
 import { readMemberReport } from '../../backup/io/member-report.ts';
 import { deleteQuarantine } from '../../backup/io/quarantine.ts';
 import {
@@ -70,6 +75,11 @@ export async function restore(file: string | undefined, flags: FlagsOf<'restore'
       ExitCode.wrongFlags,
       'specify exactly one of these: an archive file, --join or --delete-quarantine',
     );
+  if (shouldDeleteQuarantine && dryRun)
+    throw new CliError(
+      ExitCode.wrongFlags,
+      "option '--dry-run' cannot be used with option '--delete-quarantine' without --members",
+    );
   const atMs = at === undefined ? undefined : readTimeFlag('--at', at);
   const localMember = await loadLocalMember(configFlags);
   const { settings, ensemble } = localMember.config;
@@ -111,10 +121,15 @@ async function checkArchive(
       ...checkManifest(archive.manifest),
       ...checkMemberCanLoadArchive(archive.manifest, archive.contents, readMemberReport(localMember)),
     ]);
-    const successMessage = `this member can ${isObserver(localMember) ? 'load' : 'restore'} the data as of ${describeRestorePoint(archive, atMs)}; the other members were not checked, and nothing was changed`;
+    const successMessage = `this member can ${isObserver(localMember) ? 'load' : 'restore'} the data as of ${describeRestorePoint(archive, atMs)}; the volumes of the other members were not checked, and nothing was changed`;
     printLines([successMessage, ...formatRestoreNotes(archive, caveats)]);
     if (isObserver(localMember)) printLines([`warning: ${OBSERVER_ADVICE}`]);
   });
+  const silentPeers = await describeSilentPeers(localMember);
+  if (silentPeers !== undefined)
+    printLines([
+      `warning: ${silentPeers}, which a restore needs; open it, and use --without only for members that are down`,
+    ]);
 }
 
 function isObserver({ members, config }: LocalMember): boolean {
@@ -150,11 +165,17 @@ async function restoreArchive(
         verifiedEpochs: listVerifiedEpochs(archive.manifest),
       }),
     );
+    const silentPeers = without.length === 0 ? undefined : await describeSilentPeers(localMember);
     printLines([
       `this member has the data as of ${describeRestorePoint(archive, options.atMs)}`,
       ...formatRestoreNotes(archive, caveats),
       ...describeQuarantine(quarantinePaths),
       ...describeOtherRestores(archive.id, epoch, await queryHeldPeers(localMember, without, peers)),
+      ...(silentPeers === undefined
+        ? []
+        : [
+            `note: ${silentPeers}, so this restore could not be compared with any that was made there; members that restore different archives can serve different data`,
+          ]),
       `next: ${describeRemainingSteps(members, without)}`,
     ]);
   });

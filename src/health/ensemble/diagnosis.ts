@@ -1,5 +1,7 @@
 /** Names the main cause of an ensemble's problem, and the one step to take next. */
+
 import type { Platform } from '../../util/mounts.ts';
+import { formatMemberFlags } from '../../util/platform-advice.ts';
 import { pluralize } from '../../util/units.ts';
 import type { EnsembleStatus } from './ensemble-status.ts';
 import { hasConflictingData, type MemberSummary } from './member-summary.ts';
@@ -32,20 +34,20 @@ export interface Diagnosis {
 const EMPTY_START_NOTICE_MS = 86_400_000;
 
 export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: number): Diagnosis {
-  const hasKubectl = context.platform !== 'container';
+  const { platform = 'kubernetes' } = context;
   const podCause = context.causes?.[0];
   const hasFault =
     podCause !== undefined ||
     status.members.some((member) => member.stall !== undefined || hasConflictingData(member));
   const transition =
-    findRestore(status.members, nowMs) ??
+    findRestore(status.members, nowMs, platform) ??
     (hasFault ? undefined : findFirstStart(status.members, context.pods ?? new Map(), nowMs));
   if (transition?.label !== undefined && !hasFault) return { ...transition, explainsAll: true };
   const fault: Diagnosis | undefined =
     diagnoseTwoHistories(status) ??
     diagnoseFullVolumes(status) ??
     diagnoseSingleServerData(status) ??
-    diagnoseLostVolumes(status, hasKubectl) ??
+    diagnoseLostVolumes(status, platform) ??
     diagnoseMissingReplicas(status, context.pods) ??
     (podCause && { next: { commands: [podCause.next ?? `kubectl describe pod ${podCause.pod}`] } }) ??
     diagnoseMember(status, context.pods);
@@ -54,7 +56,11 @@ export function diagnose(status: EnsembleStatus, context: StatusContext, nowMs: 
     return { cause: [transition.cause, fault?.cause].filter(Boolean).join(' '), ...(next && { next }) };
   }
   return (
-    fault ?? (context.isBackupScheduled && hasKubectl ? diagnoseEmptyStart(status, nowMs) : undefined) ?? {}
+    fault ??
+    (context.isBackupScheduled && platform === 'kubernetes'
+      ? diagnoseEmptyStart(status, nowMs)
+      : undefined) ??
+    {}
   );
 }
 
@@ -102,10 +108,7 @@ function diagnoseSingleServerData({ members }: EnsembleStatus): Diagnosis | unde
   };
 }
 
-function diagnoseLostVolumes(
-  { quorum, members }: EnsembleStatus,
-  hasKubectl: boolean,
-): Diagnosis | undefined {
+function diagnoseLostVolumes({ quorum, members }: EnsembleStatus, platform: Platform): Diagnosis | undefined {
   if (members.some(({ serves }) => serves)) return undefined;
   const survivors = members.filter(hasData);
   // A new voter is empty too, but no survivor has served with it. A manual restore empties members on purpose.
@@ -127,15 +130,21 @@ function diagnoseLostVolumes(
     : '';
   return {
     cause: `${lostCount} of ${quorum.voters} voters ${lostCount === 1 ? 'has lost its' : 'have lost their'} data; ${names} still ${survivors.length === 1 ? 'has' : 'have'} data.${alternative}`,
-    next: hasKubectl
-      ? {
-          text: 'reattach the lost volumes if you can, or preview a recovery',
-          commands: ['kubectl zk recover --dry-run'],
-        }
-      : {
-          text: 'reattach the lost volumes, or see "Recover from quorum loss" in docs/recovery.md',
-          commands: [],
-        },
+    next:
+      platform === 'kubernetes'
+        ? {
+            text: 'reattach the lost volumes if you can, or preview a recovery',
+            commands: ['kubectl zk recover --dry-run'],
+          }
+        : {
+            text: 'reattach the lost volumes if you can, or preview a recovery from outside the members; adapt --members and --exec to how you reach them',
+            commands: [
+              `zk-entrypoint recover --dry-run ${formatMemberFlags(
+                platform,
+                members.map(({ host }) => host),
+              )}`,
+            ],
+          },
     explainsAll: true,
   };
 }

@@ -1,4 +1,6 @@
 import { estimateHeapBytes } from '../../storage/contents/tree-summary.ts';
+import type { Platform } from '../../util/mounts.ts';
+import { getEnsembleProgram } from '../../util/platform-advice.ts';
 import { formatCount } from '../../util/text-table.ts';
 import { formatSize, MIB } from '../../util/units.ts';
 import {
@@ -26,7 +28,9 @@ export function describeHeapPressure(
     readonly extension?: boolean | undefined;
     readonly details: Pick<MemberDetails, 'contents' | 'resources'> | undefined;
   }[],
+  platform?: Platform,
 ): string[] {
+  const program = getEnsembleProgram(platform);
   const [fullest] = members
     .flatMap(({ name, extension, details }) => {
       if (!details?.contents || !details.resources) return [];
@@ -53,7 +57,7 @@ export function describeHeapPressure(
   return [
     `Live data fills at least ${Math.min(99, Math.floor(100 * share))}% of the heap of ${name} (${formatSize(heapBytes)}): ${formatCount(znodes)} znodes with ${formatSize(dataBytes)}, and ${formatCount(watches)} watches. ZooKeeper exits when its heap is full.`,
     isCacheLikely && sufficientBytes > heapBytes
-      ? `The znodes and watches explain only part of that. The likely cause is large writes, because ZooKeeper caches its last ${MIN_COMMIT_LOG_COUNT} transactions whatever their size. Fix: run kubectl zk inspect (or zk-entrypoint inspect) to see the heap that they need. ${formatSize(sufficientBytes)} suffices for writes of up to 1 MiB.`
-      : 'Fix: run kubectl zk inspect to see which znodes have grown, or kubectl zk top for the watches (zk-entrypoint has both commands too), and delete what is not needed or raise the heap.',
+      ? `The znodes and watches explain only part of that. The likely cause is large writes, because ZooKeeper caches its last ${MIN_COMMIT_LOG_COUNT} transactions whatever their size. Fix: run ${program} inspect to see the heap that they need. ${formatSize(sufficientBytes)} suffices for writes of up to 1 MiB.`
+      : `Fix: run ${program} inspect to see which znodes have grown, or ${program} top for the watches, and delete what is not needed or raise the heap.`,
   ];
 }

@@ -51,6 +51,8 @@ export interface MemberResponses {
   readonly mntr?: RequestResult | undefined;
   /** The parsed /status response of the member's supervisor. */
   readonly report?: Status | undefined;
+  /** The port on which the supervisor was last queried. */
+  readonly supervisor?: { readonly port: number } | undefined;
   /** The state of the data, if it was read from ZooKeeper because no supervisor reported it. */
   readonly reading?: ReplicaReading | undefined;
 }
@@ -111,6 +113,8 @@ export interface MemberSummary extends MemberTarget, ObservedState, Pick<Status,
   readonly extension?: boolean;
   /** True if a volume of the member is known to be full. */
   readonly isVolumeFull?: true;
+  /** True if the supervisor has answered only on the client port, as it does until ZooKeeper starts. */
+  readonly isHealthPortClosed?: true;
 }
 
 const USUAL_START_SECONDS = 60;
@@ -166,6 +170,7 @@ export function summarizeMember(
     ...(report?.stall && { stall: report.stall }),
     ...(memberStatus?.extension !== undefined && { extension: memberStatus.extension }),
     ...(hasFullVolume(report) && { isVolumeFull: true }),
+    ...(report && responses.supervisor?.port === member.port && { isHealthPortClosed: true }),
     withoutQuorumSeconds: report?.zookeeper?.withoutQuorumSeconds,
     ...DEFAULT_OBSERVED_STATE,
     ...observedState,
@@ -327,7 +332,11 @@ function buildNoResponseState(
   let problem = parsedSrvr?.serving === false ? parsedSrvr.message : 'the state of ZooKeeper is unknown';
   if (outOfReach) {
     const code = srvr.kind === 'unreachable' ? srvr.code : 'timeout';
-    problem = `cannot connect (${code}): the node is down or partitioned from this host, or a NetworkPolicy drops the packets`;
+    const causes =
+      (platform ?? 'kubernetes') === 'kubernetes'
+        ? 'the pod was just replaced and DNS still has its old address, the node is down or partitioned from this host, or a NetworkPolicy drops the packets'
+        : 'the member is down or partitioned from this host, or a firewall drops the packets';
+    problem = `cannot connect (${code}): ${causes}`;
   } else if (isSupervisorDown && srvr?.kind === 'unreachable')
     problem = `the host name does not resolve (${srvr.code}); ${suggestContainerCheck(platform)}`;
   else if (isSupervisorDown && srvr?.kind === 'refused')
@@ -340,6 +349,7 @@ function buildNoResponseState(
 }
 
 function suggestContainerCheck(platform: Platform | undefined): string {
+  if (platform === 'machine') return 'check that zk-entrypoint runs on that host, and read its log';
   const command = selectPlatformAdvice(platform, {
     kubernetes: 'kubectl describe pod',
     docker: 'docker ps -a and docker logs',

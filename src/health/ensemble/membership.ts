@@ -172,6 +172,7 @@ function describeMembership(
     const remedy = selectPlatformAdvice(platform, {
       kubernetes: 'reduce the replicas with kubectl scale, or delete the pod to let it rejoin',
       docker: 'remove the container, or restart it to let it rejoin',
+      machine: 'stop it, or restart it to let it rejoin',
     });
     messages.push(`${formatNamesWithVerb(removed)} removed but still running; ${remedy}`);
   }

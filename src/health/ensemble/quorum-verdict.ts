@@ -203,7 +203,7 @@ function describeNonServingEnsemble(members: readonly MemberSummary[], counts: Q
     return {
       headline: `no quorum seen from here: ${voterCountsText}`,
       advice: [
-        `${joinMemberNames(unreachableVoters)} are unreachable: their nodes are down, or they serve on the other side of a network partition`,
+        `${joinMemberNames(unreachableVoters)} are unreachable: they were just replaced and DNS still has their old addresses, their nodes are down, or they serve on the other side of a network partition`,
         'check from another host',
       ],
     };

@@ -100,7 +100,7 @@ export function buildStatusView(
       members.filter((member) => !hasPodCause(member)),
       capitalize,
     ),
-    { title: 'Heap', tone: 'warn', messages: describeHeapPressure(members) },
+    { title: 'Heap', tone: 'warn', messages: describeHeapPressure(members, context.platform) },
     { title: 'Membership', tone: 'warn', messages: membershipChanges },
     ...listFindings(members, 'error'),
     ...listFindings(members, 'warning'),

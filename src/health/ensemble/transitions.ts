@@ -1,4 +1,6 @@
 /** Recognizes the normal transitions in which an ensemble has no quorum, so that `status` advises no repair. */
+import type { Platform } from '../../util/mounts.ts';
+import { getEnsembleProgram } from '../../util/platform-advice.ts';
 import type { MemberSummary } from './member-summary.ts';
 import { getPodName, type PodStates } from './pod-states.ts';
 
@@ -12,8 +14,12 @@ export interface Transition {
 /** After this time without a quorum, the problems of the members are shown again. */
 const USUAL_DURATION_MS = 300_000;
 
-/** A restore is unfinished until `kubectl zk restore` has confirmed it to one member. */
-export function findRestore(members: readonly MemberSummary[], nowMs: number): Transition | undefined {
+/** A restore is unfinished until its coordinator has confirmed it to one member. */
+export function findRestore(
+  members: readonly MemberSummary[],
+  nowMs: number,
+  platform: Platform,
+): Transition | undefined {
   const records = members.flatMap(({ details }) => details?.restore ?? []);
   const epoch = Math.max(
     ...records.map((record) => record.epoch),
@@ -23,7 +29,7 @@ export function findRestore(members: readonly MemberSummary[], nowMs: number): T
   const [since] = latest.map((record) => record.since).sort();
   if (since === undefined || latest.some(({ isConfirmed }) => isConfirmed)) return undefined;
   const next = {
-    text: 'wait for kubectl zk restore or recover; if it was interrupted, run it again',
+    text: `wait for ${getEnsembleProgram(platform)} restore or recover; if it was interrupted, run it again`,
     commands: [],
   };
   if (latest.some(({ hasServed }) => hasServed))

@@ -105,28 +105,28 @@ async function queryPeer(
   };
 }
 
-/**
- * Converts a /status response to a `Peer`. The response has no member status if the supervisor is an older
- * version, or if it has refused to start ZooKeeper.
- */
+/** Converts a /status response to a `Peer`. */
 function toPeer(member: Member, report: Status): Peer {
   const { member: status, entrypoint } = report;
   const { waiting } = entrypoint;
-  const reason =
-    waiting === undefined
-      ? 'runs an older zk-entrypoint version that does not report the data on its volume'
-      : `has not started ZooKeeper (${waiting.for})`;
   const { committed } = status ?? {};
   return {
     member,
     report,
     status,
-    noStatusReason: status === undefined ? reason : '',
+    noStatusReason: status === undefined ? explainMissingMemberStatus(entrypoint) : '',
     // Version 0 does not count as a committed configuration, because it is only the initial server list.
     committed: committed && committed.version !== '0' ? parseReportedConfig(committed) : undefined,
     isStopping: isAboutToStop(report),
     isOnHold: waiting?.kind === 'held',
   };
+}
+
+function explainMissingMemberStatus({ waiting, state }: Status['entrypoint']): string {
+  if (waiting !== undefined) return `has not started ZooKeeper (${waiting.for})`;
+  if (state === 'preparing') return 'is starting, and has not read its volume yet';
+  if (state === 'stopping' || state === 'stopped') return 'is stopping';
+  return 'runs an older zk-entrypoint version that does not report the data on its volume';
 }
 
 /** Explains why a supervisor reported no status, as text that follows the host name of the peer. */

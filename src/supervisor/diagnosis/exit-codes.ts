@@ -60,7 +60,7 @@ export function explainExit({ exitCode }: JvmExit, context: JvmExitContext): Exi
         : `the server failed with "${escapeControlChars(reportedError, MAX_QUOTED_ERROR_LENGTH)}"`,
     remedy:
       findKnownRemedy(reportedError, platform) ??
-      `read the last ERROR in the log (${selectPlatformAdvice(platform, { kubernetes: 'kubectl logs --previous', docker: 'docker logs' })})`,
+      `read the last ERROR in the log (${selectPlatformAdvice(platform, { kubernetes: 'kubectl logs --previous', docker: 'docker logs', machine: 'the output of zk-entrypoint start' })})`,
   };
 }
 

@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished } from 'vitest';
+import { quoteShellArgument } from '../../../src/config/render/plan.ts';
 import { canRunContainers, engine, eventually, image, runEngine } from '../../support/container-engine.ts';
 
 const composeTool = canRunContainers
@@ -32,6 +33,23 @@ async function startDockerApi(directory: string): Promise<Record<string, string>
   });
   await expect.poll(() => existsSync(socket)).toBe(true);
   return { DOCKER_HOST: `unix://${socket}` };
+}
+
+function createShell(directory: string, env: Record<string, string>, composeFlags: readonly string[]) {
+  const bin = join(directory, 'node_modules/.bin');
+  mkdirSync(bin, { recursive: true });
+  symlinkSync(join(import.meta.dirname, '../../../bin/zk-entrypoint'), join(bin, 'zk-entrypoint'));
+  const compose = [composeTool?.stdout.trim() ?? '', ...composeFlags].map(quoteShellArgument).join(' ');
+  const docker = `#!/bin/sh\nPATH=$ENGINE_PATH\n[ "$1" = compose ] || exec ${engine} "$@"\nshift\nexec ${compose} "$@"\n`;
+  writeFileSync(join(bin, 'docker'), docker, { mode: 0o755 });
+  const { PATH = '' } = process.env;
+  return (commands: string) =>
+    execa('sh', ['-ec', commands], {
+      cwd: directory,
+      env: { ...env, PATH: `${bin}:${PATH}`, ENGINE_PATH: PATH, npm_config_offline: 'true' },
+      stdin: 'ignore',
+      timeout: 600_000,
+    });
 }
 
 /**
@@ -63,6 +81,8 @@ export async function createProject(text: string, ...files: readonly string[]) {
     file,
     directory,
     compose,
+    /** Runs commands from the manual in the project's directory, where the package is installed. */
+    shell: createShell(directory, env, flags),
     containerName,
     exec,
     /** Waits until each service is serving clients. */

@@ -89,7 +89,7 @@ describe.runIf(supportsDynamicMembership())('a manual restore in two of three vo
 
 if (isLongTestRun)
   it.runIf(supportsDynamicMembership())(
-    'the steps of "Restore without kubectl" end with a quorum and its observer if a voter is down',
+    'the steps of "Restore by hand" end with a quorum and its observer if a voter is down',
     async () => {
       const ensemble = await createLocalEnsemble({ size: 4, observers: 1, launch: createEntrypointLaunch() });
       onTestFinished(() => ensemble.close());

@@ -12,6 +12,7 @@ import {
   writeVolume,
 } from '../../support/data-files.ts';
 import { createStoppedMember } from '../../support/stopped-member.ts';
+import { findClosedPort } from '../../support/tcp-servers.ts';
 
 const SNAPSHOT = encodeSnapshot(buildTxns(1, 1, 4), { lastApplied: makeTestZxid(1, 4) });
 const FILES = {
@@ -163,3 +164,38 @@ it.each([
     expect(stdout).toMatch(/^0 (64|69)$/);
   },
 );
+
+describe('a quarantine whose logs are in another directory', () => {
+  const QUARANTINE = 'data/zk-entrypoint.set-aside/$(ls data/zk-entrypoint.set-aside | tail -n 1)';
+
+  it('is restored with them, and a copy without them is refused', async () => {
+    const member = await createTarget();
+    await member.shell('$ZK restore zk.tar && $ZK restore snappy');
+    for (const command of [
+      `cp -r ${QUARANTINE} saved && $ZK restore saved`,
+      'tar -c -C saved . | $ZK restore -',
+    ]) {
+      const { exitCode, stderr } = await member.shell(command);
+      expect.soft([exitCode, stderr]).toEqual([69, expect.stringContaining('without its transaction logs')]);
+    }
+    expect(await member.shell('$ZK restore saved/snapshot.* --dry-run')).toMatchObject({ exitCode: 0 });
+    expect(await member.shell(`$ZK restore ${QUARANTINE}/`)).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(countTransactions(member.directory)).toBe(6);
+  });
+});
+
+it('a manual restore names the health port of members that do not answer, and says that it could not compare', async () => {
+  const port = await findClosedPort();
+  const member = await createTarget({
+    ZK_ENSEMBLE: 'server.1=127.0.0.1 server.2=127.0.0.2 server.3=127.0.0.3',
+    ZK_REPLICAS: '',
+    ZK_MYID: '1',
+    ZK_HEALTH_PORT: String(port),
+  });
+  const warning = `127.0.0.2, 127.0.0.3 did not answer on the health port ${port}`;
+  expect
+    .soft(await member.shell('$ZK restore zk.tar --dry-run'))
+    .toMatchObject({ exitCode: 0, stdout: expect.stringContaining(warning) });
+  const { stdout } = await member.shell('$ZK restore zk.tar --without 127.0.0.2,127.0.0.3');
+  expect(stdout).toContain(`${warning}, so this restore could not be compared`);
+});

@@ -176,7 +176,7 @@ export class Operator {
       if (
         serving.length === 0 &&
         Date.now() > recoverAtMs &&
-        advice.join().includes('run kubectl zk recover')
+        /run (kubectl zk|zk-entrypoint) recover/.test(advice.join())
       ) {
         recoverAtMs = Number.POSITIVE_INFINITY;
         const args = ['recover', '--timeout', '120s'];

@@ -16,41 +16,11 @@ import {
 } from '../../../src/backup/restore-protocol.ts';
 import { chooseRestoreEpoch } from '../../../src/backup/restore-requirements.ts';
 import { decideUndo, explainStaleCopy } from '../../../src/backup/undo-plan.ts';
-import type { Member } from '../../../src/config/ensemble/member.ts';
 import { buildArchive, toManifestPoint } from '../../support/archives.ts';
 import { buildTxns, encodeSnapshot, START_MS } from '../../support/data-files.ts';
+import { GIB, memberOf, reportOf, THREE_VOTERS } from './reports.ts';
 
-const GIB = 2 ** 30;
 const HOUR_MS = 3_600_000;
-const memberOf = (id: number, role: Member['role'] = 'participant'): Member => ({
-  id,
-  host: `zk-${id - 1}.zk`,
-  serverPort: 2888,
-  electionPort: 3888,
-  role,
-});
-const THREE_VOTERS = [1, 2, 3].map((id) => memberOf(id));
-
-function reportOf(id: number, overrides: Partial<MemberReport> = {}): MemberReport {
-  return {
-    pod: `zk-${id - 1}`,
-    id,
-    ensemble: { name: 'zk', domain: 'zk' },
-    members: THREE_VOTERS,
-    zookeeper: '3.9.6',
-    heapBytes: GIB,
-    maxRecordBytes: 2_000_000,
-    hasExtendedTypes: false,
-    dataVolume: { freeBytes: GIB, sizeBytes: GIB },
-    snapshotBytes: 0,
-    hasData: true,
-    epoch: 7,
-    isOnHold: false,
-    hasHealthPort: true,
-    quarantines: [],
-    ...overrides,
-  };
-}
 
 function quarantine(name: string, epoch: number, hasServed = true, more: object = {}): QuarantineReport {
   return { name, epoch, hasServed, hasStateFile: true, ...more };

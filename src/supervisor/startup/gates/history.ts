@@ -17,7 +17,7 @@ import { findMarkedLeader } from '../../../quorum/marked-leader.ts';
 import { isPeerServing, type Peer } from '../../../quorum/peer.ts';
 import type { ConflictKind } from '../../../storage/data-copy.ts';
 import { DATA_MARK_FILE } from '../../../storage/data-mark.ts';
-import type { History } from '../../../storage/history.ts';
+import { deriveRestoredHistoryId, getRestoreEpochOf, type History } from '../../../storage/history.ts';
 import { createHistory } from '../../../storage/io/create-history.ts';
 import { readTimeline } from '../../../storage/reach.ts';
 import {
@@ -88,7 +88,7 @@ export function createMarkedLeaderFinding({ member: { host }, mode }: Peer): Fin
     return createFinding('ZK-PEER-018', {
       subject: host,
       problem: `the data of the follower ${host} is known to be wrong, so this member does not sync from it`,
-      remedy: `replace the data of ${host} (in Kubernetes: kubectl zk replace-volume POD)`,
+      remedy: `replace the data of ${host}; zk-entrypoint status shows how`,
     });
   return createFinding('ZK-PEER-018', {
     subject: host,
@@ -125,7 +125,19 @@ export function describeConflict({ own }: JoinInput, { kind, peers }: Conflict):
     history === undefined
       ? 'an older history'
       : `the history ${history.id} (${ORIGIN_TEXTS[history.origin]} ${history.since})`;
-  return `the data of this member belongs to ${describe(own.history)}, but the data of ${hosts} belongs to ${describe(peers[0]?.status?.history)}`;
+  const other = peers[0]?.status?.history;
+  const note = areIncomparableRestores(own.history, other)
+    ? ' (these restores cannot be compared, because an earlier version of zk-entrypoint made one of them; run one image in all members, and restore again)'
+    : '';
+  return `the data of this member belongs to ${describe(own.history)}, but the data of ${hosts} belongs to ${describe(other)}${note}`;
+}
+
+/** In a manual restore, earlier versions did not record which archive they restored. */
+function areIncomparableRestores(first: History | undefined, second: History | undefined): boolean {
+  if (first?.origin !== 'restore' || second?.origin !== 'restore') return false;
+  return [first, second].some(
+    (history) => history.id === deriveRestoredHistoryId('', getRestoreEpochOf(history)),
+  );
 }
 
 /** Returns the history that the state file must record before the server starts. */

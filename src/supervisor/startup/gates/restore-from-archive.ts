@@ -20,8 +20,6 @@ import type { StartupServices } from '../services.ts';
 
 const DEFAULT_REMEDY =
   'start the other members, or repair their nodes; in a new ensemble, all need the same ZK_RESTORE_FROM';
-const UPLOAD_REMEDY =
-  'see the log of the restore job, or run kubectl zk restore with the archive; to start with no data, unset ZK_RESTORE_FROM';
 
 /**
  * The archive id and the epoch of a restore that another member has already performed. This member must restore the
@@ -45,9 +43,13 @@ export function createArchiveGate(
   const isUpload = source === 'upload';
   const archiveName = isUpload ? 'the uploaded archive' : source;
   const waitForRestoreOutcome = createWaitOutcome(`this member is restoring ${archiveName}`);
+  const uploadAdvice =
+    localMember.config.platform === 'kubernetes'
+      ? 'see the log of the restore job, or run kubectl zk restore'
+      : 'run zk-entrypoint restore --members NAMES --exec COMMAND';
   const waitForUploadOutcome = createWaitOutcome(
     'this new member waits for the archive to be uploaded',
-    UPLOAD_REMEDY,
+    `${uploadAdvice} with the archive; to start with no data, unset ZK_RESTORE_FROM`,
   );
   let uploadListener: UploadListener | undefined;
   let hasRestoreFailed = false;

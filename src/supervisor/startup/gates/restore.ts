@@ -9,6 +9,7 @@ import type { ConfigResolution, ResolvedConfig } from '../../../config/resolve.t
 import { findLeastTolerantQuorum } from '../../../quorum/count-quorum.ts';
 import { getLeaderEpoch, type Peer } from '../../../quorum/peer.ts';
 import { findHighestEpoch } from '../../../storage/epochs.ts';
+import { getEnsembleProgram } from '../../../util/platform-advice.ts';
 import {
   getRestoreEpoch,
   getValidatedPeers,
@@ -23,8 +24,6 @@ import type { StartupWait } from '../waiting.ts';
  * short, because the members normally switch within moments of each other, and every delay adds to the downtime.
  */
 const PEER_RESTORE_POLL_INTERVAL_MS = 200;
-const INTERRUPTED_RESTORE_REMEDY =
-  'if kubectl zk restore or recover was interrupted, run the same command again; kubectl zk restore --undo instead cancels the restore of an archive';
 
 /**
  * Creates the startup check that makes a member wait while some members have restored data and others still have their
@@ -56,7 +55,7 @@ export function createRestoreGate(onDiverged: () => void): Gate {
     if (getNewestEpoch(observation) < restoreEpoch)
       return createWait(
         'the ensemble was restored from a backup, but this member still has the data from before the restore',
-        `${INTERRUPTED_RESTORE_REMEDY}; if another member has the restored data, run zk-entrypoint restore --join in this member; to return to the data of this member instead, run zk-entrypoint backup here and restore that archive`,
+        `${adviseAfterInterruption(observation)}; if another member has the restored data, run zk-entrypoint restore --join in this member; to return to the data of this member instead, run zk-entrypoint backup here and restore that archive`,
       );
     if (volume.stateData?.restoreId !== undefined) return checkPeersAreRestored(observation, restoreEpoch);
     // `preRestoreLeader` is the host of a leader that was seen serving the data from before the restore. It is cleared
@@ -100,7 +99,7 @@ function checkPeersAreRestored(observation: Observation, restoreEpoch: number): 
   if (hostsWithOldData.length === 0) return undefined;
   const message = `this member has switched to restored data, and waits for the following members to switch as well: ${hostsWithOldData.join(', ')}`;
   return {
-    ...createWait(message, INTERRUPTED_RESTORE_REMEDY),
+    ...createWait(message, adviseAfterInterruption(observation)),
     retryDelayMs: PEER_RESTORE_POLL_INTERVAL_MS,
   };
 }
@@ -168,6 +167,11 @@ function getNewestEpoch({ volume }: Observation): number {
 function findLeaderBeforeEpoch(epoch: number, responses: readonly Peer[]): string | undefined {
   const leader = responses.find((peer) => (getLeaderEpoch(peer) ?? epoch) < epoch);
   return leader?.member.host;
+}
+
+function adviseAfterInterruption({ member }: Observation): string {
+  const program = getEnsembleProgram(member.config.platform);
+  return `if ${program} restore or recover was interrupted, run the same command again; ${program} restore --undo instead cancels the restore of an archive`;
 }
 
 function createWait(message: string, remedy: string): StartupWait {

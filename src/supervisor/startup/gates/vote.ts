@@ -5,6 +5,7 @@ import { decideEmptyVote } from '../../../quorum/startup/empty-majority.ts';
 import { addServiceAdvice, checkPeerNames } from '../../../quorum/startup/headless-service.ts';
 import { decideVoterChange, type VoterChangeDecision } from '../../../quorum/startup/static-list-change.ts';
 import { deriveConsent, formatConsentHint } from '../../../storage/consent-token.ts';
+import { getEnsembleProgram } from '../../../util/platform-advice.ts';
 import { hasFeature } from '../../../zookeeper/features.ts';
 import {
   excludeFormerMembers,
@@ -21,9 +22,6 @@ import type { Gate, GateResult } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
 import type { StartupWait } from '../waiting.ts';
 import { findGivenConsent, formatConsentAdvice, recordConsent } from './consent.ts';
-
-const EMPTY_VOTE_WARNING =
-  'if most volumes are lost, run kubectl zk recover; otherwise read "Recover from quorum loss" in the manual first, because all data can be lost if a majority of the voters start empty';
 
 const CONSENT_CHECK_WAIT: StartupWait = {
   reason: 'data',
@@ -130,16 +128,16 @@ function awaitConsentToVote(
   if (decision.kind !== 'refuse' && (wasAnnounced || givenKind !== undefined))
     return { kind: 'wait', wait: CONSENT_CHECK_WAIT, observed: { ...observation, emptyVote: 'pending' } };
 
+  const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
+  const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
   const remedy =
     decision.kind === 'refuse'
       ? formatEmptyMajorityAdvice(decision.reason, observation, services)
-      : `${describeEmptyVoteRisk(observation)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
+      : `${describeEmptyVoteRisk(observation, isRoutine)}; ${formatConsentAdvice('empty-volume', observation, services)}`;
   // `runGates` adds the advice about a missing Service to the wait, but not to the finding or to the consent's answer.
   const fullRemedy = addServiceAdvice(remedy, observation.responses);
   services.consents.answer(fullRemedy);
   const findings = hasLostData && volume.stateData ? [createDataLossFinding(member, fullRemedy)] : [];
-  const anyPeerHasData = observation.responses.some(({ status }) => status?.volume === 'data');
-  const isRoutine = !hasLostData && !anyPeerHasData && givenKind === undefined;
   return {
     kind: 'wait',
     wait: { reason: 'data', message, remedy, isReady: true, isRoutine, findings },
@@ -147,11 +145,14 @@ function awaitConsentToVote(
   };
 }
 
-/** While no peer can be found, nothing suggests that volumes are lost. */
-function describeEmptyVoteRisk({ responses }: Observation): string {
-  return checkPeerNames(responses) === undefined
-    ? EMPTY_VOTE_WARNING
-    : 'all data can be lost if a majority of the voters start empty';
+function describeEmptyVoteRisk({ member, responses }: Observation, mayBeNew: boolean): string {
+  const risk = 'all data can be lost if a majority of the voters start empty';
+  // While no peer can be found, nothing suggests that volumes are lost.
+  if (checkPeerNames(responses) !== undefined) return risk;
+  const recovery = `if most volumes are lost, run ${getEnsembleProgram(member.config.platform)} recover; otherwise read "Recover from quorum loss" in the manual first, because ${risk}`;
+  return mayBeNew
+    ? `a new ensemble waits until all its members run and their names resolve, and then starts by itself; ${recovery}`
+    : recovery;
 }
 
 function formatEmptyMajorityAdvice(

@@ -84,6 +84,11 @@ describe('querying the status of another member', () => {
       {},
       { status: undefined, noStatusReason: /^runs an older zk-entrypoint version / },
     ],
+    [
+      'does not take a peer that is still starting for an older version',
+      { entrypoint: { state: 'preparing' } },
+      { status: undefined, noStatusReason: /^is starting/ },
+    ],
   ])('the query parses the member’s /status response (case: the query %s)', async (_, status, expected) => {
     const body = JSON.stringify({
       entrypoint: { state: 'serving' },

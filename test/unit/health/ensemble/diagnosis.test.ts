@@ -80,6 +80,17 @@ describe('the cause and the next step', () => {
     },
   );
 
+  it.each([
+    ['container', "'docker compose exec -T'"],
+    ['machine', 'ssh'],
+  ] as const)('on the platform "%s", the recovery needs no kubectl', async (platform, exec) => {
+    const lines = await render([empty(1), empty(2), survivor(3)], { platform });
+    expect(lines.at(-1)).toMatch(
+      new RegExp(`^  zk-entrypoint recover --dry-run --members \\S+ --exec ${exec}$`),
+    );
+    expect(lines.join()).not.toContain('kubectl');
+  });
+
   it("a single server's data beside a missing member is named as such", async () => {
     const text = (await render([survivor(1, [1]), empty(2), down])).join(' ').replaceAll(/ +/g, ' ');
     expect(text).toMatch(/has the data of a single server.*replicaCount: 1/);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { deriveRestoredHistoryId } from '../../../../../src/storage/history.ts';
 import type { Timeline } from '../../../../../src/storage/timeline.ts';
 import { createHistoryGate } from '../../../../../src/supervisor/startup/gates/history.ts';
 import { createPeer } from '../../../quorum/peer.ts';
@@ -25,3 +26,35 @@ it.each<[string, Timeline | undefined, object]>([
   const gate = createHistoryGate(() => undefined);
   expect(await gate(createObservation(member, volume, peers), 1)).toMatchObject(expected);
 });
+
+it.each([
+  ['', true],
+  ['bbbbbbbb', false],
+])(
+  'a member says so if a peer has not recorded which archive it restored (archive id: "%s")',
+  async (archiveId, isExplained) => {
+    const member = await createMember();
+    const { name: ensemble, domain } = member.ensembleName;
+    const restoredFrom = (id: string) =>
+      ({
+        id: deriveRestoredHistoryId(id, 500),
+        origin: 'restore',
+        since: '2026-01-31T03:00:00.000Z',
+      }) as const;
+    const volume = createVolume(member, {
+      record: { id: 1, members: member.voters, history: restoredFrom('aaaaaaaa'), isHistoryConfirmed: true },
+    });
+    const status = {
+      ensemble,
+      domain,
+      servers: [],
+      volume: 'data',
+      history: restoredFrom(archiveId),
+      isHistoryConfirmed: true,
+    } as const;
+    const peers = [2, 3].map((id) => createPeer(id, status));
+    const outcome = await createHistoryGate(() => undefined)(createObservation(member, volume, peers), 1);
+    expect(outcome.kind).toBe('wait');
+    expect(JSON.stringify(outcome).includes('cannot be compared')).toBe(isExplained);
+  },
+);

@@ -9,7 +9,12 @@ import { createPeer } from '../../../quorum/peer.ts';
 
 const OLD_EPOCH = 7;
 const RESTORE_EPOCH = 1_000;
-const MEMBER = { voters: [1, 2, 3], instance: 'self', ensembleName: { name: 'zk', domain: null } };
+const MEMBER = {
+  config: { platform: 'kubernetes' },
+  voters: [1, 2, 3],
+  instance: 'self',
+  ensembleName: { name: 'zk', domain: null },
+};
 const PASSES = 'passes';
 const WAITS_WITH_OLD_DATA = expect.stringContaining('this member still has the data from before the restore');
 const WAITS_FOR_OLD_PEERS = expect.stringContaining('the others serve the data from before the restore');

@@ -1,0 +1,27 @@
+/**
+ * The steps of a restore word their advice for `kubectl zk`, because a member does not know who runs them, and may have
+ * an earlier version. This rewords it for --members. A unit test checks that no message of the steps is missed.
+ */
+
+const PHRASES: Readonly<Record<string, string>> = {
+  'kubectl zk backup POD > zk.tar': 'zk-entrypoint backup --to - > zk.tar in that member',
+  'use the kubectl-zk of that version': 'see "Restore by hand" in docs/recovery.md',
+  'the context and namespace of kubectl have not changed, and that no pod was replaced':
+    '--exec still reaches the same members, and that no volume was replaced',
+  'if a rollout is replacing the pods, wait for it (kubectl zk restart --outdated) and try again':
+    'if a member is restarting, wait for it and try again',
+  'kubectl exec -t': 'docker exec -t',
+  '--without POD if a pod': '--without MEMBER if one',
+  '--source=POD/': '--source=MEMBER/',
+  'another pod or': 'another member or',
+  'these pods': 'these members',
+  'the pods': 'the members',
+};
+
+/** `formatCommand` completes a command such as `restore --undo` for the same members. */
+export function rewordForMembers(message: string, formatCommand: (command: string) => string): string {
+  return Object.entries(PHRASES)
+    .reduce((text, [phrase, replacement]) => text.replaceAll(phrase, replacement), message)
+    .replaceAll(/kubectl zk (restore (?:--undo|zk\.tar))/g, (_, command: string) => formatCommand(command))
+    .replaceAll('kubectl zk ', 'zk-entrypoint ');
+}

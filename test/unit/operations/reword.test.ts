@@ -1,0 +1,33 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { rewordForMembers } from '../../../src/operations/restore/reword.ts';
+
+const SOURCE = join(import.meta.dirname, '../../../src');
+const reword = (text: string) => rewordForMembers(text, (command) => `zk-entrypoint ${command} --exec '$&'`);
+
+it('no message of a restore names kubectl, or a command that only the plugin has', () => {
+  const files = globSync(
+    [
+      'backup/*.ts',
+      'backup/io/*.ts',
+      'cli/wait-for-restore.ts',
+      'cli/commands/restore-step.ts',
+      'operations/restore/{commands,reports,steps,transaction}.ts',
+    ],
+    { cwd: SOURCE },
+  );
+  const messages = files
+    .flatMap((file) => readFileSync(join(SOURCE, file), 'utf8').split('\n'))
+    .filter((line) => line.includes('kubectl') && !/^\s*(\/\/|\/?\*)/.test(line));
+  expect(messages.length).toBeGreaterThan(10);
+  expect(
+    messages.map(reword).filter((line) => /kubectl|POD|zk-entrypoint (restart|replace-volume)/.test(line)),
+  ).toEqual([]);
+});
+
+it('an offered change selects the same members', () => {
+  expect(reword('run kubectl zk restore --undo again')).toBe(
+    "run zk-entrypoint restore --undo --exec '$&' again",
+  );
+});
