@@ -7,7 +7,7 @@ import {
   type ZooKeeperVersion,
 } from '../zookeeper/version.ts';
 import { epochOfZxid } from '../zookeeper/zxid.ts';
-import type { VolumeListing } from './data-files.ts';
+import type { DataFile, VolumeListing } from './data-files.ts';
 import type { EpochFiles } from './epochs.ts';
 import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';
 import type { LogsOnly } from './logs-only.ts';
@@ -135,11 +135,7 @@ export function createGapFinding({ data, log }: VolumeListing, gap: ChainGap): F
   const subject = 'file' in gap ? `${log.path}/${gap.file.name}` : log.path;
   switch (gap.kind) {
     case 'unreached-snapshot':
-      return createFinding('ZK-VOLUME-005', {
-        subject: `${data.path}/${gap.file.name}`,
-        problem: `the snapshot cannot be read, and an older snapshot cannot safely replace it: ${describeGap(gap)}`,
-        remedy: RESYNC_OR_RESTORE_REMEDY,
-      });
+      return createDamagedSnapshotFinding({ data, log }, gap.file, gap);
     case 'bad-header':
       return createFinding('ZK-VOLUME-007', {
         subject,
@@ -156,6 +152,19 @@ export function createGapFinding({ data, log }: VolumeListing, gap: ChainGap): F
         },
       );
   }
+}
+
+/** Creates the startup error for a snapshot that cannot be read. `gap` follows the snapshot before it. */
+export function createDamagedSnapshotFinding(
+  { data }: VolumeListing,
+  snapshot: DataFile,
+  gap: ChainGap,
+): Finding {
+  return createFinding('ZK-VOLUME-005', {
+    subject: `${data.path}/${snapshot.name}`,
+    problem: `the snapshot cannot be read, and an older snapshot cannot safely replace it: ${describeGap(gap)}`,
+    remedy: RESYNC_OR_RESTORE_REMEDY,
+  });
 }
 
 function isWithinEpoch({ after, next }: { after: bigint; next: bigint }): boolean {

@@ -301,3 +301,16 @@ export function mayBeTruncated(tail: Uint8Array): boolean {
   const lastNonZeroIndex = tail.findLastIndex((byte) => byte !== 0);
   return lastNonZeroIndex >= 0 && tail[lastNonZeroIndex] !== END_OF_RECORD_BYTE;
 }
+
+/** Returns the first intact record in a part of a log that begins at `fileOffset`, which may be inside a record. */
+export function findIntactRecord(bytes: Uint8Array, fileOffset: number): LogRecord | undefined {
+  if (isAllZeros(bytes)) return undefined;
+  const view = toDataView(bytes);
+  for (let position = 0; position + RECORD_PREFIX_BYTES <= bytes.length; position += 1) {
+    // The checksum is a long of which only the lower half is used.
+    if (view.getUint32(position) !== 0 || view.getUint32(position + 4) === 0) continue;
+    const record = parseRecord(bytes, view, position, fileOffset);
+    if (typeof record === 'object' && hasValidChecksum(record)) return record;
+  }
+  return undefined;
+}

@@ -8,13 +8,14 @@ import type { ResolvedConfig } from '../../config/resolve.ts';
 import { createFinding, type Finding, resolveFindingCode } from '../../findings/finding.ts';
 import type { DataDirListing, DataFile } from '../../storage/data-files.ts';
 import { findHighestEpoch } from '../../storage/epochs.ts';
+import { isLogged } from '../../storage/io/find-transaction.ts';
 import { listVolume } from '../../storage/io/list-data-files.ts';
 import { findNewestCompleteSnapshot, readTxnLog } from '../../storage/io/read-data-files.ts';
 import { findStartupGap } from '../../storage/io/startup-chain.ts';
 import { diagnoseLoadError, NO_VALID_SNAPSHOT_MESSAGE } from '../../storage/load-errors.ts';
-import { type Reach, readReach } from '../../storage/reach.ts';
+import { findLastTransaction, type Reach, readReach } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
-import { createGapFinding } from '../../storage/snapshot-findings.ts';
+import { createDamagedSnapshotFinding, isLostEnd } from '../../storage/snapshot-findings.ts';
 import type { SnapshotSummary } from '../../storage/snapshot-scanner.ts';
 import type { SavedLoadError, StateFileData } from '../../storage/state-file.ts';
 import { hasValidChecksum } from '../../storage/txn-log.ts';
@@ -81,14 +82,20 @@ export async function detectLostTransactions(
 }
 
 /**
- * Tells the `check` command whether ZooKeeper would reject a compressed snapshot, and lose transactions without it. Such
- * a file looks complete as soon as it has its first bytes.
+ * Reports a damaged snapshot whose transactions the logs lack, as after a SNAP sync. ZooKeeper would silently fall back
+ * to an older one, and vote with its new epoch. Verifying takes time, so a start skips it if the logs reach the snapshot.
+ * With `isThorough`, a compressed snapshot is always verified, because it looks complete as soon as it has its first bytes.
  */
-export async function checkCompressedSnapshot(observation: Observation): Promise<Finding[]> {
+export async function checkNewestSnapshot(observation: Observation, isThorough = false): Promise<Finding[]> {
   const { listing, gap, accessError } = observation.volume.contents;
-  const compression = findNewestCompleteSnapshot(listing.data)?.file.compression ?? 'plain';
-  if (compression === 'plain' || gap !== undefined || accessError !== undefined) return [];
-  const finding = await checkSnapshotFallback(observation, readReach(observation.volume.stateData));
+  if (accessError !== undefined || (gap !== undefined && !isLostEnd(gap))) return [];
+  const snapshot = findNewestCompleteSnapshot(listing.data)?.file;
+  if (snapshot === undefined) return [];
+  const reach = readReach(observation.volume.stateData);
+  const lastZxid = findLastTransaction(snapshot.zxid, reach);
+  const maySkip = !isThorough || snapshot.compression === 'plain';
+  if (maySkip && (lastZxid === 0n || isLogged(listing.log, lastZxid))) return [];
+  const finding = await checkSnapshotFallback(observation, reach);
   return finding === undefined ? [] : [finding];
 }
 
@@ -98,12 +105,16 @@ async function checkSnapshotFallback(
   reach: Reach,
 ): Promise<Finding | undefined> {
   const { listing } = volume.contents;
-  const snapshots = listing.data.snapshots.filter(({ name }) => !name.endsWith('.tmp'));
+  // The volume checks have already dealt with the snapshots that are visibly unfinished.
+  const newestZxid = findNewestCompleteSnapshot(listing.data)?.file.zxid ?? 0n;
+  const snapshots = listing.data.snapshots.filter(
+    ({ name, zxid }) => zxid <= newestZxid && !name.endsWith('.tmp'),
+  );
   const isSole = isSoleMember(member, volume.stateFileResult, volume.membership);
   for (const [index, snapshot] of snapshots.slice(0, -1).entries()) {
     if ((await summarizeSnapshot(listing.data, snapshot)) !== undefined) return undefined;
     const gap = findStartupGap(listing, snapshots[index + 1], isSole, reach);
-    if (gap !== undefined) return createGapFinding(listing, gap);
+    if (gap !== undefined) return createDamagedSnapshotFinding(listing, snapshot, gap);
   }
   return undefined;
 }

@@ -7,7 +7,7 @@ import { type Observation, readVolumeState } from '../observation.ts';
 import { checkPeers, checkVolume } from './checks.ts';
 import { suggestRepair } from './gates/repair.ts';
 import { formatMemberIds } from './initial-observation.ts';
-import { checkCompressedSnapshot, getRecordedLoadFailure } from './load-failure.ts';
+import { checkNewestSnapshot, getRecordedLoadFailure } from './load-failure.ts';
 import { queryPeersWithRetry, selectPeersToQuery } from './observe-peers.ts';
 import type { StartupServices } from './services.ts';
 import { adoptCommittedConfiguration } from './static-list.ts';
@@ -117,10 +117,11 @@ async function selectLoadFailure(
   { reportsLoadFailure }: PreflightOptions,
 ): Promise<Finding[]> {
   const { member, volume } = observation;
-  const failures = getRecordedLoadFailure(member.config, volume.stateData);
-  if (reportsLoadFailure) return failures.length > 0 ? failures : checkCompressedSnapshot(observation);
-  if (member.config.settings.repair !== 'quorum') return [];
-  return failures.filter((finding) => isRepairableCorruption(finding, volume.stateData));
+  const mayRepair = member.config.settings.repair === 'quorum';
+  const failures = getRecordedLoadFailure(member.config, volume.stateData).filter(
+    (finding) => reportsLoadFailure || (mayRepair && isRepairableCorruption(finding, volume.stateData)),
+  );
+  return failures.length > 0 ? failures : checkNewestSnapshot(observation, reportsLoadFailure);
 }
 
 /**
