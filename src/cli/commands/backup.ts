@@ -3,6 +3,7 @@ import { openBackupSource } from '../../backup/io/backup-source.ts';
 import { confirmRequest } from '../../backup/io/confirmation.ts';
 import { verifyArchive } from '../../backup/io/verify.ts';
 import { deriveEnsembleName, isOtherEnsemble } from '../../config/ensemble/ensemble-name.ts';
+import { settingDefinitions } from '../../config/settings/table.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { formatCaveats, readRestoreInput } from '../archive-input.ts';
@@ -75,7 +76,12 @@ async function recordVerifiedBackup(manifest: Manifest, flags: ConfigFlags): Pro
   )
     return;
   if ((await queryLocalSupervisor(settings)) === undefined) return;
-  recordBackupTime(settings, new Date(manifest.takenAt));
+  // `settings` are the supervisor's, and so lack what the caller has set for this command.
+  const isManual = process.env[settingDefinitions.isBackupScheduled.variable] === 'false';
+  recordBackupTime(
+    isManual ? { ...settings, isBackupScheduled: false } : settings,
+    new Date(manifest.takenAt),
+  );
 }
 
 async function confirmNewHistory(token: string, flags: ConfigFlags): Promise<number> {
