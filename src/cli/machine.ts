@@ -18,6 +18,7 @@ import { detectPlatform } from '../platform/detect-platform.ts';
 import {
   getAccessError,
   isOnMountedVolume,
+  isSameDirectory,
   nearestExistingPath,
   readFileSystemSpace,
   readMountTable,
@@ -83,6 +84,7 @@ export function createLocalMachine(variables: Variables = process.env): Machine 
     convertTlsDirectory: async (options) => (await loadTlsKeyStores()).convertTlsDirectory(options),
     isInMemory,
     isReadableByAll,
+    isSameDirectory,
     // Report the size only if the directory is on a mounted volume. The size of the root file system is not
     // meaningful, because unrelated files share it.
     readVolumeBytes: (directory) =>

@@ -63,6 +63,7 @@ export interface Machine {
   inspectTlsStore?(request: TlsStoreRequest): Promise<TlsStore>;
   /** Converts the PEM files in a certificate directory to a key store and a trust store for ZooKeeper. */
   convertTlsDirectory?(directory: TlsDirectory): Promise<ConvertedTlsDirectory>;
+  isSameDirectory?(one: string, other: string): boolean;
   isReadableByAll?(path: string): boolean;
   /** Checks whether a path is on an in-memory file system such as tmpfs. Returns undefined if that is unknown. */
   isInMemory?(path: string): boolean | undefined;

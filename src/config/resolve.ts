@@ -121,7 +121,13 @@ export async function resolveConfig(
     origins.get('quorumListenOnAllIps')?.kind === 'default' &&
     ensemble !== undefined &&
     hasSeveralOwnAddresses(machine, ensemble.self.host);
-  const settings = needsAllAddresses ? { ...memberSettings, quorumListenOnAllIps: true } : memberSettings;
+  const { dataDir, dataLogDir } = memberSettings;
+  const settings = {
+    ...memberSettings,
+    ...(needsAllAddresses && { quorumListenOnAllIps: true }),
+    // Under two names, ZooKeeper would refuse the snapshots in its log directory (FileTxnSnapLog.checkLogDir).
+    ...(machine.isSameDirectory?.(dataDir, dataLogDir) && { dataLogDir: dataDir }),
+  };
   const serverListFindings = areValuesKnown({ unknown: unknownSettings }, 'replicas', 'ensemble')
     ? checkUnusedServerLists(settings, { variables: loaded.variables, readText: machine.readText })
     : [];

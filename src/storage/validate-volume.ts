@@ -137,7 +137,7 @@ function createMisplacedFilesError(
     subject: path,
     problem: `the directory contains ${fileCountsText} that ZooKeeper would ignore, because it reads snapshots from ${data.path} and transaction logs from ${log.path}`,
     remedy:
-      'set ZK_DATA_DIR and ZK_DATA_LOG_DIR back to their previous values (use the same path for both if they resolve to one directory), or move the files while ZooKeeper is stopped; files of another server must be moved off this volume',
+      'set ZK_DATA_DIR and ZK_DATA_LOG_DIR back to their previous values, or move the files while ZooKeeper is stopped; files of another server must be moved off this volume',
   });
 }
 

@@ -7,7 +7,7 @@ import {
   statfsSync,
   statSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { findMountForPath, type Mount, parseMountInfo } from '../../util/mounts.ts';
 import { errorCode, tryOrUndefined } from '../errors.ts';
 import { tryReadText } from './read.ts';
@@ -42,6 +42,17 @@ export function nearestExistingPath(path: string): string {
  */
 export function resolveRealPath(directory: string): string {
   return realpathSync(nearestExistingPath(directory));
+}
+
+/** Checks whether two paths lead to one directory through links or mounts, or will once it has been created. */
+export function isSameDirectory(one: string, other: string): boolean {
+  const identify = (path: string) => {
+    const existingPath = nearestExistingPath(path);
+    // The time is compared too, because a network file system may use one inode number for several directories.
+    const { dev, ino, ctimeNs } = statSync(existingPath, { bigint: true });
+    return [dev, ino, ctimeNs, relative(existingPath, path)].join(':');
+  };
+  return tryOrUndefined(() => identify(one) === identify(other)) === true;
 }
 
 /** Returns the size and free space of the file system that contains the directory. */

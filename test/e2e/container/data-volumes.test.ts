@@ -86,6 +86,11 @@ describe.skipIf(!canRunContainers)('a ZooKeeper container', () => {
     },
   );
 
+  it('the data survives if one volume is mounted at both /data and /datalog', async () => {
+    const volume = createName();
+    await expectDataToSurvive(['-v', `${volume}:/data`, '-v', `${volume}:/datalog`]);
+  });
+
   it('the container runs a standalone server when no setting is given, as other ZooKeeper images do', async () => {
     const container = await startContainer([], [], { heap: [] });
     await container.waitUntilServing();
