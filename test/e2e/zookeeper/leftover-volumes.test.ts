@@ -110,9 +110,7 @@ it.each(isLongTestRun ? layouts : layouts.slice(0, 1))(
     for (const member of leftovers) {
       await runMemberCommand(member, 'restore', '--join');
       await waitForServingMembers(member);
-      // The member joins as an observer, and drops its connections when it becomes a follower.
-      const readBoth = async () => [await read(member, '/old'), await read(member, '/new')];
-      await expect.poll(readBoth).toEqual(['(no-node)', 'kept']);
+      expect([await read(member, '/old'), await read(member, '/new')]).toEqual(['(no-node)', 'kept']);
     }
   },
 );

@@ -1,12 +1,14 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { querySupervisor } from '../../../src/quorum/io/supervisor-client.ts';
-import type { ClientConnection } from '../../../src/zookeeper/client-types.ts';
+import type { ClientAddress, ClientConnection, ClientResult } from '../../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../../src/zookeeper/io/client.ts';
+import { poll } from '../poll.ts';
 import type { LocalMember } from './member.ts';
 import { sendSignal } from './processes.ts';
 
 const REQUEST_TIMEOUT_MS = 10_000;
+const RECONNECT_TIMEOUT_MS = 60_000;
 
 /** Stops members with SIGTERM, as a kubelet does, and waits until they have exited. */
 export async function stop(...members: readonly LocalMember[]): Promise<void> {
@@ -80,19 +82,35 @@ export async function write(member: LocalMember, path: string, value: string): P
   if (result.kind === 'failed') throw new Error(result.message);
 }
 
-/** Reads a znode after a sync. If the read fails, returns the reason in parentheses. */
-export async function read(member: LocalMember, path: string): Promise<string> {
-  const session = await openMemberSession(member);
-  await session.sync(path);
-  const result = await session.get(path);
+/**
+ * Reads a znode after a sync. If the read fails, returns the reason in parentheses. Only a lost connection is retried,
+ * because a member drops its clients whenever its role changes.
+ */
+export async function read(member: ClientAddress, path: string): Promise<string> {
+  let lastError = '';
+  const attempt = async () => {
+    const result = await readOnce(member, path);
+    if (result.kind === 'done') return result.value;
+    lastError = result.message;
+    return result.reason !== 'lost' && result.reason !== 'timeout' && `(${result.reason})`;
+  };
+  const describe = () => `${path} from ${member.host}, which ${lastError}`;
+  return poll(attempt, { timeoutMs: RECONNECT_TIMEOUT_MS, intervalMs: 200, describe });
+}
+
+async function readOnce({ host, port }: ClientAddress, path: string): Promise<ClientResult<string>> {
+  const session = await connectToMember({ host, port, timeoutMs: REQUEST_TIMEOUT_MS });
+  if (session.kind === 'failed') return session;
+  const syncResult = await session.sync(path);
+  const result = syncResult.kind === 'failed' ? syncResult : await session.get(path);
   await session.close();
-  return result.kind === 'failed' ? `(${result.reason})` : result.value;
+  return result;
 }
 
 /** Queries a probe endpoint and returns the HTTP status and body, such as `200 ok`. */
 export async function queryMemberProbe(
   { host, healthPort }: LocalMember,
-  path: '/livez' | '/readyz' | '/startupz',
+  path: '/livez' | '/readyz' | '/startupz' | '/ruok',
 ) {
   const response = await querySupervisor({ host, port: healthPort, path, timeoutMs: 3_000 });
   return response.kind === 'answer' ? `${response.status} ${response.body}` : response.kind;
