@@ -75,6 +75,8 @@ export function evaluateReadiness(input: ProbeInput): ProbeEvaluation {
   // ruok, the StatefulSet may be OrderedReady, and would not finish a scale-down while two of its pods are not Ready.
   if (input.isRemoved && (requiresQuorum || input.isPodKept))
     checks.push({ name: 'member', problem: 'this member was removed from the ensemble' });
+  if (input.firstJoinProblem !== undefined && explainNotServing(input.srvr) !== undefined)
+    checks.push({ name: 'joined', problem: input.firstJoinProblem });
   if (input.turnsClientsAway)
     checks.push({
       name: 'data',

@@ -109,7 +109,12 @@ function evaluateCombinedProbe(state: RouteInput): ProbeEvaluation {
   const input = toProbeInput(state);
   return usesLivenessRules
     ? evaluateLiveness(input)
-    : evaluateReadiness({ ...input, readiness: 'ruok', turnsClientsAway: false });
+    : evaluateReadiness({
+        ...input,
+        readiness: 'ruok',
+        turnsClientsAway: false,
+        firstJoinProblem: undefined,
+      });
 }
 
 const PROMETHEUS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';

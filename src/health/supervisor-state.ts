@@ -87,6 +87,8 @@ export interface SupervisorSnapshot {
   readonly isRemoved?: boolean | undefined;
   /** True if the Kubernetes API confirms that the StatefulSet still includes the pod of this removed member. */
   readonly isPodKept?: boolean | undefined;
+  /** Set while a migrated member has yet to join the servers that still run another image. */
+  readonly firstJoinProblem?: string | undefined;
   /** Returns the status that this member reports to its peers. */
   readonly member?: (() => MemberStatus) | undefined;
 }
@@ -176,6 +178,7 @@ export interface ProbeInput
     | 'turnsClientsAway'
     | 'isRemoved'
     | 'isPodKept'
+    | 'firstJoinProblem'
     | 'nowMs'
   > {
   readonly ruok?: RuokResult | undefined;

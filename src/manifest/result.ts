@@ -5,6 +5,7 @@ import { settingEntries } from '../config/settings/table.ts';
 import { GIVEN_FLAGS_VARIABLE, readGivenFlags } from '../config/start-zookeeper-flags.ts';
 import { createFinding, type Finding, nameOverridingFlags } from '../findings/finding.ts';
 import { applyFindingPolicy } from '../findings/store.ts';
+import { findMissingPrograms } from './checks/missing-programs.ts';
 import { stringAt, type YamlValue } from './objects/yaml-value.ts';
 import { getCommandLine, isKnownCommand, isKnownImage, lacksEntrypoint } from './pods/command.ts';
 import type { ResolvedPod } from './pods/resolve-pod.ts';
@@ -81,19 +82,12 @@ export function buildCheckResult({
     remedy: 'use the zk-entrypoint image, or pass this name to --image if it is your own build of that image',
   });
   const isCommandKnown = isKnownCommand(getCommandLine(container));
-  const customCommandFinding = createFinding('ZK-MANIFEST-043', {
-    subject: `${title} command`,
-    problem:
-      'the container runs a custom command or script, which is not checked and may need programs or files from another image',
-    remedy:
-      'remove the command if it only sets the server id or writes zoo.cfg, or test it in a container (docs/migration.md lists the contents of the image)',
-  });
   const givenFlags = readGivenFlags({
     [GIVEN_FLAGS_VARIABLE]: pods[0]?.variables.get(GIVEN_FLAGS_VARIABLE)?.text,
   });
   const allFindings = [
     ...(lacksEntrypoint(container) ? [missingProgramFinding] : imageProfile ? [otherImageFinding] : []),
-    ...(isCommandKnown ? [] : [customCommandFinding]),
+    ...(isCommandKnown ? [] : [describeCustomCommand(title, container)]),
     ...mergePodFindings(pods),
     ...findings.map((finding) => nameOverridingFlags(finding, givenFlags)),
     ...checkBackgroundStart(title, container),
@@ -126,6 +120,27 @@ export function buildCheckResult({
     .filter(([key]) => origins.get(key)?.kind === 'default' || settingValues[key] === undefined)
     .map(([, { variable }]) => variable);
   return { ...resultWithFindings, settings, defaultedSettings };
+}
+
+function describeCustomCommand(title: string, container: YamlValue): Finding {
+  const subject = `${title} command`;
+  const programs = findMissingPrograms(container);
+  const names = [...new Set(programs.map(({ name }) => name))].join(', ');
+  const missingText = `calls ${names}, which the zk-entrypoint image does not include`;
+  if (programs.some(({ isFatal }) => isFatal))
+    return createFinding('ZK-MANIFEST-055', {
+      subject,
+      problem: `the command ${missingText}`,
+      remedy: /gosu|su-exec/.test(names)
+        ? 'start the server directly, because zk-entrypoint switches from root to ZK_USER by itself'
+        : 'remove that call, or build an image that adds the program',
+    });
+  return createFinding('ZK-MANIFEST-043', {
+    subject,
+    problem: `the container runs a custom command or script, which is not checked and ${names ? missingText : 'may need programs or files from another image'}`,
+    remedy:
+      'remove the command if it only sets the server id or writes zoo.cfg, or test it in a container (docs/migration.md lists the contents of the image)',
+  });
 }
 
 /**

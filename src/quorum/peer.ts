@@ -34,6 +34,8 @@ export interface Peer {
    * membership.
    */
   readonly committed?: CommittedConfiguration | undefined;
+  /** True if a server without zk-entrypoint is known to have no committed configuration. */
+  readonly hasStaticList?: true;
   /** True if the peer is stopping or has announced that it wants to stop. */
   readonly isStopping?: boolean | undefined;
   /** True if an operator has stopped the peer's ZooKeeper server with the `hold` command. */

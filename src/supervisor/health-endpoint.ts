@@ -326,6 +326,7 @@ export class HealthEndpoint {
       dataMark: monitors.replicaMonitor.mark,
       turnsClientsAway: monitors.replicaMonitor.turnsClientsAway,
       isRemoved: member && isRemovedMember(member.state.observation, member.membership.wasMember),
+      firstJoinProblem: member?.state.observation.hasServed ? undefined : member?.state.firstJoinProblem,
       isPodKept: member?.membership.isPodKept,
       findings: this.#resolution.findingStore.findings,
       configFingerprint: this.#configFingerprint,

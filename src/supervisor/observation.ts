@@ -15,7 +15,7 @@ import { classifyVolumeData } from '../storage/data-files.ts';
 import { findHighestEpoch, hasNoEpoch, parseCurrentEpoch } from '../storage/epochs.ts';
 import { readVolumeContents } from '../storage/io/check-volume.ts';
 import { readStateFile } from '../storage/io/read-state-file.ts';
-import { readReach } from '../storage/reach.ts';
+import { readReach, readTimeline } from '../storage/reach.ts';
 import { getOwnRestoreEpoch } from '../storage/restore-record.ts';
 import { hasOnlyDiscardableSnapshots, type VolumeContents } from '../storage/snapshot-findings.ts';
 import {
@@ -259,6 +259,12 @@ export function hasVoterSetChanged(observation: Observation): boolean {
  */
 export function hasNoEnsembleData({ data, stateData }: VolumeState): boolean {
   return data === 'empty' || (data === 'created' && (stateData?.members.length ?? 0) === 0);
+}
+
+/** Checks whether the volume is empty, or has no record of having served, as when it comes from another image. */
+export function isNewToEntrypoint(volume: VolumeState): boolean {
+  const { stateData } = volume;
+  return hasNoEnsembleData(volume) || (!stateData?.history && !readTimeline(stateData).committed);
 }
 
 /** Returns the voters of the ensemble in which this member last served. */

@@ -9,7 +9,12 @@ import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts
 import { findTrialRunFailure } from '../../config/validation/jvm/trial-run.ts';
 import { nameChartValues } from '../../controller/hooks/chart-values.ts';
 import { explainCode, explainRetiredCode, listAllCodes, toJsonFinding } from '../../findings/explain.ts';
-import { type Finding, formatFindingLine, resolveFindingCode } from '../../findings/finding.ts';
+import {
+  createFinding,
+  type Finding,
+  formatFindingLine,
+  resolveFindingCode,
+} from '../../findings/finding.ts';
 import { sortBySeverity } from '../../findings/sort-by-severity.ts';
 import { parseMemoryQuantity } from '../../manifest/objects/yaml-value.ts';
 import { randomHexDigits } from '../../platform/crypto.ts';
@@ -17,6 +22,7 @@ import { getAccessError, resolveRealPath } from '../../platform/fs/paths.ts';
 import { isRoot } from '../../platform/process/accounts.ts';
 import { getJavaStartupError, getJavaVersionOutput } from '../../platform/process/probe-java.ts';
 import { queryPeers } from '../../quorum/io/query-peers.ts';
+import { describeMissingStatus, type Peer } from '../../quorum/peer.ts';
 import { checkPeerNames } from '../../quorum/startup/headless-service.ts';
 import { checkJavaExecutable } from '../../supervisor/jvm/spawn.ts';
 import { type ExitReason, formatExitReason } from '../../supervisor/lifecycle/exit-reason.ts';
@@ -118,7 +124,7 @@ export async function check(flags: FlagsOf<'check'>): Promise<number> {
     printWrappedLines([
       ...sortBySeverity(findings).map(formatFindingLine),
       ...(flags.beforeRollout ? nameChartValues(findings) : []),
-      formatSummary(summary, resolution.unvalidatedConfig),
+      formatSummary(summary, resolution.unvalidatedConfig, findings),
     ]);
   return summary.wouldStart ? 0 : ExitCode.refused;
 }
@@ -137,7 +143,11 @@ function parseMemoryLimit({ memoryLimit, beforeRollout }: FlagsOf<'check'>): Mem
     : { memoryBytes, memorySource: 'limit' };
 }
 
-function formatSummary(summary: CheckSummary, config: ResolvedConfig | undefined): string {
+function formatSummary(
+  summary: CheckSummary,
+  config: ResolvedConfig | undefined,
+  findings: readonly Finding[],
+): string {
   const serverPrefix = config === undefined ? '' : `${describeLocalServer(config.ensemble)}: `;
   const counts = [pluralize(summary.errors, 'error'), pluralize(summary.warnings, 'warning')];
   if (summary.silenced > 0) counts.push(`${summary.silenced} silenced by ZK_IGNORE_FINDINGS`);
@@ -145,7 +155,9 @@ function formatSummary(summary: CheckSummary, config: ResolvedConfig | undefined
     summary.startedAs === undefined
       ? ''
       : `; checked with the settings of the running supervisor, pid ${summary.startedAs}`;
-  return `${serverPrefix}${formatVerdict(summary)} (${counts.join(', ')})${settingsSourceNote}`;
+  const isUncertain = summary.wouldStart && findings.some(({ code }) => code === 'ZK-PEER-020');
+  const caveat = isUncertain ? ', but not all members could be asked' : '';
+  return `${serverPrefix}${formatVerdict(summary)}${caveat} (${counts.join(', ')})${settingsSourceNote}`;
 }
 
 function formatVerdict({ errors, wouldEnd, wouldWait }: CheckSummary): string {
@@ -206,7 +218,7 @@ async function checkVolumeAndPeers(
 
 /**
  * Runs the startup checks that do not depend on the member's data: its directories must be writable, and it must not
- * skip a TLS or SASL step. An ensemble that is down causes no finding, because the new settings may be the fix.
+ * skip a TLS or SASL step. Members that do not answer cause only a warning, because the new settings may be the fix.
  */
 async function checkStandIn(config: ResolvedConfig): Promise<Finding[]> {
   const { member, volume } = readInitialObservation(config, randomHexDigits(16)).observation;
@@ -219,6 +231,19 @@ async function checkStandIn(config: ResolvedConfig): Promise<Finding[]> {
   return [
     ...checkVolumeFiles(config, volume.contents).findings.filter(({ code }) => code === 'ZK-VOLUME-003'),
     ...validateSecuritySteps(steps, undefined, peerSteps, member.voters.length),
+    ...reportSilentMembers(responses),
+  ];
+}
+
+function reportSilentMembers(responses: readonly Peer[]): Finding[] {
+  const silentPeers = responses.filter(({ status }) => status === undefined);
+  if (silentPeers.length === 0) return [];
+  return [
+    createFinding('ZK-PEER-020', {
+      subject: '--before-rollout',
+      problem: `the new TLS and SASL settings could not be compared with those of ${pluralize(silentPeers.length, 'member')}: ${silentPeers.map(describeMissingStatus).join(', ')}`,
+      remedy: "if those members are running, allow this pod to reach DNS and the members' health port",
+    }),
   ];
 }
 

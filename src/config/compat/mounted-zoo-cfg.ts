@@ -1,5 +1,6 @@
 import type { FileText } from '../../util/input.ts';
 import { RENDERED_FILE_HEADER } from '../render/properties.ts';
+import { isRenderedServerConfig, ORIGINAL_CONFIG_SUFFIX } from '../render/zoo-cfg.ts';
 import { parseJavaProperties } from '../settings/types/extra-config.ts';
 import {
   getRenderedConfigPath,
@@ -25,7 +26,7 @@ export interface MountedConfig {
 
 /**
  * Reads a zoo.cfg that the user has mounted for another ZooKeeper image. Those images use a mounted file instead of
- * generating one, and zk-entrypoint never overwrites it.
+ * generating one.
  *
  * An unreadable file is an error, because without its server list every member would run standalone. The same applies
  * to the file that `dynamicConfigFile` points to, unless ZK_REPLICAS or ZK_ENSEMBLE provides the server list.
@@ -38,7 +39,7 @@ export function readMountedConfig(
   const missingFileFinding = findMissingConfig(input);
   if (missingFileFinding !== undefined) return missingFileFinding;
   const path = listConfigPaths(variables).find((candidate) => parseZooCfg(readText(candidate)) !== undefined);
-  const entries = path === undefined ? undefined : parseZooCfg(readText(path));
+  const entries = path === undefined ? undefined : parseZooCfg(readUserConfig(path, input));
   if (path === undefined || entries === undefined) return undefined;
   if (typeof entries === 'string') return createUnreadableFinding(path, entries);
   if (path === getRenderedConfigPath(variables) && !isUnsetOrDefault('ZK_CONF_DIR', variables))
@@ -66,6 +67,14 @@ export function readMountedConfig(
     keys: [...entries],
     ...readAdjacentFiles(path.slice(0, path.lastIndexOf('/')), input),
   };
+}
+
+/** With dynamic membership, a zoo.cfg on the data volume may have been replaced. The user's file is then beside it. */
+function readUserConfig(path: string, { readText }: TranslationInput): FileText {
+  const file = readText(path);
+  const original =
+    file.ok && isRenderedServerConfig(file.text) ? readText(`${path}${ORIGINAL_CONFIG_SUFFIX}`) : file;
+  return original.ok ? original : file;
 }
 
 /**

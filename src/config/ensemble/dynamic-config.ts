@@ -1,7 +1,7 @@
 import type { RequestResult } from '../../util/request-result.ts';
 import { parseZxid } from '../../zookeeper/zxid.ts';
 import type { Role } from '../settings/types/server-list.ts';
-import { formatQuorumAddress, type Member } from './member.ts';
+import { formatQuorumAddress, isSameHost, type Member } from './member.ts';
 
 /** A dynamic configuration that the ensemble has committed: its members and their roles. */
 export interface CommittedConfiguration {
@@ -130,6 +130,15 @@ export function listConfigVoterIds({ members }: MemberList): readonly number[] {
 
 export function hasExactMembers({ members }: MemberList, ids: readonly number[]): boolean {
   return members.length === ids.length && members.every(({ id }) => ids.includes(id));
+}
+
+/** Compares two server lists, in which a host name may be written with or without its domain. */
+export function hasSameServers(first: MemberList, second: MemberList): boolean {
+  const members = first.members.map((member) => {
+    const { host } = second.members.find(({ id }) => id === member.id) ?? member;
+    return isSameHost(host, member.host) ? { ...member, host } : member;
+  });
+  return formatServerLines({ members }).join() === formatServerLines(second).join();
 }
 
 export function includesMember({ members }: MemberList, id: number): boolean {

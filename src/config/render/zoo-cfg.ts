@@ -111,6 +111,17 @@ export function renderCommittedConfig(
   return createTextFile(path, formatServerLinesWithClientPorts(configuration, ports));
 }
 
+/** Marks the copy of another image's zoo.cfg that `renderServerConfig` has replaced. */
+export const ORIGINAL_CONFIG_SUFFIX = '.original';
+
+/** Recognizes a file from `renderServerConfig` by its keys, because ZooKeeper drops comments when it rewrites it. */
+export function isRenderedServerConfig(text: string): boolean {
+  return (
+    /^DigestAuthenticationProvider\.superDigest=/m.test(text) &&
+    /^leader\.maxTimeToWaitForEpoch=|^snapshotSizeFactor=-1/m.test(text)
+  );
+}
+
 function renderServerConfig(input: PlanInput, serverListPath: string): RenderedFile {
   const reconfigEntries = createEntries(settingDefinitions.membership.variable, {
     standaloneEnabled: false,

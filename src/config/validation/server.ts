@@ -61,6 +61,8 @@ export function* checkUnsafeKeys(input: ValidationInput): Generator<Finding> {
       subject: 'ZK_EXTRA_CONFIG',
       problem: `${dynamicConfigFile === undefined ? 'reconfigEnabled is true' : `dynamicConfigFile is ${dynamicConfigFile.value}`}, but every startup rewrites the server list from the settings, so members with the old list could form a separate quorum`,
       remedy:
-        'remove the key, and either set ZK_MEMBERSHIP=dynamic to scale online, or change ZK_REPLICAS or ZK_ENSEMBLE with a rolling restart',
+        dynamicConfigFile === undefined
+          ? 'set ZK_MEMBERSHIP=dynamic and keep the key, or remove the key to use a static server list'
+          : 'remove dynamicConfigFile, list the current members in ZK_ENSEMBLE, and set ZK_MEMBERSHIP=dynamic',
     });
 }

@@ -61,7 +61,7 @@ export const configurationCodes = {
     title: 'Dynamic reconfiguration is enabled with static membership',
     cause:
       '`reconfigEnabled=true` or `dynamicConfigFile` is set while `ZK_MEMBERSHIP` is `static`. With static membership, zk-entrypoint rewrites zoo.cfg at every startup, so a restarted member would lose all changes that were made with the `reconfig` command. Members with the old server list could then form a second quorum (split brain).',
-    fix: 'Remove `reconfigEnabled` and `dynamicConfigFile` from the configuration. To change the members while the ensemble runs, set `ZK_MEMBERSHIP=dynamic`. Otherwise, change `ZK_REPLICAS` or `ZK_ENSEMBLE` and do a rolling restart.',
+    fix: 'Set `ZK_MEMBERSHIP=dynamic`, and remove `dynamicConfigFile`. During a migration, keep `reconfigEnabled=true`, so that this member can join the old servers even if it cannot query them. To use a static server list instead, remove both keys.',
   },
   'ZK-CONFIG-006': {
     severity: 'error',

@@ -112,6 +112,14 @@ export const ensembleCodes = {
       "A pod of a StatefulSet gets its DNS name from the headless Service that `serviceName` names. If no member's name resolves, either that Service is missing or does not select the pods, or no other pod is running.",
     fix: 'Create the headless Service, with `clusterIP: None`, `publishNotReadyAddresses: true` and the labels of the pods as its selector. If it exists, find out why the other pods are not running.',
   },
+  'ZK-PEER-020': {
+    severity: 'warning',
+    strict: 'never',
+    title: 'The upgrade check could not ask all members',
+    cause:
+      'Before a rollout, the check compares the new TLS and SASL settings with those of the running members. Some did not answer, so it may have missed a skipped step. It does not stop the upgrade, which may be what repairs or creates those members.',
+    fix: "If the members are running, allow the check's pod to reach DNS and their health port. Otherwise, no action is needed.",
+  },
   'ZK-PEER-005': {
     severity: 'warning',
     strict: 'always',

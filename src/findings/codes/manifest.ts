@@ -225,4 +225,11 @@ export const manifestCodes = {
       'The members find each other by DNS names, which come from the Service that `serviceName` in the StatefulSet names. The files have a headless Service for the pods under another name, or the named Service selects other pods.',
     fix: 'Give the headless Service the name in `serviceName`, which cannot be changed in an existing StatefulSet, and make it select the pods.',
   },
+  'ZK-MANIFEST-055': {
+    severity: 'error',
+    title: 'The command needs a program that the image lacks',
+    cause:
+      "The container's command calls a program of another ZooKeeper image, such as `gosu`, so the container would exit with code 127.",
+    fix: 'Remove the call, or build an image that adds the program. `gosu` and `su-exec` are not needed, because zk-entrypoint switches from root to `ZK_USER` by itself.',
+  },
 } satisfies CodeDefinitions;

@@ -6,6 +6,7 @@ import { hasValueAt, listAt, stringAt, stringsAt, valueAt, type YamlValue } from
 import { isStockImage } from '../pods/command.ts';
 import type { ResolvedWorkload } from '../pods/pods.ts';
 import { hasSidecars } from '../pods/workload.ts';
+import { MISSING_PROGRAMS } from './missing-programs.ts';
 
 export interface ProbeClassification {
   /**
@@ -52,8 +53,10 @@ const QUORUM_DEPENDENT_COMMAND_PATTERN =
 const OUTPUT_INSPECTION_PATTERN = /\b(grep|awk|sed|test|case)\b|\[/;
 
 /** Matches programs that probes for other images use, but that the zk-entrypoint image does not include. */
-const MISSING_PROGRAM_PATTERN =
-  /^[^|]*\b(curl|wget|netstat|ss|lsof|telnet|ncat|netcat)\b(?!.*\|\|\s*(?!exit|false))/s;
+const MISSING_PROGRAM_PATTERN = new RegExp(
+  String.raw`^[^|]*\b(${MISSING_PROGRAMS})\b(?!.*\|\|\s*(?!exit|false))`,
+  's',
+);
 
 /** Determines what a Kubernetes probe checks. Returns undefined if the probe is missing or of an unsupported type. */
 export function classifyProbe(workload: ResolvedWorkload, probe: YamlValue): ProbeClassification | undefined {

@@ -28,13 +28,21 @@ export type ReconfigReadiness = 'later' | 'soon' | 'now';
 
 /**
  * Returns how far a peer has got in switching to dynamic configuration. Returns undefined if the peer will
- * not switch, because it has ZK_MEMBERSHIP=static or runs without zk-entrypoint.
+ * not switch, because it has ZK_MEMBERSHIP=static or runs without zk-entrypoint and without reconfig.
  */
 function getReconfigReadiness({ status, committed }: Peer): ReconfigReadiness | undefined {
   if (status?.changes === 'never') return undefined;
   // An older zk-entrypoint version supports dynamic membership but does not report the `changes` field. A
   // peer with that version can take part in a reconfig if it has a committed configuration.
   return status?.changes ?? (committed && 'now');
+}
+
+/** Checks whether a peer is known to be at configuration version 0, and to stay there. */
+function usesStaticList(peer: Peer): boolean {
+  if (peer.status === undefined) return peer.hasStaticList === true;
+  return peer.status.committed
+    ? peer.status.committed.version === '0'
+    : getReconfigReadiness(peer) === undefined;
 }
 
 function getMemberIds({ status, committed }: Peer): readonly number[] {
@@ -59,6 +67,8 @@ export function formatStaticMemberIds(peers: readonly Peer[]): string {
 interface StaticStartInput extends Omit<StartModeInput, 'initialIds' | 'epoch'> {
   /** The ids in this member's server list, or in the committed configuration on its volume. */
   readonly members: readonly number[];
+  /** True if this member comes from another image, and its settings still have reconfigEnabled=true. */
+  readonly hadReconfig?: boolean;
 }
 
 /**
@@ -86,6 +96,9 @@ export function decideStaticListStart(input: StaticStartInput): 'static-list' | 
   if (allSupportReconfig && respondingPeers.some(({ committed }) => committed)) return 'no';
   const peersWithData = respondingPeers.filter(({ status }) => status?.volume === 'data');
   if (peersWithData.some((peer) => !getMemberIds(peer).includes(myid))) return 'wait';
+  // With reconfig enabled, ZooKeeper learns the committed configuration in the election, even if no client can read it.
+  const hasOldPeerCommitted = peers.some(({ status, committed }) => status === undefined && committed);
+  if ((input.hadReconfig || hasOldPeerCommitted) && !peers.some(usesStaticList)) return 'no';
   if (allSupportReconfig && (peerReadiness.includes('soon') || peerReadiness.includes('now'))) return 'no';
   // A single server can switch at once, because it has no peers that could be left behind.
   return members.length > 1 && (!hasNeverServed || peersWithData.length > 0) ? 'static-list' : 'no';

@@ -1,6 +1,8 @@
 import { isOtherImageSecret } from '../../config/compat/detect.ts';
+import { hasSameServers } from '../../config/ensemble/dynamic-config.ts';
 import { describeLocalServer } from '../../config/ensemble/member.ts';
 import { createExtensionFinding, EXTENSION_FAILURE_PATTERN } from '../../config/extension.ts';
+import { readOriginalConfig, saveOriginalConfig } from '../../config/io/original-config.ts';
 import { applyPlan } from '../../config/io/write-files.ts';
 import { makePlan } from '../../config/render/plan.ts';
 import type { PlanInput } from '../../config/render/plan-input.ts';
@@ -99,12 +101,17 @@ function cleanUpDataFiles({ log, lockedVolume, state }: MemberContext): void {
     log.write('info', `deleted ${deletedLogPath}, which contained no transactions`);
 }
 
-function cleanUpDynamicConfig({ lockedVolume, state }: MemberContext): void {
+function cleanUpDynamicConfig({ log, lockedVolume, state }: MemberContext): void {
   const { member, volume, responses } = state.observation;
-  const { settings } = member.config;
+  const { settings, ensemble } = member.config;
+  const { configuration } = volume.membership;
   if (settings.membership === 'dynamic') {
+    const copyPath = saveOriginalConfig(lockedVolume);
+    if (copyPath !== undefined) log.write('info', `saved the zoo.cfg of the previous image as ${copyPath}`);
     pruneDynamicConfigFiles(settings, member.committed);
-  } else if (areAllPeersStatic(responses) && volume.membership.kind === 'committed') {
+  } else if (areAllPeersStatic(responses) && configuration !== undefined) {
+    // The previous image needs its dynamic configuration after a rollback.
+    if (readOriginalConfig(settings) !== undefined && hasSameServers(configuration, ensemble)) return;
     // All members now use static membership, so the server list in the settings may change at any time. Delete the old
     // dynamic configuration, which would contradict a changed list.
     deleteDynamicConfigFiles(lockedVolume);

@@ -2,7 +2,7 @@ import type { Ensemble } from '../../config/ensemble/member.ts';
 import type { ConfigResolution, ResolvedConfig } from '../../config/resolve.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { MemberContext } from '../context.ts';
-import { hasNoEnsembleData, type Observation } from '../observation.ts';
+import { hasNoEnsembleData, isNewToEntrypoint, type Observation } from '../observation.ts';
 import { createHistoryGate } from './gates/history.ts';
 import { createStartModeGate } from './gates/membership.ts';
 import { createMissingSnapshotGate } from './gates/missing-snapshot.ts';
@@ -54,7 +54,7 @@ export async function listGates(
       createArchiveGate(localMember, settings.restoreFrom, services, () => host.lifecycle.stop('restore')),
     );
   }
-  if (isMigratingExistingData(state.observation)) {
+  if (mayHaveUnmanagedPeers(state.observation)) {
     const { createUnmanagedPeersGate } = await import('./gates/unmanaged-peers.ts');
     gates.push(createUnmanagedPeersGate(state.observation, services));
   }
@@ -88,12 +88,11 @@ export function createJoinRestoreGate(
 }
 
 /**
- * Checks whether this member is starting under zk-entrypoint for the first time on existing ZooKeeper data: the volume
- * has data but no state file. Only voters in an ensemble with static membership count.
+ * Checks whether this member may have to adapt to peers that run another image. With static membership, ZooKeeper cannot
+ * follow their reconfigs, so a member that has once taken over their configuration must keep looking.
  */
-function isMigratingExistingData({ member, volume }: Observation): boolean {
-  const isStaticVoter = member.config.settings.membership === 'static' && member.self.role === 'participant';
-  return (
-    isStaticVoter && member.peers.length > 0 && volume.stateData === undefined && volume.data === 'served'
-  );
+function mayHaveUnmanagedPeers({ member, volume, responses }: Observation): boolean {
+  const mayBeOutdated =
+    member.config.settings.membership === 'static' && volume.membership.kind === 'committed';
+  return (isNewToEntrypoint(volume) || mayBeOutdated) && responses.some(({ status }) => status === undefined);
 }

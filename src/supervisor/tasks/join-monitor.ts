@@ -8,6 +8,7 @@ import { isInQuorum } from '../../zookeeper/four-letter/responses.ts';
 import type { MemberContext } from '../context.ts';
 import { addJoinFailures, describeJoinFailures, NO_JOIN_FAILURES } from '../diagnosis/join-failures.ts';
 import { ErrorLog } from '../jvm/error-log.ts';
+import { createFirstJoinCheck } from './first-join.ts';
 
 export const JOIN_CHECK_INTERVAL_MS = 3_000;
 /** A finding is logged whenever its text changes, so a rising count is updated only this often. */
@@ -18,6 +19,7 @@ export class JoinMonitor {
   readonly #context: MemberContext;
   readonly #findingStore: FindingStore;
   readonly #log: ErrorLog | undefined;
+  readonly #checkFirstJoin: () => Promise<void>;
   #hasNewEntries = false;
   #failures = NO_JOIN_FAILURES;
   #findings: readonly Finding[] = [];
@@ -30,6 +32,7 @@ export class JoinMonitor {
   constructor(context: MemberContext, findingStore: FindingStore) {
     this.#context = context;
     this.#findingStore = findingStore;
+    this.#checkFirstJoin = createFirstJoinCheck(context);
     const path = getQuorumLogPath(context.state.member.config.settings);
     if (path === undefined) return;
     this.#log = new ErrorLog(path);
@@ -40,6 +43,7 @@ export class JoinMonitor {
   }
 
   async check(): Promise<void> {
+    await this.#checkFirstJoin();
     if (!this.#hasNewEntries && this.#failures === NO_JOIN_FAILURES) return;
     const { config, peers } = this.#context.state.member;
     this.#hasNewEntries = false;

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { buildStandaloneEnv, createTempDirectory, runEntrypoint } from '../../support/run-program.ts';
-import { extractFindingCodes } from './members.ts';
+import { buildMemberEnv, createEnsemble, extractFindingCodes } from './members.ts';
 
 /**
  * The `check` command always prints this note about the ZooKeeper version that these tests use, so the tests filter
@@ -31,6 +31,15 @@ describe('the check command', () => {
     expect(await checkStandIn({ ZK_EXTRA_CONFIG: 'snapCount=many', ZK_LOG_DIR: '/dev/null' })).toMatchObject({
       exitCode: 78,
       codes: ['error ZK-CONFIG-001', 'error ZK-VOLUME-003'],
+    });
+  });
+
+  it('--before-rollout says that it could not ask the members, but lets the upgrade repair them', async () => {
+    const variables = { ...buildMemberEnv(await createEnsemble(), {}, 1), ZK_STRICT: 'all' };
+    expect(await check(variables, undefined, '--before-rollout')).toMatchObject({
+      exitCode: 0,
+      codes: ['warning ZK-PEER-020'],
+      stdout: expect.stringContaining('would start, but not all members could be asked'),
     });
   });
 

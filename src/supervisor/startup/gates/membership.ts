@@ -1,6 +1,7 @@
 import { includesMember } from '../../../config/ensemble/dynamic-config.ts';
 import { type Ensemble, listVotingMembers } from '../../../config/ensemble/member.ts';
 import type { StartMode } from '../../../config/ensemble/start-mode.ts';
+import { getUserValue } from '../../../config/render/entry.ts';
 import type { Peer } from '../../../quorum/peer.ts';
 import {
   createMembershipWaitFinding,
@@ -12,7 +13,12 @@ import {
 import { awaitsSingleServer, decideGrowth } from '../../../quorum/reconfig/grow-single-server.ts';
 import { decideStaticListStart } from '../../../quorum/reconfig/leave-static-list.ts';
 import { awaitsPromotion } from '../../../quorum/reconfig/next-change.ts';
-import { getValidatedPeers, hasNoEnsembleData, type Observation } from '../../observation.ts';
+import {
+  getValidatedPeers,
+  hasNoEnsembleData,
+  isNewToEntrypoint,
+  type Observation,
+} from '../../observation.ts';
 import { formatMemberIds, type MemberResolver } from '../initial-observation.ts';
 import { type Gate, PASS } from '../run-gates.ts';
 import type { StartupServices } from '../services.ts';
@@ -43,7 +49,10 @@ export function createStartModeGate(resolveMember: MemberResolver, services: Sta
       const { problem, remedy } = createMembershipWaitFinding(reason, getValidatedPeers(observation));
       // The pod reports ready while it waits for an unreachable peer. Otherwise a new ensemble with
       // podManagementPolicy: OrderedReady would deadlock, because the next pod is created only after this pod is ready.
-      const isReady = ['peer-unreachable', 'single-server-data', 'single-server-peer'].includes(reason);
+      // But while a server of another image leads, a rolling update must not go on to stop it.
+      const hasOldLeader = peers.some(({ report, mode }) => report === undefined && mode === 'leader');
+      const isReady =
+        !hasOldLeader && ['peer-unreachable', 'single-server-data', 'single-server-peer'].includes(reason);
       const isRoutine = reason !== 'static-list';
       const requestsReconfig = reason === 'static-list';
       return {
@@ -105,6 +114,9 @@ export function chooseStartMode(observation: Observation, desiredEnsemble: Ensem
   const staticListDecision = decideStaticListStart({
     ...input,
     members: ensemble.members.map(({ id }) => id),
+    hadReconfig:
+      isNewToEntrypoint(volume) &&
+      getUserValue('reconfigEnabled', observation.member.config.input)?.toLowerCase() === 'true',
   });
   if (staticListDecision === 'static-list') return { kind: 'static-list', ensemble };
   if (staticListDecision === 'wait') return { kind: 'wait', reason: 'static-list' };
