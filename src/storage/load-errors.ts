@@ -22,7 +22,7 @@ export interface LoadErrorContext {
  * The advice for a member with corrupt data: copy the data from the other members, or else restore a backup.
  */
 export const RESYNC_OR_RESTORE_REMEDY =
-  'if the other members have quorum, let this member join with an empty volume (in Kubernetes: kubectl zk replace-volume POD), and otherwise restore the volume from a backup';
+  'if the other members have quorum, let this member join with an empty volume (in Kubernetes: kubectl zk replace-volume POD), and otherwise restore the volume from a backup (see docs/recovery.md)';
 /** The message that ZooKeeper logs when it cannot read any snapshot (FileSnap.deserialize). */
 export const NO_VALID_SNAPSHOT_MESSAGE = 'Not able to find valid snapshots';
 

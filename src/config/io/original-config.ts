@@ -1,5 +1,4 @@
 /** Kubernetes operators keep their zoo.cfg on the volume, at the path to which dynamic membership writes its own. */
-import { existsSync } from 'node:fs';
 import { tryReadText } from '../../platform/fs/read.ts';
 import { replaceFileSync } from '../../platform/fs/write.ts';
 import { getDynamicConfigDir, isRenderedServerConfig, ORIGINAL_CONFIG_SUFFIX } from '../render/zoo-cfg.ts';
@@ -14,13 +13,13 @@ export function readOriginalConfig({ dataDir }: Volume): string | undefined {
 }
 
 /**
- * Copies another image's file for a rollback unless there is a copy, and returns the path of the copy.
+ * Copies another image's file for a rollback, and returns the path of the copy.
  * @throws WriteFailure
  */
 export function saveOriginalConfig(volume: Volume): string | undefined {
   const text = readOriginalConfig(volume);
   const path = `${getDynamicConfigDir(volume.dataDir)}/zoo.cfg${ORIGINAL_CONFIG_SUFFIX}`;
-  if (text === undefined || existsSync(path)) return undefined;
+  if (text === undefined) return undefined;
   replaceFileSync(path, text, 0o600);
   return path;
 }

@@ -52,7 +52,13 @@ export function isSameDirectory(one: string, other: string): boolean {
     const { dev, ino, ctimeNs } = statSync(existingPath, { bigint: true });
     return [dev, ino, ctimeNs, relative(existingPath, path)].join(':');
   };
-  return tryOrUndefined(() => identify(one) === identify(other)) === true;
+  // A running server can change that time between two calls, so one of them is repeated.
+  return (
+    tryOrUndefined(() => {
+      const [before, between, after] = [one, other, one].map(identify);
+      return between === before || between === after;
+    }) === true
+  );
 }
 
 /** Returns the size and free space of the file system that contains the directory. */

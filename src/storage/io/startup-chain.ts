@@ -4,6 +4,7 @@ import { tryOrUndefined } from '../../platform/errors.ts';
 import { readChunks, readHeadAndTail } from '../../platform/fs/read.ts';
 import { epochOfZxid, maxZxid } from '../../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from '../data-files.ts';
+import { parseCurrentEpoch } from '../epochs.ts';
 import { inspectLogsOnly, type LogsOnly } from '../logs-only.ts';
 import { NO_REACH, type Reach, wasNeverNeeded } from '../reach.ts';
 import {
@@ -17,6 +18,7 @@ import {
   selectLogsAfterSnapshot,
 } from '../recovery-chain.ts';
 import { LOG_TAIL_BYTES, mayBeTruncated } from '../txn-log.ts';
+import { readEpochs } from './read-data-files.ts';
 
 /**
  * Finds transactions that are missing from the logs, which ZooKeeper would not notice when it replays them.
@@ -45,7 +47,7 @@ export function findStartupGap(
 }
 
 function scanChain(
-  { log }: VolumeListing,
+  { data, log }: VolumeListing,
   baseSnapshot: DataFile | undefined,
   newerSnapshots: readonly DataFile[],
   reach: Reach,
@@ -73,7 +75,7 @@ function scanChain(
       },
     ),
   );
-  return gap === undefined || isHarmlessGap(gap, log) ? undefined : gap;
+  return gap === undefined || isHarmlessGap(gap, { data, log }) ? undefined : gap;
 }
 
 /**
@@ -120,14 +122,16 @@ function openLogs({ path }: DataDirListing, files: readonly DataFile[]): Readabl
  * Checks whether transactions are missing only at the end of the logs, and were never recorded as durable. The
  * member is then merely behind, and gets them from the leader.
  */
-function isHarmlessGap(gap: ChainGap, { logs }: DataDirListing): boolean {
+function isHarmlessGap(gap: ChainGap, { data, log }: VolumeListing): boolean {
   if (gap.kind === 'ends-early') return true;
   if (gap.kind !== 'unreached-snapshot' || !gap.isAtEnd) return false;
   // It is normal for the logs to end shortly before a snapshot of the same epoch. A leader applies a
   // transaction once a quorum of followers has logged it. If the leader is then killed, its snapshot can have
   // a transaction that its own log lacks.
   const { zxid } = gap.file;
-  return epochOfZxid(gap.after) === epochOfZxid(zxid) && logs.some((file) => file.zxid <= zxid);
+  // But a member that has since entered a later epoch would win an election against those that have the transactions.
+  if (parseCurrentEpoch(readEpochs(data.path)) > epochOfZxid(zxid)) return false;
+  return epochOfZxid(gap.after) === epochOfZxid(zxid) && log.logs.some((file) => file.zxid <= zxid);
 }
 
 /**

@@ -120,6 +120,11 @@ export class PodDns {
     return (await this.#systemCalls.probeName(name)) === 'missing';
   }
 
+  /** Checks whether this is a pod whose name is not in DNS. */
+  async isOwnNameMissing(): Promise<boolean> {
+    return this.#podRecord !== undefined && (await this.#checkPublished(this.#podRecord)) !== undefined;
+  }
+
   async #checkPublished({ name }: PodDnsRecord): Promise<string | undefined> {
     const nameStatus = await this.#systemCalls.probeName(name);
     this.#isPublished = nameStatus === 'exists';

@@ -6,6 +6,7 @@ import { PEER_TIMEOUT_MS, queryPeers } from '../../quorum/io/query-peers.ts';
 import { isPeerServing, NAME_DOES_NOT_RESOLVE, type Peer } from '../../quorum/peer.ts';
 import type { MemberContext } from '../context.ts';
 import { hasNoEnsembleData, isNewToEntrypoint, type Observation } from '../observation.ts';
+import { PodDns } from '../startup/pod-dns.ts';
 
 const WARNING_DELAY_MS = 30_000;
 
@@ -13,30 +14,39 @@ const WARNING_DELAY_MS = 30_000;
  * Creates the periodic check that keeps a migrated member unready until it has joined the servers that still run the
  * old image. With ZK_READINESS=ruok, a rolling update would otherwise go on to stop them.
  */
-export function createFirstJoinCheck({ log, state }: MemberContext): () => Promise<void> {
-  let isFirstCheck = true;
+export function createFirstJoinCheck(
+  { log, state }: Pick<MemberContext, 'log' | 'state'>,
+  dns: Pick<PodDns, 'isOwnNameMissing'> = new PodDns(state.member.self.host),
+  query = queryPeers,
+): () => Promise<void> {
   let warnAtMs = monotonicMs() + WARNING_DELAY_MS;
-  let isNeeded = isNewToEntrypoint(state.volume);
+  // A new ensemble must not look up the names of pods that do not exist yet, because DNS caches the failure.
+  const mayBeOld = (peer: Peer) =>
+    peer.report === undefined && (isPeerServing(peer) || !hasNoEnsembleData(state.volume));
+  let isNeeded = isNewToEntrypoint(state.volume) && state.observation.responses.some(mayBeOld);
+  if (isNeeded) state.firstJoinProblem = 'this member is looking for the other servers';
   return async () => {
-    const { member, responses, hasServed } = state.observation;
+    const { member, hasServed } = state.observation;
     if (!isNeeded || hasServed) return;
-    const peers = isFirstCheck
-      ? responses
-      : await queryPeers(member.peers, member.config.settings, PEER_TIMEOUT_MS);
-    const runningVoters = await listRunningVoters(state.observation, peers);
-    const oldHosts = runningVoters
-      .filter(({ report }) => report === undefined)
-      .map((peer) => peer.member.host);
-    if (isFirstCheck) isNeeded = oldHosts.length > 0;
-    isFirstCheck = false;
-    // Without a possible quorum the member stays ready, because an OrderedReady StatefulSet may have pods to create.
-    const hasOwnVote = member.voters.includes(member.self.id) && !hasNoEnsembleData(state.volume);
-    const isQuorumPossible = runningVoters.length + Number(hasOwnVote) >= quorumSize(member.voters.length);
-    state.firstJoinProblem = isQuorumPossible && oldHosts.length > 0 ? describeProblem(oldHosts) : undefined;
+    // An old server cannot sign its response, which here decides only about readiness.
+    const peers = await query(member.peers, { ...member.config.settings, peerAuth: 'want' }, PEER_TIMEOUT_MS);
+    // Without publishNotReadyAddresses, the others can connect to this pod only once it is ready.
+    isNeeded = peers.some(({ report }) => report === undefined) && !(await dns.isOwnNameMissing());
+    state.firstJoinProblem = isNeeded ? await findProblem(state.observation, peers) : undefined;
     if (state.firstJoinProblem === undefined || monotonicMs() < warnAtMs) return;
     log.write('warn', state.firstJoinProblem);
     warnAtMs = Number.POSITIVE_INFINITY;
   };
+}
+
+async function findProblem(observation: Observation, peers: readonly Peer[]): Promise<string | undefined> {
+  const { member, volume } = observation;
+  const runningVoters = await listRunningVoters(observation, peers);
+  const oldHosts = runningVoters.filter(({ report }) => report === undefined).map((peer) => peer.member.host);
+  // Without a possible quorum the member stays ready, because an OrderedReady StatefulSet may have pods to create.
+  const hasOwnVote = member.voters.includes(member.self.id) && !hasNoEnsembleData(volume);
+  const isQuorumPossible = runningVoters.length + Number(hasOwnVote) >= quorumSize(member.voters.length);
+  return isQuorumPossible && oldHosts.length > 0 ? describeProblem(oldHosts) : undefined;
 }
 
 async function listRunningVoters({ member }: Observation, peers: readonly Peer[]): Promise<Peer[]> {

@@ -48,5 +48,15 @@ describe.skipIf(!canRunContainers)(
       expect((await pod.exec('sh', '-c', command)).stdout).not.toMatch(effect);
       expect((await pod.exec('env', ...variables, 'sh', '-c', command)).stdout).toMatch(effect);
     });
+
+    it('KUBECTL_ZK_PODS lets status suggest a command for a pod', async () => {
+      expect(await pod.exec('zk-entrypoint', 'hold', '--without-quorum')).toMatchObject({ exitCode: 0 });
+      const readStatus = async (pods: string) =>
+        (await pod.exec('env', 'KUBECTL_ZK_CONTEXT={}', `KUBECTL_ZK_PODS=${pods}`, 'zk-entrypoint', 'status'))
+          .stdout;
+      const advice = /Next.*kubectl zk release zk-0/s;
+      await eventually(async () => expect(await readStatus('zk-0=unready')).toMatch(advice));
+      expect(await readStatus('')).not.toMatch(advice);
+    });
   },
 );

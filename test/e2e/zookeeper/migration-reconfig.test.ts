@@ -145,7 +145,10 @@ describe.runIf(supportsDynamicMembership())('servers with reconfigEnabled', () =
     third.start(withNewImage({}));
     await expect.poll(() => third.jvmPid()).toBeDefined();
     await expect.poll(() => queryMemberProbe(third, '/startupz')).toMatch(/^200/);
-    expect(await queryMemberProbe(third, '/readyz')).toMatch(/^503 .*has not joined.*reconfigEnabled/s);
+    expect(await queryMemberProbe(third, '/readyz')).toMatch(/^503/);
+    await expect
+      .poll(() => queryMemberProbe(third, '/readyz'))
+      .toMatch(/^503 .*has not joined.*reconfigEnabled/s);
     // zkOk.sh uses this route for liveness too.
     expect(await queryMemberProbe(third, '/ruok')).toMatch(/^200/);
 

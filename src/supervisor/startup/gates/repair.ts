@@ -90,6 +90,7 @@ export function suggestRepair(observation: Observation): Finding[] {
   const manualSteps = selectPlatformAdvice(member.config.platform, {
     kubernetes: `run kubectl zk replace-volume ${podName}`,
     docker: 'remove this container and its volumes, and create it again',
+    machine: 'move the contents of its data directories elsewhere, and start it again',
   });
   return [
     createRepairFinding(
