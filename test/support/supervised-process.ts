@@ -62,7 +62,7 @@ export interface Container {
   waitForOutput(pattern: RegExp): Promise<RegExpExecArray>;
   /** Waits for the fake JVM to start, and returns its pid. */
   waitForJvm(): Promise<number>;
-  /** Waits until the supervisor logs that ZooKeeper is responding. */
+  /** Waits until ZooKeeper is responding, also according to /status, whose cache lags behind the log. */
   waitUntilResponding(): Promise<unknown>;
   /**
    * Waits until /status reports that the startup is waiting for something that matches `pattern`. Returns the
@@ -189,7 +189,20 @@ export function startContainer(
     output,
     waitForOutput,
     waitForJvm: async () => Number((await waitForOutput(FAKE_JVM_STARTED))[1]),
-    waitUntilResponding: () => waitForOutput(/ZooKeeper is responding/),
+    async waitUntilResponding() {
+      await waitForOutput(/ZooKeeper is responding/);
+      if (variables['ZK_HEALTH_PORT'] === '0') return;
+      const hasMode = typeof jvm === 'object' && jvm.mode !== undefined;
+      const isPublished = async () => {
+        const { entrypoint, zookeeper } = JSON.parse((await get('/status')).body);
+        return entrypoint.state === 'serving' && (!hasMode || zookeeper.mode !== null);
+      };
+      await poll(isPublished, {
+        ...POLLING,
+        describe: () => `/status to show the server of:\n${output()}`,
+        isHopeless: () => hasExited,
+      });
+    },
     async waitUntilBlockedOn(pattern) {
       let lastWaitReason = '';
       const check = async () => {
@@ -265,7 +278,7 @@ function killAll(directory: string): void {
   }
 }
 
-/** Returns a loopback port that was free a moment ago. */
+/** Returns a free loopback port, which no other test gets. */
 export const findFreePortString = async () => String(await findClosedPort());
 
 /** Returns a PATH that has every program of the current PATH except the given one. */

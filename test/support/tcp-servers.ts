@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
+import { MAX_PORTS_PER_BLOCK, reservePortBlock } from './local-ensemble/ports.ts';
 
 /** A TCP server for a test. `await using` closes the server and all of its connections. */
 export interface TestServer extends AsyncDisposable {
@@ -77,8 +78,13 @@ export function startRespondingServer(
   }, listenAddress);
 }
 
-/** Returns a loopback port on which nothing listens. */
+const reservedPorts: number[] = [];
+
+/**
+ * Returns a loopback port on which nothing listens. It stays reserved until this process exits, so that neither another
+ * test nor an outgoing connection can take it.
+ */
 export async function findClosedPort(): Promise<number> {
-  await using server = await startTcpServer(() => undefined);
-  return server.port;
+  if (reservedPorts.length === 0) reservedPorts.push(...(await reservePortBlock(MAX_PORTS_PER_BLOCK)).ports);
+  return reservedPorts.pop() as number;
 }

@@ -15,6 +15,7 @@ export interface ReservedPortBlock {
  */
 const FIRST_PORT = 20_000;
 const PORTS_PER_BLOCK = 32;
+export const MAX_PORTS_PER_BLOCK = PORTS_PER_BLOCK - 1;
 const PORT_BLOCK_COUNT = 300;
 const MAX_RESERVATION_ATTEMPTS = 50;
 
@@ -24,8 +25,8 @@ const MAX_RESERVATION_ATTEMPTS = 50;
  * @throws if no attempt finds a free block.
  */
 export async function reservePortBlock(portCount: number): Promise<ReservedPortBlock> {
-  if (portCount >= PORTS_PER_BLOCK)
-    throw new RangeError(`cannot reserve ${portCount} ports: the maximum is ${PORTS_PER_BLOCK - 1}`);
+  if (portCount > MAX_PORTS_PER_BLOCK)
+    throw new RangeError(`cannot reserve ${portCount} ports: the maximum is ${MAX_PORTS_PER_BLOCK}`);
   for (let attempt = 0; attempt < MAX_RESERVATION_ATTEMPTS; attempt++) {
     const firstPortOfBlock = FIRST_PORT + PORTS_PER_BLOCK * Math.floor(Math.random() * PORT_BLOCK_COUNT);
     const reservationServer = await tryListen(firstPortOfBlock);
