@@ -12,9 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time during which a leader knows that it has no successor. A follower does not leave early until DURATION_MS
+ * The time during which a leader assumes that it has no successor. A follower does not leave early until DURATION_MS
  * after it has answered a ping, so the lease lasts until the voters whose answers have run out are a quorum.
- * docs/design/extension.md has the whole rule, and test/unit/quorum/lease-model.ts checks it.
+ *
+ * <p>The assumption fails if a clock stops, or if a follower votes sooner without the leader noticing: after its
+ * connection was reset on its side only, or after it has restarted behind a partition. docs/design/extension.md has the
+ * whole rule with all exceptions, and test/unit/quorum/lease-model.ts checks it.
  *
  * <p>Threads: each LearnerHandler records the answers of its learner, and the thread that sends to that learner stamps
  * the pings. The {@link DeadNodeWatch} calls {@link #step}. Any thread may call the other methods. The monitor of this
