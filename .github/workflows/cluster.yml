@@ -33,6 +33,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none # scripts/fetch-tool only needs it on PATH, to get Helm and kubectl from conda-forge.
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
+          key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-cluster
+          restore-keys: apache-
       # The runner image includes kind, Docker and podman.
       - run: scripts/cluster --name kind:ci up
       - if: github.event_name != 'schedule' && !inputs.long

@@ -104,6 +104,11 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
+          key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-image
+          restore-keys: apache-
       - name: Build the images, which includes a sanity check of a running server
         run: |
           home=$(scripts/fetch-zookeeper --source apache) # The version and checksum are in scripts/lib/common.sh.

@@ -38,6 +38,11 @@ jobs:
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: sh .github/delegate-cgroups.sh
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
+          key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-test
+          restore-keys: apache-
       - run: .ci/run --no-cluster # cluster.yml runs those tests on kind
   long:
     if: github.event_name == 'schedule' || inputs.long
@@ -73,6 +78,11 @@ jobs:
       # The checkout belongs to the runner's user, and the job runs as root (actions/runner#2033).
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: sh .github/delegate-cgroups.sh
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: .cache/downloads # Apache's tarballs, which scripts/fetch-zookeeper verifies again
+          key: apache-${{ hashFiles('scripts/fetch-zookeeper', 'scripts/lib/common.sh') }}-long-${{ strategy.job-index }}
+          restore-keys: apache-
       - run: .ci/install-packages
       - run: npm ci
       - run: npm run build

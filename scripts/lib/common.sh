@@ -27,6 +27,8 @@ fail() { # CODE MESSAGE...
   local code=$1
   shift
   say "$*"
+  # If a fallback is unavailable, the failure that made it necessary is the one to fix.
+  if [ -n "${first_error:-}" ] && [ "$code" = 69 ]; then say "the first cause: $first_error" && code=${first_code:-69}; fi
   failed=1
   if [ "$code" = 64 ]; then rm -rf "${work:-}"; fi # There is nothing to resume after a usage error.
   exit "$code"
@@ -40,6 +42,16 @@ help_from_comment() { # ARGUMENTS...
 }
 # Succeeds if the command is installed.
 have() { command -v "$1" >/dev/null 2>&1; }
+# Names all commands that are missing.
+require_tools() { # COMMAND...
+  local tool missing=''
+  for tool; do have "$tool" || missing+=" $tool"; done
+  [ -z "$missing" ] || fail 69 "these commands are not installed:$missing; install them with your package manager"
+}
+require_linux() {
+  [ "$(uname -s)" = Linux ] ||
+    fail 69 "this script needs Linux, but runs on $(uname -s): use a Linux container, a virtual machine or WSL 2"
+}
 
 # Prints the version and the build of a directory from scripts/fetch-zookeeper.
 describe_zookeeper() { # ZK_HOME
@@ -143,16 +155,41 @@ apt_failed() { # Summarizes apt's error in one line, and exits.
   esac
 }
 
-# Downloads a file, resuming a partial download. Returns curl's exit code.
+# Downloads a file, resuming a partial download. It makes up to four attempts if the server is busy or the transfer
+# breaks off, but only one if the server is unreachable. Returns curl's exit code, and sets $http_status and $download_error.
 download() { # URL FILE
-  local code=0
-  curl -fsSL --connect-timeout 10 --speed-limit 1000 --speed-time 30 -C - -o "$2" "$1" 2>"$work/log" || code=$?
-  if [ "$code" = 33 ]; then # The server does not support range requests, so start over.
+  local attempt code result reporter
+  download_error=''
+  for attempt in 1 2 3 4; do
     code=0
-    curl -fsSL --connect-timeout 10 --speed-limit 1000 --speed-time 30 -o "$2" "$1" 2>"$work/log" || code=$?
-  fi
-  if [ "$code" = 23 ]; then fail 73 "cannot write $2: the disk is full"; fi
+    report_progress "$2" >/dev/null 9>&- &
+    reporter=$!
+    result=$(curl -fsSL --connect-timeout 15 --speed-limit 1000 --speed-time "${ZK_ENTRYPOINT_STALL_SECONDS:-30}" \
+      -w '%{http_code} %{size_request}' -C - -o "$2" "$1" 2>"$work/log") || code=$?
+    # SIGKILL, because a subshell that has only just started could still run the EXIT trap.
+    { kill -KILL "$reporter" && wait "$reporter"; } 2>/dev/null || true
+    http_status=${result% *}
+    [ "$code" != 0 ] || return 0
+    download_error=${download_error:-$(head -n 1 "$work/log")}
+    case $code:$http_status in
+      23:*) fail 73 "cannot write $2: the disk is full" ;;
+      33:* | 22:416) rm -f "$2" ;; # The server cannot resume, so start over.
+      16:* | 18:* | 28:* | 52:* | 55:* | 56:200 | 56:206 | 92:* | 22:408 | 22:429 | 22:5??)
+        [[ $attempt != 4 && ${result#* } != 0 ]] || break
+        say "trying again in $((attempt * attempt)) s: $(head -n 1 "$work/log")"
+        sleep $((attempt * attempt))
+        ;;
+      *) break ;;
+    esac
+  done
   return "$code"
+}
+
+# Prints the size of a growing file every five seconds. Unlike curl's progress bar, that also suits a log.
+report_progress() { # FILE
+  while sleep 5 2>/dev/null && kill -0 $$ 2>/dev/null; do
+    if [ -s "$1" ]; then say "${1##*/}: $(($(wc -c <"$1") / 1024)) KiB so far"; else say 'waiting for the server'; fi
+  done
 }
 
 # Downloads an npm package to $work/package.tgz. Its checksum is pinned, because its contents are executed.

@@ -8,20 +8,33 @@
 
 set_up() { # [RELEASE]
   cd "$repo" || exit
-  have npm || fail 69 "npm is not installed: install Node.js 20 or newer with npm"
-  install_packages
-  export PATH=$repo/node_modules/.bin:$PATH
-  build_program
+  check_machine
+  # The downloads come first, because they may need something that this machine lacks.
   local java can_compile=1
   java=$(scripts/fetch-java --compiler) || { can_compile='' && java=$(scripts/fetch-java); }
   JAVA_HOME=$java
   ZK_HOME=$(scripts/fetch-zookeeper --release "${1:-$default_release}")
   export JAVA_HOME ZK_HOME
+  install_packages
+  export PATH=$repo/node_modules/.bin:$PATH
+  build_program
   if [ -n "$can_compile" ]; then
     scripts/build-extension "$ZK_HOME"
   else
     say "note: $JAVA_HOME has no compiler, so the Java extension is not built"
   fi
+}
+
+# Checks what is needed to run servers on this machine.
+check_machine() {
+  require_linux
+  require_node
+  require_tools awk find flock gzip sha256sum tar
+}
+
+require_node() {
+  have node && have npm || fail 69 'node or npm is not installed: install Node.js 20 or newer with npm'
+  [[ ! $(node --version) =~ ^v1?[0-9]\. ]] || fail 69 "Node.js $(node --version) is too old: install version 20 or newer"
 }
 
 install_packages() {

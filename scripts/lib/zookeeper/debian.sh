@@ -11,7 +11,7 @@ from_debian() { # BUILD
     3.8 | 3.8.0) suite=bookworm ;;
     3.9.3) suite=trixie ;;
     3.9 | 3.9.*) suite=sid ;;
-    *) fail 69 "Debian has no ZooKeeper $release, only 3.4.13, 3.8.0, 3.9.3 and one later 3.9: other versions need Maven or access to $archive" ;;
+    *) fail 69 "Debian has no ZooKeeper $release, only 3.4.13, 3.8.0, 3.9.3 and one later 3.9: other versions need Maven or access to Apache's servers" ;;
   esac
   libs="libcommons-cli-java libcommons-io-java libdropwizard-metrics-java libjackson2-annotations-java
     libjackson2-core-java libjackson2-databind-java libjetty9-java libnetty-java libservlet-api-java libsnappy-java"

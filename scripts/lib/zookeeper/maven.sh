@@ -3,20 +3,11 @@
 # shellcheck source=scripts/lib/maven.sh
 . "$repo/scripts/lib/maven.sh"
 
-# Downloads the jars of the first version that the repository has, and records it in SOURCE. Returns 1 if Maven fails.
+# Downloads the jars, and records their version in SOURCE. Returns 1 if Maven fails.
 download_maven_jars() { # BUILD
-  local version
-  for version in "${versions[@]}"; do
-    say "downloading Apache's jars of ZooKeeper $version with Maven"
-    rm -rf "${1:?}/lib"
-    if download_server_jars "$1/lib" "$version" && download_prometheus_provider "$1/lib" "$version"; then
-      echo "maven $version" >"$1/SOURCE"
-      return
-    fi
-    maven_lacks_artifact || return 1
-    say "the Maven repository lacks a file of ZooKeeper $version"
-  done
-  return 1
+  say "downloading Apache's jars of ZooKeeper $wanted with Maven"
+  download_server_jars "$1/lib" "$wanted" && download_prometheus_provider "$1/lib" "$wanted" &&
+    echo "maven $wanted" >"$1/SOURCE"
 }
 
 download_server_jars() { # DIRECTORY VERSION

@@ -1,12 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { readRecordedKeys } from '../../../scripts/zookeeper-keys.ts';
 import { formatZooKeeperVersion, NEWEST_TESTED_VERSION } from '../../../src/zookeeper/version.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
+import { listenForTest } from '../../support/tcp-servers.ts';
 
 const script = join(import.meta.dirname, '../../../scripts/fetch-zookeeper');
 const pinnedVersion = formatZooKeeperVersion(NEWEST_TESTED_VERSION);
@@ -58,4 +61,136 @@ it('a download from before the pinned version was raised is not used', async () 
   });
   writeFileSync(join(cache, '.zookeeper-3.9'), '3.9.1\n3.9.1\n');
   expect(await fetchZooKeeper(archive, cache, '--print')).toMatchObject({ exitCode: 1 });
+});
+
+it.each(['3.4', '3.8', '3.9'])(
+  'the series %s stands for a version whose keys the tests know',
+  async (series) => {
+    const { stderr } = await fetchZooKeeper(
+      createArchive(),
+      createTempDirectory(),
+      '--release',
+      series,
+      '--source',
+      'apache',
+    );
+    expect(new Set([...readRecordedKeys().values()].flat())).toContain(
+      /zookeeper-([\d.]+)\//.exec(stderr)?.[1],
+    );
+  },
+);
+
+describe('with stand-ins for the servers', () => {
+  type Fault = (response: ServerResponse, file: Buffer) => unknown;
+  const answerWith =
+    (status: number): Fault =>
+    (response) =>
+      response.writeHead(status).end();
+  const stallHalfway: Fault = (response, file) =>
+    response.writeHead(200, { 'content-length': file.length }).write(file.subarray(0, 100));
+
+  /** `faults` has, for a pattern of paths, what happens at the first requests. Maven and Debian's mirror always fail. */
+  async function startServers(faults: Record<string, Fault[]>) {
+    const archive = fileURLToPath(createArchive('3.8.6'));
+    const [cache, programs] = [createTempDirectory(), createTempDirectory()];
+    writeFileSync(join(programs, 'mvn'), '#!/bin/sh\necho "[ERROR] offline"; exit 1', { mode: 0o755 });
+    const requests: string[] = [];
+    const server = await listenForTest(
+      createServer(({ url = '', headers }, response) => {
+        requests.push(`${url} ${headers.range ?? ''}`.trim());
+        const path = join(archive, url.replace(/^\/\w+/, ''));
+        if (!existsSync(path)) return response.writeHead(404).end();
+        const file = readFileSync(path);
+        const fault = Object.entries(faults)
+          .find(([pattern]) => url.match(pattern))?.[1]
+          .shift();
+        if (fault !== undefined) return fault(response, file);
+        const start = Number(/\d+/.exec(headers.range ?? '') ?? 0);
+        if (start > 0)
+          response.writeHead(206, { 'content-range': `bytes ${start}-${file.length - 1}/${file.length}` });
+        return response.end(file.subarray(start));
+      }),
+    );
+    onTestFinished(async () => server[Symbol.asyncDispose]());
+    const url = `http://127.0.0.1:${server.port}`;
+    const env = {
+      ZK_ENTRYPOINT_APACHE_ARCHIVE: `${url}/cdn ${url}/archive`,
+      ZK_ENTRYPOINT_DEBIAN_MIRROR: `${url}/debian`,
+      ZK_ENTRYPOINT_CACHE: cache,
+      PATH: `${programs}:${process.env['PATH']}`,
+      no_proxy: '127.0.0.1',
+    };
+    const start = (variables = {}) =>
+      execa(script, ['--release', '3.8'], { env: { ...env, ...variables }, reject: false });
+    return { start, requests, cache };
+  }
+
+  it.each<[string, Record<string, Fault[]>, RegExp]>([
+    ['the CDN has the version', {}, /^\/cdn.*gz$/],
+    ['only the archive has it', { cdn: Array(3).fill(answerWith(404)) }, /^\/archive.*gz$/],
+    ['the CDN forbids the download', { 'cdn.*gz$': [answerWith(403)] }, /^\/archive.*gz$/],
+    [
+      'the CDN sends a page for the checksum',
+      { cdn: [(response) => response.end('<html>')] },
+      /^\/archive.*gz$/,
+    ],
+    ['a server throttles', { gz$: [answerWith(429)] }, /^\/cdn.*gz$/],
+    ['the request for the checksum stalls', { sha512: [() => undefined] }, /^\/cdn.*gz$/],
+    ['the transfer stalls', { gz$: [stallHalfway] }, /^\/cdn.*gz bytes=100-$/],
+    [
+      'a server cannot resume',
+      { gz$: [stallHalfway, (response, file) => response.end(file)] },
+      /^\/cdn.*gz$/,
+    ],
+  ])('the download succeeds if %s', async (_case, faults, lastRequest) => {
+    const { start, requests, cache } = await startServers(faults);
+    expect(await start({ ZK_ENTRYPOINT_STALL_SECONDS: '2' })).toMatchObject({
+      exitCode: 0,
+      stdout: join(cache, 'zookeeper-3.8.6'),
+    });
+    expect(requests.at(-1)).toMatch(lastRequest);
+  });
+
+  it('a slow download shows its progress', async () => {
+    const finishAfterProgress: Fault = (response, file) => {
+      stallHalfway(response, file);
+      download.stderr.on(
+        'data',
+        (text) => /so far|waiting for the server/.test(text) && response.end(file.subarray(100)),
+      );
+    };
+    const download = (await startServers({ gz$: [finishAfterProgress] })).start();
+    expect(await download).toMatchObject({
+      exitCode: 0,
+      stderr: expect.not.stringContaining('trying again'),
+    });
+  });
+
+  it('a wrong checksum stops everything, and the next run starts afresh', async () => {
+    const { start, requests } = await startServers({ gz$: [(response) => response.end('other')] });
+    expect(await start()).toMatchObject({ exitCode: 65, stderr: expect.not.stringContaining('Maven') });
+    expect(requests.filter((path) => !path.startsWith('/cdn'))).toEqual([]);
+    expect(await start()).toMatchObject({ exitCode: 0 });
+  });
+
+  it('the first cause is the last line if every source fails', async () => {
+    const { start } = await startServers({ cdn: Array(3).fill(answerWith(404)), archive: [answerWith(403)] });
+    expect(await start()).toMatchObject({
+      exitCode: 69,
+      stderr: expect.stringMatching(
+        /Maven failed[\s\S]*the first cause: cannot download \S+\/archive.*403.*$/,
+      ),
+    });
+  });
+
+  it('a kept tarball needs no server, but is verified again', async () => {
+    const { start, requests, cache } = await startServers({});
+    await start();
+    requests.length = 0;
+    rmSync(join(cache, 'zookeeper-3.8.6'), { recursive: true });
+    expect([(await start()).exitCode, requests]).toEqual([0, []]);
+    rmSync(join(cache, 'zookeeper-3.8.6'), { recursive: true });
+    writeFileSync(join(cache, 'downloads/apache-zookeeper-3.8.6-bin.tar.gz'), 'other');
+    expect(await start()).toMatchObject({ exitCode: 65 });
+  });
 });
