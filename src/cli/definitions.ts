@@ -100,7 +100,7 @@ function createEnsembleCommand(name: string, help: CommandHelp) {
     )
     .option(
       '--exec <command>',
-      'how to run a command in a member, such as "docker exec -i" or "ssh"; the name replaces {}, or is appended',
+      'a single command that runs its arguments in a member, such as "docker exec -i" or "ssh"; the name replaces {}, or is appended',
     )
     .addOption(excludedMembersOption)
     .option(

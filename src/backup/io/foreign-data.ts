@@ -19,7 +19,7 @@ import {
   parseDataDirListing,
   type VolumeListing,
 } from '../../storage/data-files.ts';
-import { isRestoreQuarantine, QUARANTINE_DIR } from '../../storage/io/quarantine.ts';
+import { QUARANTINE_DIR } from '../../storage/io/quarantine.ts';
 import { scanSnapshot } from '../../storage/io/scan-snapshot.ts';
 import { NO_REACH } from '../../storage/reach.ts';
 import { findConsistentZxid } from '../../storage/recovery-chain.ts';
@@ -38,6 +38,7 @@ import {
   parseManifest,
 } from '../archive.ts';
 import { BackupRefusedError, type BackupSource, openBackupSource } from './backup-source.ts';
+import { isQuarantine, QUARANTINE_WITHOUT_LOGS } from './quarantined-input.ts';
 import { createFile } from './stage.ts';
 import { formatTime } from './verify.ts';
 
@@ -102,7 +103,8 @@ export async function convertDirectory(
   if (snapshotDir === undefined) throw new InvalidArchiveError('contains no ZooKeeper snapshot');
   const logDir = findOnlyDirectory(paths, 'log') ?? (volume && findQuarantinedLogs(snapshotDir, volume));
   if (logDir === undefined) {
-    assertNotQuarantine(snapshotDir, paths);
+    if (isQuarantine(realpathSync(snapshotDir), listNames(snapshotDir, paths)))
+      throw new InvalidArchiveError(QUARANTINE_WITHOUT_LOGS);
     return convertNewestSnapshot(snapshotDir);
   }
   try {
@@ -122,17 +124,6 @@ function findQuarantinedLogs(snapshotDir: string, { dataDir, dataLogDir }: DataD
   const path = realpathSync(snapshotDir);
   if (dirname(path) !== tryOrUndefined(() => realpathSync(join(dataDir, QUARANTINE_DIR)))) return undefined;
   return findOnlyDirectory(listFiles(join(dataLogDir, QUARANTINE_DIR, basename(path)), 0), 'log');
-}
-
-/** Without its logs, a quarantine can lack any amount of data. Only a quarantine has a state file beside its snapshots. */
-function assertNotQuarantine(snapshotDir: string, paths: readonly string[]): void {
-  const hasStateFile = paths.some(
-    (path) => dirname(path) === snapshotDir && basename(path) === STATE_FILE_NAME,
-  );
-  if (hasStateFile || isRestoreQuarantine(basename(snapshotDir)) || isInQuarantineOrStaging(snapshotDir))
-    throw new InvalidArchiveError(
-      `is quarantined data without its transaction logs; use restore --undo, or add the logs from ${QUARANTINE_DIR} in the transaction log directory; if there are none, pass the snapshot file itself`,
-    );
 }
 
 /**
@@ -194,7 +185,12 @@ export async function convertTar(
 ): Promise<RestoreInput> {
   const paths = await unpackTar(chunks, scratchDir);
   const [snapshotDir, logDir] = ['snapshot', 'log'].map((kind) => findOnlyDirectory(paths, kind));
-  if (snapshotDir !== undefined && logDir === undefined) assertNotQuarantine(snapshotDir, paths);
+  if (
+    snapshotDir !== undefined &&
+    logDir === undefined &&
+    isQuarantine(snapshotDir, listNames(snapshotDir, paths))
+  )
+    throw new InvalidArchiveError(QUARANTINE_WITHOUT_LOGS);
   if (paths.length === 0) throw new InvalidArchiveError('is a tar file without a ZooKeeper snapshot');
   const names = paths.map((path) => basename(path));
   return names.includes(MANIFEST_FILE) && names.includes(CHECKSUMS_FILE)
@@ -326,6 +322,10 @@ function listFiles(directory: string, depth: number): string[] {
       return depth > 0 ? listFiles(path, depth - 1) : [];
     },
   );
+}
+
+function listNames(directory: string, paths: readonly string[]): string[] {
+  return paths.filter((path) => dirname(path) === directory).map((path) => basename(path));
 }
 
 function listDataFiles(directory: string) {

@@ -54,7 +54,9 @@ async function coordinate(
   const list = { names: parseNames('--members', members), without: parseNames('--without', without) };
   const memberFlags = formatFlags({ envFile });
   const targetFlags = ['--members', list.names.join(','), '--exec', template, ...memberFlags];
-  const program = process.env['npm_lifecycle_event'] === 'npx' ? 'npx zk-entrypoint' : 'zk-entrypoint';
+  // Without `--`, the Node.js that runs npx would look for the --env-file on this machine.
+  const npx = envFile === undefined ? 'npx' : 'npx --';
+  const program = process.env['npm_lifecycle_event'] === 'npx' ? `${npx} zk-entrypoint` : 'zk-entrypoint';
   const formatCommand = (command: string) =>
     [program, command, ...targetFlags.map(quoteShellArgument)].join(' ');
   const log = (text: string) => {

@@ -19,17 +19,26 @@ interface CommandOptions {
   readonly maxTimeoutMs?: number;
 }
 
-type Route = { readonly shellCount: number } | { readonly problem: string };
+interface OpenRoute {
+  readonly shellCount: number;
+  /** What the --exec command itself writes to standard error each time, such as sshd's banner or a warning of Compose. */
+  readonly noise: readonly string[];
+}
+
+type Route = OpenRoute | { readonly problem: string };
+
+const omitNumbers = (line: string) => line.replaceAll(/\d+/g, '');
 
 export function createCommandExecutor(options: CommandOptions, routes = new Map<string, Route>()): Executor {
   return {
     async exec(member, command, execOptions) {
-      const route = routes.get(member) ?? (await probeRoute(connect(options, member, 0)));
+      const route =
+        routes.get(member) ?? (await probeRoute(connect(options, member, { shellCount: 0, noise: [] })));
       routes.set(member, route);
       if ('problem' in route)
         return { exitCode: ExitCode.noAnswer, stdout: '', stderr: route.problem, isLost: true };
       const flags = command[0] === 'zk-entrypoint' ? options.memberFlags : [];
-      return execMarked(connect(options, member, route.shellCount), [...command, ...flags], execOptions);
+      return execMarked(connect(options, member, route), [...command, ...flags], execOptions);
     },
     forCleanup: () =>
       createCommandExecutor(
@@ -42,7 +51,7 @@ export function createCommandExecutor(options: CommandOptions, routes = new Map<
 function connect(
   { template, signal, maxTimeoutMs }: CommandOptions,
   member: string,
-  shellCount: number,
+  { shellCount, noise }: OpenRoute,
 ): Connection {
   const name = quoteShellArgument(member);
   const prefix = template.includes('{}') ? template.replaceAll('{}', () => name) : `${template} ${name}`;
@@ -53,7 +62,13 @@ function connect(
       let words = command;
       for (let count = 0; count < shellCount; count += 1) words = words.map(quoteShellArgument);
       // With `exec`, a timeout stops the program and not just its shell. `env` accepts leading assignments.
-      return runProcess('/bin/sh', ['-c', `exec env ${prefix} "$@"`, 'sh', ...words], { ...options, signal });
+      return runProcess('/bin/sh', ['-c', `exec env ${prefix} "$@"`, 'sh', ...words], {
+        ...options,
+        signal,
+        onErrorLine(line) {
+          if (!noise.includes(omitNumbers(line))) options.onErrorLine(line);
+        },
+      });
     },
   };
 }
@@ -80,7 +95,9 @@ async function probeRoute({ run }: Connection): Promise<Route> {
   if (exitCode !== 0)
     return { problem: messages.join(' ').trim() || `the --exec command exited with code ${exitCode}` };
   const shellCount = WORD_AFTER_SHELLS.findIndex((word) => output === `${word}\n`);
-  return shellCount >= 0 ? { shellCount } : { problem: `the --exec command ${explainOutput(output)}` };
+  return shellCount >= 0
+    ? { shellCount, noise: messages.map(omitNumbers) }
+    : { problem: `the --exec command ${explainOutput(output)}` };
 }
 
 function explainOutput(output: string): string {

@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { promisify } from 'node:util';
+import { isQuarantine, QUARANTINE_WITHOUT_LOGS } from '../../backup/io/quarantined-input.ts';
 import { errorCode, tryOrUndefined } from '../../platform/errors.ts';
+import { listDirectory } from '../../platform/fs/read.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { MIB } from '../../util/units.ts';
 import { type DataFile, InterruptedError } from '../session.ts';
@@ -76,6 +78,11 @@ export async function openInput(path: string, signal: AbortSignal): Promise<Data
 }
 
 async function packDirectory(path: string, copy: DataFile, signal: AbortSignal): Promise<void> {
+  // The members do not learn the directory's name, so they could miss this.
+  const names = listDirectory(path).map(({ name }) => name);
+  const has = (prefix: string) => names.some((name) => name.startsWith(prefix));
+  if (has('snapshot.') && !has('log') && isQuarantine(fs.realpathSync(path), names))
+    throw new CliError(ExitCode.noAnswer, `${path} ${QUARANTINE_WITHOUT_LOGS}`);
   const messages: string[] = [];
   const exitCode = await runProcess('tar', ['-cf', '-', '-C', path, '.'], {
     signal,

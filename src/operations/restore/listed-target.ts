@@ -25,7 +25,10 @@ export function createListedTarget(
   const included = list.names.filter((name) => !list.without.includes(name));
   const collectReports: CollectReports = async (flags, args = []) => {
     const answers = await requestReports(session, included, flags, args);
-    const combined = combineAnswers(answers, `Check --members and --exec. ${EXITING_MEMBERS_ADVICE}`);
+    const combined = combineAnswers(
+      answers,
+      `Check --members and --exec, and outside containers also --env-file. ${EXITING_MEMBERS_ADVICE}`,
+    );
     const silent = included.filter((name) => !combined.pods.includes(name));
     if (silent.length > 0)
       throw refuse(

@@ -9,11 +9,12 @@ import { CliError, ExitCode } from '../../util/exit-codes.ts';
 import { parseJson } from '../../util/json.ts';
 import { awaitAll, type ExecSession } from '../session.ts';
 
-export const EXITING_MEMBERS_ADVICE =
-  'If members keep exiting, see "If the members keep exiting" in docs/compose.md.';
+export const EXITING_MEMBERS_ADVICE = 'See also "If the members keep exiting" in docs/compose.md.';
 
 /** A member may be restarting, for example after an interrupted restore. */
 const ATTEMPTS = 3;
+/** Each attempt waits longer, because the members or their DNS may be slow. */
+const TIMEOUT_STEP_MS = 4_000;
 const RETRY_DELAY_MS = 2_000;
 
 const SightingSchema = v.object({
@@ -21,6 +22,7 @@ const SightingSchema = v.object({
   host: v.string(),
   healthPort: v.number(),
   isHealthPortClosed: v.optional(v.boolean()),
+  problems: v.optional(v.array(v.string()), []),
   waiting: v.optional(v.object({ since: v.string() })),
   /** Absent unless the member's supervisor has answered. */
   details: v.optional(
@@ -47,7 +49,9 @@ export async function assertMembersSeeEachOther(
 ): Promise<void> {
   if (participants.length === 1) return;
   for (let attempt = 1; ; attempt += 1) {
-    const views = await awaitAll(participants.map((participant) => queryView(session, participant)));
+    const views = await awaitAll(
+      participants.map((participant) => queryView(session, participant, attempt * TIMEOUT_STEP_MS)),
+    );
     const [problem] = findProblems(views);
     if (problem === undefined) return;
     if (attempt === ATTEMPTS) throw new CliError(ExitCode.noAnswer, problem);
@@ -55,11 +59,16 @@ export async function assertMembersSeeEachOther(
   }
 }
 
-async function queryView({ cluster }: ExecSession, participant: Participant): Promise<View> {
+async function queryView(
+  { cluster }: ExecSession,
+  participant: Participant,
+  timeoutMs: number,
+): Promise<View> {
   const { stdout, stderr } = await cluster.exec(participant.pod, [
     'zk-entrypoint',
     'status',
     '--output=json',
+    `--timeout=${timeoutMs}ms`,
   ]);
   const status = v.safeParse(StatusSchema, parseJson(stdout));
   const members = status.success ? status.output.members : [];
@@ -72,7 +81,7 @@ function* findProblems(views: readonly View[]): Generator<string> {
     if (!hasHealthPort) yield `${pod} has ZK_HEALTH_PORT=0, but a restore needs the health port; set one`;
     if (sightings.size === 0) yield `zk-entrypoint status failed in ${pod}: ${error}`;
     if (sightings.get(id)?.details === undefined)
-      yield `${pod} cannot reach its own health port; check that zk-entrypoint runs there, and that the port is open. ${EXITING_MEMBERS_ADVICE}`;
+      yield `${pod} cannot reach its own health port; check that zk-entrypoint runs there, and that the port is open. ${EXITING_MEMBERS_ADVICE}${quoteProblem(sightings.get(id))}`;
   }
   for (const viewer of views) for (const other of views) yield* compareViews(viewer, other);
 
@@ -90,9 +99,13 @@ function* compareViews(viewer: View, { pod, id, sightings }: View): Generator<st
   const actual = sightings.get(id);
   if (seen === undefined || actual === undefined) return;
   if (seen.details === undefined || seen.isHealthPortClosed)
-    yield `${viewer.pod} cannot reach ${pod} on its health port (port ${actual.healthPort} of ${seen.host}); check that both belong to one ensemble, and open that port between the members`;
+    yield `${viewer.pod} cannot reach ${pod} on its health port (port ${actual.healthPort} of ${seen.host}); check that both belong to one ensemble, and open that port between the members${quoteProblem(seen)}`;
   else if (!isSameSupervisor(seen, actual))
     yield `${viewer.pod} and ${pod} do not belong to one ensemble, because ${viewer.pod} reaches another server ${id} at ${seen.host}`;
+}
+
+function quoteProblem(sighting: Sighting | undefined): string {
+  return sighting?.problems[0] === undefined ? '' : `\n  status says: ${sighting.problems[0]}`;
 }
 
 function isSameSupervisor(first: Sighting, second: Sighting): boolean {

@@ -48,10 +48,13 @@ export function requestReports(
 /** @throws CliError if the member rejects one of the user's flags */
 function describeFailure(pod: string, result: ExecResult): string | undefined {
   const { exitCode, stderr } = result;
-  const [problem = ''] = stderr.split('\n');
+  const lines = stderr.split('\n');
+  const problem = lines.find((line) => line.startsWith('error: ')) ?? lines[0] ?? '';
   if (exitCode === 0 && readValues(result, 'id').length > 0) return undefined;
   if (exitCode !== ExitCode.wrongFlags) return `  ${pod}: ${problem || 'incomplete answer'}`;
-  if (/unknown command|unknown option '--(recover|env-file)/.test(stderr))
+  if (stderr.includes("unknown option '--env-file"))
+    return `  ${pod} runs an earlier version, which takes no --env-file; set its variables in the --exec command instead`;
+  if (/unknown command|unknown option '--recover'/.test(stderr))
     return `  ${pod} runs an earlier version; upgrade it, or use the kubectl-zk of that version`;
   throw new CliError(exitCode, problem);
 }

@@ -45,3 +45,8 @@ it.each([
     stderr: expect.stringContaining(problem),
   });
 });
+
+it('a banner or warning that the --exec command always prints is not taken for a message of the member', async () => {
+  const executor = createExecutor(`sh -c 'echo "time=$$ version is obsolete" >&2; "$@"'`);
+  expect(await executor.exec('zk1', ['sh', '-c', 'echo cause >&2'])).toMatchObject({ stderr: 'cause' });
+});

@@ -132,6 +132,7 @@ function listCommandVariants(directory: string): Readonly<Record<string, readonl
     backup: [`--to ${directory}/zk.tar`, `--list ${directory}/zk.tar`],
     'backup-step': ['ping'],
     restore: [`${directory}/zk.tar`],
+    recover: ['--members zk1 --exec false'],
     'restore-step': ['report', 'report --undo', 'wants-upload'],
     'plan-restart': ['--statefulset zk'],
     controller: ['zk'],
