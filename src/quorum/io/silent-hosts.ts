@@ -6,8 +6,7 @@ import { errorCode } from '../../platform/errors.ts';
 import { sleepUnlessAborted } from '../../platform/poll.ts';
 import type { ConnectedHosts } from '../dead-pods.ts';
 
-/** A host is silent after 2.5 s. The time is counted in steps, so that a pause of this process cannot shorten it. */
-const PROBE_STEPS = 10;
+/** Time is counted in steps, so that a pause of this process cannot shorten a wait. */
 const STEP_MS = 250;
 /** Any other error, such as a refusal or a lack of file descriptors, is no evidence against the host. */
 const UNREACHABLE_CODES = ['EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT'];
@@ -49,19 +48,25 @@ function decodeAddress(hex: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }
 
+interface ProbeOptions {
+  readonly ports: readonly number[];
+  readonly localPort: number;
+  readonly durationMs: number;
+}
+
 /**
  * Checks whether a host neither accepts nor refuses a connection to any of `ports`, and acknowledges nothing on its
  * connections to `localPort`. The ports are tried in turn, and the first sign of life ends the check.
  */
 export async function isHostSilent(
   address: string,
-  { ports, localPort }: { readonly ports: readonly number[]; readonly localPort: number },
+  { ports, localPort, durationMs }: ProbeOptions,
   signal: AbortSignal,
 ): Promise<boolean> {
   const probes: Socket[] = [];
   let hasAnswered = false;
   try {
-    for (let step = 0; step < PROBE_STEPS; step += 1) {
+    for (let step = 0; step * STEP_MS < durationMs; step += 1) {
       const probe = connect({ host: address, port: ports[step % ports.length] as number });
       probe.on('connect', () => {
         hasAnswered = true;

@@ -21,9 +21,16 @@ const CHECK_INTERVAL_MS = 1_000;
 /** A new leader must soon look for its predecessor. With the extension, noticing an election needs no I/O. */
 const ELECTION_CHECK_INTERVAL_MS = 250;
 const RETRY_DELAY_MS = 5_000;
+const SILENCE_MS = 2_500;
+/**
+ * The voters have already given up on the former leader, and the election makes all clients reconnect. A Java client that
+ * gets the dead pod waits for its whole timeout, and expires its session after 4/3 of it (ClientCnxn), so it must not get
+ * that pod much later.
+ */
+const PREDECESSOR_SILENCE_MS = 750;
 
 interface Options {
-  readonly election: Pick<JoinGuard, 'isLeading'>;
+  readonly election: Pick<JoinGuard, 'isLeading' | 'lastFollowedId'>;
   /** Observers that sync from a follower have no connection to the leader, which therefore cannot judge them. */
   readonly hasObserverMasters: boolean;
 }
@@ -38,6 +45,8 @@ export class DeadPodMonitor {
   readonly #settledAddresses = new Set<string>();
   /** The pods, as read while these hosts were connected. A member that stays away causes no further requests. */
   #listing: { readonly connected: string; readonly pods: readonly MemberPod[] } | undefined;
+  /** The former leader, until it has shown a sign of life or has been dealt with. */
+  #predecessorId: number | undefined;
   #hasWarned = false;
 
   constructor(context: MemberContext, options: Options) {
@@ -53,13 +62,17 @@ export class DeadPodMonitor {
       : (await this.#queryMode()) === 'leader';
     this.delayMs = hasExtension && !isLeading ? ELECTION_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS;
     if (!isLeading) {
+      this.#predecessorId = this.#options.election.lastFollowedId;
       this.#settledAddresses.clear();
       this.#listing = undefined;
       return;
     }
     try {
       const silentAddresses = await this.#findSilentAddresses();
-      if (silentAddresses.length > 0) await this.#markPods(silentAddresses);
+      if (silentAddresses.length === 0) return;
+      // A new leader may not have its quorum yet.
+      this.delayMs = ELECTION_CHECK_INTERVAL_MS;
+      await this.#markPods(silentAddresses);
     } catch (error) {
       this.delayMs = RETRY_DELAY_MS;
       if (this.#hasWarned || signal.aborted) return;
@@ -72,9 +85,7 @@ export class DeadPodMonitor {
   }
 
   async #findSilentAddresses(): Promise<string[]> {
-    const { state, signal } = this.#context;
-    const { self, config } = state.member;
-    const hosts = await readConnectedHosts(self.serverPort);
+    const hosts = await readConnectedHosts(this.#context.state.member.self.serverPort);
     for (const [address, hostState] of hosts)
       if (hostState === 'acknowledging') this.#settledAddresses.delete(address);
     const connected = [...hosts.keys()].sort().join();
@@ -82,17 +93,26 @@ export class DeadPodMonitor {
     else if (this.#listing?.connected !== connected)
       this.#listing = { connected, pods: await this.#readPods() };
 
-    const suspects = listSuspectAddresses(hosts, this.#listing?.pods ?? []).filter(
+    const pods = this.#listing?.pods ?? [];
+    const suspects = listSuspectAddresses(hosts, pods).filter(
       (address) => !this.#settledAddresses.has(address),
     );
+    const predecessor = pods.find(({ member }) => member.id === this.#predecessorId)?.addresses[0] ?? '';
+    const isPredecessorMissing = suspects.includes(predecessor) && !hosts.has(predecessor);
+    if (isPredecessorMissing && (await this.#isSilent(predecessor, PREDECESSOR_SILENCE_MS)))
+      return [predecessor];
+    this.#predecessorId = undefined;
+    const isSilent = await Promise.all(suspects.map((address) => this.#isSilent(address, SILENCE_MS)));
+    return suspects.filter((_, index) => isSilent[index]);
+  }
+
+  #isSilent(address: string, durationMs: number): Promise<boolean> {
+    const { self, config } = this.#context.state.member;
     // The quorum port comes first. Only a leader listens on it, so a live host refuses the probe, and logs nothing.
     const ports = [self.serverPort, config.settings.healthPort, self.electionPort].filter(
       (port) => port !== 0,
     );
-    const isSilent = await Promise.all(
-      suspects.map((address) => isHostSilent(address, { ports, localPort: self.serverPort }, signal)),
-    );
-    return suspects.filter((_, index) => isSilent[index]);
+    return isHostSilent(address, { ports, localPort: self.serverPort, durationMs }, this.#context.signal);
   }
 
   async #markPods(silentAddresses: readonly string[]): Promise<void> {

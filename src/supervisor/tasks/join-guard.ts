@@ -44,6 +44,8 @@ export class JoinGuard implements QuestionHandler {
   #needsSnapshot = false;
   /** True if this member has won the last election, even if it does not serve yet. */
   isLeading = false;
+  /** The id of the last leader other than this member. */
+  lastFollowedId: number | undefined;
   /** Called after each election. */
   onElection = (): void => undefined;
   mayWinTie = async (_formerLeaderId: number): Promise<boolean> => true;
@@ -73,6 +75,7 @@ export class JoinGuard implements QuestionHandler {
     this.#leaderId = leaderId;
     const leader = this.#context.state.member.peers.find(({ id }) => id === leaderId);
     this.isLeading = leaderId === this.#context.state.member.config.ensemble.myid;
+    if (!this.isLeading) this.lastFollowedId = leaderId;
     const finding = leader && (await this.#checkLeader(leader).catch(() => undefined));
     if (finding === undefined) {
       this.#refusedTruncation = undefined;

@@ -18,9 +18,9 @@ export async function compileSessions(
   directory: string,
 ): Promise<string> {
   const classPath = `${directory}:${zkHome}/lib/*`;
-  const flags = ['-Xlint:all,-path,-classfile', '-Werror', '-proc:none', '-cp', classPath, '-d', directory];
+  const flags = ['-Xlint:all,-path,-classfile', '-Werror', '-proc:none', '-d', directory];
   const source = join(import.meta.dirname, 'Sessions.java');
-  await execa(join(javaHome, 'bin/java'), ['com.sun.tools.javac.Main', ...flags, source]);
+  await execa(join(javaHome, 'bin/java'), ['-cp', classPath, 'com.sun.tools.javac.Main', ...flags, source]);
   return classPath;
 }
 
