@@ -26,5 +26,5 @@ export function explainReplacedTime({ replacedPeriods }: RecoveryChain, timeMs: 
   const period = replacedPeriods.find(({ fromMs, toMs }) => fromMs < timeMs && timeMs < toMs);
   if (period === undefined) return undefined;
   const keptData = period.fromMs === 0 ? 'older data' : `data that ends at ${formatTime(period.fromMs)}`;
-  return `the restore at ${formatTime(period.toMs)} replaced the state at ${formatTime(timeMs)} with ${keptData}; use a backup from before that restore, or undo it with kubectl zk restore --undo and take a new backup`;
+  return `the restore at ${formatTime(period.toMs)} replaced the state at ${formatTime(timeMs)} with ${keptData}; use a backup from before that restore, or undo it with restore --undo and take a new backup`;
 }

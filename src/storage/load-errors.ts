@@ -1,6 +1,7 @@
 import type { FindingCode } from '../findings/catalog.ts';
 import { createFinding, type Finding } from '../findings/finding.ts';
 import { escapeControlChars } from '../util/escape.ts';
+import type { PlatformAdvice } from '../util/platform-advice.ts';
 import { MIB } from '../util/units.ts';
 import { epochOfZxid } from '../zookeeper/zxid.ts';
 
@@ -21,8 +22,22 @@ export interface LoadErrorContext {
 /**
  * The advice for a member with corrupt data: copy the data from the other members, or else restore a backup.
  */
-export const RESYNC_OR_RESTORE_REMEDY =
-  'if the other members have quorum, let this member join with an empty volume (in Kubernetes: kubectl zk replace-volume POD), and otherwise restore the volume from a backup (see docs/recovery.md)';
+export function adviseResyncOrRestore(extend = (advice: string) => advice): PlatformAdvice {
+  const advise = (resync: string, restore: string) =>
+    extend(
+      `if the other members have quorum, let this member join with an empty volume (${resync}), and otherwise restore the volume from a backup (${restore}; see docs/recovery.md)`,
+    );
+  const withoutKubectl = advise(
+    'stop it, and rename version-2 in its data and log directories',
+    'zk-entrypoint restore --members',
+  );
+  return {
+    kubernetes: advise('kubectl zk replace-volume POD', 'kubectl zk restore'),
+    docker: withoutKubectl,
+    machine: withoutKubectl,
+  };
+}
+
 /** The message that ZooKeeper logs when it cannot read any snapshot (FileSnap.deserialize). */
 export const NO_VALID_SNAPSHOT_MESSAGE = 'Not able to find valid snapshots';
 
@@ -31,7 +46,7 @@ interface LoadErrorPattern {
   readonly code: FindingCode;
   readonly directory: 'data' | 'log';
   /** Builds the remedy from the regular expression match. The default is to resync or restore the member. */
-  remedy?(match: readonly string[]): string;
+  remedy?(match: readonly string[]): string | PlatformAdvice;
 }
 
 /** The errors with which ZooKeeper 3.4 to 3.9 rejects its data at startup. */
@@ -44,7 +59,9 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: () =>
-      `${RESYNC_OR_RESTORE_REMEDY} or write the highest acceptedEpoch of all members into the acceptedEpoch file`,
+      adviseResyncOrRestore(
+        (advice) => `${advice} or write the highest acceptedEpoch of all members into the acceptedEpoch file`,
+      ),
   },
   // The currentEpoch file does not contain a number. Leader election compares currentEpoch before the zxid
   // (FastLeaderElection), so a value that is too high would let stale data win.
@@ -53,7 +70,9 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: () =>
-      `${RESYNC_OR_RESTORE_REMEDY} or write the epoch of its newest transaction into the currentEpoch file`,
+      adviseResyncOrRestore(
+        (advice) => `${advice} or write the epoch of its newest transaction into the currentEpoch file`,
+      ),
   },
   // currentEpoch is lower than the epoch of the last zxid, which QuorumPeer.loadDataBase prints in decimal.
   // The remedy must not lower acceptedEpoch, because that could let this member follow an outdated leader.
@@ -70,7 +89,10 @@ const LOAD_ERRORS: readonly LoadErrorPattern[] = [
     code: 'ZK-VOLUME-010',
     directory: 'data',
     remedy: () =>
-      `${RESYNC_OR_RESTORE_REMEDY} or write the epoch of its newest transaction into currentEpoch, and the highest acceptedEpoch of all members (at least that epoch) into acceptedEpoch`,
+      adviseResyncOrRestore(
+        (advice) =>
+          `${advice} or write the epoch of its newest transaction into currentEpoch, and the highest acceptedEpoch of all members (at least that epoch) into acceptedEpoch`,
+      ),
   },
   // The header of a transaction log is corrupt (FileTxnLog).
   { pattern: /Transaction log: .* has invalid magic number/, code: 'ZK-VOLUME-007', directory: 'log' },
@@ -112,7 +134,7 @@ export function diagnoseLoadError(severeLog: string, volume: LoadErrorContext): 
   // fatal exception. Errors earlier in the log were not fatal.
   const fatalOffset = severeLog.lastIndexOf('exiting abnormally');
   const fatalError = fatalOffset === -1 ? '' : severeLog.slice(fatalOffset);
-  for (const { pattern, code, directory, remedy = () => RESYNC_OR_RESTORE_REMEDY } of LOAD_ERRORS) {
+  for (const { pattern, code, directory, remedy = () => adviseResyncOrRestore() } of LOAD_ERRORS) {
     const match = pattern.exec(fatalError);
     if (match === null) continue;
     const [message = ''] = match[0].split('\n');

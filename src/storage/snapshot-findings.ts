@@ -9,7 +9,7 @@ import {
 import { epochOfZxid } from '../zookeeper/zxid.ts';
 import type { DataFile, VolumeListing } from './data-files.ts';
 import type { EpochFiles } from './epochs.ts';
-import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';
+import { adviseResyncOrRestore } from './load-errors.ts';
 import type { LogsOnly } from './logs-only.ts';
 import type { OverridableError } from './overridable-errors.ts';
 import { type ChainGap, describeGap, type IgnoredTransactions } from './recovery-chain.ts';
@@ -76,7 +76,10 @@ export function checkLogsWithoutSnapshot(
       code: 'ZK-VOLUME-004',
       subject: data.path,
       problem: `the directory has no snapshot, but ${log.path} has ${pluralize(log.logs.length, 'transaction log')}, so ZooKeeper ${formatZooKeeperVersion(version)} would exit with code 1; ${verdict}`,
-      remedy: `${RESYNC_OR_RESTORE_REMEDY} (a ZK_CONSENT token overrides this error by enabling snapshot.trust.empty for one startup; use it only if the volume never had a snapshot with data)`,
+      remedy: adviseResyncOrRestore(
+        (advice) =>
+          `${advice} (a ZK_CONSENT token overrides this error by enabling snapshot.trust.empty for one startup; use it only if the volume never had a snapshot with data)`,
+      ),
     },
   ];
 }
@@ -99,7 +102,7 @@ export function* checkTruncatedSnapshots(
     // data.
     remedy: data.snapshots.every(({ zxid }) => zxid === 0n)
       ? 'move snapshot.0 out of the directory, because it has no transactions (if there are transaction logs, the next startup may ask you to confirm with ZK_CONSENT)'
-      : RESYNC_OR_RESTORE_REMEDY,
+      : adviseResyncOrRestore(),
   });
 }
 
@@ -117,7 +120,7 @@ export function checkNewestLog({ listing, ignoredTransactions }: VolumeContents)
       code: 'ZK-VOLUME-051',
       subject: `${listing.log.path}/${file.name}`,
       problem: `the transaction log is corrupt at offset ${offset}, and ZooKeeper would silently ignore the valid transactions after that point`,
-      remedy: RESYNC_OR_RESTORE_REMEDY,
+      remedy: adviseResyncOrRestore(),
     },
   ];
 }
@@ -140,7 +143,7 @@ export function createGapFinding({ data, log }: VolumeListing, gap: ChainGap): F
       return createFinding('ZK-VOLUME-007', {
         subject,
         problem: 'the header of the transaction log is corrupt',
-        remedy: RESYNC_OR_RESTORE_REMEDY,
+        remedy: adviseResyncOrRestore(),
       });
     default:
       return createFinding(
@@ -148,7 +151,7 @@ export function createGapFinding({ data, log }: VolumeListing, gap: ChainGap): F
         {
           subject,
           problem: `the transaction history is incomplete: ${describeGap(gap)}`,
-          remedy: RESYNC_OR_RESTORE_REMEDY,
+          remedy: adviseResyncOrRestore(),
         },
       );
   }
@@ -163,7 +166,7 @@ export function createDamagedSnapshotFinding(
   return createFinding('ZK-VOLUME-005', {
     subject: `${data.path}/${snapshot.name}`,
     problem: `the snapshot cannot be read, and an older snapshot cannot safely replace it: ${describeGap(gap)}`,
-    remedy: RESYNC_OR_RESTORE_REMEDY,
+    remedy: adviseResyncOrRestore(),
   });
 }
 

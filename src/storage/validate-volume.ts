@@ -9,7 +9,7 @@ import {
 } from '../zookeeper/version.ts';
 import { formatZxid } from '../zookeeper/zxid.ts';
 import type { DataDirListing, DataFile, VolumeListing } from './data-files.ts';
-import { RESYNC_OR_RESTORE_REMEDY } from './load-errors.ts';
+import { adviseResyncOrRestore } from './load-errors.ts';
 import { checkMountPersistence, isAnonymousVolume, type MountedDirectory } from './mounts.ts';
 import {
   applyConsents,
@@ -153,7 +153,10 @@ function reportLostLogs({ data }: VolumeListing, lostLogDir: string | undefined)
       code: 'ZK-VOLUME-054',
       subject: lostLogDir,
       problem: `the transaction log directory of the last startup no longer exists, so ZooKeeper would start without the transactions since ${data.snapshots[0]?.name}`,
-      remedy: `reattach the transaction log volume and keep it for as long as the data volume exists; alternatively, ${RESYNC_OR_RESTORE_REMEDY}`,
+      remedy: adviseResyncOrRestore(
+        (advice) =>
+          `reattach the transaction log volume and keep it for as long as the data volume exists; alternatively, ${advice}`,
+      ),
     },
   ];
 }

@@ -7,7 +7,7 @@ import { getPlaintextAddress, usesNetty } from '../../config/settings/tls.ts';
 import { readCommitLogCount } from '../../config/validation/extra-config.ts';
 import { listJvmArguments } from '../../config/validation/jvm/command-line.ts';
 import { findRejectedFlags } from '../../config/validation/jvm/rejected-flags.ts';
-import { createFinding, type Finding, formatProblem } from '../../findings/finding.ts';
+import { createFinding, type Finding, formatProblem, selectRemedy } from '../../findings/finding.ts';
 import { countOomKills, readMemoryLimits } from '../../platform/cgroup.ts';
 import { withTimeout } from '../../platform/clock.ts';
 import { tryOrUndefined } from '../../platform/errors.ts';
@@ -162,11 +162,12 @@ async function checkForLoadFailure(
   errorLog: string,
 ): Promise<Finding[]> {
   const { observation } = state;
-  const failure =
+  const finding =
     (await detectLostTransactions(observation, errorLog)) ??
     (await diagnoseLoadFailure(observation, errorLog));
-  if (failure === undefined) return [];
+  if (finding === undefined) return [];
   const config = observation.member.config;
+  const failure = selectRemedy(finding, config.platform);
   stateFile.setLoadFailure(createLoadFailureRecord(failure, config));
   if (config.settings.repair === 'quorum' || !isRepairableCorruption(failure, observation.volume.stateData))
     return [failure];

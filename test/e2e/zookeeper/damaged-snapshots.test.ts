@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { hasFeature } from '../../../src/zookeeper/features.ts';
@@ -148,5 +148,24 @@ it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate')).each(CASES)(
       for (const each of [member, ...outdated]) copyVolume(each, 'saved', '.');
     }
     expect(await findOutcome(member, outdated, paths), 'undamaged').toBe('serves everything');
+  },
+);
+
+it.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
+  'outside Kubernetes, the advice for a damaged snapshot works without kubectl',
+  async () => {
+    const { member, outdated } = await ORIGINS['a sync'](
+      createEntrypointLaunch({ ZK_EXTRA_CONFIG: 'forceSnapshotSync=true' }),
+    );
+    await stop(member);
+    for (const each of outdated) each.start();
+    for (const snapshot of listMemberSnapshots(member)) writeFileSync(snapshot, 'damaged');
+    expect(await findOutcome(member, [], [])).toBe('refused');
+    expect(member.readLog()).toContain('rename version-2');
+    expect(member.readLog()).not.toContain('kubectl');
+
+    for (const name of ['data', 'datalog'])
+      renameSync(join(member.directory, name, 'version-2'), join(member.directory, name, 'damaged'));
+    expect(await findOutcome(member, [], ['/early'])).toBe('serves everything');
   },
 );

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Settings } from '../../../config/settings/table.ts';
-import { createFinding, type Finding, formatProblem } from '../../../findings/finding.ts';
+import { createFinding, type Finding, formatProblem, selectRemedy } from '../../../findings/finding.ts';
 import { decideRepair, type RepairDecision } from '../../../quorum/startup/repair.ts';
 import { listQuarantineTimes, quarantineData } from '../../../storage/io/quarantine.ts';
 import type { LockedVolume } from '../../../storage/io/volume-lock.ts';
@@ -35,6 +35,9 @@ export function createRepairGate(
         findings: [...corruptionFindings, createImpossibleRepairFinding(decision.reason)],
       };
     if (decision.kind === 'wait') {
+      const [corruption] = corruptionFindings.map((each) =>
+        selectRemedy(each, observation.member.config.platform),
+      );
       const errorCodes = [...new Set(corruptionFindings.map(({ code }) => code))].join(', ');
       return {
         kind: 'wait',
@@ -42,7 +45,7 @@ export function createRepairGate(
           reason: 'repair',
           kind: 'repair',
           message: `the data of this member is corrupt (${errorCodes}) and cannot be quarantined yet: ${decision.reason}`,
-          remedy: `start the other members (see zk-entrypoint status), and do not delete any volume until they are serving; if they have lost data too: ${corruptionFindings[0]?.remedy}`,
+          remedy: `start the other members (see zk-entrypoint status), and do not delete any volume until they are serving; if they have lost data too: ${corruption?.remedy}`,
           isReady: !decision.hasQuorum,
           retryDelayMs: RETRY_DELAY_MS,
         },

@@ -82,7 +82,7 @@ function checkTarget(
   if (target.replicas === 0 && voters.length > 0)
     return `only observers can be scaled to 0, and this would remove the voters ${voters.map(({ id }) => id).join(', ')}; for the observers, run zk-entrypoint scale 0 observers`;
   if (target.replicas > 0 && target.group !== undefined && scaled.length === 0)
-    return `no member belongs to ${target.group}; if those pods have never joined, use kubectl scale`;
+    return `no member belongs to ${target.group}; if those servers have never joined, you can simply scale them down or stop them`;
   return undefined;
 }
 
