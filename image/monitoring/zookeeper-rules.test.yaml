@@ -700,3 +700,65 @@ tests:
     alert_rule_test:
       - { eval_time: 60m, alertname: ZooKeeperRolloutBlocked, exp_alerts: [] }
       - { eval_time: 120m, alertname: ZooKeeperRolloutBlocked, exp_alerts: [] }
+  - name: ZooKeeperRolloutBlocked does not fire for a dead node
+    interval: 1m
+    input_series:
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x60' }
+      - { series: 'kube_statefulset_status_replicas_ready{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '2x60' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '2x60' }
+      - { series: 'kube_statefulset_status_current_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-b"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_update_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-b"}', values: '1x60' }
+    alert_rule_test:
+      - { eval_time: 45m, alertname: ZooKeeperRolloutBlocked, exp_alerts: [] }
+  - name: ZooKeeperRolloutBlocked does not fire for a dead node after an OnDelete rollout, which leaves the revisions different
+    interval: 1m
+    input_series:
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x60' }
+      - { series: 'kube_statefulset_status_replicas_ready{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '2x60' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '2x60' }
+      - { series: 'kube_statefulset_status_current_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-a"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_update_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-b"}', values: '1x60' }
+      - { series: 'kube_pod_deletion_timestamp{namespace="shop",job="kube-state-metrics",pod="zk-2"}', values: '1000x60' }
+    alert_rule_test:
+      - { eval_time: 45m, alertname: ZooKeeperRolloutBlocked, exp_alerts: [] }
+  - name: ZooKeeperRolloutBlocked fires for a rollout that a dead node blocks
+    interval: 1m
+    input_series:
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x60' }
+      - { series: 'kube_statefulset_status_replicas_ready{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '2x60' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '0x60' }
+      - { series: 'kube_statefulset_status_current_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-a"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_update_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-b"}', values: '1x60' }
+      - { series: 'kube_pod_deletion_timestamp{namespace="shop",job="kube-state-metrics",pod="zk-2"}', values: '1000x60' }
+    alert_rule_test:
+      - eval_time: 45m
+        alertname: ZooKeeperRolloutBlocked
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, statefulset: zk, severity: warning }
+            exp_annotations:
+              summary: 'shop/zk: 2 pods have an outdated template, and none has been replaced for 30 minutes'
+              description: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+              action: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+              runbook_url: docs/runbook.md#zookeeperrolloutblocked
+  - name: ZooKeeperRolloutBlocked fires for a paused rollback to the current revision
+    interval: 1m
+    input_series:
+      - { series: 'up{namespace="shop",job="zookeeper",pod="zk-0",instance="zk-0:8090"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_replicas{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x60' }
+      - { series: 'kube_statefulset_status_replicas_ready{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '3x60' }
+      - { series: 'kube_statefulset_status_replicas_updated{namespace="shop",job="kube-state-metrics",statefulset="zk"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_current_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-b"}', values: '1x60' }
+      - { series: 'kube_statefulset_status_update_revision{namespace="shop",job="kube-state-metrics",statefulset="zk",revision="zk-b"}', values: '1x60' }
+    alert_rule_test:
+      - eval_time: 45m
+        alertname: ZooKeeperRolloutBlocked
+        exp_alerts:
+          - exp_labels: { namespace: shop, job: zookeeper, statefulset: zk, severity: warning }
+            exp_annotations:
+              summary: 'shop/zk: 2 pods have an outdated template, and none has been replaced for 30 minutes'
+              description: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+              action: 'Run kubectl zk status, which says whether the rollout is paused or what blocks it.'
+              runbook_url: docs/runbook.md#zookeeperrolloutblocked

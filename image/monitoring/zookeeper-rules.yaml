@@ -110,7 +110,21 @@ groups:
           runbook_url: docs/runbook.md#zookeepermembersnotaswished
       - alert: ZooKeeperRolloutBlocked
         # These metrics of kube-state-metrics also exist if the controller cannot start. `up` selects the members' StatefulSets.
-        expr: 'max by (namespace, statefulset) (kube_statefulset_status_replicas - kube_statefulset_status_replicas_updated > 0 and changes(kube_statefulset_status_replicas_updated[15m]) == 0) * on (namespace, statefulset) group_right () group by (namespace, job, statefulset) (label_replace(up{job="zookeeper"}, "statefulset", "$1", "pod", "(.+)-[0-9]+"))'
+        # A terminating pod, as on a dead node, never counts as updated, so it is subtracted. That metric is optional, so the
+        # revisions must also differ, unless a ready pod is outdated, as in a rollback.
+        expr: >-
+          (
+            max by (namespace, statefulset) (kube_statefulset_status_replicas - kube_statefulset_status_replicas_updated and changes(kube_statefulset_status_replicas_updated[15m]) == 0)
+            - (
+              count by (namespace, statefulset) (label_replace(group by (namespace, pod) (kube_pod_deletion_timestamp), "statefulset", "$1", "pod", "(.+)-[0-9]+"))
+              or 0 * group by (namespace, statefulset) (kube_statefulset_status_replicas)
+            ) > 0
+            unless on (namespace, statefulset) (
+              kube_statefulset_status_current_revision and kube_statefulset_status_update_revision
+              unless on (namespace, statefulset) kube_statefulset_status_replicas_ready > kube_statefulset_status_replicas_updated
+            )
+          )
+          * on (namespace, statefulset) group_right () group by (namespace, job, statefulset) (label_replace(up{job="zookeeper"}, "statefulset", "$1", "pod", "(.+)-[0-9]+"))
         for: 15m
         labels: { severity: warning }
         annotations:

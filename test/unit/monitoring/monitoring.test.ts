@@ -43,7 +43,10 @@ describe('the alert rules and the dashboard', () => {
     (expr) => {
       // These come from kube-state-metrics, and have the labels of that job.
       const metrics = extractMetrics(expr).filter(
-        (metric) => !/^kube_statefulset_status_replicas(_updated)?$/.test(metric),
+        (metric) =>
+          !/^kube_(statefulset_status_(replicas(_updated|_ready)?|(current|update)_revision)|pod_deletion_timestamp)$/.test(
+            metric,
+          ),
       );
       expect(metrics).not.toEqual([]);
       expect(metrics.filter((metric) => !isExported(metric))).toEqual([]);
