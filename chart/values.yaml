@@ -6,6 +6,10 @@
 
 # Whether a parent chart installs this chart, through `condition: zookeeper.enabled` in its dependencies.
 enabled: true
+# Keys that a parent chart keeps among this chart's values for its own use, and that would be refused as misspellings, such
+# as `[replicas, tls.enabled]`.
+# schema: {items: {type: string}}
+parentKeys: []
 # Values shared by all charts of a release. This chart reads `imageRegistry`, `imagePullSecrets`, `defaultStorageClass`
 # (or `storageClass`) and `compatibility.openshift.adaptSecurityContext` (`auto`, `force` or `disabled`), and ignores
 # other keys.
@@ -17,7 +21,8 @@ nameOverride: ""
 fullnameOverride: ""
 # The DNS domain of the cluster.
 clusterDomain: cluster.local
-# Labels to add to every object.
+# Labels to add to every object, including the pods of the controller and the Jobs. For a label that a Service or a
+# PodDisruptionBudget of your own selects, use `podLabels`.
 # schema: {type: object, additionalProperties: {type: string}}
 commonLabels: {}
 # Annotations to add to every object.

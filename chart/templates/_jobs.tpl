@@ -7,6 +7,21 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
+{{- /* Gives pods their egress even in a namespace that denies it by default. Arguments: root, name, labels, annotations. */}}
+{{- define "zk-entrypoint.jobNetworkPolicy" -}}
+# The chart cannot know the addresses that these pods need, such as the API server's. Nothing connects to them.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "zk-entrypoint.metadata" . | trim | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- toYaml .labels | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  egress: [{}]
+{{- end }}
+
 {{- /* A pod template that runs where the members run, with their pull Secrets, security context and priority. It does not get
        their podLabels, because a user's Service, budget or anti-affinity would then take the pod for a member. Arguments:
        - root, labels

@@ -111,12 +111,12 @@
 {{- end }}
 {{- end }}
 {{- else }}
-{{- /* Charts up to f747e274 kept no record. Users set the size and the class in values, and may patch the other fields. */}}
+{{- /* Charts up to f747e274 kept no record. Users set the size in values, and may patch the other fields. */}}
 {{- $defaults := .root.Files.Get "files/defaults.json" | fromJson }}
 {{- range $path, $_ := $patchable }}
 {{- $default := include "zk-entrypoint.valueAt" (dict "in" $defaults "path" $path) }}
 {{- $hasDefault := eq $default (include "zk-entrypoint.valueAt" (dict "in" $.root.Values "path" $path)) }}
-{{- if and $hasDefault (not (regexMatch `\.(size|storageClass)$` $path)) }}
+{{- if and $hasDefault (not (hasSuffix ".size" $path)) }}
 {{- $_ := unset $kept $path }}
 {{- end }}
 {{- end }}

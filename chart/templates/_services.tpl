@@ -36,6 +36,11 @@
 {{- end }}
 {{- end }}
 
+{{- /* Returns `true` if clients in the cluster use the per-member Services. */}}
+{{- define "zk-entrypoint.hasInternalMemberServices" -}}
+{{- if or .Values.service.perMember.internal (eq (include "zk-entrypoint.memberServiceType" .) "ClusterIP") }}true{{ end }}
+{{- end }}
+
 {{- /* The connection string for clients in the cluster. It has the TLS port if the plaintext port is closed. A parent chart calls
        `include "zookeeper.connectionString" .Subcharts.zookeeper`. */}}
 {{- define "zookeeper.connectionString" -}}
@@ -54,7 +59,7 @@
 {{- $values := .root.Values }}
 {{- $name := include "zookeeper.fullname" .root }}
 {{- $suffix := printf "%s.svc.%s:%d" .root.Release.Namespace $values.clusterDomain (int (get $values.service.ports .port)) }}
-{{- if include "zk-entrypoint.memberServiceType" .root }}
+{{- if include "zk-entrypoint.hasInternalMemberServices" .root }}
 {{- range until (int $values.replicaCount) }}{{ if . }},{{ end }}{{ $name }}-{{ . }}.{{ $suffix }}{{ end }}
 {{- else }}
 {{- $name }}.{{ $suffix }}

@@ -43,7 +43,8 @@
 {{- end }}
 {{- $path := print $.prefix $key }}
 {{- $meant := print $.meantPrefix $name }}
-{{- if kindIs "map" (get $.known $name) }}
+{{- if has $path $root.Values.parentKeys }}
+{{- else if kindIs "map" (get $.known $name) }}
 {{- if kindIs "map" $value }}
 {{- include "zk-entrypoint.listMisspelledKeys" (dict "values" $value "known" (get $.known $name) "prefix" (print $path ".") "meantPrefix" (print $meant ".") "chart" $.chart) }}
 {{- end }}
@@ -52,7 +53,7 @@
 {{- $actual := (include "zk-entrypoint.valueAt" (dict "in" $root.Values "path" $meant) | fromJson).value }}
 {{- if and (eq (toJson $actual) (toJson $default)) (ne (toJson $value) (toJson $default)) (or $value $default) }}
 {{- $parent := include "zk-entrypoint.valuePrefix" $root }}
-{{ $parent }}{{ $path }} is not a value of this chart: did you mean {{ $parent }}{{ $meant }}?
+{{ $parent }}{{ $path }} is not a value of this chart: did you mean {{ $parent }}{{ $meant }}? If the parent chart uses this key itself, add {{ $path }} to the list {{ $parent }}parentKeys
 {{- end }}
 {{- end }}
 {{- end }}

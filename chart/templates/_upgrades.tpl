@@ -70,17 +70,7 @@ subjects:
   - { kind: ServiceAccount, name: {{ .name }} }
 {{- if .root.Values.networkPolicy.enabled }}
 ---
-# These pods connect to the API server, whose address the chart cannot know. Nothing connects to them.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  {{- $metadata | nindent 2 }}
-spec:
-  podSelector:
-    matchLabels:
-      {{- toYaml .labels | nindent 6 }}
-  policyTypes: [Ingress, Egress]
-  egress: [{}]
+{{ include "zk-entrypoint.jobNetworkPolicy" . }}
 {{- end }}
 {{- end }}
 

@@ -37,16 +37,19 @@ spec:
        PVC in an upgrade that also switches to other storage. The PVC is therefore rendered once more, with the annotation. */}}
 {{- $isUnprotected := and (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) (not (get $annotations "helm.sh/resource-policy")) }}
 {{- if or $createsClaim $isUnprotected }}
+{{- $class := include "zk-entrypoint.backupStorageClass" (dict "root" . "live" $liveClaim) }}
+{{- $claimAnnotations := dict "helm.sh/resource-policy" "keep" }}
+{{- if not $class }}
+{{- $_ := set $claimAnnotations "zk-entrypoint/default-storage-class" "true" }}
+{{- end }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  {{- include "zk-entrypoint.metadata" (merge (dict "annotations" (dict "helm.sh/resource-policy" "keep")) $metadata) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (merge (dict "annotations" $claimAnnotations) $metadata) | trim | nindent 2 }}
 spec:
   accessModes: [ReadWriteOnce]
-  {{- /* The StorageClass of an existing PVC is immutable, and earlier chart versions did not apply the global class. */}}
-  {{- $class := (.Values.global).defaultStorageClass | default (.Values.global).storageClass }}
-  {{- with include "zk-entrypoint.storageClass" ($backup.storageClass | default (dig "spec" "storageClassName" $class $liveClaim)) | trim }}
+  {{- with include "zk-entrypoint.storageClass" $class | trim }}
   {{- . | nindent 2 }}
   {{- end }}
   resources: { requests: { storage: {{ $createsClaim | ternary $backup.size (dig "spec" "resources" "requests" "storage" "" $liveClaim) }} } }

@@ -24,7 +24,7 @@ spec:
   dnsNames:
     - "*.{{ include "zk-entrypoint.domain" $ }}"
     {{- $services := list $name }}
-    {{- if include "zk-entrypoint.memberServiceType" $ }}
+    {{- if include "zk-entrypoint.hasInternalMemberServices" $ }}
     {{- /* With spare names, a new member need not wait until the certificate is issued again. */}}
     {{- range until (int (max 9 $.Values.replicaCount)) }}
     {{- $services = append $services (printf "%s-%d" $name .) }}

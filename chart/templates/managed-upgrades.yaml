@@ -60,11 +60,13 @@ spec:
 {{- $container := dict "name" "upgrade" "image" (include "zk-entrypoint.upgradeImage" $) "command" (include "zk-entrypoint.earlierImagesCommand" $ | fromJsonArray) }}
 {{- $container = merge $container (dict "args" (concat (list "zk-entrypoint" "upgrade-step") (.args | default list))) (pick . "env") }}
 {{- $spec := .spec | default (dict "serviceAccountName" .account "containers" (list $container)) }}
+{{- /* The waiting Job needs the label too, but on its pod it would match the controller's selector. */}}
+{{- $jobLabels := merge (dict "zk-upgrade-of" $set) .labels }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" .name "labels" .labels "annotations" (merge .hook $deletion)) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" .name "labels" $jobLabels "annotations" (merge .hook $deletion)) | trim | nindent 2 }}
 spec:
   # A failed Job is kept for a day, because its log has the reason.
   ttlSecondsAfterFinished: 86400

@@ -65,4 +65,7 @@ spec:
     {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 4 }}
     {{- end }}
     {{- end }}
+---
+{{- $labels := include "zk-entrypoint.sanityLabels" . | fromYaml }}
+{{ include "zk-entrypoint.jobNetworkPolicy" (dict "root" . "name" (printf "%s-sanity" (include "zookeeper.fullname" .)) "labels" $labels) }}
 {{- end }}

@@ -5,13 +5,18 @@
 {{- $labels := include "zk-entrypoint.jobLabels" (dict "root" . "component" "check") | fromYaml }}
 {{- $_ := set $labels "zk-upgrade-of" $name }}
 {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $prerequisite := dict "root" . "name" (printf "%s-check" $name) "labels" $labels "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook) }}
 # The new settings. The check runs before the members' ConfigMaps are updated.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" . "name" (printf "%s-check" $name) "labels" $labels "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook)) | trim | nindent 2 }}
+  {{- include "zk-entrypoint.metadata" $prerequisite | trim | nindent 2 }}
 data:
   {{- include "zk-entrypoint.settings" . | nindent 2 }}
+{{- if $values.networkPolicy.enabled }}
+---
+{{ include "zk-entrypoint.jobNetworkPolicy" $prerequisite }}
+{{- end }}
 {{- /* Observers need their own check only if their memory limit can differ. */}}
 {{- $checks := list (dict "set" $name "ordinal" 0 "resources" $values.resources) }}
 {{- if and $values.observers.replicaCount $values.observers.resources }}

@@ -47,6 +47,10 @@ function hasFailed(step: Step): boolean {
     : findCondition(step, 'Failed')?.status === 'True';
 }
 
+function isRollOut({ metadata }: Step): boolean {
+  return !['check', 'upgrade'].includes(metadata.labels['app.kubernetes.io/component'] ?? '');
+}
+
 function findNewest<T extends Step>(steps: readonly T[]): T | undefined {
   return steps
     .toSorted((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp))
@@ -172,20 +176,21 @@ export async function describeUpgrade(
     .get(['jobs'], { selector: UPGRADE_LABEL, timeoutMs: OPTIONAL_CALL_TIMEOUT_MS })
     .catch(ignoreFailure);
   const jobs = result?.jobs.filter(isStep) ?? [];
-  const step = findNewest<Step>([
+  const newest = findNewest<Step>([
     ...jobs,
     ...stepPods.filter((pod) => !jobs.some((job) => isOwnedBy(job, pod))),
   ]);
-  // A controller that is newer than a failed step belongs to a later upgrade, and describeController reports on it.
-  if (step?.kind === 'Pod' && names.some((name) => isControllerPod(step, name))) return [];
-  const problem = step && (await findProblem(session, step, stepPods));
+  // A controller that is newer than a failed step belongs to a later upgrade, and describeController reports on it. But
+  // the Job that waits for the controller can be older than the controller's pod.
+  const isController = newest?.kind === 'Pod' && names.some((name) => isControllerPod(newest, name));
+  const step = isController ? jobs.find((job) => isRollOut(job) && !hasFailed(job)) : newest;
+  const problem = step && (await findProblem(session, step, pods));
   if (step === undefined || problem === undefined) return [];
   // Since the roll-out has failed, someone may have completed it by hand.
-  const isRollOut = !['check', 'upgrade'].includes(step.metadata.labels['app.kubernetes.io/component'] ?? '');
   const isSettled =
     ensemble.pods.every((pod) => isReady(pod) && !isOutdated(pod, statefulSets)) &&
     statefulSets.every((set) => !names.includes(getName(set)) || set.status.replicas >= set.spec.replicas);
-  if (isRollOut && problem.kind === 'failed' && isSettled) return [];
+  if (isRollOut(step) && problem.kind === 'failed' && isSettled) return [];
   const isRollback = getName(step).startsWith(`${step.metadata.labels[UPGRADE_LABEL]}-rollback`);
   return [
     `The last ${isRollback ? 'rollback' : 'upgrade'} ${problem.kind === 'failed' ? 'has failed in' : 'cannot start'} the ${step.kind === 'Job' ? 'Job' : 'pod'} ${getName(step)}:`,

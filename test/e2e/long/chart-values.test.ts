@@ -11,10 +11,10 @@ import {
   withoutValue,
 } from '../../support/helm.ts';
 
-// listObjects has an effect only with a cluster.
+// listObjects has an effect only with a cluster, and parentKeys only in a parent chart.
 const paths = parseChartValues(readFileSync(join(CHART_PATH, 'values.yaml'), 'utf8'))
   .map(({ path }) => path)
-  .filter((path) => path !== 'listObjects');
+  .filter((path) => path !== 'listObjects' && path !== 'parentKeys');
 
 const cases = CHART_VALUE_SETS.flatMap(({ name, values }) =>
   paths.filter((path) => hasValueAtPath(values, path)).map((path) => ({ name, path, values })),

@@ -188,7 +188,7 @@ describe.skipIf(HELM_PATH === '')('an upgrade of this chart', () => {
 
   it.each<[string, Values, Change[], string]>([
     ['its own size', { 'persistence.size': '50Gi' }, [], 'persistence.size: "50Gi"'],
-    ['its own class', { 'persistence.storageClass': 'fast' }, [], 'persistence.storageClass: "fast"'],
+    ['a post-rendered class', {}, [[`${CLAIM}.spec.storageClassName`, 'fast']], ''],
     ['a post-renderer', {}, [[`${CLAIM}.spec.accessModes`, ['ReadWriteOncePod']]], ''],
     ['the defaults', {}, [], ''],
   ])('to the defaults, from an earlier chart with %s', async (_, before, changes, kept) => {

@@ -122,6 +122,17 @@ describe.skipIf(HELM_PATH === '' || HELM_3_PATH === '').each([
     );
   });
 
+  it('a parent keeps its own keys in the way that the refusal names', async () => {
+    const own = { replicas: 1, tls: { enabled: true } };
+    const render = (zookeeper: Values) =>
+      tryRenderChart({}, { chartPath: createParentChart({ zookeeper }), helmPath });
+    const { stderr } = await render({ ...own, parentKeys: ['replicas'] });
+    expect(stderr.match(/add \S+ to the list zookeeper\.parentKeys/g)).toEqual([
+      'add tls.enabled to the list zookeeper.parentKeys',
+    ]);
+    expect(await render({ ...own, parentKeys: ['replicas', 'tls.enabled'] })).toMatchObject({ exitCode: 0 });
+  });
+
   it.each<[string, Values]>([
     ['resemble none of ours', { host: 'zk', name: 'zk', path: '/shop', ssl: true, external: { url: 'zk' } }],
     ['are in our sections', { auth: { username: 'shop' }, backup: { bucket: 'a' }, tls: { caFile: 'a' } }],

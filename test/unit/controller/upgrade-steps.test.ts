@@ -158,6 +158,18 @@ it.each<[string, object[], RegExp]>([
     ],
     /^$/,
   ],
+  [
+    'waits for a controller that has taken the last pod of the quota',
+    [
+      job('', 'rollout'),
+      QUOTA,
+      {
+        ...pod('Running', { running: {} }),
+        metadata: { ...createMetadata('a', 'rollout', 1), ownerReferences: [{ kind: 'ReplicaSet' }] },
+      },
+    ],
+    /cannot start .*: team\n {2}Make room/s,
+  ],
   ['has failed to replace pods that are now current', [job('Failed', 'rollout'), FAILED], /^$/],
 ])('`status` with a Job that %s', async (_, items, text) => {
   expect(await describeStatus(items)).toMatch(text);
