@@ -1,8 +1,9 @@
 # shellcheck shell=bash disable=SC2154 # common.sh sets $cache and $work.
 # Downloads the programs of the local cluster into $programs. Nothing is installed into the system, so no service starts.
 
-kubernetes_version=1.34
-programs=$cache/kubernetes-$kubernetes_version
+kubernetes_version=1.34.3
+coredns_version=1.8.4
+programs=$cache/kubernetes-${kubernetes_version%.*}
 
 install_programs() {
   [ ! -d "$programs" ] || return 0
@@ -24,7 +25,7 @@ install_programs() {
 download_conda_programs() {
   say "downloading Kubernetes $kubernetes_version and CoreDNS from conda-forge"
   micromamba create --quiet --yes --prefix "$work/conda" --override-channels --channel conda-forge \
-    kubernetes-{server,node,client}="$kubernetes_version" coredns </dev/null >&2 ||
+    kubernetes-{server,node,client}="$kubernetes_version" coredns="$coredns_version" </dev/null >&2 ||
     fail 69 'micromamba could not install Kubernetes, see above'
   write mv "$work"/conda/bin/{kube-apiserver,kube-controller-manager,kube-scheduler,kube-proxy,kubelet,kubectl,coredns} \
     "$work/programs/bin"
