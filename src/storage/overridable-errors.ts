@@ -1,9 +1,11 @@
 import type { ConsentKind } from '../config/settings/types/consent-list.ts';
 import { createFinding, type Finding, formatProblem } from '../findings/finding.ts';
+import { extendAdvice, type PlatformAdvice } from '../util/platform-advice.ts';
 
 /** A startup error that an operator can override once by setting a consent token in ZK_CONSENT. */
-export interface OverridableError extends Pick<Finding, 'code' | 'subject' | 'problem' | 'remedy'> {
+export interface OverridableError extends Pick<Finding, 'code' | 'subject' | 'problem'> {
   readonly kind: ConsentKind;
+  readonly remedy: string | PlatformAdvice;
 }
 
 /**
@@ -42,7 +44,9 @@ export function applyConsents(
       return createFinding(code, {
         subject,
         problem,
-        remedy: consents ? `${remedy}, or, ${consents.formatHint(kind)}` : remedy,
+        remedy: consents
+          ? extendAdvice(remedy, (advice) => `${advice}, or, ${consents.formatHint(kind)}`)
+          : remedy,
       });
     usedKinds.add(kind);
     return createConsentUsedFinding(kind, formatProblem({ subject, problem }));

@@ -15,6 +15,16 @@ export function selectPlatformAdvice(platform: Platform | undefined, advice: Pla
   return (platform === 'machine' && advice.machine) || advice.kubernetes;
 }
 
+/** Changes the advice for every platform in the same way. */
+export function extendAdvice(
+  advice: string | PlatformAdvice,
+  extend: (text: string) => string,
+): string | PlatformAdvice {
+  if (typeof advice === 'string') return extend(advice);
+  const { kubernetes, docker, machine = kubernetes } = advice;
+  return { kubernetes: extend(kubernetes), docker: extend(docker), machine: extend(machine) };
+}
+
 /** How to make a mounted secret readable only by ZooKeeper. */
 export const SECRET_PERMISSIONS_ADVICE: PlatformAdvice = {
   kubernetes: 'mount the Secret with defaultMode: 0440, and set fsGroup to the group of ZooKeeper',

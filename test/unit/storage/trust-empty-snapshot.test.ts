@@ -27,7 +27,10 @@ describe('starting ZooKeeper with transaction logs but no snapshot', () => {
       { major: 3, minor: 9, patch: 6 },
       { lastVersion: undefined, hasPeers: true },
     );
-    expect(error?.remedy).toMatch(/^if the other members have quorum, let this member join .* only if/);
+    const advice = expect.stringMatching(
+      /^if the other members have quorum, let this member join .* only if/,
+    );
+    expect(error?.remedy).toEqual({ kubernetes: advice, docker: advice, machine: advice });
   });
 });
 
