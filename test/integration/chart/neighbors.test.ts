@@ -47,7 +47,9 @@ function listSelections(objects: readonly KubernetesObject[]): string[] {
 function expectOnlyOwnPods(objects: readonly KubernetesObject[]): void {
   const selections = listSelections(objects);
   expect(selections.length).toBeGreaterThanOrEqual(7);
-  for (const line of selections) expect(line).toMatch(/^(\S+?)(-client|-headless)?: \1$/);
+  // The policy for the pod of `helm test` must select no member at all.
+  for (const line of selections)
+    expect(line).toMatch(line.includes('-sanity:') ? /: $/ : /^(\S+?)(-client|-headless)?: \1$/);
 }
 
 const listSharedServices = async (objects: readonly KubernetesObject[]) =>
