@@ -238,12 +238,6 @@ describe.runIf(hasFeature(getTestZooKeeperVersion(), 'autocreate'))(
         damage(syncedSnapshot);
         const logOffset = third.readLog().length;
         third.start();
-        if (damage === flipBit) {
-          // zk-entrypoint does not read the whole snapshot, so it misses the flipped bit. ZooKeeper fails once, and the
-          // next start repairs the data.
-          expect(await third.waitForExit()).toEqual({ status: 78, signal: null });
-          third.start();
-        }
         await waitForServingMembers(third);
         expect(third.readLog().slice(logOffset)).toMatch(
           /warning ZK-VOLUME-052 [^\n]*ZK-VOLUME-005 [^\n]*cannot be read, and an older/,
