@@ -51,13 +51,16 @@ describe.skipIf([HELM_PATH, HELM_3_PATH, KUBECTL_PATH].includes(''))(
   },
 );
 
-// `helm template` always renders the first revision.
-it('no template reads the revision', () => {
+// `helm template` always renders the first revision. test/e2e/cluster/rollback.test.ts covers the one exception.
+it('no template reads the revision, except to keep a backup PVC as an earlier chart has rendered it', () => {
   const directory = join(CHART_PATH, 'templates');
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.includes('.'),
   );
-  expect(files.filter((name) => readFileSync(join(directory, name), 'utf8').includes('.Revision'))).toEqual(
-    [],
+  const uses = files.flatMap((name) =>
+    (readFileSync(join(directory, name), 'utf8').match(/.*\.Revision.*/g) ?? []).map(
+      (line) => `${name}: ${line}`,
+    ),
   );
+  expect(uses).toEqual(['_backup.tpl: {{- if eq .root.Release.Revision 2 }}']);
 });
