@@ -33,34 +33,34 @@ describe.skipIf(lacksPacketFilter)("the ZooKeeper status page of Solr's Admin UI
     return { site, node: nodes[0] };
   }
 
-  it('shows a healthy ensemble with static membership', async () => {
-    const { node } = await start('static');
-    await expectHealthyEnsemble(node, 3);
-  });
+  it.each(['static', 'dynamic'] as const)(
+    "is green with %s membership only if the connection string lists every member's pod",
+    async (membership) => {
+      const { site, node } = await start(membership);
+      const expectMismatch = async (status: string) =>
+        expect(await node.readZooKeeperStatus()).toMatchObject({
+          status,
+          errors: expect.arrayContaining([
+            expect.stringContaining('is different from the dynamic ensemble config'),
+          ]),
+        });
+      const listPods = async (members: typeof site.ensemble.members) => {
+        const addresses = members.map(({ name, port }) => `${name}.${HEADLESS_DOMAIN}:${port}`);
+        await node.stop();
+        await node.start(`ZK_HOST=${addresses.join()}/solr`);
+      };
+      await expectMismatch('yellow');
+      await listPods(site.members);
+      await expectHealthyEnsemble(node, 3);
+      if (membership === 'static') return;
 
-  it("shows a healthy ensemble with dynamic membership, if the connection string lists every member's pod", async () => {
-    const { site, node } = await start('dynamic');
-    const expectMismatch = async () =>
-      expect(await node.readZooKeeperStatus()).toMatchObject({
-        status: 'red',
-        errors: expect.arrayContaining([
-          expect.stringContaining('is different from the dynamic ensemble config'),
-        ]),
-      });
-    const listPods = async (members: typeof site.ensemble.members) => {
-      const addresses = members.map(({ name, port }) => `${name}.${HEADLESS_DOMAIN}:${port}`);
-      await node.stop();
-      await node.start(`ZK_HOST=${addresses.join()}/solr`);
-    };
-    // A restarted member loads the server list from its volume, where the lines have client ports.
-    await restartInTurn(site);
-    await expectMismatch();
-    await listPods(site.members);
-    await expectHealthyEnsemble(node, 3);
-
-    await scaleToFive(site);
-    await expectMismatch();
-    await listPods(site.ensemble.members);
-    await expectHealthyEnsemble(node, 5);
-  });
+      // A restarted member loads the server list from its volume, where the lines have client ports.
+      await restartInTurn(site);
+      await expectHealthyEnsemble(node, 3);
+      await scaleToFive(site);
+      await expectMismatch('red');
+      await listPods(site.ensemble.members);
+      await expectHealthyEnsemble(node, 5);
+    },
+  );
 });
