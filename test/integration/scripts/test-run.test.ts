@@ -95,15 +95,12 @@ describe('scripts/test', () => {
     expect(parts.toSorted()).toEqual((await listSuites('scripts/test --all')).toSorted());
   });
 
-  it.each([
-    ['--remaining', 'quorum'],
-    ['--deferred', 'history'],
-  ])('%s runs its own share of the files with real servers', async (flag, name) => {
-    const { output } = await runInCheckout(`scripts/test ${flag}`, {
-      'node_modules/.bin/vitest': `${stubVitest('passed')}; echo "$*"`,
-      'test/e2e/zookeeper/history.test.ts': '',
+  it('--remaining leaves out only the slowest files with real servers', async () => {
+    const vitest = `${stubVitest('passed')}; echo "$*"`;
+    const { output } = await runInCheckout('scripts/test --remaining', {
+      'node_modules/.bin/vitest': vitest,
     });
-    expect(output.match(/test\/e2e\/zookeeper\S*/g)).toEqual([`test/e2e/zookeeper/${name}.test.ts`]);
+    expect(output.match(/test\/e2e\/zookeeper\S*/g)).toEqual(['test/e2e/zookeeper/quorum.test.ts']);
   });
 
   it('the script succeeds when every step and every test passes', async () => {
@@ -180,13 +177,7 @@ describe('.ci/run', () => {
       'scripts/test': `[ "$CI$1" != true--remaining ] || { echo "6 passed, 1 failed, 0 skipped"; exit 1; }
         echo "2 passed, 0 failed, 0 skipped"`,
     });
-    expect(run).toMatchObject({ passed: false, lastLine: '12 passed, 1 failed, 0 skipped' });
-  });
-
-  it('after an hour, the CI script names the deferred tests instead of running them', async () => {
-    const programs = { 'scripts/test': 'echo "2 passed, 0 failed, 0 skipped"' };
-    const run = await runInCheckout('.ci/run', programs, { SECONDS: '3600' });
-    expect(run.output).toMatch(/NOT RUN.*--deferred\n6 passed, 0 failed/);
+    expect(run).toMatchObject({ passed: false, lastLine: '10 passed, 1 failed, 0 skipped' });
   });
 
   it.for([
