@@ -45,6 +45,14 @@ app.kubernetes.io/component: sanity
 {{- tpl $text .root }}
 {{- end }}
 
+{{- /* The annotations of an object that must stay when the chart no longer renders it. Each tool reads only its own. */}}
+{{- define "zk-entrypoint.keepAnnotations" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false
+argocd.argoproj.io/compare-options: IgnoreExtraneous
+kustomize.toolkit.fluxcd.io/prune: disabled
+{{- end }}
+
 {{- /* The metadata of an object. Required arguments: root, name. Optional: namespace, labels, annotations, component. */}}
 {{- define "zk-entrypoint.metadata" -}}
 {{- $root := .root }}

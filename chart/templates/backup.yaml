@@ -38,7 +38,7 @@ spec:
 {{- $isUnprotected := and (eq (get $annotations "meta.helm.sh/release-name") .Release.Name) (not (get $annotations "helm.sh/resource-policy")) }}
 {{- if or $createsClaim $isUnprotected }}
 {{- $class := include "zk-entrypoint.backupStorageClass" (dict "root" . "live" $liveClaim) }}
-{{- $claimAnnotations := dict "helm.sh/resource-policy" "keep" }}
+{{- $claimAnnotations := include "zk-entrypoint.keepAnnotations" . | fromYaml }}
 {{- if not $class }}
 {{- $_ := set $claimAnnotations "zk-entrypoint/default-storage-class" "true" }}
 {{- end }}

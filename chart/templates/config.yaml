@@ -8,7 +8,7 @@ metadata:
 data:
   {{- include "zk-entrypoint.settings" . | nindent 2 }}
 {{- /* Pods that have not been updated yet still need the ConfigMap of their revision, so nothing may prune it. */}}
-{{- $kept := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false" "argocd.argoproj.io/compare-options" "IgnoreExtraneous" "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
+{{- $kept := include "zk-entrypoint.keepAnnotations" . | fromYaml }}
 {{- $configMaps := include "zk-entrypoint.settingsConfigMaps" . | fromYaml }}
 {{- $prefix := include "zookeeper.fullname" . }}
 {{- /* Before Helm 4.2, a rollback fails if the target lists an object that exists, but that the current revision does not list.
