@@ -89,10 +89,8 @@ spec:
       automountServiceAccountToken: {{ or $values.automountServiceAccountToken $values.markDeadPods (eq (include "zk-entrypoint.leavesByItself" $root) "true") }}
       {{- with include "zk-entrypoint.serviceAccountName" $root }}
       serviceAccountName: {{ . }}
-      {{- /* Helm must remove this alias too when the value is turned off, or the API server restores the deleted account's name. */}}
-      {{- if $values.markDeadPods }}
+      {{- /* A revision without an account must remove this alias too, or the API server restores the name from it. */}}
       serviceAccount: {{ . }}
-      {{- end }}
       {{- end }}
       {{- with include "zk-entrypoint.pullSecrets" $root | trim }}
       {{- . | nindent 6 }}

@@ -22,28 +22,38 @@ const HISTORIES: readonly (readonly (string | number)[])[] = [
   ['chart', 'chart --set=global.storageClass=other', 1],
 ];
 
+const ACCOUNT_VALUES = [
+  'serviceAccount.create=true',
+  'rbac.create=true',
+  'markDeadPods=true',
+  'serviceAccount.name=zk',
+];
+
 describe.each(HELM_VERSIONS)('with Helm %i', (version) => {
-  it('the members give up the account of markDeadPods when a rollback deletes it', async () => {
-    const namespace = await useNamespace('rollback');
-    useHelm(namespace, version);
-    const readAccount = () =>
-      namespace.kubectl(
-        'get',
-        'statefulset/zk',
-        '--output=jsonpath={.spec.template.spec.serviceAccountName}',
+  it.for(ACCOUNT_VALUES.slice(0, isLongTestRun ? undefined : 1))(
+    'the members give up the account of %s after a rollback',
+    async (value) => {
+      const namespace = await useNamespace('rollback');
+      useHelm(namespace, version);
+      const readAccount = () =>
+        namespace.kubectl(
+          'get',
+          'statefulset/zk',
+          '--output=jsonpath={.spec.template.spec.serviceAccountName}',
+        );
+      await namespace.helm(
+        'install',
+        '--no-hooks',
+        'zk',
+        'chart',
+        '--set=fullnameOverride=zk,nodeSelector.no=node',
       );
-    await namespace.helm(
-      'install',
-      '--no-hooks',
-      'zk',
-      'chart',
-      '--set=fullnameOverride=zk,nodeSelector.no=node',
-    );
-    await namespace.helm('upgrade', '--no-hooks', 'zk', 'chart', '--reuse-values', '--set=markDeadPods=true');
-    expect(await readAccount()).toBe('zk');
-    await namespace.helm('rollback', 'zk', '1');
-    expect(await readAccount()).toBe('');
-  });
+      await namespace.helm('upgrade', '--no-hooks', 'zk', 'chart', '--reuse-values', `--set=${value}`);
+      expect(await readAccount()).toBe('zk');
+      await namespace.helm('rollback', 'zk', '1');
+      expect(await readAccount()).toBe('');
+    },
+  );
 
   it.for(
     HISTORIES.slice(0, isLongTestRun ? undefined : 2).map((steps) => ({ steps, title: steps.join(', ') })),
