@@ -1,7 +1,14 @@
 import { expect, it } from 'vitest';
 import { useNamespace, useWriter } from '../../../support/cluster/fixtures.ts';
 import { HELM_VERSIONS, ManagedRelease, useHelm } from '../../../support/cluster/managed-release.ts';
-import { IMAGE, REPOSITORY } from '../../../support/cluster-ensemble/cluster.ts';
+import { IMAGE, IMAGE_NAME, REPOSITORY } from '../../../support/cluster-ensemble/cluster.ts';
+import type { Namespace } from '../../../support/cluster-ensemble/namespace.ts';
+
+/** Puts the chart of that commit in `chart`, and moves this checkout's to `current`. */
+const useReleasedChart = (namespace: Namespace, commit: string) =>
+  namespace.shell(
+    `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive ${commit} chart | tar -x`,
+  );
 
 /**
  * In 945e3505, hooks did all the work, and the members had no token. In 419b632f, an ordinary Job replaced the pods.
@@ -16,9 +23,7 @@ it.each(CASES)(
   async ({ commit, version }) => {
     const namespace = await useNamespace('managed-released');
     useHelm(namespace, version);
-    await namespace.shell(
-      `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive ${commit} chart | tar -x`,
-    );
+    await useReleasedChart(namespace, commit);
     const release = await ManagedRelease.installIn(
       namespace,
       3,
@@ -61,9 +66,7 @@ it.each(CASES)(
 
 it('a managed release of f747e274 upgrades and rolls back, with either image in either chart', async () => {
   const namespace = await useNamespace('managed-controller');
-  await namespace.shell(
-    `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive f747e274 chart | tar -x`,
-  );
+  await useReleasedChart(namespace, 'f747e274');
   const retention = '--set-json=persistentVolumeClaimRetentionPolicy={"enabled":true,"whenScaled":"Delete"}';
   const release = await ManagedRelease.installIn(namespace, 3, '--set-string=image.tag=f747e274', retention);
   const writer = await useWriter(release);
@@ -91,11 +94,31 @@ it('a managed release of f747e274 upgrades and rolls back, with either image in 
   await writer.verifyNoWriteLost();
 });
 
+it('a managed release of 91aa2b48 gets the recommended Services without a restart, upgrades, and rolls back', async () => {
+  const namespace = await useNamespace('managed-previous');
+  await useReleasedChart(namespace, '91aa2b48');
+  const release = await ManagedRelease.installIn(
+    namespace,
+    3,
+    '--set-string=image.tag=91aa2b48',
+    `--set=serviceAccount.create=true,backup.enabled=true,backup.image=${IMAGE_NAME}-backup`,
+  );
+  const writer = await useWriter(release);
+  const uids = await release.uids();
+
+  await namespace.shell('mv chart released; mv current chart');
+  await release.upgrade('--set=service.perMember.internal=true');
+  expect(await release.uids()).toEqual(uids);
+  await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`, '--set=markDeadPods=true');
+  await release.expectComplete();
+  await release.rollBack(1);
+  await release.expectComplete();
+  await writer.verifyNoWriteLost();
+});
+
 it('a rollback to a single server of 419b632f keeps the quorum', async () => {
   const namespace = await useNamespace('managed-shrink');
-  await namespace.shell(
-    `mv chart current; git -c safe.directory='${REPOSITORY}' -C '${REPOSITORY}' archive 419b632f chart | tar -x`,
-  );
+  await useReleasedChart(namespace, '419b632f');
   const release = await ManagedRelease.installIn(namespace, 1);
   const writer = await useWriter(release);
   await namespace.shell('mv chart released; mv current chart');
