@@ -37,7 +37,8 @@ export const runHelm = (...args: readonly string[]): Promise<HelmResult> => runH
 
 async function runHelmAt(path: string, args: readonly string[]): Promise<HelmResult> {
   const home = join(tmpdir(), 'zk-chart-helm');
-  const env = { PATH: process.env['PATH'] ?? '', HOME: home, HELM_NO_PLUGINS: '1' };
+  // By default, Helm spends much of a rendering on garbage collection.
+  const env = { PATH: process.env['PATH'] ?? '', HOME: home, HELM_NO_PLUGINS: '1', GOGC: '400' };
   const { exitCode, stdout, stderr } = await execa(path, args, { reject: false, env, extendEnv: false });
   return { exitCode, stdout, stderr };
 }

@@ -145,10 +145,11 @@ END
 )
 
 # Starts a command as PID 1 of new PID and mount namespaces. It gets a clean environment, without the machine's proxy.
+# GOGC trades memory for CPU time, which the cluster shares with the tests.
 spawn() { # ID COMMAND...
   local id=$1
   shift
-  setsid env -i PATH="$programs/bin:$PATH" HOME="$state" nsenter --net="/run/netns/$sandbox" \
+  setsid env -i PATH="$programs/bin:$PATH" HOME="$state" GOGC=400 nsenter --net="/run/netns/$sandbox" \
     unshare --pid --mount-proc --kill-child "$@" >>"$state/logs/$id.log" 2>&1 </dev/null &
   echo $! >"$state/pids/$id"
 }
