@@ -180,6 +180,15 @@ describe('.ci/run', () => {
     expect(run).toMatchObject({ passed: false, lastLine: '10 passed, 1 failed, 0 skipped' });
   });
 
+  it('the image is built once, and the cluster tests get that image', async () => {
+    const run = await runInCheckout('.ci/run', {
+      'scripts/build-image': 'echo BUILD >&2; echo zk-entrypoint:3.9',
+      'scripts/cluster': `echo "$*"; ${PASSING_STUBS['scripts/cluster']}`,
+    });
+    expect(run).toMatchObject({ passed: true, output: expect.stringContaining('load zk-entrypoint:3.9 ') });
+    expect(run.output.match(/BUILD/g)).toHaveLength(1);
+  });
+
   it.for([
     ['apt-get fails', { 'path/dpkg-query': 'exit 1', 'path/apt-get': 'exit 100' }, 'Debian packages'],
     ['micromamba is missing', { 'path/micromamba': null }, 'micromamba is not on PATH'],
