@@ -102,7 +102,9 @@ async function readOnce({ host, port }: ClientAddress, path: string): Promise<Cl
   const session = await connectToMember({ host, port, timeoutMs: REQUEST_TIMEOUT_MS });
   if (session.kind === 'failed') return session;
   const syncResult = await session.sync(path);
-  const result = syncResult.kind === 'failed' ? syncResult : await session.get(path);
+  // The sync is a failing delete. If an ACL refuses it, as that of /zookeeper/config does, the quorum commits that error.
+  const isSynced = syncResult.kind === 'done' || syncResult.reason === 'not-allowed';
+  const result = isSynced ? await session.get(path) : syncResult;
   await session.close();
   return result;
 }
