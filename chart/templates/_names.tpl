@@ -48,7 +48,7 @@ app.kubernetes.io/component: sanity
 {{- /* The annotations of an object that must stay when the chart no longer renders it. Each tool reads only its own. */}}
 {{- define "zk-entrypoint.keepAnnotations" -}}
 helm.sh/resource-policy: keep
-argocd.argoproj.io/sync-options: Prune=false
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
 argocd.argoproj.io/compare-options: IgnoreExtraneous
 kustomize.toolkit.fluxcd.io/prune: disabled
 {{- end }}

@@ -15,7 +15,7 @@ it.skipIf(HELM_PATH === '').each([{}, { 'argocd.argoproj.io/sync-options': 'Serv
     expect(kept.map(({ kind }) => kind)).toContain('PersistentVolumeClaim');
     for (const { name, tree } of kept)
       expect(valueAt(tree, 'metadata', 'annotations'), name).toMatchObject({
-        'argocd.argoproj.io/sync-options': 'Prune=false',
+        'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
         // Otherwise the application stays OutOfSync for as long as the object exists.
         'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
         'kustomize.toolkit.fluxcd.io/prune': 'disabled',

@@ -67,7 +67,7 @@ describe.skipIf(HELM_PATH === '')('the settings of a revision of the chart', () 
       const after = await renderWithOwn({ extraConfig: 'snapCount=many', membership: 'static' });
       const notPruned = before.filter(({ name }) => !after.some((each) => each.name === name));
       expect(notPruned.map(({ tree }) => valueAt(tree, 'metadata', 'annotations'))).toMatchObject([
-        { 'argocd.argoproj.io/sync-options': 'Prune=false' },
+        { 'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false' },
       ]);
       const withoutOwn = (objects: Objects) => objects.filter(({ name }) => name !== 'own');
       expect(readEnvironment(before, withoutOwn([...after, ...notPruned]))).toEqual(
