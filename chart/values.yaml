@@ -493,7 +493,7 @@ service:
   loadBalancerIP: ""
   # The load balancer implementation of the client Service and the per-member Services.
   loadBalancerClass: ""
-  # The CIDR ranges that may connect to the load balancer.
+  # The CIDR ranges that may connect to the client Service's load balancer. They do not apply to `perMember`.
   # schema: {items: {type: string}}
   loadBalancerSourceRanges: []
   # The external traffic policy of a NodePort or LoadBalancer Service. `Local` preserves client source addresses.
