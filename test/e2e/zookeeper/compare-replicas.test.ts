@@ -207,7 +207,8 @@ describe('a leader with wrong data', () => {
 
   async function expectToGiveWay(ensemble: LocalEnsemble, odd: LocalMember): Promise<void> {
     await waitForMemberLog(odd, 'this leader gives way');
-    await expect.poll(() => ensemble.leader().catch(() => odd)).not.toBe(odd);
+    // For up to one tick after the others have elected a new leader, it still reports that it leads.
+    await expect.poll(() => odd.querySrvr()).toMatchObject({ mode: 'follower' });
     await waitForServingMembers(...ensemble.members);
   }
 
