@@ -382,7 +382,7 @@ it.skipIf(!isVersionAtLeast('3.5.0'))(
   },
 );
 
-it('startup is refused if dataLogDir is a symbolic link to dataDir and the directory has data', async () => {
+it('a member restarts with its data if dataLogDir is a symbolic link to dataDir', async () => {
   const started = await createLocalEnsemble({ size: 1, launch: createEntrypointLaunch() });
   ensemble = started;
   const [member] = started.members;
@@ -393,6 +393,6 @@ it('startup is refused if dataLogDir is a symbolic link to dataDir and the direc
   await write(member, '/written', 'x');
   await stop(member);
   member.start();
-  expect(await member.exited).toMatchObject({ status: 78 });
-  expect(member.readLog()).toContain('error ZK-VOLUME-013');
+  await waitForServingMembers(member);
+  expect(await read(member, '/written')).toBe('x');
 });
