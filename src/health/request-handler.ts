@@ -15,8 +15,8 @@ import { incrementCounter, type RequestCounters, type SupervisorSnapshot } from 
 
 export interface HealthHandlerDeps {
   /**
-   * Returns the current state of the supervisor. The handler calls this function twice per request, so it must be
-   * fast.
+   * Returns the current state of the supervisor. The handler calls this function several times per request, so it
+   * must be fast.
    */
   getSupervisorState(): SupervisorSnapshot;
   /** Sends a four-letter command to ZooKeeper. This function applies its own cache and timeout, and never rejects. */
@@ -60,7 +60,8 @@ export function createHealthHandler(
   const { getSupervisorState, queryZooKeeper, sampleReplica, counters, renderPage, sign, clock } = deps;
 
   const computeResponse = async (request: HealthRequest): Promise<HealthResponse> => {
-    const pendingQueries = listRequiredCommands(request, getSupervisorState()).map(
+    const initialState = getSupervisorState();
+    const pendingQueries = listRequiredCommands(request, initialState).map(
       async (command) => [command, await queryZooKeeper(command)] as const,
     );
     const needsSample = request.url === '/status?verbose' && pendingQueries.length > 0;
@@ -70,17 +71,16 @@ export function createHealthHandler(
     ]);
     const commandResults = Object.fromEntries(await Promise.all(pendingQueries));
     // Read the supervisor's state again, because a shutdown may have begun while ZooKeeper was being queried.
-    return respondToRequest(request, {
-      supervisor: getSupervisorState(),
-      commandResults,
-      counters,
-      replica,
-    });
+    const supervisor = getSupervisorState();
+    // A result from before ZooKeeper's first response would make the running server look dead.
+    if (supervisor.hasSeenImok && !initialState.hasSeenImok) return computeResponse(request);
+    return respondToRequest(request, { supervisor, commandResults, counters, replica });
   };
   const getCachedResponse = cacheWithTtl(
     (url: string) => computeResponse({ method: 'GET', url }),
     RESPONSE_CACHE_MS,
     clock,
+    () => getSupervisorState().hasSeenImok,
   );
 
   return async (request) => {
@@ -108,15 +108,20 @@ export function createHealthHandler(
 
 /**
  * Wraps an async function with a cache. Concurrent calls with the same key share one result, and that result is
- * reused for `ttlMs` after its promise settles.
+ * reused for `ttlMs` after its promise settles. A change in the value of `getVersion` invalidates all results.
  */
 export function cacheWithTtl<Key, Result>(
   load: (key: Key) => Promise<Result>,
   ttlMs: number,
   clock: () => number,
+  getVersion?: () => unknown,
 ): (key: Key) => Promise<Result> {
   const cache = new Map<Key, { readonly result: Promise<Result>; expiresAtMs: number }>();
+  let cachedVersion: unknown;
   return (key) => {
+    const version = getVersion?.();
+    if (version !== cachedVersion) cache.clear();
+    cachedVersion = version;
     const cachedEntry = cache.get(key);
     if (cachedEntry !== undefined && clock() < cachedEntry.expiresAtMs) return cachedEntry.result;
     const entry = { result: load(key), expiresAtMs: Number.POSITIVE_INFINITY };

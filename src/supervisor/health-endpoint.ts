@@ -197,6 +197,8 @@ export class HealthEndpoint {
       (command: FourLetterCommand) => this.#queryServer(command),
       CACHE_TTL_MS,
       monotonicMs,
+      // The startup probe passes after ZooKeeper's first response, so no other probe may reuse an earlier failure.
+      () => this.#sources.lifecycle.startedInMs,
     );
     const sampleReplica = cacheWithTtl(
       () => this.#sources.monitors.replicaMonitor.sample(settings, queryZooKeeper('mntr')),

@@ -62,7 +62,7 @@ export interface Container {
   waitForOutput(pattern: RegExp): Promise<RegExpExecArray>;
   /** Waits for the fake JVM to start, and returns its pid. */
   waitForJvm(): Promise<number>;
-  /** Waits until ZooKeeper is responding, also according to /status, whose cache lags behind the log. */
+  /** Waits until ZooKeeper is responding, also according to /status. */
   waitUntilResponding(): Promise<unknown>;
   /**
    * Waits until /status reports that the startup is waiting for something that matches `pattern`. Returns the

@@ -95,4 +95,20 @@ describe('the probe scripts with a supervisor', () => {
     await container.waitForJvm();
     expect(await runAllProbes(container.variables)).toEqual([1, 0, 1, 1]);
   });
+
+  it.each(['ruok', 'serving'])(
+    'once ZooKeeper responds, no probe reports that its port was closed before (ZK_READINESS=%s)',
+    async (readiness) => {
+      const container = startContainer({}, { ZK_READINESS: readiness });
+      await container.waitForJvm();
+      expect((await container.get('/ruok')).body).toContain('nothing listens');
+      await using _zooKeeper = await startRespondingServer(
+        (command) => (command === 'ruok' ? 'imok' : 'Mode: standalone\n'),
+        { host: '127.0.0.1', port: Number(container.variables['ZK_CLIENT_PORT']) },
+      );
+      await container.waitForOutput(/ZooKeeper is responding/);
+      for (const path of ['/startupz', '/livez', '/readyz', '/ruok'])
+        expect(await container.get(path), path).toEqual({ status: 200, body: 'ok\n' });
+    },
+  );
 });

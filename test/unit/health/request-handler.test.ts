@@ -64,6 +64,37 @@ describe('the HTTP handler of the health endpoints', () => {
   });
 });
 
+describe('the first response of ZooKeeper', () => {
+  function createStartingServer() {
+    let state: SupervisorSnapshot = { ...SERVING_SUPERVISOR, phase: 'starting', hasSeenImok: false };
+    const handle = createHealthHandler({
+      getSupervisorState: () => state,
+      counters: new RequestCounters(),
+      queryZooKeeper: async () =>
+        state.hasSeenImok ? createCommandResult('imok') : { kind: 'refused', tookMs: 0 },
+      clock: () => 0,
+    });
+    const startResponding = () => {
+      state = SERVING_SUPERVISOR;
+    };
+    return { get: (url: string) => handle({ method: 'GET', url }), startResponding };
+  }
+
+  it.each(['/ruok', '/readyz'])('lets a request for %s pass that was already in progress', async (path) => {
+    const { get, startResponding } = createStartingServer();
+    const response = get(path);
+    startResponding();
+    expect(await response).toMatchObject({ status: 200 });
+  });
+
+  it('shows in /status at once', async () => {
+    const { get, startResponding } = createStartingServer();
+    expect(JSON.parse((await get('/status')).body).entrypoint.state).toBe('starting');
+    startResponding();
+    expect(JSON.parse((await get('/status')).body).entrypoint.state).toBe('serving');
+  });
+});
+
 describe('the cache for ZooKeeper responses', () => {
   /** Creates a cache for which the test controls the clock and decides when a query completes. */
   function createCache() {
