@@ -20,6 +20,7 @@ export interface Flags extends RandomRun {
   readonly hasLowLimits: boolean;
   readonly hasFullHeap: boolean;
   readonly isPlain: boolean;
+  readonly hasTls: boolean;
   /** The directory for report files, or undefined to write none. */
   readonly out: string | undefined;
   /** The deprecated `--docs` flag, which is the same as `--out .cache/torture`. */
@@ -27,7 +28,7 @@ export interface Flags extends RandomRun {
 }
 
 export const USAGE = `Usage: npm run torture -- [--faults N | --each-kind] [--seed N] [--members 3|5] [--release R] [--only KINDS]
-                         [--znodes N | --full-heap] [--mixed | --plain] [--low-limits]
+                         [--znodes N | --full-heap] [--mixed | --plain] [--low-limits] [--tls]
        npm run torture -- --leaders [--faults N] [--seed N]
        npm run torture -- --elastic [--faults N] [--seed N] [--mixed]
        npm run torture -- --healthy [--release R [--other R]]
@@ -50,6 +51,7 @@ machine does not support are skipped and listed.
   --plain        run every member without the Java extension, to compare the result of a seed
   --mixed        run the members with an even id without the Java extension
   --low-limits   make the extension shorten its cache of transactions and put off snapshots all the time
+  --tls          require TLS between the members
   --out DIR      write table.md and torture.json to DIR, except with --elastic, --healthy, --operator and --self-test;
                  the chart torture.svg is no longer produced
   --docs         deprecated: the same as --out .cache/torture, because docs/reliability.md no longer exists
@@ -85,7 +87,7 @@ export function readFlags(args: string[]): Flags | string {
     if (values.znodes !== undefined && (znodes < 1_000 || znodes > 1_000_000))
       return '--znodes must be from 1000 to 1000000';
     if (znodes > 0 && mode !== 'random') return `--znodes cannot be combined with --${mode}`;
-    const randomFlag = (['full-heap', 'plain'] as const).find((name) => values[name]);
+    const randomFlag = (['full-heap', 'plain', 'tls'] as const).find((name) => values[name]);
     if (randomFlag !== undefined && mode !== 'random')
       return `--${randomFlag} cannot be combined with --${mode}`;
     if (znodes > 0 && values['full-heap']) return '--znodes cannot be combined with --full-heap';
@@ -111,6 +113,7 @@ export function readFlags(args: string[]): Flags | string {
       hasLowLimits: values['low-limits'] ?? false,
       hasFullHeap: values['full-heap'] ?? false,
       isPlain: values.plain ?? false,
+      hasTls: values.tls ?? false,
       only: values.leaders ? leaderFaults.map(({ name }) => name) : parseFaultKinds(kinds, values.only),
       out: values.out ?? (values.docs ? '.cache/torture' : undefined),
       docs: values.docs ?? false,
@@ -134,6 +137,7 @@ const OPTIONS = {
   'low-limits': { type: 'boolean' },
   'full-heap': { type: 'boolean' },
   plain: { type: 'boolean' },
+  tls: { type: 'boolean' },
   out: { type: 'string' },
   docs: { type: 'boolean' },
   leaders: { type: 'boolean' },

@@ -12,6 +12,7 @@ import { TestCluster } from './runner/cluster.ts';
 import type { RunEnvironment } from './runner/cluster-member.ts';
 import { FaultRun } from './runner/fault-run.ts';
 import { generatePreloadedData } from './runner/preloaded-data.ts';
+import { issueQuorumCertificate } from './runner/quorum-tls.ts';
 import { APPLICATION_CONFIG } from './workload/application.ts';
 import { WriteHistory } from './workload/history.ts';
 import { Workload } from './workload/workload.ts';
@@ -28,6 +29,8 @@ interface RunOptions extends ReportOptions {
   readonly hasFullHeap?: boolean;
   /** True if no member runs with the Java extension. */
   readonly isPlain?: boolean;
+  /** True if the members use TLS between each other. */
+  readonly hasTls?: boolean;
 }
 
 /** A run whose faults are drawn from the seed. */
@@ -161,7 +164,7 @@ export function elasticTorture(
 /** Detects which faults this machine supports, and creates the network for the members. */
 function setUp(
   workspace: Workspace,
-  { members, program, isMixed = false }: RunOptions & { members: number },
+  { members, program, isMixed = false, hasTls }: RunOptions & { members: number },
 ) {
   const { directory, runId } = workspace;
   const installation = readInstallation();
@@ -181,6 +184,7 @@ function setUp(
     hasMountedVolumes: !missing.has('volume'),
     program,
     isMixed,
+    certificateDirectory: hasTls ? issueQuorumCertificate(directory, network, members) : undefined,
   };
   return { environment, unsupported: findUnsupportedFaults(missing) };
 }

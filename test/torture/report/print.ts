@@ -80,6 +80,7 @@ function formatRepeatCommand({
   hasLowLimits,
   hasFullHeap,
   isPlain,
+  hasTls,
   operator,
 }: Flags): string {
   const { commands, membership, build } = operator ?? {};
@@ -93,7 +94,7 @@ function formatRepeatCommand({
     healthy: '--healthy',
     'self-test': '--self-test',
   }[mode];
-  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''}${hasFullHeap ? ' --full-heap' : ''}${isPlain ? ' --plain' : ''} --seed ${seed} --release ${release}`;
+  return `to repeat this run: npm run torture -- ${modeFlags}${isMixed ? ' --mixed' : ''}${hasLowLimits ? ' --low-limits' : ''}${hasFullHeap ? ' --full-heap' : ''}${isPlain ? ' --plain' : ''}${hasTls ? ' --tls' : ''} --seed ${seed} --release ${release}`;
 }
 
 const readZooKeeperVersion = () => basename(process.env['ZK_HOME'] ?? '');
@@ -105,12 +106,12 @@ function describeDefects({ wipedVolumes }: TortureResult): string {
   return `\nVolumes wiped and resynchronized because of known ZooKeeper bugs: ${countDefects('gap')} with a gap in the transaction log (ZOOKEEPER-4712), ${countDefects('corrupt log')} with a transaction log that a full disk corrupted, ${countDefects('dirty snapshot')} with a snapshot of uncommitted writes.`;
 }
 
-function formatSummary(outcome: TortureResult, { seed, members }: Flags): string {
+function formatSummary(outcome: TortureResult, { seed, members, hasTls }: Flags): string {
   const { writes, faults, exits, fromMs, toMs, violations } = outcome;
   const minutesText = ((toMs - fromMs) / 60_000).toFixed(1);
   const formatCount = (value: number) => value.toLocaleString('en');
   return [
-    `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}: ${faults.length} faults in ${minutesText} minutes,`,
+    `Seed ${seed}, ${members} members of ${readZooKeeperVersion()}${hasTls ? ' with TLS' : ''}: ${faults.length} faults in ${minutesText} minutes,`,
     `${formatCount(exits.length)} container exits, ${formatCount(writes.acknowledged)} acknowledged writes, ${formatCount(writes.unknown)} writes without a response.`,
     formatSyncCounts(outcome.syncs),
     `Violations: ${violations.length}.${describeDefects(outcome)}`,

@@ -16,6 +16,7 @@ import { HEALTH_PORT, Pod } from '../kubelet/pod.ts';
 import type { Network } from '../machine/network.ts';
 import { Volume } from '../machine/volume.ts';
 import type { PreloadedData } from './preloaded-data.ts';
+import { buildQuorumTlsEnv } from './quorum-tls.ts';
 
 /** The resources and programs that all members of a torture run share. */
 export interface RunEnvironment {
@@ -37,6 +38,8 @@ export interface RunEnvironment {
   readonly preloadedData?: PreloadedData | undefined;
   /** True if the members with an even id run without the Java extension. */
   readonly isMixed?: boolean;
+  /** The directory with the members' certificate, if they use TLS between each other. */
+  readonly certificateDirectory?: string | undefined;
   onExit(exit: ContainerExit): void;
 }
 
@@ -168,6 +171,7 @@ export class ClusterMember extends PipedMember {
     const envOverrides = {
       ...buildProcessTags(this.#environment.directory),
       ZK_CONF_DIR: join(secondServerDir, 'conf'),
+      ...(this.#environment.certificateDirectory && { ZK_TLS_WORK_DIR: join(secondServerDir, 'tls') }),
       ZK_TERMINATION_LOG: terminationLogPath,
     };
     const child = spawn(file, args, { env: { ...env, ...envOverrides }, stdio: 'ignore', detached: true });
@@ -185,7 +189,7 @@ export class ClusterMember extends PipedMember {
   }
 
   #buildEnv(): Record<string, string> {
-    const { network, directory, members } = this.#environment;
+    const { network, directory, members, certificateDirectory } = this.#environment;
     // Members that share the loopback interface must each bind to their own address.
     const bindAddress = network.kubeletAddress === undefined ? this.host : '';
     const hangingVolumeLibraryPath = join(directory, 'hangs.so');
@@ -195,6 +199,7 @@ export class ClusterMember extends PipedMember {
         ? buildHangingVolumeEnv(hangingVolumeLibraryPath, this.#getHangPaths())
         : {}),
       ...(this.lacksExtension ? { ZK_EXTENSION: 'false' } : {}),
+      ...(certificateDirectory && buildQuorumTlsEnv(certificateDirectory, this.directory)),
       POD_NAME: this.name,
       POD_UID: `${this.name} ${this.#podGeneration}`,
       ZK_CLIENT_ADDRESS: bindAddress,

@@ -4,9 +4,9 @@ import { printHarnessError } from '../../torture/report/print.ts';
 
 it('on an internal error, the fault-injection test runner exits with code 70 and prints the command that reproduces the run', () => {
   const lines: string[] = [];
-  const flags = readFlags(['--each-kind', '--seed', '3']) as Flags;
+  const flags = readFlags(['--each-kind', '--tls', '--seed', '3']) as Flags;
   expect(printHarnessError(new Error('no disk'), { ...flags, print: (line) => lines.push(line) })).toBe(70);
-  expect(lines.join()).toMatch(/no disk[\s\S]*npm run torture -- --each-kind --members 3 --seed 3/);
+  expect(lines.join()).toMatch(/no disk[\s\S]*npm run torture -- --each-kind --members 3 --tls --seed 3/);
 });
 
 describe('the command line of the fault-injection test', () => {
@@ -17,6 +17,7 @@ describe('the command line of the fault-injection test', () => {
     [['--only', 'flood'], /"flood" is not a known fault; expected one of: jvm KILL,/],
     [['--znodes', '5'], /--znodes must be from 1000/],
     [['--znodes', '5000', '--elastic'], /--znodes cannot be combined with --elastic/],
+    [['--tls', '--operator'], /--tls cannot be combined with --operator/],
     [['--nonsense'], /--nonsense/],
   ])(
     'invalid arguments are rejected with a message that names the mistake (arguments: %j)',
