@@ -94,27 +94,30 @@ it('a managed release of f747e274 upgrades and rolls back, with either image in 
   await writer.verifyNoWriteLost();
 });
 
-it('a managed release of 91aa2b48 gets the recommended Services without a restart, upgrades, and rolls back', async () => {
-  const namespace = await useNamespace('managed-previous');
-  await useReleasedChart(namespace, '91aa2b48');
-  const release = await ManagedRelease.installIn(
-    namespace,
-    3,
-    '--set-string=image.tag=91aa2b48',
-    `--set=serviceAccount.create=true,backup.enabled=true,backup.image=${IMAGE_NAME}-backup`,
-  );
-  const writer = await useWriter(release);
-  const uids = await release.uids();
+it.each(['91aa2b48', 'b4e852d7'])(
+  'a managed release of %s gets the recommended Services without a restart, upgrades, and rolls back',
+  async (commit) => {
+    const namespace = await useNamespace('managed-previous');
+    await useReleasedChart(namespace, commit);
+    const release = await ManagedRelease.installIn(
+      namespace,
+      3,
+      `--set-string=image.tag=${commit}`,
+      `--set=serviceAccount.create=true,backup.enabled=true,backup.image=${IMAGE_NAME}-backup`,
+    );
+    const writer = await useWriter(release);
+    const uids = await release.uids();
 
-  await namespace.shell('mv chart released; mv current chart');
-  await release.upgrade('--set=service.perMember.internal=true');
-  expect(await release.uids()).toEqual(uids);
-  await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`, '--set=markDeadPods=true');
-  await release.expectComplete();
-  await release.rollBack(1);
-  await release.expectComplete();
-  await writer.verifyNoWriteLost();
-});
+    await namespace.shell('mv chart released; mv current chart');
+    await release.upgrade('--set=service.perMember.internal=true');
+    expect(await release.uids()).toEqual(uids);
+    await release.upgrade(`--set-string=image.tag=${IMAGE.tag}`, '--set=markDeadPods=true');
+    await release.expectComplete();
+    await release.rollBack(1);
+    await release.expectComplete();
+    await writer.verifyNoWriteLost();
+  },
+);
 
 it('a rollback to a single server of 419b632f keeps the quorum', async () => {
   const namespace = await useNamespace('managed-shrink');
