@@ -15,6 +15,7 @@ const BENCHMARK_NAMES = [
   'image',
   'size',
   'steady',
+  'tls',
   'dead-node',
   'kafka',
   'solr',
@@ -44,16 +45,27 @@ const BENCHMARKS_BY_NUMBER: readonly (BenchmarkName | { readonly removed: string
 ];
 
 /** These take longer than all others together, or need root, so they run only on request. */
-const ON_REQUEST: readonly BenchmarkName[] = ['restore-exec', 'size', 'steady', 'dead-node', 'kafka', 'solr'];
+const ON_REQUEST: readonly BenchmarkName[] = [
+  'restore-exec',
+  'size',
+  'steady',
+  'tls',
+  'dead-node',
+  'kafka',
+  'solr',
+];
 const BENCHMARKS_BY_FLAG = {
-  znodes: ['size', 'steady', 'inspect'],
-  rounds: ['size', 'steady', 'dead-node', 'kafka', 'solr', 'inspect'],
-  set: ['size', 'steady', 'dead-node', 'kafka', 'solr'],
+  znodes: ['size', 'steady', 'tls', 'inspect'],
+  rounds: ['size', 'steady', 'tls', 'dead-node', 'kafka', 'solr', 'inspect'],
+  set: ['size', 'steady', 'tls', 'dead-node', 'kafka', 'solr'],
   without: ['steady'],
 } as const;
 
 const DEFAULT_ZNODE_COUNTS = ['300000', '3000000'];
-const STEADY_ZNODE_COUNTS = ['1000000', '3000000'];
+const ZNODE_COUNTS_BY_BENCHMARK = [
+  ['steady', ['1000000', '3000000']],
+  ['tls', ['1000000']],
+] as const;
 
 export interface BenchFlags {
   readonly names: readonly BenchmarkName[];
@@ -89,7 +101,8 @@ export function parseBenchFlags(args: string[]): BenchFlags {
   for (const [flag, names] of Object.entries(BENCHMARKS_BY_FLAG))
     if (Object.hasOwn(values, flag) && !names.some((name) => selected.includes(name)))
       throw new Error(`--${flag} applies only to these benchmarks: ${names.join(', ')}`);
-  const defaultZnodeCounts = selected.includes('steady') ? STEADY_ZNODE_COUNTS : DEFAULT_ZNODE_COUNTS;
+  const defaultZnodeCounts =
+    ZNODE_COUNTS_BY_BENCHMARK.find(([name]) => selected.includes(name))?.[1] ?? DEFAULT_ZNODE_COUNTS;
   return {
     names: BENCHMARK_NAMES.filter((name) =>
       selected.length === 0 ? !ON_REQUEST.includes(name) : selected.includes(name),

@@ -28,6 +28,7 @@ const BENCHMARKS: Readonly<Record<BenchmarkName, (setup: Setup, flags: BenchFlag
   image: measureImageSize,
   size: measureAtSize,
   steady: measureSteadyState,
+  tls: (setup, flags) => measureSteadyState(setup, flags, { hasTls: true }),
   'dead-node': measureDeadNode,
   kafka: measureKafka,
   solr: measureSolr,

@@ -12,6 +12,7 @@ export function launchPlainServer(
   { zkHome, javaHome }: Installation,
   heapMib: number,
   env: Readonly<Record<string, string>> = {},
+  buildExtraConfig: (host: string) => readonly string[] = () => [],
 ): Launcher {
   return ({ id, directory, memberAddresses }) => {
     const self = memberAddresses[id - 1];
@@ -25,6 +26,7 @@ export function launchPlainServer(
       `clientPortAddress=${self?.host}`,
       // Disable the AdminServer, because the three members would compete for its port 8080.
       'admin.enableServer=false',
+      ...buildExtraConfig(self?.host ?? ''),
       ...memberAddresses.map((each) => `server.${each.id}=${formatServerAddress(each)}`),
     ];
     const config = join(directory, 'zoo.cfg');

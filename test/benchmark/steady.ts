@@ -8,6 +8,7 @@ import { createLocalEnsemble, type LocalEnsemble } from '../support/local-ensemb
 import { createEntrypointLauncher, type Launcher } from '../support/local-ensemble/launch.ts';
 import type { LocalMember } from '../support/local-ensemble/member.ts';
 import { cutPower, stop } from '../support/local-ensemble/member-actions.ts';
+import { reservePortBlock } from '../support/local-ensemble/ports.ts';
 import { sendSignal } from '../support/local-ensemble/processes.ts';
 import { startWatchdog } from '../support/local-ensemble/start-watchdog.ts';
 import { type DifferenceName, getRemoval } from './differences.ts';
@@ -18,6 +19,7 @@ import { launchPlainServer } from './plain-server.ts';
 import { compareSamples, type Measurement, type Row, ratioAtLeast, ratioAtMost } from './report.ts';
 import { countSnapshotsBegun, countSnapshotTransfers } from './server-log.ts';
 import { percentile } from './statistics.ts';
+import { createTlsSetup, type TlsSetup } from './tls.ts';
 import { SteadyWriter } from './write-load.ts';
 
 const LIGHT_WRITES_PER_SECOND = 200;
@@ -39,6 +41,13 @@ const FIGURES = {
   transfers: { what: 'snapshots that those rejoins transferred', unit: 'in all' },
   lightRejoin: { what: 'rejoin at 200 writes per second', unit: 'ms', target: ratioAtMost(1) },
 } as const satisfies Readonly<Record<string, Pick<Measurement, 'what' | 'unit' | 'target'>>>;
+/** With TLS, no member restarts, and the only target is to stay ahead of zkServer.sh. */
+const TLS_FIGURES = {
+  throughput: { ...FIGURES.throughput, target: ratioAtLeast(1) },
+  p99: { ...FIGURES.p99, target: undefined },
+  snapshots: FIGURES.snapshots,
+  jvmCpu: FIGURES.jvmCpu,
+};
 type Figure = keyof typeof FIGURES;
 type Samples = [Figure, number][];
 
@@ -51,25 +60,33 @@ interface Side {
 interface DataSet {
   readonly znodes: number;
   readonly directory: string;
+  readonly tls: TlsSetup | undefined;
 }
 
 /** A larger tree has longer snapshot cycles, so it gets a longer load and fewer repetitions. */
-function planRun({ znodes }: DataSet) {
+function planRun({ znodes, tls }: DataSet) {
+  if (tls !== undefined) return { rounds: 3, loadMs: 60_000, kills: 0 };
   return znodes > 2_000_000
     ? { rounds: 1, loadMs: 210_000, kills: 1 }
     : { rounds: 2, loadMs: 120_000, kills: 2 };
 }
 
-export async function measureSteadyState(setup: Setup, flags: BenchFlags): Promise<Row[]> {
+export async function measureSteadyState(
+  setup: Setup,
+  flags: BenchFlags,
+  { hasTls = false } = {},
+): Promise<Row[]> {
   const directory = mkdtempSync(join(tmpdir(), 'zk-bench-steady-'));
   const dismissWatchdog = startWatchdog(directory);
   const rows: Row[] = [];
+  const { ports, release } = await reservePortBlock(1);
   try {
+    const tls = hasTls ? createTlsSetup(join(directory, 'tls'), ports[0] as number) : undefined;
     for (const znodes of flags.znodeCounts) {
-      const dataSet = { znodes, directory: join(directory, String(znodes)) };
+      const dataSet = { znodes, directory: join(directory, String(znodes)), tls };
       await generateDataSet(setup, dataSet.directory, { znodes });
       for (const without of flags.without.length > 0 ? flags.without : [undefined]) {
-        const title = `${znodes.toLocaleString('en')} znodes${without ? ` without ${without}` : ''}`;
+        const title = `${znodes.toLocaleString('en')} znodes${hasTls ? ' with TLS' : ''}${without ? ` without ${without}` : ''}`;
         console.error(`bench: ${title}`);
         const results = await compare(setup, flags, dataSet, without);
         rows.push(...results.map((row) => ({ ...row, what: `${title}: ${row.what}` })));
@@ -79,6 +96,7 @@ export async function measureSteadyState(setup: Setup, flags: BenchFlags): Promi
   } finally {
     rmSync(directory, { recursive: true });
     dismissWatchdog();
+    release();
   }
 }
 
@@ -98,13 +116,16 @@ async function compare(
     ...removalVariables,
     JVMFLAGS,
   };
-  const ours: Side = { launch: createEntrypointLauncher(setup, settings), suspendsSupervisors, samples: [] };
-  const plain: Side = { launch: launchPlainServer(setup, heapMib), samples: [] };
+  const { tls } = dataSet;
+  const launch: Launcher = (spec) =>
+    createEntrypointLauncher(setup, { ...tls?.buildVariables(spec.directory), ...settings })(spec);
+  const ours: Side = { launch, suspendsSupervisors, samples: [] };
+  const plain: Side = { launch: launchPlainServer(setup, heapMib, {}, tls?.buildPlainConfig), samples: [] };
   for (let round = 0; round < (rounds ?? planRun(dataSet).rounds); round += 1)
     for (const side of round % 2 === 0 ? [ours, plain] : [plain, ours]) await runAlone(side, dataSet);
   const select = ({ samples }: Side, figure: string) =>
     samples.filter(([name]) => name === figure).map(([, value]) => value);
-  return Object.entries(FIGURES).map(([figure, row]) => ({
+  return Object.entries(tls === undefined ? FIGURES : TLS_FIGURES).map(([figure, row]) => ({
     ...row,
     ...compareSamples(select(ours, figure), select(plain, figure)),
   }));
@@ -115,7 +136,7 @@ async function runAlone(side: Side, dataSet: DataSet): Promise<void> {
   const ensemble = await createLocalEnsemble<number>({ size: 3, launch: side.launch });
   const { members } = ensemble;
   const underLoad = async (rate: number | 'full', measure: (writer: SteadyWriter) => Promise<Samples>) => {
-    const writer = new SteadyWriter(members, rate);
+    const writer = new SteadyWriter(members, rate, dataSet.tls);
     const samples = await measure(writer).finally(() => writer.stop());
     console.error(`bench: ${samples.map(([name, value]) => `${name} ${Math.round(value)}`).join(', ')}`);
     side.samples.push(...samples);
@@ -125,12 +146,13 @@ async function runAlone(side: Side, dataSet: DataSet): Promise<void> {
     for (const member of members) member.start();
     await ensemble.waitUntilServing(TIMEOUT);
     await execa('sync');
-    await underLoad(LIGHT_WRITES_PER_SECOND, async () => {
-      const leader = await ensemble.leader();
-      const follower = members.find((member) => member !== leader) as LocalMember;
-      await stop(follower);
-      return [['lightRejoin', await measureRejoin(ensemble, follower)]];
-    });
+    if (kills > 0)
+      await underLoad(LIGHT_WRITES_PER_SECOND, async () => {
+        const leader = await ensemble.leader();
+        const follower = members.find((member) => member !== leader) as LocalMember;
+        await stop(follower);
+        return [['lightRejoin', await measureRejoin(ensemble, follower)]];
+      });
     await underLoad('full', async (writer) => {
       await sleep(WARM_UP_MS);
       const suspended = side.suspendsSupervisors ? listPids(ensemble, 'supervisor') : [];

@@ -5,6 +5,7 @@ import type { ClientConnection } from '../../src/zookeeper/client-types.ts';
 import { connectToMember } from '../../src/zookeeper/io/client.ts';
 import type { LocalMember } from '../support/local-ensemble/member.ts';
 import { poll } from '../support/poll.ts';
+import type { TlsSetup } from './tls.ts';
 
 const VALUE = 'x'.repeat(200);
 /** A znode that every generated data set has (LargeData.java). */
@@ -15,8 +16,8 @@ const RECONNECT_PAUSE_MS = 50;
 const MIN_GAP_MS = 200;
 const OUTSTANDING_WRITES_PER_MEMBER = 32;
 
-async function connect({ host, port }: LocalMember): Promise<ClientConnection | undefined> {
-  const session = await connectToMember({ host, port, timeoutMs: REQUEST_TIMEOUT_MS });
+async function connect({ host, port }: LocalMember, tls?: TlsSetup): Promise<ClientConnection | undefined> {
+  const session = await connectToMember({ host, port, ...tls?.client, timeoutMs: REQUEST_TIMEOUT_MS });
   return session.kind === 'failed' ? undefined : session;
 }
 
@@ -34,14 +35,14 @@ export class SteadyWriter {
   #latenciesMs: number[] = [];
 
   /** With `full`, it writes as fast as the members answer instead. */
-  constructor(members: readonly LocalMember[], writesPerSecond: number | 'full') {
+  constructor(members: readonly LocalMember[], writesPerSecond: number | 'full', tls?: TlsSetup) {
     const writeLoops =
       writesPerSecond === 'full'
         ? members.flatMap((each) =>
             Array.from({ length: OUTSTANDING_WRITES_PER_MEMBER }, () => this.#writeRepeatedly(each)),
           )
         : [this.#writeSteadily(writesPerSecond)];
-    this.#loops = [...writeLoops, ...members.map((each) => this.#stayConnected(each))];
+    this.#loops = [...writeLoops, ...members.map((each) => this.#stayConnected(each, tls))];
   }
 
   /** Runs `action`, waits for the next acknowledged write, and returns the total gap and the latencies of that time. */
@@ -69,10 +70,10 @@ export class SteadyWriter {
     });
   }
 
-  async #stayConnected(member: LocalMember): Promise<void> {
+  async #stayConnected(member: LocalMember, tls: TlsSetup | undefined): Promise<void> {
     while (!this.#isStopped) {
       if (!this.#sessions.has(member) && (await member.querySrvr()).serving) {
-        const session = await connect(member);
+        const session = await connect(member, tls);
         if (session !== undefined) this.#sessions.set(member, session);
       }
       await sleep(RECONNECT_PAUSE_MS);
@@ -116,7 +117,9 @@ export async function measureThroughput(
   members: readonly LocalMember[],
   durationMs: number,
 ): Promise<number> {
-  const sessions = (await Promise.all(members.map(connect))).filter((session) => session !== undefined);
+  const sessions = (await Promise.all(members.map((member) => connect(member)))).filter(
+    (session) => session !== undefined,
+  );
   try {
     if (sessions.length < members.length) throw new Error('a member refused the connection');
     const startMs = performance.now();
