@@ -13,7 +13,8 @@ cluster_up() {
   kind create cluster --name "$kind_name" --kubeconfig "$kubeconfig" --config "$repo/scripts/lib/cluster/kind.yaml" --wait 5m
   # Cache cluster names for 30 s, as the local cluster does.
   "${kubectl[@]}" get configmap coredns --output yaml | sed -E '/^ +disable (success|denial) /d' | "${kubectl[@]}" replace --filename -
-  "${kubectl[@]}" rollout restart deployment/coredns
+  # The tests turn off workers, so CoreDNS must run on the control plane, whose taint it tolerates. The change also restarts it.
+  "${kubectl[@]}" patch deployment coredns --patch '{"spec":{"template":{"spec":{"nodeSelector":{"node-role.kubernetes.io/control-plane":""}}}}}'
   "${kubectl[@]}" rollout status deployment/coredns --timeout 5m
 }
 
