@@ -92,7 +92,7 @@ export async function read(member: ClientAddress, path: string): Promise<string>
     const result = await readOnce(member, path);
     if (result.kind === 'done') return result.value;
     lastError = result.message;
-    return result.reason !== 'lost' && result.reason !== 'timeout' && `(${result.reason})`;
+    return result.reason !== 'lost' && `(${result.reason})`;
   };
   const describe = () => `${path} from ${member.host}, which ${lastError}`;
   return poll(attempt, { timeoutMs: RECONNECT_TIMEOUT_MS, intervalMs: 200, describe });
