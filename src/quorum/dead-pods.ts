@@ -39,13 +39,18 @@ export function selectDeadPods(evidence: DeadPodEvidence): MemberPod[] | 'no-quo
   const { pods, silentAddresses, hosts, self, voters, peers } = evidence;
   const deadPods = pods.filter(
     (pod) =>
-      pod.isInService &&
       pod.addresses.some((address) => silentAddresses.includes(address)) &&
-      !isAcknowledging(pod, hosts),
+      findReasonToSpare(pod, hosts) === undefined,
   );
   const survivors = peers.filter((peer) => !deadPods.some((pod) => pod.member.id === peer.member.id));
   const hasQuorum = findLeastTolerantQuorum(voters, [self, ...survivors]).margin >= 0;
   return self.mode === 'leader' && hasQuorum ? deadPods : 'no-quorum';
+}
+
+/** Says why a pod needs no mark although it did not answer the probes. Returns undefined if it needs one. */
+export function findReasonToSpare(pod: PodStatus, hosts: ConnectedHosts): string | undefined {
+  if (!pod.isInService) return 'Services already send it no clients';
+  return isAcknowledging(pod, hosts) ? 'its connection to the leader works again' : undefined;
 }
 
 export function isAcknowledging({ addresses }: PodStatus, hosts: ConnectedHosts): boolean {

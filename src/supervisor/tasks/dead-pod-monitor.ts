@@ -2,6 +2,8 @@ import type { Member } from '../../config/ensemble/member.ts';
 import { getErrorMessage } from '../../platform/errors.ts';
 import {
   type ConnectedHosts,
+  type DeadPodEvidence,
+  findReasonToSpare,
   isAcknowledging,
   listSuspectAddresses,
   type MemberPod,
@@ -43,6 +45,8 @@ export class DeadPodMonitor {
   readonly #options: Options;
   /** The silent addresses that have been dealt with. If a kubelet makes such a pod ready again, it stays ready. */
   readonly #settledAddresses = new Set<string>();
+  /** The silent addresses for which the log already says why their pod was not marked. */
+  readonly #explainedAddresses = new Set<string>();
   /** The pods, as read while these hosts were connected. A member that stays away causes no further requests. */
   #listing: { readonly connected: string; readonly pods: readonly MemberPod[] } | undefined;
   /** The former leader, until it has shown a sign of life or has been dealt with. */
@@ -64,6 +68,7 @@ export class DeadPodMonitor {
     if (!isLeading) {
       this.#predecessorId = this.#options.election.lastFollowedId;
       this.#settledAddresses.clear();
+      this.#explainedAddresses.clear();
       this.#listing = undefined;
       return;
     }
@@ -86,8 +91,11 @@ export class DeadPodMonitor {
 
   async #findSilentAddresses(): Promise<string[]> {
     const hosts = await readConnectedHosts(this.#context.state.member.self.serverPort);
-    for (const [address, hostState] of hosts)
-      if (hostState === 'acknowledging') this.#settledAddresses.delete(address);
+    for (const [address, hostState] of hosts) {
+      if (hostState !== 'acknowledging') continue;
+      this.#settledAddresses.delete(address);
+      this.#explainedAddresses.delete(address);
+    }
     const connected = [...hosts.keys()].sort().join();
     if (hosts.size >= this.#listLearners().length) this.#listing = undefined;
     else if (this.#listing?.connected !== connected)
@@ -123,14 +131,9 @@ export class DeadPodMonitor {
     const peers = await this.#queryVoters(pods, await readConnectedHosts(self.serverPort));
     // The requests above may have been slow, so the local facts are read once more.
     const [mode, hosts] = await Promise.all([this.#queryMode(), readConnectedHosts(self.serverPort)]);
-    const deadPods = selectDeadPods({
-      pods,
-      silentAddresses,
-      hosts,
-      self: { member: self, mode },
-      voters,
-      peers,
-    });
+    const evidence = { pods, silentAddresses, hosts, self: { member: self, mode }, voters, peers };
+    const deadPods = selectDeadPods(evidence);
+    this.#explainUnmarkedPods(evidence, deadPods === 'no-quorum' ? [] : deadPods);
     if (deadPods === 'no-quorum') return;
     for (const pod of deadPods) {
       const message = `the ZooKeeper leader ${getPodName(self)} marked ${pod.name} as not ready, because its address ${pod.addresses[0]} does not answer at all`;
@@ -140,6 +143,23 @@ export class DeadPodMonitor {
     }
     const markedAddresses = deadPods.flatMap(({ addresses }) => addresses);
     for (const address of [...silentAddresses, ...markedAddresses]) this.#settledAddresses.add(address);
+  }
+
+  #explainUnmarkedPods(
+    { pods, silentAddresses, hosts }: DeadPodEvidence,
+    deadPods: readonly MemberPod[],
+  ): void {
+    for (const address of silentAddresses) {
+      const pod = pods.find(({ addresses }) => addresses.includes(address));
+      if (pod === undefined || deadPods.includes(pod) || this.#explainedAddresses.has(address)) continue;
+      this.#explainedAddresses.add(address);
+      const reason =
+        findReasonToSpare(pod, hosts) ?? 'this member cannot confirm that it leads a quorum without it';
+      this.#context.log.write(
+        'info',
+        `not marking ${pod.name} as not ready, although its address ${address} did not answer: ${reason}`,
+      );
+    }
   }
 
   /** Queries the connected pods by address, because the cluster's DNS server may have been on the dead node too. */

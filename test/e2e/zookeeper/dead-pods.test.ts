@@ -97,13 +97,20 @@ describe.skipIf(lacksPacketFilter).each(isLongTestRun ? [true, false] : [true])(
       expect(listMarked()).toEqual([]);
     });
 
-    it('marks a dead follower only once the quorum no longer needs it', async () => {
+    it('marks a dead follower only once the quorum no longer needs it, and says once why it waits', async () => {
+      const logLength = leader.readLog().length;
+      const listReasons = () =>
+        leader
+          .readLog()
+          .slice(logLength)
+          .match(/not marking .*/g);
       await pause([otherFollower], 'JVM', async () => {
         await turnOff(follower);
-        await expect.poll(() => ensemble.api.requests).toBeGreaterThan(3);
+        await expect.poll(() => ensemble.api.requests).toBeGreaterThan(9);
         expect(listMarked()).toEqual([]);
       });
       await expect.poll(listMarked).toEqual([follower.name]);
+      expect(listReasons()).toEqual([expect.stringMatching(`${follower.name} .* quorum without it`)]);
     });
 
     it('marks a dead follower and a dead observer once, although their kubelets make them ready again', async () => {
