@@ -94,7 +94,10 @@ function parseConstantPool(classBytes: Buffer): {
 
 const PROPERTY_GETTER_NAMES = ['getProperty', 'getInteger', 'getLong', 'getBoolean'];
 /** Matches the system properties of Java itself, which are not ZooKeeper settings. */
-const JAVA_PROPERTY_PATTERN = /^(java|javax|jdk|sun|com|org|os|user|line|host|path|file)\./;
+const JAVA_PROPERTY_PATTERN = /^(java|javax|jakarta|jdk|sun|com|org|os|user|line|host|path|file)\./;
+
+/** Since Java 9, `prefix + "text"` compiles to one constant, with this character for the prefix (StringConcatFactory). */
+const CONCATENATION_PLACEHOLDER = '\u0001';
 
 function extractClassKeys({ name, bytecode }: ClassFile): string[] {
   const { strings, names } = parseConstantPool(bytecode);
@@ -102,7 +105,8 @@ function extractClassKeys({ name, bytecode }: ClassFile): string[] {
   return strings.flatMap((text) => {
     if (/^zookeeper\.[\w.-]*\w$/.test(text)) return `property ${text.slice('zookeeper.'.length)}`;
     if (/\/QuorumPeerConfig$/.test(name)) return /^[a-z][\w.-]*\w$/.test(text) ? `parsed ${text}` : [];
-    if (/\/(Quorum|Client)?X509Util$/.test(name)) return expandTlsKeys(name, text);
+    if (/\/(Quorum|Client)?X509Util$/.test(name))
+      return expandTlsKeys(name, text.replace(CONCATENATION_PLACEHOLDER, ''));
     return readsSystemProperties && /^[a-z]+(\.[\w-]+)+$/.test(text) && !JAVA_PROPERTY_PATTERN.test(text)
       ? `bare ${text}`
       : [];

@@ -59,6 +59,8 @@ jobs:
           - test:long
           - torture -- --faults 300
           - torture -- --elastic --faults 200
+          - torture -- --tls
+          - torture -- --release 3.10 --other 3.9
           - torture -- --full-heap
           - torture -- --low-limits
           - torture -- --low-limits --mixed

@@ -16,7 +16,7 @@ pinned_version=3.9.7 \
   pinned_jar_sum=97f75e00dbff75c258baaf89c1886b9ffab8fd72197ff3393db749b2eea9ee7651ea1493b802dfbc33e150c60a5086dd2202e09389b5b48fccbc888b48b78f69
 # The tested ZooKeeper versions, oldest first.
 # shellcheck disable=SC2034
-releases="3.4.13 3.8.0 3.8 3.9.3 $default_release"
+releases="3.4.13 3.8.0 3.8 3.9.3 $default_release 3.10"
 # The conda-forge packages that the backup image contains, and that the tests use.
 # shellcheck disable=SC2034
 kubectl_package=kubernetes-client=1.34.3 rclone_package=rclone=1.73.3

@@ -3,7 +3,7 @@
 import { type EnsembleName, formatEnsembleName, isOtherEnsemble } from '../config/ensemble/ensemble-name.ts';
 import { formatSize, MIB } from '../util/units.ts';
 import { hasFeature } from '../zookeeper/features.ts';
-import { isNewerReleaseLine, parseZooKeeperVersion } from '../zookeeper/version.ts';
+import { canReadDataOf, parseZooKeeperVersion } from '../zookeeper/version.ts';
 import { EPOCH_SAFETY_MARGIN } from '../zookeeper/zxid.ts';
 import type { Manifest } from './archive.ts';
 import type { ArchiveContents } from './archive-contents.ts';
@@ -82,7 +82,7 @@ function* checkVersion({ zookeeper, files }: Manifest, member: MemberCapacity): 
   const targetVersion = parseZooKeeperVersion(member.zookeeper);
   if (targetVersion === undefined) return;
   const memberVersionText = `${member.pod} runs ZooKeeper ${member.zookeeper}`;
-  if (archiveVersion !== undefined && isNewerReleaseLine(archiveVersion, targetVersion))
+  if (archiveVersion !== undefined && !canReadDataOf(targetVersion, archiveVersion))
     yield `the archive is from ZooKeeper ${zookeeper}, but ${memberVersionText}, which may be unable to read the data; upgrade ZooKeeper first`;
   else if (
     files.some(({ name }) => /\.(gz|snappy)$/.test(name)) &&

@@ -1,11 +1,7 @@
 import { createFinding, type Finding } from '../findings/finding.ts';
 import type { Distribution } from '../zookeeper/distribution.ts';
 import { hasFeature } from '../zookeeper/features.ts';
-import {
-  formatZooKeeperVersion,
-  NEWEST_TESTED_VERSION,
-  type ZooKeeperVersion,
-} from '../zookeeper/version.ts';
+import { DEFAULT_VERSION, formatZooKeeperVersion, type ZooKeeperVersion } from '../zookeeper/version.ts';
 import {
   type DirectoryInspector,
   dropImageDefaults,
@@ -179,10 +175,10 @@ export function chooseDistribution(
     return rejectHome(`the directory ${home} has no zookeeper-<version>.jar, either directly or in lib/`);
   const assumedVersionFinding = createFinding('ZK-DISTRIBUTION-004', {
     subject: 'ZK_HOME',
-    problem: `ZooKeeper is not installed in ${home}, so version ${formatZooKeeperVersion(NEWEST_TESTED_VERSION)} is assumed`,
+    problem: `ZooKeeper is not installed in ${home}, so version ${formatZooKeeperVersion(DEFAULT_VERSION)} is assumed`,
     remedy: 'select another version with --zookeeper-version',
   });
-  return { distribution: assumeVersion(NEWEST_TESTED_VERSION), findings: [assumedVersionFinding] };
+  return { distribution: assumeVersion(DEFAULT_VERSION), findings: [assumedVersionFinding] };
 }
 
 /** The class data sharing (CDS) archive, which shortens JVM startup, for a server that does not use Netty. */

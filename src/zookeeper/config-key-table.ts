@@ -27,7 +27,7 @@ type KeysByVersion = Readonly<Record<string, Partial<Readonly<Record<ValueTypeNa
  * in its jars are listed in test/fixtures/zookeeper-keys.txt. The version that introduced each key comes from
  * ZooKeeper's git tags.
  */
-export const KEYS_REVIEWED_UP_TO = '3.9.7';
+export const KEYS_REVIEWED_UP_TO = '3.10.0';
 
 /** The keys that ZooKeeper's QuorumPeerConfig class reads directly from zoo.cfg. A JVM flag cannot set them. */
 const ZOO_CFG_KEYS: KeysByVersion = {
@@ -305,6 +305,14 @@ const PROPERTY_KEYS: KeysByVersion = {
   '3.9.7': {
     number: ['multiRead.maxOps'],
     'long number': ['multiRead.maxResponseBytes', 'kerberos.shutdownTimeoutMs'],
+  },
+  '3.10.0': {
+    text: [
+      'ssl.client.keyStore',
+      'ssl.server.trustStore',
+      'ssl.quorum.client.keyStore',
+      'ssl.quorum.server.trustStore',
+    ].flatMap((store) => ['location', 'password', 'passwordPath', 'type'].map((name) => `${store}.${name}`)),
   },
 };
 

@@ -2,7 +2,7 @@
  * The newest ZooKeeper version whose exit codes (`org.apache.zookeeper.server.ExitCode`) were checked against the
  * table below.
  */
-export const EXIT_CODES_REVIEWED_UP_TO = '3.9.7';
+export const EXIT_CODES_REVIEWED_UP_TO = '3.10.0';
 
 /** The exit codes of ZooKeeper 3.5 and newer, with their names in its source. */
 export const ZOOKEEPER_EXIT_CODE_NAMES: Readonly<Record<number, string>> = {

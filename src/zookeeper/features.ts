@@ -1,9 +1,9 @@
 import { includesChange, isAtLeast, type ZooKeeperVersion } from './version.ts';
 
 /**
- * The newest ZooKeeper version whose release notes and git history were checked for changes that belong in FEATURES.
+ * The newest ZooKeeper version that was checked for changes that belong in FEATURES.
  */
-export const FEATURES_REVIEWED_UP_TO = '3.9.7';
+export const FEATURES_REVIEWED_UP_TO = '3.10.0';
 
 /**
  * The behaviors that differ between ZooKeeper versions. Each entry lists the first version with that behavior in each
@@ -65,6 +65,10 @@ export const FEATURES = {
    * only the first fix.
    */
   persistsDiffSync: ['3.9.4'],
+  /** autopurge.purgeInterval may have a unit, and is held as an int of milliseconds (QuorumPeerConfig). */
+  purgeIntervalInMs: ['3.10.0'],
+  /** Members verify a peer by reverse DNS lookup only if ssl.quorum.allowReverseDnsLookup is true (X509Util). */
+  reverseLookupIsOptIn: ['3.10.0'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 export type FeatureName = keyof typeof FEATURES;

@@ -6,10 +6,13 @@ export interface ZooKeeperVersion {
 }
 
 /**
- * The newest ZooKeeper version that zk-entrypoint was tested with. zk-entrypoint assumes this version if it finds no
- * installation. After you raise this version, test/unit/zookeeper/releases.test.ts lists everything else to update.
+ * The newest ZooKeeper version that zk-entrypoint was tested with. After you raise it,
+ * test/unit/zookeeper/releases.test.ts lists everything else to update.
  */
-export const NEWEST_TESTED_VERSION: ZooKeeperVersion = { major: 3, minor: 9, patch: 7 };
+export const NEWEST_TESTED_VERSION: ZooKeeperVersion = { major: 3, minor: 10, patch: 0 };
+
+/** The ZooKeeper version of the default image. zk-entrypoint assumes it if it finds no installation. */
+export const DEFAULT_VERSION: ZooKeeperVersion = { major: 3, minor: 9, patch: 7 };
 
 /**
  * A placeholder patch number for a version that is given without one. `3.9` is treated as the newest 3.9.x release.
@@ -66,9 +69,14 @@ export function includesChange(version: ZooKeeperVersion, firstVersions: readonl
 }
 
 /**
- * Checks whether `a` is from a later release line than `b`, as 3.9.x is later than 3.8.x. An older release line may
- * be unable to read the data that a later release line wrote.
+ * Checks whether `reader` is known to read the data that `writer` wrote. An older release line may be unable to, but
+ * 3.10 has the same snapshots and transactions as 3.9 (FileSnap, SerializeUtils).
  */
+export function canReadDataOf(reader: ZooKeeperVersion, writer: ZooKeeperVersion): boolean {
+  return !isNewerReleaseLine(writer, reader) || (isAtLeast(reader, '3.9.0') && !isAtLeast(writer, '3.11.0'));
+}
+
+/** Checks whether `a` is from a later release line than `b`, as 3.9.x is later than 3.8.x. */
 export function isNewerReleaseLine(a: ZooKeeperVersion, b: ZooKeeperVersion): boolean {
   return compareZooKeeperVersions({ ...a, patch: 0 }, { ...b, patch: 0 }) > 0;
 }

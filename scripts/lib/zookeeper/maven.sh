@@ -35,7 +35,7 @@ list_bundled_libraries() { # POM
 }
 
 # Some repositories lack the provider of a patch release. It uses only the server's metrics interface, which is stable
-# within a series, so an earlier one stands in for it. Only the tested series get the provider.
+# within a series, so an earlier one stands in for it. Only 3.8 and 3.9 get the provider: that of 3.10 needs other libraries.
 download_prometheus_provider() { # DIRECTORY VERSION
   local version stand_in
   case $2 in

@@ -154,12 +154,13 @@ function mergeAdminServerKeys(values: TranslatedValues): void {
 
 /**
  * Sets ZK_ENSEMBLE from `server.N` entries. If this member's entry ends in `;address:port`, the client address and
- * client port are taken from there.
+ * client port are taken from there. In ZooKeeper 3.10, the secure ones may follow after another semicolon.
  */
 function addServerList(values: TranslatedValues, servers: readonly ServerEntry[], origin: Origin): void {
   const entries = servers.map(([key, { text }]) => {
-    const [, address = text, clientEndpoint = ''] = /^([^;]*);((?:.+:)?\d+)$/.exec(text) ?? [];
-    return { key, address, clientEndpoint, clientPort: clientEndpoint.replace(/.*:/, '') };
+    const [, address = text, clientEndpoint = '', secureEndpoint] =
+      /^([^;]*);((?:[^;=]+:)?\d+)(?:;((?:[^;=]+:)?\d+))?$/.exec(text) ?? [];
+    return { key, address, clientEndpoint, secureEndpoint, clientPort: clientEndpoint.replace(/.*:/, '') };
   });
   // Client ports are included in ZK_ENSEMBLE only if they differ. By default, a member assumes that its peers have the
   // same client port as itself.
@@ -169,8 +170,15 @@ function addServerList(values: TranslatedValues, servers: readonly ServerEntry[]
   );
   values.set('ZK_ENSEMBLE', { text: serverListItems.join(';'), origin });
   const localEntry = entries.find(({ key }) => key === `server.${values.get('ZK_MYID')?.text ?? 1}`);
-  const [, address, port] = /^(?:(.+):)?(\d+)$/.exec((localEntry ?? entries[0])?.clientEndpoint ?? '') ?? [];
-  if (port !== undefined) values.set('clientPort', { text: port, origin });
+  const { clientEndpoint, secureEndpoint } = localEntry ?? entries[0] ?? {};
+  addEndpoint(values, 'clientPort', { text: clientEndpoint ?? '', origin });
+  addEndpoint(values, 'secureClientPort', { text: secureEndpoint ?? '', origin });
+}
+
+/** Sets a port and its address from `[address:]port`. */
+function addEndpoint(values: TranslatedValues, portKey: string, { text, origin }: RawValue): void {
+  const [, address, port] = /^(?:(.+):)?(\d+)$/.exec(text) ?? [];
+  if (port !== undefined) values.set(portKey, { text: port, origin });
   if (address !== undefined && !/^(0\.0\.0\.0|\[?::\]?)$/.test(address))
-    values.set('clientPortAddress', { text: address, origin });
+    values.set(`${portKey}Address`, { text: address, origin });
 }

@@ -28,7 +28,8 @@ const VERSION_LINE_PATTERN = /^version\s*=\s*([0-9a-f]+)$/i;
 
 /**
  * Matches the value of a `server.N` line: `host:2888:3888[:role][;[address:]clientPort]`. When ZooKeeper writes such a
- * line, it always includes the role and puts IPv6 addresses in brackets (QuorumServer.toString).
+ * line, it always includes the role and puts IPv6 addresses in brackets (QuorumServer.toString). In 3.10, a secure
+ * client address may follow after another semicolon.
  */
 const SERVER_ADDRESS_PATTERN =
   /^(\[[0-9a-fA-F:.]+\]|[^:;|[\]]+):(\d+):(\d+)(?::(participant|observer))?(?:;\S+)?$/;

@@ -3,6 +3,7 @@ import { formatQuorumAddress } from '../ensemble/member.ts';
 import { chooseInitLimit } from '../init-limit.ts';
 import { isReservedZooCfgKey, settingDefinitions, settingEntries } from '../settings/table.ts';
 import { getPlaintextAddress } from '../settings/tls.ts';
+import { fitPurgeInterval } from '../settings/types/purge-interval.ts';
 import { createEntries, getUserValue, type ZooCfgEntry, type ZooCfgInput } from './entry.ts';
 import type { PlanInput } from './plan-input.ts';
 import { buildAuthEntries, buildTlsEntries } from './security-entries.ts';
@@ -77,6 +78,7 @@ function buildSettingEntries(input: ZooCfgInput): ZooCfgEntry[] {
   const values = {
     ...settings,
     initLimitTicks: chooseInitLimit(input),
+    purgeIntervalHours: fitPurgeInterval(settings.purgeIntervalHours, input.distribution?.version),
     clientAddress: getPlaintextAddress(settings),
   };
   const isInExtraConfig = (key: string) =>

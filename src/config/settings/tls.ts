@@ -57,14 +57,15 @@ export function getPlaintextAddress(settings: Partial<Settings>): string | undef
 
 /**
  * Checks whether ZooKeeper handles client connections with Netty instead of NIO (ServerCnxnFactory). Client TLS
- * requires Netty.
+ * requires Netty, which ZooKeeper 3.10 selects by itself for secureClientPort.
  */
 export function usesNetty(settings: Settings): boolean {
   const flags = [...settings.serverJvmFlags, ...settings.jvmFlags].map((flag) => flag.split('=', 2));
   return (
     getTlsStores(settings).some(({ side }) => side === 'client') ||
     [...settings.extraConfig, ...flags].some(
-      ([key = '', value = '']) => /serverCnxnFactory$/.test(key) && value.includes('Netty'),
+      ([key = '', value = '']) =>
+        key === 'secureClientPort' || (/serverCnxnFactory$/.test(key) && value.includes('Netty')),
     )
   );
 }

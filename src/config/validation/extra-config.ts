@@ -12,6 +12,7 @@ import {
 } from '../../zookeeper/config-keys.ts';
 import {
   compareZooKeeperVersions,
+  DEFAULT_VERSION,
   formatZooKeeperVersion,
   NEWEST_TESTED_VERSION,
   type ZooKeeperVersion,
@@ -180,7 +181,7 @@ function explainIgnoredKey(key: string, version: ZooKeeperVersion | undefined): 
   const isNewerThanTested =
     version !== undefined && compareZooKeeperVersions(version, NEWEST_TESTED_VERSION) > 0;
   return {
-    problem: `${key} is not a known key of ZooKeeper ${formatZooKeeperVersion(NEWEST_TESTED_VERSION)}`,
+    problem: `${key} is not a known key of ZooKeeper ${formatZooKeeperVersion(isNewerThanTested ? NEWEST_TESTED_VERSION : (version ?? DEFAULT_VERSION))}`,
     remedy:
       similarKey === undefined
         ? 'check the spelling (the key is written to zoo.cfg unchanged)'

@@ -100,7 +100,7 @@ export function* checkDynamicMembership(input: ValidationInput): Generator<Findi
     yield createFinding('ZK-MEMBERSHIP-002', {
       subject: 'ZK_MEMBERSHIP',
       problem: `ZooKeeper ${formatZooKeeperVersion(distribution.version)} does not support dynamic membership`,
-      remedy: 'use ZooKeeper 3.8 or 3.9, or set ZK_MEMBERSHIP=static',
+      remedy: 'use ZooKeeper 3.8 or later, or set ZK_MEMBERSHIP=static',
     });
   const conflictingKeys = [
     ...settings.extraConfig.map(([key]) => key).filter((key) => GROUP_OR_WEIGHT_KEY_PATTERN.test(key)),

@@ -43,7 +43,7 @@ export const jvmCodes = {
     title: 'ZooKeeper runs without the Java extension',
     cause:
       'zk-entrypoint normally loads its Java extension, an add-on to the ZooKeeper server that shortens leader changes and restarts. On this member it does not, because the extension is missing, was compiled for another build of ZooKeeper, or was not tested with this ZooKeeper version. The extension is also left out if Java is older than version 11, or if a JVM flag replaces the class path. Your data is as safe as it is with the extension. If there is a lot of data, however, a leader change stops writes for longer, and a restarted member needs a full snapshot to catch up.',
-    fix: "Use the zk-entrypoint image, which includes the extension. To build the extension for your own installation of ZooKeeper 3.8 or 3.9, run `scripts/build-extension ZK_HOME` in a clone of zk-entrypoint's repository, replacing `ZK_HOME` with the directory of that installation. If the message names Java or the class path, upgrade Java or remove the flag. To run without the extension and without this note, set `ZK_EXTENSION=false`.",
+    fix: "Use the zk-entrypoint image, which includes the extension. To build the extension for your own installation of ZooKeeper 3.8 to 3.10, run `scripts/build-extension ZK_HOME` in a clone of zk-entrypoint's repository, replacing `ZK_HOME` with the directory of that installation. If the message names Java or the class path, upgrade Java or remove the flag. To run without the extension and without this note, set `ZK_EXTENSION=false`.",
   },
   'ZK-JVM-003': {
     severity: 'error',

@@ -46,7 +46,7 @@ export async function sampleClients({
     for (; !(await waitForSample(timeoutMs)); timeoutMs = 5 * RUNNING_AGENT_TIMEOUT_MS) {
       const extension = findExtension(distribution);
       if (!('jar' in extension))
-        return `that needs ZooKeeper 3.8 or 3.9 and the extension's jar, but ${extension.problem}`;
+        return `that needs ZooKeeper 3.8 to 3.10 and the extension's jar, but ${extension.problem}`;
       if (process.geteuid?.() !== statSync(`/proc/${pid}`).uid)
         return 'ZooKeeper runs as another user than this command';
       if (plan.java.args.includes('-XX:+DisableAttachMechanism'))

@@ -12,7 +12,7 @@ import { listSecretVariables, settingEntries } from '../../config/settings/table
 import type { VersionAssumption } from '../../config/sources.ts';
 import type { Finding } from '../../findings/finding.ts';
 import type { Variables } from '../../util/input.ts';
-import { NEWEST_TESTED_VERSION } from '../../zookeeper/version.ts';
+import { DEFAULT_VERSION } from '../../zookeeper/version.ts';
 import { parseMemoryQuantity } from '../objects/yaml-value.ts';
 import {
   type ContainerEnvironment,
@@ -192,7 +192,7 @@ export async function resolvePod(
     versionAssumption:
       versionAssumption.kind === 'version'
         ? versionAssumption
-        : { kind: 'version', version: NEWEST_TESTED_VERSION },
+        : { kind: 'version', version: DEFAULT_VERSION },
     // The `start` command detects the previous ZooKeeper image from its variables and paths, not from the image name.
     // That detection could fail here if some values are missing from the checked files. In that case, the image name in
     // the manifest decides.

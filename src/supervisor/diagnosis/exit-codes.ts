@@ -148,7 +148,7 @@ function explainOutOfMemory(context: JvmExitContext): ExitExplanation {
   if (heapBytes !== undefined && commitLogBytes > heapBytes * NOTABLE_COMMIT_LOG_SHARE)
     return {
       explanation: `the JVM's heap${heapSizeText} is exhausted (java.lang.OutOfMemoryError); ZooKeeper caches its recent transactions whatever their size, and writes like the last ones make that ${formatSize(commitLogBytes)}, which take twice as much heap`,
-      remedy: `${adviseAfterHeapExhaustion(context)}, or write smaller values; the Java extension bounds this cache in an ensemble on ZooKeeper 3.8 or 3.9`,
+      remedy: `${adviseAfterHeapExhaustion(context)}, or write smaller values; the Java extension bounds this cache in an ensemble on ZooKeeper 3.8 to 3.10`,
     };
   return {
     explanation: `the JVM's heap${heapSizeText} is exhausted (java.lang.OutOfMemoryError)`,

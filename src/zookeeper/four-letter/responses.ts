@@ -80,7 +80,7 @@ export type SrvrResult = ServingSrvr | NotServingSrvr;
  */
 export const WITHOUT_QUORUM_MESSAGE = 'ZooKeeper is not serving: it is without a quorum';
 
-/** Parses a `srvr` response (StatCommand of ZooKeeper 3.4 to 3.9). Never throws. */
+/** Parses a `srvr` response (StatCommand of ZooKeeper 3.4 to 3.10). Never throws. */
 export function parseSrvr(text: string): SrvrResult {
   const mode = /^Mode: ([a-z-]{1,32})\s*$/m.exec(text)?.[1];
   if (mode !== undefined) return { serving: true, mode, ...parseSrvrFields(text) };

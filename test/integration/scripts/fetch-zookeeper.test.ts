@@ -7,12 +7,12 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readRecordedKeys } from '../../../scripts/zookeeper-keys.ts';
-import { formatZooKeeperVersion, NEWEST_TESTED_VERSION } from '../../../src/zookeeper/version.ts';
+import { DEFAULT_VERSION, formatZooKeeperVersion } from '../../../src/zookeeper/version.ts';
 import { createTempDirectory } from '../../support/run-program.ts';
 import { listenForTest } from '../../support/tcp-servers.ts';
 
 const script = join(import.meta.dirname, '../../../scripts/fetch-zookeeper');
-const pinnedVersion = formatZooKeeperVersion(NEWEST_TESTED_VERSION);
+const pinnedVersion = formatZooKeeperVersion(DEFAULT_VERSION);
 
 /** Creates a copy of the Apache archive, whose distributions have only the files that the script looks for. */
 function createArchive(...versions: string[]): string {

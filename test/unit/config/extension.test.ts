@@ -20,7 +20,7 @@ async function resolve(variables: Variables, description: MachineDescription = {
 }
 
 describe('the Java extension', () => {
-  it.each(['3.8.0', '3.9.6', '3.9.7'])(
+  it.each(['3.8.0', '3.9.6', '3.9.7', '3.10.0'])(
     'runs with ZooKeeper %s, and zoo.cfg stays safe without it',
     async (release) => {
       const { args, isActive, note, zooCfg } = await resolve({}, { release });
@@ -36,7 +36,7 @@ describe('the Java extension', () => {
     [{ ZK_EXTENSION: 'false' }, {}, undefined],
     [{ ZK_REPLICAS: '1' }, {}, undefined],
     [{}, { release: '3.4.13' }, 'not tested with ZooKeeper 3.4.13'],
-    [{}, { release: '3.10.0' }, 'not tested with ZooKeeper 3.10.0'],
+    [{}, { release: '3.11.0' }, 'not tested with ZooKeeper 3.11.0'],
     [{}, { javaRelease: 'JAVA_VERSION="1.8.0_402"' }, 'needs Java 11'],
     [{ JVMFLAGS: '--class-path=/opt/zookeeper/lib/*' }, {}, 'replaces the class path'],
   ])('is not used with %j on %j', async (variables, description, reason) => {

@@ -35,9 +35,11 @@ const IGNORED_STRINGS = {
     'ipReachableTimeout leader.maxConcurrentSnapshots leader.maxConcurrentSnapshotTimeout',
   'used by ZooKeeper’s client in the same jar':
     'client.secure clientCnxnSocket disableAutoWatchReset request.timeout sasl.client sasl.clientconfig server.principal ' +
-    'sasl.client.canonicalize.hostname sasl.client.allowReverseDnsLookup sasl.client.username',
+    'sasl.client.canonicalize.hostname sasl.client.allowReverseDnsLookup sasl.client.username ' +
+    'hostProvider.dnsSrvRefreshIntervalSeconds shuffleDnsResponse',
   'class names and Java properties that start like a key':
-    'ssl.true ssl.quorum.true ssl.ocsp.enable ssl.quorum.ocsp.enable',
+    'ssl.true ssl.quorum.true ssl.ocsp.enable ssl.quorum.ocsp.enable ocsp.enable',
+  'printed by the `envi` command': 'jvm.memory.free jvm.memory.max jvm.memory.total',
 };
 const exceptions = Object.values(IGNORED_STRINGS).flatMap((names) => names.split(' '));
 

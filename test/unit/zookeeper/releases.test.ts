@@ -6,7 +6,11 @@ import { KEYS_REVIEWED_UP_TO } from '../../../src/zookeeper/config-key-table.ts'
 import { EXIT_CODES_REVIEWED_UP_TO } from '../../../src/zookeeper/exit-codes.ts';
 import { FEATURES_REVIEWED_UP_TO } from '../../../src/zookeeper/features.ts';
 import { MNTR_REVIEWED_UP_TO } from '../../../src/zookeeper/four-letter/mntr-names.ts';
-import { formatZooKeeperVersion, NEWEST_TESTED_VERSION } from '../../../src/zookeeper/version.ts';
+import {
+  DEFAULT_VERSION,
+  formatZooKeeperVersion,
+  NEWEST_TESTED_VERSION,
+} from '../../../src/zookeeper/version.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const readSource = (path: string) => readFileSync(join(root, path), 'utf8');
@@ -41,9 +45,9 @@ const VERSION_CHECKS: Readonly<Record<string, (version: string) => boolean>> = {
   'test/fixtures/four-letter': (version) =>
     kinds.every((kind) => fixtures.includes(`${version}-${kind}.txt`)),
   'scripts/lib/common.sh': (version) =>
-    includesVersion(list('scripts/lib/common.sh', /^default_release=/), version) &&
-    list('scripts/lib/common.sh', /^pinned_version=/).includes(version),
-  'image/Dockerfile': (version) => includesVersion(list('image/Dockerfile', /^ARG ZOOKEEPER=/), version),
+    [/^releases=/, /^pinned_version=/].some((prefix) =>
+      includesVersion(list('scripts/lib/common.sh', prefix), version),
+    ),
 };
 
 const findOutdatedFiles = (version: string) =>
@@ -52,6 +56,13 @@ const findOutdatedFiles = (version: string) =>
 it('every file with version-specific ZooKeeper details has been updated for the newest tested ZooKeeper version', () => {
   expect(kinds.length).toBeGreaterThan(10);
   expect(findOutdatedFiles(formatZooKeeperVersion(NEWEST_TESTED_VERSION))).toEqual([]);
+});
+
+it('the scripts and the image have the default ZooKeeper version', () => {
+  const version = formatZooKeeperVersion(DEFAULT_VERSION);
+  expect(list('scripts/lib/common.sh', /^pinned_version=/)).toEqual([version]);
+  expect(includesVersion(list('scripts/lib/common.sh', /^default_release=/), version)).toBe(true);
+  expect(includesVersion(list('image/Dockerfile', /^ARG ZOOKEEPER=/), version)).toBe(true);
 });
 
 it('the test helper that finds files not yet updated for a ZooKeeper version reports all of them for a made-up version', () => {

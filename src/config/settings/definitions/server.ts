@@ -3,7 +3,8 @@ import { defineOptionalSetting, defineSetting, writeUnchanged } from '../setting
 import { systemUser } from '../types/credentials.ts';
 import { extraConfig, mergeExtraConfig } from '../types/extra-config.ts';
 import { bindAddress } from '../types/hosts.ts';
-import { defineJavaIntType, heapSize, integerInRange, portType, sizeOrZeroType } from '../types/numbers.ts';
+import { defineJavaIntType, heapSize, portType, sizeOrZeroType } from '../types/numbers.ts';
+import { formatPurgeInterval, purgeInterval } from '../types/purge-interval.ts';
 import {
   absolutePath,
   booleanType,
@@ -52,7 +53,7 @@ export const jvmSettings = {
   }),
   extension: defineSetting('ZK_EXTENSION', booleanType, true, {
     description:
-      'Whether members of an ensemble run ZooKeeper 3.8 or 3.9 with the Java extension, which shortens leader changes and restarts. With `false`, a new leader writes a snapshot before it serves, and a follower that is far behind always receives a full snapshot.',
+      'Whether members of an ensemble run ZooKeeper 3.8 to 3.10 with the Java extension, which shortens leader changes and restarts. With `false`, a new leader writes a snapshot before it serves, and a follower that is far behind always receives a full snapshot.',
     goesTo: 'java command',
   }),
   deadNodeDetection: defineSetting('ZK_DEAD_NODE_DETECTION', booleanType, true, {
@@ -135,16 +136,11 @@ export const storageSettings = {
     description: 'How many snapshots autopurge keeps.',
     zooCfg: { 'autopurge.snapRetainCount': writeUnchanged },
   }),
-  purgeIntervalHours: defineSetting(
-    'ZK_PURGE_INTERVAL',
-    integerInRange({ min: 0, max: 596_523, unit: 'hours' }),
-    24,
-    {
-      description:
-        'How often old snapshots and transaction logs are purged. 0 disables purging, which eventually fills the volume.',
-      zooCfg: { 'autopurge.purgeInterval': writeUnchanged },
-    },
-  ),
+  purgeIntervalHours: defineSetting('ZK_PURGE_INTERVAL', purgeInterval, 24, {
+    description:
+      'How often old snapshots and transaction logs are purged. 0 disables purging, which eventually fills the volume. Before ZooKeeper 3.10, the interval is rounded up to whole hours. From 3.10 on, it is limited to 596 hours.',
+    zooCfg: { 'autopurge.purgeInterval': formatPurgeInterval },
+  }),
 };
 
 const LOG_LEVELS = ['ALL', 'TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const;

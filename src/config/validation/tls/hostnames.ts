@@ -11,6 +11,7 @@ import { areValuesKnown, EXTRA_CONFIG_AND_JVM_FLAG_SETTINGS } from '../unknown-v
  * without this key always verify that name.
  */
 const CLIENT_VERIFICATION_KEY = 'ssl.quorum.clientHostnameVerification';
+const REVERSE_LOOKUP_KEY = 'ssl.quorum.allowReverseDnsLookup';
 
 /**
  * Reports a quorum certificate that would fail hostname verification by the other members. The following rules were
@@ -37,8 +38,10 @@ export function* checkQuorumHostnames(
   const hasMemberAddress = includesMemberAddress(certificateNames, host, machine?.addresses);
   const lacksHostName =
     !certificateNames.some((name) => certificateNameMatches(name, host)) && (isFips || !hasMemberAddress);
-  // Between members, reverse DNS lookups are enabled unless allowReverseDnsLookup is false (QuorumX509Util).
-  const usesReverseLookup = !isFips && !isKeyDisabled(input, 'ssl.quorum.allowReverseDnsLookup');
+  const allowsReverseLookup = hasFeature(version, 'reverseLookupIsOptIn')
+    ? isKeyEnabled(input, REVERSE_LOOKUP_KEY)
+    : !isKeyDisabled(input, REVERSE_LOOKUP_KEY);
+  const usesReverseLookup = !isFips && allowsReverseLookup;
   if (
     !lacksHostName &&
     (hasMemberAddress || usesReverseLookup || isKeyDisabled(input, CLIENT_VERIFICATION_KEY))

@@ -46,6 +46,17 @@ export function listConfiguredStores(input: TlsInput): TlsStoreRequest[] {
 }
 
 /**
+ * Checks whether members connect with another certificate than the one in this key store, as they can since ZooKeeper
+ * 3.10 (X509Util.buildClientKeyManager). The checks for a certificate that serves both ends then do not apply.
+ */
+export function hasStoresByRole(input: TlsInput, key: string): boolean {
+  return (
+    key === 'ssl.quorum.keyStore' &&
+    Boolean(getEffectiveValue(input, 'ssl.quorum.client.keyStore.location')?.value)
+  );
+}
+
+/**
  * Returns the password of a key store or trust store, as ZooKeeper reads it (SecretUtils). The file in `passwordPath`
  * takes precedence over `password`, and its final newline is removed.
  */

@@ -20,7 +20,7 @@ import {
 } from '../unknown-values.ts';
 import { checkClientHostnameVerification, checkQuorumHostnames } from './hostnames.ts';
 import type { TlsStoreRequest } from './store-contents.ts';
-import { listConfiguredStores, listEnabledTls } from './stores.ts';
+import { hasStoresByRole, listConfiguredStores, listEnabledTls } from './stores.ts';
 
 /** Checks the TLS settings, the certificate directories and the key stores. */
 export function checkTlsConfig(input: ValidationInput): Finding[] {
@@ -66,7 +66,7 @@ function* checkTlsPrerequisites(input: ValidationInput): Generator<Finding> {
     yield createTlsSettingFinding(
       directoryVariable,
       `TLS requires ZooKeeper 3.5.5 or later (found ${formatZooKeeperVersion(distribution.version)})`,
-      'use ZooKeeper 3.8 or 3.9, or remove the variable',
+      'use ZooKeeper 3.8 or later, or remove the variable',
     );
   for (const [, prefix] of listEnabledTls(input)) {
     const tlsSettingKeys = prefix === 'ssl' ? CLIENT_TLS_SETTINGS : QUORUM_TLS_SETTINGS;
@@ -130,7 +130,9 @@ function* checkStore(input: ValidationInput, request: TlsStoreRequest): Generato
   if (store === undefined) return;
   const { problem, rejection, certificates, readAtMs } = store;
   if (problem !== undefined && areStoreOptionsKnown) yield createStoreFinding('ZK-TLS-002', problem);
-  if (rejection !== undefined && areStoreOptionsKnown) yield createStoreFinding('ZK-TLS-014', rejection);
+  const servesBothRoles = !hasStoresByRole(input, key);
+  if (rejection !== undefined && areStoreOptionsKnown && servesBothRoles)
+    yield createStoreFinding('ZK-TLS-014', rejection);
   const [serverCertificate, ...issuers] = certificates;
   if (serverCertificate === undefined || !key.endsWith('keyStore')) return;
   const subject = input.podFiles?.sourceFiles?.get(request.path) ?? request.path;
@@ -138,7 +140,8 @@ function* checkStore(input: ValidationInput, request: TlsStoreRequest): Generato
   if (validityProblem !== undefined) yield createFinding('ZK-TLS-003', { subject, ...validityProblem });
   else yield* checkExpiry(subject, serverCertificate, readAtMs);
   for (const issuer of issuers) yield* checkExpiry(subject, issuer, readAtMs);
-  if (key === 'ssl.quorum.keyStore') yield* checkQuorumHostnames(input, subject, serverCertificate.names);
+  if (key === 'ssl.quorum.keyStore' && servesBothRoles)
+    yield* checkQuorumHostnames(input, subject, serverCertificate.names);
 }
 
 /** Explains why a certificate is not valid at `atMs`. Returns undefined if it is valid. */

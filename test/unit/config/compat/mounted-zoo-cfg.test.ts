@@ -79,6 +79,16 @@ describe('reusing a zoo.cfg that was mounted for another ZooKeeper image', () =>
     expect(prepared.config?.ensemble.members).toHaveLength(3);
   });
 
+  it.each(['2191;2281', '0.0.0.0:2191;0.0.0.0:2281'])(
+    'a server line of ZooKeeper 3.10 sets both client ports (%s)',
+    async (ports) => {
+      const files = { '/conf/zoo.cfg': `server.1=a:2888:3888;${ports}` };
+      const { settings } = await resolveFor({ files, variables: { ZOO_MY_ID: '1' } });
+      expect(settings).toMatchObject({ clientPort: 2191, clientAddress: undefined });
+      expect(settings.extraConfig).toContainEqual(['secureClientPort', '2281']);
+    },
+  );
+
   it('a ZK_* variable overrides the value in a mounted zoo.cfg and causes a warning', async () => {
     const files = { '/conf/zoo.cfg': 'tickTime=3000' };
     const prepared = await resolveFor({ files, variables: { ZOO_MY_ID: '1', ZK_TICK_TIME: '2500' } });

@@ -38,6 +38,24 @@ function renderEntries(variables: Variables, { release = '3.9.6', logVolumeBytes
   );
 }
 
+it.each([
+  ['24', '24', '24'],
+  ['0', '0', '0'],
+  ['2D', '48', '48'],
+  ['30m', '1', '30m'],
+  ['3601s', '2', '3601s'],
+  ['720', '720', '596'],
+])('the purge interval %s is %s for ZooKeeper 3.9, and %s for 3.10', (text, ...expected) => {
+  const { settings } = readSettings({ variables: { ZK_PURGE_INTERVAL: text }, files: new Map() });
+  const render = (release: string) => {
+    const version = parseZooKeeperVersion(release) as ZooKeeperVersion;
+    const distribution = { version, home: '', jars: [], assumed: false, logging: 'logback' } as const;
+    return buildZooCfgEntries({ settings, distribution }).find(({ key }) => key === 'autopurge.purgeInterval')
+      ?.value;
+  };
+  expect(['3.9.7', '3.10.0'].map(render)).toEqual(expected);
+});
+
 describe('the TLS entries of zoo.cfg', () => {
   it('zoo.cfg has no TLS entries if no certificate directory is set, or if clients and members both use plaintext', () => {
     expect(renderEntries({})).toEqual({});

@@ -76,6 +76,17 @@ describe('hostname verification of the quorum certificate', () => {
   );
 
   it.each([
+    [[NO_FIPS], 'ZK-TLS-005'],
+    [[NO_FIPS, 'ssl.quorum.allowReverseDnsLookup=true'], ''],
+    [['ssl.quorum.client.keyStore.location=/tls/outgoing.pem'], ''],
+  ])(
+    'ZooKeeper 3.10 needs the IP address unless it may look up names or has a second certificate (%j)',
+    async (keys, expected) => {
+      expect(await listCodes({ release: '3.10.0', names: [WILDCARD_NAME], keys })).toBe(expected);
+    },
+  );
+
+  it.each([
     ['3.8.6', [NO_REVERSE_LOOKUP], 'ssl.quorum.hostnameVerification=false'],
     ['3.9.5', [NO_FIPS, NO_REVERSE_LOOKUP], 'ssl.quorum.clientHostnameVerification=false'],
     ['3.9.6', [], 'ssl.quorum.clientHostnameVerification=false'],
