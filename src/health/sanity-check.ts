@@ -9,13 +9,13 @@ import type { ClientConnection, ClientResult, RequestFailure } from '../zookeepe
  */
 type MemberReport = NamedClientAddress &
   (
-    | { readonly kind: 'written' | 'read'; readonly connectMs: number; readonly tookMs: number }
+    | { readonly kind: 'written' | 'read' | 'committed'; readonly connectMs: number; readonly tookMs: number }
     | { readonly kind: 'failed' | 'not-asked'; readonly sentence: string }
   );
 
 /**
- * The result of a sanity check. `ok` is true only if every member wrote or read the value. The field names are part of
- * `sanity --output json`.
+ * The result of a sanity check. `ok` is true only if every member wrote or read the value, or else committed a
+ * transaction. The field names are part of `sanity --output json`.
  */
 export interface SanityReport {
   readonly ok: boolean;
@@ -28,11 +28,15 @@ export interface SanityReport {
   readonly members: readonly MemberReport[];
   /** One message for each znode that the check created but could not delete. */
   readonly leftovers: readonly string[];
+  /** What the check had to leave out, and why. */
+  readonly notTested?: readonly string[];
 }
 
 interface SanityInput {
   readonly members: readonly NamedClientAddress[];
   readonly path: string;
+  /** If true, and an ACL forbids the write, it is enough that every member can commit. */
+  readonly isWriteOptional?: boolean;
   /**
    * The value to write. It must be unique to this run. It must also be valid in a znode name, because it names the
    * fallback znode if `path` exists.
@@ -71,6 +75,11 @@ export async function runSanityCheck(input: SanityInput): Promise<SanityReport> 
     const writeResult = await writeTestZnode(session, input, createdPaths);
     if (writeResult.kind === 'failed') {
       await deleteZnodes(session, createdPaths);
+      if (input.isWriteOptional && writeResult.reason === 'not-allowed') {
+        const commits = await Promise.all(openSessions.map((each) => commitOnMember(input, each)));
+        // A member that rejects the session, and not just this znode, refuses the commit too.
+        if (commits[0]?.kind === 'committed') return reportCommits(input, [...commits, ...connectFailures]);
+      }
       const message = 'was skipped because nothing was written';
       const skippedReports = readers.map(
         (reader) => ({ ...reader.member, kind: 'not-asked', sentence: message }) as const,
@@ -105,6 +114,24 @@ async function openSession(
 
 function reportFailure(member: NamedClientAddress, message: string): MemberReport {
   return { ...member, kind: 'failed', sentence: message };
+}
+
+/** A sync goes through the quorum like a write, but needs no permission if its znode does not exist. */
+async function commitOnMember(
+  { now, value }: SanityInput,
+  { session, member, connectMs }: MemberSession,
+): Promise<MemberReport> {
+  const startMs = now();
+  const result = await session.sync(`/${value}`);
+  if (result.kind === 'failed') return reportFailure(member, result.message);
+  return { ...member, kind: 'committed', connectMs, tookMs: now() - startMs };
+}
+
+function reportCommits({ value, path }: SanityInput, members: readonly MemberReport[]): SanityReport {
+  const notTested = [
+    `writing and reading, because an ACL forbids ${path}; name another znode with --path (sanity.path in the chart)`,
+  ];
+  return { ok: members.every(({ kind }) => kind === 'committed'), value, members, leftovers: [], notTested };
 }
 
 async function verifyValueOnMember(
@@ -194,7 +221,7 @@ async function deleteZnodes(session: ClientConnection, paths: readonly string[])
 
 /** Formats the report as lines for the terminal. */
 export function formatSanityReport(report: SanityReport, path: string): string[] {
-  const { members, node, leftovers } = report;
+  const { members, node, leftovers, notTested = [] } = report;
   const hasUsedSiblingZnode = node !== undefined && node !== path && path !== '/';
   return [
     ...(hasUsedSiblingZnode
@@ -202,6 +229,7 @@ export function formatSanityReport(report: SanityReport, path: string): string[]
       : []),
     ...formatColumns(members.map((member) => [member.name, describeMember(member, node)])),
     ...leftovers,
+    ...notTested.map((text) => `not tested: ${text}`),
     formatSummary(report),
   ];
 }
@@ -209,11 +237,16 @@ export function formatSanityReport(report: SanityReport, path: string): string[]
 function describeMember(member: MemberReport, node = ''): string {
   if ('sentence' in member) return member.kind === 'failed' ? `FAILED: ${member.sentence}` : member.sentence;
   const { kind, tookMs, connectMs } = member;
-  const action = kind === 'written' ? `wrote ${node}` : 'read it after a sync';
+  const action = {
+    written: `wrote ${node}`,
+    read: 'read it after a sync',
+    committed: 'committed an empty transaction',
+  }[kind];
   return `${action} in ${formatMilliseconds(tookMs)} ms (connected in ${formatMilliseconds(connectMs)} ms)`;
 }
 
 function formatSummary({ ok, members, node }: SanityReport): string {
+  if (ok && node === undefined) return 'ok: every member can commit';
   if (ok) return `ok: one write, ${pluralize(members.length - 1, 'read')}, the same value everywhere`;
   const failedMemberNames = members.filter(({ kind }) => kind === 'failed').map(({ name }) => name);
   return `failed: ${failedMemberNames.join(', ')}${node === undefined ? '; nothing was written' : ''}`;

@@ -26,6 +26,8 @@ export interface RequestFailure {
    * within 3000 ms`.
    */
   readonly message: string;
+  /** Set if the TLS handshake failed because one side did not accept the name, the CA or the purpose of a certificate. */
+  readonly certificateError?: string;
 }
 
 export type ClientResult<T> = { readonly kind: 'done'; readonly value: T } | RequestFailure;

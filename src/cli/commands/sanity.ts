@@ -2,9 +2,11 @@ import { randomUUID } from 'node:crypto';
 import type { NamedClientAddress } from '../../config/ensemble/connect-string.ts';
 import { getClientAuthMethod, getClientAuthMode } from '../../config/settings/sasl.ts';
 import type { Settings } from '../../config/settings/table.ts';
-import { usesClientKeyStores } from '../../config/settings/tls.ts';
+import { getClientTlsMode, usesClientKeyStores } from '../../config/settings/tls.ts';
 import { formatProblem } from '../../findings/finding.ts';
-import { isCommittedMember } from '../../health/ensemble/members.ts';
+import type { MemberTarget } from '../../health/ensemble/member-summary.ts';
+import { isCommittedMember, type LocalEnsembleConfig } from '../../health/ensemble/members.ts';
+import { SanityConnector } from '../../health/io/sanity-connector.ts';
 import { formatSanityReport, runSanityCheck } from '../../health/sanity-check.ts';
 import { loadClientCredentials } from '../../quorum/io/client-credentials.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
@@ -15,32 +17,31 @@ import type { FlagsOf } from '../definitions.ts';
 import { type ConfigFlags, loadClientConfig } from '../load-config.ts';
 import { printJson, printLines } from '../output.ts';
 
+const DEFAULT_PATH = '/hello';
+
 /**
  * Runs `zk-entrypoint sanity`, which writes a znode through one member and reads it through all others. Exits
  * with code 69 if the write or a read fails.
  */
 export async function sanity(flags: FlagsOf<'sanity'>): Promise<number> {
   const { path, connect, timeout: timeoutMs, output, ...configFlags } = flags;
-  const { members, credentials }: { members: readonly NamedClientAddress[]; credentials: ClientCredentials } =
-    connect === undefined
-      ? await loadMembersAndCredentials(configFlags, timeoutMs)
-      : { members: connect, credentials: {} };
-  const report = await runSanityCheck({
+  const { members, connector }: { members: readonly NamedClientAddress[]; connector?: SanityConnector } =
+    connect === undefined ? await loadMembers(configFlags, timeoutMs) : { members: connect };
+  const result = await runSanityCheck({
     members,
     path,
+    isWriteOptional: path === DEFAULT_PATH,
     value: `sanity-${randomUUID()}`,
-    connect: ({ host, port, securePort }) => {
-      const memberCredentials = securePort === undefined ? { user: credentials.user } : credentials;
-      return connectToMember({ host, port: securePort ?? port, timeoutMs, credentials: memberCredentials });
-    },
+    connect: (member) => connector?.connect(member) ?? connectToMember({ ...member, timeoutMs }),
     now: () => performance.now(),
   });
+  const report = { ...result, notTested: [...(connector?.notTested ?? []), ...(result.notTested ?? [])] };
   if (output === 'json') printJson(report);
   else printLines(formatSanityReport(report, path));
   return report.ok ? 0 : ExitCode.noAnswer;
 }
 
-async function loadMembersAndCredentials(configFlags: ConfigFlags, timeoutMs: number) {
+async function loadMembers(configFlags: ConfigFlags, timeoutMs: number) {
   const config = await loadClientConfig(configFlags);
   const { members, committed } = await listCurrentMembers(config, timeoutMs);
   if (usesClientKeyStores(config.settings) && members.some(({ securePort }) => securePort !== undefined))
@@ -49,9 +50,18 @@ async function loadMembersAndCredentials(configFlags: ConfigFlags, timeoutMs: nu
       `the other members accept only TLS clients, and the sanity command cannot use Java key stores; run it in each pod with --connect 127.0.0.1:${config.settings.clientPort}`,
     );
   return {
-    members: members.filter((member) => committed === undefined || isCommittedMember(committed, member)),
-    credentials: await loadCredentials(config.settings),
+    members: members
+      .filter((member) => committed === undefined || isCommittedMember(committed, member))
+      .map((member) => (process.env['SANITY_REMOTE'] === 'true' ? addressByName(member, config) : member)),
+    connector: new SanityConnector(config, await loadCredentials(config.settings), timeoutMs),
   };
+}
+
+/** The pod of `helm test` has the settings of the first member, which does not run in that pod. */
+function addressByName(member: MemberTarget, { ensemble, settings }: LocalEnsembleConfig): MemberTarget {
+  if (member.id !== ensemble.myid) return member;
+  const isTlsOnly = getClientTlsMode(settings) === 'tls';
+  return { ...member, host: ensemble.self.host, ...(isTlsOnly && { securePort: settings.secureClientPort }) };
 }
 
 async function loadCredentials(settings: Settings): Promise<ClientCredentials> {

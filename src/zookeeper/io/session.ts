@@ -1,5 +1,5 @@
 import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { type checkServerIdentity, connect as connectTls } from 'node:tls';
 import jute from 'node-zookeeper-client/lib/jute/index.js';
 import { withTimeout } from '../../platform/clock.ts';
 import type { ClientAddress, RequestFailure, SaslUser } from '../client-types.ts';
@@ -14,10 +14,17 @@ import {
 } from './protocol.ts';
 import { authenticateWithSasl } from './sasl.ts';
 
+/** The client's private key, its certificate and the trusted CAs, each in PEM format. */
+export interface TlsCredentials {
+  readonly key: string;
+  readonly cert: string;
+  readonly ca: string;
+  readonly checkServerIdentity?: typeof checkServerIdentity;
+}
+
 /** The credentials that a client needs for a member to accept its requests. */
 export interface ClientCredentials {
-  /** The client's private key, its certificate and the trusted CAs, each in PEM format. */
-  readonly tls?: { readonly key: string; readonly cert: string; readonly ca: string } | undefined;
+  readonly tls?: TlsCredentials | undefined;
   readonly user?: SaslUser | undefined;
 }
 
@@ -83,10 +90,7 @@ export class Session {
     this.#socket
       .setNoDelay(true)
       .on('data', (chunk: Buffer) => this.#receive(chunk))
-      // Fall back to the error code, because the message is empty if Node has tried several addresses.
-      .on('error', ({ message, code }: NodeJS.ErrnoException) =>
-        this.#failPendingRequests(createRequestFailure('lost', `cannot be reached: ${message || code}`)),
-      )
+      .on('error', (error) => this.#failPendingRequests(describeSocketError(error)))
       .on('close', () => this.#failPendingRequests(CONNECTION_CLOSED_FAILURE));
   }
 
@@ -180,4 +184,19 @@ export class Session {
     this.#failure ??= failure;
     for (const respond of this.#pendingRequests.splice(0)) respond(this.#failure);
   }
+}
+
+const CERTIFICATE_ERROR_CODE =
+  /ALTNAME_INVALID|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|SELF_SIGNED|INVALID_PURPOSE|ALERT_(UNKNOWN_CA|(BAD|UNSUPPORTED)_CERTIFICATE|CERTIFICATE_UNKNOWN)/;
+
+function describeSocketError({
+  message,
+  code = '',
+  reason,
+}: NodeJS.ErrnoException & { reason?: string }): RequestFailure {
+  // The message is empty if Node has tried several addresses.
+  const failure = createRequestFailure('lost', `cannot be reached: ${message || code}`);
+  if (!CERTIFICATE_ERROR_CODE.test(code)) return failure;
+  // Node goes on to list every name in the certificate.
+  return { ...failure, certificateError: (reason ?? message).replace(/(altnames|list):.*/s, '$1') };
 }
