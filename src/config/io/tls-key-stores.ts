@@ -6,6 +6,7 @@ import { describeErrno } from '../../platform/errors.ts';
 import { readBytes } from '../../platform/fs/read.ts';
 import {
   buildCertificateChain,
+  checkJavaCanRead,
   checkKeyPair,
   checkKeyUsage,
   describeCertificate,
@@ -91,7 +92,7 @@ function readStore(request: TlsStoreRequest): StoreContents {
     encoded.map((der) => new X509Certificate(der));
   try {
     return {
-      problem: storeProblem,
+      problem: storeProblem ?? toFileProblem(checkJavaCanRead(parseCertificates(chain))),
       chain: parseCertificates(chain),
       ...(trusted && { trusted: parseCertificates(trusted) }),
     };

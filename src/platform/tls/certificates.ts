@@ -19,7 +19,7 @@ export function parsePemCertificates(text: string): X509Certificate[] | ProblemA
   const parseResults = blocks.map((block) => tryOrUndefined(() => new X509Certificate(block)));
   const validCertificates = parseResults.filter((certificate) => certificate !== undefined);
   if (validCertificates.length > 0 && validCertificates.length === parseResults.length)
-    return validCertificates;
+    return checkJavaCanRead(validCertificates) ?? validCertificates;
   const problem =
     parseResults.length === 0
       ? 'contains no PEM certificate'
@@ -28,6 +28,29 @@ export function parsePemCertificates(text: string): X509Certificate[] | ProblemA
     problem,
     remedy: 'provide complete PEM certificates, each starting with -----BEGIN CERTIFICATE-----',
   };
+}
+
+/** The DER encoding of a subjectAltName extension that is marked as critical. */
+const CRITICAL_ALT_NAMES = Buffer.from('0603551d110101ff', 'hex');
+/** The DER encoding of id-ecPublicKey, followed by a sequence instead of the name of a curve (RFC 5480). */
+const EXPLICIT_CURVE = Buffer.from('06072a8648ce3d020130', 'hex');
+
+/** Returns a problem if Java refuses to parse a certificate that OpenSSL accepts (X509CertInfo, ECParameters). */
+export function checkJavaCanRead(certificates: readonly X509Certificate[]): ProblemAndRemedy | undefined {
+  const describe = (cause: string, remedy: string) => ({
+    problem: `contains a certificate that Java cannot read, because it ${cause}`,
+    remedy,
+  });
+  const addSubject =
+    'reissue it with a common name (commonName in a Certificate, or tls.certManager.commonName in the chart)';
+  for (const { issuer, subject, raw } of certificates) {
+    if (!issuer) return describe('has no issuer name', addSubject);
+    if (!subject && !raw.includes(CRITICAL_ALT_NAMES))
+      return describe('has neither a subject nor a critical subjectAltName extension', addSubject);
+    if (raw.includes(EXPLICIT_CURVE))
+      return describe('spells out the parameters of its curve', REISSUE_REMEDY);
+  }
+  return undefined;
 }
 
 /** Extracts the fields of a certificate that are validated and shown to users. */

@@ -9,12 +9,16 @@ import { checkValidityPeriod } from '../../config/validation/tls/tls.ts';
 import { createFinding, type Finding } from '../../findings/finding.ts';
 import type { FindingStore } from '../../findings/store.ts';
 import type { Log } from '../../platform/logging/logger.ts';
+import { buildCertificateChain, parsePemCertificates } from '../../platform/tls/certificates.ts';
 import type { TlsCertificate } from '../../util/certificate.ts';
 
 /** The contents of one mounted TLS directory, and the paths of the stores that are generated from it. */
 type MountedTlsDirectory = ConvertedTlsDirectory & { readonly stores: TlsStores };
 type StoreContents = NonNullable<ConvertedTlsDirectory['generated']>;
 type ReloadProblem = Omit<Finding, 'code' | 'severity'>;
+
+/** A member cannot tell when its clients have a new CA, so the warning ends by itself. */
+const CA_WARNING_MS = 86_400_000;
 
 /**
  * Generates ZooKeeper's key stores and trust stores from the mounted certificates, and regenerates them when the
@@ -27,6 +31,7 @@ export class TlsStoreWriter {
   readonly #findingStore: FindingStore;
   readonly #log: Pick<Log, 'write'>;
   readonly #contentsByKeyStore = new Map<string, StoreContents>();
+  #caWarning: { readonly finding: Finding; readonly untilMs: number } | undefined;
 
   constructor(
     config: Pick<ResolvedConfig, 'settings' | 'ensemble'>,
@@ -61,6 +66,7 @@ export class TlsStoreWriter {
     const findings = this.#readDirectories()
       .flatMap((directory) => this.#reloadDirectory(directory))
       .map((problem) => createFinding('ZK-TLS-020', problem));
+    if (this.#caWarning && Date.now() < this.#caWarning.untilMs) findings.push(this.#caWarning.finding);
     this.#findingStore.recordCheck('certificates', findings, () => findings);
   }
 
@@ -102,8 +108,21 @@ export class TlsStoreWriter {
         'info',
         `${stores.directory} has changed: ${certificateRecipients} now get the certificate of ${certificate.name}, which expires at ${certificate.validTo}`,
       );
+      const hasCaFile = sourcePaths.trust !== stores.directory;
+      if (stores.side === 'client' && currentContents && changesCa(currentContents, contents, hasCaFile))
+        this.#warnAboutCa(sourcePaths);
     }
     return [];
+  }
+
+  #warnAboutCa({ certificate, trust }: ConvertedTlsDirectory['sourcePaths']): void {
+    const finding = createFinding('ZK-TLS-014', {
+      subject: certificate,
+      problem:
+        'the renewed certificate comes from another CA, so clients that trust only the previous one will fail when they reconnect',
+      remedy: `give every client the new CA certificate from ${trust} (docs/security.md#rotate-the-ca)`,
+    });
+    this.#caWarning = { finding, untilMs: Date.now() + CA_WARNING_MS };
   }
 
   /** Writes a trust store and a key store. Returns true if either has changed. */
@@ -127,6 +146,21 @@ export class TlsStoreWriter {
     this.#contentsByKeyStore.set(stores.keyStore, contents);
     return results.some((result) => result.written === 'written');
   }
+}
+
+/** Checks whether the CAs that vouched for the previous certificate do not trust the new one. */
+function changesCa(previous: StoreContents, current: StoreContents, hasCaFile: boolean): boolean {
+  const parse = (pem: string) => {
+    const certificates = parsePemCertificates(pem);
+    return 'problem' in certificates ? [] : certificates;
+  };
+  // Without a CA file, the trust store has the server's own chain. A new intermediate CA is then no reason to warn.
+  const anchors = parse(previous.trust).filter(({ subject, issuer }) => hasCaFile || subject === issuer);
+  const isTrusted = ({ key }: StoreContents) => {
+    const [leaf, ...issuers] = parse(key);
+    return leaf !== undefined && buildCertificateChain(leaf, issuers, anchors).isTrusted;
+  };
+  return isTrusted(previous) && !isTrusted(current);
 }
 
 function coversHost(certificate: TlsCertificate | undefined, host: string): boolean {

@@ -223,3 +223,26 @@ describe('loading a TLS certificate directory', () => {
     );
   });
 });
+
+describe('a certificate that OpenSSL reads', () => {
+  const CRITICAL_NAMES = 'subjectAltName=critical,DNS:zk';
+  const withoutSubject = { subject: '/', issuer: 'ca', existingKeyFile: 'rsa.key' };
+
+  it.each([
+    ['has no issuer name', { subject: '/', existingKeyFile: 'rsa.key', extensions: [CRITICAL_NAMES] }],
+    ['has neither a subject', withoutSubject],
+    ['has neither a subject', { ...withoutSubject, extensions: ['subjectAltName=DNS:zk'] }],
+    ['spells out the parameters', { issuer: 'ca', extraArgs: '-pkeyopt ec_param_enc:explicit' }],
+  ])('is refused in either file if it %s, which Java does not accept', (cause, options) => {
+    issue('odd', options);
+    for (const file of ['tls.crt', 'ca.crt'])
+      expect(compose({ [file]: text('odd.crt') }).found).toContain(
+        `${file} the file contains a certificate that Java cannot read, because it ${cause}`,
+      );
+  });
+
+  it("is accepted without a subject, as cert-manager's CA issuer signs it", () => {
+    issue('unnamed', { ...withoutSubject, extensions: [CRITICAL_NAMES] });
+    expect(compose({ 'tls.crt': text('unnamed.crt') }).found).toBe('');
+  });
+});

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { inspectTlsStore } from '../../../../src/config/io/tls-key-stores.ts';
@@ -9,22 +9,25 @@ import { BackgroundTasks } from '../../../../src/supervisor/tasks/background-tas
 import { TlsStoreWriter } from '../../../../src/supervisor/tasks/tls-reload.ts';
 import type { Variables } from '../../../../src/util/input.ts';
 import { createFakeMachine } from '../../../support/fake-machine.ts';
-import { createOpensslWorkspace } from '../../../support/openssl.ts';
+import { CA_EXTENSION, createOpensslWorkspace } from '../../../support/openssl.ts';
 
-const { directory: workDir, issue } = createOpensslWorkspace();
+const { directory: workDir, issue, text } = createOpensslWorkspace();
 const DAY_MS = 86_400_000;
-for (const name of ['old', 'renewed'])
-  issue(name, { days: 30, extensions: ['subjectAltName=DNS:localhost'] });
+for (const name of ['ca', 'new-ca']) issue(name, { subject: '/CN=ca', extensions: [CA_EXTENSION] });
+issue('renewed-ca', { subject: '/CN=ca', existingKeyFile: 'ca.key', extensions: [CA_EXTENSION] });
+for (const [name, issuer] of Object.entries({ old: 'ca', renewed: 'ca', moved: 'new-ca' }))
+  issue(name, { issuer, days: 30, extensions: ['subjectAltName=DNS:localhost'] });
 
 const secretDir = join(workDir, 'mounted');
 mkdirSync(secretDir);
 
 /**
- * Copies the named self-signed certificate and its key into the directory that simulates a mounted Kubernetes Secret.
+ * Copies the named certificate and its key into the directory that simulates a mounted Kubernetes Secret.
  */
-function mount(name: string): void {
+function mount(name: string, authorities = ['ca']): void {
   copyFileSync(join(workDir, `${name}.key`), join(secretDir, 'tls.key'));
-  for (const file of ['tls.crt', 'ca.crt']) copyFileSync(join(workDir, `${name}.crt`), join(secretDir, file));
+  copyFileSync(join(workDir, `${name}.crt`), join(secretDir, 'tls.crt'));
+  writeFileSync(join(secretDir, 'ca.crt'), authorities.map((authority) => text(`${authority}.crt`)).join(''));
 }
 
 async function createWriter(variables: Variables) {
@@ -48,8 +51,9 @@ it('valid key stores and trust stores for client and quorum TLS are generated fr
   });
   expect(writer.writeInitialStores()).toBe(true);
   const stores = listConfiguredStores(prepared.validationInput).map(inspectTlsStore);
-  const validStore = { problem: undefined, certificates: [expect.objectContaining({ name: 'old' })] };
-  expect(stores).toMatchObject([validStore, validStore, validStore, validStore]);
+  expect(stores).toMatchObject(
+    ['old', 'ca', 'old', 'ca'].map((name) => ({ problem: undefined, certificates: [{ name }] })),
+  );
   expect(stores.map(({ rejection }) => rejection)).toEqual(Array(4).fill(undefined));
 });
 
@@ -59,7 +63,7 @@ it('the TLS reload task rejects a renewed certificate that no longer covers the 
     ZK_CLIENT_TLS_DIR: secretDir,
     ZK_TLS_WORK_DIR: join(workDir, 'named'),
   });
-  issue('own', { extensions: [`subjectAltName=DNS:${config.ensemble.self.host}`] });
+  issue('own', { issuer: 'ca', extensions: [`subjectAltName=DNS:${config.ensemble.self.host}`] });
   mount('own');
   expect(writer.writeInitialStores()).toBe(true);
   const abortController = new AbortController();
@@ -93,3 +97,29 @@ it('a renewed certificate whose validity period starts in the future is loaded o
   expect(getProblems()).toEqual([]);
   expect(readKeyStore()).not.toBe(oldKeyStore);
 });
+
+it.each([
+  ['has a new key', ['ca'], 'moved', 'new-ca', [expect.stringMatching(/^ZK-TLS-014 .* another CA/)]],
+  ['has kept its key', ['ca'], 'renewed', 'renewed-ca', []],
+  ['was added to the bundle before', ['ca', 'new-ca'], 'moved', 'new-ca', []],
+])(
+  'a renewal is loaded, with a warning only if clients need a new CA (the CA %s)',
+  async (_, before, name, after, problems) => {
+    mount('old', before);
+    const { writer, getProblems } = await createWriter({
+      ZK_REPLICAS: '1',
+      ZK_CLIENT_TLS_DIR: secretDir,
+      ZK_TLS_WORK_DIR: join(workDir, 'rotated'),
+    });
+    writer.writeInitialStores();
+    mount(name, [after]);
+    writer.reload();
+    writer.reload();
+    expect(getProblems()).toEqual(problems);
+    expect(text('rotated/client-key.pem')).toContain(text(`${name}.crt`));
+
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 2 * DAY_MS });
+    writer.reload();
+    expect(getProblems()).toEqual([]);
+  },
+);
