@@ -1,3 +1,4 @@
+import { findMountFailures, findWarning } from '../operations/cluster/events.ts';
 import { isOutdated } from '../operations/cluster/outdated-pods.ts';
 import { diagnosePod, findFailedNodes } from '../operations/cluster/pod-report.ts';
 import {
@@ -13,12 +14,15 @@ import {
 import { findEnsemble } from '../operations/cluster/select-ensemble.ts';
 import { formatCommand, ignoreFailure, type Session } from '../operations/session.ts';
 import { loadRelease, type Release } from '../operations/upgrade-status/release.ts';
-import { CANNOT_START, findWarning, PATIENCE_MS } from '../operations/upgrade-status/step-state.ts';
+import { CANNOT_START, PATIENCE_MS } from '../operations/upgrade-status/step-state.ts';
 import { CliError, ExitCode } from '../util/exit-codes.ts';
 
 const MIN_RESTARTS = 3;
 /** The other pods of a small ensemble become unready within this time if one is replaced. */
 const SETTLING_MS = 120_000;
+/** An issuer may be slow, and the kubelet retries a mount after about one and two minutes. Helm waits for five. */
+const MOUNT_PATIENCE_MS = 150_000;
+const MISSING_OBJECT = /(secret|configmap) "[^"]+" not found|references non-existent/;
 
 /** A pod that is Pending or syncing may only need time. */
 function cannotStart({ status }: Pod): boolean {
@@ -89,10 +93,16 @@ export function createStuckPodDetector(session: Session, name: string): () => Pr
       const node = failedNodes.get(getName(pod));
       if (isReady(pod)) stuckSinceMs.delete(uid);
       const isNew = !isTerminating(pod) && !isOutdated(pod, release.sets);
-      if (node === undefined && !(isNew && cannotStart(pod))) continue;
+      const isOverdue =
+        isNew && checkedMs - Date.parse(pod.metadata.creationTimestamp) > MOUNT_PATIENCE_MS - PATIENCE_MS;
+      // Other mounts, such as that of a PVC which moves to another node, can take longer and still succeed.
+      const missingObjects = (isOverdue ? await findMountFailures(session, [pod]) : []).filter(
+        ({ message }) => MISSING_OBJECT.test(message),
+      );
+      if (node === undefined && missingObjects.length === 0 && !(isNew && cannotStart(pod))) continue;
       const sinceMs = stuckSinceMs.get(uid) ?? checkedMs;
       stuckSinceMs.set(uid, sinceMs);
-      const { cause, lines } = diagnosePod(session, pod, node);
+      const { cause, lines } = diagnosePod(session, pod, node, missingObjects);
       if (checkedMs - sinceMs < PATIENCE_MS || cause === undefined) continue;
       const next = node === undefined ? `For details, run: ${formatCommand(session, cause.next)}` : [];
       return new CliError(ExitCode.noAnswer, lines.concat(next).join('\n'));

@@ -71,7 +71,9 @@ export async function findEvictions(session: Session, pods: readonly Pod[]): Pro
   const result = await session.cluster
     .get(['events'], { fieldSelector: 'reason=Evicted', timeoutMs: OPTIONAL_CALL_TIMEOUT_MS })
     .catch(ignoreFailure);
-  return result?.events.toSorted((a, b) => a.lastTimestamp.localeCompare(b.lastTimestamp)) ?? [];
+  return (result?.events ?? [])
+    .filter(({ reason }) => reason === 'Evicted')
+    .toSorted((a, b) => a.lastTimestamp.localeCompare(b.lastTimestamp));
 }
 
 /** Anyone who can write to the termination log chooses its message. */
@@ -86,11 +88,21 @@ function summarize(message: string): string {
   return end > SUMMARY_LENGTH / 2 ? text.slice(0, end + 1) : escapeControlChars(text, SUMMARY_LENGTH);
 }
 
+function explainMountFailure(session: Session, message: string): string {
+  const [, volume = '', secret] = /volume "([^"]+)".* secret "([^"]+)" not found/.exec(message) ?? [];
+  if (secret === undefined) return message;
+  const advice = /tls|cert/.test(`${volume} ${secret}`)
+    ? `If cert-manager should issue it, check that cert-manager is running, and run: ${formatCommand(session, 'kubectl describe certificate')}`
+    : 'Create it, or correct its name.';
+  return `The Secret ${secret} does not exist. ${advice}`;
+}
+
+/** `events` are those of `findEvictions` and `findMountFailures`. */
 export function diagnosePod(
   session: Session,
   pod: Pod,
   failedNode?: string,
-  evictions: Resources['events'] = [],
+  events: Resources['events'] = [],
 ): PodDiagnosis {
   const name = getName(pod);
   const { status } = pod;
@@ -164,7 +176,11 @@ export function diagnosePod(
     const summary = isOutOfMemory || exit.message === '' ? '' : `: ${summarize(exit.message)}`;
     if (waiting || terminated) causes.push({ pod: name, cause: `${name} ${outcome}${summary}`, next });
   }
-  const eviction = evictions.findLast(({ involvedObject }) => involvedObject.name === name);
+  const ownEvents = events.filter(({ involvedObject }) => involvedObject.name === name);
+  const mountFailure = ownEvents.find(({ reason }) => reason === 'FailedMount');
+  if (mountFailure !== undefined)
+    addMessage(mountFailure.reason, explainMountFailure(session, mountFailure.message));
+  const eviction = ownEvents.findLast(({ reason }) => reason === 'Evicted');
   if (eviction !== undefined)
     details.push(`The pod was evicted at ${eviction.lastTimestamp}: ${quote(eviction.message)}`);
 

@@ -1,5 +1,6 @@
 /** Explains why a step of a managed upgrade has failed or cannot start, which the step may be unable to say itself. */
 import { escapeControlChars } from '../../util/escape.ts';
+import { listEvents } from '../cluster/events.ts';
 import { isControllerPod, isOutdated, UPGRADE_LABEL } from '../cluster/outdated-pods.ts';
 import {
   type Deployment,
@@ -9,7 +10,6 @@ import {
   isReady,
   type Job,
   type Pod,
-  type Resources,
   type StatefulSet,
 } from '../cluster/resources.ts';
 import type { Ensemble } from '../cluster/select-ensemble.ts';
@@ -59,22 +59,6 @@ function findNewest<T extends Step>(steps: readonly T[]): T | undefined {
 
 function isOwnedBy(job: Job, { metadata }: Pod): boolean {
   return metadata.ownerReferences.some(({ kind, name }) => kind === 'Job' && name === getName(job));
-}
-
-/** Returns the events of an object, oldest first. */
-async function listEvents({ cluster }: Session, name: string): Promise<Resources['events']> {
-  const result = await cluster
-    .get(['events'], { fieldSelector: `involvedObject.name=${name}`, timeoutMs: OPTIONAL_CALL_TIMEOUT_MS })
-    .catch(ignoreFailure);
-  return (result?.events ?? [])
-    .filter(({ involvedObject }) => involvedObject.name === name)
-    .toSorted((a, b) => a.lastTimestamp.localeCompare(b.lastTimestamp));
-}
-
-/** Returns the message of an object's last event, if that is a warning. */
-export async function findWarning(session: Session, name: string): Promise<string | undefined> {
-  const event = (await listEvents(session, name)).at(-1);
-  return event?.type === 'Warning' ? escapeControlChars(event.message) : undefined;
 }
 
 /** A Job deletes its pod at the deadline, and then only the events of that pod have the cause. */

@@ -1,5 +1,6 @@
 /** Runs `zk-entrypoint status` in the first pod that responds, and adds what only Kubernetes knows about the pods. */
 import * as v from 'valibot';
+import { findMountFailures } from '../../operations/cluster/events.ts';
 import { describeOutdatedPods } from '../../operations/cluster/outdated-pods.ts';
 import {
   diagnosePod,
@@ -124,8 +125,11 @@ async function printStatus(
     },
   );
   const failedNodes = await findFailedNodes(session, ensemble.pods);
-  const diagnose = (evictions?: Parameters<typeof diagnosePod>[3]) =>
-    ensemble.pods.map((pod) => diagnosePod(session, pod, failedNodes.get(getName(pod)), evictions));
+  const mountFailures = await findMountFailures(session, ensemble.pods);
+  const diagnose = (evictions: typeof mountFailures = []) =>
+    ensemble.pods.map((pod) =>
+      diagnosePod(session, pod, failedNodes.get(getName(pod)), [...mountFailures, ...evictions]),
+    );
   const describePods = async () =>
     formatPodReport(diagnose(await findEvictions(session, ensemble.pods)), [
       ...describeOutdatedPods(session, ensemble, ensemble.workloads),

@@ -45,6 +45,7 @@ it('describes each affected pod before the next step, and tells the member the c
   const eviction = {
     involvedObject: { name: 'zk-6' },
     lastTimestamp: '2026-01-31T03:00:00Z',
+    reason: 'Evicted',
     message: 'Low on disk. ',
   };
   cluster.objects.push({ kind: 'Event', metadata: { name: 'event' }, ...eviction });
@@ -159,4 +160,26 @@ it('says that the image is the cause if it lacks the program', async () => {
   cluster.answer = () => ({ ...failWith(1, ''), stdout: 'Degraded\n' });
   expect((await cluster.run('status')).output).toContain('its image is not a zk-entrypoint image');
   expect(readCauses(cluster)).toMatchObject([{ cause: 'the image of zk-0 is not a zk-entrypoint image' }]);
+});
+
+it.each([
+  [['FailedMount'], true],
+  [['FailedMount', 'Pulling'], false],
+])('names the Secret that a pod is still waiting for (events: %j)', async (reasons, isNamed) => {
+  const state = { waiting: { reason: 'ContainerCreating' } };
+  const cluster = createCluster({ ...UNREADY, phase: 'Pending', ...withContainer({ state }) });
+  for (const [index, reason] of reasons.entries())
+    cluster.objects.push({
+      kind: 'Event',
+      metadata: { name: reason },
+      involvedObject: { name: 'zk-0' },
+      lastTimestamp: `2026-02-01T00:00:0${index}Z`,
+      reason,
+      message: 'MountVolume.SetUp failed for volume "tls-client" : secret "zk-tls" not found',
+    });
+  const { output } = await cluster.run('status');
+  expect(
+    /Secret zk-tls does not exist.*cert-manager.*kubectl describe certificate/s.test(output),
+    output,
+  ).toBe(isNamed);
 });
