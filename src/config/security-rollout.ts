@@ -15,6 +15,7 @@ export interface SecuritySteps {
 
 export type ConfiguredSteps = { readonly [Key in keyof SecuritySteps]-?: NonNullable<SecuritySteps[Key]> };
 
+export const TLS_STEPS_PAGE = 'docs/security.md#from-plain-text-to-tls';
 const TLS_STEPS = ['plain', 'accept', 'both', 'tls'] as const;
 const SASL_STEPS = ['off', 'accept', 'both', 'require'] as const;
 
@@ -28,11 +29,13 @@ export const SECURITY_ROLLOUTS = {
     steps: TLS_STEPS as readonly string[],
     variable: 'ZK_QUORUM_TLS',
     code: 'ZK-TLS-017',
+    page: TLS_STEPS_PAGE,
   },
   quorumLogin: {
     steps: SASL_STEPS as readonly string[],
     variable: 'ZK_QUORUM_LOGIN',
     code: 'ZK-LOGIN-003',
+    page: 'docs/security.md#enable-sasl-on-a-running-ensemble',
   },
 } as const;
 /** The security feature that is being rolled out: quorum TLS or quorum SASL authentication. */
@@ -88,7 +91,7 @@ export function* validateSecuritySteps(
 ): Generator<Finding> {
   if (voterCount < 2) return;
   for (const rollout of ['quorumTls', 'quorumLogin'] as const) {
-    const { code, variable: subject, steps } = SECURITY_ROLLOUTS[rollout];
+    const { code, variable: subject, steps, page } = SECURITY_ROLLOUTS[rollout];
     const step = configuredSteps[rollout];
     const previousStep = previousSteps?.[rollout];
     const getNextStepFrom = (fromStep: string) =>
@@ -114,7 +117,7 @@ export function* validateSecuritySteps(
       yield createFinding(code, {
         subject,
         problem: `the value is ${step}, but ${incompatiblePeerSteps.length} of the ${voterCount - 1} other voters are still at ${peerStep}, so this member could not connect to them`,
-        remedy: `roll out ${getNextStepFrom(peerStep)} to all members first`,
+        remedy: `roll out ${getNextStepFrom(peerStep)} to all members first (${page})`,
       });
   }
 }

@@ -43,6 +43,7 @@ import { pluralize } from '../../util/units.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { buildResolveOptions, loadLocalConfig } from '../load-config.ts';
 import { print, printJson, printWrappedLines } from '../output.ts';
+import { checkPendingCertificates } from '../pending-certificates.ts';
 
 /** The findings because of which a member waits before it starts its server. */
 const WAIT_REASONS: Partial<Record<Finding['code'], string>> = {
@@ -187,6 +188,7 @@ async function checkLocalMachine(
   const shouldCheckJava = !isSupervisorRunning && !config.distribution.assumed;
   if (shouldCheckJava) await checkJvmFlags(config, resolution);
   const appliesToStart = (finding: Finding) => !(hasDroppedRoot && isFixedByChown(finding, config.settings));
+  if (isStandIn) await checkPendingCertificates(config, resolution.findingStore);
   if (isStandIn) resolution.findingStore.report((await checkStandIn(config)).filter(appliesToStart));
   else await checkVolumeAndPeers(config, resolution, appliesToStart);
   return shouldCheckJava ? checkJavaExecutable(config.input.java) : undefined;
