@@ -54,3 +54,10 @@ describe.each([
     }
   });
 });
+
+it('--with-backup also builds the image whose name the chart derives', async () => {
+  const flags = ['--engine=docker', '--dry-run', '--with-backup', '--tag=team/zk:1'];
+  const { stdout } = await execa(join(scripts, 'build-image'), flags);
+  expect(stdout).toContain('-t team/zk:1-backup image/backup');
+  expect(stdout).toContain('-t team/zk:1 .');
+});
