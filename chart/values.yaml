@@ -17,7 +17,7 @@ parentKeys: []
 global: {}
 # Replaces the chart name `zookeeper` in object names.
 nameOverride: ""
-# The name of the StatefulSet and of the client Service. The default is `<release>-zookeeper`.
+# The name of the StatefulSet and of the client Service, evaluated as a template. The default is `<release>-zookeeper`.
 fullnameOverride: ""
 # The DNS domain of the cluster.
 clusterDomain: cluster.local
@@ -125,6 +125,14 @@ upgradeCheck:
   # Annotations for those pods. Only the pod of this Job also gets the members' `podAnnotations`, which these override.
   # schema: {type: object, additionalProperties: {type: string}}
   podAnnotations: {}
+sanity:
+  # Whether `helm test` runs `zk-entrypoint sanity`. The chart omits the test if the values show that it cannot connect, as
+  # with mandatory Kerberos.
+  enabled: true
+  # The znode that the test writes. The default is `/hello`. If an ACL forbids that one, the test only checks that each member
+  # can commit.
+  # schema: {pattern: "^(/.*)?$"}
+  path: ""
 
 ## ZooKeeper
 
@@ -394,7 +402,7 @@ backup:
   # Whether to take verified backups on a schedule. The alert ZooKeeperBackupOld then also fires if there is no backup.
   # See docs/backup.md.
   enabled: false
-  # The schedule, in cron format.
+  # The schedule, in cron format. The limit of the alert ZooKeeperBackupOld follows it.
   schedule: "17 3 * * *"
   # The time zone of the schedule, such as `Europe/Berlin`. The default is that of the kube-controller-manager.
   timeZone: ""
@@ -493,7 +501,7 @@ service:
   loadBalancerIP: ""
   # The load balancer implementation of the client Service and the per-member Services.
   loadBalancerClass: ""
-  # The CIDR ranges that may connect to the client Service's load balancer. They do not apply to `perMember`.
+  # The CIDR ranges that may connect to the load balancers, including those of `perMember`.
   # schema: {items: {type: string}}
   loadBalancerSourceRanges: []
   # The external traffic policy of a NodePort or LoadBalancer Service. `Local` preserves client source addresses.
@@ -530,8 +538,16 @@ service:
     # The type of the per-member Services, if `enabled` is true.
     # schema: {enum: [LoadBalancer, NodePort, ClusterIP]}
     type: LoadBalancer
+    # The CIDR ranges that may connect to the per-member load balancers. The default is `service.loadBalancerSourceRanges`,
+    # unless `annotations` has source ranges.
+    # schema: {items: {type: string}}
+    loadBalancerSourceRanges: []
+    # The external traffic policy of the per-member Services. For load balancers, the default is
+    # `service.externalTrafficPolicy`.
+    # schema: {enum: ["", Cluster, Local]}
+    externalTrafficPolicy: ""
     # Annotations for the per-member Services, evaluated as templates in which `{{ .member }}` is the pod name. Example:
-    # `external-dns.alpha.kubernetes.io/hostname: "{{ .member }}.example.org"`.
+    # `external-dns.alpha.kubernetes.io/hostname: "{{ .member }}.example.org"`. They do not inherit `service.annotations`.
     # schema: {type: object, additionalProperties: {type: string}}
     annotations: {}
 networkPolicy:
@@ -545,10 +561,14 @@ networkPolicy:
   # Labels of the namespaces whose pods may connect as clients. It requires `allowExternal: false`.
   # schema: {type: object, additionalProperties: {type: string}}
   ingressNSMatchLabels: {}
-  # Labels that the client pods in those namespaces must have.
+  # Labels that the client pods in those namespaces must have. Without `ingressNSMatchLabels`, they match in every namespace.
   # schema: {type: object, additionalProperties: {type: string}}
   ingressNSPodMatchLabels: {}
-  # Additional ingress rules.
+  # Who may reach the health port and `metrics.ports`, as the `from` list of a NetworkPolicy. The members and the chart's own
+  # pods always may, so `[]` admits only those. By default, everyone may.
+  # schema: {type: [array, "null"], items: {type: object}}
+  healthFrom: null
+  # Additional ingress rules. They can only admit more sources.
   # schema: {items: {type: object}}
   extraIngress: []
   # Additional egress rules. They require `allowExternalEgress: false`. With `rbac.create`, `markDeadPods` or managed
@@ -665,19 +685,40 @@ tls:
     # schema: {minLength: 1}
     key: ca.crt
   certManager:
-    # Whether to create a cert-manager Certificate that all members share.
+    # Whether cert-manager issues the certificates for which no `existingSecret` is set.
     enabled: false
-    # The issuer of the Certificate. Set `name`, and also `kind` and `group` if it is not an Issuer in the release
-    # namespace.
+    # Whether to create one private CA for the members and another for the clients. They last 20 years, and `helm uninstall`
+    # keeps them.
+    createIssuers: false
+    # Your own issuer. With `createIssuers`, it replaces only the clients' CA. Set `name`, and also `kind` and `group` if it is
+    # not an Issuer in the release namespace.
     # schema: {type: object, additionalProperties: false, properties: {name: {type: string}, kind: {type: string}, group: {type: string}}}
     issuerRef: {}
-    # The lifetime of the certificate, such as `2160h`.
+    # The names of applications. Each gets the Secret `<fullname>-client-<name>`, with its name as the common name. Removing a
+    # name does not revoke its certificate.
+    # schema: {uniqueItems: true, items: {type: string, maxLength: 64, pattern: '^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$'}}
+    clients: []
+    # The common name of the members' certificates, evaluated as a template. SelfSigned issuers and many others need one. The
+    # default is `<fullname>` with `createIssuers`, and otherwise none.
+    commonName: ""
+    # Further fields of the members' and applications' subjects, such as `{ organizations: [Example] }`. ACLs name the whole
+    # subject, so a later change locks applications out of their znodes.
+    # schema: {type: object, additionalProperties: false, properties: {organizations: &names {type: array, items: {type: string}}, organizationalUnits: *names, countries: *names, provinces: *names, localities: *names, streetAddresses: *names, postalCodes: *names, serialNumber: {type: string}}}
+    subject: {}
+    privateKey:
+      # The key algorithm of the members' and applications' certificates.
+      # schema: {enum: [ECDSA, RSA]}
+      algorithm: ECDSA
+      # The key size in bits. The default is 256 for ECDSA, and 2048 for RSA.
+      # schema: {type: [integer, "null"], enum: [256, 384, 521, 2048, 3072, 4096, 8192]}
+      size: null
+    # The lifetime of the members' and applications' certificates, such as `720h`. The default is 90 days.
     # schema: {pattern: "^([0-9]+h)?$"}
     duration: ""
-    # How long before expiry the certificate is renewed, such as `360h`.
+    # How long before expiry they are renewed, such as `360h`. The default is a third of the lifetime.
     # schema: {pattern: "^([0-9]+h)?$"}
     renewBefore: ""
-    # Additional DNS names for the certificate.
+    # Additional DNS names for the certificate that clients see.
     # schema: {items: {type: string}}
     extraDnsNames: []
 
@@ -687,7 +728,7 @@ auth:
   client:
     # Whether to enable SASL authentication for clients, with passwords or Kerberos.
     enabled: false
-    # Whether to reject clients that do not authenticate.
+    # Whether to reject clients that do not authenticate. It applies only if `enabled` is true.
     required: true
     # A Secret with the client users, one `user:password` per line. `helm test` authenticates as the first user.
     existingSecret: ""
@@ -721,7 +762,7 @@ auth:
     # The Kerberos principal of each member. `_HOST` is replaced with the member's host name.
     # schema: {pattern: "^[A-Za-z0-9._-]+/[A-Za-z0-9._-]+(@[A-Za-z0-9._-]+)?$"}
     principal: zookeeper/_HOST
-    # A ConfigMap with `krb5.conf`. The default is the file in the image.
+    # A ConfigMap with `krb5.conf`. The image has none, so set this unless you mount one at `/etc/krb5.conf`.
     configMapName: ""
   peers:
     # A Secret with the shared peer key, which members use to sign their responses to each other on the health port.
@@ -732,6 +773,6 @@ auth:
     # Whether unsigned responses from members are accepted (`want`, for rolling out the key) or rejected (`need`).
     # schema: {enum: [want, need]}
     mode: need
-  # The SASL user that bypasses the ACLs of all znodes.
-  # schema: {pattern: "^([A-Za-z0-9][A-Za-z0-9._-]{0,63})?$"}
+  # The SASL user that bypasses the ACLs of all znodes. With Kerberos, give the full principal, such as `ops@EXAMPLE.COM`.
+  # schema: {pattern: "^([A-Za-z0-9][A-Za-z0-9._$-]{0,63}(/[A-Za-z0-9._-]+)?(@[A-Za-z0-9._-]+)?)?$"}
   superUser: ""

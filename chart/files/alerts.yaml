@@ -219,7 +219,7 @@
     action: 'Restart the leader at a quiet time. Otherwise it starts an election when the zxids run out.'
     runbook_url: docs/runbook.md#zookeeperzxidrollover
 - alert: ZooKeeperCertificateEnds
-  expr: 'zk_entrypoint_certificate_expiry_timestamp_seconds{MEMBERS} - time() < 14 * 86400'
+  expr: 'zk_entrypoint_certificate_expiry_timestamp_seconds{MEMBERS} - time() < 14 * 86400 unless zk_entrypoint_certificate_expiry_timestamp_seconds{MEMBERS} - time() > zk_entrypoint_certificate_lifetime_seconds{MEMBERS} / 4'
   labels: { severity: warning }
   annotations:
     summary: 'The certificate in {{ $labels.certificate }} on {{ or $labels.pod $labels.instance }} expires in {{ $value | humanizeDuration }}'
@@ -227,7 +227,7 @@
     action: 'Renew the certificate. With cert-manager, check the Certificate resource of this member.'
     runbook_url: docs/runbook.md#zookeepercertificateends
 - alert: ZooKeeperBackupOld
-  expr: 'time() - (max by (namespace, job) (last_over_time(zk_entrypoint_backup_timestamp_seconds{MEMBERS}[7d])) or min by (namespace, job) (last_over_time(zk_entrypoint_backup_expected_since_timestamp_seconds{MEMBERS}[1d]))) > 2 * 86400'
+  expr: 'time() - (max by (namespace, job) (last_over_time(zk_entrypoint_backup_timestamp_seconds{MEMBERS}[7d])) or min by (namespace, job) (last_over_time(zk_entrypoint_backup_expected_since_timestamp_seconds{MEMBERS}[1d]))) > 48 * 3600'
   for: 10m
   labels: { severity: warning }
   annotations:

@@ -45,13 +45,13 @@
 - { path: namespaceOverride, use: "`helm --namespace`" }
 - { path: diagnosticMode, key: enabled, use: "`kubectl debug`" }
 - { path: auth.enabled, use: "`auth.client.enabled`" }
-- { path: auth.clientUser, use: "`auth.quorum`, which authenticates members" }
-- { path: auth.clientPassword, use: "`auth.quorum`, which authenticates members" }
+- { path: auth.clientUser, use: "the first entry in the Secret `auth.client.existingSecret`" }
+- { path: auth.clientPassword, use: "the first entry in the Secret `auth.client.existingSecret`" }
 - { path: auth.serverUsers, use: "entries in the Secret `auth.client.existingSecret`" }
 - { path: auth.serverPasswords, use: "entries in the Secret `auth.client.existingSecret`" }
 - { path: auth.existingSecret, use: "`auth.client.existingSecret`" }
-- { path: auth.client.clientUser, use: "`auth.quorum`, which authenticates members" }
-- { path: auth.client.clientPassword, use: "`auth.quorum`, which authenticates members" }
+- { path: auth.client.clientUser, use: "the first entry in the Secret `auth.client.existingSecret`" }
+- { path: auth.client.clientPassword, use: "the first entry in the Secret `auth.client.existingSecret`" }
 - { path: auth.client.serverUsers, use: "entries in the Secret `auth.client.existingSecret`" }
 - { path: auth.client.serverPasswords, use: "entries in the Secret `auth.client.existingSecret`" }
 - { path: auth.quorum.learnerUser, use: "`auth.quorum.user`" }
@@ -152,7 +152,7 @@
 - {
     path: allowAnonymousLogin,
     was: any,
-    use: "`auth.client.required`, which rejects unauthenticated clients",
+    use: "`auth.client.enabled`, which by default rejects unauthenticated clients",
   }
 - { path: podDisruptionBudget.maxUnavailable, is: pdb.maxUnavailable }
 - { path: securityContext.enabled, was: true, is: podSecurityContext.enabled }

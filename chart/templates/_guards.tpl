@@ -88,14 +88,7 @@
 {{- $problems = append $problems (printf "tls.%s.existingSecret has no effect without tls.%s.enabled" $side $side) }}
 {{- end }}
 {{- end }}
-{{- if $values.tls.certManager.enabled }}
-{{- if not $values.tls.certManager.issuerRef.name }}
-{{- $problems = append $problems "tls.certManager.issuerRef.name is not set: set it to the name of your Issuer or ClusterIssuer" }}
-{{- end }}
-{{- if not (or (and $values.tls.client.enabled (not $values.tls.client.existingSecret)) (and $values.tls.quorum.enabled (not $values.tls.quorum.existingSecret))) }}
-{{- $problems = append $problems "tls.certManager.enabled has no effect: neither tls.client nor tls.quorum uses its certificate" }}
-{{- end }}
-{{- end }}
+{{- $problems = concat $problems (include "zk-entrypoint.describeCertManagerProblems" . | splitList "\n" | compact) }}
 {{- if and (ne $values.tls.quorum.mode "tls") (not $values.tls.quorum.enabled) }}
 {{- $problems = append $problems "tls.quorum.mode has no effect without tls.quorum.enabled" }}
 {{- end }}

@@ -5,6 +5,9 @@
 {{- $chart := .Values.nameOverride | default .Chart.Name }}
 {{- $defaultName := ternary .Release.Name (printf "%s-%s" .Release.Name $chart) (contains $chart .Release.Name) }}
 {{- $name := .Values.fullnameOverride | default $defaultName }}
+{{- if contains "{{" $name }}
+{{- $name = tpl $name . }}
+{{- end }}
 {{- if gt (len $name) 43 }}
 {{- fail (printf "the name %s has %d characters, but the maximum is 43: set fullnameOverride to a shorter name" $name (len $name)) }}
 {{- end }}

@@ -36,6 +36,14 @@
 {{- end }}
 {{- end }}
 
+{{- /* The source ranges of the per-member load balancers, as a JSON list. Inherited ones would override those in an annotation. */}}
+{{- define "zk-entrypoint.memberSourceRanges" -}}
+{{- with .Values.service }}
+{{- $hasAnnotation := regexMatch "source-ranges|allowed-ip-ranges" (keys .perMember.annotations | join " ") }}
+{{- .perMember.loadBalancerSourceRanges | default (ternary list .loadBalancerSourceRanges $hasAnnotation) | toJson }}
+{{- end }}
+{{- end }}
+
 {{- /* Returns `true` if clients in the cluster use the per-member Services. */}}
 {{- define "zk-entrypoint.hasInternalMemberServices" -}}
 {{- if or .Values.service.perMember.internal (eq (include "zk-entrypoint.memberServiceType" .) "ClusterIP") }}true{{ end }}

@@ -228,7 +228,7 @@ ssl.quorum.clientHostnameVerification=false
     defaultMode: 288
     sources:
       - secret:
-          name: {{ include "zk-entrypoint.tlsSecret" (dict "root" $ "tls" $tls) }}
+          name: {{ include "zk-entrypoint.tlsSecret" (dict "root" $ "side" $side) }}
           {{- if and (or $store $trust) (not (include "zk-entrypoint.isJavaStore" $tls)) }}
           items:
             {{- if $store }}
@@ -371,9 +371,4 @@ ZK_RESTORE_FROM ZK_RESTORE_AT{{ if eq .Values.membership "dynamic" }} ZK_REPLICA
 {{- range $env }}
 - {{ toJson . }}
 {{- end }}
-{{- end }}
-
-{{- /* The name of the Secret for client or quorum TLS. Arguments: root, tls. */}}
-{{- define "zk-entrypoint.tlsSecret" -}}
-{{ .tls.existingSecret | default (printf "%s-tls" (include "zookeeper.fullname" .root)) }}
 {{- end }}

@@ -43,8 +43,14 @@
 {{- $_ := set $needed "fullnameOverride" .live.metadata.name }}
 {{- end }}
 {{- $_ := set $needed "dataLogDir" (get $env "ZOO_DATA_LOG_DIR" | default "/var/lib/zookeeper/data") }}
+{{- $keptVariables := list }}
+{{- range $values.extraEnvVars }}
+{{- $keptVariables = append $keptVariables .name }}
+{{- end }}
 {{- range $variable, $path := dict "ZOO_ENABLE_AUTH" "auth.client" "ZOO_ENABLE_QUORUM_AUTH" "auth.quorum" "ZOO_TLS_CLIENT_ENABLE" "tls.client" "ZOO_TLS_QUORUM_ENABLE" "tls.quorum" }}
+{{- if not (and (hasPrefix "auth." $path) (has $variable $keptVariables)) }}
 {{- $_ := set $needed (print $path ".enabled") (has (get $env $variable) (list "yes" "true")) }}
+{{- end }}
 {{- end }}
 {{- /* Bitnami's image also accepts clients that do not authenticate. */}}
 {{- if get $needed "auth.client.enabled" }}

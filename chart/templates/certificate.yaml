@@ -1,43 +1,54 @@
 {{- $_ := include "zk-entrypoint.applyBitnamiValues" . }}
-{{- with .Values.tls.certManager }}
-{{- if .enabled }}
-{{- $name := include "zookeeper.fullname" $ }}
-{{- $namespace := $.Release.Namespace }}
-apiVersion: cert-manager.io/v1
-kind: Certificate
-metadata:
-  {{- include "zk-entrypoint.metadata" (dict "root" $ "name" (printf "%s-tls" $name)) | trim | nindent 2 }}
-spec:
-  secretName: {{ $name }}-tls
-  issuerRef:
-    {{- toYaml .issuerRef | nindent 4 }}
-  {{- with .duration }}
-  duration: {{ . }}
-  {{- end }}
-  {{- with .renewBefore }}
-  renewBefore: {{ . }}
-  {{- end }}
-  # Every renewal generates a new ECDSA key. Other key algorithms work too.
-  privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Always }
-  # Each member acts as both TLS server and TLS client.
-  usages: [digital signature, server auth, client auth]
-  dnsNames:
-    - "*.{{ include "zk-entrypoint.domain" $ }}"
-    {{- $services := list $name }}
-    {{- if include "zk-entrypoint.hasInternalMemberServices" $ }}
-    {{- /* With spare names, a new member need not wait until the certificate is issued again. */}}
-    {{- range until (int (max 9 $.Values.replicaCount)) }}
-    {{- $services = append $services (printf "%s-%d" $name .) }}
-    {{- end }}
-    {{- end }}
-    {{- range $services }}
-    - {{ . }}
-    - {{ . }}.{{ $namespace }}
-    - {{ . }}.{{ $namespace }}.svc
-    - {{ . }}.{{ $namespace }}.svc.{{ $.Values.clusterDomain }}
-    {{- end }}
-    {{- with .extraDnsNames }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+{{- $values := .Values.tls.certManager }}
+{{- if $values.enabled }}
+{{- $name := include "zookeeper.fullname" . }}
+{{- $server := dict "root" . "issuerRef" $values.issuerRef "commonName" (include "zk-entrypoint.commonName" .) }}
+{{- $_ := set $server "dnsNames" (include "zk-entrypoint.serverNames" . | fromYamlArray) }}
+{{- $certificates := list }}
+{{- $authorities := list }}
+
+{{- if not $values.createIssuers }}
+{{- $certificates = append $certificates (set $server "name" (print $name "-tls")) }}
+{{- else }}
+{{- $client := dict "root" . "side" "client" }}
+{{- if include "zk-entrypoint.usesCertManager" $client }}
+{{- if not $values.issuerRef }}
+{{- $authorities = append $authorities (print $name "-clients-ca") }}
+{{- $_ := set $server "issuerRef" (dict "name" (last $authorities)) }}
+{{- end }}
+{{- $certificates = append $certificates (set $server "name" (include "zk-entrypoint.tlsSecret" $client)) }}
+{{- end }}
+{{- $quorum := dict "root" . "side" "quorum" }}
+{{- if include "zk-entrypoint.usesCertManager" $quorum }}
+{{- $authorities = append $authorities (print $name "-quorum-ca") }}
+{{- $certificates = append $certificates (dict
+  "root" . "name" (include "zk-entrypoint.tlsSecret" $quorum) "issuerRef" (dict "name" (last $authorities))
+  "commonName" $server.commonName "dnsNames" (list (print "*." (include "zk-entrypoint.domain" .)))) }}
+{{- end }}
+{{- end }}
+{{- range $values.clients }}
+{{- $certificates = append $certificates (dict "root" $ "name" (print $name "-client-" .) "issuerRef" $server.issuerRef "commonName" .) }}
+{{- end }}
+
+{{- if $authorities }}
+---
+{{ include "zk-entrypoint.issuer" (dict "root" . "name" (print $name "-self-signed") "spec" (dict "selfSigned" dict)) }}
+{{- end }}
+{{- range $authorities }}
+---
+# A private CA. It outlasts the release, because cert-manager can be set to delete a Secret with its Certificate.
+{{ include "zk-entrypoint.certificateHead" (dict "root" $ "name" . "annotations" (include "zk-entrypoint.keepAnnotations" $ | fromYaml)) }}
+  issuerRef: { name: {{ $name }}-self-signed }
+  isCA: true
+  commonName: {{ . }}
+  # It lasts 20 years. A renewal keeps the key, so that copies of ca.crt stay valid.
+  duration: 175200h
+  privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Never }
+---
+{{ include "zk-entrypoint.issuer" (dict "root" $ "name" . "spec" (dict "ca" (dict "secretName" .))) }}
+{{- end }}
+{{- range $certificates }}
+---
+{{ include "zk-entrypoint.certificate" . }}
 {{- end }}
 {{- end }}

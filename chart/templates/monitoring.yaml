@@ -48,9 +48,7 @@ spec:
   groups:
     - name: {{ $name }}
       rules:
-        {{- $members := printf "namespace=\"%s\",job=\"%s\"" $.Release.Namespace $name }}
-        {{- $runbook := printf "runbook_url: %s#" (.runbookUrl | default "docs/runbook.md") }}
-        {{- $.Files.Get "files/alerts.yaml" | replace "MEMBERS" $members | replace "runbook_url: docs/runbook.md#" $runbook | nindent 8 }}
+        {{- include "zk-entrypoint.alerts" $ | nindent 8 }}
         {{- with .rules }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

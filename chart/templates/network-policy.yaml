@@ -24,6 +24,16 @@ spec:
         {{- range .Values.metrics.ports }}
         - { port: metrics-{{ int . }} }
         {{- end }}
+      {{- if kindIs "slice" .Values.networkPolicy.healthFrom }}
+      from:
+        # The check before an upgrade asks the members. The controller and the other Jobs use exec.
+        - podSelector:
+            matchLabels:
+              {{- include "zk-entrypoint.jobLabels" (dict "root" . "component" "check") | nindent 14 }}
+        {{- with .Values.networkPolicy.healthFrom }}
+        {{- include "zk-entrypoint.renderValue" (dict "root" $ "value" .) | nindent 8 }}
+        {{- end }}
+      {{- end }}
     - ports:
         {{- if not .Values.service.disableBaseClientPort }}
         - { port: client }

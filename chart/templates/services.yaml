@@ -76,6 +76,15 @@ spec:
   {{- if and $.Values.service.loadBalancerClass (eq $type "LoadBalancer") }}
   loadBalancerClass: {{ $.Values.service.loadBalancerClass }}
   {{- end }}
+  {{- with and (eq $type "LoadBalancer") (include "zk-entrypoint.memberSourceRanges" $ | fromJsonArray) }}
+  loadBalancerSourceRanges:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- /* Clients of a node port may use any node, which an inherited `Local` would end. */}}
+  {{- $inheritedPolicy := and (eq $type "LoadBalancer") $.Values.service.externalTrafficPolicy }}
+  {{- with and (ne $type "ClusterIP") ($.Values.service.perMember.externalTrafficPolicy | default $inheritedPolicy) }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   {{- include "zk-entrypoint.ipFamilies" $ }}
   selector:
     {{- $selector | nindent 4 }}

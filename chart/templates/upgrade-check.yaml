@@ -61,6 +61,18 @@ spec:
 {{- if $values.persistence.dataLogDir.enabled }}
 {{- $volumes = append $volumes (dict "name" "data-log" "emptyDir" dict) }}
 {{- end }}
+{{- /* cert-manager issues a Secret only after the upgrade that adds its Certificate. The check decides whether that is early enough. */}}
+{{- $issuedSides := list }}
+{{- range $volume := $volumes }}
+{{- $side := get (dict "tls-client" "client" "tls-quorum" "quorum") $volume.name }}
+{{- if and $side (not (has $side $issuedSides)) (include "zk-entrypoint.usesCertManager" (dict "root" $root "side" $side)) }}
+{{- $_ := set (first $volume.projected.sources).secret "optional" true }}
+{{- $issuedSides = append $issuedSides $side }}
+{{- end }}
+{{- end }}
+{{- with $issuedSides }}
+{{- $env = append $env (dict "name" "UPGRADE_ISSUES_CERTIFICATES" "value" (join "," .)) }}
+{{- end }}
 {{- $limits := (include "zk-entrypoint.resources" (dict "root" $root "resources" .resources) | fromYaml).limits | default dict }}
 # The pod has the host name of the first member, but no DNS record.
 hostname: {{ $pod }}

@@ -22,13 +22,20 @@ export function replaceRequiredText(text: string, search: string | RegExp, repla
 }
 
 function useRelease(text: string, { image, chartRepository, version }: Release): string {
-  return text
-    .replaceAll(' --set image.registry=registry.example', '')
-    .replaceAll(
-      /(helm (?:install|upgrade) zk) chart\b/g,
-      `$1 ${chartRepository}/zookeeper --version ${version}`,
-    )
-    .replaceAll(' zk-entrypoint:3.9', ` ${image}`);
+  return (
+    text
+      .replaceAll(' --set image.registry=registry.example', '')
+      // Helm cannot read a values file inside a packaged chart.
+      .replaceAll(
+        /^(helm install zk chart) -f chart\//gm,
+        `helm pull ${chartRepository}/zookeeper --version ${version} --untar\n$1 -f zookeeper/`,
+      )
+      .replaceAll(
+        /(helm (?:install|upgrade) zk) chart\b/g,
+        `$1 ${chartRepository}/zookeeper --version ${version}`,
+      )
+      .replaceAll(' zk-entrypoint:3.9', ` ${image}`)
+  );
 }
 
 export function rewriteProjectReadme(readme: string, release: Release): string {

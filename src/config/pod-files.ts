@@ -84,11 +84,15 @@ export function describeTlsDirectory(
 export function listCertificateExpiries({ stores }: PodFiles, input: TlsInput): CertificateExpiry[] {
   return listConfiguredStores(input).flatMap(({ key }) => {
     // Peers reject the server certificate as soon as any certificate in its chain expires.
-    const [expiresAtMs] = (stores.get(key)?.certificates ?? [])
-      .map(({ validTo }) => Date.parse(validTo))
-      .filter((ms) => !Number.isNaN(ms))
-      .toSorted((a, b) => a - b);
-    return expiresAtMs === undefined ? [] : [{ name: key, expiresAtMs }];
+    return (stores.get(key)?.certificates ?? [])
+      .map(({ validFrom, validTo }) => ({
+        name: key,
+        expiresAtMs: Date.parse(validTo),
+        lifetimeMs: Date.parse(validTo) - Date.parse(validFrom),
+      }))
+      .filter(({ expiresAtMs }) => !Number.isNaN(expiresAtMs))
+      .toSorted((a, b) => a.expiresAtMs - b.expiresAtMs)
+      .slice(0, 1);
   });
 }
 

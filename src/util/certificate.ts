@@ -17,4 +17,6 @@ export interface CertificateExpiry {
   /** The ZooKeeper property that configures the store, such as `ssl.keyStore` or `ssl.quorum.trustStore`. */
   readonly name: string;
   readonly expiresAtMs: number;
+  /** The length of the validity period of the certificate that expires then. */
+  readonly lifetimeMs: number;
 }

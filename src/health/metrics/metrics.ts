@@ -144,6 +144,13 @@ function buildSupervisorMetrics(state: SupervisorSnapshot): MetricFamily[] {
       certificateExpirySamples,
       'Expiry time of a certificate, in Unix time.',
     ],
+    zk_entrypoint_certificate_lifetime_seconds: [
+      state.certificates?.map(({ name, lifetimeMs }) => ({
+        labels: { certificate: name },
+        value: lifetimeMs / 1_000,
+      })),
+      'Length of the validity period of a certificate.',
+    ],
   });
 }
 

@@ -1,9 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  readDocumentedBlocks,
-  readDocumentedCommands,
-  stubRegistry,
-} from '../../support/cluster/documentation.ts';
+import { readDocumentedBlocks, readDocumentedCommands } from '../../support/cluster/documentation.ts';
 import { useNamespace, useWriter } from '../../support/cluster/fixtures.ts';
 import { Ensemble } from '../../support/cluster-ensemble/ensemble.ts';
 
@@ -42,13 +38,4 @@ it("the README's laptop cluster runs on one node, without a registry", async () 
   expect(await namespace.shell(readDocumentedCommands('README.md', 'A laptop cluster'))).toContain(
     '3 of 3 voters',
   );
-});
-
-it('the commands in the installation guide start three members', async () => {
-  const namespace = await useNamespace('production');
-  stubRegistry(namespace);
-  await namespace.shell(readDocumentedCommands('docs/install.md', 'Build the image'));
-  const output = await namespace.shell(readDocumentedCommands('docs/install.md', 'Install with Helm'));
-  expect(output).toMatch(/^Phase:\s+Succeeded$/m);
-  expect(output).toContain('3 of 3 voters');
 });

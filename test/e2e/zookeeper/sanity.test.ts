@@ -47,7 +47,7 @@ describe.runIf(supportsPemTls(getTestZooKeeperVersion()))('with TLS', () => {
     expect(await sanity({ ZK_SECURE_CLIENT_PORT: String(await findClosedPort()) })).toMatchObject({
       exitCode: 69,
     });
-    await expect.poll(sanity).toEqual({ exitCode: 0, notTested: [] });
+    await expect.poll(() => sanity()).toEqual({ exitCode: 0, notTested: [] });
   });
 
   it("passes in the pod of helm test without a plaintext port, even if the certificate has only a Service's name", async () => {

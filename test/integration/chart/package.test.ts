@@ -106,6 +106,11 @@ describe.skipIf(HELM_PATH === '')('the Helm chart', () => {
       '',
       ['kubectl zk status zoo-zookeeper -n shop', 'set managedUpgrades.enabled=true'],
     ],
+    [
+      'how to reach the observers',
+      'service.perMember.internal=true,observers.replicaCount=1',
+      ['observers:\n  zoo-zookeeper.shop.svc.cluster.local:2181'],
+    ],
     ['how to change a managed ensemble', 'managedUpgrades.enabled=true', ['edit the values and upgrade']],
     ['that data is lost without a volume', 'persistence.enabled=false', ['WARNING: persistence.enabled']],
     [

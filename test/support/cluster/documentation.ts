@@ -19,14 +19,15 @@ export function readDocumentedBlocks(page: string, heading: string, language = '
 }
 
 /**
- * Installs stubs for the two documented commands that need a registry: `scripts/build-image --tag NAME` and
- * `docker push NAME`. The nodes already have the image, so nothing is built or pushed. The `docker` stub
- * fails unless both commands use the same NAME. The pods start only if the nodes have the image under that
- * NAME.
+ * Installs stubs for the documented commands that need a registry. The nodes already have the images, so nothing is built or
+ * pushed. The `docker` stub fails unless it gets a name that the build has produced.
  */
 export function stubRegistry(namespace: Namespace): void {
   const writeScript = (path: string, body: string) =>
     namespace.writeFile(path, `#!/bin/sh\n${body}\n`, 0o755);
-  writeScript('scripts/build-image', '[ "$1" = --tag ] && echo "$2" >built-image');
-  writeScript('bin/docker', '[ "$1" = push ] && [ "$2" = "$(cat built-image)" ]');
+  writeScript(
+    'scripts/build-image',
+    '[ "$1 $2" = "--with-backup --tag" ] && printf "%s\\n" "$3" "$3-backup" >built-images',
+  );
+  writeScript('bin/docker', '[ "$1" = push ] && grep -qxF "$2" built-images');
 }

@@ -41,8 +41,16 @@ describe('certificate expiry metrics', () => {
       },
     };
     expect(await resolveExpiryTimes(stores)).toEqual([
-      { name: 'ssl.keyStore', expiresAtMs: Date.UTC(2030, 0, 1) },
-      { name: 'ssl.trustStore', expiresAtMs: Date.UTC(2035, 0, 1) },
+      {
+        name: 'ssl.keyStore',
+        expiresAtMs: Date.UTC(2030, 0, 1),
+        lifetimeMs: Date.UTC(2030) - Date.UTC(2020),
+      },
+      {
+        name: 'ssl.trustStore',
+        expiresAtMs: Date.UTC(2035, 0, 1),
+        lifetimeMs: Date.UTC(2035) - Date.UTC(2020),
+      },
     ]);
   });
 

@@ -16,7 +16,9 @@ export function renderFullScrape(metricNames: SupervisorSnapshot['metricNames'] 
     zone: 'west-1a',
     configuredVoters: 3,
     dataVerdict: { result: 'same', basis: 'digest' },
-    certificates: [{ name: 'ssl.quorum.keyStore', expiresAtMs: SERVING_SUPERVISOR.nowMs }],
+    certificates: [
+      { name: 'ssl.quorum.keyStore', expiresAtMs: SERVING_SUPERVISOR.nowMs, lifetimeMs: 3_600_000 },
+    ],
     runtimeMetrics: () => [
       ...buildJvmMetrics({
         counters: parsePerfData(encodePerfData(serialCounters)),

@@ -1,9 +1,13 @@
-# Add this to your overlay to set the Issuer and to insert the namespace into the DNS names:
+# Add this to your overlay to set the Issuer and the subject, and to insert the namespace into the DNS names. SelfSigned
+# issuers and many others need a common name. It has no default, because the policy of an existing issuer may deny it.
 #
 #   patches:
 #     - target: { kind: Certificate, name: zk }
 #       patch: |
 #         - { op: replace, path: /spec/issuerRef, value: { kind: ClusterIssuer, name: my-issuer } }
+#         - { op: add, path: /spec/commonName, value: zk-client }
+#         # Only if the issuer requires RSA:
+#         - { op: replace, path: /spec/privateKey, value: { algorithm: RSA, size: 2048, rotationPolicy: Always } }
 #   replacements:
 #     - source: { kind: Service, name: zk-headless, fieldPath: metadata.namespace }
 #       targets:

@@ -147,7 +147,7 @@ describe('supervisor metrics', () => {
   const text = formatMetricsResponse({
     ...createRouteInput({
       withoutQuorumSinceMs: 1_700_000_018_000,
-      certificates: [{ name: 'ssl.keyStore', expiresAtMs: 1_800_000_000_000 }],
+      certificates: [{ name: 'ssl.keyStore', expiresAtMs: 1_800_000_000_000, lifetimeMs: 3_600_000 }],
       findings: [{ code: 'X', severity: 'warning', subject: 's', problem: 'p', remedy: 'r' }],
     }),
     counters: {
@@ -168,6 +168,7 @@ describe('supervisor metrics', () => {
     'zk_entrypoint_findings{severity="warning"} 1',
     'zk_entrypoint_findings{severity="error"} 0',
     'zk_entrypoint_certificate_expiry_timestamp_seconds{certificate="ssl.keyStore"} 1800000000',
+    'zk_entrypoint_certificate_lifetime_seconds{certificate="ssl.keyStore"} 3600',
     'zk_entrypoint_request_duration_seconds_count{probe="livez",result="ok"} 3',
     'zk_entrypoint_request_duration_seconds_sum{probe="livez",result="ok"} 0.006',
     'zk_entrypoint_exchange_duration_seconds_count{word="ruok",ending="timeout"} 1',

@@ -1,0 +1,87 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { extractObjects, type KubernetesObject } from '../../../src/manifest/objects/objects.ts';
+import { valueAt } from '../../../src/manifest/objects/yaml-value.ts';
+import { CHART_PATH, HELM_PATH, runHelm, tryRenderChart } from '../../support/helm.ts';
+import { createParentChart } from '../../support/parent-chart.ts';
+import { checkManifestDocuments, parseYamlDocuments } from '../../unit/manifest/manifests.ts';
+
+const FILE = join(CHART_PATH, 'values-production.yaml');
+const WITH_APP = '--set=tls.certManager.clients={app}';
+
+async function render(release: string, ...flags: string[]) {
+  const { exitCode, stdout, stderr } = await runHelm('template', release, CHART_PATH, '-f', FILE, ...flags);
+  if (exitCode !== 0) throw new Error(stderr);
+  return extractObjects(parseYamlDocuments(stdout));
+}
+
+const listNames = (objects: KubernetesObject[]) => objects.map(({ kind, name }) => `${kind}/${name}`);
+const listIssuers = (objects: KubernetesObject[]) =>
+  Object.fromEntries(
+    objects
+      .filter(({ kind }) => kind === 'Certificate')
+      .map(({ name, tree }) => [name, valueAt(tree, 'spec', 'issuerRef', 'name')]),
+  );
+
+describe.skipIf(HELM_PATH === '')('the production values', () => {
+  it('pass the manifest check without a finding', async () => {
+    const results = await checkManifestDocuments((await render('zk')).map(({ tree }) => tree));
+    expect(results.map(({ findings }) => findings)).toEqual([[]]);
+  });
+
+  it("keep the members' CA apart from the clients' issuer", async () => {
+    const members = { 'zk-quorum-ca': 'zk-self-signed', 'zk-quorum-tls': 'zk-quorum-ca' };
+    expect(listIssuers(await render('zk', WITH_APP))).toEqual({
+      ...members,
+      'zk-clients-ca': 'zk-self-signed',
+      'zk-server-tls': 'zk-clients-ca',
+      'zk-client-app': 'zk-clients-ca',
+    });
+    expect(listIssuers(await render('zk', WITH_APP, '--set=tls.certManager.issuerRef.name=company'))).toEqual(
+      {
+        ...members,
+        'zk-server-tls': 'company',
+        'zk-client-app': 'company',
+      },
+    );
+  });
+
+  it('add only a Certificate for an application', async () => {
+    const before = (await render('zk')).map(({ tree }) => JSON.stringify(tree));
+    const changed = (await render('zk', WITH_APP)).filter(
+      ({ tree }) => !before.includes(JSON.stringify(tree)),
+    );
+    expect(listNames(changed)).toEqual(['Certificate/zk-client-app']);
+  });
+
+  it('give two releases no common object', async () => {
+    const first = listNames(await render('zk', WITH_APP));
+    expect(listNames(await render('orders', WITH_APP)).filter((name) => first.includes(name))).toEqual([]);
+  });
+
+  it('work in a parent chart', async () => {
+    const zookeeper = { ...parse(readFileSync(FILE, 'utf8')), fullnameOverride: '' };
+    const { stdout, stderr } = await tryRenderChart({}, { chartPath: createParentChart({ zookeeper }) });
+    expect(stdout, stderr).toContain('secretName: zoo-zookeeper-quorum-tls');
+  });
+
+  it('work without cert-manager if the Secrets exist', async () => {
+    const flag =
+      '--set=tls.certManager.enabled=false,tls.client.existingSecret=a,tls.quorum.existingSecret=b';
+    expect(listNames(await render('zk', flag)).join()).not.toMatch(/Certificate|Issuer/);
+  });
+
+  it.each([
+    ['--api-versions=apps/v1/StatefulSet', 'cert-manager is not installed'],
+    ['--set=tls.certManager.clients={zk}', 'could not tell that application from the members'],
+    ['--set=tls.certManager.clients={My App}', 'pattern'],
+    [`${WITH_APP},tls.client.existingSecret=mine`, 'tls.certManager.clients requires'],
+    ['--set=tls.certManager.issuerRef.kind=ClusterIssuer', 'issuerRef.name is not set'],
+    ['--set=tls.certManager.privateKey.size=4096', 'does not fit the algorithm ECDSA'],
+    [`--set=tls.certManager.commonName=${'z'.repeat(65)}`, 'at most 64'],
+  ])('are refused with %s', async (flag, message) => {
+    await expect(render('zk', flag)).rejects.toThrow(message);
+  });
+});
