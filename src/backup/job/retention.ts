@@ -1,8 +1,9 @@
 /** Decides what the backup job stores and deletes, and which archive `latest` means. */
 import { formatEnsembleName } from '../../config/ensemble/ensemble-name.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import type { Manifest } from '../archive.ts';
 import { type Catalog, type StoredArchive, selectIdentified } from './catalog.ts';
-import { isSameOwner, type Lineage, type Owner, traceLineage } from './lineage.ts';
+import { isRestoredSince, isSameOwner, type Lineage, type Owner, traceLineage } from './lineage.ts';
 
 const toNames = (files: readonly { readonly name: string }[]) => files.map(({ name }) => name);
 
@@ -71,15 +72,44 @@ export function chooseFinalName({ archives, partials }: Catalog, upload: string)
   return isTaken ? upload.replace(/\.partial$/, '') : `${stem}.tar`;
 }
 
-/** Lists the files to delete once a new archive continues `line`. The new archive counts as one of `keep`. */
-export function listExpired({ archives }: Catalog, line: readonly StoredArchive[], keep: number): string[] {
+export const DAYS_KEPT_AFTER_RESTORE = 30;
+
+/**
+ * Lists the archives that a recent restore has superseded. They are needed if that restore was the wrong one. Only the
+ * first restore after an archive counts, so that repeated restores cannot fill the storage.
+ */
+export function listKeptAfterRestore(line: readonly StoredArchive[], next: Manifest): string[] {
+  const cutoffMs = Date.parse(next.takenAt) - DAYS_KEPT_AFTER_RESTORE * 86_400_000;
+  const names: string[] = [];
+  let successor = next;
+  let isRecent = false;
+  for (const { name, manifest } of line.toReversed()) {
+    if (successor.history?.origin === 'restore' && isRestoredSince(manifest, successor))
+      isRecent = Date.parse(successor.history.since) > cutoffMs;
+    if (isRecent) names.push(name);
+    if (manifest.history !== undefined) successor = manifest;
+  }
+  return names;
+}
+
+/** Lists the files to delete once the archive `next` continues `line`. It counts as one of `keep`. */
+export function listExpired(
+  { archives }: Catalog,
+  line: readonly StoredArchive[],
+  keep: number,
+  next: Manifest,
+): string[] {
   const dropNewest = (names: readonly string[]) => names.slice(0, Math.max(0, names.length - (keep - 1)));
   const stubs = toNames(archives.filter(({ content }) => content === 'stub'));
   // A stub expires like an archive, but never takes the place of one.
   const expiredStubs = dropNewest([...stubs, ...toNames(line)].toSorted()).filter((name) =>
     stubs.includes(name),
   );
-  return [...expiredStubs, ...dropNewest(toNames(line))];
+  // A member that has just synced may not know its history yet, and so not when the restore was.
+  const previous = line.at(-1)?.manifest;
+  if (previous !== undefined && next.history === undefined && isRestoredSince(previous, next)) return [];
+  const keptNames = new Set(listKeptAfterRestore(line, next));
+  return [...expiredStubs, ...dropNewest(toNames(line)).filter((name) => !keptNames.has(name))];
 }
 
 export interface LatestArchive {

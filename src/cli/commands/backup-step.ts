@@ -11,8 +11,10 @@ import { verifyArchive } from '../../backup/io/verify.ts';
 import { type Catalog, parseCatalog, selectIdentified } from '../../backup/job/catalog.ts';
 import {
   chooseFinalName,
+  DAYS_KEPT_AFTER_RESTORE,
   listAbandonedUploads,
   listExpired,
+  listKeptAfterRestore,
   listOwnArchives,
   listOwnUploads,
   parseStartTime,
@@ -22,6 +24,7 @@ import { explainStaleSelection } from '../../backup/job/stale-selection.ts';
 import type { ResolvedConfig } from '../../config/resolve.ts';
 import { recordBackupTime } from '../../storage/io/backup-timestamp.ts';
 import { CliError, ExitCode } from '../../util/exit-codes.ts';
+import { pluralize } from '../../util/units.ts';
 import { readRestoreInput } from '../archive-input.ts';
 import type { FlagsOf } from '../definitions.ts';
 import { formatArchiveSummary } from '../describe-archive.ts';
@@ -106,13 +109,20 @@ async function planPublication({ upload = '', keep = 1 }: Flags): Promise<string
     throw new CliError(ExitCode.noAnswer, `the storage does not have the archive ${upload}`);
   const verdict = await judge(catalog, archive.manifest, await loadBackupConfig());
   if ('refusal' in verdict) return verdict.refusal;
+  const keptCount = listKeptAfterRestore(verdict.line, archive.manifest).length;
+  if (keptCount > 0)
+    printToStderr(
+      `keeping ${pluralize(keptCount, 'archive')} from before a restore for at least ${DAYS_KEPT_AFTER_RESTORE} days after it`,
+    );
   const partials = verdict.isConfirmed ? listOwnUploads(catalog, archive.manifest) : [];
   return [
     ...[...verdict.kept.map(({ name }) => name), ...partials.filter((name) => name !== upload)].map(
       (name) => `keep ${name}`,
     ),
     `name ${chooseFinalName(catalog, upload)}`,
-    ...(verdict.isConfirmed ? [] : listExpired(catalog, verdict.line, keep)).map((name) => `delete ${name}`),
+    ...(verdict.isConfirmed ? [] : listExpired(catalog, verdict.line, keep, archive.manifest)).map(
+      (name) => `delete ${name}`,
+    ),
   ];
 }
 

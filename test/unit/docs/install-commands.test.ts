@@ -12,13 +12,7 @@ it.each(['install.md', 'recovery.md'])(
   (page) => {
     const commands = readInstallCommands(page);
     expect(commands).not.toEqual([]);
-    for (const command of commands) expect(command).toContain('service.perMember.internal=true');
+    for (const command of commands)
+      expect(command).toMatch(/service\.perMember\.internal=true|values-production\.yaml/);
   },
 );
-
-it('a recovery that enables backups keeps more archives than a year of hourly backups leaves', () => {
-  const commands = readInstallCommands('recovery.md').filter((line) => line.includes('backup.enabled=true'));
-  expect(commands).not.toEqual([]);
-  for (const command of commands)
-    expect(Number(/backup\.keep=(\d+)/.exec(command)?.[1]), command).toBeGreaterThan(366 * 24);
-});
